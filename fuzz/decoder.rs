@@ -1,4 +1,5 @@
-//! Fuzzes the decoder that `FUZZ_TARGET` names. At the start, it writes the decoder's seeds to `fuzz/corpus/NAME`.
+//! Fuzzes the decoder that `FUZZ_TARGET` names. At the start, it writes the decoder's seeds to
+//! `fuzz/corpus/NAME`.
 #![no_main]
 
 use std::path::Path;
@@ -10,7 +11,9 @@ use boxoffice_tests::fuzz::{TARGETS, Target, seeds};
 static TARGET: LazyLock<Target> = LazyLock::new(|| {
     let name = env::var("FUZZ_TARGET").unwrap_or_default();
     let target = TARGETS.into_iter().find(|target| target.name == name);
-    target.unwrap_or_else(|| panic!("set FUZZ_TARGET to one of {:?}", TARGETS.map(|target| target.name)))
+    target.unwrap_or_else(|| {
+        panic!("set FUZZ_TARGET to one of {:?}", TARGETS.map(|target| target.name))
+    })
 });
 
 libfuzzer_sys::fuzz_target!(init: write_corpus(), |bytes: &[u8]| {

@@ -1,11 +1,14 @@
-//! Access tokens, which identify the caller. They are JWTs signed with Ed25519. The algorithm is pinned, and the keys are derived from the
-//! cluster's secret.
+//! Access tokens, which identify the caller. They are JWTs signed with Ed25519. The algorithm is
+//! pinned, and the keys are derived from the cluster's secret.
 //!
-//! Signing keys have epochs. The newest key signs, and older keys stay valid until their last token has expired. The key after the newest
-//! is already valid, so a node that has not learned of a rotation accepts tokens from the nodes that have. One more key is for holders of
-//! the cluster's secret (the command line), who do not know the epoch. Its tokens end with the next rotation, by their time of issue.
+//! Signing keys have epochs. The newest key signs, and older keys stay valid until their last token
+//! has expired. The key after the newest is already valid, so a node that has not learned of a
+//! rotation accepts tokens from the nodes that have. One more key is for holders of the cluster's
+//! secret (the command line), who do not know the epoch. Its tokens end with the next rotation, by
+//! their time of issue.
 //!
-//! The signature of a token is verified once. The result is cached until the token expires, so the hot path costs one hash and one look-up.
+//! The signature of a token is verified once. The result is cached until the token expires, so the
+//! hot path costs one hash and one look-up.
 
 pub(crate) mod api_key;
 pub(crate) mod audit_denials;
@@ -38,7 +41,8 @@ pub const TTL_MAX: Duration = Duration::from_secs(30 * 24 * 3600);
 /// Longest token that is checked, in bytes.
 const TOKEN_BYTES_MAX: usize = 1024;
 const SHARDS: usize = 32;
-/// Cached tokens per shard. A full shard drops its expired tokens, or all tokens if none has expired.
+/// Cached tokens per shard. A full shard drops its expired tokens, or all tokens if none has
+/// expired.
 const SHARD_TOKENS_MAX: usize = 4096;
 /// How far another node's clock may be ahead, in seconds.
 const CLOCK_SKEW_S: u64 = 60;
@@ -49,8 +53,8 @@ pub struct Tokens {
     secret: [u8; 32],
     /// The key for holders of the cluster's secret.
     standing: SigningKey,
-    /// The key for what queues publish. It is never rotated, because a saved state must stay evidence for months. No token is valid
-    /// with it.
+    /// The key for what queues publish. It is never rotated, because a saved state must stay
+    /// evidence for months. No token is valid with it.
     queues: SigningKey,
     ring: RwLock<Arc<Ring>>,
     validation: Validation,
@@ -73,7 +77,8 @@ struct Claims {
     sub: String,
     role: String,
     iat: u64,
-    /// `iat` in milliseconds, to tell the tokens from just before a rotation from those just after it.
+    /// `iat` in milliseconds, to tell the tokens from just before a rotation from those just after
+    /// it.
     #[serde(default)]
     iat_ms: u64,
     nbf: u64,
@@ -98,7 +103,9 @@ impl Tokens {
         validation.set_issuer(&[cluster]);
         validation.set_audience(&[cluster]);
         validation.set_required_spec_claims(&["iss", "aud", "sub", "exp"]);
-        validation.validate_exp = false; // Checked below, against the app's own clock and without leeway.
+
+        // Checked below, against the app's own clock and without leeway.
+        validation.validate_exp = false;
         Ok(Self {
             cluster: cluster.into(),
             secret: *secret,
@@ -124,17 +131,33 @@ impl Tokens {
         Ok(true)
     }
 
-    /// Issues a token for this caller, signed with the key for holders of the cluster's secret. It is valid for `ttl` from `now_us`
-    /// (microseconds since the Unix epoch), or until the next rotation. The account need not exist.
+    /// Issues a token for this caller, signed with the key for holders of the cluster's secret. It
+    /// is valid for `ttl` from `now_us` (microseconds since the Unix epoch), or until the next
+    /// rotation. The account need not exist.
     pub fn issue(&self, caller: Caller, ttl: Duration, now_us: u64) -> Result<String, KeyError> {
-        self.sign(&self.standing, &Grant { caller, version: None, session: None, scopes: None, email_confirmed: None }, ttl, now_us)
+        self.sign(
+            &self.standing,
+            &Grant { caller, version: None, session: None, scopes: None, email_confirmed: None },
+            ttl,
+            now_us,
+        )
     }
 
     /// Like [`Tokens::issue`], for the device of a steward: the token can do nothing but scan.
-    pub fn issue_for_scans(&self, user: UserId, ttl: Duration, now_us: u64) -> Result<String, KeyError> {
+    pub fn issue_for_scans(
+        &self,
+        user: UserId,
+        ttl: Duration,
+        now_us: u64,
+    ) -> Result<String, KeyError> {
         let caller = Caller { user, role: Role::Gate };
         let scopes = Some(Scopes::from_iter([Scope::Scan]));
-        self.sign(&self.standing, &Grant { caller, version: None, session: None, scopes, email_confirmed: None }, ttl, now_us)
+        self.sign(
+            &self.standing,
+            &Grant { caller, version: None, session: None, scopes, email_confirmed: None },
+            ttl,
+            now_us,
+        )
     }
 
     /// Issues a token of a session, signed with the newest key.
@@ -143,10 +166,17 @@ impl Tokens {
         self.sign(ring.newest(), grant, ttl, now_us)
     }
 
-    fn sign(&self, key: &SigningKey, grant: &Grant, ttl: Duration, now_us: u64) -> Result<String, KeyError> {
+    fn sign(
+        &self,
+        key: &SigningKey,
+        grant: &Grant,
+        ttl: Duration,
+        now_us: u64,
+    ) -> Result<String, KeyError> {
         let now_s = now_us / 1_000_000;
         let mut name = [0_u8; 16];
-        getrandom::fill(&mut name).map_err(|_| KeyError(jsonwebtoken::errors::ErrorKind::InvalidToken.into()))?;
+        getrandom::fill(&mut name)
+            .map_err(|_| KeyError(jsonwebtoken::errors::ErrorKind::InvalidToken.into()))?;
         let header = Header { kid: Some(key.id.clone()), ..Header::new(Algorithm::EdDSA) };
         let claims = Claims {
             iss: self.cluster.clone(),
@@ -165,20 +195,23 @@ impl Tokens {
         Ok(jsonwebtoken::encode(&header, &claims, &key.signing)?)
     }
 
-    /// The grant of a token at `now_us`. `None` if the token is malformed, expired, ended by a rotation, not valid yet, or not from this
-    /// cluster.
+    /// The grant of a token at `now_us`. `None` if the token is malformed, expired, ended by a
+    /// rotation, not valid yet, or not from this cluster.
     pub fn check(&self, token: &str, now_us: u64) -> Option<Grant> {
         if token.is_empty() || token.len() > TOKEN_BYTES_MAX {
             return None;
         }
         let now_s = now_us / 1_000_000;
         let mut hash = [0_u8; 16];
-        hash.copy_from_slice(&blake3::keyed_hash(&self.cache_key, token.as_bytes()).as_bytes()[..16]);
+        hash.copy_from_slice(
+            &blake3::keyed_hash(&self.cache_key, token.as_bytes()).as_bytes()[..16],
+        );
         let shard = &self.seen[usize::from(hash[0]) % SHARDS];
         let cached = shard.lock().get(&hash).copied();
         if let Some(seen) = cached {
             return self.is_valid(&seen, now_s).then_some(seen.grant);
         }
+
         let seen = self.verify(token, now_us)?;
         if !self.is_valid(&seen, now_s) {
             return None;
@@ -194,9 +227,14 @@ impl Tokens {
         Some(seen.grant)
     }
 
-    /// Signs the state or the terms of a queue. Returns the id of the key and the signature in base64url.
+    /// Signs the state or the terms of a queue. Returns the id of the key and the signature in
+    /// base64url.
     pub fn sign_queue_text(&self, text: &[u8]) -> Result<String, KeyError> {
-        Ok(format!("{}.{}", self.queues.id, jsonwebtoken::crypto::sign(text, &self.queues.signing, Algorithm::EdDSA)?))
+        Ok(format!(
+            "{}.{}",
+            self.queues.id,
+            jsonwebtoken::crypto::sign(text, &self.queues.signing, Algorithm::EdDSA)?
+        ))
     }
 
     /// The public keys, as `GET /.well-known/jwks.json` lists them.
@@ -206,7 +244,8 @@ impl Tokens {
     }
 
     fn is_valid(&self, token: &VerifiedToken, now_s: u64) -> bool {
-        // A rotation in the future was made while clocks were ahead. It must not lock out the operator who corrects them.
+        // A rotation in the future was made while clocks were ahead. It must not lock out the
+        // operator who corrects them.
         let is_rotated = |issued_ms: u64| {
             let rotated_ms = self.ring.read().rotated_at().as_millis();
             issued_ms < rotated_ms && rotated_ms / 1000 <= now_s + CLOCK_SKEW_S
@@ -219,6 +258,7 @@ impl Tokens {
         if header.alg != Algorithm::EdDSA {
             return None;
         }
+
         let kid = header.kid?;
         let ring = Arc::clone(&self.ring.read());
         let is_standing = kid == self.standing.id;
@@ -226,11 +266,17 @@ impl Tokens {
         if until_us.is_some_and(|until| until <= now_us) {
             return None;
         }
-        let claims = jsonwebtoken::decode::<Claims>(token, &key.checking, &self.validation).ok()?.claims;
-        if claims.nbf > now_us / 1_000_000 + CLOCK_SKEW_S || claims.exp.saturating_sub(claims.nbf) > TTL_MAX.as_secs() {
+
+        let claims =
+            jsonwebtoken::decode::<Claims>(token, &key.checking, &self.validation).ok()?.claims;
+        if claims.nbf > now_us / 1_000_000 + CLOCK_SKEW_S
+            || claims.exp.saturating_sub(claims.nbf) > TTL_MAX.as_secs()
+        {
             return None;
         }
-        let caller = Caller { user: UserId::parse(&claims.sub).ok()?, role: claims.role.parse().ok()? };
+
+        let caller =
+            Caller { user: UserId::parse(&claims.sub).ok()?, role: claims.role.parse().ok()? };
         let session = claims.sid.map(|sid| SessionId::parse(&sid)).transpose().ok()?;
         // The result is cached no longer than the key is valid.
         let expires_s = until_us.map_or(claims.exp, |until| claims.exp.min(until / 1_000_000));

@@ -1,7 +1,8 @@
-//! The backend of the HTTP API: one trait, which `node` implements. It hides leaders, groups and forwarding.
+//! The backend of the HTTP API: one trait, which `node` implements. It hides leaders, groups and
+//! forwarding.
 //!
-//! A value that has the shape of its JSON is one type: the node fills it in, the handler returns it, and the client reads it. Its doc
-//! comments are the descriptions in the OpenAPI document.
+//! A value that has the shape of its JSON is one type: the node fills it in, the handler returns
+//! it, and the client reads it. Its doc comments are the descriptions in the OpenAPI document.
 
 mod accounts;
 mod archive;

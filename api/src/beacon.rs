@@ -1,5 +1,6 @@
-//! Checks the signatures of drand's beacon "quicknet", for the nodes and for `boxoffice queue verify`. A round has only one valid
-//! signature, and nobody can compute it before enough members of drand have signed. So a checked value was not chosen by anyone.
+//! Checks the signatures of drand's beacon "quicknet", for the nodes and for
+//! `boxoffice queue verify`. A round has only one valid signature, and nobody can compute it before
+//! enough members of drand have signed. So a checked value was not chosen by anyone.
 //!
 //! Source: drand's scheme `bls-unchained-g1-rfc9380`.
 
@@ -15,8 +16,10 @@ pub const DOMAIN: &[u8] = b"BLS_SIG_BLS12381G1_XMD:SHA-256_SSWU_RO_NUL_";
 
 /// The `public_key` at `https://api.drand.sh/CHAIN/info`.
 const QUICKNET: &str = concat!(
-    "83cf0f2896adee7eb8b5f01fcad3912212c437e0073e911fb90022d3e760183c8c4b450b6a0a6c3ac6a5776a2d106451",
-    "0d1fec758c921cc22b0e17e63aaf4bcb5ed66304de9cf809bd274ca73bab4af5a6e9c76a4bc09e76eae8991ef5ece45a"
+    "83cf0f2896adee7eb8b5f01fcad3912212c437e0073e911fb90022d3e760183c8c4b450b6a0a6c3ac6a57\
+     76a2d106451",
+    "0d1fec758c921cc22b0e17e63aaf4bcb5ed66304de9cf809bd274ca73bab4af5a6e9c76a4bc09e76eae89\
+     91ef5ece45a"
 );
 
 /// The public key of a beacon: a compressed point of G2. The default is the key of drand quicknet.
@@ -24,17 +27,24 @@ const QUICKNET: &str = concat!(
 pub struct BeaconKey([u8; 96]);
 
 #[derive(Debug, thiserror::Error)]
-#[error("not the public key of a beacon: write a compressed point of G2 as 192 lower-case hexadecimal digits")]
+#[error(
+    "not the public key of a beacon: write a compressed point of G2 as 192 lower-case \
+     hexadecimal digits"
+)]
 pub struct BeaconKeyError;
 
 impl BeaconKey {
     /// Whether this is the beacon's signature of this round. Takes about two milliseconds.
     pub fn has_signed(&self, round: u64, signature: &Signature) -> bool {
-        let (Ok(key), Ok(signature)) = (min_sig::PublicKey::uncompress(&self.0), min_sig::Signature::uncompress(&signature.0)) else {
+        let (Ok(key), Ok(signature)) =
+            (min_sig::PublicKey::uncompress(&self.0), min_sig::Signature::uncompress(&signature.0))
+        else {
             return false;
         };
-        // Both points must be in their groups. Otherwise a round could have several signatures, and so several values.
-        signature.verify(true, &sha256(&[&round.to_be_bytes()]).0, DOMAIN, &[], &key, true) == BLST_ERROR::BLST_SUCCESS
+        // Both points must be in their groups. Otherwise a round could have several signatures, and
+        // so several values.
+        signature.verify(true, &sha256(&[&round.to_be_bytes()]).0, DOMAIN, &[], &key, true)
+            == BLST_ERROR::BLST_SUCCESS
     }
 }
 
@@ -58,13 +68,17 @@ mod tests {
     use super::*;
 
     /// Round 1000, as drand's servers return it.
-    const SIGNATURE: &str = "b44679b9a59af2ec876b1a6b1ad52ea9b1615fc3982b19576350f93447cb1125e342b73a8dd2bacbe47e4b6b63ed5e39";
+    const SIGNATURE: &str = "b44679b9a59af2ec876b1a6b1ad52ea9b1615fc3982b19576350f93447cb1125e342b7\
+                             3a8dd2bacbe47e4b6b63ed5e39";
 
     #[test]
     fn a_round_of_quicknet_has_one_signature() {
         let key = BeaconKey::default();
         let signature = SIGNATURE.parse::<Signature>().unwrap();
-        assert_eq!([999, 1000, 1001].map(|round| key.has_signed(round, &signature)), [false, true, false]);
+        assert_eq!(
+            [999, 1000, 1001].map(|round| key.has_signed(round, &signature)),
+            [false, true, false]
+        );
         // The first three bits are flags: compressed, infinite, and the sign.
         for bit in (0..8).chain([100, 383]) {
             let mut changed = signature;

@@ -5,8 +5,8 @@ use std::hash::Hash;
 
 use parking_lot::RwLock;
 
-/// A cache with two generations of entries. When the young generation holds half of the entries, it replaces the old one, and the entries
-/// that were not used since are dropped.
+/// A cache with two generations of entries. When the young generation holds half of the entries, it
+/// replaces the old one, and the entries that were not used since are dropped.
 pub struct Cache<K, V> {
     inner: RwLock<(HashMap<K, V>, HashMap<K, V>)>,
     most: usize,

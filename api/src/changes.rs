@@ -168,7 +168,9 @@ mod tests {
         kinds.sort_unstable();
         kinds.dedup();
         assert_eq!(kinds.len(), KINDS.len());
-        let ticket = |what| Change::Ticket { event: EventId(1), ticket: TicketId(1), user: UserId(1), what };
+
+        let ticket =
+            |what| Change::Ticket { event: EventId(1), ticket: TicketId(1), user: UserId(1), what };
         for what in [
             TicketChange::Issued,
             TicketChange::Offered,

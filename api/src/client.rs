@@ -1,7 +1,8 @@
-//! A typed client of this API, for the command line, the demo and the set-up of benchmarks. Their load uses lighter connections.
+//! A typed client of this API, for the command line, the demo and the set-up of benchmarks. Their
+//! load uses lighter connections.
 //!
-//! All tries of a write carry the same idempotency key, so retries are safe even if the outcome of a try is unknown. Each try goes to the
-//! next endpoint.
+//! All tries of a write carry the same idempotency key, so retries are safe even if the outcome of
+//! a try is unknown. Each try goes to the next endpoint.
 
 mod booking;
 mod import;
@@ -21,11 +22,14 @@ use serde_json::{Value, json};
 pub use import::{IMPORT_BATCH, ImportTerms};
 pub use prices::{LevelPrice, Prices};
 pub use queue::{
-    OwnPlace, PromisedTerms, PublishedQueue, QueueAudit, QueueCloseTime, QueueClosing, QueueDraw, QueueDrawResult, QueueEntry, QueueKeys,
-    QueueRecord, Saved, SignatureError,
+    OwnPlace, PromisedTerms, PublishedQueue, QueueAudit, QueueCloseTime, QueueClosing, QueueDraw,
+    QueueDrawResult, QueueEntry, QueueKeys, QueueRecord, Saved, SignatureError,
 };
 pub use stream::Events;
-pub use types::{Event, Hold, List, Money, Order, Paid, Sale, Seat, SeatMap, Session, Ticket, User, WaitlistEntry};
+pub use types::{
+    Event, Hold, List, Money, Order, Paid, Sale, Seat, SeatMap, Session, Ticket, User,
+    WaitlistEntry,
+};
 
 /// Tries of one call, over all endpoints. [`Client::with_retries`] allows more.
 const TRIES: usize = 8;
@@ -85,8 +89,8 @@ pub struct VenuePlan {
     pub warnings: Vec<String>,
 }
 
-/// A builder for every HTTP client here and in the tests. The HTTP library comes without cryptography and uses the provider of the process,
-/// which this function installs.
+/// A builder for every HTTP client here and in the tests. The HTTP library comes without
+/// cryptography and uses the provider of the process, which this function installs.
 pub fn http() -> reqwest::ClientBuilder {
     boxoffice_tls::install();
     reqwest::Client::builder()
@@ -103,9 +107,14 @@ impl Client {
         }
         let http = http().timeout(RESPONSE_MAX);
         // Root certificates are loaded only if an endpoint needs them.
-        let http = if endpoints.iter().any(|url| url.starts_with("https://")) { http } else { http.tls_certs_only([]) };
+        let http = if endpoints.iter().any(|url| url.starts_with("https://")) {
+            http
+        } else {
+            http.tls_certs_only([])
+        };
         let http = http.build().map_err(|error| ClientError::Unavailable(error.to_string()))?;
-        let endpoints = endpoints.into_iter().map(|url| url.trim_end_matches('/').to_owned()).collect();
+        let endpoints =
+            endpoints.into_iter().map(|url| url.trim_end_matches('/').to_owned()).collect();
         Ok(Self { http, endpoints, token, retry_for: Duration::ZERO, pause: PAUSE })
     }
 
@@ -114,7 +123,8 @@ impl Client {
         Self { token: Some(token.to_owned()), ..self.clone() }
     }
 
-    /// The same client, which retries a call for at least this long, with this pause between two tries.
+    /// The same client, which retries a call for at least this long, with this pause between two
+    /// tries.
     pub fn with_retries(self, retry_for: Duration, pause: Duration) -> Self {
         Self { retry_for, pause, ..self }
     }
@@ -129,23 +139,37 @@ impl Client {
     /// # Errors
     /// See [`ClientError`]. A refusal contains the reason.
     pub async fn readiness(&self) -> Result<(), ClientError> {
-        let response = self.http.get(format!("{}/readyz", self.endpoints[0])).timeout(Duration::from_secs(2)).send().await;
-        read(response.map_err(|error| ClientError::Unavailable(error.to_string()))?).await.map(|_| ())
+        let response = self
+            .http
+            .get(format!("{}/readyz", self.endpoints[0]))
+            .timeout(Duration::from_secs(2))
+            .send()
+            .await;
+        read(response.map_err(|error| ClientError::Unavailable(error.to_string()))?)
+            .await
+            .map(|_| ())
     }
 
     /// Reads a path.
     pub async fn get(&self, path: &str) -> Result<Value, ClientError> {
-        self.with_optional_token(async |client| client.call(Method::GET, path, None, None).await).await
+        self.with_optional_token(async |client| client.call(Method::GET, path, None, None).await)
+            .await
     }
 
     /// Reads a path. Returns the body as it was sent: it may not be JSON, or signed.
     pub async fn get_bytes(&self, path: &str) -> Result<Bytes, ClientError> {
-        let received = self.with_optional_token(async |client| client.send(Method::GET, path, None, None).await).await?;
+        let received = self
+            .with_optional_token(async |client| client.send(Method::GET, path, None, None).await)
+            .await?;
         Ok(received.bytes)
     }
 
-    /// Reads with the token, and without it if the token is refused: an expired token must not hide public data.
-    async fn with_optional_token<T>(&self, ask: impl AsyncFn(&Self) -> Result<T, ClientError>) -> Result<T, ClientError> {
+    /// Reads with the token, and without it if the token is refused: an expired token must not hide
+    /// public data.
+    async fn with_optional_token<T>(
+        &self,
+        ask: impl AsyncFn(&Self) -> Result<T, ClientError>,
+    ) -> Result<T, ClientError> {
         match ask(self).await {
             Err(refused @ ClientError::Refused { status: 401, .. }) if self.token.is_some() => {
                 ask(&Self { token: None, ..self.clone() }).await.map_err(|_| refused)
@@ -160,8 +184,21 @@ impl Client {
     }
 
     /// Like [`Client::post`], but returns the body as it was sent: it may be signed.
-    pub async fn post_for_bytes(&self, path: &str, body: &Value, key: &str) -> Result<Bytes, ClientError> {
-        Ok(self.send(Method::POST, path, Some(("application/json", body.to_string().into_bytes())), Some(key)).await?.bytes)
+    pub async fn post_for_bytes(
+        &self,
+        path: &str,
+        body: &Value,
+        key: &str,
+    ) -> Result<Bytes, ClientError> {
+        Ok(self
+            .send(
+                Method::POST,
+                path,
+                Some(("application/json", body.to_string().into_bytes())),
+                Some(key),
+            )
+            .await?
+            .bytes)
     }
 
     /// Uploads a JPEG image and returns its id.
@@ -170,12 +207,24 @@ impl Client {
     }
 
     /// Creates a performer and returns its id.
-    pub async fn create_performer(&self, name: &str, genre: &str, key: &str) -> Result<String, ClientError> {
+    pub async fn create_performer(
+        &self,
+        name: &str,
+        genre: &str,
+        key: &str,
+    ) -> Result<String, ClientError> {
         id_of(&self.post("/performer", &json!({"name": name, "genre": genre}), key).await?)
     }
 
     /// Creates a venue and returns its id.
-    pub async fn create_venue(&self, name: &str, city: &str, country: &str, time_zone: &str, key: &str) -> Result<String, ClientError> {
+    pub async fn create_venue(
+        &self,
+        name: &str,
+        city: &str,
+        country: &str,
+        time_zone: &str,
+        key: &str,
+    ) -> Result<String, ClientError> {
         let body = json!({"name": name, "city": city, "country": country, "time_zone": time_zone});
         id_of(&self.post("/venue", &body, key).await?)
     }
@@ -184,31 +233,63 @@ impl Client {
     ///
     /// # Errors
     /// See [`ClientError`]; a refused plan lists everything that is wrong with it.
-    pub async fn upload_plan(&self, venue: &str, plan: Vec<u8>, fix: Option<&str>, key: &str) -> Result<VenuePlan, ClientError> {
+    pub async fn upload_plan(
+        &self,
+        venue: &str,
+        plan: Vec<u8>,
+        fix: Option<&str>,
+        key: &str,
+    ) -> Result<VenuePlan, ClientError> {
         let path = match fix {
             Some(fix) => format!("/venue/{venue}/plan?fix={fix}"),
             None => format!("/venue/{venue}/plan"),
         };
         let response = self.call(Method::POST, &path, Some(plan), Some(key)).await?;
         let layout = text_of(&response, "layout")?;
-        let levels = self.get(&format!("/layout/{layout}")).await?["levels"].as_array().map_or(0, Vec::len);
+        let levels =
+            self.get(&format!("/layout/{layout}")).await?["levels"].as_array().map_or(0, Vec::len);
         let capacity = response["capacity"].as_u64().unwrap_or(0);
-        let warnings = response["warnings"].as_array().into_iter().flatten().filter_map(|one| text_of(one, "detail").ok()).collect();
+        let warnings = response["warnings"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .filter_map(|one| text_of(one, "detail").ok())
+            .collect();
         Ok(VenuePlan { capacity, levels, warnings })
     }
 
-    /// Generates a seating plan with an exact capacity for a venue. `shape` is `bowl` for a stadium, or `hall`.
-    pub async fn order_plan(&self, venue: &str, shape: &str, name: &str, capacity: u32, key: &str) -> Result<VenuePlan, ClientError> {
+    /// Generates a seating plan with an exact capacity for a venue. `shape` is `bowl` for a
+    /// stadium, or `hall`.
+    pub async fn order_plan(
+        &self,
+        venue: &str,
+        shape: &str,
+        name: &str,
+        capacity: u32,
+        key: &str,
+    ) -> Result<VenuePlan, ClientError> {
         let order = json!({shape: {"name": name, "capacity": capacity}});
         self.upload_plan(venue, order.to_string().into_bytes(), None, key).await
     }
 
-    async fn call(&self, method: Method, path: &str, body: Option<Vec<u8>>, key: Option<&str>) -> Result<Value, ClientError> {
+    async fn call(
+        &self,
+        method: Method,
+        path: &str,
+        body: Option<Vec<u8>>,
+        key: Option<&str>,
+    ) -> Result<Value, ClientError> {
         self.send(method, path, body.map(|bytes| ("application/json", bytes)), key).await?.json()
     }
 
     /// `body` is its media type and its bytes.
-    async fn send(&self, method: Method, path: &str, body: Option<(&str, Vec<u8>)>, key: Option<&str>) -> Result<Received, ClientError> {
+    async fn send(
+        &self,
+        method: Method,
+        path: &str,
+        body: Option<(&str, Vec<u8>)>,
+        key: Option<&str>,
+    ) -> Result<Received, ClientError> {
         let mut last = ClientError::Unavailable("no endpoint responded".into());
         let mut unknown = false;
         let begun = Instant::now();
@@ -236,12 +317,16 @@ impl Client {
                     settled => return settled,
                 },
                 Err(error) if error.is_connect() => ClientError::Unavailable(error.to_string()),
-                Err(_) if method == Method::GET => ClientError::Unavailable("the connection was lost before the response".into()),
+                Err(_) if method == Method::GET => {
+                    ClientError::Unavailable("the connection was lost before the response".into())
+                }
                 Err(_) => ClientError::Unknown,
             };
             unknown |= matches!(last, ClientError::Unknown);
         }
-        // If the outcome of an earlier try is unknown, that of the call is too, even if the last try certainly failed.
+
+        // If the outcome of an earlier try is unknown, that of the call is too, even if the last
+        // try certainly failed.
         Err(if unknown { ClientError::Unknown } else { last })
     }
 }
@@ -267,13 +352,21 @@ impl Received {
     /// The JSON in the body. JSON lines are an array.
     fn json(&self) -> Result<Value, ClientError> {
         if self.is_lines {
-            let lines = self.bytes.split(|byte| *byte == b'\n').filter(|line| !line.is_empty()).map(serde_json::from_slice);
-            return lines.collect::<Result<Vec<Value>, _>>().map(Value::Array).map_err(|error| ClientError::Response(error.to_string()));
+            let lines = self
+                .bytes
+                .split(|byte| *byte == b'\n')
+                .filter(|line| !line.is_empty())
+                .map(serde_json::from_slice);
+            return lines
+                .collect::<Result<Vec<Value>, _>>()
+                .map(Value::Array)
+                .map_err(|error| ClientError::Response(error.to_string()));
         }
         if self.bytes.is_empty() {
             return Ok(Value::Null);
         }
-        serde_json::from_slice(&self.bytes).map_err(|error| ClientError::Response(format!("HTTP {}: {error}", self.status)))
+        serde_json::from_slice(&self.bytes)
+            .map_err(|error| ClientError::Response(format!("HTTP {}: {error}", self.status)))
     }
 }
 
@@ -283,11 +376,13 @@ async fn read(response: reqwest::Response) -> Result<Value, ClientError> {
 
 async fn receive(response: reqwest::Response) -> Result<Received, ClientError> {
     let status = response.status();
-    let is_lines = response.headers().get("content-type").is_some_and(|media| media == "application/x-ndjson");
+    let is_lines =
+        response.headers().get("content-type").is_some_and(|media| media == "application/x-ndjson");
     let bytes = response.bytes().await.map_err(|_| ClientError::Unknown)?;
     if status == StatusCode::GATEWAY_TIMEOUT {
         return Err(ClientError::Unknown);
     }
+
     let received = Received { status, is_lines, bytes };
     if status.is_success() {
         return Ok(received);
@@ -296,9 +391,19 @@ async fn receive(response: reqwest::Response) -> Result<Received, ClientError> {
     let text = |name: &str| value[name].as_str().unwrap_or_default().to_owned();
     let mut detail = text("detail");
     for error in value["errors"].as_array().into_iter().flatten().take(20) {
-        detail.push_str(&format!("\n  {}: {}", error["pointer"].as_str().unwrap_or(""), error["detail"].as_str().unwrap_or("")));
+        detail.push_str(&format!(
+            "\n  {}: {}",
+            error["pointer"].as_str().unwrap_or(""),
+            error["detail"].as_str().unwrap_or("")
+        ));
     }
-    Err(ClientError::Refused { status: status.as_u16(), code: text("code"), detail, request_id: text("request_id"), problem: value })
+    Err(ClientError::Refused {
+        status: status.as_u16(),
+        code: text("code"),
+        detail,
+        request_id: text("request_id"),
+        problem: value,
+    })
 }
 
 fn id_of(response: &Value) -> Result<String, ClientError> {
@@ -306,7 +411,10 @@ fn id_of(response: &Value) -> Result<String, ClientError> {
 }
 
 fn text_of(response: &Value, field: &str) -> Result<String, ClientError> {
-    response[field].as_str().map(str::to_owned).ok_or_else(|| ClientError::Response(format!("missing field {field}")))
+    response[field]
+        .as_str()
+        .map(str::to_owned)
+        .ok_or_else(|| ClientError::Response(format!("missing field {field}")))
 }
 
 /// Quotes a text as JSON, for the commands that write a few lines of JSON themselves.

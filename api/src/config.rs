@@ -18,19 +18,23 @@ pub type WallClock = Arc<dyn Fn() -> u64 + Send + Sync>;
 pub struct ApiConfig {
     /// The cluster's name: issuer and audience of access tokens.
     pub cluster_id: String,
-    /// The cluster's secret. Signing keys are derived from it, so that every node accepts every node's tokens.
+    /// The cluster's secret. Signing keys are derived from it, so that every node accepts every
+    /// node's tokens.
     pub secret: [u8; 32],
     /// TLS for clients; `None` = plain HTTP, behind a proxy or on the same machine.
     pub tls: Option<Arc<Clients>>,
     /// Our own proxies and load balancers. They are trusted to report the client's address.
     pub proxies: Vec<Network>,
-    /// Whether connections from our proxies start with the client's address (PROXY protocol, version 2).
+    /// Whether connections from our proxies start with the client's address (PROXY protocol,
+    /// version 2).
     pub proxy_protocol: bool,
-    /// Networks whose addresses are exempt from per-address limits. Per-user limits apply to all accounts.
+    /// Networks whose addresses are exempt from per-address limits. Per-user limits apply to all
+    /// accounts.
     pub exempt: Vec<Network>,
     /// Networks that may read metrics without logging in.
     pub metrics_readers: Vec<Network>,
-    /// Origins of other sites, such as `https://shop.example`, whose pages may call the API with an access token (never with our cookies).
+    /// Origins of other sites, such as `https://shop.example`, whose pages may call the API with an
+    /// access token (never with our cookies).
     pub allowed_origins: Vec<String>,
     pub provider: ProviderKind,
     /// The key with which checkout pages call the payment provider.
@@ -43,7 +47,8 @@ pub struct ApiConfig {
     pub limits: RateLimits,
     /// Most requests in progress. Further ones get 503 at once.
     pub requests_max: usize,
-    /// Most open connections. A further one replaces an idle connection, or is closed at once if none is idle.
+    /// Most open connections. A further one replaces an idle connection, or is closed at once if
+    /// none is idle.
     pub connections_max: usize,
     /// Most open live sockets and streams.
     pub sockets_max: usize,
@@ -63,7 +68,8 @@ pub struct ApiConfig {
     pub drain_timeout: Duration,
     /// How long an access token is valid.
     pub token_ttl: Duration,
-    /// Whether the page is served over TLS. If so, cookies are marked Secure, and browsers are told to use only TLS.
+    /// Whether the page is served over TLS. If so, cookies are marked Secure, and browsers are told
+    /// to use only TLS.
     pub secure_cookies: bool,
     /// Most seats and places in one hold.
     pub seats_per_hold_max: usize,
@@ -115,7 +121,8 @@ impl ApiConfig {
 }
 
 fn system_clock() -> u64 {
-    let since = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap_or_default();
+    let since =
+        std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap_or_default();
     u64::try_from(since.as_micros()).unwrap_or(u64::MAX)
 }
 
@@ -131,7 +138,8 @@ pub struct Rate {
 /// All rate limits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RateLimits {
-    /// All requests of one address (IPv6: one /56), except for light ones: health checks and files of the page.
+    /// All requests of one address (IPv6: one /56), except for light ones: health checks and files
+    /// of the page.
     pub address: Rate,
     /// All requests of one account.
     pub user: Rate,

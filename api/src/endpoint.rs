@@ -1,4 +1,5 @@
-//! Declares routes. A route is an axum handler with its access rules, its limits and its description in the OpenAPI document.
+//! Declares routes. A route is an axum handler with its access rules, its limits and its
+//! description in the OpenAPI document.
 
 pub mod authenticate;
 pub mod export;
@@ -41,7 +42,8 @@ pub const OPERATE: Option<Scope> = Some(Scope::Operate);
 /// Largest request body of a route that sets no other limit, in bytes.
 const BODY_BYTES_MAX: usize = 64 * 1024;
 
-/// Collects routes. Role and scope are required arguments: if they were extractors, a forgotten one would make a route public.
+/// Collects routes. Role and scope are required arguments: if they were extractors, a forgotten one
+/// would make a route public.
 #[derive(Default)]
 pub struct Routes {
     pub all: Vec<Route>,
@@ -55,8 +57,8 @@ pub struct Route {
     /// Path, with parameters in braces.
     pub path: &'static str,
     pub access: Access,
-    /// The scope with which an API key acts for its owner here. Without it, a key counts as a visitor where no account is required, and is
-    /// refused on all other routes.
+    /// The scope with which an API key acts for its owner here. Without it, a key counts as a
+    /// visitor where no account is required, and is refused on all other routes.
     pub scope: Option<Scope>,
     pub key: Key,
     pub class: Class,
@@ -69,7 +71,8 @@ pub struct Route {
     pub handler: BoxedHandler,
 }
 
-/// The middleware calls a handler directly. Through one of axum's layers, each request would need half a dozen more allocations.
+/// The middleware calls a handler directly. Through one of axum's layers, each request would need
+/// half a dozen more allocations.
 pub type BoxedHandler = Box<dyn Fn(Request, App) -> BoxFuture<'static, Response> + Send + Sync>;
 
 fn boxed<T>(handler: impl Handler<T, App, Future = BoxFuture<'static, Response>>) -> BoxedHandler {
@@ -89,9 +92,11 @@ pub enum Verb {
 /// The account that a route requires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Access {
-    /// No account is required, and the response is the same for everyone: the handler does not see who the caller is.
+    /// No account is required, and the response is the same for everyone: the handler does not see
+    /// who the caller is.
     Public,
-    /// No account is required. What the caller's account may see or do beyond that depends on the access that it has now.
+    /// No account is required. What the caller's account may see or do beyond that depends on the
+    /// access that it has now.
     Optional,
     /// Accounts with this role or a higher one.
     Role(Role),
@@ -132,7 +137,12 @@ pub enum BodyKind {
 
 impl Routes {
     /// Adds the routes of these resources, as one section of the OpenAPI document.
-    pub fn tag(&mut self, name: &'static str, description: &'static str, resources: &[fn(&mut Self)]) {
+    pub fn tag(
+        &mut self,
+        name: &'static str,
+        description: &'static str,
+        resources: &[fn(&mut Self)],
+    ) {
         self.tags.push((name, description));
         let first = self.all.len();
         resources.iter().for_each(|add_routes| add_routes(self));
@@ -140,15 +150,28 @@ impl Routes {
     }
 
     /// Adds a GET route, which also serves HEAD.
-    pub fn get<H, T: 'static, A>(&mut self, path: &'static str, access: Access, scope: Option<Scope>, handler: H) -> &mut Route
+    pub fn get<H, T: 'static, A>(
+        &mut self,
+        path: &'static str,
+        access: Access,
+        scope: Option<Scope>,
+        handler: H,
+    ) -> &mut Route
     where
         H: Handler<T, App, Future = BoxFuture<'static, Response>> + Signature<A>,
     {
         self.add(Verb::Get, path, access, scope, boxed(handler), H::describe)
     }
 
-    /// Adds a POST route. It requires an Idempotency-Key, unless [`Route::no_idempotency_key`] follows.
-    pub fn post<H, T: 'static, A>(&mut self, path: &'static str, access: Access, scope: Option<Scope>, handler: H) -> &mut Route
+    /// Adds a POST route. It requires an Idempotency-Key, unless [`Route::no_idempotency_key`]
+    /// follows.
+    pub fn post<H, T: 'static, A>(
+        &mut self,
+        path: &'static str,
+        access: Access,
+        scope: Option<Scope>,
+        handler: H,
+    ) -> &mut Route
     where
         H: Handler<T, App, Future = BoxFuture<'static, Response>> + Signature<A>,
     {
@@ -156,7 +179,13 @@ impl Routes {
     }
 
     /// Adds a PATCH route. An Idempotency-Key is optional.
-    pub fn patch<H, T: 'static, A>(&mut self, path: &'static str, access: Access, scope: Option<Scope>, handler: H) -> &mut Route
+    pub fn patch<H, T: 'static, A>(
+        &mut self,
+        path: &'static str,
+        access: Access,
+        scope: Option<Scope>,
+        handler: H,
+    ) -> &mut Route
     where
         H: Handler<T, App, Future = BoxFuture<'static, Response>> + Signature<A>,
     {
@@ -164,7 +193,13 @@ impl Routes {
     }
 
     /// Adds a DELETE route. An Idempotency-Key is optional.
-    pub fn delete<H, T: 'static, A>(&mut self, path: &'static str, access: Access, scope: Option<Scope>, handler: H) -> &mut Route
+    pub fn delete<H, T: 'static, A>(
+        &mut self,
+        path: &'static str,
+        access: Access,
+        scope: Option<Scope>,
+        handler: H,
+    ) -> &mut Route
     where
         H: Handler<T, App, Future = BoxFuture<'static, Response>> + Signature<A>,
     {
@@ -190,7 +225,19 @@ impl Routes {
         let body_kind = BodyKind::Json;
         let query = Some(Vec::new());
         let operation = Operation::default();
-        let route = self.all.push_mut(Route { method, path, access, scope, key, class, body_max, body_kind, query, operation, handler });
+        let route = self.all.push_mut(Route {
+            method,
+            path,
+            access,
+            scope,
+            key,
+            class,
+            body_max,
+            body_kind,
+            query,
+            operation,
+            handler,
+        });
         describe(route);
         route
     }

@@ -1,11 +1,13 @@
-//! Seating plans as the API needs them: seat by index or label, and what each event sells. Plans are cached by their hash, the rest by
-//! event.
+//! Seating plans as the API needs them: seat by index or label, and what each event sells. Plans
+//! are cached by their hash, the rest by event.
 
 use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
 use boxoffice_ledger::ids::{EventId, PlanHash};
-use boxoffice_ledger::model::plan::{AreaIndex, LocatedSeat, Plan, PlanIndex, SeatIndex, SectionIndex};
+use boxoffice_ledger::model::plan::{
+    AreaIndex, LocatedSeat, Plan, PlanIndex, SeatIndex, SectionIndex,
+};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::Rejection;
 use bytes::Bytes;
@@ -79,7 +81,8 @@ impl Layout {
 #[derive(Clone)]
 pub struct PriceList {
     pub layout: Arc<Layout>,
-    /// Price of each level, in minor units. Empty unless the caller has added the current ones: staff can correct any price.
+    /// Price of each level, in minor units. Empty unless the caller has added the current ones:
+    /// staff can correct any price.
     pub prices: Arc<[u64]>,
     pub currency: Currency,
     /// Reduced prices are multiples of this.
@@ -117,28 +120,40 @@ impl PriceLists {
         self.events.get(&event)
     }
 
-    /// The offer of an event. The backend is asked once per event, with a linearizable read: a client that knows of an event finds it even
-    /// on a node that has not applied it yet.
+    /// The offer of an event. The backend is asked once per event, with a linearizable read: a
+    /// client that knows of an event finds it even on a node that has not applied it yet.
     ///
     /// # Errors
     /// Those of [`Backend::seat_map`], except that an archived event is found.
-    pub async fn of_event(&self, backend: &dyn Backend, cx: Context, event: EventId) -> BackendResult<Arc<PriceList>> {
+    pub async fn of_event(
+        &self,
+        backend: &dyn Backend,
+        cx: Context,
+        event: EventId,
+    ) -> BackendResult<Arc<PriceList>> {
         if let Some(price_list) = self.events.get(&event) {
             return Ok(price_list);
         }
         let cx = Context { freshness: Freshness::Linearizable, ..cx };
         let map = match backend.seat_map(cx, event).await {
-            // Staff can still read and change such an event. Nothing is sold, so it needs no prices.
+            // Staff can still read and change such an event. Nothing is sold, so it needs no
+            // prices.
             Err(Failure::Rejected(Rejection::Archived, _)) => {
                 let event = backend.event(cx, None, event).await?.value.event;
                 let layout = self.layout(backend, cx, event.plan).await?;
-                return Ok(Arc::new(PriceList { layout, prices: Vec::new().into(), currency: event.terms.currency, step: 1 }));
+                return Ok(Arc::new(PriceList {
+                    layout,
+                    prices: Vec::new().into(),
+                    currency: event.terms.currency,
+                    step: 1,
+                }));
             }
             found => found?.value,
         };
         let layout = self.layout_of(map.layout, &map.plan);
         let step = backend.price_step(map.currency);
-        let price_list = Arc::new(PriceList { layout, prices: Vec::new().into(), currency: map.currency, step });
+        let price_list =
+            Arc::new(PriceList { layout, prices: Vec::new().into(), currency: map.currency, step });
         self.events.put(event, Arc::clone(&price_list));
         Ok(price_list)
     }
@@ -147,7 +162,12 @@ impl PriceLists {
     ///
     /// # Errors
     /// Those of [`Backend::layout`].
-    pub async fn layout(&self, backend: &dyn Backend, cx: Context, hash: PlanHash) -> BackendResult<Arc<Layout>> {
+    pub async fn layout(
+        &self,
+        backend: &dyn Backend,
+        cx: Context,
+        hash: PlanHash,
+    ) -> BackendResult<Arc<Layout>> {
         if let Some(layout) = self.layouts.get(&hash) {
             return Ok(layout);
         }

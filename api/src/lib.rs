@@ -1,9 +1,10 @@
-//! The HTTP API of a node: routes, JSON, live sockets and the web page. It calls the node through one trait and does not know leaders,
-//! groups or forwarding.
+//! The HTTP API of a node: routes, JSON, live sockets and the web page. It calls the node through
+//! one trait and does not know leaders, groups or forwarding.
 //!
 //! ```text
-//! server -> api -> router (axum) -> middleware (limits, authentication, role, body) -> route/<resource> -> dyn Backend
-//!            `--> fast_path (joins, polls), shedding                                       live <- Hub <- changes of the node
+//! server -> api -> router (axum) -> middleware -> route/<resource> -> dyn Backend
+//!            |                      (limits, authentication, role, body)
+//!            `--> fast_path (joins, polls), shedding       live <- Hub <- changes of the node
 //! ```
 
 #![cfg_attr(test, allow(clippy::unwrap_used))]

@@ -1,4 +1,5 @@
-//! Rate limits for clients, and limits for requests and sockets in progress. Requests over a limit are refused at once.
+//! Rate limits for clients, and limits for requests and sockets in progress. Requests over a limit
+//! are refused at once.
 
 pub mod client_address;
 pub mod connections;
@@ -52,18 +53,27 @@ struct Bucket<K: Clone + Eq + std::hash::Hash> {
 
 impl<K: Clone + Eq + std::hash::Hash> Bucket<K> {
     fn new(name: &'static str, rate: Rate) -> Self {
-        let quota = Quota::per_minute(at_least_one(rate.per_minute)).allow_burst(at_least_one(rate.burst));
-        Self { policy: Policy { name, count: rate.per_minute, seconds: 60 }, limiter: DefaultKeyedRateLimiter::keyed(quota) }
+        let quota =
+            Quota::per_minute(at_least_one(rate.per_minute)).allow_burst(at_least_one(rate.burst));
+        Self {
+            policy: Policy { name, count: rate.per_minute, seconds: 60 },
+            limiter: DefaultKeyedRateLimiter::keyed(quota),
+        }
     }
 
     /// One an hour in the long run, and `burst` at the same time.
     fn hourly(name: &'static str, burst: u32) -> Self {
         let quota = Quota::per_hour(NonZeroU32::MIN).allow_burst(at_least_one(burst));
-        Self { policy: Policy { name, count: 1, seconds: 3600 }, limiter: DefaultKeyedRateLimiter::keyed(quota) }
+        Self {
+            policy: Policy { name, count: 1, seconds: 3600 },
+            limiter: DefaultKeyedRateLimiter::keyed(quota),
+        }
     }
 
     fn take(&self, key: &K, clock: &DefaultClock) -> Result<(), HttpProblem> {
-        self.limiter.check_key(key).map_err(|until| self.policy.exceeded(until.wait_time_from(clock.now())))
+        self.limiter
+            .check_key(key)
+            .map_err(|until| self.policy.exceeded(until.wait_time_from(clock.now())))
     }
 
     fn remove_idle(&self) {
@@ -89,9 +99,11 @@ impl Policy {
         let Self { name, count, seconds } = self;
         let policy = format!("\"{name}\";q={count};w={seconds}");
         let state = format!("\"{name}\";r=0;t={}", wait.as_secs().max(1));
-        let mut problem =
-            HttpProblem::new(Code::RateLimited, format!("Too many requests (rate limit {name}). Retry in {} s.", wait.as_secs().max(1)))
-                .after_ms(u64::try_from(wait.as_millis()).unwrap_or(u64::MAX));
+        let mut problem = HttpProblem::new(
+            Code::RateLimited,
+            format!("Too many requests (rate limit {name}). Retry in {} s.", wait.as_secs().max(1)),
+        )
+        .after_ms(u64::try_from(wait.as_millis()).unwrap_or(u64::MAX));
         for (header, value) in [("ratelimit-policy", policy), ("ratelimit", state)] {
             if let Ok(value) = HeaderValue::try_from(value) {
                 problem = problem.header(HeaderName::from_static(header), value);
@@ -101,7 +113,8 @@ impl Policy {
     }
 }
 
-/// Limits failures. An address with too many must wait before it tries again, whether or not it would succeed. Successes do not count.
+/// Limits failures. An address with too many must wait before it tries again, whether or not it
+/// would succeed. Successes do not count.
 struct Failures {
     policy: Policy,
     /// The time until a failure is forgotten; they are forgotten one after the other.
@@ -114,7 +127,12 @@ struct Failures {
 impl Failures {
     fn new(name: &'static str, rate: Rate) -> Self {
         let each = Duration::from_secs(60) / at_least_one(rate.per_minute).get();
-        Self { policy: Policy { name, count: rate.per_minute, seconds: 60 }, each, burst: rate.burst.max(1), until: Mutex::default() }
+        Self {
+            policy: Policy { name, count: rate.per_minute, seconds: 60 },
+            each,
+            burst: rate.burst.max(1),
+            until: Mutex::default(),
+        }
     }
 
     fn check(&self, address: IpAddr) -> Result<(), HttpProblem> {
@@ -143,7 +161,10 @@ impl Limits {
     /// The limits of a configuration.
     pub fn new(config: &ApiConfig) -> Self {
         let Rate { per_minute, burst } = config.limits.address;
-        let light = Rate { per_minute: per_minute.saturating_mul(LIGHT), burst: burst.saturating_mul(LIGHT) };
+        let light = Rate {
+            per_minute: per_minute.saturating_mul(LIGHT),
+            burst: burst.saturating_mul(LIGHT),
+        };
         Self {
             clock: DefaultClock::default(),
             exempt: config.exempt.clone(),
@@ -171,16 +192,25 @@ impl Limits {
     /// # Errors
     /// 429 if the address sends too many.
     pub fn address(&self, address: IpAddr) -> Result<(), HttpProblem> {
-        if self.trusts(address) { Ok(()) } else { self.address.take(&household(address), &self.clock) }
+        if self.trusts(address) {
+            Ok(())
+        } else {
+            self.address.take(&household(address), &self.clock)
+        }
     }
 
-    /// Counts a request that costs little: a health check, a file of the page, or an unknown path. These have a separate, wider limit, so
-    /// that a client above the usual one still gets its health checks served.
+    /// Counts a request that costs little: a health check, a file of the page, or an unknown path.
+    /// These have a separate, wider limit, so that a client above the usual one still gets its
+    /// health checks served.
     ///
     /// # Errors
     /// 429 if the address sends too many.
     pub fn light(&self, address: IpAddr) -> Result<(), HttpProblem> {
-        if self.trusts(address) { Ok(()) } else { self.light.take(&household(address), &self.clock) }
+        if self.trusts(address) {
+            Ok(())
+        } else {
+            self.light.take(&household(address), &self.clock)
+        }
     }
 
     /// Counts a request of an account.
@@ -191,8 +221,8 @@ impl Limits {
         self.user.take(&user, &self.clock)
     }
 
-    /// Counts a login or registration for its address, or for its account if the browser is known for that account. Other clients at the
-    /// same address do not affect a known device.
+    /// Counts a login or registration for its address, or for its account if the browser is known
+    /// for that account. Other clients at the same address do not affect a known device.
     ///
     /// # Errors
     /// 429 if there are too many.
@@ -203,12 +233,17 @@ impl Limits {
         self.login_source.take(&Source::of(device, address), &self.clock)
     }
 
-    /// Counts a login to an account, whether or not the account exists. `account` is its normalised e-mail, or another name for it. The
-    /// ledger counts the logins from all addresses together.
+    /// Counts a login to an account, whether or not the account exists. `account` is its normalised
+    /// e-mail, or another name for it. The ledger counts the logins from all addresses together.
     ///
     /// # Errors
     /// 429 if there are too many.
-    pub fn login_account(&self, account: &str, device: Option<UserId>, address: IpAddr) -> Result<(), HttpProblem> {
+    pub fn login_account(
+        &self,
+        account: &str,
+        device: Option<UserId>,
+        address: IpAddr,
+    ) -> Result<(), HttpProblem> {
         self.login_account.take(&(hash(account), Source::of(device, address)), &self.clock)
     }
 
@@ -217,7 +252,11 @@ impl Limits {
     /// # Errors
     /// 429 if there are too many.
     pub fn guest(&self, address: IpAddr) -> Result<(), HttpProblem> {
-        if self.trusts(address) { Ok(()) } else { self.guest_address.take(&household(address), &self.clock) }
+        if self.trusts(address) {
+            Ok(())
+        } else {
+            self.guest_address.take(&household(address), &self.clock)
+        }
     }
 
     /// Counts an e-mail to an address, whether or not the address has an account.
@@ -228,8 +267,9 @@ impl Limits {
         self.mail.take(&hash(email), &self.clock)
     }
 
-    /// Counts an e-mail that a client at `from` causes to `to`, who may be another person. Each client address has its own limit, so that
-    /// strangers cannot use up the limit of the person whom the e-mails are for.
+    /// Counts an e-mail that a client at `from` causes to `to`, who may be another person. Each
+    /// client address has its own limit, so that strangers cannot use up the limit of the person
+    /// whom the e-mails are for.
     ///
     /// # Errors
     /// 429 if this address caused too many, in a short time or within a day.
@@ -239,8 +279,8 @@ impl Limits {
         self.mail_day.take(&hash(&key), &self.clock)
     }
 
-    /// Checks that an address may try a promo code. After too many wrong ones it must wait, even with a valid code, so that guessing is
-    /// slow. Accounts do not matter: anyone can have many.
+    /// Checks that an address may try a promo code. After too many wrong ones it must wait, even
+    /// with a valid code, so that guessing is slow. Accounts do not matter: anyone can have many.
     ///
     /// # Errors
     /// 429 if the address tried too many wrong codes.
@@ -258,12 +298,16 @@ impl Limits {
     /// # Errors
     /// 503 if too many are in progress.
     pub fn request(&self) -> Result<SemaphorePermit<'_>, HttpProblem> {
-        let full = |_| HttpProblem::new(Code::Overloaded, "This node has too many requests in progress.").after_ms(1_000);
+        let full = |_| {
+            HttpProblem::new(Code::Overloaded, "This node has too many requests in progress.")
+                .after_ms(1_000)
+        };
         self.requests.try_acquire().map_err(full)
     }
 
-    /// Admits one more request that may hash a password, for as long as the share is held. The threads that hash passwords work in the
-    /// order of the requests, so an address can delay others only by its share, regardless of its number of accounts and known devices.
+    /// Admits one more request that may hash a password, for as long as the share is held. The
+    /// threads that hash passwords work in the order of the requests, so an address can delay
+    /// others only by its share, regardless of its number of accounts and known devices.
     ///
     /// # Errors
     /// 503 if too many of this address are in progress.
@@ -272,7 +316,13 @@ impl Limits {
             return Ok(None);
         }
         let share = self.log_in_shares.take(household(address));
-        let full = || HttpProblem::new(Code::Overloaded, "Too many log-ins from your address are in progress.").after_ms(1_000);
+        let full = || {
+            HttpProblem::new(
+                Code::Overloaded,
+                "Too many log-ins from your address are in progress.",
+            )
+            .after_ms(1_000)
+        };
         share.map(Some).ok_or_else(full)
     }
 
@@ -286,7 +336,9 @@ impl Limits {
         if share.is_none() && !self.trusts(address) {
             return Err(full("Too many live connections from your address are open."));
         }
-        let permit = Arc::clone(&self.sockets).try_acquire_owned().map_err(|_| full("Too many live connections are open on this node."))?;
+        let permit = Arc::clone(&self.sockets)
+            .try_acquire_owned()
+            .map_err(|_| full("Too many live connections are open on this node."))?;
         Ok(SocketPermit { _permit: permit, _share: share })
     }
 
@@ -329,7 +381,8 @@ const LOG_INS_PER_ADDRESS: u32 = 16;
 /// How many times more light requests than others an address may send.
 const LIGHT: u32 = 10;
 
-/// Most e-mails for the same purpose and recipient that one address causes in a day, after a quiet day.
+/// Most e-mails for the same purpose and recipient that one address causes in a day, after a quiet
+/// day.
 const MAILS_PER_DAY: u32 = 24;
 
 /// How often [`Limits::tidy`] should run.
@@ -339,7 +392,8 @@ pub const TIDY_EVERY: Duration = Duration::from_secs(60);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Source {
     Address(IpAddr),
-    /// All devices of one account. They count together because anyone can get more of them by logging in to their own account.
+    /// All devices of one account. They count together because anyone can get more of them by
+    /// logging in to their own account.
     Device(UserId),
 }
 
@@ -376,10 +430,17 @@ mod tests {
         for _ in 0..3 {
             limits.address(stranger).unwrap();
         }
+
         let problem = limits.address(stranger).unwrap_err();
         assert_eq!(problem.code, Code::RateLimited);
         assert!(problem.more.retry_after_ms.unwrap() > 30_000);
-        assert!(problem.more.headers.iter().any(|(name, value)| name == "ratelimit-policy" && value == "\"address\";q=1;w=60"));
+        assert!(
+            problem
+                .more
+                .headers
+                .iter()
+                .any(|(name, value)| name == "ratelimit-policy" && value == "\"address\";q=1;w=60")
+        );
         assert!((0..100).all(|_| limits.address(friend).is_ok()));
         limits.address("9.9.9.8".parse().unwrap()).unwrap();
     }
@@ -400,20 +461,25 @@ mod tests {
         let limits = Limits::new(&config);
         let stranger = "192.0.2.1".parse().unwrap();
         let owner = "192.0.2.2".parse().unwrap();
-        assert_eq!((0..200).filter(|_| limits.mail_for("reset", "ada@b", stranger).is_ok()).count(), 24);
+        assert_eq!(
+            (0..200).filter(|_| limits.mail_for("reset", "ada@b", stranger).is_ok()).count(),
+            24
+        );
         limits.mail_for("reset", "ada@b", owner).unwrap();
         limits.mail_for("reset", "bob@b", stranger).unwrap();
         assert!(limits.mail_for("reset", "ada+25@b", stranger).is_err(), "it is the same mailbox");
     }
 
-    /// One machine registers accounts to collect device cookies, each with its own limit of log-ins.
+    /// One machine registers accounts to collect device cookies, each with its own limit of
+    /// log-ins.
     #[test]
     fn many_devices_of_one_address_have_one_share_of_the_log_ins_in_progress() {
         let limits = Limits::new(&ApiConfig::new("c", [0; 32]));
         let attacker = "192.0.2.1".parse().unwrap();
         let other = "192.0.2.2".parse().unwrap();
         assert!((0..1_000).all(|device| limits.login(Some(UserId(device)), attacker).is_ok()));
-        let mut shares: Vec<_> = (0..1_000).filter_map(|_| limits.log_in_share(attacker).ok()).collect();
+        let mut shares: Vec<_> =
+            (0..1_000).filter_map(|_| limits.log_in_share(attacker).ok()).collect();
         assert_eq!(shares.len(), 16);
         assert!(limits.log_in_share(other).is_ok());
         shares.pop();
@@ -428,10 +494,14 @@ mod tests {
             failures.check(address).unwrap();
             failures.add(address);
         }
+
         let wait = failures.check(address).unwrap_err().more.retry_after_ms.unwrap();
         assert!((50_000..=60_000).contains(&wait), "{wait}");
         failures.add(address);
-        assert!(failures.check(address).unwrap_err().more.retry_after_ms > Some(wait), "each concurrent guess adds to the wait");
+        assert!(
+            failures.check(address).unwrap_err().more.retry_after_ms > Some(wait),
+            "each concurrent guess adds to the wait"
+        );
         failures.check("192.0.2.2".parse().unwrap()).unwrap();
         failures.remove_idle();
         assert_eq!(failures.until.lock().len(), 1);

@@ -1,15 +1,19 @@
-//! Live seat maps. The node publishes changes as it applies them, and sockets and streams on this node send them to their readers.
+//! Live seat maps. The node publishes changes as it applies them, and sockets and streams on this
+//! node send them to their readers.
 //!
 //! ```text
-//! apply -> publish -> queue of a watched event -- every 100 ms --> one JSON text -> sockets, streams: as fast as each reads
+//! apply -> publish -> queue of a watched event -- every 100 ms --> one JSON text
 //!                     (no readers: one atomic load)                ring of deltas, current map
+//!                                                                   |
+//!                       sockets, streams: as fast as each reads <---'
 //! ```
-//! With many readers, the interval between two deltas grows by `INTERVAL_PER_READER` for each, so that sending leaves processor time for
-//! bookings.
-//! After a quiet period, the first change is sent at once.
+//! With many readers, the interval between two deltas grows by `INTERVAL_PER_READER` for each, so
+//! that sending leaves processor time for bookings. After a quiet period, the first change is sent
+//! at once.
 //!
-//! A watched event has a `Feed`: its map at a revision. The feed loads the map from the backend once and then updates it with the
-//! published changes. Snapshots come from the feed too, so there is no gap between a snapshot and the deltas that follow.
+//! A watched event has a `Feed`: its map at a revision. The feed loads the map from the backend
+//! once and then updates it with the published changes. Snapshots come from the feed too, so there
+//! is no gap between a snapshot and the deltas that follow.
 
 mod feed;
 mod map;
@@ -36,11 +40,13 @@ pub use feed::{Frame, Subscription};
 const GROUPS_MAX: usize = 256;
 /// Shortest interval between two deltas of an event.
 const TICK: Duration = Duration::from_millis(100);
-/// How much each reader adds to the interval between two deltas of an event: 10,000 readers get one every 400 ms.
+/// How much each reader adds to the interval between two deltas of an event: 10,000 readers get one
+/// every 400 ms.
 const INTERVAL_PER_READER: Duration = Duration::from_micros(40);
 /// Ticks without readers after which an event's feed is dropped.
 const IDLE_TICKS: u32 = 100;
-/// Ticks between two reads of an event whose group has published nothing since its snapshot was installed.
+/// Ticks between two reads of an event whose group has published nothing since its snapshot was
+/// installed.
 const RELOAD_TICKS: u32 = 10;
 /// Ticks between two polls of an event in another shard.
 const POLL_TICKS: u32 = 2;
@@ -53,7 +59,8 @@ pub struct Hub {
     /// Number of feeds. While it is 0, the apply path skips them.
     watched: AtomicUsize,
     feeds: RwLock<HashMap<EventId, Arc<Feed>>>,
-    /// The last published index of each group; 0 = unknown (no replica here, or a snapshot was just installed).
+    /// The last published index of each group; 0 = unknown (no replica here, or a snapshot was just
+    /// installed).
     applied: Vec<AtomicU64>,
     /// Versions of events, for cached pages.
     versions: EventVersions,
@@ -80,9 +87,10 @@ impl Hub {
         let _ = self.backend.set(backend);
     }
 
-    /// Publishes the changes of one applied entry of a group. Every replica calls this on its apply path, in the order of the log, once the
-    /// effects of the entry can be read. All changes of an entry are in one call. Entries without changes need not be published. The call
-    /// waits only for short locks, and does little while no event is watched.
+    /// Publishes the changes of one applied entry of a group. Every replica calls this on its apply
+    /// path, in the order of the log, once the effects of the entry can be read. All changes of an
+    /// entry are in one call. Entries without changes need not be published. The call waits only
+    /// for short locks, and does little while no event is watched.
     pub fn publish(&self, group: u32, index: u64, changes: &[Change]) {
         if self.watched.load(Ordering::SeqCst) > 0 {
             let feeds = self.feeds.read();
@@ -101,7 +109,8 @@ impl Hub {
         }
     }
 
-    /// Handles a snapshot that replaced the state of a group: its maps are loaded again, and readers get the difference.
+    /// Handles a snapshot that replaced the state of a group: its maps are loaded again, and
+    /// readers get the difference.
     pub fn reset(&self, group: u32) {
         if let Some(applied) = self.applied.get(group as usize) {
             applied.store(0, Ordering::SeqCst);
@@ -131,7 +140,8 @@ impl Hub {
         self.applied.get(group as usize).map_or(0, |at| at.load(Ordering::SeqCst))
     }
 
-    /// Asks all readers to reconnect to another node. Completes when all of them have dropped their signal.
+    /// Asks all readers to reconnect to another node. Completes when all of them have dropped their
+    /// signal.
     pub async fn drain(&self) {
         self.draining.send_replace(true);
         self.draining.closed().await;
@@ -143,7 +153,11 @@ impl Hub {
     }
 
     /// Subscribes to an event, from a revision on or (`None`) from a snapshot.
-    pub async fn subscribe(self: &Arc<Self>, event: EventId, since: Option<u64>) -> BackendResult<Subscription> {
+    pub async fn subscribe(
+        self: &Arc<Self>,
+        event: EventId,
+        since: Option<u64>,
+    ) -> BackendResult<Subscription> {
         let feed = self.feed(event);
         self.start();
         feed.loaded(|| self.load(event)).await?;
@@ -167,9 +181,14 @@ impl Hub {
         Ok((read.revision, read.value))
     }
 
-    /// Reads a map in another shard. Another holder may be behind the previous one, so only a newer map counts.
+    /// Reads a map in another shard. Another holder may be behind the previous one, so only a newer
+    /// map counts.
     async fn poll(&self, event: EventId, after: u64) -> BackendResult<Option<feed::Loaded>> {
-        Ok(self.backend()?.newer_seat_map(load_context(), event, after).await?.map(|read| (read.revision, read.value)))
+        Ok(self
+            .backend()?
+            .newer_seat_map(load_context(), event, after)
+            .await?
+            .map(|read| (read.revision, read.value)))
     }
 
     fn backend(&self) -> BackendResult<&Arc<dyn Backend>> {
@@ -182,7 +201,8 @@ impl Hub {
         }
     }
 
-    /// Processes all feeds once: sends changes, loads maps again if necessary, and drops feeds without readers.
+    /// Processes all feeds once: sends changes, loads maps again if necessary, and drops feeds
+    /// without readers.
     fn round(self: &Arc<Self>, number: u32) {
         let feeds: Vec<Arc<Feed>> = self.feeds.read().values().cloned().collect();
         let readers: usize = feeds.iter().map(|feed| feed.readers()).sum();
@@ -192,13 +212,19 @@ impl Hub {
             // A feed without a map is not loaded again here: its event may not exist.
             let applied = feed.group().map(|group| self.published(group));
             let is_stale = feed.advance(applied.unwrap_or(0), apart);
-            let is_here = self.backend().is_ok_and(|backend| backend.holds(Owner::Event(feed.event)));
-            let is_due = applied == Some(0) && number.is_multiple_of(if is_here { RELOAD_TICKS } else { POLL_TICKS });
+            let is_here =
+                self.backend().is_ok_and(|backend| backend.holds(Owner::Event(feed.event)));
+            let is_due = applied == Some(0)
+                && number.is_multiple_of(if is_here { RELOAD_TICKS } else { POLL_TICKS });
             if (is_due || (is_stale && is_here)) && feed.begin_refresh() {
                 let hub = Arc::clone(self);
                 let feed = Arc::clone(&feed);
                 tokio::spawn(critical::task(async move {
-                    let loaded = if is_here { hub.load(feed.event).await.map(Some) } else { hub.poll(feed.event, feed.known()).await };
+                    let loaded = if is_here {
+                        hub.load(feed.event).await.map(Some)
+                    } else {
+                        hub.poll(feed.event, feed.known()).await
+                    };
                     feed.end_refresh(loaded);
                 }));
             }
@@ -206,6 +232,7 @@ impl Hub {
                 idle.push(feed.event);
             }
         }
+
         for event in idle {
             let mut feeds = self.feeds.write();
             // A reader that is about to subscribe already holds the feed.
@@ -218,7 +245,13 @@ impl Hub {
 }
 
 fn load_context() -> Context {
-    Context { deadline: Instant::now() + LOAD_DEADLINE, freshness: Freshness::Local, from: None, request: RequestTag::NONE, grant: None }
+    Context {
+        deadline: Instant::now() + LOAD_DEADLINE,
+        freshness: Freshness::Local,
+        from: None,
+        request: RequestTag::NONE,
+        grant: None,
+    }
 }
 
 /// A signal that the node shuts down. The shutdown waits until it is dropped.

@@ -1,4 +1,5 @@
-//! Metrics in the OpenMetrics text format, which Prometheus reads: the counters of the API, and the measurements of the node.
+//! Metrics in the OpenMetrics text format, which Prometheus reads: the counters of the API, and the
+//! measurements of the node.
 
 use std::fmt;
 use std::sync::OnceLock;
@@ -21,7 +22,8 @@ use crate::http::error::Code;
 pub const CONTENT_TYPE: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
 
 /// Upper bounds of the buckets for request durations, in seconds.
-const STEPS_S: [f64; 12] = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1.0, 5.0];
+const STEPS_S: [f64; 12] =
+    [0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1.0, 5.0];
 
 /// Classes of status codes.
 const CLASSES: [&str; 5] = ["1xx", "2xx", "3xx", "4xx", "5xx"];
@@ -85,11 +87,31 @@ impl Metrics {
             "Time to answer GET and HEAD requests, from request headers to response headers",
             self.reads.clone(),
         );
-        registry.register("http_write_seconds", "Like http_read_seconds, for all other methods", self.writes.clone());
-        registry.register("http_unavailable_seconds", "Time to refuse requests with status 503", self.unavailable.clone());
-        registry.register("http_responses", "Responses by status class", self.responses.family.clone());
-        registry.register("http_errors", "Error responses by error code", self.refusals.family.clone());
-        registry.register("http_tls_handshake_failures", "Failed TLS handshakes", self.handshake_failures.clone());
+        registry.register(
+            "http_write_seconds",
+            "Like http_read_seconds, for all other methods",
+            self.writes.clone(),
+        );
+        registry.register(
+            "http_unavailable_seconds",
+            "Time to refuse requests with status 503",
+            self.unavailable.clone(),
+        );
+        registry.register(
+            "http_responses",
+            "Responses by status class",
+            self.responses.family.clone(),
+        );
+        registry.register(
+            "http_errors",
+            "Error responses by error code",
+            self.refusals.family.clone(),
+        );
+        registry.register(
+            "http_tls_handshake_failures",
+            "Failed TLS handshakes",
+            self.handshake_failures.clone(),
+        );
         registry.register_collector(Box::new(Node(node_metrics)));
         let mut text = String::new();
         encode(&mut text, &registry)?;
@@ -125,16 +147,30 @@ impl Collector for Node {
         for Metric { name, help, values } in &self.0 {
             match values {
                 Values::Counter(samples) => {
-                    each(encoder.encode_descriptor(name, help, None, MetricType::Counter)?, samples, ConstCounter::new)?;
+                    each(
+                        encoder.encode_descriptor(name, help, None, MetricType::Counter)?,
+                        samples,
+                        ConstCounter::new,
+                    )?;
                 }
                 Values::FloatCounter(value) => {
-                    ConstCounter::new(*value).encode(encoder.encode_descriptor(name, help, None, MetricType::Counter)?)?;
+                    ConstCounter::new(*value).encode(encoder.encode_descriptor(
+                        name,
+                        help,
+                        None,
+                        MetricType::Counter,
+                    )?)?;
                 }
                 Values::Gauge(samples) => {
-                    each(encoder.encode_descriptor(name, help, None, MetricType::Gauge)?, samples, ConstGauge::new)?;
+                    each(
+                        encoder.encode_descriptor(name, help, None, MetricType::Gauge)?,
+                        samples,
+                        ConstGauge::new,
+                    )?;
                 }
                 Values::Histogram { steps, sum_s } => {
-                    let mut encoder = encoder.encode_descriptor(name, help, None, MetricType::Histogram)?;
+                    let mut encoder =
+                        encoder.encode_descriptor(name, help, None, MetricType::Histogram)?;
                     let mut steps = steps.clone();
                     steps.push((f64::INFINITY, 0));
                     let count = steps.iter().map(|step| step.1).sum();
@@ -146,7 +182,11 @@ impl Collector for Node {
     }
 }
 
-fn each<T: Copy, M: EncodeMetric>(mut family: MetricEncoder<'_>, samples: &[Sample<T>], metric: impl Fn(T) -> M) -> Result<(), fmt::Error> {
+fn each<T: Copy, M: EncodeMetric>(
+    mut family: MetricEncoder<'_>,
+    samples: &[Sample<T>],
+    metric: impl Fn(T) -> M,
+) -> Result<(), fmt::Error> {
     if let [Sample { labels, value }] = samples
         && labels.is_empty()
     {
@@ -168,11 +208,18 @@ mod tests {
         metrics.count_response(true, 200, Duration::from_millis(3));
         metrics.count_response(false, 409, Duration::from_millis(30));
         metrics.count_problem(Code::SeatUnavailable);
-        let lag = |node: &str, value| Sample { labels: vec![("group", "1".to_owned()), ("node", node.to_owned())], value };
+        let lag = |node: &str, value| Sample {
+            labels: vec![("group", "1".to_owned()), ("node", node.to_owned())],
+            value,
+        };
         let text = metrics
             .text(vec![
                 Metric::counter("log_fsyncs", "Syncs", 7),
-                Metric::gauges("group_follower_lag_entries", "Lag", vec![lag("2", 5.0), lag("3", 0.0)]),
+                Metric::gauges(
+                    "group_follower_lag_entries",
+                    "Lag",
+                    vec![lag("2", 5.0), lag("3", 0.0)],
+                ),
                 Metric {
                     name: "log_fsync_seconds",
                     help: "S",

@@ -1,5 +1,5 @@
-//! The OpenAPI 3.1 document of this build. It is generated from the routes, the types that their handlers take and return, and the table
-//! of problems.
+//! The OpenAPI 3.1 document of this build. It is generated from the routes, the types that their
+//! handlers take and return, and the table of problems.
 
 mod parameters;
 mod problems;
@@ -15,12 +15,18 @@ use crate::endpoint::{Access, BodyKind, Key, Route, Verb};
 use crate::http::error::Code;
 use crate::route::routes;
 
-const ABOUT: &str = "Events, seats, holds, orders and tickets of a boxoffice cluster. Send requests to any node.\n\n\
-    * Most writes take an `Idempotency-Key`. A retry with the same key never executes twice.\n\
-    * Errors are `application/problem+json` (RFC 9457). Programs should check `code`. `type` is the URL of a help page.\n\
-    * Responses carry `Boxoffice-Revision`. Send it as `Boxoffice-Min-Revision` to read your own writes from any node.\n\
-    * Amounts are in minor units, and times are RFC 3339. Responses may get new fields. Requests with unknown fields are refused.\n\
-    * If a path does not support a method, the response is 405, and `Allow` lists the supported methods.";
+const ABOUT: &str = "Events, seats, holds, orders and tickets of a boxoffice cluster. Send \
+                     requests to any node.\n\n\
+                     * Most writes take an `Idempotency-Key`. A retry with the same key never \
+                     executes twice.\n\
+                     * Errors are `application/problem+json` (RFC 9457). Programs should check \
+                     `code`. `type` is the URL of a help page.\n\
+                     * Responses carry `Boxoffice-Revision`. Send it as `Boxoffice-Min-Revision` \
+                     to read your own writes from any node.\n\
+                     * Amounts are in minor units, and times are RFC 3339. Responses may get new \
+                     fields. Requests with unknown fields are refused.\n\
+                     * If a path does not support a method, the response is 405, and `Allow` lists \
+                     the supported methods.";
 
 /// The document as JSON in one line.
 pub fn text() -> &'static str {
@@ -40,11 +46,15 @@ pub fn document() -> Value {
         "openapi": "3.1.0",
         "jsonSchemaDialect": "https://json-schema.org/draft/2020-12/schema",
         "info": {
-            "title": "boxoffice", "version": env!("CARGO_PKG_VERSION"), "description": ABOUT,
+            "title": "boxoffice",
+            "version": env!("CARGO_PKG_VERSION"),
+            "description": ABOUT,
             "license": {"name": "Apache-2.0", "identifier": "Apache-2.0"},
         },
         "servers": [{"url": "/", "description": "The node that served this document."}],
-        "tags": routes().tags.iter().map(|(name, text)| json!({"name": name, "description": text})).collect::<Vec<_>>(),
+        "tags": routes().tags.iter().map(
+            |(name, text)| json!({"name": name, "description": text}),
+        ).collect::<Vec<_>>(),
         "paths": paths,
         "components": {
             "schemas": schemas.finish(),
@@ -62,20 +72,28 @@ fn describe(schemas: &mut Schemas, shared: &mut BTreeMap<String, Value>, route: 
     for response in &operation.responses {
         responses.insert(response.status.to_string(), responses::success(schemas, response));
     }
-    let codes: BTreeSet<Code> = common_problems(route).into_iter().chain(operation.problems.iter().copied()).collect();
+
+    let codes: BTreeSet<Code> =
+        common_problems(route).into_iter().chain(operation.problems.iter().copied()).collect();
     for (status, response) in problems::responses(schemas, shared, &codes) {
         responses.insert(status.to_string(), response);
     }
+
     let mut described = json!({
-        "operationId": operation.id, "tags": [operation.tag], "summary": operation.summary,
-        "parameters": parameters::of(route), "responses": responses, "security": security(route),
+        "operationId": operation.id,
+        "tags": [operation.tag],
+        "summary": operation.summary,
+        "parameters": parameters::of(route),
+        "responses": responses,
+        "security": security(route),
     });
     if !operation.description.is_empty() {
         described["description"] = operation.description.into();
     }
     if let Some((required, content)) = request_body(schemas, route) {
         let description = format!("At most {} bytes.", route.body_max);
-        described["requestBody"] = json!({"required": required, "description": description, "content": content});
+        described["requestBody"] =
+            json!({"required": required, "description": description, "content": content});
     }
     described
 }
@@ -85,7 +103,8 @@ fn request_body(schemas: &mut Schemas, route: &Route) -> Option<(bool, Value)> {
     Some(match route.body_kind {
         BodyKind::Json | BodyKind::JsonOrCsv => {
             let schema = (route.operation.body.as_ref()?.schema)(schemas);
-            let mut content = json!({"application/json": {"schema": schema, "example": route.operation.example}});
+            let mut content =
+                json!({"application/json": {"schema": schema, "example": route.operation.example}});
             if route.body_kind == BodyKind::JsonOrCsv {
                 content["text/csv"] = json!({});
             }
@@ -99,8 +118,17 @@ fn request_body(schemas: &mut Schemas, route: &Route) -> Option<(bool, Value)> {
 /// The problems that follow from a route's method, access and path.
 fn common_problems(route: &Route) -> Vec<Code> {
     use Code::*;
-    let mut codes =
-        vec![MalformedRequest, Unauthenticated, UriTooLong, ValidationFailed, RateLimited, Internal, NoQuorum, Overloaded, OutcomeUnknown];
+    let mut codes = vec![
+        MalformedRequest,
+        Unauthenticated,
+        UriTooLong,
+        ValidationFailed,
+        RateLimited,
+        Internal,
+        NoQuorum,
+        Overloaded,
+        OutcomeUnknown,
+    ];
     if matches!(route.access, Access::Role(_)) {
         codes.push(Forbidden);
     }
@@ -113,7 +141,10 @@ fn common_problems(route: &Route) -> Vec<Code> {
     if route.path.contains('{') {
         codes.push(NotFound);
     }
-    if ["/event/{id}", "/order/{id}", "/user", "/scan", "/check/payment/ledger"].iter().any(|about| route.path.starts_with(about)) {
+    if ["/event/{id}", "/order/{id}", "/user", "/scan", "/check/payment/ledger"]
+        .iter()
+        .any(|about| route.path.starts_with(about))
+    {
         codes.extend([EventArchived, ArchiveUnavailable]);
     }
     if route.has_freshness() {
@@ -143,21 +174,34 @@ fn security(route: &Route) -> Value {
 fn security_schemes() -> Value {
     json!({
         "bearer": {
-            "type": "http", "scheme": "bearer", "bearerFormat": "JWT",
-            "description": "An access token from POST /session. Each operation lists the minimum role: guest (from POST /user/guest), \
-                            customer, gate, seller, coordinator, operator or admin. Each role includes the rights of the ones before it.",
+            "type": "http",
+            "scheme": "bearer",
+            "bearerFormat": "JWT",
+            "description": "An access token from POST /session. Each operation lists the minimum \
+                            role: guest (from POST /user/guest), customer, gate, seller, \
+                            coordinator, operator or admin. Each role includes the rights of the \
+                            ones before it.",
         },
         "key": {
-            "type": "http", "scheme": "bearer", "bearerFormat": "boxoffice API key",
-            "description": "An API key from POST /key. Each operation lists the minimum role of the key's owner, and the scope of the key.",
+            "type": "http",
+            "scheme": "bearer",
+            "bearerFormat": "boxoffice API key",
+            "description": "An API key from POST /key. Each operation lists the minimum role of \
+                            the key's owner, and the scope of the key.",
         },
         "session": {
-            "type": "apiKey", "in": "cookie", "name": crate::endpoint::authenticate::SESSION_COOKIE,
-            "description": "The access token of the web page. Changes are accepted only from the site's own pages.",
+            "type": "apiKey",
+            "in": "cookie",
+            "name": crate::endpoint::authenticate::SESSION_COOKIE,
+            "description": "The access token of the web page. Changes are accepted only from the \
+                            site's own pages.",
         },
         "refresh": {
-            "type": "apiKey", "in": "cookie", "name": crate::endpoint::authenticate::REFRESH_COOKIE,
-            "description": "The refresh token of the web page. It works once, is sent only to /session, and is not readable by scripts.",
+            "type": "apiKey",
+            "in": "cookie",
+            "name": crate::endpoint::authenticate::REFRESH_COOKIE,
+            "description": "The refresh token of the web page. It works once, is sent only to \
+                            /session, and is not readable by scripts.",
         },
     })
 }

@@ -1,4 +1,5 @@
-//! What browsers load most: the web application, posters, and the cached pages of events and queues.
+//! What browsers load most: the web application, posters, and the cached pages of events and
+//! queues.
 
 pub(crate) mod assets;
 pub(crate) mod calendar;

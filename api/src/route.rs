@@ -1,5 +1,5 @@
-//! The resources of the API, one in each file: its routes with their descriptions, then its handlers, then its JSON types.
-//! `booking/promos.rs` is a typical one.
+//! The resources of the API, one in each file: its routes with their descriptions, then its
+//! handlers, then its JSON types. `booking/promos.rs` is a typical one.
 
 mod accounts;
 pub mod archive;
@@ -20,7 +20,8 @@ use crate::endpoint::Routes;
 
 /// All routes, in the sections of the OpenAPI document.
 pub fn routes() -> &'static Routes {
-    // Not a `LazyLock`: rustc generates all code that a static refers to, so it would compile every handler again for the unit tests.
+    // Not a `LazyLock`: rustc generates all code that a static refers to, so it would compile every
+    // handler again for the unit tests.
     static ROUTES: OnceLock<Routes> = OnceLock::new();
     ROUTES.get_or_init(collect)
 }
@@ -42,11 +43,21 @@ fn collect() -> Routes {
             booking::watch_stream::routes,
         ],
     );
-    routes.tag("Search", "Full-text search, suggestions, and imports of events.", &[catalog::search::routes, catalog::import::routes]);
+    routes.tag(
+        "Search",
+        "Full-text search, suggestions, and imports of events.",
+        &[catalog::search::routes, catalog::import::routes],
+    );
     routes.tag(
         "Booking",
         "Holds, payments, orders and refunds.",
-        &[booking::hold::routes, booking::reservations::routes, payments::pay::routes, payments::orders::routes, payments::refund::routes],
+        &[
+            booking::hold::routes,
+            booking::reservations::routes,
+            payments::pay::routes,
+            payments::orders::routes,
+            payments::refund::routes,
+        ],
     );
     routes.tag(
         "Sales records",
@@ -55,7 +66,8 @@ fn collect() -> Routes {
     );
     routes.tag(
         "Queues",
-        "Waiting rooms of events with more interest than seats, the draw of the order, and waiting lists of sold-out events.",
+        "Waiting rooms of events with more interest than seats, the draw of the order, and waiting \
+         lists of sold-out events.",
         &[
             queue::routes,
             queue::pass::routes,
@@ -95,7 +107,8 @@ fn collect() -> Routes {
     routes.tag("Images", "Images and posters of events.", &[media::routes]);
     routes.tag(
         "Accounts",
-        "Accounts with their password, e-mail address, role and personal data, the staff, and API keys.",
+        "Accounts with their password, e-mail address, role and personal data, the staff, \
+         and API keys.",
         &[
             accounts::users::routes,
             accounts::personal_data::routes,
@@ -104,16 +117,37 @@ fn collect() -> Routes {
             accounts::keys::routes,
         ],
     );
-    routes.tag("Guests", "Purchases with an e-mail address and without a password.", &[accounts::guests::routes]);
+    routes.tag(
+        "Guests",
+        "Purchases with an e-mail address and without a password.",
+        &[accounts::guests::routes],
+    );
     routes.tag("Sessions", "Log-in, refresh and log-out.", &[accounts::sessions::routes]);
-    routes.tag("Changes", "The change feed, and webhooks.", &[changes::feed::routes, changes::webhooks::routes]);
-    routes.tag("Cluster", "Nodes of the cluster, and leadership of its groups.", &[cluster::members::routes]);
+    routes.tag(
+        "Changes",
+        "The change feed, and webhooks.",
+        &[changes::feed::routes, changes::webhooks::routes],
+    );
+    routes.tag(
+        "Cluster",
+        "Nodes of the cluster, and leadership of its groups.",
+        &[cluster::members::routes],
+    );
     routes.tag("Backups", "Full backups, and their status.", &[backup::routes]);
-    routes.tag("Archive", "Past events, which are kept in files instead of memory.", &[archive::routes]);
+    routes.tag(
+        "Archive",
+        "Past events, which are kept in files instead of memory.",
+        &[archive::routes],
+    );
     routes.tag(
         "Nodes",
         "Health, metrics and diagnostics of a node, the audit trail, and web pages.",
-        &[cluster::status::routes, cluster::inspection::routes, accounts::admin::routes, site::routes],
+        &[
+            cluster::status::routes,
+            cluster::inspection::routes,
+            accounts::admin::routes,
+            site::routes,
+        ],
     );
     routes
 }

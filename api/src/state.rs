@@ -66,8 +66,9 @@ pub struct AppState {
 }
 
 impl AppState {
-    /// The grant of an access token. `None` if the token is not valid. Unless it is a valid token of a session, the result depends on the
-    /// last rotation, so the signing keys are read again from the backend.
+    /// The grant of an access token. `None` if the token is not valid. Unless it is a valid token
+    /// of a session, the result depends on the last rotation, so the signing keys are read again
+    /// from the backend.
     pub fn grant_of(&self, token: &str) -> Option<Grant> {
         let now = self.config.now_us();
         match self.tokens.check(token, now) {
@@ -91,7 +92,8 @@ impl AppState {
     }
 }
 
-/// Assigns request ids: the client's own id if it is usable, otherwise a prefix for this process and a counter.
+/// Assigns request ids: the client's own id if it is usable, otherwise a prefix for this process
+/// and a counter.
 pub struct RequestIds {
     prefix: String,
     next: AtomicU64,
@@ -108,12 +110,16 @@ impl RequestIds {
     pub fn take(&self, headers: &HeaderMap) -> HeaderValue {
         let usable = |value: &&HeaderValue| {
             (1..=REQUEST_ID_BYTES_MAX).contains(&value.len())
-                && value.as_bytes().iter().all(|byte| byte.is_ascii_alphanumeric() || b"-_.".contains(byte))
+                && value
+                    .as_bytes()
+                    .iter()
+                    .all(|byte| byte.is_ascii_alphanumeric() || b"-_.".contains(byte))
         };
         if let Some(given) = headers.get(REQUEST_ID).filter(usable) {
             return given.clone();
         }
         let number = self.next.fetch_add(1, Ordering::Relaxed);
-        short_value(format_args!("{}-{number:x}", self.prefix)).unwrap_or(HeaderValue::from_static("none"))
+        short_value(format_args!("{}-{number:x}", self.prefix))
+            .unwrap_or(HeaderValue::from_static("none"))
     }
 }

@@ -5,8 +5,8 @@ use std::fmt::{self, Display};
 use std::str::FromStr;
 
 use boxoffice_ledger::ids::{
-    AttemptId, BackupId, EventId, HoldId, KeyId, MediaHash, OrderId, PerformerId, PersonId, PlanHash, RefundId, SessionId, TicketId,
-    UserId, VenueId, WebhookId,
+    AttemptId, BackupId, EventId, HoldId, KeyId, MediaHash, OrderId, PerformerId, PersonId,
+    PlanHash, RefundId, SessionId, TicketId, UserId, VenueId, WebhookId,
 };
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::merkle::Hash;
@@ -59,7 +59,8 @@ impl<T: TextForm> JsonSchema for Text<T> {
     }
 }
 
-/// A variant of an enum, by its name. A field that holds the name as a text gets the same schema from `#[schemars(with = "Named<T>")]`.
+/// A variant of an enum, by its name. A field that holds the name as a text gets the same schema
+/// from `#[schemars(with = "Named<T>")]`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Named<T>(pub T);
 
@@ -121,7 +122,8 @@ impl Serialize for Rfc3339 {
 impl<'de> Deserialize<'de> for Rfc3339 {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let text = String::deserialize(deserializer)?;
-        Self::parse(&text).ok_or_else(|| D::Error::custom(format!("{text} is not an RFC 3339 time")))
+        Self::parse(&text)
+            .ok_or_else(|| D::Error::custom(format!("{text} is not an RFC 3339 time")))
     }
 }
 
@@ -176,7 +178,11 @@ impl Display for CurrencyCode {
 }
 
 pub fn money(amount: u64, currency: Currency) -> MoneyOut {
-    MoneyOut { amount: amount.try_into().unwrap_or(i64::MAX), currency: Text(CurrencyCode(currency)), decimals: decimals(currency) }
+    MoneyOut {
+        amount: amount.try_into().unwrap_or(i64::MAX),
+        currency: Text(CurrencyCode(currency)),
+        decimals: decimals(currency),
+    }
 }
 
 pub fn decimals(currency: Currency) -> u32 {
@@ -187,11 +193,16 @@ pub fn decimals(currency: Currency) -> u32 {
 pub(crate) mod as_text {
     use super::*;
 
-    pub fn serialize<T: Display, S: Serializer>(value: &T, serializer: S) -> Result<S::Ok, S::Error> {
+    pub fn serialize<T: Display, S: Serializer>(
+        value: &T,
+        serializer: S,
+    ) -> Result<S::Ok, S::Error> {
         serializer.collect_str(value)
     }
 
-    pub fn deserialize<'de, T: FromStr<Err: Display>, D: Deserializer<'de>>(deserializer: D) -> Result<T, D::Error> {
+    pub fn deserialize<'de, T: FromStr<Err: Display>, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<T, D::Error> {
         String::deserialize(deserializer)?.parse().map_err(D::Error::custom)
     }
 }
@@ -222,7 +233,8 @@ pub(crate) mod as_position {
     }
 }
 
-/// Adds the member `object` to the schema of a struct with `#[serde(tag = "object")]`, which schemars ignores.
+/// Adds the member `object` to the schema of a struct with `#[serde(tag = "object")]`, which
+/// schemars ignores.
 pub fn object(name: &'static str) -> impl FnMut(&mut Schema) {
     move |schema| {
         let schema = schema.ensure_object();
@@ -248,7 +260,21 @@ macro_rules! id_forms {
     )+};
 }
 
-id_forms!(AttemptId, BackupId, EventId, HoldId, KeyId, OrderId, PerformerId, RefundId, SessionId, TicketId, UserId, VenueId, WebhookId);
+id_forms!(
+    AttemptId,
+    BackupId,
+    EventId,
+    HoldId,
+    KeyId,
+    OrderId,
+    PerformerId,
+    RefundId,
+    SessionId,
+    TicketId,
+    UserId,
+    VenueId,
+    WebhookId
+);
 
 impl TextForm for MediaHash {
     fn pattern() -> String {
@@ -303,7 +329,13 @@ mod tests {
 
     #[test]
     fn names_are_unique() {
-        for names in [Role::VARIANTS, Scope::VARIANTS, HoldState::VARIANTS, AuditAction::VARIANTS, ScanReason::VARIANTS] {
+        for names in [
+            Role::VARIANTS,
+            Scope::VARIANTS,
+            HoldState::VARIANTS,
+            AuditAction::VARIANTS,
+            ScanReason::VARIANTS,
+        ] {
             let mut seen = names.to_vec();
             seen.sort_unstable();
             seen.dedup();

@@ -1,7 +1,8 @@
-//! Compares a node with a bare handler on the same HTTP stack that sends the same bytes. The same generator measures both in turns, with
-//! the same number of open connections, each in a closed loop. The medians of the rounds are compared, so that other load on the machine
-//! affects both alike. The bare handler runs in this process, with as many threads as the node has for HTTP. The generator's address must
-//! be in `limits.exempt`.
+//! Compares a node with a bare handler on the same HTTP stack that sends the same bytes. The same
+//! generator measures both in turns, with the same number of open connections, each in a closed
+//! loop. The medians of the rounds are compared, so that other load on the machine affects both
+//! alike. The bare handler runs in this process, with as many threads as the node has for HTTP. The
+//! generator's address must be in `limits.exempt`.
 
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -31,7 +32,8 @@ const BARE: &str = "bare-handler";
 /// Arguments of a comparison.
 #[derive(Args, Debug)]
 pub struct CompareArgs {
-    /// A node's configuration, for the cluster's name, secret and addresses, and its number of HTTP threads.
+    /// A node's configuration, for the cluster's name, secret and addresses, and its number of HTTP
+    /// threads.
     #[arg(long, env = "BOXOFFICE_CONFIG")]
     config: PathBuf,
     /// The node to measure, instead of the configuration's first member.
@@ -44,7 +46,11 @@ pub struct CompareArgs {
     #[arg(long, default_value_t = 5, value_parser = clap::value_parser!(u32).range(1..=1000))]
     rounds: u32,
     /// Duration of each measurement in a round, in milliseconds.
-    #[arg(long, default_value_t = 2_000, value_parser = clap::value_parser!(u64).range(10..=600_000))]
+    #[arg(
+        long,
+        default_value_t = 2_000,
+        value_parser = clap::value_parser!(u64).range(10..=600_000)
+    )]
     duration_ms: u64,
     /// How to print the result.
     #[arg(short, long, value_enum, default_value_t = Output::Table)]
@@ -92,13 +98,18 @@ impl Bench {
         boxoffice_node::process::files::raise_limit();
         let endpoints: Vec<String> = args.endpoint.iter().cloned().collect();
         let cluster = Cluster::open(&args.config, &endpoints)?;
-        let threads = cluster.config.threads.for_cores(boxoffice_node::process::scheduling::cores()).http;
+        let threads =
+            cluster.config.threads.for_cores(boxoffice_node::process::scheduling::cores()).http;
         let node = cluster.endpoints.first().context("the configuration has no member")?.clone();
         Ok(Self {
             operator: cluster.client(Role::Operator)?,
             clients: args.clients,
             generator: Builder::new_current_thread().enable_all().build()?,
-            bare_runtime: Builder::new_multi_thread().worker_threads(threads).thread_name(BARE).enable_all().build()?,
+            bare_runtime: Builder::new_multi_thread()
+                .worker_threads(threads)
+                .thread_name(BARE)
+                .enable_all()
+                .build()?,
             length: Duration::from_millis(args.duration_ms),
             rounds: args.rounds,
             output: args.output,
@@ -118,27 +129,36 @@ impl Bench {
     }
 
     fn measure(&self, name: &'static str, path: &str) -> anyhow::Result<Compared> {
-        let [request, bare_request] = [path, "/"].map(|path| format!("GET {path} HTTP/1.1\r\nHost: {}\r\n\r\n", self.node));
+        let [request, bare_request] =
+            [path, "/"].map(|path| format!("GET {path} HTTP/1.1\r\nHost: {}\r\n\r\n", self.node));
         let response = self.generator.block_on(fetch(&self.node, &request))?;
         let bytes = response.body.len();
         let listener = self.generator.block_on(TcpListener::bind("127.0.0.1:0"))?.into_std()?;
         let address = listener.local_addr()?.to_string();
-        let serving = self.bare_runtime.spawn(async move { bare_handler::serve(TcpListener::from_std(listener)?, response).await });
+        let serving = self.bare_runtime.spawn(async move {
+            bare_handler::serve(TcpListener::from_std(listener)?, response).await
+        });
         let mut node = Side::default();
         let mut bare = Side::default();
         let operator = std::slice::from_ref(&self.operator);
         for round in 0..self.rounds {
             for is_node in [round % 2 == 0, round % 2 != 0] {
                 if is_node {
-                    let mut callers = self.generator.block_on(connect(&self.node, &request, self.clients))?;
+                    let mut callers =
+                        self.generator.block_on(connect(&self.node, &request, self.clients))?;
                     let before = self.generator.block_on(Cost::read(operator))?;
                     let count = self.generator.block_on(node.measure(&mut callers, self.length))?;
-                    node.cpu_us.push(self.generator.block_on(Cost::read(operator))?.since(before).cpu_us as f64 / count);
+                    node.cpu_us.push(
+                        self.generator.block_on(Cost::read(operator))?.since(before).cpu_us as f64
+                            / count,
+                    );
                 } else {
-                    let mut callers = self.generator.block_on(connect(&address, &bare_request, self.clients))?;
+                    let mut callers =
+                        self.generator.block_on(connect(&address, &bare_request, self.clients))?;
                     let before = cpu_us_of_threads(BARE)?;
                     let count = self.generator.block_on(bare.measure(&mut callers, self.length))?;
-                    bare.cpu_us.push(cpu_us_of_threads(BARE)?.saturating_sub(before) as f64 / count);
+                    bare.cpu_us
+                        .push(cpu_us_of_threads(BARE)?.saturating_sub(before) as f64 / count);
                 }
             }
         }
@@ -147,19 +167,26 @@ impl Bench {
     }
 }
 
-/// Opens the connections, and sends the request once on each. Otherwise the slower handler would divide the cost of the connections by
-/// fewer requests.
+/// Opens the connections, and sends the request once on each. Otherwise the slower handler would
+/// divide the cost of the connections by fewer requests.
 async fn connect(address: &str, request: &str, count: u64) -> anyhow::Result<Vec<Caller>> {
-    let mut callers = (0..count).map(|_| Caller { connection: Connection::new(address.to_owned()), request: request.into() }).collect();
+    let mut callers = (0..count)
+        .map(|_| Caller {
+            connection: Connection::new(address.to_owned()),
+            request: request.into(),
+        })
+        .collect();
     repeat_all(&mut callers, Instant::now()).await?;
     Ok(callers)
 }
 
-/// Lets all callers repeat their requests, each in a task of its own. Returns the latencies in microseconds.
+/// Lets all callers repeat their requests, each in a task of its own. Returns the latencies in
+/// microseconds.
 async fn repeat_all(callers: &mut Vec<Caller>, until: Instant) -> anyhow::Result<Histogram<u64>> {
     let local = LocalSet::new();
     let mut all = Histogram::new(3)?;
-    let tasks: Vec<_> = callers.drain(..).map(|caller| local.spawn_local(caller.repeat(until))).collect();
+    let tasks: Vec<_> =
+        callers.drain(..).map(|caller| local.spawn_local(caller.repeat(until))).collect();
     let finish = async {
         for task in tasks {
             let (caller, times) = task.await.context("a client panicked")??;
@@ -209,7 +236,11 @@ pub fn median(mut values: Vec<f64>) -> f64 {
 
 impl Side {
     /// Measures the handler for this long. Returns the number of responses.
-    async fn measure(&mut self, callers: &mut Vec<Caller>, length: Duration) -> anyhow::Result<f64> {
+    async fn measure(
+        &mut self,
+        callers: &mut Vec<Caller>,
+        length: Duration,
+    ) -> anyhow::Result<f64> {
         let begun = Instant::now();
         let times = repeat_all(callers, begun + length).await?;
         let count = times.len() as f64;
@@ -247,15 +278,29 @@ impl Compared {
     }
 
     fn cpu_ratio(&self) -> f64 {
-        median(self.node.cpu_us.iter().zip(&self.bare.cpu_us).map(|(node, bare)| node / bare).collect())
+        median(
+            self.node
+                .cpu_us
+                .iter()
+                .zip(&self.bare.cpu_us)
+                .map(|(node, bare)| node / bare)
+                .collect(),
+        )
     }
 
     fn table(&self) -> String {
         let line = |side: &Side| {
-            format!("{:.0}/s, p50 {:.2} ms, p99 {:.2} ms, {:.1} us of CPU each", side.rate(), side.at(0.5), side.at(0.99), side.cpu_us())
+            format!(
+                "{:.0}/s, p50 {:.2} ms, p99 {:.2} ms, {:.1} us of CPU each",
+                side.rate(),
+                side.at(0.5),
+                side.at(0.99),
+                side.cpu_us()
+            )
         };
         format!(
-            "{} of {} bytes: rate {:.2}, CPU {:.2} times that of a bare handler\n  node  {}\n  bare  {}",
+            "{} of {} bytes: rate {:.2}, CPU {:.2} times that of a bare handler\n  node  \
+             {}\n  bare  {}",
             self.name,
             self.bytes,
             self.ratio(),
@@ -271,13 +316,25 @@ impl Compared {
             let p99_ms = side.at(0.99);
             let cpu_us = side.cpu_us();
             json!({
-                "per_second": side.rate(), "rounds": side.rates, "p50_ms": p50_ms, "p99_ms": p99_ms, "done": side.count(), "cpu_us": cpu_us,
+                "per_second": side.rate(),
+                "rounds": side.rates,
+                "p50_ms": p50_ms,
+                "p99_ms": p99_ms,
+                "done": side.count(),
+                "cpu_us": cpu_us,
             })
         };
         let node = side(&self.node);
         let bare = side(&self.bare);
         let ratio = self.ratio();
         let cpu_ratio = self.cpu_ratio();
-        json!({"page": self.name, "bytes": self.bytes, "ratio": ratio, "cpu_ratio": cpu_ratio, "node": node, "bare": bare})
+        json!({
+            "page": self.name,
+            "bytes": self.bytes,
+            "ratio": ratio,
+            "cpu_ratio": cpu_ratio,
+            "node": node,
+            "bare": bare,
+        })
     }
 }

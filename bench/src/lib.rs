@@ -1,13 +1,15 @@
-//! `boxoffice-bench book`: sells all seats of an event on a running cluster. Reports speed and cost, and checks the result. The method:
+//! `boxoffice-bench book`: sells all seats of an event on a running cluster. Reports speed and
+//! cost, and checks the result. The method:
 //!
-//! - The event is free, so a sale is two durable commits: hold and pay (`purchase` pays as the shop does).
-//!   A share of the attempts asks for seats that are sold and must be refused.
-//! - The tokens of buyers are signed with the cluster's secret, so hashing passwords is not measured. Rate limits stay on: the generator's
-//!   address must be in `limits.exempt`, and `user_per_minute` must allow the load.
-//! - Closed loop: each client starts its next attempt when the last one is complete. Open loop: attempts start on schedule, and latency
-//!   counts from the scheduled time.
-//! - CPU time, fdatasync calls and log bytes come from the nodes' counters before the run, and after all tickets are delivered. The
-//!   generator's CPU time is reported separately.
+//! - The event is free, so a sale is two durable commits: hold and pay (`purchase` pays as the shop
+//!   does). A share of the attempts asks for seats that are sold and must be refused.
+//! - The tokens of buyers are signed with the cluster's secret, so hashing passwords is not
+//!   measured. Rate limits stay on: the generator's address must be in `limits.exempt`, and
+//!   `user_per_minute` must allow the load.
+//! - Closed loop: each client starts its next attempt when the last one is complete. Open loop:
+//!   attempts start on schedule, and latency counts from the scheduled time.
+//! - CPU time, fdatasync calls and log bytes come from the nodes' counters before the run, and
+//!   after all tickets are delivered. The generator's CPU time is reported separately.
 //! - At the end, the seat map of every node is compared with the acknowledged sales.
 
 pub mod booking;
@@ -57,11 +59,15 @@ struct Cli {
 
 #[derive(Subcommand, Debug)]
 enum Benchmark {
-    /// Start a cluster, and let guests buy as in the shop: from the event's page to the e-mail with their tickets.
-    #[command(after_help = "Example:\n  boxoffice-bench purchase --orders 1500 --rate 50 --stripe-limits")]
+    /// Start a cluster, and let guests buy as in the shop: from the event's page to the e-mail with
+    /// their tickets.
+    #[command(
+        after_help = "Example:\n  boxoffice-bench purchase --orders 1500 --rate 50 --stripe-limits"
+    )]
     Purchase(purchase::PurchaseArgs),
     /// Sell every seat of an event, one seat for each booking.
-    #[command(after_help = "Example:\n  boxoffice-bench book --config node.toml --seats 50000 --clients 64,256")]
+    #[command(after_help = "Example:\n  boxoffice-bench book --config node.toml --seats 50000 \
+                            --clients 64,256")]
     Book(BookArgs),
     /// Send twice as many buyers as the cluster can serve.
     #[command(after_help = "Example:\n  boxoffice-bench overload --config node.toml")]
@@ -78,8 +84,9 @@ enum Benchmark {
     /// Mix reads and bookings, 100 to 1 by default.
     #[command(after_help = "Example:\n  boxoffice-bench mix --config node.toml")]
     Mix(mix::MixArgs),
-    /// Start clusters of several sizes on this machine, book the same orders on each, and count the work of each node. Exits with 1 if the
-    /// busiest of six nodes applies more than 0.65 of the booking entries, with 2 if the run is invalid.
+    /// Start clusters of several sizes on this machine, book the same orders on each, and count the
+    /// work of each node. Exits with 1 if the busiest of six nodes applies more than 0.65 of the
+    /// booking entries, with 2 if the run is invalid.
     #[command(after_help = "Example:\n  boxoffice-bench scale --nodes 3,6,12 --orders 2400")]
     Scale(scale::ScaleArgs),
     /// Simulate an on-sale with millions of people, and check its result.
@@ -107,7 +114,13 @@ struct BookArgs {
     #[arg(long, value_delimiter = ',', env = "BOXOFFICE_ENDPOINT")]
     endpoint: Vec<String>,
     /// Number of seats. Each run sells its own event.
-    #[arg(long, default_value_t = 50_000, value_parser = clap::value_parser!(u32).range(1..=i64::from(crate::seating_plan::SEATS_MAX)))]
+    #[arg(
+        long,
+        default_value_t = 50_000,
+        value_parser = clap::value_parser!(u32).range(
+            1..=i64::from(crate::seating_plan::SEATS_MAX),
+        )
+    )]
     seats: u32,
     /// Concurrent clients, one run for each number.
     #[arg(long, value_delimiter = ',', default_values_t = [64, 256])]
@@ -132,13 +145,17 @@ struct BookArgs {
     output: Output,
 }
 
-/// Runs the benchmark that the arguments name. The exit code is 8 when the cluster's state differs from the acknowledged results.
+/// Runs the benchmark that the arguments name. The exit code is 8 when the cluster's state differs
+/// from the acknowledged results.
 pub fn main() -> ExitCode {
     boxoffice_node::process::permissions::create_privately();
     exit::on_failed_output();
     let cli = Cli::parse();
     if cfg!(debug_assertions) {
-        eprintln!("warning: this build is not optimised and is many times slower; to measure, use `{BUILD_COMMAND}`");
+        eprintln!(
+            "warning: this build is not optimised and is many times slower; to measure, use \
+             `{BUILD_COMMAND}`"
+        );
     }
     exit::report(run(&cli.what), false)
 }
@@ -177,7 +194,12 @@ fn book(args: &BookArgs) -> anyhow::Result<ExitCode> {
     Ok(exit_code(clean))
 }
 
-fn run_once(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &BookArgs, clients: usize) -> anyhow::Result<Run> {
+fn run_once(
+    cluster: &Cluster,
+    runtime: &tokio::runtime::Runtime,
+    args: &BookArgs,
+    clients: usize,
+) -> anyhow::Result<Run> {
     let run = new_id::entropy() as u64;
     let coordinator = cluster.client(Role::Coordinator)?;
     let nodes = cluster.clients(Role::Operator)?;
@@ -187,7 +209,9 @@ fn run_once(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &BookArg
         endpoints: cluster.endpoints.clone(),
         event: event.clone(),
         seats: args.seats,
-        buyers: Arc::new((0..clients).map(|_| cluster.buyer(Role::Customer)).collect::<anyhow::Result<_>>()?),
+        buyers: Arc::new(
+            (0..clients).map(|_| cluster.buyer(Role::Customer)).collect::<anyhow::Result<_>>()?,
+        ),
         payment_method: "pm_test_ok".into(),
         refused_percent: args.refused_percent,
         arrivals: rate.map_or(Arrivals::Closed, Arrivals::Open),
@@ -202,6 +226,7 @@ fn run_once(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &BookArg
     runtime.block_on(booking::report::wait_for_deliveries(&holder, group))?;
     let own_cpu_us = booking::report::own_cpu_us()?.saturating_sub(own_before);
     let cost = runtime.block_on(Cost::read(&nodes))?.since(before);
-    let violations = runtime.block_on(booking::verify::check(&nodes, &event, args.seats as usize, &tally))?;
+    let violations =
+        runtime.block_on(booking::verify::check(&nodes, &event, args.seats as usize, &tally))?;
     Ok(Run { event, clients, rate, tally, cost, own_cpu_us, violations })
 }

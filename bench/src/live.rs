@@ -1,12 +1,15 @@
-//! `boxoffice-bench live`: many readers watch the seat map of one event at one node while its seats are sold. Each must end with the state
-//! of the ledger.
+//! `boxoffice-bench live`: many readers watch the seat map of one event at one node while its seats
+//! are sold. Each must end with the state of the ledger.
 //!
-//! - Every reader is a WebSocket with its own copy of the map, which it updates from messages as the web page does. At the end, each copy
-//!   is compared with the node's linearizable seat map. A difference or a lost reader is a violation.
+//! - Every reader is a WebSocket with its own copy of the map, which it updates from messages as
+//!   the web page does. At the end, each copy is compared with the node's linearizable seat map. A
+//!   difference or a lost reader is a violation.
 //! - The sale is an open loop at seats / seconds over all nodes. Free seats are held and confirmed.
-//! - The delay of a delta is measured for each reader and each delta with sold seats: from the acknowledgement of the oldest of these sales
-//!   to the arrival of the delta, both at the generator. A message that arrives before the acknowledgement counts as 0.
-//! - Memory is the resident memory of the node's process, before the sockets are opened and after all have received a snapshot.
+//! - The delay of a delta is measured for each reader and each delta with sold seats: from the
+//!   acknowledgement of the oldest of these sales to the arrival of the delta, both at the
+//!   generator. A message that arrives before the acknowledgement counts as 0.
+//! - Memory is the resident memory of the node's process, before the sockets are opened and after
+//!   all have received a snapshot.
 
 pub mod watch;
 
@@ -58,10 +61,20 @@ pub struct LiveArgs {
     #[arg(long, value_delimiter = ',', env = "BOXOFFICE_ENDPOINT")]
     endpoint: Vec<String>,
     /// Concurrent readers.
-    #[arg(long, default_value_t = 10_000, value_parser = clap::value_parser!(u32).range(1..=60_000))]
+    #[arg(
+        long,
+        default_value_t = 10_000,
+        value_parser = clap::value_parser!(u32).range(1..=60_000)
+    )]
     sockets: u32,
     /// Number of seats to sell.
-    #[arg(long, default_value_t = 20_000, value_parser = clap::value_parser!(u32).range(1..=i64::from(crate::seating_plan::SEATS_MAX)))]
+    #[arg(
+        long,
+        default_value_t = 20_000,
+        value_parser = clap::value_parser!(u32).range(
+            1..=i64::from(crate::seating_plan::SEATS_MAX),
+        )
+    )]
     seats: u32,
     /// Duration of the sale, in seconds.
     #[arg(long, default_value_t = 60, value_parser = clap::value_parser!(u64).range(1..))]
@@ -116,7 +129,8 @@ struct Run {
     violations: Vec<String>,
 }
 
-/// Runs the benchmark and prints the result. Returns whether every reader ended with the state of the ledger.
+/// Runs the benchmark and prints the result. Returns whether every reader ended with the state of
+/// the ledger.
 ///
 /// # Errors
 /// When the cluster cannot be reached or prepared, or not all sockets can be opened.
@@ -132,7 +146,11 @@ pub fn run(args: &LiveArgs) -> anyhow::Result<bool> {
     Ok(run.violations.is_empty())
 }
 
-fn measure(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &LiveArgs) -> anyhow::Result<Run> {
+fn measure(
+    cluster: &Cluster,
+    runtime: &tokio::runtime::Runtime,
+    args: &LiveArgs,
+) -> anyhow::Result<Run> {
     let run = new_id::entropy() as u64;
     let staff = cluster.client(Role::Coordinator)?;
     let nodes = cluster.clients(Role::Operator)?;
@@ -141,7 +159,9 @@ fn measure(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &LiveArgs
         endpoints: cluster.endpoints.clone(),
         event: event.clone(),
         seats: args.seats,
-        buyers: Arc::new((0..BUYERS).map(|_| cluster.buyer(Role::Customer)).collect::<anyhow::Result<_>>()?),
+        buyers: Arc::new(
+            (0..BUYERS).map(|_| cluster.buyer(Role::Customer)).collect::<anyhow::Result<_>>()?,
+        ),
         payment_method: "any".into(),
         refused_percent: 0,
         arrivals: Arrivals::Open(f64::from(args.seats) / args.seconds as f64),
@@ -169,14 +189,17 @@ fn measure(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &LiveArgs
         })
         .collect();
     wait_ready(&readers, args.sockets as usize)?;
-    let memory_per_socket = runtime.block_on(memory(&nodes[0]))?.saturating_sub(before) / u64::from(args.sockets);
+    let memory_per_socket =
+        runtime.block_on(memory(&nodes[0]))?.saturating_sub(before) / u64::from(args.sockets);
 
     let progress = Arc::new(Progress::default());
     let sale_began = readers.began.elapsed().saturating_sub(progress.elapsed());
     let tally = load::run(&workload, &progress)?;
-    let mut violations = runtime.block_on(verify::check(&nodes, &event, args.seats as usize, &tally))?;
+    let mut violations =
+        runtime.block_on(verify::check(&nodes, &event, args.seats as usize, &tally))?;
     violations.extend(tally.wrong.iter().map(|(what, count)| format!("{what}: {count} times")));
-    let map = runtime.block_on(nodes[0].get(&format!("/event/{event}/seat?consistency=linearizable")))?;
+    let map =
+        runtime.block_on(nodes[0].get(&format!("/event/{event}/seat?consistency=linearizable")))?;
     ending.send_replace(Some(Arc::new(verify::states(&map, args.seats as usize)?)));
     let mut parts = Vec::new();
     for thread in reading {
@@ -185,9 +208,11 @@ fn measure(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &LiveArgs
     let lost = readers.lost.load(Ordering::Relaxed);
     let differing: usize = parts.iter().map(|part| part.differing).sum();
     if differing > 0 {
-        violations.push(format!("{differing} readers have a seat map that differs from the ledger"));
+        violations
+            .push(format!("{differing} readers have a seat map that differs from the ledger"));
     }
-    violations.extend(readers.reasons.lock().drain(..).map(|reason| format!("reader lost: {reason}")));
+    violations
+        .extend(readers.reasons.lock().drain(..).map(|reason| format!("reader lost: {reason}")));
     let delays = delays(&parts, &tally, sale_began)?;
     Ok(Run { sockets: args.sockets, tally, parts, delays, memory_per_socket, lost, violations })
 }
@@ -199,10 +224,16 @@ async fn memory(node: &Client) -> anyhow::Result<u64> {
 fn wait_ready(readers: &Readers, sockets: usize) -> anyhow::Result<()> {
     while readers.ready.load(Ordering::Relaxed) < sockets {
         if readers.lost.load(Ordering::Relaxed) > 0 {
-            bail!("a socket could not be opened: {}", readers.reasons.lock().first().cloned().unwrap_or_default());
+            bail!(
+                "a socket could not be opened: {}",
+                readers.reasons.lock().first().cloned().unwrap_or_default()
+            );
         }
         if readers.began.elapsed() > OPEN_TIMEOUT {
-            bail!("only {} of {sockets} sockets were open in time", readers.ready.load(Ordering::Relaxed));
+            bail!(
+                "only {} of {sockets} sockets were open in time",
+                readers.ready.load(Ordering::Relaxed)
+            );
         }
         std::thread::sleep(Duration::from_millis(20));
     }
@@ -234,8 +265,13 @@ fn read_all(readers: &Arc<Readers>, share: usize) -> anyhow::Result<Part> {
     Ok(Rc::into_inner(part).context("a reader is still running")?.into_inner())
 }
 
-/// One reader, from the handshake until its map equals the final state of the ledger or `END_TIMEOUT` is over.
-async fn watch(readers: &Readers, part: &RefCell<Part>, opening: &tokio::sync::Semaphore) -> anyhow::Result<()> {
+/// One reader, from the handshake until its map equals the final state of the ledger or
+/// `END_TIMEOUT` is over.
+async fn watch(
+    readers: &Readers,
+    part: &RefCell<Part>,
+    opening: &tokio::sync::Semaphore,
+) -> anyhow::Result<()> {
     let mut end = readers.end.clone();
     let mut map = Watched::default();
     let mut socket = {
@@ -251,7 +287,9 @@ async fn watch(readers: &Readers, part: &RefCell<Part>, opening: &tokio::sync::S
     let states = loop {
         tokio::select! {
             text = socket.next() => take(&mut map, text?, readers, part)?,
-            ended = end.wait_for(Option::is_some) => break ended.ok().and_then(|states| states.clone()).unwrap_or_default(),
+            ended = end.wait_for(Option::is_some) => {
+                break ended.ok().and_then(|states| states.clone()).unwrap_or_default();
+            }
         }
     };
     let until = tokio::time::Instant::now() + END_TIMEOUT;
@@ -261,18 +299,29 @@ async fn watch(readers: &Readers, part: &RefCell<Part>, opening: &tokio::sync::S
             Err(_) => break,
         }
     }
+
     let mut part = part.borrow_mut();
     part.differing += usize::from(map.differences(&states) > 0);
     part.resyncs += map.resyncs;
     Ok(())
 }
 
-fn take(map: &mut Watched, text: Option<&[u8]>, readers: &Readers, part: &RefCell<Part>) -> anyhow::Result<()> {
+fn take(
+    map: &mut Watched,
+    text: Option<&[u8]>,
+    readers: &Readers,
+    part: &RefCell<Part>,
+) -> anyhow::Result<()> {
     let text = text.context("the node closed the socket")?;
-    let delta = map.take(text).map_err(|_| anyhow::anyhow!("a gap after revision {}: {}", map.rev, String::from_utf8_lossy(text)))?;
+    let delta = map.take(text).map_err(|_| {
+        anyhow::anyhow!("a gap after revision {}: {}", map.rev, String::from_utf8_lossy(text))
+    })?;
     if let Some(delta) = delta {
         let mut part = part.borrow_mut();
-        let seen = part.deltas.entry(delta.rev).or_insert_with(|| ReceivedDelta { sold: delta.sold, arrivals: Vec::new() });
+        let seen = part
+            .deltas
+            .entry(delta.rev)
+            .or_insert_with(|| ReceivedDelta { sold: delta.sold, arrivals: Vec::new() });
         seen.arrivals.push(u32::try_from(readers.began.elapsed().as_millis()).unwrap_or(u32::MAX));
     }
     Ok(())
@@ -280,10 +329,13 @@ fn take(map: &mut Watched, text: Option<&[u8]>, readers: &Readers, part: &RefCel
 
 /// The delays of all deltas, in milliseconds. `sale_began` counts from the start of the readers.
 fn delays(parts: &[Part], tally: &Tally, sale_began: Duration) -> anyhow::Result<Histogram<u64>> {
-    let acknowledged: HashMap<u32, Duration> = tally.sales.iter().map(|sale| (sale.seat, sale_began + sale.at)).collect();
+    let acknowledged: HashMap<u32, Duration> =
+        tally.sales.iter().map(|sale| (sale.seat, sale_began + sale.at)).collect();
     let mut delays = Histogram::new(3)?;
     for seen in parts.iter().flat_map(|part| part.deltas.values()) {
-        let Some(oldest) = seen.sold.iter().filter_map(|seat| acknowledged.get(seat)).min() else { continue };
+        let Some(oldest) = seen.sold.iter().filter_map(|seat| acknowledged.get(seat)).min() else {
+            continue;
+        };
         for arrival in &seen.arrivals {
             let delay = Duration::from_millis(u64::from(*arrival)).saturating_sub(*oldest);
             delays.saturating_record(u64::try_from(delay.as_millis()).unwrap_or(u64::MAX));
@@ -294,7 +346,11 @@ fn delays(parts: &[Part], tally: &Tally, sale_began: Duration) -> anyhow::Result
 
 impl Run {
     fn deltas(&self) -> usize {
-        self.parts.iter().flat_map(|part| part.deltas.values()).map(|seen| seen.arrivals.len()).sum()
+        self.parts
+            .iter()
+            .flat_map(|part| part.deltas.values())
+            .map(|seen| seen.arrivals.len())
+            .sum()
     }
 
     fn resyncs(&self) -> u64 {
@@ -309,7 +365,12 @@ impl Run {
             "sold": self.tally.sales.len(),
             "seconds": self.tally.took.as_secs_f64(),
             "deltas_received": self.deltas(),
-            "delay_ms": {"p50": at(0.5), "p99": at(0.99), "p999": at(0.999), "max": self.delays.max()},
+            "delay_ms": {
+                "p50": at(0.5),
+                "p99": at(0.99),
+                "p999": at(0.999),
+                "max": self.delays.max(),
+            },
             "resyncs": self.resyncs(),
             "lost": self.lost,
             "memory_bytes_per_socket": self.memory_per_socket,
@@ -323,12 +384,28 @@ impl Run {
             let _ = writeln!(text, "  {name:<34}{value}");
         };
         let at = |quantile: f64| self.delays.value_at_quantile(quantile);
-        line("readers", format!("{}, {} lost, {} resyncs", self.sockets, self.lost, self.resyncs()));
-        line("sold", format!("{} seats in {:.1} s", self.tally.sales.len(), self.tally.took.as_secs_f64()));
+        line(
+            "readers",
+            format!("{}, {} lost, {} resyncs", self.sockets, self.lost, self.resyncs()),
+        );
+        line(
+            "sold",
+            format!("{} seats in {:.1} s", self.tally.sales.len(), self.tally.took.as_secs_f64()),
+        );
         line("deltas received", self.deltas().to_string());
-        line("delay p50 / p99 / p99.9 / max", format!("{} / {} / {} / {} ms", at(0.5), at(0.99), at(0.999), self.delays.max()));
+        line(
+            "delay p50 / p99 / p99.9 / max",
+            format!("{} / {} / {} / {} ms", at(0.5), at(0.99), at(0.999), self.delays.max()),
+        );
         line("node memory per socket", format!("{} bytes", self.memory_per_socket));
-        line("maps checked", if self.violations.is_empty() { "every reader agrees with the ledger".into() } else { "NO".into() });
+        line(
+            "maps checked",
+            if self.violations.is_empty() {
+                "every reader agrees with the ledger".into()
+            } else {
+                "NO".into()
+            },
+        );
         for violation in &self.violations {
             line("VIOLATION", violation.clone());
         }

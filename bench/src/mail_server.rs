@@ -1,4 +1,5 @@
-//! A mail server for benchmarks and tests. It can be slow, refuse e-mails temporarily, and limit its connections.
+//! A mail server for benchmarks and tests. It can be slow, refuse e-mails temporarily, and limit
+//! its connections.
 
 use std::io;
 use std::net::SocketAddr;
@@ -94,7 +95,9 @@ async fn serve(stream: TcpStream, state: Arc<Mutex<State>>) -> io::Result<()> {
         stream.write_all(response.as_bytes()).await?;
         stream.read_line(&mut line).await?;
         response = match line.split_whitespace().next().unwrap_or("QUIT").to_uppercase().as_str() {
-            "MAIL" if count == PER_CONNECTION_MAX => return stream.write_all(b"421 too many messages in this connection\r\n").await,
+            "MAIL" if count == PER_CONNECTION_MAX => {
+                return stream.write_all(b"421 too many messages in this connection\r\n").await;
+            }
             "DATA" => {
                 stream.write_all(b"354 go on\r\n").await?;
                 count += 1;
@@ -110,7 +113,11 @@ async fn serve(stream: TcpStream, state: Arc<Mutex<State>>) -> io::Result<()> {
     }
 }
 
-async fn receive(stream: &mut BufReader<TcpStream>, state: &Mutex<State>, to: &str) -> io::Result<&'static str> {
+async fn receive(
+    stream: &mut BufReader<TcpStream>,
+    state: &Mutex<State>,
+    to: &str,
+) -> io::Result<&'static str> {
     let mut message = Vec::with_capacity(64 * 1024);
     let latency = state.lock().behaviour.latency;
     while !message.ends_with(b"\r\n.\r\n") {

@@ -2,12 +2,14 @@
 //!
 //! Three parts, each with its own event:
 //! 1. bookings alone, closed loop: the throughput without readers;
-//! 2. the mix, open loop: bookings at `--rate` and `--reads` times as many reads, with the percentiles of each kind, counted from the
-//!    scheduled time;
-//! 3. bookings in a closed loop beside the same reads: the ratio to the first part is the cost of the reads for buyers.
+//! 2. the mix, open loop: bookings at `--rate` and `--reads` times as many reads, with the
+//!    percentiles of each kind, counted from the scheduled time;
+//! 3. bookings in a closed loop beside the same reads: the ratio to the first part is the cost of
+//!    the reads for buyers.
 //!
-//! Of the reads, half are event pages and lists, 30 % are seat maps and 20 % are searches, over all nodes. The generator's address must be
-//! in `limits.exempt`, and `user_per_minute` must allow the bookings.
+//! Of the reads, half are event pages and lists, 30 % are seat maps and 20 % are searches, over all
+//! nodes. The generator's address must be in `limits.exempt`, and `user_per_minute` must allow the
+//! bookings.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -36,9 +38,20 @@ use boxoffice_node::new_id;
 /// The timeout of a response.
 const TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The repeating order of reads. Of ten, four are event pages, one is a list, three are seat maps and two are searches.
-const ORDER: [Kind; 10] =
-    [Kind::Page, Kind::Map, Kind::Page, Kind::Search, Kind::Page, Kind::Map, Kind::List, Kind::Search, Kind::Page, Kind::Map];
+/// The repeating order of reads. Of ten, four are event pages, one is a list, three are seat maps
+/// and two are searches.
+const ORDER: [Kind; 10] = [
+    Kind::Page,
+    Kind::Map,
+    Kind::Page,
+    Kind::Search,
+    Kind::Page,
+    Kind::Map,
+    Kind::List,
+    Kind::Search,
+    Kind::Page,
+    Kind::Map,
+];
 
 /// Search terms. Some find the event, some find nothing, some contain a typing error.
 const WORDS: [&str; 6] = ["bench", "bench%20hall", "testville", "benhc", "midnight%20radio", "ben"];
@@ -58,7 +71,9 @@ impl Kind {
             Self::Page => format!("/event/{event}"),
             Self::List => "/event?limit=24&expand=venue,performers".into(),
             Self::Map => format!("/event/{event}/seat"),
-            Self::Search => format!("/event/search/{}", WORDS[(number / 10) as usize % WORDS.len()]),
+            Self::Search => {
+                format!("/event/search/{}", WORDS[(number / 10) as usize % WORDS.len()])
+            }
         }
     }
 }
@@ -82,7 +97,13 @@ pub struct MixArgs {
     #[arg(long, default_value_t = 20, value_parser = clap::value_parser!(u64).range(1..))]
     seconds: u64,
     /// Number of seats of each part's event. It must be more than a part can sell.
-    #[arg(long, default_value_t = 100_000, value_parser = clap::value_parser!(u32).range(1..=i64::from(crate::seating_plan::SEATS_MAX)))]
+    #[arg(
+        long,
+        default_value_t = 100_000,
+        value_parser = clap::value_parser!(u32).range(
+            1..=i64::from(crate::seating_plan::SEATS_MAX),
+        )
+    )]
     seats: u32,
     /// Concurrent buyers.
     #[arg(long, default_value_t = 64)]
@@ -125,10 +146,15 @@ struct Run {
 pub fn run(args: &MixArgs) -> anyhow::Result<ExitCode> {
     let cluster = Cluster::open(&args.config, &args.endpoint)?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    let part = |name: &str, rate: Option<f64>, reads: bool| -> anyhow::Result<(Tally, Option<Reads>)> {
+    let part = |name: &str,
+                rate: Option<f64>,
+                reads: bool|
+     -> anyhow::Result<(Tally, Option<Reads>)> {
         eprintln!("{name} ...");
         let (workload, event) = prepare(&cluster, &runtime, args, rate)?;
-        let reading = reads.then(|| Reading::start(&cluster.endpoints, &event, args.rate * args.reads, args.readers.max(1)));
+        let reading = reads.then(|| {
+            Reading::start(&cluster.endpoints, &event, args.rate * args.reads, args.readers.max(1))
+        });
         let tally = load::run(&workload, &Arc::new(Progress::default()))?;
         Ok((tally, reading.map(Reading::stop).transpose()?))
     };
@@ -145,7 +171,12 @@ pub fn run(args: &MixArgs) -> anyhow::Result<ExitCode> {
 }
 
 /// Creates the event and the workload of one part.
-fn prepare(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &MixArgs, rate: Option<f64>) -> anyhow::Result<(Workload, String)> {
+fn prepare(
+    cluster: &Cluster,
+    runtime: &tokio::runtime::Runtime,
+    args: &MixArgs,
+    rate: Option<f64>,
+) -> anyhow::Result<(Workload, String)> {
     let run = new_id::entropy() as u64;
     let staff = cluster.client(Role::Coordinator)?;
     let event = runtime.block_on(setup::put_on_sale(&staff, args.seats, 0))?;
@@ -153,7 +184,11 @@ fn prepare(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &MixArgs,
         endpoints: cluster.endpoints.clone(),
         event: event.clone(),
         seats: args.seats,
-        buyers: Arc::new((0..args.clients.max(1)).map(|_| cluster.buyer(Role::Customer)).collect::<anyhow::Result<_>>()?),
+        buyers: Arc::new(
+            (0..args.clients.max(1))
+                .map(|_| cluster.buyer(Role::Customer))
+                .collect::<anyhow::Result<_>>()?,
+        ),
         payment_method: "any".into(),
         refused_percent: 0,
         arrivals: rate.map_or(Arrivals::Closed, Arrivals::Open),
@@ -171,7 +206,8 @@ impl Reading {
         let stopped = Arc::clone(&stop);
         let endpoints = endpoints.to_vec();
         let event = event.to_owned();
-        let thread = std::thread::spawn(move || read_all(&endpoints, &event, rate, connections, &stopped));
+        let thread =
+            std::thread::spawn(move || read_all(&endpoints, &event, rate, connections, &stopped));
         Self { stop, thread }
     }
 
@@ -189,10 +225,15 @@ impl Reads {
     fn note(&mut self, kind: Kind, outcome: Result<Duration, String>) {
         match outcome {
             Ok(time) => {
-                let times = self.times.entry(kind).or_insert_with(|| Histogram::new(3).expect("three digits are legal"));
+                let times = self
+                    .times
+                    .entry(kind)
+                    .or_insert_with(|| Histogram::new(3).expect("three digits are legal"));
                 times.saturating_record(u64::try_from(time.as_micros()).unwrap_or(u64::MAX));
             }
-            Err(what) => *self.failed.entry(format!("{}: {what}", kind.into_str())).or_default() += 1,
+            Err(what) => {
+                *self.failed.entry(format!("{}: {what}", kind.into_str())).or_default() += 1
+            }
         }
     }
 
@@ -201,7 +242,13 @@ impl Reads {
     }
 }
 
-fn read_all(endpoints: &[String], event: &str, rate: f64, connections: usize, stop: &Arc<AtomicBool>) -> anyhow::Result<Reads> {
+fn read_all(
+    endpoints: &[String],
+    event: &str,
+    rate: f64,
+    connections: usize,
+    stop: &Arc<AtomicBool>,
+) -> anyhow::Result<Reads> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let reads = Rc::new(RefCell::new(Reads::none()));
     let next = Rc::new(AtomicU64::new(0));
@@ -223,7 +270,10 @@ fn read_all(endpoints: &[String], event: &str, rate: f64, connections: usize, st
                     return;
                 }
                 let kind = ORDER[(arrival % ORDER.len() as u64) as usize];
-                let request = format!("GET {} HTTP/1.1\r\nHost: boxoffice\r\n\r\n", kind.path(&event, arrival));
+                let request = format!(
+                    "GET {} HTTP/1.1\r\nHost: boxoffice\r\n\r\n",
+                    kind.path(&event, arrival)
+                );
                 let outcome = match connection.exchange(request.as_bytes(), TIMEOUT).await {
                     Ok(reply) if reply.status == 200 => Ok(due.elapsed()),
                     Ok(reply) => Err(reply.status.to_string()),
@@ -244,7 +294,13 @@ fn sold_per_second(tally: &Tally) -> f64 {
 
 fn percentiles(times: &Histogram<u64>) -> Value {
     let at = |quantile: f64| times.value_at_quantile(quantile);
-    json!({"count": times.len(), "p50": at(0.5), "p99": at(0.99), "p999": at(0.999), "max": times.max()})
+    json!({
+        "count": times.len(),
+        "p50": at(0.5),
+        "p99": at(0.99),
+        "p999": at(0.999),
+        "max": times.max(),
+    })
 }
 
 impl Run {
@@ -255,7 +311,8 @@ impl Run {
 
     /// All unexpected responses.
     fn unexpected(&self) -> Vec<String> {
-        let bookings = [&self.alone, &self.mix.0, &self.beside.0].into_iter().flat_map(|tally| &tally.wrong);
+        let bookings =
+            [&self.alone, &self.mix.0, &self.beside.0].into_iter().flat_map(|tally| &tally.wrong);
         let reads = [&self.mix.1, &self.beside.1].into_iter().flat_map(|reads| &reads.failed);
         bookings.chain(reads).map(|(what, count)| format!("{what}: {count} times")).collect()
     }
@@ -264,16 +321,24 @@ impl Run {
     fn kinds(&self) -> Vec<(&'static str, &Histogram<u64>)> {
         let (tally, reads) = &self.mix;
         let bookings = [("hold", &tally.hold), ("pay", &tally.pay)];
-        bookings.into_iter().chain(reads.times.iter().map(|(kind, times)| (kind.into_str(), times))).collect()
+        bookings
+            .into_iter()
+            .chain(reads.times.iter().map(|(kind, times)| (kind.into_str(), times)))
+            .collect()
     }
 
     fn json(&self) -> Value {
-        let kinds = self.kinds().into_iter().map(|(name, times)| (name.to_owned(), percentiles(times)));
+        let kinds =
+            self.kinds().into_iter().map(|(name, times)| (name.to_owned(), percentiles(times)));
         json!({
             "object": "bench_mix",
             "rate": self.rate,
             "reads_per_second": self.reads_per_second,
-            "mix": {"sold": self.mix.0.sales.len(), "reads": self.mix.1.count(), "latency_us": kinds.collect::<serde_json::Map<_, _>>()},
+            "mix": {
+                "sold": self.mix.0.sales.len(),
+                "reads": self.mix.1.count(),
+                "latency_us": kinds.collect::<serde_json::Map<_, _>>(),
+            },
             "sold_per_second_alone": sold_per_second(&self.alone),
             "sold_per_second_beside_reads": sold_per_second(&self.beside.0),
             "reads_beside": self.beside.1.count(),
@@ -287,17 +352,33 @@ impl Run {
         let mut line = |name: &str, value: String| {
             let _ = writeln!(text, "  {name:<34}{value}");
         };
-        line("the mix", format!("{} bookings and {} reads a second, open loop", self.rate, self.reads_per_second));
+        line(
+            "the mix",
+            format!(
+                "{} bookings and {} reads a second, open loop",
+                self.rate, self.reads_per_second
+            ),
+        );
         for (name, times) in self.kinds() {
             let at = |quantile: f64| times.value_at_quantile(quantile) as f64 / 1000.0;
             line(
                 &format!("{name} p50 / p99 / p99.9"),
-                format!("{:.2} / {:.2} / {:.2} ms ({} done)", at(0.5), at(0.99), at(0.999), times.len()),
+                format!(
+                    "{:.2} / {:.2} / {:.2} ms ({} done)",
+                    at(0.5),
+                    at(0.99),
+                    at(0.999),
+                    times.len()
+                ),
             );
         }
+
         let alone = sold_per_second(&self.alone);
         let beside = sold_per_second(&self.beside.0);
-        line("bookings alone, during reads", format!("{alone:.0}/s, {beside:.0}/s: ratio {:.2}", self.ratio()));
+        line(
+            "bookings alone, during reads",
+            format!("{alone:.0}/s, {beside:.0}/s: ratio {:.2}", self.ratio()),
+        );
         for wrong in self.unexpected() {
             line("UNEXPECTED", wrong);
         }

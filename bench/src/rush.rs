@@ -1,14 +1,20 @@
-//! `boxoffice-bench rush`: performs a whole on-sale against a running cluster, and checks the result.
+//! `boxoffice-bench rush`: performs a whole on-sale against a running cluster, and checks the
+//! result.
 //!
 //! ```text
-//! join early -> the list is closed, the draw -> join late -> everyone looks once -> enter, choose, pay -> checks -> report
+//! join early -> the list is closed, the draw -> join late -> everyone looks once
+//!            -> enter, choose, pay -> checks -> report
 //! ```
-//! - Everyone is another person, with a pass that is made from the cluster's secret, as a partner would make it. Joins and polls are a
-//!   closed loop. Buyers are an open loop, with baskets and times like those of real people.
+//! - Everyone is another person, with a pass that is made from the cluster's secret, as a partner
+//!   would make it. Joins and polls are a closed loop. Buyers are an open loop, with baskets and
+//!   times like those of real people.
 //! - Some people are touts, who try to get more seats than the limit.
-//! - Before the sale, some people join the queue of another event. This shows how long early joining must last.
-//! - Of each person, only the number in the join list is kept. So ten million of them fit into 100 MB.
-//! - `check` has the rules. `evidence` reads what is compared with them, and `examination` applies them.
+//! - Before the sale, some people join the queue of another event. This shows how long early
+//!   joining must last.
+//! - Of each person, only the number in the join list is kept. So ten million of them fit into 100
+//!   MB.
+//! - `check` has the rules. `evidence` reads what is compared with them, and `examination` applies
+//!   them.
 
 pub mod buying;
 pub mod check;
@@ -65,39 +71,62 @@ const LINE_MIN: usize = 1_000;
 
 /// Arguments.
 #[derive(Args, Debug)]
-#[command(after_help = "Examples:\n  boxoffice-bench rush --local rush-data --report rush.html\n  \
-                  boxoffice-bench rush --config n1.toml --people 10000000 --seats 94000 --report rush.html\n  \
-                  boxoffice-bench rush --local rush-data --fault kill-leader@join:50% --fault kill-leader@sold:40%")]
+#[command(
+    after_help = "Examples:\n  boxoffice-bench rush --local rush-data --report rush.html\n  \
+                  boxoffice-bench rush --config n1.toml --people 10000000 --seats 94000 --report \
+                  rush.html\n  \
+                  boxoffice-bench rush --local rush-data --fault kill-leader@join:50% --fault \
+                  kill-leader@sold:40%"
+)]
 pub struct RushArgs {
     /// A node's configuration, for the cluster's name, secret and addresses.
     #[arg(long, env = "BOXOFFICE_CONFIG", value_name = "FILE", required_unless_present = "local")]
     config: Option<PathBuf>,
-    /// Start three nodes and a sandbox payment provider for this run, with their files in this new directory.
+    /// Start three nodes and a sandbox payment provider for this run, with their files in this new
+    /// directory.
     #[arg(long, value_name = "DIR")]
     local: Option<PathBuf>,
     /// With --local: start this many shards, with three nodes each.
-    #[arg(long, value_name = "N", default_value_t = 1, requires = "local", value_parser = clap::value_parser!(u16).range(1..=4))]
+    #[arg(
+        long,
+        value_name = "N",
+        default_value_t = 1,
+        requires = "local",
+        value_parser = clap::value_parser!(u16).range(1..=4)
+    )]
     shards: u16,
     /// Number of people who want seats.
-    #[arg(long, default_value_t = 20_000, value_parser = clap::value_parser!(u32).range(1..=100_000_000))]
+    #[arg(
+        long,
+        default_value_t = 20_000,
+        value_parser = clap::value_parser!(u32).range(1..=100_000_000)
+    )]
     people: u32,
     /// The share of them who join after the draw.
     #[arg(long, default_value = "1%", value_name = "PERCENT", value_parser = faults::percent)]
     late: f64,
     /// Number of seats.
-    #[arg(long, default_value_t = 900, value_parser = clap::value_parser!(u32).range(1..=i64::from(crate::seating_plan::SEATS_MAX)))]
+    #[arg(
+        long,
+        default_value_t = 900,
+        value_parser = clap::value_parser!(u32).range(
+            1..=i64::from(crate::seating_plan::SEATS_MAX),
+        )
+    )]
     seats: u32,
     /// How many times faster than in reality people choose and pay.
     #[arg(long, default_value_t = 60.0, value_parser = speed)]
     speed: f64,
-    /// Kill the leader of the event's group while people join, or when this share of the seats is sold. Can be given several times. The
-    /// node is started again after 5 s.
+    /// Kill the leader of the event's group while people join, or when this share of the seats is
+    /// sold. Can be given several times. The node is started again after 5 s.
     #[arg(long, value_name = "kill-leader@join|sold:PERCENT")]
     fault: Vec<Fault>,
-    /// A program that kills and starts nodes, for faults without --local. It is called with `kill` or `start`, and the number of the node.
+    /// A program that kills and starts nodes, for faults without --local. It is called with `kill`
+    /// or `start`, and the number of the node.
     #[arg(long, value_name = "PROGRAM")]
     on_fault: Option<PathBuf>,
-    /// Concurrent connections of people who join or wait. Default: 1,000 to 3,000, by the number of people.
+    /// Concurrent connections of people who join or wait. Default: 1,000 to 3,000, by the number of
+    /// people.
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..=50_000))]
     connections: Option<u64>,
     /// Write a report with plots to this file, as HTML.
@@ -113,13 +142,19 @@ fn speed(text: &str) -> Result<f64, String> {
     speed.ok_or_else(|| format!("{text}: expected a number from 1 to 1000"))
 }
 
-/// Performs the on-sale and prints the result. Exit code 8 when a check found a violation, 9 when something could not be checked.
+/// Performs the on-sale and prints the result. Exit code 8 when a check found a violation, 9 when
+/// something could not be checked.
 ///
 /// # Errors
 /// When the cluster cannot be reached or prepared, or a fault cannot be caused.
 pub fn run(args: &RushArgs) -> anyhow::Result<ExitCode> {
     boxoffice_node::process::files::raise_limit();
-    let own = args.local.as_ref().map(|dir| crate::local::for_rush(dir, args.shards)).transpose()?.map(Arc::new);
+    let own = args
+        .local
+        .as_ref()
+        .map(|dir| crate::local::for_rush(dir, args.shards))
+        .transpose()?
+        .map(Arc::new);
     let config = own.as_ref().map(|own| own.config(1)).or_else(|| args.config.clone());
     let config = config.context("name a node's configuration with --config, or use --local")?;
     let machines: Option<Arc<dyn Machines>> = match (&own, &args.on_fault) {
@@ -143,7 +178,11 @@ pub fn run(args: &RushArgs) -> anyhow::Result<ExitCode> {
     Ok(outcome.exit_code())
 }
 
-async fn perform(args: &RushArgs, cluster: &Rc<Cluster>, machines: Option<Arc<dyn Machines>>) -> anyhow::Result<Outcome> {
+async fn perform(
+    args: &RushArgs,
+    cluster: &Rc<Cluster>,
+    machines: Option<Arc<dyn Machines>>,
+) -> anyhow::Result<Outcome> {
     let cpu_before = own_cpu_us()?;
     let run = new_id::entropy() as u64;
     let timeline = Timeline::new(Screen::new(args.seats));
@@ -156,8 +195,15 @@ async fn perform(args: &RushArgs, cluster: &Rc<Cluster>, machines: Option<Arc<dy
 
     let late = (f64::from(args.people) * args.late) as u32;
     let kills = args.fault.iter().filter(|fault| fault.during == FaultPhase::Join).count() as u32;
-    let sale = Sale { people: args.people, early: args.people - late, seats: args.seats, speed: args.speed, kills };
-    let connections = args.connections.unwrap_or((args.people / 100).clamp(1_000, 3_000).into()) as usize;
+    let sale = Sale {
+        people: args.people,
+        early: args.people - late,
+        seats: args.seats,
+        speed: args.speed,
+        kills,
+    };
+    let connections =
+        args.connections.unwrap_or((args.people / 100).clamp(1_000, 3_000).into()) as usize;
     timeline.mark("some people join another queue, to measure how fast that is");
     let rate = preparation::rehearse(cluster, &staff, &sale, connections).await?;
     let event = preparation::put_on_sale(&staff, &sale).await?;
@@ -173,7 +219,10 @@ async fn perform(args: &RushArgs, cluster: &Rc<Cluster>, machines: Option<Arc<dy
         let nodes = Rc::clone(&nodes);
         let timeline = Rc::clone(&timeline);
         let group = cluster.config.groups.of_event_slot(event.slot().number()).0;
-        spawn_local(Plan { faults, machines, nodes, timeline, group, early: sale.early, seats: sale.seats }.run(Rc::clone(&crowd)))
+        spawn_local(
+            Plan { faults, machines, nodes, timeline, group, early: sale.early, seats: sale.seats }
+                .run(Rc::clone(&crowd)),
+        )
     });
 
     timeline.mark("people join");
@@ -192,7 +241,8 @@ async fn perform(args: &RushArgs, cluster: &Rc<Cluster>, machines: Option<Arc<dy
     };
     nodes.wait_until_ready().await?;
 
-    let joining = before.iter().zip(&after).map(|(before, after)| after.used.since(before.used)).collect();
+    let joining =
+        before.iter().zip(&after).map(|(before, after)| after.used.since(before.used)).collect();
     let course = SaleObservations { draw, promised, joining, seen: observer.seen.take() };
     let mut checks = examine(&crowd, &sale, &api, &nodes, &course).await?;
     checks.extend(faults::skipped(skipped));
@@ -201,8 +251,14 @@ async fn perform(args: &RushArgs, cluster: &Rc<Cluster>, machines: Option<Arc<dy
     Ok(Outcome::new(&crowd, &sale, &course.joining, timeline.course(), own_cpu_us, checks))
 }
 
-/// Waits for the draw, and lets the others join as soon as the list of those who came early is closed.
-async fn wait_for_draw(crowd: &Rc<Crowd>, api: &Client, late: Range<u32>, connections: usize) -> anyhow::Result<Draw> {
+/// Waits for the draw, and lets the others join as soon as the list of those who came early is
+/// closed.
+async fn wait_for_draw(
+    crowd: &Rc<Crowd>,
+    api: &Client,
+    late: Range<u32>,
+    connections: usize,
+) -> anyhow::Result<Draw> {
     let since = Instant::now();
     while matches!(crowd.situation.borrow().queue.as_str(), "" | "joining") {
         ensure!(since.elapsed() < DRAW_MAX, "the join list was not closed");

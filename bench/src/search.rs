@@ -1,12 +1,15 @@
-//! `boxoffice-bench search`: the speed of the search index compared with the library it is built on, and the time until a new event is
-//! found.
+//! `boxoffice-bench search`: the speed of the search index compared with the library it is built
+//! on, and the time until a new event is found.
 //!
-//! - The index is filled by the same call as on a node, with events derived from the real listings. Queries do not go through HTTP, so only
-//!   the index is measured. The library gets the same documents and words, with its own parser and scores.
-//! - Open loop: queries start on schedule and latency counts from then. They have one to three words; a fifth of them a typing error, a
-//!   third filters, a fifth facets.
-//! - Closed loop, one thread, complete words, no filters: queries per second of both in turns, and their ratio.
-//! - With `--config`, on a running cluster: events are published at one node and searched at another until they are found.
+//! - The index is filled by the same call as on a node, with events derived from the real listings.
+//!   Queries do not go through HTTP, so only the index is measured. The library gets the same
+//!   documents and words, with its own parser and scores.
+//! - Open loop: queries start on schedule and latency counts from then. They have one to three
+//!   words; a fifth of them a typing error, a third filters, a fifth facets.
+//! - Closed loop, one thread, complete words, no filters: queries per second of both in turns, and
+//!   their ratio.
+//! - With `--config`, on a running cluster: events are published at one node and searched at
+//!   another until they are found.
 
 pub mod listings;
 #[cfg(test)]
@@ -36,7 +39,8 @@ use listings::pick;
 
 /// Number of distinct queries. They are repeated.
 const QUERIES: usize = 5_000;
-/// The index and the library alternate this many times in the closed loop, so that other load on the machine affects both.
+/// The index and the library alternate this many times in the closed loop, so that other load on
+/// the machine affects both.
 const TURNS: usize = 10;
 /// The timeout until an event is found.
 const TIMEOUT: Duration = Duration::from_secs(30);
@@ -68,7 +72,8 @@ pub struct SearchArgs {
     /// How to print the result.
     #[arg(short, long, value_enum, default_value_t = super::Output::Table)]
     output: super::Output,
-    /// The directory for the indexes, which are removed afterwards. Default: the system's directory for temporary files.
+    /// The directory for the indexes, which are removed afterwards. Default: the system's directory
+    /// for temporary files.
     #[arg(long)]
     dir: Option<PathBuf>,
 }
@@ -83,9 +88,11 @@ type Times = Histogram<u64>;
 pub fn run(args: &SearchArgs) -> anyhow::Result<()> {
     let name = format!("boxoffice-bench-search-{:x}", new_id::entropy());
     let folder = args.dir.clone().unwrap_or_else(std::env::temp_dir).join(name);
-    std::fs::create_dir_all(&folder).with_context(|| format!("cannot create {}", folder.display()))?;
+    std::fs::create_dir_all(&folder)
+        .with_context(|| format!("cannot create {}", folder.display()))?;
     let measured = measure(args, &folder);
-    std::fs::remove_dir_all(&folder).with_context(|| format!("cannot remove {}", folder.display()))?;
+    std::fs::remove_dir_all(&folder)
+        .with_context(|| format!("cannot remove {}", folder.display()))?;
     let mut figures = measured?;
     if let Some(config) = &args.config {
         let times = freshness(config, args)?;
@@ -93,9 +100,12 @@ pub fn run(args: &SearchArgs) -> anyhow::Result<()> {
         figures.push(("freshness_p99_ms", ms(&times, 0.99)));
     }
     match args.output {
-        super::Output::Table => figures.iter().for_each(|(name, figure)| println!("{name:<22}{figure:>12.2}")),
+        super::Output::Table => {
+            figures.iter().for_each(|(name, figure)| println!("{name:<22}{figure:>12.2}"))
+        }
         super::Output::Json => {
-            let object: serde_json::Map<_, _> = figures.iter().map(|(name, figure)| ((*name).to_owned(), json!(figure))).collect();
+            let object: serde_json::Map<_, _> =
+                figures.iter().map(|(name, figure)| ((*name).to_owned(), json!(figure))).collect();
             println!("{}", serde_json::Value::from(object));
         }
     }
@@ -105,7 +115,11 @@ pub fn run(args: &SearchArgs) -> anyhow::Result<()> {
 fn measure(args: &SearchArgs, folder: &Path) -> anyhow::Result<Vec<(&'static str, f64)>> {
     let real = listings::real()?;
     let now_us = new_id::now_ms() * 1000;
-    let documents = || listings::synthetic(&real, args.events, now_us).enumerate().map(|(number, listing)| document(number, &listing));
+    let documents = || {
+        listings::synthetic(&real, args.events, now_us)
+            .enumerate()
+            .map(|(number, listing)| document(number, &listing))
+    };
     eprintln!("indexing {} events twice ...", args.events);
     let begun = Instant::now();
     let index = Index::open(&folder.join("ours"))?;
@@ -114,7 +128,8 @@ fn measure(args: &SearchArgs, folder: &Path) -> anyhow::Result<Vec<(&'static str
     std::fs::create_dir(folder.join("raw"))?;
     let raw = BareIndex::build(&folder.join("raw"), documents())?;
     let some: Vec<EventDoc> = documents().step_by((args.events / 2_000).max(1)).collect();
-    let queries: Arc<Vec<Query>> = Arc::new((0..QUERIES).map(|number| query(&some, number, now_us)).collect());
+    let queries: Arc<Vec<Query>> =
+        Arc::new((0..QUERIES).map(|number| query(&some, number, now_us)).collect());
 
     eprintln!("searching at {} queries a second ...", args.rate);
     let open = open_loop(args, &index, &queries)?;
@@ -125,9 +140,13 @@ fn measure(args: &SearchArgs, folder: &Path) -> anyhow::Result<Vec<(&'static str
     let mut mixed = Times::new(3)?;
     let mut found = 0;
     for _ in 0..TURNS {
-        found += closed_loop(args, &mut ours, |number| Ok(index.search(&plain[number % QUERIES], 10, None)?.hits.len()))?;
+        found += closed_loop(args, &mut ours, |number| {
+            Ok(index.search(&plain[number % QUERIES], 10, None)?.hits.len())
+        })?;
         closed_loop(args, &mut theirs, |number| Ok(raw.search(&plain[number % QUERIES].text)?))?;
-        closed_loop(args, &mut mixed, |number| Ok(index.search(&queries[number % QUERIES], 25, None)?.hits.len()))?;
+        closed_loop(args, &mut mixed, |number| {
+            Ok(index.search(&queries[number % QUERIES], 25, None)?.hits.len())
+        })?;
     }
     if found == 0 {
         bail!("no query found anything");
@@ -158,7 +177,15 @@ fn document(number: usize, listing: &Listing) -> EventDoc {
     let mut rng = Rng::with_seed(number as u64 + 77);
     EventDoc {
         from_price: Some(1_000 + rng.u64(..100) * 100),
-        availability: *pick(&mut rng, &[Availability::Available, Availability::Available, Availability::Few, Availability::SoldOut]),
+        availability: *pick(
+            &mut rng,
+            &[
+                Availability::Available,
+                Availability::Available,
+                Availability::Few,
+                Availability::SoldOut,
+            ],
+        ),
         on_sale_from_us: (rng.usize(..10) > 0).then_some(0),
         popularity: 1 << rng.usize(..14),
         ..unsold(listing)
@@ -167,7 +194,11 @@ fn document(number: usize, listing: &Listing) -> EventDoc {
 
 /// A listing without sales, as an indexed event.
 pub fn unsold(listing: &Listing) -> EventDoc {
-    let name = |text: &str| u128::from_le_bytes(blake3::hash(text.as_bytes()).as_bytes()[..16].try_into().unwrap_or_default());
+    let name = |text: &str| {
+        u128::from_le_bytes(
+            blake3::hash(text.as_bytes()).as_bytes()[..16].try_into().unwrap_or_default(),
+        )
+    };
     EventDoc {
         id: name(&listing.key),
         name: listing.name.clone(),
@@ -196,16 +227,20 @@ pub fn unsold(listing: &Listing) -> EventDoc {
 fn plain(events: &[EventDoc], number: usize, now_us: u64) -> Query {
     let mut rng = Rng::with_seed(number as u64 + 1_000_000);
     let event = pick(&mut rng, events);
-    let performer = if event.performers.is_empty() { &event.venue } else { pick(&mut rng, &event.performers) };
+    let performer =
+        if event.performers.is_empty() { &event.venue } else { pick(&mut rng, &event.performers) };
     let fields = [&event.name, performer, &event.city, &event.venue];
     let mut words = Vec::new();
     for _ in 0..=rng.usize(..3) {
-        let field: Vec<&str> =
-            pick(&mut rng, &fields).split(|letter: char| !letter.is_alphanumeric()).filter(|word| word.len() > 2).collect();
+        let field: Vec<&str> = pick(&mut rng, &fields)
+            .split(|letter: char| !letter.is_alphanumeric())
+            .filter(|word| word.len() > 2)
+            .collect();
         if !field.is_empty() {
             words.push((*pick(&mut rng, &field)).to_owned());
         }
     }
+
     // The space at the end marks the last word as complete.
     let text = if words.is_empty() { "concert ".to_owned() } else { words.join(" ") + " " };
     Query { text, now_us, ..Query::default() }
@@ -268,8 +303,13 @@ fn open_loop(args: &SearchArgs, index: &Index, queries: &Arc<Vec<Query>>) -> any
     })
 }
 
-/// One turn with at least one query. It continues with the query after the last one of the previous turn. Returns the number of hits.
-fn closed_loop(args: &SearchArgs, times: &mut Times, search: impl Fn(usize) -> anyhow::Result<usize>) -> anyhow::Result<usize> {
+/// One turn with at least one query. It continues with the query after the last one of the previous
+/// turn. Returns the number of hits.
+fn closed_loop(
+    args: &SearchArgs,
+    times: &mut Times,
+    search: impl Fn(usize) -> anyhow::Result<usize>,
+) -> anyhow::Result<usize> {
     let begun = Instant::now();
     let mut found = 0;
     loop {
@@ -298,13 +338,23 @@ fn freshness(config: &Path, args: &SearchArgs) -> anyhow::Result<Times> {
         for number in 0..args.publish {
             let word = format!("fresh{run:x}n{number}");
             let body = json!({
-                "name": word, "venue": event["venue"], "starts_at": "2031-01-01T19:00:00Z", "currency": "EUR", "prices": [0],
+                "name": word,
+                "venue": event["venue"],
+                "starts_at": "2031-01-01T19:00:00Z",
+                "currency": "EUR",
+                "prices": [0],
             });
             first.post("/event", &body, &setup::new_key()).await?;
             let since = Instant::now();
-            while other.get(&format!("/event/search/{word}")).await?["data"].as_array().is_none_or(Vec::is_empty) {
+            while other.get(&format!("/event/search/{word}")).await?["data"]
+                .as_array()
+                .is_none_or(Vec::is_empty)
+            {
                 if since.elapsed() > TIMEOUT {
-                    bail!("{word} was not found on {}", cluster.endpoints[cluster.endpoints.len() - 1]);
+                    bail!(
+                        "{word} was not found on {}",
+                        cluster.endpoints[cluster.endpoints.len() - 1]
+                    );
                 }
                 tokio::time::sleep(Duration::from_millis(2)).await;
             }

@@ -12,7 +12,8 @@ const SECTION_ROWS: u32 = 40;
 /// The plan in the form for the upload.
 pub fn plan(seats: u32) -> Value {
     let rows = seats.div_ceil(ROW_SEATS);
-    let zones: Vec<Value> = (0..rows.div_ceil(SECTION_ROWS)).map(|section| zone(section, seats)).collect();
+    let zones: Vec<Value> =
+        (0..rows.div_ceil(SECTION_ROWS)).map(|section| zone(section, seats)).collect();
     json!({
         "name": format!("Bench hall, {seats} seats"),
         "categories": [{"name": "Standard", "color": "#4a6fa5"}],
@@ -66,7 +67,8 @@ mod tests {
     #[test]
     #[ignore = "campaign"]
     fn the_largest_plan_can_be_uploaded() {
-        let imported = boxoffice_import::read_plan(plan(SEATS_MAX).to_string().as_bytes(), Default::default());
+        let imported =
+            boxoffice_import::read_plan(plan(SEATS_MAX).to_string().as_bytes(), Default::default());
         assert_eq!(imported.err().map(|error| error.to_string()), None);
     }
 
@@ -78,7 +80,10 @@ mod tests {
         for zone in plan["zones"].as_array().unwrap() {
             for row in zone["rows"].as_array().unwrap() {
                 for seat in row["seats"].as_array().unwrap() {
-                    assert!(names.insert(format!("{}-{}-{}", zone["name"], row["row_number"], seat["seat_number"])));
+                    assert!(names.insert(format!(
+                        "{}-{}-{}",
+                        zone["name"], row["row_number"], seat["seat_number"]
+                    )));
                 }
             }
         }

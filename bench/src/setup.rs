@@ -1,5 +1,5 @@
-//! Prepares a run: the tokens of the callers, and the venue and the event that are sold. Tokens are signed with the cluster's secret, so
-//! that hashing passwords is not measured.
+//! Prepares a run: the tokens of the callers, and the venue and the event that are sold. Tokens are
+//! signed with the cluster's secret, so that hashing passwords is not measured.
 
 use std::path::Path;
 use std::time::Duration;
@@ -37,7 +37,8 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    /// Reads a node's configuration file. `endpoints` replaces the members' addresses if it is not empty.
+    /// Reads a node's configuration file. `endpoints` replaces the members' addresses if it is not
+    /// empty.
     ///
     /// # Errors
     /// When the configuration or the secret cannot be read.
@@ -45,7 +46,8 @@ impl Cluster {
         let config = boxoffice_node::process::settings::read(config)?;
         let secret = secret::read(&config.secret_file)?;
         let members = config.members.iter().map(|member| member.http.clone());
-        let urls: Vec<String> = if endpoints.is_empty() { members.collect() } else { endpoints.to_vec() };
+        let urls: Vec<String> =
+            if endpoints.is_empty() { members.collect() } else { endpoints.to_vec() };
         let endpoints = urls.iter().map(|url| host_and_port(url)).collect::<anyhow::Result<_>>()?;
         Ok(Self { endpoints, tokens: Tokens::new(&config.cluster.0, &secret)?, config, secret })
     }
@@ -72,18 +74,27 @@ impl Cluster {
         self.endpoints.iter().map(|node| client(node, Some(token.clone()))).collect()
     }
 
-    /// The group of an event, and an operator's client of a node that holds it. Only such a node has metrics about the event.
+    /// The group of an event, and an operator's client of a node that holds it. Only such a node
+    /// has metrics about the event.
     ///
     /// # Errors
     /// When no endpoint holds the group, or a node does not respond.
     pub async fn holder_of(&self, event: &str) -> anyhow::Result<(GroupId, Client)> {
         let group = self.config.groups.of_event_slot(EventId::parse(event)?.slot().number());
         for node in self.clients(Role::Operator)? {
-            if node.get("/status").await?["groups"].as_array().into_iter().flatten().any(|known| known["group"] == group.0) {
+            if node.get("/status").await?["groups"]
+                .as_array()
+                .into_iter()
+                .flatten()
+                .any(|known| known["group"] == group.0)
+            {
                 return Ok((group, node));
             }
         }
-        bail!("none of the nodes holds the event's group {group}: name a node of every shard with --endpoint")
+        bail!(
+            "none of the nodes holds the event's group {group}: name a node of every shard \
+             with --endpoint"
+        )
     }
 
     /// A token for an account id.
@@ -102,26 +113,40 @@ pub fn new_key() -> String {
     format!("bench-{:032x}", new_id::entropy())
 }
 
-/// Creates a venue with this number of seats and an event there that is on sale. Returns the event's id.
+/// Creates a venue with this number of seats and an event there that is on sale. Returns the
+/// event's id.
 pub async fn put_on_sale(client: &Client, seats: u32, price: u64) -> anyhow::Result<String> {
     put_on_sale_with(client, seats, price, serde_json::Value::Null).await
 }
 
 /// Like [`put_on_sale`], with further fields of the event.
-pub async fn put_on_sale_with(client: &Client, seats: u32, price: u64, more: serde_json::Value) -> anyhow::Result<String> {
+pub async fn put_on_sale_with(
+    client: &Client,
+    seats: u32,
+    price: u64,
+    more: serde_json::Value,
+) -> anyhow::Result<String> {
     let venue = build_venue(client, seats).await?;
     create_event(client, &venue, seats, price, more).await
 }
 
 /// Creates a venue with a plan of this number of seats. Returns its id.
 pub async fn build_venue(client: &Client, seats: u32) -> anyhow::Result<String> {
-    let venue = client.create_venue("Bench hall", "Testville", "DE", "Europe/Berlin", &new_key()).await?;
+    let venue =
+        client.create_venue("Bench hall", "Testville", "DE", "Europe/Berlin", &new_key()).await?;
     client.post(&format!("/venue/{venue}/plan"), &seating_plan::plan(seats), &new_key()).await?;
     Ok(venue)
 }
 
-/// Creates an event that is on sale, in a venue from [`build_venue`]. `more` has further fields. Returns the event's id.
-pub async fn create_event(client: &Client, venue: &str, seats: u32, price: u64, more: serde_json::Value) -> anyhow::Result<String> {
+/// Creates an event that is on sale, in a venue from [`build_venue`]. `more` has further fields.
+/// Returns the event's id.
+pub async fn create_event(
+    client: &Client,
+    venue: &str,
+    seats: u32,
+    price: u64,
+    more: serde_json::Value,
+) -> anyhow::Result<String> {
     let mut event = json!({
         "name": format!("Bench, {seats} seats"),
         "category": "bench",
@@ -144,7 +169,8 @@ pub async fn create_event(client: &Client, venue: &str, seats: u32, price: u64, 
 /// # Errors
 /// When the URL has another scheme.
 pub fn host_and_port(url: &str) -> anyhow::Result<String> {
-    let address = url.strip_prefix("http://").with_context(|| format!("{url}: expected http://HOST:PORT"))?;
+    let address =
+        url.strip_prefix("http://").with_context(|| format!("{url}: expected http://HOST:PORT"))?;
     Ok(address.trim_end_matches('/').to_owned())
 }
 

@@ -1,4 +1,5 @@
-//! The load generator against a small fake server, which at times refuses a request, does not respond or closes the connection.
+//! The load generator against a small fake server, which at times refuses a request, does not
+//! respond or closes the connection.
 
 use std::collections::HashMap;
 use std::io::{Read, Write};
@@ -35,7 +36,9 @@ impl House {
         let free = self.taken.insert(subject, ()).is_none();
         let outcome = match (free, path.ends_with("/pay")) {
             (true, true) => (200, r#"{"object":"order","id":"ord_1"}"#.to_owned()),
-            (true, false) => (201, format!(r#"{{"object":"hold","id":"hld_{}"}}"#, self.taken.len())),
+            (true, false) => {
+                (201, format!(r#"{{"object":"hold","id":"hld_{}"}}"#, self.taken.len()))
+            }
             (false, _) => (409, r#"{"code":"seat_unavailable"}"#.to_owned()),
         };
         self.outcomes.insert(key.to_owned(), outcome.clone());
@@ -43,7 +46,8 @@ impl House {
     }
 }
 
-/// Starts the fake server. Every `fault`-th request is executed but gets no response, and the one before it is refused with 503.
+/// Starts the fake server. Every `fault`-th request is executed but gets no response, and the one
+/// before it is refused with 503.
 fn start(fault: u64) -> (String, Arc<Mutex<House>>) {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let address = listener.local_addr().unwrap().to_string();
@@ -63,8 +67,11 @@ fn serve(mut stream: TcpStream, house: &Mutex<House>, fault: u64) {
     let mut chunk = [0; 4096];
     loop {
         let text = String::from_utf8(inbox.clone()).unwrap();
-        let header = |name: &str| text.lines().find_map(|line| line.strip_prefix(name)).map(str::to_owned);
-        let whole = text.split_once("\r\n\r\n").filter(|(_, body)| Some(body.len().to_string()) == header("Content-Length: "));
+        let header =
+            |name: &str| text.lines().find_map(|line| line.strip_prefix(name)).map(str::to_owned);
+        let whole = text
+            .split_once("\r\n\r\n")
+            .filter(|(_, body)| Some(body.len().to_string()) == header("Content-Length: "));
         let Some((_, body)) = whole else {
             match stream.read(&mut chunk) {
                 Ok(count) if count > 0 => inbox.extend_from_slice(&chunk[..count]),
@@ -77,12 +84,17 @@ fn serve(mut stream: TcpStream, house: &Mutex<House>, fault: u64) {
         let mut house = house.lock().unwrap();
         house.requests += 1;
         let turn = house.requests % fault;
-        let (status, body) = if turn == fault - 1 { (503, r#"{"code":"no_quorum"}"#.to_owned()) } else { house.respond(&path, &key, body) };
+        let (status, body) = if turn == fault - 1 {
+            (503, r#"{"code":"no_quorum"}"#.to_owned())
+        } else {
+            house.respond(&path, &key, body)
+        };
         drop(house);
         if turn == 0 {
             return; // The request was executed, but the client gets no response.
         }
-        let response = format!("HTTP/1.1 {status} X\r\ncontent-length: {}\r\n\r\n{body}", body.len());
+        let response =
+            format!("HTTP/1.1 {status} X\r\ncontent-length: {}\r\n\r\n{body}", body.len());
         stream.write_all(response.as_bytes()).unwrap();
         inbox.clear();
     }
@@ -113,10 +125,16 @@ fn every_seat_is_sold_once_and_taken_seats_are_refused() {
     assert_eq!(seats, (0..200).collect::<Vec<_>>());
     assert!(tally.wrong.is_empty(), "{:?}", tally.wrong);
     assert!((10..120).contains(&tally.refused), "{}", tally.refused);
-    // One request per client, two per sale and one per refusal, plus at most the retries, which a slow machine causes.
+
+    // One request per client, two per sale and one per refusal, plus at most the retries, which a
+    // slow machine causes.
     let needed = 4 + 400 + tally.refused;
     let house = house.lock().unwrap();
-    assert!((needed..=needed + tally.retries).contains(&house.requests), "{} retries", tally.retries);
+    assert!(
+        (needed..=needed + tally.retries).contains(&house.requests),
+        "{} retries",
+        tally.retries
+    );
     assert_eq!(house.named, 200 + tally.refused);
 }
 
@@ -124,9 +142,15 @@ fn every_seat_is_sold_once_and_taken_seats_are_refused() {
 fn a_request_without_a_response_is_repeated_with_the_same_key() {
     let (tally, house) = sell(10, None);
     assert_eq!(tally.sales.len(), 200);
-    assert!(tally.wrong.is_empty() && tally.unknown.is_empty(), "{:?} {:?}", tally.wrong, tally.unknown);
+    assert!(
+        tally.wrong.is_empty() && tally.unknown.is_empty(),
+        "{:?} {:?}",
+        tally.wrong,
+        tally.unknown
+    );
     assert!(tally.retries > 20, "{}", tally.retries);
-    let paid = house.lock().unwrap().taken.keys().filter(|subject| subject.ends_with("/pay")).count();
+    let paid =
+        house.lock().unwrap().taken.keys().filter(|subject| subject.ends_with("/pay")).count();
     assert_eq!(paid, 200);
 }
 

@@ -17,10 +17,13 @@ use crate::terminal::output::{Output, cell, table};
 #[derive(Subcommand)]
 pub enum ArchiveCommand {
     /// Show how many events are archived, and which files each node lacks.
-    #[command(after_help = "Example:\n  boxoffice archive status --endpoint http://10.0.0.1:7480,http://10.0.0.2:7480")]
+    #[command(after_help = "Example:\n  boxoffice archive status --endpoint \
+                            http://10.0.0.1:7480,http://10.0.0.2:7480")]
     Status(CommonArgs),
-    /// Archive all events that are due, or one event that is over. The nodes also do this by themselves.
-    #[command(after_help = "Examples:\n  boxoffice archive run\n  boxoffice archive run --event evt_01k8zq3v7e0000000000000000")]
+    /// Archive all events that are due, or one event that is over. The nodes also do this by
+    /// themselves.
+    #[command(after_help = "Examples:\n  boxoffice archive run\n  boxoffice archive run --event \
+                            evt_01k8zq3v7e0000000000000000")]
     Run {
         /// Archive this event, without waiting for archive.after_days.
         #[arg(long, value_name = "ID")]
@@ -29,7 +32,9 @@ pub enum ArchiveCommand {
         common: CommonArgs,
     },
     /// Bring an archived event back into memory, where it stays for archive.after_days.
-    #[command(after_help = "Example:\n  boxoffice archive recall --event evt_01k8zq3v7e0000000000000000")]
+    #[command(
+        after_help = "Example:\n  boxoffice archive recall --event evt_01k8zq3v7e0000000000000000"
+    )]
     Recall {
         /// The event.
         #[arg(long, value_name = "ID")]
@@ -37,12 +42,14 @@ pub enum ArchiveCommand {
         #[command(flatten)]
         common: CommonArgs,
     },
-    /// Check every file against its hash: on the named nodes, or on all if those lack a shard. Exits with 8 if a file is missing or
-    /// damaged, with 9 if a node does not respond.
-    #[command(after_help = "Example:\n  boxoffice archive verify --endpoint http://10.0.0.1:7480,http://10.0.0.2:7480")]
+    /// Check every file against its hash: on the named nodes, or on all if those lack a shard.
+    /// Exits with 8 if a file is missing or damaged, with 9 if a node does not respond.
+    #[command(after_help = "Example:\n  boxoffice archive verify --endpoint \
+                            http://10.0.0.1:7480,http://10.0.0.2:7480")]
     Verify(CommonArgs),
     /// Like verify, and replace bad files from other nodes or from the backups.
-    #[command(after_help = "Example:\n  boxoffice archive repair --endpoint http://10.0.0.1:7480,http://10.0.0.2:7480")]
+    #[command(after_help = "Example:\n  boxoffice archive repair --endpoint \
+                            http://10.0.0.1:7480,http://10.0.0.2:7480")]
     Repair(CommonArgs),
 }
 
@@ -65,9 +72,13 @@ pub fn run(command: ArchiveCommand) -> anyhow::Result<ExitCode> {
         match command {
             ArchiveCommand::Status(args) => status(&args).await,
             ArchiveCommand::Run { event: None, common } => archive_due(&common).await,
-            ArchiveCommand::Run { event: Some(event), common } => move_event(&common, event, "archive").await,
+            ArchiveCommand::Run { event: Some(event), common } => {
+                move_event(&common, event, "archive").await
+            }
             ArchiveCommand::Recall { event, common } => move_event(&common, event, "recall").await,
-            ArchiveCommand::Verify(args) => report(&args, &check_nodes(&args, "verify").await?, &VERIFY),
+            ArchiveCommand::Verify(args) => {
+                report(&args, &check_nodes(&args, "verify").await?, &VERIFY)
+            }
             ArchiveCommand::Repair(args) => repair(&args).await,
         }
     })
@@ -80,11 +91,25 @@ struct View {
     advice: &'static str,
 }
 
-const STATUS: View = View { columns: &["node", "in_memory", "archived", "due", "recalling", "files", "missing", "cache_bytes"], ..VERIFY };
-const VERIFY: View = View { columns: &["node", "files", "missing"], advice: "Run `boxoffice archive repair`." };
+const STATUS: View = View {
+    columns: &[
+        "node",
+        "in_memory",
+        "archived",
+        "due",
+        "recalling",
+        "files",
+        "missing",
+        "cache_bytes",
+    ],
+    ..VERIFY
+};
+const VERIFY: View =
+    View { columns: &["node", "files", "missing"], advice: "Run `boxoffice archive repair`." };
 const REPAIR: View = View {
     columns: &["node", "files", "repaired", "missing"],
-    advice: "These nodes found no intact copy, or could not store it: their logs say which. See \"A file is lost\" in docs/archive.md.",
+    advice: "These nodes found no intact copy, or could not store it: their logs say which. See \
+             \"A file is lost\" in docs/archive.md.",
 };
 
 /// The responses of the nodes.
@@ -101,9 +126,13 @@ struct Responses {
 ///
 /// # Errors
 /// When all of them fail.
-async fn ask_nodes(args: &CommonArgs, ask: impl AsyncFn(&Client) -> Result<Value, ClientError>) -> anyhow::Result<Responses> {
+async fn ask_nodes(
+    args: &CommonArgs,
+    ask: impl AsyncFn(&Client) -> Result<Value, ClientError>,
+) -> anyhow::Result<Responses> {
     let survey = Survey::of(&args.connection).await?;
-    let failed = survey.failed.iter().map(|(endpoint, error)| format!("{endpoint}: {error}")).collect();
+    let failed =
+        survey.failed.iter().map(|(endpoint, error)| format!("{endpoint}: {error}")).collect();
     let mut responses = Responses { failed, ..Responses::default() };
     let mut responded = Vec::new();
     let mut last_error = None;
@@ -119,7 +148,10 @@ async fn ask_nodes(args: &CommonArgs, ask: impl AsyncFn(&Client) -> Result<Value
             }
         }
     }
-    match (last_error.filter(|_| responded.is_empty()), coverage::describe_missing(&survey.missing())) {
+    match (
+        last_error.filter(|_| responded.is_empty()),
+        coverage::describe_missing(&survey.missing()),
+    ) {
         (Some(error), Some(missing)) => Err(error.context(missing)),
         (Some(error), None) => Err(error),
         (None, _) => Ok(Responses { missing_groups: coverage::missing(responded), ..responses }),
@@ -143,7 +175,14 @@ async fn check_nodes(args: &CommonArgs, action: &str) -> anyhow::Result<Response
             missing.extend_from_slice(list(&part["missing"]));
             match part["next_cursor"].as_str() {
                 Some(cursor) => query = format!("?cursor={cursor}"),
-                None => return Ok(json!({"node": part["node"], "files": files, "repaired": repaired, "missing": missing})),
+                None => {
+                    return Ok(json!({
+                        "node": part["node"],
+                        "files": files,
+                        "repaired": repaired,
+                        "missing": missing,
+                    }));
+                }
             }
         }
     };
@@ -156,10 +195,15 @@ async fn repair(args: &CommonArgs) -> anyhow::Result<ExitCode> {
     if !any(|node| node["repaired"] != 0) || !any(|node| !list(&node["missing"]).is_empty()) {
         return report(args, &first, &REPAIR);
     }
+
     // Perhaps only a later node could read the backups. The others can fetch the files from it now.
     let mut second = check_nodes(args, "repair").await?;
     for node in &mut second.nodes {
-        let before = first.nodes.iter().find(|before| before["node"] == node["node"]).and_then(|before| before["repaired"].as_u64());
+        let before = first
+            .nodes
+            .iter()
+            .find(|before| before["node"] == node["node"])
+            .and_then(|before| before["repaired"].as_u64());
         node["repaired"] = (node["repaired"].as_u64().unwrap_or(0) + before.unwrap_or(0)).into();
     }
     report(args, &second, &REPAIR)
@@ -169,29 +213,51 @@ async fn repair(args: &CommonArgs) -> anyhow::Result<ExitCode> {
 fn report(args: &CommonArgs, responses: &Responses, view: &View) -> anyhow::Result<ExitCode> {
     let Responses { nodes, failed, missing_groups } = responses;
     let columns = view.columns;
-    let missing: Vec<(&Value, &Value)> =
-        nodes.iter().flat_map(|node| list(&node["missing"]).iter().map(move |file| (node, file))).collect();
+    let missing: Vec<(&Value, &Value)> = nodes
+        .iter()
+        .flat_map(|node| list(&node["missing"]).iter().map(move |file| (node, file)))
+        .collect();
     if args.output == Output::Table {
-        let count = |node: &Value, column: &str| match (&node[format!("{column}_count")], &node[column]) {
-            (Value::Null, Value::Array(items)) => items.len().to_string(),
-            (Value::Null, value) | (value, _) => cell(value),
-        };
-        let rows: Vec<Vec<String>> = nodes.iter().map(|node| columns.iter().map(|column| count(node, column)).collect()).collect();
+        let count =
+            |node: &Value, column: &str| match (&node[format!("{column}_count")], &node[column]) {
+                (Value::Null, Value::Array(items)) => items.len().to_string(),
+                (Value::Null, value) | (value, _) => cell(value),
+            };
+        let rows: Vec<Vec<String>> = nodes
+            .iter()
+            .map(|node| columns.iter().map(|column| count(node, column)).collect())
+            .collect();
         print!("{}", table(columns, &rows));
         for (node, file) in &missing {
             let version = if file["needed"] == true { "the file" } else { "an earlier file" };
-            println!("node {} lacks {version} of {}: {}", node["node"], cell(&file["event"]), cell(&file["file"]));
+            println!(
+                "node {} lacks {version} of {}: {}",
+                node["node"],
+                cell(&file["event"]),
+                cell(&file["file"])
+            );
         }
         failed.iter().for_each(|why| println!("no response from {why}"));
-        coverage::describe_missing(missing_groups).iter().for_each(|why| println!("not checked: {why}"));
+        coverage::describe_missing(missing_groups)
+            .iter()
+            .for_each(|why| println!("not checked: {why}"));
     } else {
-        args.output.print_json(&json!({"object": "archive_report", "nodes": nodes, "failed": failed, "missing_groups": missing_groups}));
+        args.output.print_json(&json!({
+            "object": "archive_report",
+            "nodes": nodes,
+            "failed": failed,
+            "missing_groups": missing_groups,
+        }));
     }
     if missing.iter().any(|(_, file)| file["needed"] == true) {
         eprintln!("{}", view.advice);
         return Ok(ExitCode::from(exit::VIOLATION));
     }
-    Ok(if failed.is_empty() && missing_groups.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(exit::INCOMPLETE) })
+    Ok(if failed.is_empty() && missing_groups.is_empty() {
+        ExitCode::SUCCESS
+    } else {
+        ExitCode::from(exit::INCOMPLETE)
+    })
 }
 
 async fn move_event(args: &CommonArgs, event: EventId, action: &str) -> anyhow::Result<ExitCode> {
@@ -204,7 +270,8 @@ async fn move_event(args: &CommonArgs, event: EventId, action: &str) -> anyhow::
     Ok(ExitCode::SUCCESS)
 }
 
-/// Archives the events that are due. Those that are not settled stay in memory, which is no failure.
+/// Archives the events that are due. Those that are not settled stay in memory, which is no
+/// failure.
 async fn archive_due(args: &CommonArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
     let mut tried = BTreeSet::new();
@@ -212,23 +279,33 @@ async fn archive_due(args: &CommonArgs) -> anyhow::Result<ExitCode> {
     let mut waiting = Vec::new();
     loop {
         let due = client.get("/archive").await?;
-        let due: Vec<String> = list(&due["due"]).iter().map(cell).filter(|event| tried.insert(event.clone())).collect();
+        let due: Vec<String> = list(&due["due"])
+            .iter()
+            .map(cell)
+            .filter(|event| tried.insert(event.clone()))
+            .collect();
         if due.is_empty() {
             break;
         }
         for event in due {
             match post(&client, &format!("/event/{event}/archive")).await {
                 Ok(_) => archived += 1,
-                Err(ClientError::Refused { status: 409, detail, .. }) => waiting.push(json!({"event": event, "reason": detail})),
+                Err(ClientError::Refused { status: 409, detail, .. }) => {
+                    waiting.push(json!({"event": event, "reason": detail}))
+                }
                 Err(error) => return Err(error.into()),
             }
         }
     }
     if args.output == Output::Table {
-        waiting.iter().for_each(|one| println!("{} stays in memory: {}", cell(&one["event"]), cell(&one["reason"])));
+        waiting.iter().for_each(|one| {
+            println!("{} stays in memory: {}", cell(&one["event"]), cell(&one["reason"]))
+        });
         println!("{archived} events archived");
     } else {
-        args.output.print_json(&json!({"object": "archive_run", "archived": archived, "waiting": waiting}));
+        args.output.print_json(
+            &json!({"object": "archive_run", "archived": archived, "waiting": waiting}),
+        );
     }
     Ok(ExitCode::SUCCESS)
 }

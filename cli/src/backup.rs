@@ -26,22 +26,31 @@ use boxoffice_node::backup::target::Target;
 pub enum BackupCommand {
     /// Create a full backup now, from a running cluster or from the data of a stopped node.
     #[command(after_help = "Examples:\n  boxoffice backup create --token \"$TOKEN\"\n  \
-                      boxoffice backup create --offline --config n2.toml --to /mnt/rescue")]
+                            boxoffice backup create --offline --config n2.toml --to /mnt/rescue")]
     Create(create::CreateArgs),
     /// List the backups of all clusters at a location.
-    #[command(after_help = "Examples:\n  boxoffice backup list --from /mnt/backups\n  boxoffice backup list --config n1.toml -o json")]
+    #[command(
+        after_help = "Examples:\n  boxoffice backup list --from /mnt/backups\n  boxoffice backup \
+                      list --config n1.toml -o json"
+    )]
     List(list::ListArgs),
     /// Verify a backup: checksums, a replay of every entry, and all invariants.
     #[command(after_help = "Examples:\n  boxoffice backup verify --from /mnt/backups\n  \
-                      boxoffice backup verify --config n1.toml --backup bck_01k8zq3v7e0000000000000000")]
+                            boxoffice backup verify --config n1.toml --backup \
+                            bck_01k8zq3v7e0000000000000000")]
     Verify(verify::VerifyArgs),
     /// Restore a backup into the data directories of a new cluster. Never overwrites a file.
-    #[command(after_help = "Examples:\n  boxoffice backup restore --from /mnt/backups --into n1.toml,n2.toml,n3.toml --dry-run\n  \
-                      boxoffice backup restore --from /mnt/backups --until 2026-11-26T10:00:00Z --into n1.toml,n2.toml,n3.toml \\\n    \
-                      --out restored")]
+    #[command(after_help = "Examples:\n  boxoffice backup restore --from /mnt/backups --into \
+                            n1.toml,n2.toml,n3.toml --dry-run\n  \
+                            boxoffice backup restore --from /mnt/backups --until \
+                            2026-11-26T10:00:00Z --into n1.toml,n2.toml,n3.toml \\\n    \
+                            --out restored")]
     Restore(restore::RestoreArgs),
-    /// Put a restored cluster into service: list the payments whose orders are lost, refund them, and open sales.
-    #[command(after_help = "Examples:\n  boxoffice backup activate --dry-run\n  boxoffice backup activate")]
+    /// Put a restored cluster into service: list the payments whose orders are lost, refund them,
+    /// and open sales.
+    #[command(
+        after_help = "Examples:\n  boxoffice backup activate --dry-run\n  boxoffice backup activate"
+    )]
     Activate(activate::ActivateArgs),
     /// Show the backup schedule: target, interval, last successful and next backup.
     #[command(after_help = "Example:\n  boxoffice backup schedule --token \"$TOKEN\"")]
@@ -57,10 +66,12 @@ struct LocationArgs {
     /// A file with their encryption key.
     #[arg(long, value_name = "FILE", requires = "from", conflicts_with = "config")]
     key_file: Option<PathBuf>,
-    /// A node's configuration. Its section [backup] has the location and the key. Default, without --from: BOXOFFICE_CONFIG.
+    /// A node's configuration. Its section [backup] has the location and the key. Default, without
+    /// --from: BOXOFFICE_CONFIG.
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
-    /// The cluster whose backups to use, as `backup list` shows it. Required if the location has backups of several clusters.
+    /// The cluster whose backups to use, as `backup list` shows it. Required if the location has
+    /// backups of several clusters.
     #[arg(long, value_name = "ID")]
     cluster_id: Option<ClusterId>,
 }
@@ -76,8 +87,10 @@ impl LocationArgs {
         match (&self.from, &self.config.clone().or_else(crate::connection::default_config)) {
             (Some(dir), _) => Location::at(dir, self.key_file.as_deref()),
             (None, Some(path)) => {
-                // With a file for all nodes, BOXOFFICE_NODE selects the data directory, which has the backups by default.
-                let mut config = settings::read(path).or_else(|_| crate::serve::read_config_anywhere(path))?;
+                // With a file for all nodes, BOXOFFICE_NODE selects the data directory, which has
+                // the backups by default.
+                let mut config =
+                    settings::read(path).or_else(|_| crate::serve::read_config_anywhere(path))?;
                 config.find_files_beside(path);
                 Location::of_config(&config.backup, &config.data_dir)
             }
@@ -85,11 +98,17 @@ impl LocationArgs {
         }
     }
 
-    /// The backups of each cluster, or of the chosen one. It is an error if there are none: an unmounted disk looks the same.
+    /// The backups of each cluster, or of the chosen one. It is an error if there are none: an
+    /// unmounted disk looks the same.
     async fn list(&self) -> anyhow::Result<Vec<ClusterBackups>> {
         let location = self.location()?;
         let mut found = Vec::new();
-        for cluster_id in location.clusters().await?.into_iter().filter(|id| self.cluster_id.is_none_or(|chosen| chosen == *id)) {
+        for cluster_id in location
+            .clusters()
+            .await?
+            .into_iter()
+            .filter(|id| self.cluster_id.is_none_or(|chosen| chosen == *id))
+        {
             let target = location.open(cluster_id)?;
             let backups = reading::list(&target).await?;
             if !backups.is_empty() {
@@ -97,13 +116,22 @@ impl LocationArgs {
             }
         }
         if let Some(chosen) = self.cluster_id {
-            ensure!(!found.is_empty(), "{} has no backup of cluster {chosen}: see `boxoffice backup list`", location.name());
+            ensure!(
+                !found.is_empty(),
+                "{} has no backup of cluster {chosen}: see `boxoffice backup list`",
+                location.name()
+            );
         }
-        ensure!(!found.is_empty(), "{} has no backups: check the location, and that its disk is mounted", location.name());
+        ensure!(
+            !found.is_empty(),
+            "{} has no backups: check the location, and that its disk is mounted",
+            location.name()
+        );
         Ok(found)
     }
 
-    /// The folder of the only cluster that fits the options. It is never guessed: the newest backup may be that of a drill.
+    /// The folder of the only cluster that fits the options. It is never guessed: the newest backup
+    /// may be that of a drill.
     async fn choose(&self, backup: Option<BackupId>) -> anyhow::Result<Target> {
         let mut found = self.list().await?;
         if let Some(backup) = backup {
@@ -121,7 +149,11 @@ impl LocationArgs {
 }
 
 /// The backup with this id, or the newest that covers the time.
-async fn select_backup(target: &Target, backup: Option<BackupId>, until_us: Option<u64>) -> anyhow::Result<Stored> {
+async fn select_backup(
+    target: &Target,
+    backup: Option<BackupId>,
+    until_us: Option<u64>,
+) -> anyhow::Result<Stored> {
     match backup {
         Some(backup) => Stored::open(target, backup).await,
         None => Stored::newest(target, until_us).await,
@@ -130,15 +162,23 @@ async fn select_backup(target: &Target, backup: Option<BackupId>, until_us: Opti
 
 /// Parses an RFC 3339 time into microseconds since the Unix epoch.
 fn parse_time(text: &str) -> Result<u64, String> {
-    let at: jiff::Timestamp = text.parse().map_err(|error| format!("expected a time such as 2026-11-26T10:00:00Z: {error}"))?;
+    let at: jiff::Timestamp = text
+        .parse()
+        .map_err(|error| format!("expected a time such as 2026-11-26T10:00:00Z: {error}"))?;
     u64::try_from(at.as_microsecond()).map_err(|_| "the time must be after 1970".to_owned())
 }
 
 /// What a restored cluster waits for before it sells, from the response to `GET /backup`.
 pub fn waits_for(status: &serde_json::Value) -> Option<&'static str> {
     match status["recovery"]["state"].as_str()? {
-        "standby" => Some("on standby after a restore: no sales, payments, e-mails, webhooks or backups until `boxoffice backup activate`"),
-        "reconciling" => Some("activated after a restore: no sales until the payment provider has returned the lost payments"),
+        "standby" => Some(
+            "on standby after a restore: no sales, payments, e-mails, webhooks or backups until \
+             `boxoffice backup activate`",
+        ),
+        "reconciling" => Some(
+            "activated after a restore: no sales until the payment provider has returned the \
+             lost payments",
+        ),
         _ => None,
     }
 }

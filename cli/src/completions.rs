@@ -7,8 +7,10 @@ use clap_complete::Shell;
 
 /// Arguments of `completions`.
 #[derive(Args)]
-#[command(after_help = "Examples:\n  boxoffice completions bash > /etc/bash_completion.d/boxoffice\n  \
-                  boxoffice completions zsh > ~/.zfunc/_boxoffice")]
+#[command(
+    after_help = "Examples:\n  boxoffice completions bash > /etc/bash_completion.d/boxoffice\n  \
+                  boxoffice completions zsh > ~/.zfunc/_boxoffice"
+)]
 pub struct CompletionsArgs {
     /// The shell.
     #[arg(value_enum)]
@@ -20,13 +22,20 @@ pub struct CompletionsArgs {
 /// # Errors
 /// Never.
 pub fn completions(args: &CompletionsArgs) -> anyhow::Result<ExitCode> {
-    clap_complete::generate(args.shell, &mut super::Cli::command(), "boxoffice", &mut std::io::stdout());
+    clap_complete::generate(
+        args.shell,
+        &mut super::Cli::command(),
+        "boxoffice",
+        &mut std::io::stdout(),
+    );
     Ok(ExitCode::SUCCESS)
 }
 
 /// Arguments of `man`.
 #[derive(Args)]
-#[command(after_help = "Examples:\n  boxoffice man | man -l -\n  boxoffice man hold create | man -l -")]
+#[command(
+    after_help = "Examples:\n  boxoffice man | man -l -\n  boxoffice man hold create | man -l -"
+)]
 pub struct ManArgs {
     /// The command whose page is printed. Default: the main page.
     command: Vec<String>,

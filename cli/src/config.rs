@@ -19,7 +19,10 @@ pub enum ConfigCommand {
     #[command(after_help = "Example:\n  boxoffice config check --config /etc/boxoffice/node.toml")]
     Check(FileArgs),
     /// Print all settings with their defaults. Of secrets, only the file names are shown.
-    #[command(after_help = "Examples:\n  boxoffice config show --config node.toml\n  boxoffice config show --config node.toml -o json")]
+    #[command(
+        after_help = "Examples:\n  boxoffice config show --config node.toml\n  boxoffice config \
+                      show --config node.toml -o json"
+    )]
     Show(ShowArgs),
 }
 
@@ -62,7 +65,12 @@ fn check(path: &std::path::Path) -> anyhow::Result<ExitCode> {
     for exposed in boxoffice_node::process::permissions::exposed(&config) {
         eprintln!("note: {exposed}, so other users have access: run chmod go= on it");
     }
-    for warning in boxoffice_node::check_beacon(&config.beacon)?.into_iter().map(String::from).chain(config.limits.warnings()) {
+
+    for warning in boxoffice_node::check_beacon(&config.beacon)?
+        .into_iter()
+        .map(String::from)
+        .chain(config.limits.warnings())
+    {
         eprintln!("note: {warning}");
     }
     boxoffice_node::backup::location::Location::of_config(&config.backup, &config.data_dir)?;
@@ -70,7 +78,13 @@ fn check(path: &std::path::Path) -> anyhow::Result<ExitCode> {
     for note in boxoffice_node::cluster::certificates::check(&config)? {
         eprintln!("note: {note}");
     }
-    eprintln!("{} is valid: node {} of cluster {}, {} members", path.display(), config.node.0, config.cluster, config.members.len());
+    eprintln!(
+        "{} is valid: node {} of cluster {}, {} members",
+        path.display(),
+        config.node.0,
+        config.cluster,
+        config.members.len()
+    );
     Ok(ExitCode::SUCCESS)
 }
 
@@ -82,20 +96,30 @@ fn show(args: &ShowArgs) -> anyhow::Result<ExitCode> {
     let required = REQUIRED.map(|(name, _)| name);
     if args.output != Output::Table {
         let defaults = without(&default, &required);
-        args.output.print_json(&json!({"object": "config", "values": config, "defaults": defaults, "variables": variables}));
+        args.output.print_json(&json!({
+            "object": "config",
+            "values": config,
+            "defaults": defaults,
+            "variables": variables,
+        }));
         return Ok(ExitCode::SUCCESS);
     }
+
     let rows: Vec<Vec<String>> = lines(&config)
         .into_iter()
         .map(|(name, value)| {
             let is_required = required.contains(&name.split('.').next().unwrap_or_default());
-            let usual = lines(&default).into_iter().find(|(other, _)| *other == name).map(|(_, usual)| usual);
+            let usual = lines(&default)
+                .into_iter()
+                .find(|(other, _)| *other == name)
+                .map(|(_, usual)| usual);
             let usual = match usual {
                 _ if is_required => "(required)".to_owned(),
                 Some(usual) if usual == value => String::new(),
                 other => other.unwrap_or_default(),
             };
-            let variable = Some(variable_of(&name)).filter(|variable| variables.contains(&variable.as_str()));
+            let variable =
+                Some(variable_of(&name)).filter(|variable| variables.contains(&variable.as_str()));
             vec![name, value, usual, variable.unwrap_or_default()]
         })
         .collect();
@@ -105,8 +129,10 @@ fn show(args: &ShowArgs) -> anyhow::Result<ExitCode> {
 
 /// The configuration that has only the required settings of `config`.
 fn defaults(config: &Value) -> anyhow::Result<Value> {
-    let required: Map<String, Value> = REQUIRED.iter().map(|(name, _)| ((*name).to_owned(), config[*name].clone())).collect();
-    let default: Config = serde_json::from_value(required.into()).context("cannot compute the defaults")?;
+    let required: Map<String, Value> =
+        REQUIRED.iter().map(|(name, _)| ((*name).to_owned(), config[*name].clone())).collect();
+    let default: Config =
+        serde_json::from_value(required.into()).context("cannot compute the defaults")?;
     Ok(serde_json::to_value(default)?)
 }
 
@@ -116,7 +142,9 @@ fn lines(config: &Value) -> Vec<(String, String)> {
     for (name, value) in config.as_object().into_iter().flatten() {
         match value.as_array() {
             Some(items) if name == "members" => {
-                items.iter().for_each(|item| flatten(&format!("members.{}", item["node"]), item, &mut found));
+                items.iter().for_each(|item| {
+                    flatten(&format!("members.{}", item["node"]), item, &mut found)
+                });
             }
             _ => flatten(name, value, &mut found),
         }
@@ -125,7 +153,8 @@ fn lines(config: &Value) -> Vec<(String, String)> {
 }
 
 fn without(value: &Value, names: &[&str]) -> Value {
-    let members = value.as_object().into_iter().flatten().filter(|(name, _)| !names.contains(&name.as_str()));
+    let members =
+        value.as_object().into_iter().flatten().filter(|(name, _)| !names.contains(&name.as_str()));
     members.map(|(name, value)| (name.clone(), value.clone())).collect::<Map<_, _>>().into()
 }
 
@@ -137,7 +166,8 @@ mod tests {
     fn omitted_settings_have_defaults() {
         let text = include_str!("../../cluster-config/examples/one-node.toml");
         let config = serde_json::to_value(Config::parse(text).unwrap()).unwrap();
-        let names: Vec<String> = lines(&defaults(&config).unwrap()).into_iter().map(|(name, _)| name).collect();
+        let names: Vec<String> =
+            lines(&defaults(&config).unwrap()).into_iter().map(|(name, _)| name).collect();
         for name in ["raft.heartbeat_ms", "members.1.peer", "secret_file", "groups.events"] {
             assert!(names.iter().any(|known| known == name), "{name} in {names:?}");
         }

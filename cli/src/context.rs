@@ -1,4 +1,5 @@
-//! `boxoffice context`: named clusters, so that a command takes `--context arena` instead of addresses and a token.
+//! `boxoffice context`: named clusters, so that a command takes `--context arena` instead of
+//! addresses and a token.
 
 mod file;
 
@@ -22,13 +23,15 @@ pub enum ContextCommand {
     #[command(after_help = "Example:\n  boxoffice context list")]
     List(ListArgs),
     /// Create or change a context. The first one becomes the current one.
-    #[command(
-        after_help = "Examples:\n  boxoffice context set arena --endpoint https://box1.example.net,https://box2.example.net \\\n    \
-                      --token-file ~/.arena-token\n  boxoffice context set dev --endpoint http://127.0.0.1:7480"
-    )]
+    #[command(after_help = "Examples:\n  boxoffice context set arena --endpoint \
+                            https://box1.example.net,https://box2.example.net \\\n    \
+                            --token-file ~/.arena-token\n  boxoffice context set dev --endpoint \
+                            http://127.0.0.1:7480")]
     Set(SetArgs),
     /// Make a context the current one, used when no other context or endpoint is given.
-    #[command(after_help = "Examples:\n  boxoffice context use arena\n  boxoffice context use --none")]
+    #[command(
+        after_help = "Examples:\n  boxoffice context use arena\n  boxoffice context use --none"
+    )]
     Use(UseArgs),
     /// Remove a context. The cluster is not changed.
     #[command(after_help = "Example:\n  boxoffice context remove arena")]
@@ -100,13 +103,27 @@ pub fn run(command: ContextCommand) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-const COLUMNS: Columns = &[("current", "/current"), ("name", "/name"), ("endpoint", "/endpoint"), ("token_file", "/token_file")];
+const COLUMNS: Columns = &[
+    ("current", "/current"),
+    ("name", "/name"),
+    ("endpoint", "/endpoint"),
+    ("token_file", "/token_file"),
+];
 
 fn list(contexts: &Contexts, output: Output) {
     let line = |(name, context): (&String, &Context)| {
         let is_used = contexts.current.as_ref() == Some(name);
-        let used: Value = if output == Output::Table { if is_used { "*" } else { "" }.into() } else { is_used.into() };
-        json!({"current": used, "name": name, "endpoint": context.endpoint, "token_file": context.token_file})
+        let used: Value = if output == Output::Table {
+            if is_used { "*" } else { "" }.into()
+        } else {
+            is_used.into()
+        };
+        json!({
+            "current": used,
+            "name": name,
+            "endpoint": context.endpoint,
+            "token_file": context.token_file,
+        })
     };
     let lines: Vec<Value> = contexts.context.iter().map(line).collect();
     print_list(output, &json!({"object": "list", "data": lines, "has_more": false}), COLUMNS);
@@ -116,9 +133,14 @@ fn set(contexts: &mut Contexts, args: SetArgs) -> anyhow::Result<()> {
     if !is_name(&args.name) {
         bail!("{:?} is not a valid name: use 1 to 64 letters, digits, `-`, `_` and `.`", args.name);
     }
-    if let Some(wrong) = args.endpoint.iter().find(|url| !(url.starts_with("http://") || url.starts_with("https://"))) {
+    if let Some(wrong) = args
+        .endpoint
+        .iter()
+        .find(|url| !(url.starts_with("http://") || url.starts_with("https://")))
+    {
         bail!("{wrong:?} is not a valid URL: use http://HOST:PORT or https://HOST");
     }
+
     // A relative path would depend on the directory of later commands.
     let token_file = args.token_file.map(std::path::absolute).transpose()?;
     let context = Context { endpoint: args.endpoint, token_file };
@@ -130,7 +152,10 @@ fn set(contexts: &mut Contexts, args: SetArgs) -> anyhow::Result<()> {
     contexts.save()?;
     match contexts.current.as_ref() == Some(&args.name) {
         true => eprintln!("context {} is set, and is the current one", args.name),
-        false => eprintln!("context {} is set; to make it the current one: boxoffice context use {}", args.name, args.name),
+        false => eprintln!(
+            "context {} is set; to make it the current one: boxoffice context use {}",
+            args.name, args.name
+        ),
     }
     Ok(())
 }

@@ -1,5 +1,6 @@
-//! `boxoffice dev`: a whole cluster on this machine. Three real node processes for each shard, with their own ports and data
-//! directories, a sandbox provider for payments, and the events of the demo.
+//! `boxoffice dev`: a whole cluster on this machine. Three real node processes for each shard, with
+//! their own ports and data directories, a sandbox provider for payments, and the events of the
+//! demo.
 
 mod cluster;
 mod demo;
@@ -23,12 +24,16 @@ use crate::launcher::LocalCluster;
 use boxoffice_sandbox::methods::METHODS;
 use demo::{Crowd, DemoEvent};
 
-/// How long after its start `dev` waits for the demo's first sales. On a slow machine, they go on while the shop is open.
+/// How long after its start `dev` waits for the demo's first sales. On a slow machine, they go on
+/// while the shop is open.
 const FIRST_SALES_WAIT: Duration = Duration::from_secs(12);
 
 /// Arguments.
 #[derive(Args)]
-#[command(after_help = "Examples:\n  boxoffice dev\n  boxoffice dev --fresh --data-dir demo-data | head -1    (one JSON line when ready)")]
+#[command(
+    after_help = "Examples:\n  boxoffice dev\n  boxoffice dev --fresh --data-dir demo-data | head \
+                  -1    (one JSON line when ready)"
+)]
 pub struct DevArgs {
     /// The cluster's data directory. Kept between starts.
     #[arg(long, default_value = "boxoffice-data", value_name = "DIR")]
@@ -37,10 +42,15 @@ pub struct DevArgs {
     #[arg(long)]
     fresh: bool,
     /// Divide the events and accounts among this many shards, with three nodes each.
-    #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=4))]
+    #[arg(
+        long,
+        value_name = "N",
+        default_value_t = 1,
+        value_parser = clap::value_parser!(u16).range(1..=4)
+    )]
     shards: u16,
-    /// The first of a block of ports: one for each node's HTTP, one for each node's peers, one for the sandbox provider. If one is taken,
-    /// the next free block is used. 0 = any free ports.
+    /// The first of a block of ports: one for each node's HTTP, one for each node's peers, one for
+    /// the sandbox provider. If one is taken, the next free block is used. 0 = any free ports.
     #[arg(long, default_value_t = 7480)]
     port: u16,
     /// Do not create the demo events.
@@ -62,10 +72,15 @@ pub fn run(args: DevArgs) -> anyhow::Result<ExitCode> {
     let begun = Instant::now();
     if args.fresh && args.data_dir.exists() {
         if !args.data_dir.join("secret").exists() {
-            bail!("{} does not look like a data directory of `boxoffice dev`, so it is not deleted", args.data_dir.display());
+            bail!(
+                "{} does not look like a data directory of `boxoffice dev`, so it is not deleted",
+                args.data_dir.display()
+            );
         }
-        std::fs::remove_dir_all(&args.data_dir).with_context(|| format!("cannot remove {}", args.data_dir.display()))?;
+        std::fs::remove_dir_all(&args.data_dir)
+            .with_context(|| format!("cannot remove {}", args.data_dir.display()))?;
     }
+
     let cluster = cluster::start(&args)?;
     let outcome = super::runtime(1)?.block_on(async {
         let urls: Vec<String> = (1..=cluster.size()).map(|node| cluster.url(node)).collect();
@@ -73,14 +88,22 @@ pub fn run(args: DevArgs) -> anyhow::Result<ExitCode> {
         let coordinator = token::sign(config, Role::Coordinator, None, TTL_MAX)?;
         let operator = token::sign(config, Role::Operator, None, TTL_MAX)?;
         let crowd = Crowd::new(config, &urls)?;
-        let events = if args.empty { Vec::new() } else { demo::seed(&cluster.dir, &urls, &coordinator).await? };
+        let events = if args.empty {
+            Vec::new()
+        } else {
+            demo::seed(&cluster.dir, &urls, &coordinator).await?
+        };
         let claim = claim_link(config, &urls).await?;
         let mut first_sales = pin!(crowd.buy_shares(&events));
-        let is_selling = tokio::time::timeout_at((begun + FIRST_SALES_WAIT).into(), &mut first_sales).await.is_err();
+        let is_selling =
+            tokio::time::timeout_at((begun + FIRST_SALES_WAIT).into(), &mut first_sales)
+                .await
+                .is_err();
         let coordinator = &coordinator;
         let operator = &operator;
         let claim = claim.as_deref();
-        Ready { urls: &urls, cluster: &cluster, events: &events, coordinator, operator, claim }.print(begun.elapsed(), args.verbose);
+        Ready { urls: &urls, cluster: &cluster, events: &events, coordinator, operator, claim }
+            .print(begun.elapsed(), args.verbose);
         let live = async {
             if is_selling {
                 first_sales.await;
@@ -112,13 +135,18 @@ struct Ready<'a> {
 
 /// The link to become the first admin, if there is none yet.
 async fn claim_link(config: &Config, urls: &[String]) -> anyhow::Result<Option<String>> {
-    let claim = boxoffice_api::client::Client::new(urls.to_vec(), None)?.get("/admin/claim").await?;
+    let claim =
+        boxoffice_api::client::Client::new(urls.to_vec(), None)?.get("/admin/claim").await?;
     (claim["claimed"] == false).then(|| super::accounts::user::admin_link(config)).transpose()
 }
 
 impl Ready<'_> {
     fn print(&self, took: Duration, verbose: bool) {
-        let text = if std::io::stdout().is_terminal() { self.for_people(took, verbose) } else { self.json() };
+        let text = if std::io::stdout().is_terminal() {
+            self.for_people(took, verbose)
+        } else {
+            self.json()
+        };
         // The cluster runs even if standard output is full or closed.
         std::thread::spawn(move || writeln!(std::io::stdout(), "{text}"));
     }
@@ -132,7 +160,14 @@ impl Ready<'_> {
             format!(r#"{{"id":{node},"url":{},"pid":{pid},"data_dir":{dir}}}"#, text(url))
         };
         let nodes: Vec<String> = (1..).zip(self.urls).map(node).collect();
-        let event = |event: &DemoEvent| format!(r#"{{"id":{},"name":{},"seats":{}}}"#, text(&event.id), text(&event.name), event.seats);
+        let event = |event: &DemoEvent| {
+            format!(
+                r#"{{"id":{},"name":{},"seats":{}}}"#,
+                text(&event.id),
+                text(&event.name),
+                event.seats
+            )
+        };
         let events: Vec<String> = self.events.iter().map(event).collect();
         let provider = format!(
             r#"{{"url":{},"pid":{},"key_file":{}}}"#,
@@ -140,10 +175,15 @@ impl Ready<'_> {
             provider.process.pid().unwrap_or_default(),
             text(&provider.key_file().to_string_lossy()),
         );
-        let tokens = format!(r#"{{"coordinator":{},"operator":{}}}"#, text(self.coordinator), text(self.operator));
+        let tokens = format!(
+            r#"{{"coordinator":{},"operator":{}}}"#,
+            text(self.coordinator),
+            text(self.operator)
+        );
         let claim = self.claim.map_or("null".into(), text);
         format!(
-            r#"{{"ready":true,"web":{},"nodes":[{}],"provider":{provider},"events":[{}],"tokens":{tokens},"claim":{claim}}}"#,
+            "{{\"ready\":true,\"web\":{},\"nodes\":[{}],\"provider\":{provider},\
+             \"events\":[{}],\"tokens\":{tokens},\"claim\":{claim}}}",
             text(&format!("{}/", self.urls[0])),
             nodes.join(","),
             events.join(","),
@@ -157,7 +197,10 @@ impl Ready<'_> {
             1 => "three nodes".to_owned(),
             shards => format!("{shards} shards of three nodes"),
         };
-        let mut lines = vec![format!("boxoffice {}: {nodes} and a sandbox for payments. No money moves.\n", env!("CARGO_PKG_VERSION"))];
+        let mut lines = vec![format!(
+            "boxoffice {}: {nodes} and a sandbox for payments. No money moves.\n",
+            env!("CARGO_PKG_VERSION")
+        )];
         lines.push(format!("  Shop   {first}/"));
         lines.extend(self.claim.map(|link| format!("  Admin  {link}")));
         lines.push(format!("  Mail   {data}/mail"));
@@ -166,7 +209,11 @@ impl Ready<'_> {
         if verbose {
             lines.extend(self.details());
         } else {
-            lines.push("--verbose lists nodes, events and test payment methods. --fresh deletes the data and starts over.".into());
+            lines.push(
+                "--verbose lists nodes, events and test payment methods. --fresh deletes the data \
+                 and starts over."
+                    .into(),
+            );
         }
         lines.push(format!("ready in {:.1} s. Ctrl-C stops everything.", took.as_secs_f64()));
         lines.join("\n")
@@ -175,14 +222,23 @@ impl Ready<'_> {
     fn details(&self) -> Vec<String> {
         let data = self.cluster.dir.display();
         let provider = self.cluster.provider.url();
-        let mut lines: Vec<String> = self.urls.iter().map(|url| format!("  Node   {url}")).collect();
+        let mut lines: Vec<String> =
+            self.urls.iter().map(|url| format!("  Node   {url}")).collect();
         lines.push(format!("  Logs   {data}/n1.log to n{}.log, provider.log", self.urls.len()));
-        lines.extend(self.events.iter().map(|event| format!("  Event  {}  {}, {} seats", event.id, event.name, event.seats)));
+        lines.extend(
+            self.events.iter().map(|event| {
+                format!("  Event  {}  {}, {} seats", event.id, event.name, event.seats)
+            }),
+        );
         lines.push(format!("\n  The sandbox provider is at {provider}. Payment methods:"));
         let methods = METHODS.iter().filter(|method| method.token.starts_with("pm_test_"));
         lines.extend(methods.map(|method| format!("        {:<29} {}", method.token, method.note)));
-        lines.push(format!("  Its ledger:  curl -s -H \"Authorization: Bearer $(cat {data}/provider/key)\" {provider}/sandbox/ledger"));
-        lines.push("  To create events, send `Authorization: Bearer TOKEN`. To get a token:".into());
+        lines.push(format!(
+            "  Its ledger:  curl -s -H \"Authorization: Bearer $(cat {data}/provider/key)\" \
+             {provider}/sandbox/ledger"
+        ));
+        lines
+            .push("  To create events, send `Authorization: Bearer TOKEN`. To get a token:".into());
         lines.push(format!("        boxoffice token --config {data}/n1.toml --role coordinator\n"));
         lines
     }

@@ -1,4 +1,5 @@
-//! `boxoffice doctor`: finds problems on this machine and in the cluster before they do harm, and says how to fix each one.
+//! `boxoffice doctor`: finds problems on this machine and in the cluster before they do harm, and
+//! says how to fix each one.
 
 mod archive;
 mod cluster;
@@ -20,19 +21,23 @@ use super::terminal::exit;
 use super::terminal::output::{Output, table};
 use boxoffice_node::process::settings;
 
-/// The number of files and sockets that a node may have open. Below `FILES_FAIL`, a node cannot reserve the 4,096 that it needs for itself
-/// (`boxoffice_node::process::files`).
+/// The number of files and sockets that a node may have open. Below `FILES_FAIL`, a node cannot
+/// reserve the 4,096 that it needs for itself (`boxoffice_node::process::files`).
 const FILES_WARN: f64 = 16_384.0;
 const FILES_FAIL: f64 = 8_192.0;
-const FILES_ADVICE: &str = "raise LimitNOFILE of its service: each client connection needs a file descriptor";
+const FILES_ADVICE: &str =
+    "raise LimitNOFILE of its service: each client connection needs a file descriptor";
 
 /// Arguments.
 #[derive(Args)]
-#[command(after_help = "With --config, it also checks this machine, its mail server, and what is missing before the first real sale. \
-                  It sends no e-mail. It writes only small files to the configured directories, and removes them.\n\n\
+#[command(
+    after_help = "With --config, it also checks this machine, its mail server, and what is missing \
+                  before the first real sale. It sends no e-mail. It writes only small files to \
+                  the configured directories, and removes them.\n\n\
                   Exit code 8 if a check failed, 0 if there are only warnings.\n\nExamples:\n  \
                   boxoffice doctor --config /etc/boxoffice/node.toml\n  \
-                  boxoffice doctor --endpoint http://10.0.0.1:7480,http://10.0.0.2:7480 -o json")]
+                  boxoffice doctor --endpoint http://10.0.0.1:7480,http://10.0.0.2:7480 -o json"
+)]
 pub struct DoctorArgs {
     #[command(flatten)]
     connection: Connection,
@@ -64,14 +69,26 @@ struct Finding {
 }
 
 impl Finding {
-    fn new(verdict: Verdict, check: &'static str, place: &str, detail: impl Into<String>, advice: &'static str) -> Self {
+    fn new(
+        verdict: Verdict,
+        check: &'static str,
+        place: &str,
+        detail: impl Into<String>,
+        advice: &'static str,
+    ) -> Self {
         let advice = if verdict == Verdict::Ok { "" } else { advice };
         Self { verdict, check, place: place.to_owned(), detail: detail.into(), advice }
     }
 
     fn json(&self) -> Value {
         let advice = (!self.advice.is_empty()).then_some(self.advice);
-        json!({"check": self.check, "place": self.place, "verdict": self.verdict.into_str(), "detail": self.detail, "advice": advice})
+        json!({
+            "check": self.check,
+            "place": self.place,
+            "verdict": self.verdict.into_str(),
+            "detail": self.detail,
+            "advice": advice,
+        })
     }
 }
 
@@ -101,22 +118,46 @@ pub fn run(args: &DoctorArgs) -> anyhow::Result<ExitCode> {
         findings.extend(super::runtime(1)?.block_on(payments::check_keys(&config.payment)));
     }
     match args.connection.target() {
-        Ok(target) => findings.extend(super::runtime(1)?.block_on(cluster::check_cluster(target, config.as_ref()))?),
-        Err(error) => findings.push(Finding::new(Verdict::Fail, "connection", "cluster", format!("{error:#}"), "see --help")),
+        Ok(target) => findings
+            .extend(super::runtime(1)?.block_on(cluster::check_cluster(target, config.as_ref()))?),
+        Err(error) => findings.push(Finding::new(
+            Verdict::Fail,
+            "connection",
+            "cluster",
+            format!("{error:#}"),
+            "see --help",
+        )),
     }
     match args.output {
         Output::Table => {
             let row = |found: &Finding| {
-                let detail = if found.advice.is_empty() { found.detail.clone() } else { format!("{}: {}", found.detail, found.advice) };
-                vec![found.verdict.into_str().to_owned(), found.check.to_owned(), found.place.clone(), detail]
+                let detail = if found.advice.is_empty() {
+                    found.detail.clone()
+                } else {
+                    format!("{}: {}", found.detail, found.advice)
+                };
+                vec![
+                    found.verdict.into_str().to_owned(),
+                    found.check.to_owned(),
+                    found.place.clone(),
+                    detail,
+                ]
             };
-            print!("{}", table(&["", "check", "where", "found"], &findings.iter().map(row).collect::<Vec<_>>()));
+            print!(
+                "{}",
+                table(
+                    &["", "check", "where", "found"],
+                    &findings.iter().map(row).collect::<Vec<_>>()
+                )
+            );
         }
         Output::Json => {
             let findings: Vec<Value> = findings.iter().map(Finding::json).collect();
             args.output.print_json(&json!({"object": "doctor", "findings": findings}));
         }
-        Output::Jsonl => args.output.print_json(&findings.iter().map(Finding::json).collect::<Vec<_>>().into()),
+        Output::Jsonl => {
+            args.output.print_json(&findings.iter().map(Finding::json).collect::<Vec<_>>().into())
+        }
     }
     let worst = findings.iter().map(|found| found.verdict).max().unwrap_or(Verdict::Ok);
     Ok(if worst == Verdict::Fail { ExitCode::from(exit::VIOLATION) } else { ExitCode::SUCCESS })
@@ -128,8 +169,22 @@ mod tests {
 
     #[test]
     fn only_warnings_and_failures_have_advice() {
-        let found = |value| Finding::new(Verdict::above(value, 2.0, 5.0), "disk", "this machine", format!("{value}"), "buy one");
-        assert_eq!([1.0, 3.0, 6.0].map(|value| found(value).json()["verdict"].clone()), ["ok", "warn", "fail"]);
-        assert_eq!([1.0, 3.0].map(|value| found(value).json()["advice"].clone()), [Value::Null, "buy one".into()]);
+        let found = |value| {
+            Finding::new(
+                Verdict::above(value, 2.0, 5.0),
+                "disk",
+                "this machine",
+                format!("{value}"),
+                "buy one",
+            )
+        };
+        assert_eq!(
+            [1.0, 3.0, 6.0].map(|value| found(value).json()["verdict"].clone()),
+            ["ok", "warn", "fail"]
+        );
+        assert_eq!(
+            [1.0, 3.0].map(|value| found(value).json()["advice"].clone()),
+            [Value::Null, "buy one".into()]
+        );
     }
 }

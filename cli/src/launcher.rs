@@ -1,6 +1,8 @@
-//! Runs a cluster on this machine, for `dev`, the benchmarks and the tests: a process for each node, and a sandbox provider.
+//! Runs a cluster on this machine, for `dev`, the benchmarks and the tests: a process for each
+//! node, and a sandbox provider.
 //!
-//! All files are in one directory. Node 1 has its configuration in `n1.toml`, its data in `n1/` and its log in `n1.log`.
+//! All files are in one directory. Node 1 has its configuration in `n1.toml`, its data in `n1/` and
+//! its log in `n1.log`.
 
 pub mod ports;
 pub mod process;
@@ -42,7 +44,8 @@ impl Plan {
     }
 }
 
-/// The files and processes of a cluster. Nodes count from 1. Dropping it stops the processes, and keeps the files.
+/// The files and processes of a cluster. Nodes count from 1. Dropping it stops the processes, and
+/// keeps the files.
 pub struct LocalCluster {
     /// An absolute path.
     pub dir: PathBuf,
@@ -59,9 +62,13 @@ struct Node {
 }
 
 impl LocalCluster {
-    /// Writes the configurations, as `configure` has changed them, but starts no process. Secrets, certificates and data of an earlier
-    /// start are kept.
-    pub fn prepare(dir: &Path, plan: Plan, configure: impl Fn(&mut Config)) -> anyhow::Result<Self> {
+    /// Writes the configurations, as `configure` has changed them, but starts no process. Secrets,
+    /// certificates and data of an earlier start are kept.
+    pub fn prepare(
+        dir: &Path,
+        plan: Plan,
+        configure: impl Fn(&mut Config),
+    ) -> anyhow::Result<Self> {
         let Plan { program, name, shards, ports, https } = plan;
         std::fs::create_dir_all(dir).with_context(|| format!("cannot create {}", dir.display()))?;
         let dir = dir.canonicalize().with_context(|| format!("cannot find {}", dir.display()))?;
@@ -74,24 +81,36 @@ impl LocalCluster {
             peer: address(ports[count + place]),
         };
         let members: Vec<Member> = (0..count).map(member).collect();
-        let webhooks = members.iter().map(|member| format!("{}/payment/webhook", member.http)).collect();
-        let provider = Arc::new(Provider::prepare(program.clone(), &dir, ports[2 * count], webhooks)?);
+        let webhooks =
+            members.iter().map(|member| format!("{}/payment/webhook", member.http)).collect();
+        let provider =
+            Arc::new(Provider::prepare(program.clone(), &dir, ports[2 * count], webhooks)?);
 
-        let mut cluster = Self { dir, provider, program, name: ClusterName(name.into()), https, nodes: Vec::new() };
+        let mut cluster = Self {
+            dir,
+            provider,
+            program,
+            name: ClusterName(name.into()),
+            https,
+            nodes: Vec::new(),
+        };
         for place in 0..count {
-            let mut config = cluster.next_config(members.clone(), ports[place], ports[count + place])?;
+            let mut config =
+                cluster.next_config(members.clone(), ports[place], ports[count + place])?;
             configure(&mut config);
             cluster.add(config)?;
         }
         Ok(cluster)
     }
 
-    /// Writes the files of one more node, whose configuration comes from [`Self::next_config`]. It neither joins nor starts.
+    /// Writes the files of one more node, whose configuration comes from [`Self::next_config`]. It
+    /// neither joins nor starts.
     pub fn add(&mut self, config: Config) -> anyhow::Result<()> {
         let node = config.node.0;
         boxoffice_node::process::secret::create(&config.secret_file)?;
         let path = self.config(node);
-        std::fs::write(&path, toml::to_string(&config)?).with_context(|| format!("cannot write {}", path.display()))?;
+        std::fs::write(&path, toml::to_string(&config)?)
+            .with_context(|| format!("cannot write {}", path.display()))?;
         let process = Process::new(format!("node {node}"), path.with_extension("log"));
         self.nodes.push(Node { config, process });
         Ok(())
@@ -102,7 +121,8 @@ impl LocalCluster {
         self.start_node_with(node, self.program.command())
     }
 
-    /// The same with a command that has no arguments yet, but may have another program or environment.
+    /// The same with a command that has no arguments yet, but may have another program or
+    /// environment.
     pub fn start_node_with(&self, node: u64, mut command: Command) -> anyhow::Result<()> {
         command.arg("serve").arg("--config").arg(self.config(node));
         self.process(node).start(command, self.program.spawn)

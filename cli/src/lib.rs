@@ -1,4 +1,5 @@
-//! The command line interface, with one file per command, sorted by area. stdout is for data, stderr for everything else.
+//! The command line interface, with one file per command, sorted by area. stdout is for data,
+//! stderr for everything else.
 
 mod accounts;
 mod archive;
@@ -31,7 +32,13 @@ const ABOUT: &str = "A ticketing cluster in one binary: seats are never sold twi
 pub const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (", env!("BOXOFFICE_COMMIT"), ")");
 
 #[derive(Parser)]
-#[command(name = "boxoffice", bin_name = "boxoffice", version = VERSION, about = ABOUT, after_help = exit::EXIT_CODES)]
+#[command(
+    name = "boxoffice",
+    bin_name = "boxoffice",
+    version = VERSION,
+    about = ABOUT,
+    after_help = exit::EXIT_CODES
+)]
 struct Cli {
     #[command(subcommand)]
     command: Command,
@@ -121,16 +128,20 @@ pub fn main() -> ExitCode {
     boxoffice_node::process::permissions::create_privately();
     exit::on_failed_output();
     let cli = Cli::parse();
-    let is_server = matches!(cli.command, Command::Dev(_) | Command::Serve(_) | Command::SandboxProvider(_));
+    let is_server =
+        matches!(cli.command, Command::Dev(_) | Command::Serve(_) | Command::SandboxProvider(_));
     if matches!(cli.command, Command::Secret | Command::Token(_)) {
         boxoffice_node::process::permissions::print_privately();
     }
+
     let result = match cli.command {
         Command::Dev(args) => dev::run(args),
         Command::Serve(args) => serve::run(&args),
         Command::SandboxProvider(args) => dev::sandbox::run(args),
         Command::Token(args) => accounts::token::run(&args),
-        Command::Secret => boxoffice_node::process::secret::fresh().map(|secret| print!("{secret}")).map(|()| ExitCode::SUCCESS),
+        Command::Secret => boxoffice_node::process::secret::fresh()
+            .map(|secret| print!("{secret}"))
+            .map(|()| ExitCode::SUCCESS),
         Command::Check(command) => cluster::check::run(command),
         Command::Config(command) => config::run(command),
         Command::Log(command) => cluster::log::run(command),

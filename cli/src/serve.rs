@@ -14,8 +14,11 @@ use tokio::signal::unix::{SignalKind, signal};
 
 /// Arguments of `serve`.
 #[derive(Args)]
-#[command(after_help = "Variables such as BOXOFFICE_NODE and BOXOFFICE_LIMITS__PROXIES override the file: see docs/settings.md.\n\n\
-                  Example:\n  boxoffice serve --config /etc/boxoffice/node.toml")]
+#[command(
+    after_help = "Variables such as BOXOFFICE_NODE and BOXOFFICE_LIMITS__PROXIES override the \
+                  file: see docs/settings.md.\n\n\
+                  Example:\n  boxoffice serve --config /etc/boxoffice/node.toml"
+)]
 pub struct ServeArgs {
     /// The node's configuration file.
     #[arg(long, env = "BOXOFFICE_CONFIG", value_name = "FILE")]
@@ -25,16 +28,20 @@ pub struct ServeArgs {
     pub until_stdin_closes: bool,
 }
 
-/// The files that may have the secret of the configuration at `path`: `secret_file`, and a file of that name beside the configuration. That
-/// is where `cluster init` writes it, on a machine that is not a node. If neither exists, it is `secret_file`.
+/// The files that may have the secret of the configuration at `path`: `secret_file`, and a file of
+/// that name beside the configuration. That is where `cluster init` writes it, on a machine that is
+/// not a node. If neither exists, it is `secret_file`.
 pub fn secret_files(path: &std::path::Path, config: &Config) -> Vec<PathBuf> {
     let beside = config.secret_file.file_name().map(|name| path.with_file_name(name));
-    let found: Vec<PathBuf> = std::iter::once(config.secret_file.clone()).chain(beside).filter(|file| file.exists()).collect();
+    let found: Vec<PathBuf> = std::iter::once(config.secret_file.clone())
+        .chain(beside)
+        .filter(|file| file.exists())
+        .collect();
     if found.is_empty() { vec![config.secret_file.clone()] } else { found }
 }
 
-/// Reads a configuration file on any machine. Files that are not at their path are looked for beside it. A file for all nodes is read as
-/// that of the first.
+/// Reads a configuration file on any machine. Files that are not at their path are looked for
+/// beside it. A file for all nodes is read as that of the first.
 ///
 /// # Errors
 /// When it cannot be read or is not valid. The error lists all mistakes.
@@ -55,7 +62,13 @@ pub fn run(args: &ServeArgs) -> anyhow::Result<ExitCode> {
     let served = serve(config, args.until_stdin_closes);
     match sources.variables().collect::<Vec<_>>() {
         variables if variables.is_empty() => served,
-        variables => served.with_context(|| format!("with the settings of {} and of {}", args.config.display(), variables.join(", "))),
+        variables => served.with_context(|| {
+            format!(
+                "with the settings of {} and of {}",
+                args.config.display(),
+                variables.join(", ")
+            )
+        }),
     }
 }
 
@@ -63,10 +76,14 @@ fn serve(config: Config, until_stdin_closes: bool) -> anyhow::Result<ExitCode> {
     boxoffice_node::backup::restore::check_complete(&config.data_dir)?;
     boxoffice_node::process::scheduling::favour_throughput();
     boxoffice_node::process::files::raise_limit();
-    let runtime =
-        boxoffice_node::process::scheduling::http_runtime(config.threads.for_cores(boxoffice_node::process::scheduling::cores()).http)?;
+    let runtime = boxoffice_node::process::scheduling::http_runtime(
+        config.threads.for_cores(boxoffice_node::process::scheduling::cores()).http,
+    )?;
     ignore_hangups(&runtime)?;
-    runtime.block_on(critical::task(boxoffice_node::start::run(config, Box::pin(stop(until_stdin_closes)))))?;
+    runtime.block_on(critical::task(boxoffice_node::start::run(
+        config,
+        Box::pin(stop(until_stdin_closes)),
+    )))?;
     Ok(ExitCode::SUCCESS)
 }
 
@@ -85,7 +102,8 @@ pub fn ignore_hangups(runtime: &Runtime) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Completes on Ctrl-C, on SIGTERM and, with `until_stdin_closes`, when standard input is closed. A later Ctrl-C exits the process at once.
+/// Completes on Ctrl-C, on SIGTERM and, with `until_stdin_closes`, when standard input is closed. A
+/// later Ctrl-C exits the process at once.
 pub async fn stop(until_stdin_closes: bool) {
     let (sender, receiver) = tokio::sync::oneshot::channel();
     if until_stdin_closes {
@@ -97,6 +115,7 @@ pub async fn stop(until_stdin_closes: bool) {
     } else {
         std::mem::forget(sender);
     }
+
     let terminated = async {
         match signal(SignalKind::terminate()) {
             Ok(mut signal) => {

@@ -10,23 +10,35 @@ use super::terminal::list::{Columns, Page, percent, print_list, print_object, re
 use super::terminal::output::Output;
 use super::terminal::write::{Attempt, Consent, definite_result};
 
-const TICKETS: Columns =
-    &[("id", "/id"), ("state", "/state"), ("event", "/event"), ("seat", "/seat"), ("price", "/price"), ("issued_at", "/issued_at")];
+const TICKETS: Columns = &[
+    ("id", "/id"),
+    ("state", "/state"),
+    ("event", "/event"),
+    ("seat", "/seat"),
+    ("price", "/price"),
+    ("issued_at", "/issued_at"),
+];
 
 /// Works with tickets.
 #[derive(Subcommand)]
 pub enum TicketCommand {
     /// List the tickets of the token's account.
-    #[command(after_help = "Examples:\n  boxoffice ticket list\n  boxoffice ticket list --event evt_01k8... -o jsonl")]
+    #[command(after_help = "Examples:\n  boxoffice ticket list\n  boxoffice ticket list --event \
+                            evt_01k8... -o jsonl")]
     List(ListArgs),
     /// Show a ticket, with its code while it is valid for entry.
     #[command(after_help = "Example:\n  boxoffice ticket get tkt_01k8... -o json")]
     Get(OneArgs),
     /// Offer a ticket to another person. Its code stops working at once.
-    #[command(after_help = "Example:\n  boxoffice ticket transfer tkt_01k8... --to ada@example.org")]
+    #[command(
+        after_help = "Example:\n  boxoffice ticket transfer tkt_01k8... --to ada@example.org"
+    )]
     Transfer(TransferArgs),
     /// Refund a ticket, if the event's policy allows it.
-    #[command(after_help = "Examples:\n  boxoffice ticket refund tkt_01k8...\n  boxoffice ticket refund --yes --reason ill tkt_01k8...")]
+    #[command(
+        after_help = "Examples:\n  boxoffice ticket refund tkt_01k8...\n  boxoffice ticket refund \
+                      --yes --reason ill tkt_01k8..."
+    )]
     Refund(RefundArgs),
 }
 
@@ -97,16 +109,31 @@ pub fn run(command: TicketCommand) -> anyhow::Result<ExitCode> {
                 let mut query = args.page.query();
                 let filters = [("event", args.event), ("when", args.when)];
                 query.extend(filters.into_iter().filter_map(|(name, value)| Some((name, value?))));
-                print_list(args.common.output, &read(&args.common.connection.client()?, "/user/ticket", &query).await?, TICKETS);
+                print_list(
+                    args.common.output,
+                    &read(&args.common.connection.client()?, "/user/ticket", &query).await?,
+                    TICKETS,
+                );
             }
             TicketCommand::Get(args) => {
-                print_object(args.common.output, &args.common.connection.client()?.get(&path(&args)).await?);
+                print_object(
+                    args.common.output,
+                    &args.common.connection.client()?.get(&path(&args)).await?,
+                );
             }
             TicketCommand::Transfer(args) => {
                 let key = args.attempt.key();
                 let client = args.one.common.connection.client()?;
-                let made =
-                    definite_result(&key, client.post(&format!("{}/transfer", path(&args.one)), &json!({"to": args.to}), &key).await)?;
+                let made = definite_result(
+                    &key,
+                    client
+                        .post(
+                            &format!("{}/transfer", path(&args.one)),
+                            &json!({"to": args.to}),
+                            &key,
+                        )
+                        .await,
+                )?;
                 print_object(args.one.common.output, &made);
             }
             TicketCommand::Refund(args) => refund(args).await?,
@@ -126,7 +153,10 @@ async fn refund(args: RefundArgs) -> anyhow::Result<()> {
     let body = args.reason.as_ref().map_or_else(|| json!({}), |reason| json!({"reason": reason}));
     let key = args.attempt.key();
     let client = args.one.common.connection.client()?;
-    let made = definite_result(&key, client.post(&format!("{}/refund", path(&args.one)), &body, &key).await)?;
+    let made = definite_result(
+        &key,
+        client.post(&format!("{}/refund", path(&args.one)), &body, &key).await,
+    )?;
     print_object(args.one.common.output, &made);
     Ok(())
 }

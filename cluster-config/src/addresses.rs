@@ -7,12 +7,20 @@ use toml::Value;
 use crate::file::Config;
 use crate::mail::is_site;
 
-pub const HOST_ADVICE: &str = "the host or port is not valid: an IPv6 address must be in brackets, as in [fd00::2]:7580";
+pub const HOST_ADVICE: &str =
+    "the host or port is not valid: an IPv6 address must be in brackets, as in [fd00::2]:7580";
 
 /// Whether the host and the optional port of an address or a URL can be told apart.
 pub fn has_valid_host(address: &str) -> bool {
-    let authority = without_scheme(address).split(['/', '?', '#']).next().and_then(|text| text.rsplit('@').next()).unwrap_or_default();
-    let host = authority.rsplit_once(':').filter(|(_, port)| port.parse::<u16>().is_ok()).map_or(authority, |(host, _)| host);
+    let authority = without_scheme(address)
+        .split(['/', '?', '#'])
+        .next()
+        .and_then(|text| text.rsplit('@').next())
+        .unwrap_or_default();
+    let host = authority
+        .rsplit_once(':')
+        .filter(|(_, port)| port.parse::<u16>().is_ok())
+        .map_or(authority, |(host, _)| host);
     match host.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')) {
         Some(inner) => inner.split('%').next().is_some_and(|ip| ip.parse::<Ipv6Addr>().is_ok()),
         None => !host.is_empty() && !host.contains([':', '[', ']']),
@@ -23,42 +31,76 @@ impl Config {
     /// The mistakes, each with its remedy.
     pub(crate) fn address_errors(&self) -> Vec<String> {
         let mut found = Value::try_from(self).map(|all| host_errors("", &all)).unwrap_or_default();
-        let has_port = self.peer.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
+        let has_port =
+            self.peer.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
         if has_port && self.peer.parse::<SocketAddr>().is_err() {
-            found.push(format!("peer = {:?}: write an IP address to listen on, such as 0.0.0.0:7580 or [::]:7580", self.peer));
+            found.push(format!(
+                "peer = {:?}: write an IP address to listen on, such as 0.0.0.0:7580 or [::]:7580",
+                self.peer
+            ));
         }
         if let Some(own) = self.members.iter().find(|member| member.node == self.node) {
             found.extend(family_error("peer", &self.peer, &own.peer));
             found.extend(family_error("http", &self.http, without_scheme(&own.http)));
         }
+
         for (place, member) in self.members.iter().enumerate() {
             let peer = &member.peer;
             let node = member.node.0;
-            let is_odd = |letter: char| !letter.is_ascii_alphanumeric() && !"-_.:[]%".contains(letter);
-            if self.members[..place].iter().any(|other| other.peer == *peer && other.node != member.node) {
-                found.push(format!("members: peer = {peer:?} of node {node}: another node has this address: give each its own"));
-            } else if peer.contains(is_odd) || peer.parse::<SocketAddr>().is_ok_and(|address| address.ip().is_unspecified()) {
-                found.push(format!("members: peer = {peer:?} of node {node}: write the host and port at which other nodes reach it"));
+            let is_odd =
+                |letter: char| !letter.is_ascii_alphanumeric() && !"-_.:[]%".contains(letter);
+            if self.members[..place]
+                .iter()
+                .any(|other| other.peer == *peer && other.node != member.node)
+            {
+                found.push(format!(
+                    "members: peer = {peer:?} of node {node}: another node has this address: give \
+                     each its own"
+                ));
+            } else if peer.contains(is_odd)
+                || peer.parse::<SocketAddr>().is_ok_and(|address| address.ip().is_unspecified())
+            {
+                found.push(format!(
+                    "members: peer = {peer:?} of node {node}: write the host and port at which \
+                     other nodes reach it"
+                ));
             }
         }
+
         for (name, address) in [("peer", Some(&self.peer)), ("probes", self.probes.as_ref())] {
             if address == Some(&self.http) && !self.http.ends_with(":0") {
-                found.push(format!("{name} = {:?}: http has this address: use another port", self.http));
+                found.push(format!(
+                    "{name} = {:?}: http has this address: use another port",
+                    self.http
+                ));
             }
         }
-        if let Some(url) = self.public_url.as_ref().filter(|url| !is_site(url) || without_scheme(url).contains(['/', '?', '#', '@'])) {
-            found.push(format!("public_url = {url:?}: write https://host, without a path; the page works only at the root of a host"));
+        if let Some(url) = self
+            .public_url
+            .as_ref()
+            .filter(|url| !is_site(url) || without_scheme(url).contains(['/', '?', '#', '@']))
+        {
+            found.push(format!(
+                "public_url = {url:?}: write https://host, without a path; the page works only at \
+                 the root of a host"
+            ));
         }
         found
     }
 }
 
-/// Checks every address and URL in a setting or section. The value is not repeated, because a URL may contain a password.
+/// Checks every address and URL in a setting or section. The value is not repeated, because a URL
+/// may contain a password.
 fn host_errors(setting: &str, value: &Value) -> Vec<String> {
-    let is_url = |text: &str| ["http://", "https://", "smtp://", "smtps://"].iter().any(|scheme| text.starts_with(scheme));
+    let is_url = |text: &str| {
+        ["http://", "https://", "smtp://", "smtps://"].iter().any(|scheme| text.starts_with(scheme))
+    };
     let is_address = ["http", "peer", "probes", "members.peer"].contains(&setting);
     match value {
-        Value::Table(all) => all.iter().flat_map(|(name, one)| host_errors(format!("{setting}.{name}").trim_matches('.'), one)).collect(),
+        Value::Table(all) => all
+            .iter()
+            .flat_map(|(name, one)| host_errors(format!("{setting}.{name}").trim_matches('.'), one))
+            .collect(),
         Value::Array(all) => all.iter().flat_map(|one| host_errors(setting, one)).take(1).collect(),
         Value::String(text) if (is_address || is_url(text)) && !has_valid_host(text) => {
             vec![format!("{}: {HOST_ADVICE}", setting.replace("members.", "members: "))]
@@ -67,11 +109,17 @@ fn host_errors(setting: &str, value: &Value) -> Vec<String> {
     }
 }
 
-/// The mistake if a node listens on all IPv4 interfaces, but is called at that port with an IPv6 address.
+/// The mistake if a node listens on all IPv4 interfaces, but is called at that port with an IPv6
+/// address.
 fn family_error(name: &str, listen: &str, called: &str) -> Option<String> {
     let port = called.parse::<SocketAddrV6>().ok()?.port();
     let is_deaf = listen.parse() == Ok(SocketAddrV4::new(Ipv4Addr::UNSPECIFIED, port));
-    is_deaf.then(|| format!("{name} = {listen:?} is IPv4 only, but members has {called} for this node: write [::]:{port}"))
+    is_deaf.then(|| {
+        format!(
+            "{name} = {listen:?} is IPv4 only, but members has {called} for this node: write \
+             [::]:{port}"
+        )
+    })
 }
 
 /// A URL without its scheme and its trailing slashes.
@@ -86,7 +134,8 @@ mod tests {
     /// The mistakes of a node that listens on these addresses, and is called at an IPv6 address.
     fn mistakes(peer: &str, http: &str, url: &str) -> Vec<String> {
         let text = format!(
-            "cluster = 'a'\nnode = 1\ndata_dir = 'data'\nsecret_file = 'secret'\npeer = '{peer}'\nhttp = '{http}'\npublic_url = '{url}'\n\
+            "cluster = 'a'\nnode = 1\ndata_dir = 'data'\nsecret_file = 'secret'\npeer = '{peer}'\n\
+             http = '{http}'\npublic_url = '{url}'\n\
              members = [{{ node = 1, peer = '[fd00::1]:7580', http = 'http://[fd00::1]:7480' }}]\n\
              tls = {{ insecure_peers = true }}\nlimits = {{ proxies = ['::1'] }}\n"
         );
@@ -111,7 +160,11 @@ mod tests {
     #[test]
     fn addresses_that_cannot_work_are_refused() {
         assert_eq!(mistakes("[::]:7580", "[::]:7480", "https://example.net/"), [""; 0]);
-        assert_eq!(mistakes("[::]:7580", "127.0.0.1:7480", "https://example.net:8443"), [""; 0], "behind a proxy");
+        assert_eq!(
+            mistakes("[::]:7580", "127.0.0.1:7480", "https://example.net:8443"),
+            [""; 0],
+            "behind a proxy"
+        );
         for (peer, http, url, remedy) in [
             ("0.0.0.0:7580", "[::]:7480", "https://example.net", "write [::]:7580"),
             ("[::]:7580", "0.0.0.0:7480", "https://example.net", "write [::]:7480"),

@@ -12,19 +12,21 @@ use crate::media::Bucket;
 pub struct Backup {
     /// Whether backups are made on a schedule.
     pub enabled: bool,
-    /// The target directory, preferably on another disk or machine. It must exist. Default: `backups` in `data_dir`, which is lost together
-    /// with the data.
+    /// The target directory, preferably on another disk or machine. It must exist. Default:
+    /// `backups` in `data_dir`, which is lost together with the data.
     pub dir: Option<PathBuf>,
     /// Hours between two full backups.
     pub interval_hours: u32,
-    /// Seconds between two additions of new log entries to the latest backup. This much is lost if all nodes are lost.
+    /// Seconds between two additions of new log entries to the latest backup. This much is lost if
+    /// all nodes are lost.
     pub ship_interval_s: u32,
     /// Number of full backups to keep.
     pub keep: u32,
-    /// Limit for reading and compressing snapshots and log entries, in MiB per second, so that backups do not slow down bookings.
+    /// Limit for reading and compressing snapshots and log entries, in MiB per second, so that
+    /// backups do not slow down bookings.
     pub mib_per_second: u32,
-    /// A file with the encryption key of the backups: 64 hexadecimal digits. Backups cannot be read without it, so keep a copy
-    /// elsewhere. Default: no encryption.
+    /// A file with the encryption key of the backups: 64 hexadecimal digits. Backups cannot be read
+    /// without it, so keep a copy elsewhere. Default: no encryption.
     pub key_file: Option<PathBuf>,
     /// A bucket of an S3-compatible service, instead of a directory.
     pub s3: Option<Bucket>,
@@ -36,7 +38,16 @@ impl Default for Backup {
         let ship_interval_s = 60;
         let keep = 7;
         let mib_per_second = 16;
-        Self { enabled: true, dir: None, interval_hours, ship_interval_s, keep, mib_per_second, key_file: None, s3: None }
+        Self {
+            enabled: true,
+            dir: None,
+            interval_hours,
+            ship_interval_s,
+            keep,
+            mib_per_second,
+            key_file: None,
+            s3: None,
+        }
     }
 }
 
@@ -75,7 +86,8 @@ mod tests {
     fn the_defaults_are_valid_and_mistakes_are_reported() {
         assert_eq!(Backup::default().errors(), Vec::<String>::new());
         let text = "dir = \"x\"\nkeep = 0\nship_interval_s = 100000\n\
-                    [s3]\nbucket = \"b\"\nregion = \"r\"\nendpoint = \"x\"\naccess_key_file = \"a\"\nsecret_key_file = \"s\"\n";
+                    [s3]\nbucket = \"b\"\nregion = \"r\"\nendpoint = \"x\"\n\
+                    access_key_file = \"a\"\nsecret_key_file = \"s\"\n";
         let backup: Backup = toml::from_str(text).unwrap();
         assert_eq!(backup.errors().len(), 4, "{:?}", backup.errors());
         assert_eq!(toml::from_str::<Backup>(&toml::to_string(&backup).unwrap()).unwrap(), backup);

@@ -1,4 +1,5 @@
-//! The section `[beacon]`: where nodes fetch the public random values that go into the draws of queues.
+//! The section `[beacon]`: where nodes fetch the public random values that go into the draws of
+//! queues.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,17 +9,24 @@ use crate::payment::is_safe;
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Beacon {
-    /// HTTP servers of drand, in the order in which they are asked. If the list is empty, staff must enter the signatures.
+    /// HTTP servers of drand, in the order in which they are asked. If the list is empty, staff
+    /// must enter the signatures.
     pub endpoints: Vec<String>,
-    /// For tests: the key of a beacon that stands in for drand quicknet, as hexadecimal digits. Its owner can choose the result of a draw,
-    /// so `boxoffice queue verify` reports such a draw as a contradiction, unless it is given the key.
+    /// For tests: the key of a beacon that stands in for drand quicknet, as hexadecimal digits. Its
+    /// owner can choose the result of a draw, so `boxoffice queue verify` reports such a draw as a
+    /// contradiction, unless it is given the key.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub public_key: Option<String>,
 }
 
 impl Default for Beacon {
     fn default() -> Self {
-        let public = ["https://api.drand.sh", "https://drand.cloudflare.com", "https://api2.drand.sh", "https://api3.drand.sh"];
+        let public = [
+            "https://api.drand.sh",
+            "https://drand.cloudflare.com",
+            "https://api2.drand.sh",
+            "https://api3.drand.sh",
+        ];
         Self { endpoints: public.map(str::to_owned).into(), public_key: None }
     }
 }
@@ -27,8 +35,13 @@ impl Beacon {
     /// All mistakes in the section.
     pub(crate) fn errors(&self) -> Vec<String> {
         let bad = self.endpoints.iter().filter(|url| !is_safe(url));
-        bad.map(|url| format!("beacon.endpoints: {url:?}: write https://host; http:// is allowed only for private and loopback addresses"))
-            .collect()
+        bad.map(|url| {
+            format!(
+                "beacon.endpoints: {url:?}: write https://host; http:// is allowed only for \
+                 private and loopback addresses"
+            )
+        })
+        .collect()
     }
 }
 
@@ -42,6 +55,11 @@ mod tests {
         let read = |text| toml::from_str::<Beacon>(text).unwrap();
         assert_eq!(read(""), Beacon::default());
         assert_eq!(read("endpoints = []").endpoints, Vec::<String>::new());
-        assert_eq!(read("endpoints = [\"http://10.0.0.7:8080\", \"http://drand.example\", \"drand\"]").errors().len(), 2);
+        assert_eq!(
+            read("endpoints = [\"http://10.0.0.7:8080\", \"http://drand.example\", \"drand\"]")
+                .errors()
+                .len(),
+            2
+        );
     }
 }

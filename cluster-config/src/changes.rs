@@ -1,4 +1,5 @@
-//! The sections `[changes]` and `[webhooks]`: the size of the change journal, and the addresses that webhooks can have.
+//! The sections `[changes]` and `[webhooks]`: the size of the change journal, and the addresses
+//! that webhooks can have.
 
 use serde::{Deserialize, Serialize};
 
@@ -22,7 +23,9 @@ impl Default for Changes {
 impl Changes {
     /// The mistake in the section, if any.
     pub(crate) fn error(self) -> Option<String> {
-        (self.keep_bytes < KEEP_BYTES_MIN).then(|| format!("changes.keep_bytes = {}: use at least {KEEP_BYTES_MIN}", self.keep_bytes))
+        (self.keep_bytes < KEEP_BYTES_MIN).then(|| {
+            format!("changes.keep_bytes = {}: use at least {KEEP_BYTES_MIN}", self.keep_bytes)
+        })
     }
 }
 
@@ -30,7 +33,8 @@ impl Changes {
 #[derive(Clone, Copy, Debug, Default, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Webhooks {
-    /// Whether webhooks can have addresses of this machine and of private networks, and do without TLS. For trials only: every account
-    /// that can create a webhook can then send requests into the networks of the nodes.
+    /// Whether webhooks can have addresses of this machine and of private networks, and do without
+    /// TLS. For trials only: every account that can create a webhook can then send requests into
+    /// the networks of the nodes.
     pub allow_private: bool,
 }

@@ -1,5 +1,6 @@
-//! Ends the process when a task or thread panics that a node cannot do without. Otherwise the node would look healthy, while part of its
-//! work is never done again. A restart is always safe, and a supervisor such as systemd does it.
+//! Ends the process when a task or thread panics that a node cannot do without. Otherwise the node
+//! would look healthy, while part of its work is never done again. A restart is always safe, and a
+//! supervisor such as systemd does it.
 //!
 //! Work for a single request is not critical: its panic fails that request only.
 
@@ -9,8 +10,9 @@ use std::sync::OnceLock;
 
 static REPORT: OnceLock<fn(&str)> = OnceLock::new();
 
-/// From now on, a panic of critical work aborts the process. `report` gets the reason of every abort, and must write out the log. Tests and
-/// simulations do not call this, and see the panic itself.
+/// From now on, a panic of critical work aborts the process. `report` gets the reason of every
+/// abort, and must write out the log. Tests and simulations do not call this, and see the panic
+/// itself.
 pub fn enable(report: fn(&str)) {
     REPORT.get_or_init(|| report);
 }

@@ -1,4 +1,5 @@
-//! The settings of one node, and their checks. [`crate::sources`] reads them from a file and the environment.
+//! The settings of one node, and their checks. [`crate::sources`] reads them from a file and the
+//! environment.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -26,27 +27,34 @@ use crate::tls::Tls;
 pub struct Config {
     /// The cluster's name; the same on every node.
     pub cluster: ClusterName,
-    /// This node's number: one of `members`, or the number that the node got when it joined the cluster.
+    /// This node's number: one of `members`, or the number that the node got when it joined the
+    /// cluster.
     pub node: NodeId,
-    /// The directory for this node's files. A relative path is relative to the working directory. `{node}` stands for `node`.
+    /// The directory for this node's files. A relative path is relative to the working directory.
+    /// `{node}` stands for `node`.
     pub data_dir: PathBuf,
     /// Address to listen on for HTTP, `host:port`.
     pub http: String,
     /// Address to listen on for other nodes, `host:port`.
     pub peer: String,
-    /// Separate address for probes (`/healthz`, `/readyz`, `/readyz/reads`, `/metrics`), `host:port`. It responds under any load.
+    /// Separate address for probes (`/healthz`, `/readyz`, `/readyz/reads`, `/metrics`),
+    /// `host:port`. It responds under any load.
     #[serde(default)]
     pub probes: Option<String>,
-    /// A file with the cluster's secret: 64 hexadecimal digits, the same on every node. Tokens are signed with it.
+    /// A file with the cluster's secret: 64 hexadecimal digits, the same on every node. Tokens are
+    /// signed with it.
     pub secret_file: PathBuf,
-    /// The address at which buyers reach the shop, such as `https://tickets.example`; the same on every node. Links in e-mails lead there.
-    /// With https, cookies are marked `Secure`, and responses have the header `Strict-Transport-Security`. Default: this node's address.
+    /// The address at which buyers reach the shop, such as `https://tickets.example`; the same on
+    /// every node. Links in e-mails lead there. With https, cookies are marked `Secure`, and
+    /// responses have the header `Strict-Transport-Security`. Default: this node's address.
     #[serde(default)]
     pub public_url: Option<String>,
-    /// Origins of other sites whose pages may call this cluster with an access token, such as `https://shop.example`.
+    /// Origins of other sites whose pages may call this cluster with an access token, such as
+    /// `https://shop.example`.
     #[serde(default)]
     pub allowed_origins: Vec<String>,
-    /// The founders of the cluster. Nodes that join later are not listed here, but find the cluster through the founders.
+    /// The founders of the cluster. Nodes that join later are not listed here, but find the cluster
+    /// through the founders.
     pub members: Vec<Member>,
     /// Numbers of groups. They are the same on every node, and fixed when the cluster is created.
     #[serde(default)]
@@ -133,10 +141,11 @@ pub struct Member {
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Limits {
-    /// Networks (CIDR) of your own proxies and load balancers. Behind them, the client is the last address in `X-Forwarded-For` that is not
-    /// one of them.
+    /// Networks (CIDR) of your own proxies and load balancers. Behind them, the client is the last
+    /// address in `X-Forwarded-For` that is not one of them.
     pub proxies: Vec<String>,
-    /// Whether connections from your proxies start with a header of the PROXY protocol, version 2, as TCP load balancers send it.
+    /// Whether connections from your proxies start with a header of the PROXY protocol, version 2,
+    /// as TCP load balancers send it.
     pub proxy_protocol: bool,
     /// Networks (CIDR) whose addresses have no per-address limit, such as load generators.
     pub exempt: Vec<String>,
@@ -152,12 +161,14 @@ pub struct Limits {
     pub requests_max: usize,
     /// Open live sockets.
     pub sockets_max: usize,
-    /// Open connections. Regardless of this limit, the process reserves some file descriptors for the log.
+    /// Open connections. Regardless of this limit, the process reserves some file descriptors for
+    /// the log.
     pub connections_max: usize,
-    /// Seconds after which a connection without a request is closed. A proxy must close its idle connections earlier, or a request that
-    /// it sends at that moment is lost.
+    /// Seconds after which a connection without a request is closed. A proxy must close its idle
+    /// connections earlier, or a request that it sends at that moment is lost.
     pub idle_timeout_s: u64,
-    /// Shortest lifetime of holds that an event can have, in seconds. Tests lower it, so that they need not wait for minutes.
+    /// Shortest lifetime of holds that an event can have, in seconds. Tests lower it, so that they
+    /// need not wait for minutes.
     pub hold_ttl_min_s: u64,
 }
 
@@ -183,13 +194,27 @@ impl Default for Limits {
 impl Limits {
     /// A warning for each trusted network that includes strangers.
     pub fn warnings(&self) -> Vec<String> {
-        let all = self.trusted().into_iter().flat_map(|(name, networks)| networks.iter().map(move |text| (name, text)));
-        let wide = all.filter(|(_, text)| Network::parse(text).is_some_and(|network| network.is_too_wide()));
-        wide.map(|(name, text)| format!("limits.{name} trusts {text}, which includes strangers: list only your own addresses")).collect()
+        let all = self
+            .trusted()
+            .into_iter()
+            .flat_map(|(name, networks)| networks.iter().map(move |text| (name, text)));
+        let wide = all
+            .filter(|(_, text)| Network::parse(text).is_some_and(|network| network.is_too_wide()));
+        wide.map(|(name, text)| {
+            format!(
+                "limits.{name} trusts {text}, which includes strangers: list only your \
+                 own addresses"
+            )
+        })
+        .collect()
     }
 
     fn trusted(&self) -> [(&'static str, &Vec<String>); 3] {
-        [("proxies", &self.proxies), ("exempt", &self.exempt), ("metrics_readers", &self.metrics_readers)]
+        [
+            ("proxies", &self.proxies),
+            ("exempt", &self.exempt),
+            ("metrics_readers", &self.metrics_readers),
+        ]
     }
 
     /// All mistakes in the section.
@@ -197,10 +222,18 @@ impl Limits {
         let mut found = Vec::new();
         for (name, networks) in self.trusted() {
             let wrong = networks.iter().filter(|text| Network::parse(text).is_none());
-            found.extend(wrong.map(|text| format!("limits.{name}: {text:?}: write an IP address, or a network such as 10.0.0.0/8")));
+            found.extend(wrong.map(|text| {
+                format!(
+                    "limits.{name}: {text:?}: write an IP address, or a network such as 10.0.0.0/8"
+                )
+            }));
         }
         if self.proxy_protocol && self.proxies.is_empty() {
-            found.push("limits.proxy_protocol = true: name the load balancers that send it in limits.proxies".into());
+            found.push(
+                "limits.proxy_protocol = true: name the load balancers that send it in \
+                 limits.proxies"
+                    .into(),
+            );
         }
         if !(1..=3600).contains(&self.idle_timeout_s) {
             found.push(format!("limits.idle_timeout_s = {}: use 1 to 3600", self.idle_timeout_s));
@@ -217,8 +250,8 @@ pub struct RaftTuning {
     pub heartbeat_ms: u64,
     /// Shortest election timeout, in milliseconds. It starts at the end of the leader's lease.
     pub election_min_ms: u64,
-    /// Longest election timeout, and the length of the leader's lease after each heartbeat, in milliseconds. A silent leader is
-    /// replaced within twice this time, unless votes are split.
+    /// Longest election timeout, and the length of the leader's lease after each heartbeat, in
+    /// milliseconds. A silent leader is replaced within twice this time, unless votes are split.
     pub election_max_ms: u64,
     /// Entries after which a group takes a snapshot.
     pub snapshot_entries: u64,
@@ -244,13 +277,15 @@ impl Default for RaftTuning {
     }
 }
 
-/// Numbers of threads. Consensus has its own threads, so that a flood of requests cannot cause an election.
+/// Numbers of threads. Consensus has its own threads, so that a flood of requests cannot cause an
+/// election.
 #[derive(Clone, Copy, Debug, Default, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Threads {
     /// Threads that serve HTTP; 0 = one per core.
     pub http: usize,
-    /// Threads that drive consensus and apply entries; 0 = half the cores, at least one and at most four.
+    /// Threads that drive consensus and apply entries; 0 = half the cores, at least one and at most
+    /// four.
     pub consensus: usize,
 }
 
@@ -258,7 +293,10 @@ impl Threads {
     /// The numbers for a machine with `cores` cores.
     pub fn for_cores(self, cores: usize) -> Self {
         let or = |set: usize, default: usize| if set == 0 { default } else { set };
-        Self { http: or(self.http, cores.max(1)), consensus: or(self.consensus, (cores / 2).clamp(1, 4)) }
+        Self {
+            http: or(self.http, cores.max(1)),
+            consensus: or(self.consensus, (cores / 2).clamp(1, 4)),
+        }
     }
 }
 
@@ -275,19 +313,35 @@ impl Config {
     pub fn files(&self) -> Vec<(String, &Path)> {
         let mut files = vec![("secret_file".to_owned(), &*self.secret_file)];
         let mut named = vec![("backup.key_file", self.backup.key_file.as_ref())];
-        named.push(("mail.smtp_password_file", self.mail.smtp.as_ref().and(self.mail.smtp_password_file.as_ref())));
+        named.push((
+            "mail.smtp_password_file",
+            self.mail.smtp.as_ref().and(self.mail.smtp_password_file.as_ref()),
+        ));
         if self.payment.provider != ProviderKind::None {
             named.push(("payment.key_file", self.payment.key_file.as_ref()));
-            named.extend(self.payment.webhook_secret_files.iter().map(|file| ("payment.webhook_secret_files", Some(file))));
+            named.extend(
+                self.payment
+                    .webhook_secret_files
+                    .iter()
+                    .map(|file| ("payment.webhook_secret_files", Some(file))),
+            );
         }
         if let Some(peers) = &self.tls.peers {
-            named.extend([("tls.peers.ca", Some(&peers.ca)), ("tls.peers.certificate", Some(&peers.certificate))]);
+            named.extend([
+                ("tls.peers.ca", Some(&peers.ca)),
+                ("tls.peers.certificate", Some(&peers.certificate)),
+            ]);
             named.push(("tls.peers.key", Some(&peers.key)));
         }
         if let Some(clients) = &self.tls.clients {
-            named.extend([("tls.clients.certificate", Some(&clients.certificate)), ("tls.clients.key", Some(&clients.key))]);
+            named.extend([
+                ("tls.clients.certificate", Some(&clients.certificate)),
+                ("tls.clients.key", Some(&clients.key)),
+            ]);
         }
-        files.extend(named.into_iter().filter_map(|(name, file)| Some((name.to_owned(), file?.as_path()))));
+        files.extend(
+            named.into_iter().filter_map(|(name, file)| Some((name.to_owned(), file?.as_path()))),
+        );
         for (section, bucket) in [("backup", &self.backup.s3), ("media", &self.media.s3)] {
             let Some(bucket) = bucket else { continue };
             files.push((format!("{section}.s3.access_key_file"), &bucket.access_key_file));
@@ -308,13 +362,20 @@ impl Config {
 
     /// The first event or user group that has no founder, or an even number of them.
     fn founder_error(&self) -> Option<String> {
-        let founders = |group| self.members.iter().filter(|member| member.shard.holds(group)).count();
+        let founders =
+            |group| self.members.iter().filter(|member| member.shard.holds(group)).count();
         let group = self.groups.all().skip(1).take(128).find(|group| founders(*group) % 2 == 0)?;
         Some(match founders(group) {
             all if all == self.members.len() => {
-                format!("members: {all} nodes: use an odd number; one node more tolerates no more failures")
+                format!(
+                    "members: {all} nodes: use an odd number; one node more tolerates no \
+                     more failures"
+                )
             }
-            count => format!("members: {count} nodes hold group {group}: give each shard an odd number of nodes, such as three"),
+            count => format!(
+                "members: {count} nodes hold group {group}: give each shard an odd number of \
+                 nodes, such as three"
+            ),
         })
     }
 
@@ -325,20 +386,34 @@ impl Config {
 
     /// The public address of the page, without a trailing slash.
     pub fn public_url_base(&self) -> String {
-        // A node that joined later uses the address of a founder, because every node serves the page.
-        let own = || self.members.iter().find(|member| member.node == self.node).or(self.members.first());
-        let links = self.public_url.clone().or_else(|| own().map(|member| member.http.clone())).unwrap_or_default();
+        // A node that joined later uses the address of a founder, because every node serves the
+        // page.
+        let own =
+            || self.members.iter().find(|member| member.node == self.node).or(self.members.first());
+        let links = self
+            .public_url
+            .clone()
+            .or_else(|| own().map(|member| member.http.clone()))
+            .unwrap_or_default();
         links.trim_end_matches('/').into()
     }
 
-    /// The address to which banks send buyers back. Unlike [`Config::public_url_base`], it is the same on every node: a node that repeats
-    /// the request for a payment must send the same parameters.
+    /// The address to which banks send buyers back. Unlike [`Config::public_url_base`], it is the
+    /// same on every node: a node that repeats the request for a payment must send the same
+    /// parameters.
     pub fn return_url(&self) -> String {
-        let base = self.public_url.as_deref().or(self.members.iter().min_by_key(|member| member.node).map(|member| &*member.http));
-        self.payment.return_url.clone().unwrap_or_else(|| format!("{}/tickets", base.unwrap_or_default().trim_end_matches('/')))
+        let base = self.public_url.as_deref().or(self
+            .members
+            .iter()
+            .min_by_key(|member| member.node)
+            .map(|member| &*member.http));
+        self.payment.return_url.clone().unwrap_or_else(|| {
+            format!("{}/tickets", base.unwrap_or_default().trim_end_matches('/'))
+        })
     }
 
-    /// All mistakes. Each starts with the name of its setting, by which [`Sources::explain`] finds where that was set.
+    /// All mistakes. Each starts with the name of its setting, by which [`Sources::explain`] finds
+    /// where that was set.
     pub(crate) fn mistakes(&self) -> Vec<String> {
         let mut found = Vec::new();
         let mut check = |good: bool, mistake: String| {
@@ -346,44 +421,101 @@ impl Config {
                 found.push(mistake);
             }
         };
-        check(self.cluster.is_valid(), format!("cluster = {:?}: use 1 to 64 of a-z, 0-9 and -", self.cluster.0));
+        check(
+            self.cluster.is_valid(),
+            format!("cluster = {:?}: use 1 to 64 of a-z, 0-9 and -", self.cluster.0),
+        );
         check(self.node.0 > 0, "node = 0: node numbers start at 1".into());
         let mut seen = BTreeMap::new();
         for member in &self.members {
             check(member.node.0 > 0, "members: node = 0: node numbers start at 1".into());
-            check(seen.insert(member.node, ()).is_none(), format!("members: node {} is listed twice", member.node.0));
-            check(has_port(&member.peer), format!("members: peer = {:?} of node {}: write host:port", member.peer, member.node.0));
-            let url = member.http.strip_prefix("http://").or_else(|| member.http.strip_prefix("https://"));
-            check(url.is_some(), format!("members: http = {:?} of node {}: write http://host:port", member.http, member.node.0));
+            check(
+                seen.insert(member.node, ()).is_none(),
+                format!("members: node {} is listed twice", member.node.0),
+            );
+            check(
+                has_port(&member.peer),
+                format!(
+                    "members: peer = {:?} of node {}: write host:port",
+                    member.peer, member.node.0
+                ),
+            );
+            let url = member
+                .http
+                .strip_prefix("http://")
+                .or_else(|| member.http.strip_prefix("https://"));
+            check(
+                url.is_some(),
+                format!(
+                    "members: http = {:?} of node {}: write http://host:port",
+                    member.http, member.node.0
+                ),
+            );
         }
-        for (name, address) in [("http", Some(&self.http)), ("peer", Some(&self.peer)), ("probes", self.probes.as_ref())] {
+
+        for (name, address) in [
+            ("http", Some(&self.http)),
+            ("peer", Some(&self.peer)),
+            ("probes", self.probes.as_ref()),
+        ] {
             let Some(address) = address else { continue };
             check(has_port(address), format!("{name} = {address:?}: write host:port"));
         }
+
         for (name, count) in [("events", self.groups.events), ("users", self.groups.users)] {
             check((1..=64).contains(&count), format!("groups.{name} = {count}: use 1 to 64"));
         }
         for origin in &self.allowed_origins {
-            let plain = is_site(origin) && origin.split("://").nth(1).is_some_and(|host| !host.contains('/'));
-            check(plain, format!("allowed_origins: {origin:?}: write https://host, without a path"));
+            let plain = is_site(origin)
+                && origin.split("://").nth(1).is_some_and(|host| !host.contains('/'));
+            check(
+                plain,
+                format!("allowed_origins: {origin:?}: write https://host, without a path"),
+            );
         }
+
         let keys = self.tickets;
         check(
-            (1..=keys.signing_epoch).contains(&keys.oldest_epoch) && keys.signing_epoch - keys.oldest_epoch < 64,
-            format!("tickets.oldest_epoch = {}: use 1 to signing_epoch, and at most 63 less than signing_epoch", keys.oldest_epoch),
+            (1..=keys.signing_epoch).contains(&keys.oldest_epoch)
+                && keys.signing_epoch - keys.oldest_epoch < 64,
+            format!(
+                "tickets.oldest_epoch = {}: use 1 to signing_epoch, and at most 63 less than \
+                 signing_epoch",
+                keys.oldest_epoch
+            ),
         );
         let raft = &self.raft;
-        check(raft.heartbeat_ms >= 20, format!("raft.heartbeat_ms = {}: use at least 20", raft.heartbeat_ms));
         check(
-            raft.election_min_ms >= 3 * raft.heartbeat_ms && raft.election_max_ms > raft.election_min_ms,
-            "raft: election_min_ms must be at least 3 heartbeats, and election_max_ms above it".into(),
+            raft.heartbeat_ms >= 20,
+            format!("raft.heartbeat_ms = {}: use at least 20", raft.heartbeat_ms),
         );
-        check((4..=1024).contains(&raft.segment_mib), format!("raft.segment_mib = {}: use 4 to 1024", raft.segment_mib));
-        check((1..=16).contains(&raft.batches_in_flight), format!("raft.batches_in_flight = {}: use 1 to 16", raft.batches_in_flight));
+        check(
+            raft.election_min_ms >= 3 * raft.heartbeat_ms
+                && raft.election_max_ms > raft.election_min_ms,
+            "raft: election_min_ms must be at least 3 heartbeats, and election_max_ms above it"
+                .into(),
+        );
+        check(
+            (4..=1024).contains(&raft.segment_mib),
+            format!("raft.segment_mib = {}: use 4 to 1024", raft.segment_mib),
+        );
+        check(
+            (1..=16).contains(&raft.batches_in_flight),
+            format!("raft.batches_in_flight = {}: use 1 to 16", raft.batches_in_flight),
+        );
         for (name, count) in [("http", self.threads.http), ("consensus", self.threads.consensus)] {
-            check(count <= 256, format!("threads.{name} = {count}: use at most 256, or 0 to derive it from the number of cores"));
+            check(
+                count <= 256,
+                format!(
+                    "threads.{name} = {count}: use at most 256, or 0 to derive it from the \
+                     number of cores"
+                ),
+            );
         }
-        check(raft.snapshot_entries >= 10, format!("raft.snapshot_entries = {}: use at least 10", raft.snapshot_entries));
+        check(
+            raft.snapshot_entries >= 10,
+            format!("raft.snapshot_entries = {}: use at least 10", raft.snapshot_entries),
+        );
         found.extend(self.founder_error());
         found.extend(self.limits.errors());
         found.extend(self.site.errors());
@@ -400,14 +532,17 @@ impl Config {
 }
 
 fn has_port(address: &str) -> bool {
-    address.rsplit_once(':').is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok())
+    address
+        .rsplit_once(':')
+        .is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    const EXAMPLES: [&str; 2] = [include_str!("../examples/one-node.toml"), include_str!("../examples/three-nodes.toml")];
+    const EXAMPLES: [&str; 2] =
+        [include_str!("../examples/one-node.toml"), include_str!("../examples/three-nodes.toml")];
 
     #[test]
     fn the_examples_are_valid() {
@@ -418,15 +553,22 @@ mod tests {
 
     #[test]
     fn all_mistakes_are_reported_at_once() {
-        let text = EXAMPLES[1].replacen("node = 1\n", "node = 0\n", 1).replace("cluster = \"", "cluster = \"No Spaces ");
+        let text = EXAMPLES[1]
+            .replacen("node = 1\n", "node = 0\n", 1)
+            .replace("cluster = \"", "cluster = \"No Spaces ");
         let mistakes = Config::parse(&text).unwrap_err().0;
         assert!(mistakes.iter().any(|mistake| mistake.contains("cluster")), "{mistakes:?}");
-        assert!(mistakes.iter().any(|mistake| mistake.contains("node numbers start at 1")), "{mistakes:?}");
+        assert!(
+            mistakes.iter().any(|mistake| mistake.contains("node numbers start at 1")),
+            "{mistakes:?}"
+        );
     }
 
     #[test]
     fn a_node_that_joins_later_is_not_among_the_members() {
-        let text = EXAMPLES[1].replacen("node = 1\n", "node = 9\n", 1).replace("public_url = ", "# public_url = ");
+        let text = EXAMPLES[1]
+            .replacen("node = 1\n", "node = 9\n", 1)
+            .replace("public_url = ", "# public_url = ");
         let config = Config::parse(&text).unwrap();
         assert!(!config.is_founder());
         assert_eq!(config.public_url_base(), "http://box1.example.net:7480");
@@ -435,31 +577,49 @@ mod tests {
 
     #[test]
     fn threads_default_to_the_number_of_cores() {
-        let said = |threads: Threads, cores| (threads.for_cores(cores).http, threads.for_cores(cores).consensus);
-        assert_eq!([1, 2, 8, 64].map(|cores| said(Threads::default(), cores)), [(1, 1), (2, 1), (8, 4), (64, 4)]);
+        let said = |threads: Threads, cores| {
+            (threads.for_cores(cores).http, threads.for_cores(cores).consensus)
+        };
+        assert_eq!(
+            [1, 2, 8, 64].map(|cores| said(Threads::default(), cores)),
+            [(1, 1), (2, 1), (8, 4), (64, 4)]
+        );
         assert_eq!(said(Threads { http: 3, consensus: 5 }, 2), (3, 5));
     }
 
     #[test]
     fn mistakes_about_payment_are_reported_too() {
-        let text = EXAMPLES[1].replacen("node = 1\n", "node = 0\n", 1).replace("key_file", "#key_file");
+        let text =
+            EXAMPLES[1].replacen("node = 1\n", "node = 0\n", 1).replace("key_file", "#key_file");
         let mistakes = Config::parse(&text).unwrap_err().0;
-        assert!(mistakes.iter().any(|mistake| mistake.contains("payment.key_file")), "{mistakes:?}");
-        assert!(mistakes.iter().any(|mistake| mistake.contains("node numbers start at 1")), "{mistakes:?}");
+        assert!(
+            mistakes.iter().any(|mistake| mistake.contains("payment.key_file")),
+            "{mistakes:?}"
+        );
+        assert!(
+            mistakes.iter().any(|mistake| mistake.contains("node numbers start at 1")),
+            "{mistakes:?}"
+        );
     }
 
     #[test]
     fn mail_and_origins_are_checked() {
-        let with = |first: &str, last: &str| Config::parse(&format!("{first}\n{}\n{last}\n", EXAMPLES[0]));
-        let wrong = with("allowed_origins = ['https://a.example/x']\npublic_url = 'ftp://x'", "[mail]\nfrom = 'nobody'");
+        let with =
+            |first: &str, last: &str| Config::parse(&format!("{first}\n{}\n{last}\n", EXAMPLES[0]));
+        let wrong = with(
+            "allowed_origins = ['https://a.example/x']\npublic_url = 'ftp://x'",
+            "[mail]\nfrom = 'nobody'",
+        );
         assert_eq!(wrong.unwrap_err().0.len(), 3);
-        let right = with("allowed_origins = ['https://a.example']\npublic_url = 'http://b.example/'", "");
+        let right =
+            with("allowed_origins = ['https://a.example']\npublic_url = 'http://b.example/'", "");
         assert_eq!(right.unwrap().public_url_base(), "http://b.example");
     }
 
     #[test]
     fn an_unknown_key_is_refused() {
-        let error = Config::parse(&format!("{}\n[limits]\nadress_per_minute = 3\n", EXAMPLES[0])).unwrap_err();
+        let error = Config::parse(&format!("{}\n[limits]\nadress_per_minute = 3\n", EXAMPLES[0]))
+            .unwrap_err();
         assert!(error.to_string().contains("adress_per_minute"), "{error}");
     }
 }

@@ -1,4 +1,5 @@
-//! The assignment of slots to groups, which is fixed when the cluster is created, and of groups to shards.
+//! The assignment of slots to groups, which is fixed when the cluster is created, and of groups to
+//! shards.
 
 use std::fmt;
 use std::str::FromStr;
@@ -36,7 +37,8 @@ pub struct GroupCounts {
     pub users: u32,
 }
 
-/// The groups that a node holds for its whole life: shard `i/n` has the catalog, and the groups `g` with `(g - 1) % n == i - 1`.
+/// The groups that a node holds for its whole life: shard `i/n` has the catalog, and the groups `g`
+/// with `(g - 1) % n == i - 1`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Shard {
@@ -55,7 +57,8 @@ impl Shard {
         ((1..=count).contains(&index) && count <= Self::COUNT_MAX).then_some(Self { count, index })
     }
 
-    /// The shard that was stored as this pair. Anything else, such as two zeros, stands for [`Shard::WHOLE`].
+    /// The shard that was stored as this pair. Anything else, such as two zeros, stands for
+    /// [`Shard::WHOLE`].
     pub fn from_pair((index, count): (u32, u32)) -> Self {
         Self::new(index, count).unwrap_or_default()
     }
@@ -100,8 +103,12 @@ impl FromStr for Shard {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let shard = text.split_once('/').and_then(|(index, count)| Self::new(index.parse().ok()?, count.parse().ok()?));
-        shard.filter(|shard| shard.to_string() == text).ok_or("write a shard as i/n, such as 1/2, with i from 1 to n, and n at most 64")
+        let shard = text
+            .split_once('/')
+            .and_then(|(index, count)| Self::new(index.parse().ok()?, count.parse().ok()?));
+        shard
+            .filter(|shard| shard.to_string() == text)
+            .ok_or("write a shard as i/n, such as 1/2, with i from 1 to n, and n at most 64")
     }
 }
 
@@ -190,7 +197,12 @@ mod tests {
 
     #[test]
     fn a_shard_has_the_catalog_and_splits_into_two() {
-        let groups = |shard: &str| GroupCounts::default().of_shard(shard.parse().unwrap()).map(|group| group.0).collect::<Vec<_>>();
+        let groups = |shard: &str| {
+            GroupCounts::default()
+                .of_shard(shard.parse().unwrap())
+                .map(|group| group.0)
+                .collect::<Vec<_>>()
+        };
         assert_eq!(groups("1/2"), [0, 1, 3, 5, 7, 9, 11]);
         assert_eq!([groups("1/4"), groups("3/4")], [[0, 1, 5, 9], [0, 3, 7, 11]]);
         assert_eq!((groups("1/1").len(), groups("13/13")), (13, vec![0]));

@@ -16,7 +16,8 @@ pub struct NodeId(pub u64);
 #[serde(transparent)]
 pub struct GroupId(pub u32);
 
-/// The name that operators give a cluster, 1 to 64 characters of `[a-z0-9-]`. Certificates, tokens and payments contain it.
+/// The name that operators give a cluster, 1 to 64 characters of `[a-z0-9-]`. Certificates, tokens
+/// and payments contain it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct ClusterName(pub String);
@@ -24,12 +25,16 @@ pub struct ClusterName(pub String);
 impl ClusterName {
     /// Whether the text is a valid cluster name.
     pub fn is_valid(&self) -> bool {
-        (1..=64).contains(&self.0.len()) && self.0.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-')
+        (1..=64).contains(&self.0.len())
+            && self
+                .0
+                .bytes()
+                .all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-')
     }
 }
 
-/// A random number that tells clusters apart, even those with the same name. A bootstrap or a restore creates it. Its text form is 16
-/// hexadecimal digits.
+/// A random number that tells clusters apart, even those with the same name. A bootstrap or a
+/// restore creates it. Its text form is 16 hexadecimal digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ClusterId(NonZeroU64);
 
@@ -55,7 +60,8 @@ impl FromStr for ClusterId {
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let id = u64::from_str_radix(text, 16).ok().and_then(Self::from_wire);
-        id.filter(|id| id.to_string() == text).ok_or("a cluster id has 16 hexadecimal digits, in lower case")
+        id.filter(|id| id.to_string() == text)
+            .ok_or("a cluster id has 16 hexadecimal digits, in lower case")
     }
 }
 

@@ -1,4 +1,5 @@
-//! The configuration of a node, the assignment of slots to groups, and limits and rules that several crates share. Does no I/O.
+//! The configuration of a node, the assignment of slots to groups, and limits and rules that
+//! several crates share. Does no I/O.
 
 pub mod accounts;
 pub mod addresses;

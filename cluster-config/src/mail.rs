@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Mail {
-    /// The mail server, such as `smtps://mail.example` or `smtp://mail.example?tls=required`. Without one, e-mails are written to files.
+    /// The mail server, such as `smtps://mail.example` or `smtp://mail.example?tls=required`.
+    /// Without one, e-mails are written to files.
     pub smtp: Option<String>,
     /// The user name at the mail server.
     pub smtp_user: Option<String>,
@@ -16,13 +17,17 @@ pub struct Mail {
     pub smtp_password_file: Option<PathBuf>,
     /// Whether the password may be sent without TLS, such as to a mail server on the same machine.
     pub insecure_password: bool,
-    /// The most connections of each node to the mail server, 1 to 1,000. Each sends one e-mail at a time.
+    /// The most connections of each node to the mail server, 1 to 1,000. Each sends one e-mail at a
+    /// time.
     pub connections: usize,
-    /// The most e-mails that each node sends per minute, of all kinds together. `None` = as many as the connections allow.
+    /// The most e-mails that each node sends per minute, of all kinds together. `None` = as many as
+    /// the connections allow.
     pub emails_per_minute: Option<u32>,
-    /// The directory for e-mails as `.eml` files if there is no mail server. Default: `mail` in `data_dir`.
+    /// The directory for e-mails as `.eml` files if there is no mail server. Default: `mail` in
+    /// `data_dir`.
     pub dir: Option<PathBuf>,
-    /// The sender, such as `tickets@example.net` or `Arena Tickets <tickets@example.net>`. Required with a mail server.
+    /// The sender, such as `tickets@example.net` or `Arena Tickets <tickets@example.net>`. Required
+    /// with a mail server.
     pub from: Option<String>,
     /// Who gets replies, in the same form. Default: the sender.
     pub reply_to: Option<String>,
@@ -46,7 +51,8 @@ pub enum Encryption {
     Tls,
     /// `?tls=required`: STARTTLS.
     StartTls,
-    /// `?tls=opportunistic`: STARTTLS if the server offers it. An attacker on the network can remove the offer.
+    /// `?tls=opportunistic`: STARTTLS if the server offers it. An attacker on the network can
+    /// remove the offer.
     IfOffered,
     /// `smtp://`.
     None,
@@ -71,7 +77,9 @@ impl Default for Mail {
 impl Mail {
     /// The mail server; `None` if there is none, or its URL is not valid.
     pub fn server(&self) -> Option<MailServer> {
-        let url = self.smtp.as_deref().filter(|url| url.bytes().all(|byte| byte.is_ascii_graphic() && !b"@#".contains(&byte)))?;
+        let url = self.smtp.as_deref().filter(|url| {
+            url.bytes().all(|byte| byte.is_ascii_graphic() && !b"@#".contains(&byte))
+        })?;
         let (url, query) = url.split_once('?').unwrap_or((url, ""));
         let (scheme, rest) = url.split_once("://")?;
         let (encryption, usual_port) = match (scheme, query) {
@@ -87,7 +95,12 @@ impl Mail {
             None => (authority, usual_port),
         };
         let hello_name = (!path.is_empty()).then(|| path.to_owned());
-        (!host.is_empty()).then(|| MailServer { host: host.trim_matches(['[', ']']).to_owned(), port, encryption, hello_name })
+        (!host.is_empty()).then(|| MailServer {
+            host: host.trim_matches(['[', ']']).to_owned(),
+            port,
+            encryption,
+            hello_name,
+        })
     }
 
     /// All mistakes in the section. The node checks `from` and `reply_to` in detail.
@@ -96,21 +109,36 @@ impl Mail {
         let server = self.server();
         if self.smtp.is_some() && server.is_none() {
             // The URL is not repeated, because it may contain a password.
-            found.push("mail.smtp: write smtps://host or smtp://host?tls=required, without a user name or password".into());
+            found.push(
+                "mail.smtp: write smtps://host or smtp://host?tls=required, without a user name \
+                 or password"
+                    .into(),
+            );
         }
         if self.smtp_user.is_some() != self.smtp_password_file.is_some() {
             found.push("mail: set both smtp_user and smtp_password_file, or neither".into());
         }
-        let is_open = server.is_some_and(|server| matches!(server.encryption, Encryption::IfOffered | Encryption::None));
+
+        let is_open = server.is_some_and(|server| {
+            matches!(server.encryption, Encryption::IfOffered | Encryption::None)
+        });
         if is_open && self.smtp_user.is_some() && !self.insecure_password {
-            let advice = "write smtps://host or smtp://host?tls=required, or allow it with insecure_password = true";
+            let advice = "write smtps://host or smtp://host?tls=required, or allow it with \
+                          insecure_password = true";
             found.push(format!("mail.smtp: the password could be sent without TLS: {advice}"));
         }
         if self.smtp.is_some() && self.from.is_none() {
-            found.push("mail.from: missing: name the sender, such as \"Arena Tickets <tickets@example.net>\"".into());
+            found.push(
+                "mail.from: missing: name the sender, such as \"Arena Tickets \
+                 <tickets@example.net>\""
+                    .into(),
+            );
         }
+
         for (name, text) in [("from", &self.from), ("reply_to", &self.reply_to)] {
-            if let Some(text) = text.as_ref().filter(|text| !text.contains('@') || text.contains(char::is_control)) {
+            if let Some(text) =
+                text.as_ref().filter(|text| !text.contains('@') || text.contains(char::is_control))
+            {
                 found.push(format!("mail.{name} = {text:?}: write name@host, or Name <name@host>"));
             }
         }
@@ -140,8 +168,11 @@ mod tests {
 
     #[test]
     fn a_password_needs_tls_unless_that_is_waived() {
-        let with =
-            |url: &str, more: &str| errors(&format!("smtp = '{url}'\nsmtp_user = 'u'\nsmtp_password_file = 'f'\nfrom = 'a@b'\n{more}"));
+        let with = |url: &str, more: &str| {
+            errors(&format!(
+                "smtp = '{url}'\nsmtp_user = 'u'\nsmtp_password_file = 'f'\nfrom = 'a@b'\n{more}"
+            ))
+        };
         for url in ["smtp://host", "smtp://host:587?tls=opportunistic"] {
             assert!(with(url, "").contains("without TLS"), "{url}");
             assert_eq!(with(url, "insecure_password = true"), "");
@@ -154,7 +185,13 @@ mod tests {
     #[test]
     fn a_mail_server_needs_a_sender_who_may_have_a_name() {
         assert!(errors("smtp = 'smtps://host'").contains("mail.from: missing"));
-        assert_eq!(errors("smtp = 'smtps://host'\nfrom = 'Arena Tickets <tickets@example.net>'\nreply_to = 'help@example.net'"), "");
+        assert_eq!(
+            errors(
+                "smtp = 'smtps://host'\nfrom = 'Arena Tickets <tickets@example.net>'\n\
+                 reply_to = 'help@example.net'"
+            ),
+            ""
+        );
         assert!(errors("reply_to = 'nobody'").contains("mail.reply_to"));
     }
 
@@ -162,12 +199,21 @@ mod tests {
     fn the_url_names_host_port_and_encryption() {
         let parts = |url: &str| {
             let server = Mail { smtp: Some(url.into()), ..Mail::default() }.server()?;
-            Some(format!("{} {} {:?} {:?}", server.host, server.port, server.encryption, server.hello_name))
+            Some(format!(
+                "{} {} {:?} {:?}",
+                server.host, server.port, server.encryption, server.hello_name
+            ))
         };
         assert_eq!(parts("smtps://mail.example/").unwrap(), "mail.example 465 Tls None");
         assert_eq!(parts("smtp://[::1]").unwrap(), "::1 25 None None");
-        assert_eq!(parts("smtp://[::1]:2525/box.example?tls=required").unwrap(), "::1 2525 StartTls Some(\"box.example\")");
-        for bad in ["host", "smtp://", "smtp://host:x", "smtp://host?tls=yes", "smtp://a b", "http://host"] {
+        assert_eq!(
+            parts("smtp://[::1]:2525/box.example?tls=required").unwrap(),
+            "::1 2525 StartTls Some(\"box.example\")"
+        );
+
+        for bad in
+            ["host", "smtp://", "smtp://host:x", "smtp://host?tls=yes", "smtp://a b", "http://host"]
+        {
             assert_eq!(parts(bad), None, "{bad}");
         }
     }

@@ -8,12 +8,15 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Media {
-    /// This node's directory for images. Default: `media` in `data_dir`. Each node stores all images.
+    /// This node's directory for images. Default: `media` in `data_dir`. Each node stores all
+    /// images.
     pub dir: Option<PathBuf>,
-    /// The address from which clients load images: that of a CDN in front of this cluster, such as `https://cdn.example.net`. Default:
-    /// each node itself. It must be the same on every node. The page can load images from no other foreign host.
+    /// The address from which clients load images: that of a CDN in front of this cluster, such as
+    /// `https://cdn.example.net`. Default: each node itself. It must be the same on every node. The
+    /// page can load images from no other foreign host.
     pub base_url: Option<String>,
-    /// A bucket of an S3-compatible service that all nodes share, instead of one directory per node.
+    /// A bucket of an S3-compatible service that all nodes share, instead of one directory per
+    /// node.
     pub s3: Option<Bucket>,
 }
 
@@ -37,7 +40,10 @@ impl Bucket {
     /// The mistake in the bucket of this section, if there is one.
     pub(crate) fn error(&self, section: &str) -> Option<String> {
         if self.bucket.is_empty() || self.bucket.contains(['/', ':', ' ']) {
-            return Some(format!("{section}.s3.bucket = {:?}: write only the bucket's name, without s3:// or a path", self.bucket));
+            return Some(format!(
+                "{section}.s3.bucket = {:?}: write only the bucket's name, without s3:// or a path",
+                self.bucket
+            ));
         }
         let endpoint = self.endpoint.as_deref().filter(|url| !is_plain_site(url))?;
         Some(format!("{section}.s3.endpoint = {endpoint:?}: write https://host"))
@@ -49,7 +55,10 @@ impl Media {
     pub(crate) fn errors(&self) -> Vec<String> {
         let mut found = Vec::new();
         if let Some(url) = self.base_url.as_deref().filter(|url| !is_plain_site(url)) {
-            found.push(format!("media.base_url = {url:?}: write https://host, optionally with a path of plain letters"));
+            found.push(format!(
+                "media.base_url = {url:?}: write https://host, optionally with a path of \
+                 plain letters"
+            ));
         }
         if self.dir.is_some() && self.s3.is_some() {
             found.push("media: set either dir or s3, not both".into());
@@ -58,7 +67,8 @@ impl Media {
         found
     }
 
-    /// The prefix of the addresses of images, without a trailing slash; empty if each node serves them.
+    /// The prefix of the addresses of images, without a trailing slash; empty if each node serves
+    /// them.
     pub fn base(&self) -> &str {
         self.base_url.as_deref().unwrap_or_default().trim_end_matches('/')
     }
@@ -78,11 +88,23 @@ mod tests {
     #[test]
     fn the_address_of_images_is_plain() {
         let with = |url: &str| Media { base_url: Some(url.into()), ..Media::default() };
-        for good in ["https://cdn.example.net", "http://127.0.0.1:8080/pictures/", "https://[::1]:443"] {
+        for good in
+            ["https://cdn.example.net", "http://127.0.0.1:8080/pictures/", "https://[::1]:443"]
+        {
             assert_eq!(with(good).errors(), Vec::<String>::new(), "{good}");
             assert!(!with(good).base().ends_with('/'));
         }
-        for bad in ["", "cdn.example.net", "ftp://x", "https://", "https:///x", "https://x; script-src *", "https://x/?y", "https://me@x"] {
+
+        for bad in [
+            "",
+            "cdn.example.net",
+            "ftp://x",
+            "https://",
+            "https:///x",
+            "https://x; script-src *",
+            "https://x/?y",
+            "https://me@x",
+        ] {
             assert_eq!(with(bad).errors().len(), 1, "{bad}");
         }
         assert_eq!(Media::default().base(), "");
@@ -90,10 +112,13 @@ mod tests {
 
     #[test]
     fn images_have_one_kind_of_storage() {
-        let text =
-            "dir = \"x\"\n[s3]\nbucket = \"b\"\nregion = \"r\"\nendpoint = \"x\"\naccess_key_file = \"a\"\nsecret_key_file = \"s\"\n";
+        let text = "dir = \"x\"\n[s3]\nbucket = \"b\"\nregion = \"r\"\nendpoint = \"x\"\n\
+                    access_key_file = \"a\"\nsecret_key_file = \"s\"\n";
         let media: Media = toml::from_str(text).unwrap();
         assert_eq!(media.errors().len(), 2);
-        assert!(toml::from_str::<Media>("[s3]\nsecret = \"s\"\n").is_err(), "secrets do not stand here");
+        assert!(
+            toml::from_str::<Media>("[s3]\nsecret = \"s\"\n").is_err(),
+            "secrets do not stand here"
+        );
     }
 }

@@ -10,11 +10,15 @@ pub struct Network {
 }
 
 impl Network {
-    /// Whether it is larger than any one site's: more than a /8 of IPv4 or a /16 of IPv6, and not a private range.
+    /// Whether it is larger than any one site's: more than a /8 of IPv4 or a /16 of IPv6, and not a
+    /// private range.
     pub fn is_too_wide(&self) -> bool {
         match self.base {
             IpAddr::V4(_) => self.bits < 8,
-            IpAddr::V6(base) => self.bits < if base.is_unique_local() || base.is_unicast_link_local() { 7 } else { 16 },
+            IpAddr::V6(base) => {
+                self.bits
+                    < if base.is_unique_local() || base.is_unicast_link_local() { 7 } else { 16 }
+            }
         }
     }
 
@@ -50,8 +54,13 @@ mod tests {
 
     #[test]
     fn networks_that_cover_strangers_are_too_wide() {
-        for (text, is_wide) in [("0.0.0.0/0", true), ("128.0.0.0/1", true), ("2000::/3", true), ("10.0.0.0/8", false), ("fc00::/7", false)]
-        {
+        for (text, is_wide) in [
+            ("0.0.0.0/0", true),
+            ("128.0.0.0/1", true),
+            ("2000::/3", true),
+            ("10.0.0.0/8", false),
+            ("fc00::/7", false),
+        ] {
             assert_eq!(Network::parse(text).unwrap().is_too_wide(), is_wide, "{text}");
         }
     }

@@ -7,7 +7,9 @@ use serde::{Deserialize, Serialize};
 use strum::{IntoStaticStr, VariantNames};
 
 /// The payment provider.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, IntoStaticStr, VariantNames)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, IntoStaticStr, VariantNames,
+)]
 #[serde(rename_all = "lowercase", try_from = "String")]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum ProviderKind {
@@ -24,7 +26,10 @@ impl TryFrom<String> for ProviderKind {
     type Error = &'static str;
 
     fn try_from(name: String) -> Result<Self, Self::Error> {
-        [Self::None, Self::Sandbox, Self::Stripe].into_iter().find(|kind| kind.into_str() == name).ok_or("write stripe, sandbox or none")
+        [Self::None, Self::Sandbox, Self::Stripe]
+            .into_iter()
+            .find(|kind| kind.into_str() == name)
+            .ok_or("write stripe, sandbox or none")
     }
 }
 
@@ -42,13 +47,14 @@ pub struct Payment {
     pub publishable_key: Option<String>,
     /// Files with the secrets that sign the provider's webhooks: one, or several during a rotation.
     pub webhook_secret_files: Vec<PathBuf>,
-    /// The address to which banks send buyers back; `None` = the shop's page `/tickets`. It must be the same on every node. A change delays
-    /// pending payments.
+    /// The address to which banks send buyers back; `None` = the shop's page `/tickets`. It must be
+    /// the same on every node. A change delays pending payments.
     pub return_url: Option<String>,
-    /// Time for buyers to confirm a payment at their bank (3-D Secure), in seconds, 1 to 600. Then the attempt is cancelled. `None` = 600.
+    /// Time for buyers to confirm a payment at their bank (3-D Secure), in seconds, 1 to 600. Then
+    /// the attempt is cancelled. `None` = 600.
     pub authentication_timeout_s: Option<u64>,
-    /// The requests per second that the provider accepts from the whole cluster. `None` = 100 for Stripe, and no limit for the
-    /// sandbox. It must be the same on every node.
+    /// The requests per second that the provider accepts from the whole cluster. `None` = 100 for
+    /// Stripe, and no limit for the sandbox. It must be the same on every node.
     pub requests_per_second: Option<u32>,
     /// The same for each of its endpoints. `None` = 25 for Stripe.
     pub endpoint_requests_per_second: Option<u32>,
@@ -62,19 +68,25 @@ pub struct RateLimits {
 }
 
 impl RateLimits {
-    /// Those of a live account, unless Stripe has raised them: <https://docs.stripe.com/rate-limits>.
+    /// Those of a live account, unless Stripe has raised them:
+    /// <https://docs.stripe.com/rate-limits>.
     pub const STRIPE: Self = Self { account: Some(100), endpoint: Some(25) };
 
     /// An order with 3-D Secure makes three requests, each to another endpoint. `None` = no limit.
     pub fn orders_per_second(self) -> Option<f64> {
-        self.account.map(|limit| f64::from(limit) / 3.0).into_iter().chain(self.endpoint.map(f64::from)).reduce(f64::min)
+        self.account
+            .map(|limit| f64::from(limit) / 3.0)
+            .into_iter()
+            .chain(self.endpoint.map(f64::from))
+            .reduce(f64::min)
     }
 }
 
 /// Most webhook secrets at the same time.
 const SECRETS_MAX: usize = 4;
 
-/// Longest `authentication_timeout_s`. The ledger cancels every attempt that is not authorized after this time.
+/// Longest `authentication_timeout_s`. The ledger cancels every attempt that is not authorized
+/// after this time.
 const AUTHENTICATION_TIMEOUT_S_MAX: u64 = 600;
 
 impl Payment {
@@ -85,44 +97,86 @@ impl Payment {
         }
         let mut found = Vec::new();
         match self.base_url.as_deref() {
-            None => found.push("payment.base_url: missing: write the provider's address, such as https://api.stripe.com".into()),
+            None => found.push(
+                "payment.base_url: missing: write the provider's address, such as \
+                 https://api.stripe.com"
+                    .into(),
+            ),
             Some(url) if !is_safe(url) => found.push(format!(
-                "payment.base_url = {url:?}: write https://host; http:// is allowed only for private and loopback addresses, because the \
-                 secret key is sent there"
+                "payment.base_url = {url:?}: write https://host; http:// is allowed only for \
+                 private and loopback addresses, because the secret key is sent there"
             )),
             Some(_) => {}
         }
         if self.key_file.is_none() {
-            found.push("payment.key_file: missing: name the file that holds the provider's secret key".into());
+            found.push(
+                "payment.key_file: missing: name the file that holds the provider's secret key"
+                    .into(),
+            );
         }
         if !(1..=SECRETS_MAX).contains(&self.webhook_secret_files.len()) {
-            found.push(format!("payment.webhook_secret_files: {}: name 1 to {SECRETS_MAX} files", self.webhook_secret_files.len()));
+            found.push(format!(
+                "payment.webhook_secret_files: {}: name 1 to {SECRETS_MAX} files",
+                self.webhook_secret_files.len()
+            ));
         }
         match self.publishable_key.as_deref() {
             None if self.provider == ProviderKind::Stripe => {
-                found.push("payment.publishable_key: missing: copy the key that starts with pk_ from Stripe's dashboard".into());
+                found.push(
+                    "payment.publishable_key: missing: copy the key that starts with pk_ from \
+                     Stripe's dashboard"
+                        .into(),
+                );
             }
             // The value is not printed, because it may be the secret key.
             Some(key) if !key.starts_with("pk_") || key.contains(['.', ' ']) => {
-                found.push("payment.publishable_key: write the key that starts with pk_; every visitor can read it".into());
+                found.push(
+                    "payment.publishable_key: write the key that starts with pk_; every visitor \
+                     can read it"
+                        .into(),
+                );
             }
             _ => {}
         }
         if let Some(url) = self.return_url.as_deref().filter(|url| host(url).is_none()) {
-            found.push(format!("payment.return_url = {url:?}: write the address that buyers return to, or leave it out"));
+            found.push(format!(
+                "payment.return_url = {url:?}: write the address that buyers return to, or \
+                 leave it out"
+            ));
         }
-        if self.authentication_timeout_s.is_some_and(|seconds| !(1..=AUTHENTICATION_TIMEOUT_S_MAX).contains(&seconds)) {
-            found.push(format!("payment.authentication_timeout_s: write 1 to {AUTHENTICATION_TIMEOUT_S_MAX} seconds"));
+        if self
+            .authentication_timeout_s
+            .is_some_and(|seconds| !(1..=AUTHENTICATION_TIMEOUT_S_MAX).contains(&seconds))
+        {
+            found.push(format!(
+                "payment.authentication_timeout_s: write 1 to \
+                 {AUTHENTICATION_TIMEOUT_S_MAX} seconds"
+            ));
         }
-        for (name, limit) in [("requests", self.requests_per_second), ("endpoint_requests", self.endpoint_requests_per_second)] {
-            found.extend((limit == Some(0)).then(|| format!("payment.{name}_per_second = 0: write the provider's limit, or leave it out")));
+
+        for (name, limit) in [
+            ("requests", self.requests_per_second),
+            ("endpoint_requests", self.endpoint_requests_per_second),
+        ] {
+            found.extend((limit == Some(0)).then(|| {
+                format!(
+                    "payment.{name}_per_second = 0: write the provider's limit, or leave it out"
+                )
+            }));
         }
         found
     }
 
     pub fn rate_limits(&self) -> RateLimits {
-        let usual = if self.provider == ProviderKind::Stripe { RateLimits::STRIPE } else { RateLimits::default() };
-        RateLimits { account: self.requests_per_second.or(usual.account), endpoint: self.endpoint_requests_per_second.or(usual.endpoint) }
+        let usual = if self.provider == ProviderKind::Stripe {
+            RateLimits::STRIPE
+        } else {
+            RateLimits::default()
+        };
+        RateLimits {
+            account: self.requests_per_second.or(usual.account),
+            endpoint: self.endpoint_requests_per_second.or(usual.endpoint),
+        }
     }
 
     /// Time for buyers to confirm a payment at their bank, in milliseconds.
@@ -131,7 +185,8 @@ impl Payment {
     }
 }
 
-/// Whether nobody on the way can read or change what is sent: the address uses TLS, or is on this machine or in a private network.
+/// Whether nobody on the way can read or change what is sent: the address uses TLS, or is on this
+/// machine or in a private network.
 pub(crate) fn is_safe(url: &str) -> bool {
     let Some(host) = host(url) else { return false };
     let is_near = match host.trim_matches(['[', ']']).parse::<IpAddr>() {
@@ -171,24 +226,54 @@ mod tests {
 
     #[test]
     fn keys_are_not_sent_without_tls() {
-        for good in ["https://api.stripe.com", "http://127.0.0.1:1234", "http://localhost:1", "http://[::1]:80/", "http://10.1.2.3:80"] {
+        for good in [
+            "https://api.stripe.com",
+            "http://127.0.0.1:1234",
+            "http://localhost:1",
+            "http://[::1]:80/",
+            "http://10.1.2.3:80",
+        ] {
             assert!(stripe(good).errors().is_empty(), "{good}");
         }
-        for bad in ["http://api.stripe.com", "http://8.8.8.8:80", "ftp://127.0.0.1", "127.0.0.1:80", "https://", "https://me@host", ""] {
+        for bad in [
+            "http://api.stripe.com",
+            "http://8.8.8.8:80",
+            "ftp://127.0.0.1",
+            "127.0.0.1:80",
+            "https://",
+            "https://me@host",
+            "",
+        ] {
             assert_eq!(stripe(bad).errors().len(), 1, "{bad}");
         }
     }
 
     #[test]
     fn missing_fields_are_reported_only_with_a_provider() {
-        assert_eq!(Payment { provider: ProviderKind::Stripe, ..Payment::default() }.errors().len(), 4);
+        assert_eq!(
+            Payment { provider: ProviderKind::Stripe, ..Payment::default() }.errors().len(),
+            4
+        );
         assert!(Payment::default().errors().is_empty());
-        let leaked = Payment { publishable_key: Some("sk_live_1".into()), ..stripe("https://api.stripe.com") }.errors();
+
+        let leaked = Payment {
+            publishable_key: Some("sk_live_1".into()),
+            ..stripe("https://api.stripe.com")
+        }
+        .errors();
         assert!(leaked.len() == 1 && !leaked[0].contains("sk_live"), "{leaked:?}");
-        let slow = |authentication_timeout_s| Payment { authentication_timeout_s, ..stripe("https://api.stripe.com") };
+
+        let slow = |authentication_timeout_s| Payment {
+            authentication_timeout_s,
+            ..stripe("https://api.stripe.com")
+        };
         assert_eq!((slow(Some(0)).errors().len(), slow(Some(601)).errors().len()), (1, 1));
         assert_eq!((slow(None).bank_time_ms(), slow(Some(7)).bank_time_ms()), (600_000, 7_000));
-        let limited = |requests_per_second| Payment { requests_per_second, ..stripe("https://api.stripe.com") };
+
+        let limited = |requests_per_second| Payment {
+            requests_per_second,
+            ..stripe("https://api.stripe.com")
+        };
         assert_eq!((limited(Some(0)).errors().len(), limited(Some(1)).errors().len()), (1, 0));
     }
 }

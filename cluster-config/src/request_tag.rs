@@ -5,12 +5,14 @@ use std::fmt;
 /// Most bytes of a tag.
 pub const REQUEST_TAG_BYTES: usize = 16;
 
-/// Target of the spans and debug log lines that follow a request from node to node: `BOXOFFICE_LOG=info,boxoffice::requests=debug`.
+/// Target of the spans and debug log lines that follow a request from node to node:
+/// `BOXOFFICE_LOG=info,boxoffice::requests=debug`.
 pub const LOG_TARGET: &str = "boxoffice::requests";
 
-/// Identifies a request, and is sent with its commands and reads from node to node. The tag is the `X-Request-Id`, or its last 16
-/// characters if it is longer (the random part of a UUID or ULID), so that a search for these finds the log lines of all nodes. Its
-/// size is fixed, so that it needs no allocation.
+/// Identifies a request, and is sent with its commands and reads from node to node. The tag is the
+/// `X-Request-Id`, or its last 16 characters if it is longer (the random part of a UUID or ULID),
+/// so that a search for these finds the log lines of all nodes. Its size is fixed, so that it needs
+/// no allocation.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub struct RequestTag([u8; REQUEST_TAG_BYTES]);
 
@@ -18,7 +20,8 @@ impl RequestTag {
     /// The tag of work without a request.
     pub const NONE: Self = Self([0; REQUEST_TAG_BYTES]);
 
-    /// The tag of a request id. Only letters, digits, `-`, `_` and `.` are kept, so that other nodes cannot forge log lines.
+    /// The tag of a request id. Only letters, digits, `-`, `_` and `.` are kept, so that other
+    /// nodes cannot forge log lines.
     pub fn of(id: &[u8]) -> Self {
         let mut tag = [0; REQUEST_TAG_BYTES];
         let plain = |byte: &&u8| byte.is_ascii_alphanumeric() || b"-_.".contains(byte);
@@ -65,9 +68,12 @@ mod tests {
 
     #[test]
     fn a_tag_is_the_end_of_an_id() {
-        for (id, tag) in
-            [("", ""), ("a1-f", "a1-f"), ("0123456789abcdef", "0123456789abcdef"), ("01ARZ3NDEKTSV4RRFFQ69G5FAV", "TSV4RRFFQ69G5FAV")]
-        {
+        for (id, tag) in [
+            ("", ""),
+            ("a1-f", "a1-f"),
+            ("0123456789abcdef", "0123456789abcdef"),
+            ("01ARZ3NDEKTSV4RRFFQ69G5FAV", "TSV4RRFFQ69G5FAV"),
+        ] {
             let of = RequestTag::of(id.as_bytes());
             assert_eq!(of.to_string(), tag);
             assert_eq!(of.is_none(), tag.is_empty());
@@ -80,6 +86,9 @@ mod tests {
     #[test]
     fn a_peer_cannot_forge_log_lines() {
         let forged = u128::from_be_bytes(*b"\nERROR\x1b[31m\"a\"b\xff");
-        assert_eq!(RequestTag::from_halves((forged >> 64) as u64, forged as u64).to_string(), "ERROR31mab");
+        assert_eq!(
+            RequestTag::from_halves((forged >> 64) as u64, forged as u64).to_string(),
+            "ERROR31mab"
+        );
     }
 }

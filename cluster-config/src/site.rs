@@ -40,7 +40,8 @@ pub struct Site {
     /// The address of the privacy policy.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub privacy_url: Option<String>,
-    /// The language of e-mails and PDFs, such as `de`. The node refuses one for which it has no texts.
+    /// The language of e-mails and PDFs, such as `de`. The node refuses one for which it has no
+    /// texts.
     pub language: String,
 }
 
@@ -62,7 +63,8 @@ impl Default for Site {
 }
 
 impl Site {
-    /// Whether buyers learn who sells to them, and how to reach them. Not every seller has a tax id.
+    /// Whether buyers learn who sells to them, and how to reach them. Not every seller has a tax
+    /// id.
     pub fn has_seller(&self) -> bool {
         self.seller_name.is_some() && self.seller_address.is_some() && self.contact_email.is_some()
     }
@@ -77,23 +79,42 @@ impl Site {
             ("tax_id", self.tax_id.as_ref(), FACT_CHARS_MAX),
         ];
         for (name, line, most) in lines {
-            if let Some(line) = line.filter(|line| line.trim().is_empty() || line.chars().count() > most || line.contains(char::is_control))
-            {
-                found.push(format!("site.{name} = {line:?}: write one line of 1 to {most} characters"));
+            if let Some(line) = line.filter(|line| {
+                line.trim().is_empty()
+                    || line.chars().count() > most
+                    || line.contains(char::is_control)
+            }) {
+                found.push(format!(
+                    "site.{name} = {line:?}: write one line of 1 to {most} characters"
+                ));
             }
         }
-        let is_email = |text: &str| text.trim_matches('@').contains('@') && !text.contains(char::is_whitespace);
+
+        let is_email = |text: &str| {
+            text.trim_matches('@').contains('@') && !text.contains(char::is_whitespace)
+        };
         if let Some(email) = self.contact_email.as_deref().filter(|email| !is_email(email)) {
-            found.push(format!("site.contact_email = {email:?}: write an e-mail address, such as help@example.net"));
+            found.push(format!(
+                "site.contact_email = {email:?}: write an e-mail address, such as help@example.net"
+            ));
         }
         if let Some(url) = self.logo_url.as_deref().filter(|url| !is_plain_site(url)) {
-            found.push(format!("site.logo_url = {url:?}: write an address without ? or %, such as https://example.net/logo.svg"));
+            found.push(format!(
+                "site.logo_url = {url:?}: write an address without ? or %, such as \
+                 https://example.net/logo.svg"
+            ));
         }
-        for (name, url) in
-            [("terms_url", &self.terms_url), ("privacy_url", &self.privacy_url), ("legal_notice_url", &self.legal_notice_url)]
-        {
+
+        for (name, url) in [
+            ("terms_url", &self.terms_url),
+            ("privacy_url", &self.privacy_url),
+            ("legal_notice_url", &self.legal_notice_url),
+        ] {
             if let Some(url) = url.as_deref().filter(|url| !is_site(url)) {
-                found.push(format!("site.{name} = {url:?}: write the address of a web page, such as https://example.net/legal"));
+                found.push(format!(
+                    "site.{name} = {url:?}: write the address of a web page, such as \
+                     https://example.net/legal"
+                ));
             }
         }
         found
@@ -108,7 +129,16 @@ mod tests {
     fn links_must_lead_to_web_pages() {
         let errors = |text: &str| toml::from_str::<Site>(text).unwrap().errors().len();
         assert_eq!(errors("name = 'Arena'\nterms_url = 'https://example.net/terms'"), 0);
-        assert_eq!(errors("name = ' '\nterms_url = 'javascript:alert(1)'\nprivacy_url = '/privacy'"), 3);
-        assert_eq!(errors("seller_name = ''\ncontact_email = 'help'\nlogo_url = 'https://a;b/c'\nlegal_notice_url = 'x'"), 4);
+        assert_eq!(
+            errors("name = ' '\nterms_url = 'javascript:alert(1)'\nprivacy_url = '/privacy'"),
+            3
+        );
+        assert_eq!(
+            errors(
+                "seller_name = ''\ncontact_email = 'help'\nlogo_url = 'https://a;b/c'\n\
+                 legal_notice_url = 'x'"
+            ),
+            4
+        );
     }
 }

@@ -1,7 +1,8 @@
-//! Reads the settings from a file and from the environment, which overrides the file. Every mistake names its setting, says where that was
-//! set, and what to write instead.
+//! Reads the settings from a file and from the environment, which overrides the file. Every mistake
+//! names its setting, says where that was set, and what to write instead.
 //!
-//! The variable of a setting is its name in capitals after `BOXOFFICE_`, with two underscores for each dot: `BOXOFFICE_LIMITS__PROXIES`.
+//! The variable of a setting is its name in capitals after `BOXOFFICE_`, with two underscores for
+//! each dot: `BOXOFFICE_LIMITS__PROXIES`.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -15,15 +16,33 @@ use crate::ids::NodeId;
 
 const PREFIX: &str = "BOXOFFICE_";
 
-/// Variables with the prefix that are not settings: those of the command line, and those of builds and tests. Any other unknown variable is
-/// a mistake, so that a typing error is not silently ignored.
-const OF_COMMANDS: [&str; 7] = ["CONFIG", "CONTEXT", "CONTEXTS", "ENDPOINT", "JOIN_TOKEN", "LOG", "TOKEN"];
-const OF_TOOLS: [&str; 10] =
-    ["BIN", "COMMIT", "CRASH", "DRAWINGS", "NEXT_LEVEL", "PLANTED", "RACES", "REQUIRE", "TEST_DIR", "TEST_LOG_DIR"];
+/// Variables with the prefix that are not settings: those of the command line, and those of builds
+/// and tests. Any other unknown variable is a mistake, so that a typing error is not silently
+/// ignored.
+const OF_COMMANDS: [&str; 7] =
+    ["CONFIG", "CONTEXT", "CONTEXTS", "ENDPOINT", "JOIN_TOKEN", "LOG", "TOKEN"];
+const OF_TOOLS: [&str; 10] = [
+    "BIN",
+    "COMMIT",
+    "CRASH",
+    "DRAWINGS",
+    "NEXT_LEVEL",
+    "PLANTED",
+    "RACES",
+    "REQUIRE",
+    "TEST_DIR",
+    "TEST_LOG_DIR",
+];
 
 /// The settings that are lists. In a variable, commas separate their items.
-const LISTS: [&str; 6] =
-    ["allowed_origins", "beacon.endpoints", "limits.exempt", "limits.metrics_readers", "limits.proxies", "payment.webhook_secret_files"];
+const LISTS: [&str; 6] = [
+    "allowed_origins",
+    "beacon.endpoints",
+    "limits.exempt",
+    "limits.metrics_readers",
+    "limits.proxies",
+    "payment.webhook_secret_files",
+];
 
 /// The settings without a default, and what to write.
 pub const REQUIRED: [(&str, &str); 7] = [
@@ -49,7 +68,9 @@ impl fmt::Display for ConfigError {
 
 /// Whether an environment variable with this name counts as a setting.
 pub fn is_setting(variable: &str) -> bool {
-    variable.strip_prefix(PREFIX).is_some_and(|rest| !OF_COMMANDS.contains(&rest) && !OF_TOOLS.contains(&rest))
+    variable
+        .strip_prefix(PREFIX)
+        .is_some_and(|rest| !OF_COMMANDS.contains(&rest) && !OF_TOOLS.contains(&rest))
 }
 
 /// The environment variable of a setting such as `limits.proxies`.
@@ -72,8 +93,15 @@ pub struct Sources {
 
 impl Sources {
     /// `environment` has names and values. Empty variables count as not set.
-    pub fn new(file: &str, text: &str, environment: impl IntoIterator<Item = (String, String)>) -> Self {
-        let variables = environment.into_iter().filter(|(name, value)| is_setting(name) && !value.is_empty()).collect();
+    pub fn new(
+        file: &str,
+        text: &str,
+        environment: impl IntoIterator<Item = (String, String)>,
+    ) -> Self {
+        let variables = environment
+            .into_iter()
+            .filter(|(name, value)| is_setting(name) && !value.is_empty())
+            .collect();
         Self { file: file.to_owned(), text: text.to_owned(), variables }
     }
 
@@ -85,12 +113,19 @@ impl Sources {
     /// The checked configuration.
     ///
     /// # Errors
-    /// All missing or invalid values at once. A syntax error, an unknown name or a wrong type is reported alone.
+    /// All missing or invalid values at once. A syntax error, an unknown name or a wrong type is
+    /// reported alone.
     pub fn config(&self) -> Result<Config, ConfigError> {
         let table = self.table()?;
-        let is_missing = |name: &str| !table.contains_key(name) && !self.variables.contains_key(&variable_of(name));
-        let missing = REQUIRED.iter().filter(|(name, _)| is_missing(name)).map(|(name, advice)| format!("{name}: missing: {advice}"));
-        let odd_values = self.variables.iter().filter_map(|(name, value)| odd_value(&setting_of(name), value));
+        let is_missing = |name: &str| {
+            !table.contains_key(name) && !self.variables.contains_key(&variable_of(name))
+        };
+        let missing = REQUIRED
+            .iter()
+            .filter(|(name, _)| is_missing(name))
+            .map(|(name, advice)| format!("{name}: missing: {advice}"));
+        let odd_values =
+            self.variables.iter().filter_map(|(name, value)| odd_value(&setting_of(name), value));
         self.refuse(missing.chain(self.odd_names(&table)).chain(odd_values).collect())?;
         let mut config = self.merge().map_err(|error| self.explain(vec![self.describe(error)]))?;
         let mut mistakes = Vec::new();
@@ -101,16 +136,25 @@ impl Sources {
         self.refuse(mistakes)?;
         let node = config.node.0.to_string();
         let certificates = config.tls.peers.iter_mut();
-        for path in certificates.flat_map(|files| [&mut files.certificate, &mut files.key]).chain([&mut config.data_dir]) {
+        for path in certificates
+            .flat_map(|files| [&mut files.certificate, &mut files.key])
+            .chain([&mut config.data_dir])
+        {
             *path = path.to_string_lossy().replace("{node}", &node).into();
         }
+
         let values = self.variables.values().flat_map(|value| value.split(','));
-        let from_variables: Vec<_> = values.map(|value| value.replace("{node}", &node).into()).collect();
-        config.resolve_paths(Path::new(&self.file).parent().unwrap_or(Path::new("")), &from_variables);
+        let from_variables: Vec<_> =
+            values.map(|value| value.replace("{node}", &node).into()).collect();
+        config.resolve_paths(
+            Path::new(&self.file).parent().unwrap_or(Path::new("")),
+            &from_variables,
+        );
         Ok(config)
     }
 
-    /// The configuration of the node that the file names. If it is a file for all nodes, which names none, those of all its members.
+    /// The configuration of the node that the file names. If it is a file for all nodes, which
+    /// names none, those of all its members.
     ///
     /// # Errors
     /// As [`Sources::config`].
@@ -127,13 +171,18 @@ impl Sources {
         of_node(NodeId(1))?.members.iter().map(|member| of_node(member.node)).collect()
     }
 
-    /// Adds to each mistake where its setting was set, or can be set. A mistake starts with the name of a setting or of a section.
+    /// Adds to each mistake where its setting was set, or can be set. A mistake starts with the
+    /// name of a setting or of a section.
     pub fn explain(&self, mistakes: Vec<String>) -> ConfigError {
         let table = Value::from(self.table().unwrap_or_default());
         let explain = |mistake: String| {
             let setting = mistake.split([' ', ':', '[']).next().unwrap_or_default();
-            let is_part = |name: &String| name == setting || name.strip_prefix(setting).is_some_and(|rest| rest.starts_with('.'));
-            let mut places: Vec<&str> = self.variables().filter(|variable| is_part(&setting_of(variable))).collect();
+            let is_part = |name: &String| {
+                name == setting
+                    || name.strip_prefix(setting).is_some_and(|rest| rest.starts_with('.'))
+            };
+            let mut places: Vec<&str> =
+                self.variables().filter(|variable| is_part(&setting_of(variable))).collect();
             let in_file = setting.split('.').try_fold(&table, |value, name| value.get(name));
             if in_file.is_some_and(|value| places.is_empty() || value.is_table()) {
                 places.push(&self.file);
@@ -154,55 +203,107 @@ impl Sources {
     fn table(&self) -> Result<Table, ConfigError> {
         // The library's own text repeats the line, which may have a secret.
         self.text.parse().map_err(|error: toml::de::Error| {
-            let line = 1 + self.text.bytes().take(error.span().unwrap_or_default().start).filter(|byte| *byte == b'\n').count();
-            ConfigError(vec![format!("line {line} of {} is not valid TOML: {}", self.file, error.message())])
+            let line = 1 + self
+                .text
+                .bytes()
+                .take(error.span().unwrap_or_default().start)
+                .filter(|byte| *byte == b'\n')
+                .count();
+            ConfigError(vec![format!(
+                "line {line} of {} is not valid TOML: {}",
+                self.file,
+                error.message()
+            )])
         })
     }
 
-    /// Finds the names that the library would misread as paths, and variables for the members, which have no place in the environment.
+    /// Finds the names that the library would misread as paths, and variables for the members,
+    /// which have no place in the environment.
     fn odd_names(&self, table: &Table) -> Vec<String> {
-        let is_odd = |name: &str| name.is_empty() || !name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_');
+        let is_odd = |name: &str| {
+            name.is_empty()
+                || !name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
+        };
         let settings = self.variables().map(setting_of);
-        let (members, others): (Vec<_>, Vec<_>) = settings.partition(|name| name.split('.').next() == Some("members"));
-        let odd = others.iter().filter(|name| name.split('.').any(is_odd)).chain(table.keys().filter(|name| is_odd(name)));
-        let members = members.iter().map(|name| format!("{name}: cannot be a variable: write [[members]] in {}", self.file));
+        let (members, others): (Vec<_>, Vec<_>) =
+            settings.partition(|name| name.split('.').next() == Some("members"));
+        let odd = others
+            .iter()
+            .filter(|name| name.split('.').any(is_odd))
+            .chain(table.keys().filter(|name| is_odd(name)));
+        let members = members.iter().map(|name| {
+            format!("{name}: cannot be a variable: write [[members]] in {}", self.file)
+        });
         odd.map(|name| format!("{name}: no such setting: remove it")).chain(members).collect()
     }
 
     fn merge(&self) -> Result<Config, config::ConfigError> {
-        let source = |variables| Environment::with_prefix("BOXOFFICE").prefix_separator("_").separator("__").source(Some(variables));
-        let (mut lists, values): (config::Map<_, _>, _) =
-            self.variables.clone().into_iter().partition(|(name, _)| LISTS.contains(&setting_of(name).as_str()));
-        lists.values_mut().for_each(|list| *list = list.split(',').map(str::trim).collect::<Vec<_>>().join(","));
-        // Other values stay text until their type is known, so that a shop named 007 keeps its name.
-        let builder = config::Config::builder().add_source(File::from_str(&self.text, FileFormat::Toml)).add_source(source(values));
-        builder.add_source(source(lists).try_parsing(true).list_separator(",")).build()?.try_deserialize()
+        let source = |variables| {
+            Environment::with_prefix("BOXOFFICE")
+                .prefix_separator("_")
+                .separator("__")
+                .source(Some(variables))
+        };
+        let (mut lists, values): (config::Map<_, _>, _) = self
+            .variables
+            .clone()
+            .into_iter()
+            .partition(|(name, _)| LISTS.contains(&setting_of(name).as_str()));
+        lists
+            .values_mut()
+            .for_each(|list| *list = list.split(',').map(str::trim).collect::<Vec<_>>().join(","));
+
+        // Other values stay text until their type is known, so that a shop named 007 keeps its
+        // name.
+        let builder = config::Config::builder()
+            .add_source(File::from_str(&self.text, FileFormat::Toml))
+            .add_source(source(values));
+        builder
+            .add_source(source(lists).try_parsing(true).list_separator(","))
+            .build()?
+            .try_deserialize()
     }
 
-    /// The library's error as a mistake. It never repeats the value of an unknown setting, which may be a secret.
+    /// The library's error as a mistake. It never repeats the value of an unknown setting, which
+    /// may be a secret.
     fn describe(&self, error: config::ConfigError) -> String {
         let (setting, message) = match error {
-            config::ConfigError::NotFound(setting) => return format!("{setting}: missing: its section needs it"),
-            config::ConfigError::Type { key, unexpected, expected, .. } => (key, format!("found {unexpected}: write {expected}")),
+            config::ConfigError::NotFound(setting) => {
+                return format!("{setting}: missing: its section needs it");
+            }
+            config::ConfigError::Type { key, unexpected, expected, .. } => {
+                (key, format!("found {unexpected}: write {expected}"))
+            }
             config::ConfigError::At { error, key, .. } => (key, error.to_string()),
             other => (None, other.to_string()),
         };
         let setting = setting.unwrap_or_default();
-        let Some((name, known)) = message.strip_prefix("unknown field `").and_then(|rest| rest.split_once("`, expected ")) else {
+        let Some((name, known)) = message
+            .strip_prefix("unknown field `")
+            .and_then(|rest| rest.split_once("`, expected "))
+        else {
             let advice = match message.split_once(", expected ") {
                 Some((_, "a sequence")) => "write a list, such as [\"a\", \"b\"]",
-                Some((_, expected)) if expected.starts_with("struct ") => "this is a section: set the settings in it",
+                Some((_, expected)) if expected.starts_with("struct ") => {
+                    "this is a section: set the settings in it"
+                }
                 _ => &message,
             };
             return format!("{setting}: {advice}");
         };
         let full = if setting.is_empty() { name.to_owned() } else { format!("{setting}.{name}") };
         let is_variable = self.variables().any(|variable| setting_of(variable) == full);
-        let section = name.split_once('_').filter(|(section, _)| known.contains(&format!("`{section}`")));
+        let section =
+            name.split_once('_').filter(|(section, _)| known.contains(&format!("`{section}`")));
         let advice = if known.contains(&format!("`{name}_file`")) {
             format!("secrets stay in files: name its file in {full}_file")
-        } else if is_variable && setting.is_empty() && (name.starts_with("port") || name.contains("service_") || name.contains("_port")) {
-            "Kubernetes creates such variables for Services: set enableServiceLinks: false in the pod".to_owned()
+        } else if is_variable
+            && setting.is_empty()
+            && (name.starts_with("port") || name.contains("service_") || name.contains("_port"))
+        {
+            "Kubernetes creates such variables for Services: set enableServiceLinks: \
+             false in the pod"
+                .to_owned()
         } else if let Some((section, rest)) = section.filter(|_| is_variable) {
             format!(
                 "two underscores follow the name of a section: write {}",
@@ -215,11 +316,16 @@ impl Sources {
     }
 }
 
-/// The mistake if a variable has what a shell would have removed or expanded. Some environment files pass that on.
+/// The mistake if a variable has what a shell would have removed or expanded. Some environment
+/// files pass that on.
 fn odd_value(setting: &str, value: &str) -> Option<String> {
     const QUOTES: [char; 4] = ['"', '\'', '\u{201c}', '\u{201d}'];
-    let is_path = ["dir", "_file", "_files", ".ca", ".certificate", ".key"].iter().any(|end| setting.ends_with(end));
-    let advice = if (value.starts_with(QUOTES) && (is_path || value.ends_with(QUOTES))) || (is_path && value.contains('"')) {
+    let is_path = ["dir", "_file", "_files", ".ca", ".certificate", ".key"]
+        .iter()
+        .any(|end| setting.ends_with(end));
+    let advice = if (value.starts_with(QUOTES) && (is_path || value.ends_with(QUOTES)))
+        || (is_path && value.contains('"'))
+    {
         "remove the quotes from the value"
     } else if value.trim() != value {
         "remove the spaces or line breaks around the value"
@@ -231,19 +337,31 @@ fn odd_value(setting: &str, value: &str) -> Option<String> {
     Some(format!("{setting}: {advice}"))
 }
 
-/// Finds values of the file that the library has converted to another type, such as 1.5 to 2, or 2 to true.
+/// Finds values of the file that the library has converted to another type, such as 1.5 to 2, or 2
+/// to true.
 fn compare_types(setting: &str, written: &Value, read: &Value, found: &mut Vec<String>) {
     match (written, read) {
         (Value::Table(written), Value::Table(read)) => {
-            for (name, (written, read)) in written.iter().filter_map(|(name, value)| Some((name, (value, read.get(name)?)))) {
-                compare_types(format!("{setting}.{name}").trim_start_matches('.'), written, read, found);
+            for (name, (written, read)) in
+                written.iter().filter_map(|(name, value)| Some((name, (value, read.get(name)?))))
+            {
+                compare_types(
+                    format!("{setting}.{name}").trim_start_matches('.'),
+                    written,
+                    read,
+                    found,
+                );
             }
         }
         (Value::Array(written), Value::Array(read)) => {
-            written.iter().zip(read).for_each(|(written, read)| compare_types(setting, written, read, found));
+            written
+                .iter()
+                .zip(read)
+                .for_each(|(written, read)| compare_types(setting, written, read, found));
         }
         _ if written.same_type(read) => {}
-        _ => found.push(format!("{setting} = {written}: write a value of the type {}", read.type_str())),
+        _ => found
+            .push(format!("{setting} = {written}: write a value of the type {}", read.type_str())),
     }
 }
 

@@ -1,5 +1,5 @@
-//! The section `[tls]`: this node's certificates for connections to other nodes and to clients; and the DNS name in a node's
-//! certificate.
+//! The section `[tls]`: this node's certificates for connections to other nodes and to clients; and
+//! the DNS name in a node's certificate.
 
 use std::net::IpAddr;
 use std::path::PathBuf;
@@ -13,8 +13,8 @@ use crate::ids::{ClusterName, NodeId};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Tls {
-    /// Allows connections between nodes on different machines without encryption and authentication. Only for networks that are
-    /// protected by other means.
+    /// Allows connections between nodes on different machines without encryption and
+    /// authentication. Only for networks that are protected by other means.
     pub insecure_peers: bool,
     /// Certificates for mutual TLS between nodes. Either all nodes have this or none.
     pub peers: Option<PeerCertificates>,
@@ -26,9 +26,11 @@ pub struct Tls {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct PeerCertificates {
-    /// A file with the certificate of the cluster's CA, or with two certificates while one CA replaces the other.
+    /// A file with the certificate of the cluster's CA, or with two certificates while one CA
+    /// replaces the other.
     pub ca: PathBuf,
-    /// A file with this node's certificate, whose DNS name is that of [`peer_name`]. `{node}` stands for the node's number.
+    /// A file with this node's certificate, whose DNS name is that of [`peer_name`]. `{node}`
+    /// stands for the node's number.
     pub certificate: PathBuf,
     /// A file with the private key. `{node}` stands for the node's number.
     pub key: PathBuf,
@@ -49,16 +51,22 @@ const LABEL_CHARS_MAX: usize = 63;
 /// Digits in a label of a hexadecimal cluster id: an even number below the limit.
 const LABEL_DIGITS: usize = 60;
 
-/// The DNS name in a node's certificate: `node-<id>.<cluster>`. A cluster id that is not a valid DNS label (it starts with a digit or
-/// a hyphen, ends with a hyphen, or is too long) is written in hexadecimal, in as many labels as necessary, followed by the label
-/// `hex`. So the names of two clusters always differ.
+/// The DNS name in a node's certificate: `node-<id>.<cluster>`. A cluster id that is not a valid
+/// DNS label (it starts with a digit or a hyphen, ends with a hyphen, or is too long) is written in
+/// hexadecimal, in as many labels as necessary, followed by the label `hex`. So the names of two
+/// clusters always differ.
 pub fn peer_name(cluster: &ClusterName, node: NodeId) -> String {
     let id = cluster.0.as_bytes();
-    let is_label = id.first().is_some_and(u8::is_ascii_lowercase) && id.last() != Some(&b'-') && id.len() <= LABEL_CHARS_MAX;
+    let is_label = id.first().is_some_and(u8::is_ascii_lowercase)
+        && id.last() != Some(&b'-')
+        && id.len() <= LABEL_CHARS_MAX;
     if is_label {
         return format!("node-{}.{cluster}", node.0);
     }
-    let parts: Vec<String> = id.chunks(LABEL_DIGITS / 2).map(|part| part.iter().map(|byte| format!("{byte:02x}")).collect()).collect();
+    let parts: Vec<String> = id
+        .chunks(LABEL_DIGITS / 2)
+        .map(|part| part.iter().map(|byte| format!("{byte:02x}")).collect())
+        .collect();
     format!("node-{}.{}.hex", node.0, parts.join("."))
 }
 
@@ -68,28 +76,48 @@ impl Config {
         let mut found = Vec::new();
         let own = ("peer", &self.peer);
         let others = self.members.iter().map(|member| ("members: peer", &member.peer));
-        let exposed = [own].into_iter().chain(others).find(|(_, address)| !is_on_this_machine(address));
-        if let Some((name, address)) = exposed.filter(|_| self.tls.peers.is_none() && !self.tls.insecure_peers) {
+        let exposed =
+            [own].into_iter().chain(others).find(|(_, address)| !is_on_this_machine(address));
+        if let Some((name, address)) =
+            exposed.filter(|_| self.tls.peers.is_none() && !self.tls.insecure_peers)
+        {
             found.push(format!(
-                "tls.peers: missing, but {name} = {address:?} is reachable from other machines: anyone who reaches this port could act as \
-                 a node. Create certificates with `boxoffice cluster cert ca` and `boxoffice cluster cert node`, and set ca, certificate \
-                 and key under [tls.peers]. If the network between the nodes is protected by other means, set insecure_peers = true under \
-                 [tls] instead"
+                "tls.peers: missing, but {name} = {address:?} is reachable from other machines: \
+                 anyone who reaches this port could act as a node. Create certificates with \
+                 `boxoffice cluster cert ca` and `boxoffice cluster cert node`, and set ca, \
+                 certificate and key under [tls.peers]. If the network between the nodes is \
+                 protected by other means, set insecure_peers = true under [tls] instead"
             ));
         }
         if self.tls.peers.is_some() && self.tls.insecure_peers {
-            found.push("tls.insecure_peers = true: conflicts with the certificates under [tls.peers]: remove one of them".into());
+            found.push(
+                "tls.insecure_peers = true: conflicts with the certificates under [tls.peers]: \
+                 remove one of them"
+                    .into(),
+            );
         }
+
         let own = self.members.iter().find(|member| member.node == self.node);
-        if let Some(own) = own.filter(|own| self.tls.clients.is_some() && own.http.starts_with("http://")) {
-            found.push(format!("members: http = {:?} of node {}: use https://, because [tls.clients] is set", own.http, self.node.0));
+        if let Some(own) =
+            own.filter(|own| self.tls.clients.is_some() && own.http.starts_with("http://"))
+        {
+            found.push(format!(
+                "members: http = {:?} of node {}: use https://, because [tls.clients] is set",
+                own.http, self.node.0
+            ));
         }
         if self.tls.clients.is_none() && self.limits.proxies.is_empty() {
-            let urls = [("public_url", self.public_url.as_ref()), ("members: http", own.or(self.members.first()).map(|own| &own.http))];
-            for (name, url) in urls.into_iter().filter_map(|(name, url)| Some((name, url.filter(|url| url.starts_with("https://"))?))) {
+            let urls = [
+                ("public_url", self.public_url.as_ref()),
+                ("members: http", own.or(self.members.first()).map(|own| &own.http)),
+            ];
+            for (name, url) in urls.into_iter().filter_map(|(name, url)| {
+                Some((name, url.filter(|url| url.starts_with("https://"))?))
+            }) {
                 found.push(format!(
-                    "{name} = {url:?}: this node serves plain HTTP, and knows no proxy that adds TLS: name your load balancers in \
-                     limits.proxies, or set certificate and key under [tls.clients]"
+                    "{name} = {url:?}: this node serves plain HTTP, and knows no proxy that adds \
+                     TLS: name your load balancers in limits.proxies, or set certificate and key \
+                     under [tls.clients]"
                 ));
             }
         }
@@ -118,15 +146,40 @@ mod tests {
         assert_eq!(name("arena"), "node-3.arena");
         assert_eq!(name("7"), "node-3.37.hex");
         let long = "x".repeat(64);
-        let all = ["a", "a-b", "61", "hex", "-a", "a-", "-", "0x61", "612d62", &long, &"9".repeat(64), &"y".repeat(63)];
+        let all = [
+            "a",
+            "a-b",
+            "61",
+            "hex",
+            "-a",
+            "a-",
+            "-",
+            "0x61",
+            "612d62",
+            &long,
+            &"9".repeat(64),
+            &"y".repeat(63),
+        ];
         let names: BTreeSet<String> = all.iter().map(|id| name(id)).collect();
         assert_eq!(names.len(), all.len());
+
         for name in &names {
             assert!(name.len() <= 253);
             for label in name.split('.') {
-                assert!((1..=63).contains(&label.len()) && !label.starts_with('-') && !label.ends_with('-'), "{name}");
+                assert!(
+                    (1..=63).contains(&label.len())
+                        && !label.starts_with('-')
+                        && !label.ends_with('-'),
+                    "{name}"
+                );
             }
-            assert!(name.rsplit('.').next().unwrap().starts_with(|first: char| first.is_ascii_lowercase()), "{name}");
+            assert!(
+                name.rsplit('.')
+                    .next()
+                    .unwrap()
+                    .starts_with(|first: char| first.is_ascii_lowercase()),
+                "{name}"
+            );
         }
     }
 
@@ -136,13 +189,26 @@ mod tests {
         let after = after.split_once("\n\n").unwrap().1;
         let without = format!("{before}{after}");
         let mistakes = Config::parse(&without).unwrap_err().0;
-        assert!(mistakes.len() == 1 && mistakes[0].contains("cluster cert") && mistakes[0].contains("insecure_peers"), "{mistakes:?}");
+        assert!(
+            mistakes.len() == 1
+                && mistakes[0].contains("cluster cert")
+                && mistakes[0].contains("insecure_peers"),
+            "{mistakes:?}"
+        );
+
         let said = format!("{without}\n[tls]\ninsecure_peers = true\n");
         Config::parse(&said).unwrap();
-        assert_eq!(Config::parse(&format!("{THREE}\n[tls]\ninsecure_peers = true\n")).unwrap_err().0.len(), 1);
+        assert_eq!(
+            Config::parse(&format!("{THREE}\n[tls]\ninsecure_peers = true\n")).unwrap_err().0.len(),
+            1
+        );
         Config::parse(ONE).unwrap();
         let exposed = ONE.replacen("peer = \"127.0.0.1", "peer = \"0.0.0.0", 1);
-        assert_eq!(Config::parse(&exposed).unwrap_err().0.len(), 1, "one node that listens to everybody");
+        assert_eq!(
+            Config::parse(&exposed).unwrap_err().0.len(),
+            1,
+            "one node that listens to everybody"
+        );
     }
 
     #[test]
@@ -151,7 +217,12 @@ mod tests {
         let member = ONE.replace("http = \"http://", "http = \"https://");
         for (text, name) in [(&public, "public_url"), (&member, "members: http")] {
             let mistakes = Config::parse(text).unwrap_err().0;
-            assert!(mistakes.len() == 1 && mistakes[0].starts_with(name) && mistakes[0].contains("limits.proxies"), "{mistakes:?}");
+            assert!(
+                mistakes.len() == 1
+                    && mistakes[0].starts_with(name)
+                    && mistakes[0].contains("limits.proxies"),
+                "{mistakes:?}"
+            );
             Config::parse(&format!("{text}\n[limits]\nproxies = ['10.0.0.9']")).unwrap();
         }
     }
@@ -161,7 +232,14 @@ mod tests {
         for near in ["127.0.0.1:7580", "localhost:1", "[::1]:80", "127.8.9.1:2"] {
             assert!(is_on_this_machine(near), "{near}");
         }
-        for far in ["0.0.0.0:1", "[::]:1", "10.0.0.1:1", "box.example.net:7580", "localhost.example.net:1", ""] {
+        for far in [
+            "0.0.0.0:1",
+            "[::]:1",
+            "10.0.0.1:1",
+            "box.example.net:7580",
+            "localhost.example.net:1",
+            "",
+        ] {
             assert!(!is_on_this_machine(far), "{far}");
         }
     }

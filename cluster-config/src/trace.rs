@@ -1,5 +1,6 @@
-//! Carries the context of a trace from one process to the next, as a W3C `traceparent`. Only a process that exports traces has contexts. It
-//! installs a [`Propagator`], so that no other crate depends on OpenTelemetry.
+//! Carries the context of a trace from one process to the next, as a W3C `traceparent`. Only a
+//! process that exports traces has contexts. It installs a [`Propagator`], so that no other crate
+//! depends on OpenTelemetry.
 
 use std::sync::OnceLock;
 
@@ -22,7 +23,11 @@ pub fn enable(propagator: Propagator) {
 
 /// The context that another process needs to continue the trace of `span`; empty if there is none.
 pub fn parent_for_peer(span: &Span) -> String {
-    PROPAGATOR.get().filter(|_| !span.is_disabled()).map(|propagator| (propagator.inject)(span)).unwrap_or_default()
+    PROPAGATOR
+        .get()
+        .filter(|_| !span.is_disabled())
+        .map(|propagator| (propagator.inject)(span))
+        .unwrap_or_default()
 }
 
 /// Makes `span`, which has not been entered yet, part of the trace of another process.

@@ -1,7 +1,9 @@
-//! Draws a stadium: up to three tiers of 48 blocks around a football pitch, with exactly the requested number of seats.
+//! Draws a stadium: up to three tiers of 48 blocks around a football pitch, with exactly the
+//! requested number of seats.
 //!
-//! Every row is a ring of four straight sides and four quarter circles at a certain distance from the pitch. A block is a fixed part of a
-//! side or corner. Seats are removed from the outermost rows until the number is exact. The unit of the drawing is the metre.
+//! Every row is a ring of four straight sides and four quarter circles at a certain distance from
+//! the pitch. A block is a fixed part of a side or corner. Seats are removed from the outermost
+//! rows until the number is exact. The unit of the drawing is the metre.
 
 use std::f64::consts::FRAC_PI_2;
 use std::ops::RangeInclusive;
@@ -39,9 +41,13 @@ const SIDES: [(Side, usize); 8] = [
     (Side::Corner { from: 3 }, 5),
 ];
 
-/// Tiers from the pitch outwards: name, color of the long sides, color of the ends, wheelchair pairs in the last row of each block.
-const TIERS: [(&str, u32, u32, usize); 3] =
-    [("Lower tier", 0xC62828, 0xEF6C00, 4), ("Middle tier", 0x6A1B9A, 0x1565C0, 2), ("Upper tier", 0x00838F, 0x2E7D32, 0)];
+/// Tiers from the pitch outwards: name, color of the long sides, color of the ends, wheelchair
+/// pairs in the last row of each block.
+const TIERS: [(&str, u32, u32, usize); 3] = [
+    ("Lower tier", 0xC62828, 0xEF6C00, 4),
+    ("Middle tier", 0x6A1B9A, 0x1565C0, 2),
+    ("Upper tier", 0x00838F, 0x2E7D32, 0),
+];
 
 #[derive(Clone, Copy)]
 enum Side {
@@ -60,7 +66,8 @@ struct Block {
     parts: usize,
 }
 
-/// Draws a bowl with exactly `capacity` seats. Sections are "101" to "148" in the lower tier, "201".. and "301".. above.
+/// Draws a bowl with exactly `capacity` seats. Sections are "101" to "148" in the lower tier,
+/// "201".. and "301".. above.
 ///
 /// # Errors
 /// If `capacity` is not in [`CAPACITIES`].
@@ -68,7 +75,10 @@ pub fn bowl(name: &str, capacity: u32) -> Result<Plan, CapacityOutOfRange> {
     if !CAPACITIES.contains(&capacity) {
         return Err(CapacityOutOfRange { shape: "bowl", allowed: CAPACITIES });
     }
-    let blocks: Vec<Block> = SIDES.into_iter().flat_map(|(side, parts)| (0..parts).map(move |part| Block { side, part, parts })).collect();
+    let blocks: Vec<Block> = SIDES
+        .into_iter()
+        .flat_map(|(side, parts)| (0..parts).map(move |part| Block { side, part, parts }))
+        .collect();
     let rings = fit(capacity as usize, |rows| full_rings(&blocks, rows));
     let outermost = rings.iter().flatten().map(|ring| ring.radius).fold(0.0, f64::max);
     let center = (HALF_LONG + outermost + MARGIN, HALF_SHORT + outermost + MARGIN);
@@ -81,13 +91,24 @@ pub fn bowl(name: &str, capacity: u32) -> Result<Plan, CapacityOutOfRange> {
         for (number, block) in blocks.iter().enumerate() {
             let level = if block.is_long_side() { side } else { LevelIndex(side.0 + 1) };
             let rows = rings.iter().enumerate().filter(|(_, ring)| ring.seats[number] > 0);
-            let mut rows: Vec<Row> =
-                rows.map(|(row, ring)| draw_row((row + 1).to_string(), block, ring.radius, ring.seats[number], center, level)).collect();
+            let mut rows: Vec<Row> = rows
+                .map(|(row, ring)| {
+                    draw_row(
+                        (row + 1).to_string(),
+                        block,
+                        ring.radius,
+                        ring.seats[number],
+                        center,
+                        level,
+                    )
+                })
+                .collect();
             if let Some(last) = rows.last_mut() {
                 reserve_wheelchairs(&mut last.seats, pairs);
             }
             if !rows.is_empty() {
-                plan.sections.push(Section { name: ((tier + 1) * 100 + number + 1).to_string(), rows });
+                plan.sections
+                    .push(Section { name: ((tier + 1) * 100 + number + 1).to_string(), rows });
             }
         }
     }
@@ -148,11 +169,23 @@ impl Block {
     }
 }
 
-fn draw_row(name: String, block: &Block, radius: f64, seats: usize, center: (f64, f64), level: LevelIndex) -> Row {
+fn draw_row(
+    name: String,
+    block: &Block,
+    radius: f64,
+    seats: usize,
+    center: (f64, f64),
+    level: LevelIndex,
+) -> Row {
     let first = (block.length(radius) - seats as f64 * SEAT_WIDTH + SEAT_WIDTH) / 2.0;
     let seats = (0..seats).map(|seat| {
         let (x, y) = block.position_at(radius, first + seat as f64 * SEAT_WIDTH);
-        Seat { name: (seat + 1).to_string(), level, at: at((center.0 + x, center.1 + y)), kind: SeatKind::Standard }
+        Seat {
+            name: (seat + 1).to_string(),
+            level,
+            at: at((center.0 + x, center.1 + y)),
+            kind: SeatKind::Standard,
+        }
     });
     Row { name, seats: seats.collect() }
 }
@@ -174,10 +207,17 @@ mod tests {
         for capacity in [1_000, 1_001, 2_345, 18_000, 45_000, 53_500, 82_500, 94_000, 150_000] {
             let plan = bowl("Bowl", capacity).unwrap();
             assert_eq!((seats(&plan).count(), plan.validate()), (capacity as usize, Ok(())));
-            assert!(plan.sections.iter().all(|section| section.rows.iter().all(|row| !row.seats.is_empty())));
+            assert!(
+                plan.sections
+                    .iter()
+                    .all(|section| section.rows.iter().all(|row| !row.seats.is_empty()))
+            );
             assert!(seats(&plan).all(|seat| usize::from(seat.level.0) < plan.levels.len()));
         }
-        assert_eq!(bowl("Bowl", 999).unwrap_err().to_string(), "a bowl must have from 1000 to 150000 seats");
+        assert_eq!(
+            bowl("Bowl", 999).unwrap_err().to_string(),
+            "a bowl must have from 1000 to 150000 seats"
+        );
         assert!(bowl("Bowl", 150_001).is_err());
     }
 
@@ -185,7 +225,10 @@ mod tests {
     fn the_stadium_of_a_world_cup_final_is_drawn() {
         let plan = bowl("MetLife Stadium", 82_500).unwrap();
         let names: Vec<&str> = plan.sections.iter().map(|section| section.name.as_str()).collect();
-        assert_eq!((names.len(), names[0], names[47], names[48], names[143]), (144, "101", "148", "201", "348"));
+        assert_eq!(
+            (names.len(), names[0], names[47], names[48], names[143]),
+            (144, "101", "148", "201", "348")
+        );
         assert_eq!(plan.levels.len(), 6);
         let mut kinds = BTreeMap::new();
         for seat in seats(&plan) {
@@ -206,11 +249,16 @@ mod tests {
             let y = seat.at.y / 50;
             for cell in (x - 1..=x + 1).flat_map(|x| (y - 1..=y + 1).map(move |y| (x, y))) {
                 for other in cells.get(&cell).into_iter().flatten() {
-                    assert!((other.x - seat.at.x).pow(2) + (other.y - seat.at.y).pow(2) >= 45 * 45, "{other:?} {:?}", seat.at);
+                    assert!(
+                        (other.x - seat.at.x).pow(2) + (other.y - seat.at.y).pow(2) >= 45 * 45,
+                        "{other:?} {:?}",
+                        seat.at
+                    );
                 }
             }
             cells.entry((x, y)).or_default().push(seat.at);
         }
+
         for row in plan.sections.iter().flat_map(|section| &section.rows) {
             for pair in row.seats.windows(2) {
                 let x = pair[1].at.x - pair[0].at.x;

@@ -1,10 +1,11 @@
-//! A plan while it is being read. It is like `boxoffice_ledger::model::plan::Plan`, but labels may be missing or duplicate, and every part
-//! knows its position in the upload.
+//! A plan while it is being read. It is like `boxoffice_ledger::model::plan::Plan`, but labels may
+//! be missing or duplicate, and every part knows its position in the upload.
 
 use std::collections::btree_map::{BTreeMap, Entry};
 
 use boxoffice_ledger::model::plan::{
-    AREA_CAPACITY_MAX, Area, LEVELS_MAX, Level, LevelIndex, Plan, PlanProblem, Point, Row, SEATS_MAX, SECTIONS_MAX, Seat, SeatKind, Section,
+    AREA_CAPACITY_MAX, Area, LEVELS_MAX, Level, LevelIndex, Plan, PlanProblem, Point, Row,
+    SEATS_MAX, SECTIONS_MAX, Seat, SeatKind, Section,
 };
 
 use super::arrange;
@@ -39,7 +40,8 @@ pub(super) struct RowDraft {
     pub name: Option<String>,
     pub pointer: String,
     pub seats: Vec<SeatDraft>,
-    /// The rows that were appended to this one: the position of the first seat of each, and its pointer.
+    /// The rows that were appended to this one: the position of the first seat of each, and its
+    /// pointer.
     appended: Vec<(usize, String)>,
 }
 
@@ -73,7 +75,8 @@ impl RowDraft {
     }
 
     pub fn seat_pointer(&self, position: usize) -> String {
-        match self.appended[..self.appended.partition_point(|(first, _)| *first <= position)].last() {
+        match self.appended[..self.appended.partition_point(|(first, _)| *first <= position)].last()
+        {
             Some((first, pointer)) => format!("{pointer}/seats/{}", position - first),
             None => format!("{}/seats/{position}", self.pointer),
         }
@@ -87,22 +90,32 @@ pub(super) fn default_level() -> Level {
 
 /// The capacity of an area. A missing or invalid one is a problem and reads as 1.
 pub(super) fn capacity(at: &Located<'_>, problems: &mut Problems) -> u32 {
-    let people = at.whole_number().filter(|people| (1..=u64::from(AREA_CAPACITY_MAX)).contains(people));
+    let people =
+        at.whole_number().filter(|people| (1..=u64::from(AREA_CAPACITY_MAX)).contains(people));
     if people.is_none() {
-        problems.add(Code::BadCapacity, || (at.pointer(), format!("The capacity must be an integer from 1 to {AREA_CAPACITY_MAX}.")));
+        problems.add(Code::BadCapacity, || {
+            (
+                at.pointer(),
+                format!("The capacity must be an integer from 1 to {AREA_CAPACITY_MAX}."),
+            )
+        });
     }
     people.unwrap_or(1) as u32
 }
 
-/// The coordinates of a part, in hundredths of the drawing's unit. Adds a problem if a sum of coordinates is outside the drawing.
+/// The coordinates of a part, in hundredths of the drawing's unit. Adds a problem if a sum of
+/// coordinates is outside the drawing.
 pub(super) fn point(part: &Located<'_>, x: f64, y: f64, problems: &mut Problems) -> Point {
     if x.abs() > COORDINATE_MAX || y.abs() > COORDINATE_MAX {
-        problems.add(Code::BadCoordinate, || (part.pointer(), "The position is out of range.".to_owned()));
+        problems.add(Code::BadCoordinate, || {
+            (part.pointer(), "The position is out of range.".to_owned())
+        });
     }
     Point { x: (x * 100.0).round() as i32, y: (y * 100.0).round() as i32 }
 }
 
-/// Parses "#RRGGBB" or "#RGB". Otherwise returns a default color, which depends on `position`, and `false`.
+/// Parses "#RRGGBB" or "#RGB". Otherwise returns a default color, which depends on `position`, and
+/// `false`.
 pub(super) fn color(text: Option<&str>, position: usize) -> (u32, bool) {
     let fallback = (PALETTE[position % PALETTE.len()], false);
     let Some(digits) = text.and_then(|text| text.strip_prefix('#')) else { return fallback };
@@ -119,17 +132,28 @@ pub(super) fn color(text: Option<&str>, position: usize) -> (u32, bool) {
 }
 
 /// Adds a notice that something was left out or set by default.
-pub(super) fn add_notice(notices: &mut Problems, pointer: impl Into<String>, detail: impl Into<String>) {
+pub(super) fn add_notice(
+    notices: &mut Problems,
+    pointer: impl Into<String>,
+    detail: impl Into<String>,
+) {
     notices.add(Code::Assumed, || (pointer.into(), detail.into()));
 }
 
 /// Records the position of a label. Adds a problem if the label already has one.
-fn check_unique<'a>(seen: &mut BTreeMap<&'a str, String>, label: &'a str, pointer: String, code: Code, problems: &mut Problems) {
+fn check_unique<'a>(
+    seen: &mut BTreeMap<&'a str, String>,
+    label: &'a str,
+    pointer: String,
+    code: Code,
+    problems: &mut Problems,
+) {
     match seen.entry(label) {
         Entry::Vacant(entry) => {
             entry.insert(pointer);
         }
-        Entry::Occupied(entry) => problems.add(code, || (pointer, format!("{label:?} is already used at {}.", entry.get()))),
+        Entry::Occupied(entry) => problems
+            .add(code, || (pointer, format!("{label:?} is already used at {}.", entry.get()))),
     }
 }
 
@@ -138,23 +162,42 @@ impl Draft {
         self.sections.iter().flat_map(|section| &section.rows).map(|row| row.seats.len()).sum()
     }
 
-    /// Gives a plan in which nothing has a category one level. If only some seats or areas lack one, their price cannot be guessed, and
-    /// each is a problem.
+    /// Gives a plan in which nothing has a category one level. If only some seats or areas lack
+    /// one, their price cannot be guessed, and each is a problem.
     pub fn check_levels(&mut self, problems: &mut Problems, notices: &mut Problems) {
-        let seats = self.sections.iter_mut().flat_map(|section| &mut section.rows).flat_map(|row| &mut row.seats);
-        let levels: Vec<_> = seats.map(|seat| &mut seat.level).chain(self.areas.iter_mut().map(|area| &mut area.level)).collect();
+        let seats = self
+            .sections
+            .iter_mut()
+            .flat_map(|section| &mut section.rows)
+            .flat_map(|row| &mut row.seats);
+        let levels: Vec<_> = seats
+            .map(|seat| &mut seat.level)
+            .chain(self.areas.iter_mut().map(|area| &mut area.level))
+            .collect();
         if !levels.is_empty() && levels.iter().all(|level| **level == NO_LEVEL) {
             levels.into_iter().for_each(|level| *level = LevelIndex(0));
             self.levels = vec![default_level()];
-            return add_notice(notices, "", "No seat or area has a category. The plan gets one price level.");
+            return add_notice(
+                notices,
+                "",
+                "No seat or area has a category. The plan gets one price level.",
+            );
         }
+
         for row in self.sections.iter().flat_map(|section| &section.rows) {
-            for (position, _) in row.seats.iter().enumerate().filter(|(_, seat)| seat.level == NO_LEVEL) {
-                problems.add(Code::MissingCategory, || (row.seat_pointer(position), "The seat has no category.".to_owned()));
+            for (position, _) in
+                row.seats.iter().enumerate().filter(|(_, seat)| seat.level == NO_LEVEL)
+            {
+                problems.add(Code::MissingCategory, || {
+                    (row.seat_pointer(position), "The seat has no category.".to_owned())
+                });
             }
         }
+
         for area in self.areas.iter().filter(|area| area.level == NO_LEVEL) {
-            problems.add(Code::MissingCategory, || (area.pointer.clone(), "The area has no category.".to_owned()));
+            problems.add(Code::MissingCategory, || {
+                (area.pointer.clone(), "The area has no category.".to_owned())
+            });
         }
     }
 
@@ -163,24 +206,34 @@ impl Draft {
         for section in &mut self.sections {
             section.rows.retain(|row| {
                 if row.seats.is_empty() {
-                    add_notice(notices, row.pointer.clone(), "The row has no seats and was left out.");
+                    add_notice(
+                        notices,
+                        row.pointer.clone(),
+                        "The row has no seats and was left out.",
+                    );
                 }
                 !row.seats.is_empty()
             });
         }
         self.sections.retain(|section| {
             if section.rows.is_empty() {
-                add_notice(notices, section.pointer.clone(), "The section has no seats and was left out.");
+                add_notice(
+                    notices,
+                    section.pointer.clone(),
+                    "The section has no seats and was left out.",
+                );
             }
             !section.rows.is_empty()
         });
         let mut used = vec![false; self.levels.len()];
-        let seats = self.sections.iter().flat_map(|section| &section.rows).flat_map(|row| &row.seats);
+        let seats =
+            self.sections.iter().flat_map(|section| &section.rows).flat_map(|row| &row.seats);
         for level in seats.map(|seat| seat.level).chain(self.areas.iter().map(|area| area.level)) {
             if let Some(used) = used.get_mut(usize::from(level.0)) {
                 *used = true;
             }
         }
+
         for (level, _) in self.levels.iter().zip(used).filter(|(_, used)| !used) {
             add_notice(notices, "", format!("No seat or area uses the category {:?}.", level.name));
         }
@@ -191,12 +244,21 @@ impl Draft {
         self.check_counts(problems);
         let mut names = BTreeMap::new();
         let sections = self.sections.iter().map(|section| (&section.name, &section.pointer));
-        for (name, pointer) in sections.chain(self.areas.iter().map(|area| (&area.name, &area.pointer))) {
+        for (name, pointer) in
+            sections.chain(self.areas.iter().map(|area| (&area.name, &area.pointer)))
+        {
             match name {
-                Some(name) => check_unique(&mut names, name, pointer.clone(), Code::DuplicateSection, problems),
+                Some(name) => check_unique(
+                    &mut names,
+                    name,
+                    pointer.clone(),
+                    Code::DuplicateSection,
+                    problems,
+                ),
                 None => add_missing(problems, || pointer.clone()),
             }
         }
+
         for section in &self.sections {
             section.check(problems);
         }
@@ -204,7 +266,13 @@ impl Draft {
         for row in self.sections.iter().flat_map(|section| &section.rows) {
             for (position, seat) in row.seats.iter().enumerate() {
                 if let Some(id) = &seat.id {
-                    check_unique(&mut ids, id, row.seat_pointer(position), Code::DuplicateSeatId, problems);
+                    check_unique(
+                        &mut ids,
+                        id,
+                        row.seat_pointer(position),
+                        Code::DuplicateSeatId,
+                        problems,
+                    );
                 }
             }
         }
@@ -213,7 +281,9 @@ impl Draft {
     fn check_counts(&self, problems: &mut Problems) {
         let mut at_most = |count: usize, limit: usize, what: &str, pointer: &str| {
             if count > limit {
-                problems.add(Code::TooMany, || (pointer.to_owned(), format!("There are {count} {what}. The limit is {limit}.")));
+                problems.add(Code::TooMany, || {
+                    (pointer.to_owned(), format!("There are {count} {what}. The limit is {limit}."))
+                });
             }
         };
         at_most(self.levels.len(), LEVELS_MAX, "categories", "/categories");
@@ -227,12 +297,14 @@ impl Draft {
             }
         }
         if self.sections.is_empty() && self.areas.is_empty() {
-            problems.add(Code::EmptyPlan, || (String::new(), "The plan has neither seats nor areas.".to_owned()));
+            problems.add(Code::EmptyPlan, || {
+                (String::new(), "The plan has neither seats nor areas.".to_owned())
+            });
         }
     }
 
-    /// Converts the draft to a plan. [`Draft::check`] must have found no problems. If the ledger would still refuse the plan, adds the
-    /// reasons as problems.
+    /// Converts the draft to a plan. [`Draft::check`] must have found no problems. If the ledger
+    /// would still refuse the plan, adds the reasons as problems.
     pub fn into_plan(self, problems: &mut Problems) -> Plan {
         let focal = self.focal.unwrap_or_else(|| self.front_middle());
         let sections = self.sections.into_iter().map(|section| Section {
@@ -245,10 +317,20 @@ impl Draft {
             level: area.level,
             at: area.at,
         });
-        let mut plan = Plan { name: self.name, levels: self.levels, sections: sections.collect(), areas: areas.collect(), focal };
+        let mut plan = Plan {
+            name: self.name,
+            levels: self.levels,
+            sections: sections.collect(),
+            areas: areas.collect(),
+            focal,
+        };
         plan.sections.iter_mut().for_each(|section| arrange::arrange(section, focal));
         for problem in plan.validate().err().into_iter().flatten() {
-            let code = if matches!(problem, PlanProblem::DuplicateLabel { .. }) { Code::DuplicateLabel } else { Code::Unsupported };
+            let code = if matches!(problem, PlanProblem::DuplicateLabel { .. }) {
+                Code::DuplicateLabel
+            } else {
+                Code::Unsupported
+            };
             problems.add(code, || (String::new(), format!("Invalid plan: {problem}.")));
         }
         plan
@@ -256,10 +338,16 @@ impl Draft {
 
     /// The middle of the upper edge of the drawing, where a stage usually is.
     fn front_middle(&self) -> Point {
-        let seats = self.sections.iter().flat_map(|section| &section.rows).flat_map(|row| &row.seats).map(|seat| seat.at);
+        let seats = self
+            .sections
+            .iter()
+            .flat_map(|section| &section.rows)
+            .flat_map(|row| &row.seats)
+            .map(|seat| seat.at);
         let points = seats.chain(self.areas.iter().map(|area| area.at));
         let start = (i32::MAX, i32::MIN, i32::MAX);
-        let (left, right, top) = points.fold(start, |(left, right, top), at| (left.min(at.x), right.max(at.x), top.min(at.y)));
+        let (left, right, top) = points
+            .fold(start, |(left, right, top), at| (left.min(at.x), right.max(at.x), top.min(at.y)));
         if left > right {
             return Point::default();
         }
@@ -272,13 +360,21 @@ impl SectionDraft {
         let mut rows = BTreeMap::new();
         for row in &self.rows {
             match &row.name {
-                Some(name) => check_unique(&mut rows, name, row.pointer.clone(), Code::DuplicateRow, problems),
+                Some(name) => {
+                    check_unique(&mut rows, name, row.pointer.clone(), Code::DuplicateRow, problems)
+                }
                 None => add_missing(problems, || row.pointer.clone()),
             }
             let mut seats = BTreeMap::new();
             for (position, seat) in row.seats.iter().enumerate() {
                 match &seat.name {
-                    Some(name) => check_unique(&mut seats, name, row.seat_pointer(position), Code::DuplicateSeat, problems),
+                    Some(name) => check_unique(
+                        &mut seats,
+                        name,
+                        row.seat_pointer(position),
+                        Code::DuplicateSeat,
+                        problems,
+                    ),
                     None => add_missing(problems, || row.seat_pointer(position)),
                 }
             }

@@ -1,5 +1,6 @@
-//! Draws a concert hall or theatre with exactly the requested number of seats. The rows curve around the stage in stalls, a circle and a
-//! balcony. Lengths are in centimetres, and the stage is at the top.
+//! Draws a concert hall or theatre with exactly the requested number of seats. The rows curve
+//! around the stage in stalls, a circle and a balcony. Lengths are in centimetres, and the stage is
+//! at the top.
 
 use std::ops::RangeInclusive;
 
@@ -25,12 +26,18 @@ const BLOCKS: [&str; 3] = ["left", "center", "right"];
 /// From this number of rows on, some of them are in upper tiers.
 const ROWS_WITH_TIERS: usize = 12;
 
-/// Tiers from the stage outwards: the prefix of their sections' names, and the name and color of their price level.
-const TIERS: [(&str, &str, u32); 3] = [("Stalls", "Stalls", 0x1565C0), ("Circle", "Circle", 0x00838F), ("Balcony", "Balcony", 0x2E7D32)];
+/// Tiers from the stage outwards: the prefix of their sections' names, and the name and color of
+/// their price level.
+const TIERS: [(&str, &str, u32); 3] = [
+    ("Stalls", "Stalls", 0x1565C0),
+    ("Circle", "Circle", 0x00838F),
+    ("Balcony", "Balcony", 0x2E7D32),
+];
 /// The first rows have a separate price level.
 const FRONT: (&str, u32) = ("Front stalls", 0xC62828);
 
-/// Draws a hall with exactly `capacity` seats. Sections are "Stalls left", "Stalls center", .. "Balcony right"; rows have letters.
+/// Draws a hall with exactly `capacity` seats. Sections are "Stalls left", "Stalls center", ..
+/// "Balcony right"; rows have letters.
 ///
 /// # Errors
 /// If `capacity` is not in [`CAPACITIES`].
@@ -41,9 +48,15 @@ pub fn hall(name: &str, capacity: u32) -> Result<Plan, CapacityOutOfRange> {
     let tiers = fit(capacity as usize, full_rows);
     let outermost = tiers.iter().flatten().map(|row| row.radius).fold(0.0, f64::max);
     let center = (outermost * HALF_ANGLE.sin() + TIER_GAP, 0.0);
-    let mut plan = Plan { name: name.to_owned(), focal: at((center.0, center.1 + CENTER_BEHIND_STAGE)), ..Plan::default() };
+    let mut plan = Plan {
+        name: name.to_owned(),
+        focal: at((center.0, center.1 + CENTER_BEHIND_STAGE)),
+        ..Plan::default()
+    };
     plan.levels.push(Level { name: FRONT.0.to_owned(), color: FRONT.1 });
-    for ((place, level, color), rows) in TIERS.into_iter().zip(&tiers).filter(|(_, rows)| !rows.is_empty()) {
+    for ((place, level, color), rows) in
+        TIERS.into_iter().zip(&tiers).filter(|(_, rows)| !rows.is_empty())
+    {
         let level_index = LevelIndex(plan.levels.len() as u16);
         plan.levels.push(Level { name: level.to_owned(), color });
         let front = if level_index.0 == 1 { rows.len().div_ceil(4) } else { 0 };
@@ -52,7 +65,12 @@ pub fn hall(name: &str, capacity: u32) -> Result<Plan, CapacityOutOfRange> {
             let mut rows: Vec<Row> = rows
                 .map(|(number, row)| Row {
                     name: letters(number),
-                    seats: seats(row, block, center, if number < front { LevelIndex(0) } else { level_index }),
+                    seats: seats(
+                        row,
+                        block,
+                        center,
+                        if number < front { LevelIndex(0) } else { level_index },
+                    ),
                 })
                 .collect();
             if let Some(last) = rows.last_mut().filter(|_| level_index.0 == 1) {
@@ -66,8 +84,8 @@ pub fn hall(name: &str, capacity: u32) -> Result<Plan, CapacityOutOfRange> {
     Ok(plan)
 }
 
-/// A hall with `rows` full rows: three fifths of them in the stalls, the rest divided between circle and balcony. Small halls have only
-/// stalls.
+/// A hall with `rows` full rows: three fifths of them in the stalls, the rest divided between
+/// circle and balcony. Small halls have only stalls.
 fn full_rows(rows: usize) -> [Vec<Ring>; 3] {
     let stalls = if rows < ROWS_WITH_TIERS { rows } else { (rows * 3).div_ceil(5) };
     let circle = (rows - stalls).div_ceil(2);
@@ -75,7 +93,10 @@ fn full_rows(rows: usize) -> [Vec<Ring>; 3] {
     [stalls, circle, rows - stalls - circle].map(|rows| {
         let row = |number: usize| {
             let radius = radius + number as f64 * ROW_DEPTH;
-            Ring { radius, seats: vec![((length(radius) - AISLE) / SEAT_WIDTH) as usize; BLOCKS.len()] }
+            Ring {
+                radius,
+                seats: vec![((length(radius) - AISLE) / SEAT_WIDTH) as usize; BLOCKS.len()],
+            }
         };
         let tier: Vec<Ring> = (0..rows).map(row).collect();
         radius += rows as f64 * ROW_DEPTH + TIER_GAP;
@@ -90,7 +111,8 @@ fn length(radius: f64) -> f64 {
 
 fn seats(row: &Ring, block: usize, center: (f64, f64), level: LevelIndex) -> Vec<Seat> {
     let seats = row.seats[block];
-    let first = block as f64 * length(row.radius) + (length(row.radius) - (seats as f64 - 1.0) * SEAT_WIDTH) / 2.0;
+    let first = block as f64 * length(row.radius)
+        + (length(row.radius) - (seats as f64 - 1.0) * SEAT_WIDTH) / 2.0;
     let seat = |number: usize| {
         let (sin, cos) = ((first + number as f64 * SEAT_WIDTH) / row.radius - HALF_ANGLE).sin_cos();
         let place = at((center.0 + row.radius * sin, center.1 + row.radius * cos));
@@ -113,12 +135,26 @@ mod tests {
     fn every_capacity_is_met_exactly_and_no_seats_overlap() {
         for capacity in [50, 51, 199, 738, 2_200, 3_456, 10_000] {
             let plan = hall("Hall", capacity).unwrap();
-            let seats: Vec<&Seat> = plan.sections.iter().flat_map(|section| &section.rows).flat_map(|row| &row.seats).collect();
+            let seats: Vec<&Seat> = plan
+                .sections
+                .iter()
+                .flat_map(|section| &section.rows)
+                .flat_map(|row| &row.seats)
+                .collect();
             assert_eq!((seats.len(), plan.validate()), (capacity as usize, Ok(())));
-            assert!(seats.iter().all(|seat| seat.at.x > 0 && seat.at.y > plan.focal.y && usize::from(seat.level.0) < plan.levels.len()));
+            assert!(seats.iter().all(|seat| seat.at.x > 0
+                && seat.at.y > plan.focal.y
+                && usize::from(seat.level.0) < plan.levels.len()));
             for (number, seat) in seats.iter().enumerate().step_by(7) {
-                let distance = |other: &&Seat| (other.at.x - seat.at.x).pow(2) + (other.at.y - seat.at.y).pow(2);
-                let nearest = seats.iter().enumerate().filter(|(other, _)| *other != number).map(|(_, other)| distance(other)).min();
+                let distance = |other: &&Seat| {
+                    (other.at.x - seat.at.x).pow(2) + (other.at.y - seat.at.y).pow(2)
+                };
+                let nearest = seats
+                    .iter()
+                    .enumerate()
+                    .filter(|(other, _)| *other != number)
+                    .map(|(_, other)| distance(other))
+                    .min();
                 assert!(nearest >= Some(50 * 50), "{capacity}: {seat:?}");
             }
         }

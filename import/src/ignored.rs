@@ -7,29 +7,44 @@ use serde_json::Value;
 use super::draft::add_notice;
 use super::{Format, Problems, layout};
 
-/// The fields of pretix and seats.io that change what buyers are told, and what happens instead. Decoration needs no warning.
+/// The fields of pretix and seats.io that change what buyers are told, and what happens instead.
+/// Decoration needs no warning.
 pub(super) const FOREIGN: [(&str, &str); 7] = [
     ("row_label", "Row labels are not supported. Tickets say \"row\" and the row's number."),
     ("seat_label", "Seat labels are not supported. Tickets say \"seat\" and the seat's number."),
     ("displayLabel", "Displayed labels are not supported. Tickets show the label itself."),
-    ("sectionDisplayedLabel", "Displayed labels of sections are not supported. Tickets show the label itself."),
+    (
+        "sectionDisplayedLabel",
+        "Displayed labels of sections are not supported. Tickets show the label itself.",
+    ),
     ("entrance", "Entrances are not supported, and are not on tickets."),
     ("tables", "Tickets name a table as a row."),
     ("subChartFloors", "Floors are not supported. Only the main chart was read."),
 ];
 
 /// `names` are those of the fields in the upload, at any depth.
-pub(super) fn warn(format: Format, upload: &Value, names: &BTreeSet<String>, warnings: &mut Problems) {
+pub(super) fn warn(
+    format: Format,
+    upload: &Value,
+    names: &BTreeSet<String>,
+    warnings: &mut Problems,
+) {
     let known = match format {
         Format::Layout => [layout::FIELDS, &["id", "aisles"]].concat(),
         Format::Order(shape) => vec![shape, "name", "capacity"],
         Format::Pretix | Format::Seatsio => {
-            let used = FOREIGN.into_iter().filter_map(|(name, detail)| Some((first_use(upload, name)?, detail)));
+            let used = FOREIGN
+                .into_iter()
+                .filter_map(|(name, detail)| Some((first_use(upload, name)?, detail)));
             return used.for_each(|(pointer, detail)| add_notice(warnings, pointer, detail));
         }
     };
     for name in names.iter().filter(|name| !known.contains(&name.as_str())) {
-        add_notice(warnings, "", format!("The field {name:?} is not part of this format, and was ignored."));
+        add_notice(
+            warnings,
+            "",
+            format!("The field {name:?} is not part of this format, and was ignored."),
+        );
     }
 }
 
@@ -39,8 +54,13 @@ fn first_use(value: &Value, name: &str) -> Option<String> {
         return Some(format!("/{name}"));
     }
     match value {
-        Value::Object(fields) => fields.iter().find_map(|(key, inner)| Some(format!("/{key}{}", first_use(inner, name)?))),
-        Value::Array(items) => items.iter().enumerate().find_map(|(index, inner)| Some(format!("/{index}{}", first_use(inner, name)?))),
+        Value::Object(fields) => fields
+            .iter()
+            .find_map(|(key, inner)| Some(format!("/{key}{}", first_use(inner, name)?))),
+        Value::Array(items) => items
+            .iter()
+            .enumerate()
+            .find_map(|(index, inner)| Some(format!("/{index}{}", first_use(inner, name)?))),
         _ => None,
     }
 }

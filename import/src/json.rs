@@ -1,7 +1,8 @@
 //! Parses foreign JSON with bounded memory, and reads its values without panics.
 //!
-//! Charts have dozens of fields for each seat that a plan does not need. [`parse`] keeps only the fields that an importer lists, and limits
-//! the number of values that it keeps. A hostile upload cannot use many times its own size.
+//! Charts have dozens of fields for each seat that a plan does not need. [`parse`] keeps only the
+//! fields that an importer lists, and limits the number of values that it keeps. A hostile upload
+//! cannot use many times its own size.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
@@ -19,21 +20,28 @@ const OBJECTS_MAX: u32 = 400_000;
 const VALUES_MAX: u32 = 4_000_000;
 /// Longest label, in bytes: the longest name in a plan, without the room for an appended number.
 pub(super) const LABEL_BYTES_MAX: usize = NAME_BYTES_MAX - 20;
-/// Largest absolute value of a coordinate, in the upload's own unit. A hundred times this fits an `i32`.
+/// Largest absolute value of a coordinate, in the upload's own unit. A hundred times this fits an
+/// `i32`.
 pub(super) const COORDINATE_MAX: f64 = 20_000_000.0;
 
 static NULL: Value = Value::Null;
 
-/// Parses an upload and keeps only the fields in `fields`. Also returns the first names of fields that it met, kept or not.
+/// Parses an upload and keeps only the fields in `fields`. Also returns the first names of fields
+/// that it met, kept or not.
 ///
 /// # Errors
-/// If the upload is not JSON, is nested deeper than 128 levels, or has more values than the limits above.
-pub(super) fn parse(bytes: &[u8], fields: &[&str]) -> Result<(Value, BTreeSet<String>), serde_json::Error> {
+/// If the upload is not JSON, is nested deeper than 128 levels, or has more values than the limits
+/// above.
+pub(super) fn parse(
+    bytes: &[u8],
+    fields: &[&str],
+) -> Result<(Value, BTreeSet<String>), serde_json::Error> {
     let objects = Cell::new(0);
     let values = Cell::new(0);
     let names = RefCell::default();
     let mut deserializer = serde_json::Deserializer::from_slice(bytes);
-    let value = FieldFilter { fields, objects: &objects, values: &values, names: &names }.deserialize(&mut deserializer)?;
+    let value = FieldFilter { fields, objects: &objects, values: &values, names: &names }
+        .deserialize(&mut deserializer)?;
     deserializer.end()?;
     Ok((value, names.into_inner()))
 }
@@ -50,7 +58,11 @@ struct FieldFilter<'a> {
 impl FieldFilter<'_> {
     fn count<E: Error>(counter: &Cell<u32>, limit: u32, what: &str) -> Result<(), E> {
         counter.set(counter.get() + 1);
-        if counter.get() > limit { Err(E::custom(format_args!("more than {limit} {what}"))) } else { Ok(()) }
+        if counter.get() > limit {
+            Err(E::custom(format_args!("more than {limit} {what}")))
+        } else {
+            Ok(())
+        }
     }
 }
 
@@ -142,12 +154,20 @@ impl<'a> Located<'a> {
 
     /// A field. Null if the field is missing or this is not an object.
     pub fn field(&'a self, name: &'a str) -> Located<'a> {
-        Located { value: self.value.get(name).unwrap_or(&NULL), step: Step::Field(name), parent: Some(self) }
+        Located {
+            value: self.value.get(name).unwrap_or(&NULL),
+            step: Step::Field(name),
+            parent: Some(self),
+        }
     }
 
     /// An item. Null if the item is missing or this is not an array.
     pub fn item(&'a self, index: usize) -> Located<'a> {
-        Located { value: self.value.get(index).unwrap_or(&NULL), step: Step::Item(index), parent: Some(self) }
+        Located {
+            value: self.value.get(index).unwrap_or(&NULL),
+            step: Step::Item(index),
+            parent: Some(self),
+        }
     }
 
     /// The items of an array. Null has none, and any other type is a problem.
@@ -160,7 +180,11 @@ impl<'a> Located<'a> {
                 &[]
             }
         };
-        items.iter().enumerate().map(|(index, value)| Located { value, step: Step::Item(index), parent: Some(self) })
+        items.iter().enumerate().map(|(index, value)| Located {
+            value,
+            step: Step::Item(index),
+            parent: Some(self),
+        })
     }
 
     /// Its JSON pointer.
@@ -222,7 +246,9 @@ impl<'a> Located<'a> {
             _ => self.text(problems)?.to_owned(),
         };
         if label.len() > bytes_max || label.chars().any(char::is_control) {
-            let detail = || format!("A label must have at most {bytes_max} bytes and no control characters.");
+            let detail = || {
+                format!("A label must have at most {bytes_max} bytes and no control characters.")
+            };
             problems.add(Code::BadLabel, || (self.pointer(), detail()));
         }
         Some(label).filter(|label| label != "?")
@@ -245,7 +271,15 @@ impl<'a> Located<'a> {
         match self.number() {
             Some(number) if number.abs() <= COORDINATE_MAX => number,
             _ => {
-                let detail = || (self.pointer(), format!("A coordinate must be a number from -{COORDINATE_MAX} to {COORDINATE_MAX}."));
+                let detail = || {
+                    (
+                        self.pointer(),
+                        format!(
+                            "A coordinate must be a number from -{COORDINATE_MAX} to \
+                             {COORDINATE_MAX}."
+                        ),
+                    )
+                };
                 problems.add(Code::BadCoordinate, detail);
                 0.0
             }

@@ -1,10 +1,13 @@
-//! Imports seating plans and lists of events, with pure functions from bytes to a plan or to the list of all problems.
+//! Imports seating plans and lists of events, with pure functions from bytes to a plan or to the
+//! list of all problems.
 //!
 //! ```text
-//!  bytes --json--> bounded values --layout|pretix|seatsio--> Draft --join rows, [renumber]--> check --arrange--> Plan + notices
-//!                                                                                               \--> every problem, and the fix for them
+//!  bytes --json--> bounded values --layout|pretix|seatsio--> Draft
+//!  Draft --join rows, [renumber]--> check --arrange--> Plan + notices
+//!                                     \--> every problem, and the fix for them
 //! ```
-//! No I/O and no clock. `bowl` and `hall` draw plans of a given capacity, `listings` reads CSV files, and `demo` embeds real files.
+//! No I/O and no clock. `bowl` and `hall` draw plans of a given capacity, `listings` reads CSV
+//! files, and `demo` embeds real files.
 
 #![cfg_attr(test, allow(clippy::unwrap_used))]
 
@@ -48,7 +51,8 @@ pub enum Format {
     Pretix,
     /// A seats.io chart.
     Seatsio,
-    /// Not a drawing, but a request to generate one, by its shape: `{"bowl": {"capacity": 82500}}`, `hall` or `standing`.
+    /// Not a drawing, but a request to generate one, by its shape: `{"bowl": {"capacity": 82500}}`,
+    /// `hall` or `standing`.
     Order(&'static str),
 }
 
@@ -92,10 +96,12 @@ pub enum ImportError {
     Malformed(String),
     /// The upload is JSON, but in none of the formats.
     #[error(
-        "the upload is not a layout, a pretix seating plan, a seats.io chart, or a size such as {{\"standing\": {{\"capacity\": 500}}}}"
+        "the upload is not a layout, a pretix seating plan, a seats.io chart, or a size such as \
+         {{\"standing\": {{\"capacity\": 500}}}}"
     )]
     UnknownFormat,
-    /// All problems of the upload. `fix()` returns the fix that solves all of them, if there is one.
+    /// All problems of the upload. `fix()` returns the fix that solves all of them, if there is
+    /// one.
     #[error("the seating plan is invalid: {0}")]
     Invalid(Problems),
 }
@@ -106,10 +112,16 @@ pub fn detect(value: &Value) -> Option<Format> {
         Some(Format::Seatsio)
     } else if value.get("zones").is_some_and(Value::is_array) {
         Some(Format::Pretix)
-    } else if ["sections", "areas"].into_iter().any(|list| value.get(list).is_some_and(Value::is_array)) {
+    } else if ["sections", "areas"]
+        .into_iter()
+        .any(|list| value.get(list).is_some_and(Value::is_array))
+    {
         Some(Format::Layout)
     } else {
-        ["bowl", "hall", "standing"].into_iter().find(|&shape| value.get(shape).is_some_and(Value::is_object)).map(Format::Order)
+        ["bowl", "hall", "standing"]
+            .into_iter()
+            .find(|&shape| value.get(shape).is_some_and(Value::is_object))
+            .map(Format::Order)
     }
 }
 
@@ -122,8 +134,16 @@ pub fn read_plan(bytes: &[u8], fix: Fix) -> Result<Imported, ImportError> {
         return Err(ImportError::TooLarge);
     }
     let bytes = bytes.strip_prefix(b"\xEF\xBB\xBF").unwrap_or(bytes);
-    let fields = [layout::FIELDS, pretix::FIELDS, seatsio::FIELDS, order::FIELDS, &ignored::FOREIGN.map(|(name, _)| name)].concat();
-    let (value, names) = json::parse(bytes, &fields).map_err(|error| ImportError::Malformed(error.to_string()))?;
+    let fields = [
+        layout::FIELDS,
+        pretix::FIELDS,
+        seatsio::FIELDS,
+        order::FIELDS,
+        &ignored::FOREIGN.map(|(name, _)| name),
+    ]
+    .concat();
+    let (value, names) =
+        json::parse(bytes, &fields).map_err(|error| ImportError::Malformed(error.to_string()))?;
     let format = detect(&value).ok_or(ImportError::UnknownFormat)?;
     let mut imported = read_as(format, &value, fix)?;
     ignored::warn(format, &value, &names, &mut imported.warnings);
@@ -143,13 +163,20 @@ fn read_as(format: Format, value: &Value, fix: Fix) -> Result<Imported, ImportEr
     draft.check_levels(&mut problems, &mut warnings);
     draft.drop_empty(&mut warnings);
     draft.sections.iter_mut().for_each(arrange::join_rows);
-    if fix == Fix::Renumber || (format != Format::Layout && renumber::has_only_repeated_blocks(&draft)) {
+    if fix == Fix::Renumber
+        || (format != Format::Layout && renumber::has_only_repeated_blocks(&draft))
+    {
         renumber::renumber(&mut draft, &mut warnings);
     }
     draft.check(&mut problems);
     if problems.total() > 0 {
         return Err(ImportError::Invalid(problems));
     }
+
     let plan = draft.into_plan(&mut problems);
-    if problems.total() > 0 { Err(ImportError::Invalid(problems)) } else { Ok(Imported { plan, warnings }) }
+    if problems.total() > 0 {
+        Err(ImportError::Invalid(problems))
+    } else {
+        Ok(Imported { plan, warnings })
+    }
 }

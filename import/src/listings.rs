@@ -1,6 +1,7 @@
 //! Reads listings of events from CSV files. Events that cannot be used are listed with the reason.
 //!
-//! Each listing has a key that is the same in every edition of its source, so that an import can be repeated. No I/O and no clock.
+//! Each listing has a key that is the same in every edition of its source, so that an import can be
+//! repeated. No I/O and no clock.
 
 mod cells;
 mod encoding;
@@ -48,7 +49,10 @@ pub enum DateOrder {
 pub enum ListingError {
     #[error("the file is larger than {UPLOAD_BYTES_MAX} bytes")]
     TooLarge,
-    #[error("the file is not CSV with a header line (name, start, venue, city, time_zone, capacity, price, currency)")]
+    #[error(
+        "the file is not CSV with a header line (name, start, venue, city, time_zone, capacity, \
+         price, currency)"
+    )]
     UnknownFormat,
     /// A CSV file whose header or quotes are wrong.
     #[error("line {line}: {detail}")]
@@ -138,15 +142,21 @@ pub fn read(bytes: &[u8], options: &Options) -> Result<Listings, ListingError> {
     }
     let mut warnings = Vec::new();
     let text = encoding::decode(bytes, &mut warnings);
+
     // The first line of a JSON file could pass for a header.
     if text.trim_start().starts_with(['{', '[']) {
         return Err(ListingError::UnknownFormat);
     }
     let mut found = table::read(&text, options)?;
     if let Some(zone) = &options.time_zone {
-        let in_zone = found.listings.iter().filter(|listing| listing.place.time_zone.eq_ignore_ascii_case(zone));
+        let in_zone = found
+            .listings
+            .iter()
+            .filter(|listing| listing.place.time_zone.eq_ignore_ascii_case(zone));
         let cities = in_zone.map(|listing| &listing.place.city).collect::<BTreeSet<_>>().len();
-        warnings.extend((cities > 1).then(|| format!("{cities} cities got the time zone {zone}: check that it is right for each")));
+        warnings.extend((cities > 1).then(|| {
+            format!("{cities} cities got the time zone {zone}: check that it is right for each")
+        }));
     }
     found.warnings.append(&mut warnings);
     Ok(found)
@@ -155,15 +165,27 @@ pub fn read(bytes: &[u8], options: &Options) -> Result<Listings, ListingError> {
 impl Listing {
     /// The event in the form of `POST /event/import`.
     pub fn to_json(&self, per_user_limit: Option<u32>) -> Value {
-        let time = |us: u64| i64::try_from(us).ok().and_then(|us| jiff::Timestamp::from_microsecond(us).ok()).map(|at| at.to_string());
+        let time = |us: u64| {
+            i64::try_from(us)
+                .ok()
+                .and_then(|us| jiff::Timestamp::from_microsecond(us).ok())
+                .map(|at| at.to_string())
+        };
         let ListingVenue { name, city, country, time_zone, capacity } = &self.place;
-        let performers: Vec<Value> = self.artists.iter().map(|name| json!({"name": name})).collect();
+        let performers: Vec<Value> =
+            self.artists.iter().map(|name| json!({"name": name})).collect();
         json!({
             "key": self.key,
             "name": self.name,
             "description": self.description,
             "category": self.category,
-            "venue": {"name": name, "city": city, "country": country, "time_zone": time_zone, "capacity": capacity},
+            "venue": {
+                "name": name,
+                "city": city,
+                "country": country,
+                "time_zone": time_zone,
+                "capacity": capacity,
+            },
             "performers": performers,
             "starts_at": time(self.starts_at_us),
             "ends_at": self.ends_at_us.and_then(time),
@@ -175,10 +197,17 @@ impl Listing {
 }
 
 impl Listings {
-    /// Adds a listing, unless one with the same key is there, or one with the same name, place and time.
-    fn add_unique(&mut self, seen: &mut BTreeMap<String, String>, pointer: String, mut listing: Listing) {
+    /// Adds a listing, unless one with the same key is there, or one with the same name, place and
+    /// time.
+    fn add_unique(
+        &mut self,
+        seen: &mut BTreeMap<String, String>,
+        pointer: String,
+        mut listing: Listing,
+    ) {
         let ListingVenue { name, city, .. } = &listing.place;
-        let same = format!("{}|{name}|{city}|{}", listing.name, listing.starts_at_us).to_lowercase();
+        let same =
+            format!("{}|{name}|{city}|{}", listing.name, listing.starts_at_us).to_lowercase();
         for known in [format!("key {}", listing.key), same] {
             match seen.entry(known) {
                 Entry::Occupied(first) => {
@@ -191,18 +220,25 @@ impl Listings {
                 }
             }
         }
-        let texts = [("name", &mut listing.name, NAME_CHARS_MAX), ("description", &mut listing.description, DESCRIPTION_CHARS_MAX)];
+
+        let texts = [
+            ("name", &mut listing.name, NAME_CHARS_MAX),
+            ("description", &mut listing.description, DESCRIPTION_CHARS_MAX),
+        ];
         for (field, text, chars_max) in texts {
             if let Some((end, _)) = text.char_indices().nth(chars_max) {
                 text.truncate(end);
-                self.warnings.push(format!("{pointer}: the {field} was cut to {chars_max} characters"));
+                self.warnings
+                    .push(format!("{pointer}: the {field} was cut to {chars_max} characters"));
             }
         }
+
         let mut names = BTreeSet::new();
         listing.artists.retain(|artist| names.insert(artist.clone()));
         if names.len() > PERFORMERS_MAX {
             listing.artists.truncate(PERFORMERS_MAX);
-            self.warnings.push(format!("{pointer}: only the first {PERFORMERS_MAX} performers were kept"));
+            self.warnings
+                .push(format!("{pointer}: only the first {PERFORMERS_MAX} performers were kept"));
         }
         self.listings.push(Listing { pointer, ..listing });
     }
@@ -210,13 +246,15 @@ impl Listings {
 
 /// Replaces each run of spaces, line breaks and control characters with one space.
 fn one_line(text: &str) -> String {
-    let clean: String = text.chars().map(|letter| if letter.is_control() { ' ' } else { letter }).collect();
+    let clean: String =
+        text.chars().map(|letter| if letter.is_control() { ' ' } else { letter }).collect();
     clean.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 /// A text as part of a key: letters and digits in lower case, with single dashes between words.
 fn slug(text: &str) -> String {
-    let parts = text.split(|letter: char| !letter.is_alphanumeric()).filter(|part| !part.is_empty());
+    let parts =
+        text.split(|letter: char| !letter.is_alphanumeric()).filter(|part| !part.is_empty());
     parts.map(str::to_lowercase).collect::<Vec<_>>().join("-")
 }
 

@@ -1,5 +1,5 @@
-//! Generates a plan by its capacity: `{"bowl": {"name": "...", "capacity": 82500}}` for a stadium, `hall` for a concert hall or theatre,
-//! `standing` for a club without seats.
+//! Generates a plan by its capacity: `{"bowl": {"name": "...", "capacity": 82500}}` for a stadium,
+//! `hall` for a concert hall or theatre, `standing` for a club without seats.
 
 use std::ops::RangeInclusive;
 
@@ -27,14 +27,20 @@ pub struct CapacityOutOfRange {
 ///
 /// # Errors
 /// If the capacity is missing, or out of range for the shape.
-pub(super) fn read(root: &Located<'_>, shape: &'static str, mut problems: Problems) -> Result<Imported, ImportError> {
+pub(super) fn read(
+    root: &Located<'_>,
+    shape: &'static str,
+    mut problems: Problems,
+) -> Result<Imported, ImportError> {
     let order = root.field(shape);
     if shape == "standing" {
         return standing(&order, problems);
     }
+
     let name = order.field("name").label(&mut problems).unwrap_or_else(|| "Seats".to_owned());
     let capacity = order.field("capacity");
-    let asked = capacity.whole_number().and_then(|capacity| u32::try_from(capacity).ok()).unwrap_or(0);
+    let asked =
+        capacity.whole_number().and_then(|capacity| u32::try_from(capacity).ok()).unwrap_or(0);
     match draw(shape, &name, asked) {
         Ok(plan) if problems.total() == 0 => Ok(Imported { plan, warnings: Problems::default() }),
         Ok(_) => Err(ImportError::Invalid(problems)),
@@ -47,9 +53,18 @@ pub(super) fn read(root: &Located<'_>, shape: &'static str, mut problems: Proble
 
 fn standing(order: &Located<'_>, mut problems: Problems) -> Result<Imported, ImportError> {
     let name = order.field("name").label(&mut problems).unwrap_or_else(|| "Standing".to_owned());
-    let area = Area { name: name.clone(), capacity: draft::capacity(&order.field("capacity"), &mut problems), ..Area::default() };
-    let plan = Plan { name, levels: vec![draft::default_level()], areas: vec![area], ..Plan::default() };
-    if problems.total() == 0 { Ok(Imported { plan, warnings: Problems::default() }) } else { Err(ImportError::Invalid(problems)) }
+    let area = Area {
+        name: name.clone(),
+        capacity: draft::capacity(&order.field("capacity"), &mut problems),
+        ..Area::default()
+    };
+    let plan =
+        Plan { name, levels: vec![draft::default_level()], areas: vec![area], ..Plan::default() };
+    if problems.total() == 0 {
+        Ok(Imported { plan, warnings: Problems::default() })
+    } else {
+        Err(ImportError::Invalid(problems))
+    }
 }
 
 fn draw(shape: &str, name: &str, capacity: u32) -> Result<Plan, CapacityOutOfRange> {

@@ -1,7 +1,8 @@
-//! The pretix seating-plan layout. Zones contain rows, and rows contain seats. Positions are relative to the parent, and seats refer to
-//! categories by name.
+//! The pretix seating-plan layout. Zones contain rows, and rows contain seats. Positions are
+//! relative to the parent, and seats refer to categories by name.
 //!
-//! Shapes ("areas") are only decoration. The largest one is assumed to be the stage or pitch, which is the focal point.
+//! Shapes ("areas") are only decoration. The largest one is assumed to be the stage or pitch, which
+//! is the focal point.
 
 use std::collections::BTreeMap;
 
@@ -37,7 +38,10 @@ pub(super) const FIELDS: &[&str] = &[
 
 /// Reads a complete layout. Errors are added to `problems`.
 pub(super) fn read(root: Located<'_>, problems: &mut Problems, notices: &mut Problems) -> Draft {
-    let mut draft = Draft { name: root.field("name").label(problems).unwrap_or_else(|| "Seating plan".to_owned()), ..Draft::default() };
+    let mut draft = Draft {
+        name: root.field("name").label(problems).unwrap_or_else(|| "Seating plan".to_owned()),
+        ..Draft::default()
+    };
     let categories = read_categories(&root, &mut draft.levels, problems, notices);
     let mut largest: Option<(f64, Point)> = None;
     let zones = root.field("zones");
@@ -46,7 +50,11 @@ pub(super) fn read(root: Located<'_>, problems: &mut Problems, notices: &mut Pro
             continue;
         }
         let origin = position(&zone, (0.0, 0.0), problems);
-        let mut section = SectionDraft { name: zone.field("name").label(problems), pointer: zone.pointer(), rows: Vec::new() };
+        let mut section = SectionDraft {
+            name: zone.field("name").label(problems),
+            pointer: zone.pointer(),
+            rows: Vec::new(),
+        };
         let rows = zone.field("rows");
         for row in rows.items(problems) {
             if row.expect_object(problems) {
@@ -65,8 +73,16 @@ pub(super) fn read(root: Located<'_>, problems: &mut Problems, notices: &mut Pro
     }
     draft.focal = largest.map(|(_, middle)| middle);
     match draft.focal {
-        Some(_) => add_notice(notices, "", "The layout has no focal point. The center of its largest shape is used."),
-        None => add_notice(notices, "", "The layout has no focal point. The center of its upper edge is used."),
+        Some(_) => add_notice(
+            notices,
+            "",
+            "The layout has no focal point. The center of its largest shape is used.",
+        ),
+        None => add_notice(
+            notices,
+            "",
+            "The layout has no focal point. The center of its upper edge is used.",
+        ),
     }
     draft
 }
@@ -81,23 +97,38 @@ fn read_categories(
     let list = root.field("categories");
     for category in list.items(problems) {
         let Some(name) = category.field("name").label(problems) else {
-            problems.add(Code::MissingLabel, || (category.pointer(), "The category has no name.".to_owned()));
+            problems.add(Code::MissingLabel, || {
+                (category.pointer(), "The category has no name.".to_owned())
+            });
             continue;
         };
         let (color, given) = draft::color(category.field("color").text(problems), levels.len());
         if !given {
-            add_notice(notices, category.pointer(), format!("The category {name:?} has no color in the form #RRGGBB. A default is used."));
+            add_notice(
+                notices,
+                category.pointer(),
+                format!(
+                    "The category {name:?} has no color in the form #RRGGBB. A default is used."
+                ),
+            );
         }
         let index = LevelIndex(levels.len() as u16);
         if categories.insert(name.clone(), index).is_some() {
-            problems.add(Code::DuplicateCategory, || (category.pointer(), format!("The category {name:?} is defined twice.")));
+            problems.add(Code::DuplicateCategory, || {
+                (category.pointer(), format!("The category {name:?} is defined twice."))
+            });
         }
         levels.push(Level { name, color });
     }
     categories
 }
 
-fn read_row(row: &Located<'_>, origin: (f64, f64), categories: &BTreeMap<String, LevelIndex>, problems: &mut Problems) -> RowDraft {
+fn read_row(
+    row: &Located<'_>,
+    origin: (f64, f64),
+    categories: &BTreeMap<String, LevelIndex>,
+    problems: &mut Problems,
+) -> RowDraft {
     let origin = position(row, origin, problems);
     let mut read = RowDraft::new(row.field("row_number").label(problems), row.pointer());
     let seats = row.field("seats");
@@ -108,7 +139,9 @@ fn read_row(row: &Located<'_>, origin: (f64, f64), categories: &BTreeMap<String,
         let level = match category.label(problems) {
             None => NO_LEVEL,
             Some(name) => categories.get(&name).copied().unwrap_or_else(|| {
-                problems.add(Code::UnknownCategory, || (category.pointer(), format!("The category {name:?} is not defined.")));
+                problems.add(Code::UnknownCategory, || {
+                    (category.pointer(), format!("The category {name:?} is not defined."))
+                });
                 LevelIndex(0)
             }),
         };
@@ -120,13 +153,17 @@ fn read_row(row: &Located<'_>, origin: (f64, f64), categories: &BTreeMap<String,
     read
 }
 
-/// The position of a part. It is relative to the parent, and a part without one has the parent's position.
+/// The position of a part. It is relative to the parent, and a part without one has the parent's
+/// position.
 fn position(part: &Located<'_>, origin: (f64, f64), problems: &mut Problems) -> (f64, f64) {
     let position = part.field("position");
     if position.is_null() || !position.expect_object(problems) {
         return origin;
     }
-    (origin.0 + position.field("x").coordinate(problems), origin.1 + position.field("y").coordinate(problems))
+    (
+        origin.0 + position.field("x").coordinate(problems),
+        origin.1 + position.field("y").coordinate(problems),
+    )
 }
 
 /// The size of a shape, and its middle. Shapes are only decoration, so invalid numbers count as 0.

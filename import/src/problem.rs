@@ -56,9 +56,11 @@ impl Code {
     /// The fix that solves every problem of this type, if there is one.
     pub fn fix(self) -> Option<Fix> {
         match self {
-            Code::MissingLabel | Code::DuplicateSeatId | Code::DuplicateSeat | Code::DuplicateRow | Code::DuplicateSection => {
-                Some(Fix::Renumber)
-            }
+            Code::MissingLabel
+            | Code::DuplicateSeatId
+            | Code::DuplicateSeat
+            | Code::DuplicateRow
+            | Code::DuplicateSection => Some(Fix::Renumber),
             _ => None,
         }
     }
@@ -73,7 +75,8 @@ pub struct Problem {
     pub detail: String,
 }
 
-/// Problems or notices in the order in which they were found. All are counted, and the first [`LISTED_MAX`] are listed.
+/// Problems or notices in the order in which they were found. All are counted, and the first
+/// [`LISTED_MAX`] are listed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Problems {
     pub listed: Vec<Problem>,
@@ -82,7 +85,8 @@ pub struct Problems {
 }
 
 impl Problems {
-    /// Adds a problem. The closure runs only if the problem is listed, so that a million of them cost little.
+    /// Adds a problem. The closure runs only if the problem is listed, so that a million of them
+    /// cost little.
     pub(super) fn add(&mut self, code: Code, describe: impl FnOnce() -> (String, String)) {
         *self.counts.entry(code).or_default() += 1;
         if self.listed.len() < LISTED_MAX {

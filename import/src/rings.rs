@@ -10,8 +10,8 @@ pub(super) struct Ring {
     pub(super) seats: Vec<usize>,
 }
 
-/// Adds rows until there are at least `capacity` seats, then removes the surplus from the back. `full(n)` creates `n` full rows in three
-/// tiers.
+/// Adds rows until there are at least `capacity` seats, then removes the surplus from the back.
+/// `full(n)` creates `n` full rows in three tiers.
 pub(super) fn fit(capacity: usize, full: impl Fn(usize) -> [Vec<Ring>; 3]) -> [Vec<Ring>; 3] {
     let mut rows = 1;
     let mut rings = loop {
@@ -39,7 +39,8 @@ fn count(rings: &[Vec<Ring>; 3]) -> usize {
     rings.iter().flatten().flat_map(|ring| &ring.seats).sum()
 }
 
-/// Converts seats at the start of a row to wheelchair spaces, each with a companion's seat beside it.
+/// Converts seats at the start of a row to wheelchair spaces, each with a companion's seat beside
+/// it.
 pub(super) fn reserve_wheelchairs(seats: &mut [Seat], pairs: usize) {
     for pair in seats.chunks_exact_mut(2).take(pairs) {
         pair[0].kind = SeatKind::Accessible;

@@ -1,13 +1,17 @@
-//! Charts of seats.io. Rows and general-admission areas are at the top level or in sections, and they refer to categories by key.
+//! Charts of seats.io. Rows and general-admission areas are at the top level or in sections, and
+//! they refer to categories by key.
 //!
-//! The position of a section is its `topLeft`. Its category applies to everything in it that has none. A table is read as a row.
-//! A plan sells only single seats and places. A notice names everything that the chart sells in another way.
+//! The position of a section is its `topLeft`. Its category applies to everything in it that has
+//! none. A table is read as a row. A plan sells only single seats and places. A notice names
+//! everything that the chart sells in another way.
 
 use std::collections::BTreeMap;
 
 use boxoffice_ledger::model::plan::{Level, LevelIndex, Point, SeatKind};
 
-use super::draft::{self, AreaDraft, Draft, NO_LEVEL, RowDraft, SeatDraft, SectionDraft, add_notice};
+use super::draft::{
+    self, AreaDraft, Draft, NO_LEVEL, RowDraft, SeatDraft, SectionDraft, add_notice,
+};
 use super::json::Located;
 use super::problem::{Code, Problems};
 
@@ -67,7 +71,10 @@ struct Inherited {
 
 /// Reads a complete chart. Errors are added to `problems`.
 pub(super) fn read(root: Located<'_>, problems: &mut Problems, notices: &mut Problems) -> Draft {
-    let mut draft = Draft { name: root.field("name").label(problems).unwrap_or_else(|| "Chart".to_owned()), ..Draft::default() };
+    let mut draft = Draft {
+        name: root.field("name").label(problems).unwrap_or_else(|| "Chart".to_owned()),
+        ..Draft::default()
+    };
     let categories = read_categories(&root, &mut draft.levels, problems, notices);
     let chart = root.field("subChart");
     if !chart.expect_object(problems) {
@@ -85,7 +92,11 @@ pub(super) fn read(root: Located<'_>, problems: &mut Problems, notices: &mut Pro
             category: category(&section, &categories, None, problems),
         };
         let inner = section.field("subChart");
-        let mut read = SectionDraft { name: section.field("label").label(problems), pointer: section.pointer(), rows: Vec::new() };
+        let mut read = SectionDraft {
+            name: section.field("label").label(problems),
+            pointer: section.pointer(),
+            rows: Vec::new(),
+        };
         let mut rows = Vec::new();
         read_rows(&inner, around, &categories, &mut rows, problems);
         read.rows.extend(rows.into_iter().map(|(_, row)| row));
@@ -97,38 +108,67 @@ pub(super) fn read(root: Located<'_>, problems: &mut Problems, notices: &mut Pro
     draft
 }
 
-fn read_categories(root: &Located<'_>, levels: &mut Vec<Level>, problems: &mut Problems, notices: &mut Problems) -> Categories {
+fn read_categories(
+    root: &Located<'_>,
+    levels: &mut Vec<Level>,
+    problems: &mut Problems,
+    notices: &mut Problems,
+) -> Categories {
     let mut categories = Categories::new();
     let outer = root.field("categories");
     let list = outer.field("list");
     for category in list.items(problems) {
         let Some(key) = category.field("key").key(problems) else {
-            problems.add(Code::WrongType, || (category.pointer(), "The category has no key.".to_owned()));
+            problems.add(Code::WrongType, || {
+                (category.pointer(), "The category has no key.".to_owned())
+            });
             continue;
         };
-        let name = category.field("label").label(problems).unwrap_or_else(|| format!("Category {key}"));
+        let name =
+            category.field("label").label(problems).unwrap_or_else(|| format!("Category {key}"));
         let (color, given) = draft::color(category.field("color").text(problems), levels.len());
         if !given {
-            add_notice(notices, category.pointer(), format!("The category {name:?} has no color in the form #RRGGBB. A default is used."));
+            add_notice(
+                notices,
+                category.pointer(),
+                format!(
+                    "The category {name:?} has no color in the form #RRGGBB. A default is used."
+                ),
+            );
         }
-        let read = Category { level: LevelIndex(levels.len() as u16), accessible: category.field("accessible").flag(problems) };
+        let read = Category {
+            level: LevelIndex(levels.len() as u16),
+            accessible: category.field("accessible").flag(problems),
+        };
         if categories.insert(key.clone(), read).is_some() {
-            problems.add(Code::DuplicateCategory, || (category.pointer(), format!("The category key {key:?} is defined twice.")));
+            problems.add(Code::DuplicateCategory, || {
+                (category.pointer(), format!("The category key {key:?} is defined twice."))
+            });
         }
         levels.push(Level { name, color });
     }
     categories
 }
 
-/// Reads everything that is outside sections. A row is added to the section that it names, or to a common one.
-fn read_main(chart: &Located<'_>, categories: &Categories, draft: &mut Draft, problems: &mut Problems) {
+/// Reads everything that is outside sections. A row is added to the section that it names, or to a
+/// common one.
+fn read_main(
+    chart: &Located<'_>,
+    categories: &Categories,
+    draft: &mut Draft,
+    problems: &mut Problems,
+) {
     let mut rows = Vec::new();
     read_rows(chart, Inherited::default(), categories, &mut rows, problems);
     for (label, row) in rows {
         let label = label.unwrap_or_else(|| MAIN.to_owned());
         match draft.sections.iter_mut().find(|section| section.name.as_ref() == Some(&label)) {
             Some(section) => section.rows.push(row),
-            None => draft.sections.push(SectionDraft { name: Some(label), pointer: chart.pointer(), rows: vec![row] }),
+            None => draft.sections.push(SectionDraft {
+                name: Some(label),
+                pointer: chart.pointer(),
+                rows: vec![row],
+            }),
         }
     }
     read_areas(chart, Inherited::default(), categories, &mut draft.areas, problems);
@@ -145,13 +185,21 @@ fn read_rows(
         let list = chart.field(list);
         for row in list.items(problems) {
             if row.expect_object(problems) {
-                rows.push((row.field("sectionLabel").label(problems), read_row(&row, around, categories, problems)));
+                rows.push((
+                    row.field("sectionLabel").label(problems),
+                    read_row(&row, around, categories, problems),
+                ));
             }
         }
     }
 }
 
-fn read_row(row: &Located<'_>, around: Inherited, categories: &Categories, problems: &mut Problems) -> RowDraft {
+fn read_row(
+    row: &Located<'_>,
+    around: Inherited,
+    categories: &Categories,
+    problems: &mut Problems,
+) -> RowDraft {
     let mut read = RowDraft::new(row.field("label").label(problems), row.pointer());
     let seats = row.field("seats");
     for seat in seats.items(problems) {
@@ -171,7 +219,8 @@ fn read_row(row: &Located<'_>, around: Inherited, categories: &Categories, probl
 
 fn kind(seat: &Located<'_>, category_accessible: bool, problems: &mut Problems) -> SeatKind {
     let [accessible, by_category, companion, restricted] =
-        ["accessible", "categoryAccessible", "companionSeat", "restrictedView"].map(|flag| seat.field(flag).flag(problems));
+        ["accessible", "categoryAccessible", "companionSeat", "restrictedView"]
+            .map(|flag| seat.field(flag).flag(problems));
     if accessible || by_category || category_accessible {
         SeatKind::Accessible
     } else if companion {
@@ -183,7 +232,13 @@ fn kind(seat: &Located<'_>, category_accessible: bool, problems: &mut Problems) 
     }
 }
 
-fn read_areas(chart: &Located<'_>, around: Inherited, categories: &Categories, areas: &mut Vec<AreaDraft>, problems: &mut Problems) {
+fn read_areas(
+    chart: &Located<'_>,
+    around: Inherited,
+    categories: &Categories,
+    areas: &mut Vec<AreaDraft>,
+    problems: &mut Problems,
+) {
     let list = chart.field("generalAdmissionAreas");
     for area in list.items(problems) {
         if !area.expect_object(problems) {
@@ -213,17 +268,27 @@ fn middle(area: &Located<'_>, problems: &mut Problems) -> (f64, f64) {
     if corners.is_empty() {
         return read_point(&area.field("topLeft"), problems);
     }
-    let sum = corners.iter().map(|corner| read_xy(corner, problems)).fold((0.0, 0.0), |sum, (x, y)| (sum.0 + x, sum.1 + y));
+    let sum = corners
+        .iter()
+        .map(|corner| read_xy(corner, problems))
+        .fold((0.0, 0.0), |sum, (x, y)| (sum.0 + x, sum.1 + y));
     (sum.0 / corners.len() as f64, sum.1 / corners.len() as f64)
 }
 
 /// The category of a part, or the inherited one if it has none. An unknown category is a problem.
-fn category(part: &Located<'_>, categories: &Categories, around: Option<Category>, problems: &mut Problems) -> Option<Category> {
+fn category(
+    part: &Located<'_>,
+    categories: &Categories,
+    around: Option<Category>,
+    problems: &mut Problems,
+) -> Option<Category> {
     let at = part.field("categoryKey");
     let Some(key) = at.key(problems) else { return around };
     let found = categories.get(&key).copied();
     if found.is_none() {
-        problems.add(Code::UnknownCategory, || (at.pointer(), format!("The category key {key:?} is not defined.")));
+        problems.add(Code::UnknownCategory, || {
+            (at.pointer(), format!("The category key {key:?} is not defined."))
+        });
     }
     found.or(Some(Category { level: LevelIndex(0), accessible: false }))
 }
@@ -234,10 +299,17 @@ fn note_ways_of_selling(chart: &Located<'_>, problems: &mut Problems, notices: &
         let list = chart.field(list);
         // A list of the wrong type was reported when it was read.
         for part in list.items(&mut Problems::default()) {
-            for (flag, what) in [("bookAsAWhole", "Booking as a whole"), ("variableOccupancy", "Variable occupancy")] {
+            for (flag, what) in [
+                ("bookAsAWhole", "Booking as a whole"),
+                ("variableOccupancy", "Variable occupancy"),
+            ] {
                 let flag = part.field(flag);
                 if flag.flag(problems) {
-                    add_notice(notices, flag.pointer(), format!("{what} is not supported. Each place is sold by itself."));
+                    add_notice(
+                        notices,
+                        flag.pointer(),
+                        format!("{what} is not supported. Each place is sold by itself."),
+                    );
                 }
             }
         }
@@ -258,27 +330,42 @@ fn read_point(at: &Located<'_>, problems: &mut Problems) -> (f64, f64) {
 }
 
 /// The focal point: that of the chart, that of the first zone with one, or the middle of the stage.
-fn focal(root: &Located<'_>, chart: &Located<'_>, problems: &mut Problems, notices: &mut Problems) -> Option<Point> {
+fn focal(
+    root: &Located<'_>,
+    chart: &Located<'_>,
+    problems: &mut Problems,
+    notices: &mut Problems,
+) -> Option<Point> {
     let own = chart.field("focalPoint");
     if !own.is_null() {
         let (x, y) = read_xy(&own, problems);
         return Some(draft::point(&own, x, y, problems));
     }
+
     let outer = root.field("zones");
     let zones = outer.field("list");
     for zone in zones.items(problems) {
         let point = zone.field("focalPoint");
         if !point.is_null() {
-            add_notice(notices, point.pointer(), "The chart has no focal point. That of a zone is used.");
+            add_notice(
+                notices,
+                point.pointer(),
+                "The chart has no focal point. That of a zone is used.",
+            );
             let (x, y) = read_xy(&point, problems);
             return Some(draft::point(&point, x, y, problems));
         }
     }
+
     let shapes = chart.field("shapes");
     for shape in shapes.items(problems) {
         let center = shape.field("center");
         if shape.field("smartType").text(problems) == Some("stage") && !center.is_null() {
-            add_notice(notices, center.pointer(), "The chart has no focal point. The center of its stage is used.");
+            add_notice(
+                notices,
+                center.pointer(),
+                "The chart has no focal point. The center of its stage is used.",
+            );
             let (x, y) = read_xy(&center, problems);
             return Some(draft::point(&center, x, y, problems));
         }

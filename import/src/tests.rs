@@ -26,7 +26,11 @@ fn seats(plan: &Plan) -> impl Iterator<Item = &Seat> {
 }
 
 fn listed(problems: &Problems) -> Vec<(&str, &str)> {
-    problems.listed.iter().map(|problem| (problem.pointer.as_str(), problem.code.into_str())).collect()
+    problems
+        .listed
+        .iter()
+        .map(|problem| (problem.pointer.as_str(), problem.code.into_str()))
+        .collect()
 }
 
 /// Checks the invariants of every accepted plan.
@@ -34,12 +38,23 @@ fn assert_sound(plan: &Plan) {
     assert_eq!(plan.validate(), Ok(()));
     let mut names = BTreeSet::new();
     assert!(
-        plan.sections.iter().map(|section| &section.name).chain(plan.areas.iter().map(|area| &area.name)).all(|name| names.insert(name))
+        plan.sections
+            .iter()
+            .map(|section| &section.name)
+            .chain(plan.areas.iter().map(|area| &area.name))
+            .all(|name| names.insert(name))
     );
+
     for section in &plan.sections {
-        assert_eq!(section.rows.iter().map(|row| &row.name).collect::<BTreeSet<_>>().len(), section.rows.len());
+        assert_eq!(
+            section.rows.iter().map(|row| &row.name).collect::<BTreeSet<_>>().len(),
+            section.rows.len()
+        );
         for row in &section.rows {
-            assert_eq!(row.seats.iter().map(|seat| &seat.name).collect::<BTreeSet<_>>().len(), row.seats.len());
+            assert_eq!(
+                row.seats.iter().map(|seat| &seat.name).collect::<BTreeSet<_>>().len(),
+                row.seats.len()
+            );
             assert!(!row.name.is_empty() && row.seats.iter().all(|seat| !seat.name.is_empty()));
         }
     }
@@ -57,21 +72,34 @@ fn the_blocks_of_the_stadium_become_sections_and_the_changes_are_reported() {
     let plan = &imported.plan;
     assert_sound(plan);
     assert_eq!(seats(plan).count(), 738);
+
     let names: Vec<&str> = plan.sections.iter().map(|section| section.name.as_str()).collect();
     assert_eq!((names[0], names[1]), ("Ground floor 1", "Ground floor 2"));
     assert!(names.contains(&"First Floor 1"));
-    let colors: Vec<(&str, u32)> = plan.levels.iter().map(|level| (level.name.as_str(), level.color)).collect();
+    let colors: Vec<(&str, u32)> =
+        plan.levels.iter().map(|level| (level.name.as_str(), level.color)).collect();
     assert_eq!(colors[0], ("Category I", 0xF44336));
+
     let mut per_level = vec![0; plan.levels.len()];
     seats(plan).for_each(|seat| per_level[usize::from(seat.level.0)] += 1);
     assert_eq!(per_level, [369, 168, 0, 84, 117]);
     // The pitch: 611.67 + 846.88 / 2 across, 661.25 + 349.77 / 2 down.
     assert_eq!(plan.focal, Point { x: 103_511, y: 83_613 });
+
     // 1261.0567 from the row, 25 from the seat.
     let first = &plan.sections[0].rows[0];
-    assert_eq!((first.name.as_str(), first.seats[0].at, first.seats[1].at.x), ("A", Point { x: 126_106, y: 47_885 }, 128_606));
+    assert_eq!(
+        (first.name.as_str(), first.seats[0].at, first.seats[1].at.x),
+        ("A", Point { x: 126_106, y: 47_885 }, 128_606)
+    );
     assert_eq!(imported.warnings.counts[&Code::Renumbered], 1 + plan.sections.len());
-    assert!(imported.warnings.listed.iter().any(|notice| notice.detail.contains("738 seats had only 318 distinct")));
+    assert!(
+        imported
+            .warnings
+            .listed
+            .iter()
+            .any(|notice| notice.detail.contains("738 seats had only 318 distinct"))
+    );
     assert_eq!(imported, read_plan(PRETIX_STADIUM, Fix::Renumber).unwrap());
 }
 
@@ -80,9 +108,16 @@ fn a_chart_without_sections() {
     let imported = read_plan(SEATSIO_CHART, Fix::None).unwrap();
     let plan = &imported.plan;
     assert_sound(plan);
-    assert_eq!((plan.name.as_str(), plan.sections.len(), plan.sections[0].name.as_str()), ("Sample chart", 1, "Main"));
     assert_eq!(
-        plan.sections[0].rows.iter().map(|row| (row.name.as_str(), row.seats.len())).collect::<Vec<_>>(),
+        (plan.name.as_str(), plan.sections.len(), plan.sections[0].name.as_str()),
+        ("Sample chart", 1, "Main")
+    );
+    assert_eq!(
+        plan.sections[0]
+            .rows
+            .iter()
+            .map(|row| (row.name.as_str(), row.seats.len()))
+            .collect::<Vec<_>>(),
         [("A", 8), ("B", 8), ("C", 8), ("D", 8)]
     );
     assert_eq!(
@@ -90,10 +125,16 @@ fn a_chart_without_sections() {
         [("Cat1", 0x87A9CD), ("Cat2", 0x5E42ED), ("Cat3", 0x5E42BB)]
     );
     assert_eq!(
-        plan.areas.iter().map(|area| (area.name.as_str(), area.capacity, area.level.0)).collect::<Vec<_>>(),
+        plan.areas
+            .iter()
+            .map(|area| (area.name.as_str(), area.capacity, area.level.0))
+            .collect::<Vec<_>>(),
         [("GA1", 100, 0), ("GA2", 100, 1)]
     );
-    assert_eq!((plan.focal, plan.areas[0].at), (Point { x: 22_500, y: 3_323 }, Point { x: 5_322, y: 13_945 }));
+    assert_eq!(
+        (plan.focal, plan.areas[0].at),
+        (Point { x: 22_500, y: 3_323 }, Point { x: 5_322, y: 13_945 })
+    );
     assert_eq!(seats(plan).filter(|seat| seat.kind == SeatKind::Accessible).count(), 1);
     assert_eq!(seats(plan).filter(|seat| seat.level.0 == 1).count(), 16);
 }
@@ -102,8 +143,13 @@ fn a_chart_without_sections() {
 fn a_chart_whose_sections_have_the_categories() {
     let plan = read_plan(SEATSIO_SECTIONS, Fix::None).unwrap().plan;
     assert_sound(&plan);
-    let sections: Vec<_> =
-        plan.sections.iter().map(|section| (section.name.as_str(), section.rows.len(), section.rows[0].seats[0].level.0)).collect();
+    let sections: Vec<_> = plan
+        .sections
+        .iter()
+        .map(|section| {
+            (section.name.as_str(), section.rows.len(), section.rows[0].seats[0].level.0)
+        })
+        .collect();
     assert_eq!(sections, [("Section A", 6, 0), ("Section B", 7, 1)]);
     assert_eq!(seats(&plan).count(), 71);
     // 16.25 within the section, which is at 189.94.
@@ -138,7 +184,10 @@ fn the_chart_with_errors_is_refused_with_every_one_of_them() {
         ]
     );
     assert_eq!(problems.fix(), None, "a category cannot be guessed");
-    assert_eq!(listed(&refused(read_plan(SEATSIO_ERRORS, Fix::Renumber))), [("/subChart/rows/0/seats/3", "missing_category")]);
+    assert_eq!(
+        listed(&refused(read_plan(SEATSIO_ERRORS, Fix::Renumber))),
+        [("/subChart/rows/0/seats/3", "missing_category")]
+    );
 }
 
 #[test]
@@ -148,9 +197,11 @@ fn the_chart_with_errors_needs_only_its_category_and_the_fix() {
     assert_eq!(refused(read(&value, Fix::None)).fix(), Some(Fix::Renumber));
     let imported = read(&value, Fix::Renumber).unwrap();
     assert_sound(&imported.plan);
-    let row: Vec<&str> = imported.plan.sections[0].rows[0].seats.iter().map(|seat| seat.name.as_str()).collect();
+    let row: Vec<&str> =
+        imported.plan.sections[0].rows[0].seats.iter().map(|seat| seat.name.as_str()).collect();
     assert_eq!(row, ["1", "1.2", "3", "4", "5", "6", "7", "8"]);
-    let renumbered: Vec<_> = imported.warnings.listed.iter().filter(|notice| notice.code == Code::Renumbered).collect();
+    let renumbered: Vec<_> =
+        imported.warnings.listed.iter().filter(|notice| notice.code == Code::Renumbered).collect();
     assert_eq!(
         renumbered.iter().map(|notice| notice.pointer.as_str()).collect::<Vec<_>>(),
         ["/subChart/rows/0/seats/1", "/subChart/rows/0/seats/2"]
@@ -159,17 +210,29 @@ fn the_chart_with_errors_needs_only_its_category_and_the_fix() {
 
 /// A small chart: a section with one row of `seats`, and an area.
 fn chart(seats: Value) -> Value {
-    let categories =
-        json!([{"label": "A", "color": "#112233", "key": 1}, {"label": "B", "color": "#445566", "key": "b", "accessible": true}]);
+    let categories = json!([
+        {"label": "A", "color": "#112233", "key": 1},
+        {"label": "B", "color": "#445566", "key": "b", "accessible": true},
+    ]);
     let rows = json!([{"label": "R", "seats": seats}]);
     json!({
         "name": "Small",
         "categories": {"list": categories},
         "subChart": {
             "focalPoint": {"x": 0, "y": 0},
-            "sections": [{"label": "S", "categoryKey": 1, "topLeft": {"x": 10, "y": 20}, "subChart": {"rows": rows}}],
-            "generalAdmissionAreas": [{"label": "G", "capacity": 5, "categoryKey": "b", "points": [{"x": 0, "y": 0}, {"x": 2, "y": 4}]}],
-        }
+            "sections": [{
+                "label": "S",
+                "categoryKey": 1,
+                "topLeft": {"x": 10, "y": 20},
+                "subChart": {"rows": rows},
+            }],
+            "generalAdmissionAreas": [{
+                "label": "G",
+                "capacity": 5,
+                "categoryKey": "b",
+                "points": [{"x": 0, "y": 0}, {"x": 2, "y": 4}],
+            }],
+        },
     })
 }
 
@@ -182,11 +245,29 @@ fn kinds_of_seats() {
     let flagged = |label: &str, flag: &str| json!({"label": label, "x": 1, "y": 2, flag: true});
     let mut by_category = seat("5");
     by_category["categoryKey"] = json!("b");
-    let row = json!([seat("1"), flagged("2", "accessible"), flagged("3", "companionSeat"), flagged("4", "restrictedView"), by_category]);
+    let row = json!([
+        seat("1"),
+        flagged("2", "accessible"),
+        flagged("3", "companionSeat"),
+        flagged("4", "restrictedView"),
+        by_category
+    ]);
     let plan = read(&chart(row), Fix::None).unwrap().plan;
     let kinds: Vec<SeatKind> = seats(&plan).map(|seat| seat.kind).collect();
-    assert_eq!(kinds, [SeatKind::Standard, SeatKind::Accessible, SeatKind::Companion, SeatKind::Restricted, SeatKind::Accessible]);
-    assert_eq!((plan.sections[0].rows[0].seats[0].at, plan.areas[0].at), (Point { x: 1_100, y: 2_200 }, Point { x: 100, y: 200 }));
+    assert_eq!(
+        kinds,
+        [
+            SeatKind::Standard,
+            SeatKind::Accessible,
+            SeatKind::Companion,
+            SeatKind::Restricted,
+            SeatKind::Accessible
+        ]
+    );
+    assert_eq!(
+        (plan.sections[0].rows[0].seats[0].at, plan.areas[0].at),
+        (Point { x: 1_100, y: 2_200 }, Point { x: 100, y: 200 })
+    );
 }
 
 #[test]
@@ -197,7 +278,12 @@ fn every_problem_has_a_pointer_and_a_code() {
         ("/subChart/sections/0/subChart/rows/0/seats/0/x", json!("1"), "bad_coordinate", ""),
         ("/subChart/sections/0/subChart/rows/0/seats/0/x", json!(1e300), "bad_coordinate", ""),
         ("/subChart/sections/0/subChart/rows/0/seats/0/label", json!({}), "wrong_type", ""),
-        ("/subChart/sections/0/subChart/rows/0/seats/0/label", json!("x".repeat(101)), "bad_label", ""),
+        (
+            "/subChart/sections/0/subChart/rows/0/seats/0/label",
+            json!("x".repeat(101)),
+            "bad_label",
+            "",
+        ),
         ("/subChart/sections/0/subChart/rows/0/seats/0/label", json!("a\u{0}b"), "bad_label", ""),
         (
             "/subChart/sections/0/subChart/rows/0/seats/1/label",
@@ -206,27 +292,57 @@ fn every_problem_has_a_pointer_and_a_code() {
             "/subChart/sections/0/subChart/rows/0/seats/1",
         ),
         ("/subChart/sections/0/subChart/rows/0/seats/1", json!(5), "wrong_type", ""),
-        ("/subChart/sections/0/subChart/rows/0/label", json!("?"), "missing_label", "/subChart/sections/0/subChart/rows/0"),
+        (
+            "/subChart/sections/0/subChart/rows/0/label",
+            json!("?"),
+            "missing_label",
+            "/subChart/sections/0/subChart/rows/0",
+        ),
         ("/subChart/sections/0/subChart/rows", json!("none"), "wrong_type", ""),
-        ("/subChart/sections/0/label", json!("G"), "duplicate_section", "/subChart/generalAdmissionAreas/0"),
+        (
+            "/subChart/sections/0/label",
+            json!("G"),
+            "duplicate_section",
+            "/subChart/generalAdmissionAreas/0",
+        ),
         ("/subChart/sections/0/categoryKey", json!(7), "unknown_category", ""),
-        ("/subChart/sections/0/categoryKey", json!(null), "missing_category", "/subChart/sections/0/subChart/rows/0/seats/0"),
-        ("/subChart/sections/0/topLeft/x", json!(19_999_999.5), "bad_coordinate", "/subChart/sections/0/subChart/rows/0/seats/0"),
+        (
+            "/subChart/sections/0/categoryKey",
+            json!(null),
+            "missing_category",
+            "/subChart/sections/0/subChart/rows/0/seats/0",
+        ),
+        (
+            "/subChart/sections/0/topLeft/x",
+            json!(19_999_999.5),
+            "bad_coordinate",
+            "/subChart/sections/0/subChart/rows/0/seats/0",
+        ),
         ("/subChart/sections", json!(3), "wrong_type", ""),
         ("/subChart/generalAdmissionAreas/0/capacity", json!(0), "bad_capacity", ""),
         ("/subChart/generalAdmissionAreas/0/capacity", json!(-1), "bad_capacity", ""),
-        ("/subChart/generalAdmissionAreas/0/capacity", json!(4_294_967_296_u64), "bad_capacity", ""),
+        (
+            "/subChart/generalAdmissionAreas/0/capacity",
+            json!(4_294_967_296_u64),
+            "bad_capacity",
+            "",
+        ),
         ("/categories/list/1/key", json!(1), "duplicate_category", "/categories/list/1"),
         ("/categories/list/1/key", json!(1.5), "wrong_type", ""),
         ("/name", json!(["x"]), "wrong_type", ""),
     ];
     assert!(read(&base, Fix::None).is_ok());
+
     for (pointer, odd, code, reported) in cases {
         let mut value = base.clone();
         *value.pointer_mut(pointer).unwrap() = odd.clone();
         let problems = refused(read(&value, Fix::None));
         let reported = if reported.is_empty() { pointer } else { reported };
-        assert!(listed(&problems).contains(&(reported, code)), "{pointer} = {odd}: {:?}", problems.listed);
+        assert!(
+            listed(&problems).contains(&(reported, code)),
+            "{pointer} = {odd}: {:?}",
+            problems.listed
+        );
     }
 }
 
@@ -237,7 +353,11 @@ fn what_a_plan_cannot_express_gets_a_warning() {
     value["subChart"]["tables"] = json!([{"label": "T1", "bookAsAWhole": true, "seats": []}]);
     value["subChart"]["generalAdmissionAreas"][0]["variableOccupancy"] = json!(true);
     let warnings = read(&value, Fix::None).unwrap().warnings;
-    let expected = ["/subChart/tables/0/bookAsAWhole", "/subChart/generalAdmissionAreas/0/variableOccupancy", "/subChart/booths"];
+    let expected = [
+        "/subChart/tables/0/bookAsAWhole",
+        "/subChart/generalAdmissionAreas/0/variableOccupancy",
+        "/subChart/booths",
+    ];
     assert_eq!(listed(&warnings)[..3], expected.map(|pointer| (pointer, "assumed")));
 }
 
@@ -252,7 +372,10 @@ fn seats_with_the_same_full_label_are_refused() {
 #[test]
 fn counts_are_bounded() {
     let many: Vec<Value> = (0..2_001).map(|number| seat(&number.to_string())).collect();
-    assert_eq!(listed(&refused(read(&chart(json!(many)), Fix::None))), [("/subChart/sections/0/subChart/rows/0", "too_many")]);
+    assert_eq!(
+        listed(&refused(read(&chart(json!(many)), Fix::None))),
+        [("/subChart/sections/0/subChart/rows/0", "too_many")]
+    );
     let same: Vec<Value> = (0..1_500).map(|_| seat("1")).collect();
     let problems = refused(read(&chart(json!(same)), Fix::None));
     assert_eq!((problems.listed.len(), problems.omitted()), (100, 1_399));
@@ -263,25 +386,52 @@ fn counts_are_bounded() {
 #[test]
 fn uploads_without_a_plan_are_refused() {
     assert_eq!(read_plan(&vec![b' '; UPLOAD_BYTES_MAX + 1], Fix::None), Err(ImportError::TooLarge));
-    for text in ["", "{", "nonsense", "{\"subChart\":{\"x\":1e999}}", "{\"subChart\":{\"x\":NaN}}", "{\"zones\":[]} {}"] {
-        assert!(matches!(read_plan(text.as_bytes(), Fix::None), Err(ImportError::Malformed(_))), "{text}");
+    for text in [
+        "",
+        "{",
+        "nonsense",
+        "{\"subChart\":{\"x\":1e999}}",
+        "{\"subChart\":{\"x\":NaN}}",
+        "{\"zones\":[]} {}",
+    ] {
+        assert!(
+            matches!(read_plan(text.as_bytes(), Fix::None), Err(ImportError::Malformed(_))),
+            "{text}"
+        );
     }
+
     for deep in ["[", "{\"zones\":[", "{\"subChart\":"] {
-        assert!(matches!(read_plan(deep.repeat(1_000_000).as_bytes(), Fix::None), Err(ImportError::Malformed(_))));
+        assert!(matches!(
+            read_plan(deep.repeat(1_000_000).as_bytes(), Fix::None),
+            Err(ImportError::Malformed(_))
+        ));
     }
+
     for text in ["null", "[]", "7", "{}", "{\"zones\":{}}", "{\"subChart\":[]}"] {
-        assert_eq!(read_plan(text.as_bytes(), Fix::None), Err(ImportError::UnknownFormat), "{text}");
+        assert_eq!(
+            read_plan(text.as_bytes(), Fix::None),
+            Err(ImportError::UnknownFormat),
+            "{text}"
+        );
     }
     assert!(matches!(read_plan(b"\xff\xfe{}", Fix::None), Err(ImportError::Malformed(_))));
 }
 
-/// Replaces every value of the real charts with values of every type. The result may be an error, but never a panic.
+/// Replaces every value of the real charts with values of every type. The result may be an error,
+/// but never a panic.
 #[test]
 fn no_mutation_of_a_chart_panics() {
     fn pointers(value: &Value, here: String, all: &mut Vec<String>) {
         let children: Vec<(String, &Value)> = match value {
-            Value::Object(fields) => fields.iter().map(|(name, value)| (name.clone(), value)).collect(),
-            Value::Array(items) => items.iter().take(1).enumerate().map(|(index, value)| (index.to_string(), value)).collect(),
+            Value::Object(fields) => {
+                fields.iter().map(|(name, value)| (name.clone(), value)).collect()
+            }
+            Value::Array(items) => items
+                .iter()
+                .take(1)
+                .enumerate()
+                .map(|(index, value)| (index.to_string(), value))
+                .collect(),
             _ => Vec::new(),
         };
         for (step, child) in children {
@@ -296,7 +446,16 @@ fn no_mutation_of_a_chart_panics() {
         let mut all = Vec::new();
         pointers(&value, String::new(), &mut all);
         for pointer in all {
-            for odd in [json!(null), json!(-1), json!(1e18), json!(""), json!("?"), json!([[]]), json!({"x": {}}), json!(true)] {
+            for odd in [
+                json!(null),
+                json!(-1),
+                json!(1e18),
+                json!(""),
+                json!("?"),
+                json!([[]]),
+                json!({"x": {}}),
+                json!(true),
+            ] {
                 let mut mutated = value.clone();
                 *mutated.pointer_mut(&pointer).unwrap() = odd;
                 for fix in [Fix::None, Fix::Renumber] {
@@ -320,8 +479,12 @@ fn fixes_are_parsed_by_name() {
 fn a_bowl_is_generated_by_its_capacity() {
     let imported = read_plan(br#"{"bowl":{"name":"Arena","capacity":5000}}"#, Fix::None).unwrap();
     assert_eq!(imported.plan, bowl::bowl("Arena", 5000).unwrap());
-    for bad in [r#"{"bowl":{}}"#, r#"{"bowl":{"capacity":-1}}"#, r#"{"bowl":{"capacity":2147483648}}"#] {
-        let Err(ImportError::Invalid(problems)) = read_plan(bad.as_bytes(), Fix::None) else { panic!("{bad}") };
+    for bad in
+        [r#"{"bowl":{}}"#, r#"{"bowl":{"capacity":-1}}"#, r#"{"bowl":{"capacity":2147483648}}"#]
+    {
+        let Err(ImportError::Invalid(problems)) = read_plan(bad.as_bytes(), Fix::None) else {
+            panic!("{bad}")
+        };
         assert_eq!(problems.listed[0].code, Code::BadCapacity, "{bad}");
     }
 }

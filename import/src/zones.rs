@@ -1,4 +1,5 @@
-//! Time zones, by the rules in this binary. The files of the host are never read, so all nodes and commands agree on every local time.
+//! Time zones, by the rules in this binary. The files of the host are never read, so all nodes and
+//! commands agree on every local time.
 
 use boxoffice_ledger::time::Timestamp;
 use jiff::Zoned;

@@ -1,4 +1,5 @@
-//! Checkers turn a history into a verdict. Most use only the history, so that a stored run can be checked again.
+//! Checkers turn a history into a verdict. Most use only the history, so that a stored run can be
+//! checked again.
 
 pub mod archive;
 pub mod catalog;
@@ -80,7 +81,8 @@ impl Verdict {
     }
 }
 
-/// Checks a history of seats in four ways: in the order of the log, by search, against real time, and for unexpected responses.
+/// Checks a history of seats in four ways: in the order of the log, by search, against real time,
+/// and for unexpected responses.
 pub fn seats(records: &[Record], hold_ttl_ns: u64) -> Verdict {
     let ops = crate::history::operations(records);
     let rows = seats::rows(&ops, hold_ttl_ns);
@@ -96,8 +98,10 @@ pub fn seats(records: &[Record], hold_ttl_ns: u64) -> Verdict {
 pub fn explain(ops: &[Op], anomaly: &Anomaly) -> String {
     let mut text = format!("{}: {}\n", anomaly.name, anomaly.detail);
     for op in ops.iter().filter(|op| anomaly.ops.contains(&op.index)) {
-        let end = if op.to == u64::MAX { "?".to_owned() } else { format!("{:.4}", op.to as f64 / 1e9) };
-        let position = op.position.map_or_else(String::new, |at| format!(" at {}:{}", at.group, at.index));
+        let end =
+            if op.to == u64::MAX { "?".to_owned() } else { format!("{:.4}", op.to as f64 / 1e9) };
+        let position =
+            op.position.map_or_else(String::new, |at| format!(" at {}:{}", at.group, at.index));
         let error = op.error.as_deref().unwrap_or("");
         let from = op.from as f64 / 1e9;
         text.push_str(&format!(

@@ -65,9 +65,11 @@ pub struct Request<'a> {
     pub within: Option<Duration>,
 }
 
-/// The builder for all HTTP clients here. No connection uses TLS, but the HTTP library requires a crypto provider.
+/// The builder for all HTTP clients here. No connection uses TLS, but the HTTP library requires a
+/// crypto provider.
 pub fn builder() -> reqwest::ClientBuilder {
-    let _ = rustls::crypto::CryptoProvider::install_default(rustls::crypto::ring::default_provider());
+    let _ =
+        rustls::crypto::CryptoProvider::install_default(rustls::crypto::ring::default_provider());
     reqwest::Client::builder().no_proxy().tls_certs_only([])
 }
 
@@ -88,7 +90,8 @@ impl Http {
     /// Sends a request once.
     pub async fn send(&self, request: &Request<'_>) -> CallResult {
         let is_read = request.method == Method::GET;
-        let mut sent = self.0.request(request.method.clone(), format!("{}{}", request.base, request.path));
+        let mut sent =
+            self.0.request(request.method.clone(), format!("{}{}", request.base, request.path));
         if let Some(token) = request.token {
             sent = sent.bearer_auth(token);
         }
@@ -107,9 +110,14 @@ impl Http {
         if let Some(within) = request.within {
             sent = sent.timeout(within);
         }
+
         let lost = |error: reqwest::Error| {
             let why = format!("{error}");
-            if is_read || error.is_connect() { CallResult::Again(why) } else { CallResult::Unknown(why) }
+            if is_read || error.is_connect() {
+                CallResult::Again(why)
+            } else {
+                CallResult::Unknown(why)
+            }
         };
         match sent.send().await {
             Ok(response) => read(response).await.unwrap_or_else(lost),
@@ -120,7 +128,9 @@ impl Http {
 
 async fn read(response: reqwest::Response) -> reqwest::Result<CallResult> {
     let status = response.status().as_u16();
-    let header = |name: &str| response.headers().get(name).and_then(|value| value.to_str().ok()).map(str::to_owned);
+    let header = |name: &str| {
+        response.headers().get(name).and_then(|value| value.to_str().ok()).map(str::to_owned)
+    };
     let position = header("boxoffice-revision").as_deref().and_then(Position::parse);
     let replayed = header("idempotent-replayed").as_deref() == Some("true");
     let is_json = header("content-type").as_deref() != Some("application/octet-stream");

@@ -1,5 +1,5 @@
-//! A cluster of real `boxoffice serve` processes, set up as a user would: with configuration files, and with certificates and secrets from
-//! the command line. Each node has its own folder.
+//! A cluster of real `boxoffice serve` processes, set up as a user would: with configuration files,
+//! and with certificates and secrets from the command line. Each node has its own folder.
 
 mod members;
 mod shards;
@@ -87,7 +87,8 @@ pub struct Cluster {
     admin: String,
     /// The current members.
     members: Mutex<Vec<u64>>,
-    /// The shard of each node that has founded or joined the cluster, in the order of their numbers.
+    /// The shard of each node that has founded or joined the cluster, in the order of their
+    /// numbers.
     shards: Mutex<Vec<Shard>>,
 }
 
@@ -100,7 +101,8 @@ impl Cluster {
         let founders = options.nodes * options.shards;
         let slots = founders + options.spares;
         let (addresses, provider_at, namespaces) = allocate_addresses(&options, slots)?;
-        let peers: BTreeMap<u64, SocketAddr> = (1..).zip(addresses.iter().map(|[_, peer]| *peer)).collect();
+        let peers: BTreeMap<u64, SocketAddr> =
+            (1..).zip(addresses.iter().map(|[_, peer]| *peer)).collect();
         let network = match namespaces {
             Some(namespaces) => Network::Namespaces(namespaces),
             None => Network::Links(Links::open(&peers, founders, options.seed).await?),
@@ -109,28 +111,55 @@ impl Cluster {
         fs::create_dir_all(&files)?;
         let cli = |arguments: &[&str]| run(Command::new(&options.binary).args(arguments));
         fs::write(files.join("secret"), cli(&["secret"])?)?;
-        for (name, text) in [("provider-key", "sk_test_jepsen"), ("provider-secret", "whsec_jepsen_jepsen")] {
+        for (name, text) in
+            [("provider-key", "sk_test_jepsen"), ("provider-secret", "whsec_jepsen_jepsen")]
+        {
             fs::write(files.join(name), text)?;
         }
+
         let dir = files.join("certificates");
         let dir = dir.to_string_lossy();
         cli(&["cluster", "cert", "ca", "--dir", &dir, "--cluster", NAME])?;
         let mut nodes = Vec::new();
         for node in 1..=slots {
-            cli(&["cluster", "cert", "node", "--dir", &dir, "--cluster", NAME, "--node", &node.to_string()])?;
+            cli(&[
+                "cluster",
+                "cert",
+                "node",
+                "--dir",
+                &dir,
+                "--cluster",
+                NAME,
+                "--node",
+                &node.to_string(),
+            ])?;
             let folder = options.folder.join(format!("n{node}"));
             fs::create_dir_all(&folder)?;
-            let data = options.data.get(node as usize - 1).cloned().unwrap_or_else(|| folder.join("data"));
+            let data =
+                options.data.get(node as usize - 1).cloned().unwrap_or_else(|| folder.join("data"));
             let [http, peer] = addresses[node as usize - 1];
             nodes.push(Node { folder, data, http, peer, child: Mutex::new(None) });
         }
+
         let provider = Mutex::new(None);
         let members = Mutex::new((1..=founders).collect());
-        let shards = Mutex::new(Shard::all(options.shards).cycle().take(founders as usize).collect());
+        let shards =
+            Mutex::new(Shard::all(options.shards).cycle().take(founders as usize).collect());
         let operator = String::new();
         let admin = String::new();
         let http = Http::new()?;
-        let mut cluster = Self { options, nodes, provider, provider_at, network, http, operator, admin, members, shards };
+        let mut cluster = Self {
+            options,
+            nodes,
+            provider,
+            provider_at,
+            network,
+            http,
+            operator,
+            admin,
+            members,
+            shards,
+        };
         for node in 1..=slots {
             fs::write(cluster.config(node), cluster.configuration(node, &files))?;
         }
@@ -149,7 +178,8 @@ impl Cluster {
         let own = self.node(node);
         let file = |name: &str| files.join(name).display().to_string();
         let mut text = format!(
-            "cluster = \"{NAME}\"\nnode = {node}\ndata_dir = {:?}\nhttp = \"{}\"\npeer = \"{}\"\nsecret_file = {:?}\n\n",
+            "cluster = \"{NAME}\"\nnode = {node}\ndata_dir = {:?}\nhttp = \"{}\"\n\
+             peer = \"{}\"\nsecret_file = {:?}\n\n",
             own.data.display().to_string(),
             own.http,
             own.peer,
@@ -159,8 +189,13 @@ impl Cluster {
             let peer = self.peer_address(node, other);
             let http = self.url(other);
             let shard = self.shard(other);
-            let _ = write!(text, "[[members]]\nnode = {other}\npeer = \"{peer}\"\nhttp = \"{http}\"\nshard = \"{shard}\"\n\n");
+            let _ = write!(
+                text,
+                "[[members]]\nnode = {other}\npeer = \"{peer}\"\nhttp = \"{http}\"\n\
+                 shard = \"{shard}\"\n\n"
+            );
         }
+
         let certificates = files.join("certificates");
         let pem = |name: String| certificates.join(name).display().to_string();
         let _ = write!(
@@ -172,15 +207,22 @@ impl Cluster {
         );
         let _ = write!(text, "[groups]\nevents = {EVENT_GROUPS}\nusers = {USER_GROUPS}\n\n");
         let networks = r#"["127.0.0.0/8", "10.77.0.0/16"]"#;
-        text.push_str(&format!("[limits]\nexempt = {networks}\nmetrics_readers = {networks}\nuser_per_minute = 1000000\n\n"));
+        text.push_str(&format!(
+            "[limits]\nexempt = {networks}\nmetrics_readers = {networks}\n\
+             user_per_minute = 1000000\n\n"
+        ));
         let entries = self.options.snapshot_entries;
         let kept = self.options.snapshot_entries / 4;
-        let _ = write!(text, "[raft]\nsegment_mib = 8\nsnapshot_entries = {entries}\nkeep_entries = {kept}\n");
+        let _ = write!(
+            text,
+            "[raft]\nsegment_mib = 8\nsnapshot_entries = {entries}\nkeep_entries = {kept}\n"
+        );
         self.options.raft.iter().for_each(|line| text.extend([line, "\n"]));
         text.push_str("\n[threads]\nhttp = 1\nconsensus = 1\n\n");
         let _ = write!(
             text,
-            "[payment]\nprovider = \"stripe\"\nbase_url = \"http://{}\"\nkey_file = {:?}\nwebhook_secret_files = [{:?}]\n\
+            "[payment]\nprovider = \"stripe\"\nbase_url = \"http://{}\"\nkey_file = {:?}\n\
+             webhook_secret_files = [{:?}]\n\
              publishable_key = \"pk_test_sandbox\"\nreturn_url = \"http://127.0.0.1/\"\n\
              authentication_timeout_s = {AUTHENTICATION_TIMEOUT_S}\n",
             self.provider_at,
@@ -239,7 +281,8 @@ impl Cluster {
         self.options.faketime.is_some()
     }
 
-    /// A token with this role, from the command line. Without `user` it belongs to the role's default account.
+    /// A token with this role, from the command line. Without `user` it belongs to the role's
+    /// default account.
     pub fn token(&self, role: &str, user: Option<&str>) -> anyhow::Result<String> {
         let config = self.config(1);
         let mut command = Command::new(&self.options.binary);
@@ -274,6 +317,7 @@ impl Cluster {
         if self.options.crashes {
             command.env("BOXOFFICE_CRASH", format!("@{}", self.crash_file(node).display()));
         }
+
         let child = command.spawn().context("cannot start a node")?;
         if let Network::Links(links) = &self.network {
             links.set_process(node, child.id());
@@ -308,7 +352,8 @@ impl Cluster {
     #[allow(unsafe_code)] // Signals can be sent only through libc.
     pub fn signal(&self, node: u64, signal: i32) {
         if let Some(child) = lock(&self.node(node).child).as_ref() {
-            // SAFETY: kill touches no memory. The child has not been waited for, so its id cannot belong to another process.
+            // SAFETY: kill touches no memory. The child has not been waited for, so its id cannot
+            // belong to another process.
             unsafe { libc::kill(child.id() as i32, signal) };
         }
     }
@@ -337,7 +382,11 @@ impl Cluster {
         for &node in nodes {
             while !self.is_ready(node).await {
                 ensure!(self.is_running(node), "node {node} exited:\n{}", tail(&self.log(node)));
-                ensure!(since.elapsed() < READY_TIMEOUT, "node {node} is not ready:\n{}", tail(&self.log(node)));
+                ensure!(
+                    since.elapsed() < READY_TIMEOUT,
+                    "node {node} is not ready:\n{}",
+                    tail(&self.log(node))
+                );
                 tokio::time::sleep(Duration::from_millis(20)).await;
             }
         }
@@ -346,7 +395,10 @@ impl Cluster {
 
     async fn is_ready(&self, node: u64) -> bool {
         let base = self.url(node);
-        matches!(self.ask(&base, "/readyz", None).await, CallResult::Definite(reply) if reply.status == 200)
+        matches!(
+            self.ask(&base, "/readyz", None).await,
+            CallResult::Definite(reply) if reply.status == 200
+        )
     }
 
     async fn ask(&self, base: &str, path: &str, token: Option<&str>) -> CallResult {
@@ -378,8 +430,14 @@ impl Cluster {
         let mut newest = None;
         for node in self.holders(group) {
             let Some(status) = self.get_as_operator(node, "/status").await else { continue };
-            let leads = |line: &&Value| line["group"].as_u64() == Some(group) && line["role"] == "leader";
-            let term = status["groups"].as_array().into_iter().flatten().find(leads).map(|line| line["term"].as_u64().unwrap_or(0));
+            let leads =
+                |line: &&Value| line["group"].as_u64() == Some(group) && line["role"] == "leader";
+            let term = status["groups"]
+                .as_array()
+                .into_iter()
+                .flatten()
+                .find(leads)
+                .map(|line| line["term"].as_u64().unwrap_or(0));
             newest = newest.max(term.map(|term| (term, node)));
         }
         newest.map(|(_, node)| node)
@@ -392,8 +450,14 @@ impl Cluster {
         fs::create_dir_all(&folder)?;
         let log = File::options().create(true).append(true).open(folder.join("log"))?;
         let mut command = Command::new(&self.options.binary);
-        command.args(["sandbox-provider", "--listen", &self.provider_at.to_string(), "--data-dir"]).arg(folder.join("data"));
-        command.arg("--key-file").arg(files.join("provider-key")).arg("--webhook-secret-file").arg(files.join("provider-secret"));
+        command
+            .args(["sandbox-provider", "--listen", &self.provider_at.to_string(), "--data-dir"])
+            .arg(folder.join("data"));
+        command
+            .arg("--key-file")
+            .arg(files.join("provider-key"))
+            .arg("--webhook-secret-file")
+            .arg(files.join("provider-secret"));
         for node in 1..=self.size() {
             command.arg("--webhook").arg(format!("{}/payment/webhook", self.url(node)));
         }
@@ -450,8 +514,12 @@ pub fn tail(log: &str) -> String {
     lines[lines.len().saturating_sub(20)..].join("\n")
 }
 
-/// The addresses of each node, for clients and for other nodes; the address of the payment provider; and the namespaces, if they are used.
-fn allocate_addresses(options: &Options, slots: u64) -> anyhow::Result<(Vec<[SocketAddr; 2]>, SocketAddr, Option<Namespaces>)> {
+/// The addresses of each node, for clients and for other nodes; the address of the payment
+/// provider; and the namespaces, if they are used.
+fn allocate_addresses(
+    options: &Options,
+    slots: u64,
+) -> anyhow::Result<(Vec<[SocketAddr; 2]>, SocketAddr, Option<Namespaces>)> {
     if options.net == Net::Namespaces {
         if let Some(why) = namespaces::why_unavailable() {
             bail!(why);

@@ -1,5 +1,5 @@
-//! A disk that can lose power: an ext4 file system on a loop device. A cut shuts it down so that all data without a sync is lost. It is
-//! then mounted again, as after a reboot. Needs root.
+//! A disk that can lose power: an ext4 file system on a loop device. A cut shuts it down so that
+//! all data without a sync is lost. It is then mounted again, as after a reboot. Needs root.
 #![allow(unsafe_code)] // The ioctl is available only through libc.
 
 use std::fs::{self, File};
@@ -28,7 +28,8 @@ impl Disk {
     pub fn why_unavailable() -> Option<&'static str> {
         // SAFETY: geteuid touches no memory and cannot fail.
         let is_root = unsafe { libc::geteuid() } == 0;
-        let has_tools = ["/usr/sbin/mkfs.ext4", "/sbin/mkfs.ext4"].iter().any(|path| Path::new(path).exists());
+        let has_tools =
+            ["/usr/sbin/mkfs.ext4", "/sbin/mkfs.ext4"].iter().any(|path| Path::new(path).exists());
         match (is_root, has_tools) {
             (false, _) => Some("separate disks need root"),
             (true, false) => Some("separate disks need mkfs.ext4"),
@@ -64,8 +65,10 @@ impl Disk {
     /// When the kernel refuses.
     pub fn cut_power(&self) -> anyhow::Result<()> {
         let root = File::open(&self.mount).context("cannot open the mount point")?;
-        // SAFETY: the descriptor is open, and the call reads one u32 from the pointer, which outlives it.
-        let result = unsafe { libc::ioctl(root.as_raw_fd(), EXT4_IOC_SHUTDOWN, &raw const NO_LOG_FLUSH) };
+        // SAFETY: the descriptor is open, and the call reads one u32 from the pointer, which
+        // outlives it.
+        let result =
+            unsafe { libc::ioctl(root.as_raw_fd(), EXT4_IOC_SHUTDOWN, &raw const NO_LOG_FLUSH) };
         ensure!(result == 0, "EXT4_IOC_SHUTDOWN: {}", std::io::Error::last_os_error());
         Ok(())
     }
@@ -88,8 +91,10 @@ impl Drop for Disk {
     fn drop(&mut self) {
         if self.mounted {
             // A frozen file system does not thaw by itself, and cannot be unmounted.
-            let _ = Command::new("fsfreeze").arg("-u").arg(&self.mount).stderr(Stdio::null()).status();
-            // A process that is being killed may still have open files. The lazy unmount completes when they are closed.
+            let _ =
+                Command::new("fsfreeze").arg("-u").arg(&self.mount).stderr(Stdio::null()).status();
+            // A process that is being killed may still have open files. The lazy unmount completes
+            // when they are closed.
             let _ = run(Command::new("umount").arg("--lazy").arg(&self.mount));
         }
         let _ = fs::remove_file(&self.image);

@@ -1,4 +1,5 @@
-//! Measures the time without bookings after the loss of a leader, over many rounds, and checks that leaders do not change without a fault.
+//! Measures the time without bookings after the loss of a leader, over many rounds, and checks that
+//! leaders do not change without a fault.
 
 use std::io::Write as _;
 use std::path::PathBuf;
@@ -74,17 +75,25 @@ impl Setting {
         Ok(cluster)
     }
 
-    /// Measures the loss of the leader until `rounds` rounds are complete, including those of earlier runs in this folder. Returns the
-    /// summary.
+    /// Measures the loss of the leader until `rounds` rounds are complete, including those of
+    /// earlier runs in this folder. Returns the summary.
     ///
     /// # Errors
     /// When the cluster does not recover, which counts as its failure.
-    pub async fn failover(&self, rounds: usize, by: LeaderLoss, pause: Duration) -> anyhow::Result<String> {
+    pub async fn failover(
+        &self,
+        rounds: usize,
+        by: LeaderLoss,
+        pause: Duration,
+    ) -> anyhow::Result<String> {
         std::fs::create_dir_all(&self.folder)?;
         let path = self.folder.join(format!("{by:?}.jsonl").to_lowercase());
         let text = std::fs::read_to_string(&path).unwrap_or_default();
-        let mut lines: Vec<Value> =
-            text.lines().map(serde_json::from_str).collect::<Result<_, _>>().context("cannot read earlier rounds")?;
+        let mut lines: Vec<Value> = text
+            .lines()
+            .map(serde_json::from_str)
+            .collect::<Result<_, _>>()
+            .context("cannot read earlier rounds")?;
         let mut file = std::fs::File::options().create(true).append(true).open(&path)?;
         let cluster = self.start().await?;
         let mut load = Load::begin(&cluster, self.clients, self.seed).await?;
@@ -92,9 +101,12 @@ impl Setting {
         for doing in [Activity::Book, Activity::Event, Activity::Search, Activity::Map] {
             watches.push(load.watch(doing).await?);
         }
+
         while lines.len() < rounds {
             tokio::time::sleep(pause).await;
-            let line = round(&cluster, load.group(), &watches, by).await.with_context(|| format!("round {}", lines.len() + 1))?;
+            let line = round(&cluster, load.group(), &watches, by)
+                .await
+                .with_context(|| format!("round {}", lines.len() + 1))?;
             println!("{:>4}/{rounds} {line}", lines.len() + 1);
             writeln!(file, "{line}")?;
             lines.push(line);
@@ -114,6 +126,7 @@ impl Setting {
         let load = Load::begin(&cluster, self.clients, self.seed).await?;
         let mut before = changes(&cluster).await?;
         let mut since = Instant::now();
+
         // Leaders are balanced after a start. These changes do not count.
         while since.elapsed() < SETTLED {
             tokio::time::sleep(POLL_INTERVAL).await;
@@ -123,6 +136,7 @@ impl Setting {
                 since = Instant::now();
             }
         }
+
         let begun = Instant::now();
         let done = load.done();
         let mut now = before;
@@ -143,9 +157,17 @@ impl Setting {
     }
 }
 
-async fn round(cluster: &Cluster, group: u64, watches: &[Times], by: LeaderLoss) -> anyhow::Result<Value> {
+async fn round(
+    cluster: &Cluster,
+    group: u64,
+    watches: &[Times],
+    by: LeaderLoss,
+) -> anyhow::Result<Value> {
     let leader = leader(cluster, group).await?;
-    watches.iter().for_each(|times| times.lock().unwrap_or_else(std::sync::PoisonError::into_inner).clear());
+    watches
+        .iter()
+        .for_each(|times| times.lock().unwrap_or_else(std::sync::PoisonError::into_inner).clear());
+
     // Waits until bookings succeed again.
     wait_until_back(&watches[0], Instant::now()).await?;
     let from = Instant::now();
@@ -153,10 +175,12 @@ async fn round(cluster: &Cluster, group: u64, watches: &[Times], by: LeaderLoss)
         LeaderLoss::Kill => cluster.kill(leader),
         LeaderLoss::Partition => cut(cluster, leader, true),
     }
+
     let took = wait_until_back(&watches[0], from).await?;
     tokio::time::sleep(AFTER).await;
     let to = Instant::now();
-    let gaps: Vec<f64> = watches.iter().map(|times| longest_gap(times, from, to).as_secs_f64()).collect();
+    let gaps: Vec<f64> =
+        watches.iter().map(|times| longest_gap(times, from, to).as_secs_f64()).collect();
     let healed = Instant::now();
     match by {
         LeaderLoss::Kill => cluster.spawn(leader)?,
@@ -166,8 +190,13 @@ async fn round(cluster: &Cluster, group: u64, watches: &[Times], by: LeaderLoss)
     tokio::time::sleep(AFTER).await;
     let after = longest_gap(&watches[0], healed, Instant::now()).as_secs_f64();
     Ok(json!({
-        "leader": leader, "again_s": took.as_secs_f64(), "booking_gap_s": gaps[0], "event_gap_s": gaps[1], "search_gap_s": gaps[2],
-        "map_gap_s": gaps[3], "gap_after_return_s": after,
+        "leader": leader,
+        "again_s": took.as_secs_f64(),
+        "booking_gap_s": gaps[0],
+        "event_gap_s": gaps[1],
+        "search_gap_s": gaps[2],
+        "map_gap_s": gaps[3],
+        "gap_after_return_s": after,
     }))
 }
 
@@ -206,7 +235,8 @@ async fn changes(cluster: &Cluster) -> anyhow::Result<(u64, u64)> {
     let mut seen = 0;
     let mut terms = std::collections::BTreeMap::new();
     for node in cluster.nodes() {
-        let text = client.get(format!("{}/metrics", cluster.url(node))).send().await?.text().await?;
+        let text =
+            client.get(format!("{}/metrics", cluster.url(node))).send().await?.text().await?;
         let lines = text.lines().filter_map(|line| line.rsplit_once(' '));
         for (name, value) in lines {
             let value: f64 = value.parse().unwrap_or(0.0);
@@ -237,7 +267,11 @@ fn summary(lines: &[Value]) -> String {
         let mut values: Vec<f64> = lines.iter().filter_map(|line| line[field].as_f64()).collect();
         values.sort_by(f64::total_cmp);
         // The value that this percentage of the values does not exceed.
-        let at = |percent: usize| values.get((values.len() * percent).div_ceil(100).max(1) - 1).map_or("-".into(), |s| format!("{s:.2} s"));
+        let at = |percent: usize| {
+            values
+                .get((values.len() * percent).div_ceil(100).max(1) - 1)
+                .map_or("-".into(), |s| format!("{s:.2} s"))
+        };
         text.push_str(&format!("| {name} | {} | {} | {} |\n", at(50), at(99), at(100)));
     }
     text
@@ -249,8 +283,14 @@ mod tests {
 
     #[test]
     fn a_summary_has_percentiles() {
-        let lines: Vec<Value> = (1..=200).map(|value| json!({"again_s": f64::from(value)})).collect();
-        assert!(summary(&lines).contains("| until a client can book again | 100.00 s | 198.00 s | 200.00 s |"), "{}", summary(&lines));
+        let lines: Vec<Value> =
+            (1..=200).map(|value| json!({"again_s": f64::from(value)})).collect();
+        assert!(
+            summary(&lines)
+                .contains("| until a client can book again | 100.00 s | 198.00 s | 200.00 s |"),
+            "{}",
+            summary(&lines)
+        );
         assert!(summary(&[]).contains("| - | - | - |"));
     }
 }

@@ -1,7 +1,9 @@
-//! The history of a run: one record per invocation and one per completion, in the order in which they happened in this process.
+//! The history of a run: one record per invocation and one per completion, in the order in which
+//! they happened in this process.
 //!
-//! As in Jepsen, `ok` means that the operation happened, `fail` that it did not, and `info` that it may have happened, now or later. A
-//! completion contains the position in the log that the cluster reported, so that a history can be checked in that order.
+//! As in Jepsen, `ok` means that the operation happened, `fail` that it did not, and `info` that it
+//! may have happened, now or later. A completion contains the position in the log that the cluster
+//! reported, so that a history can be checked in that order.
 
 use std::collections::BTreeMap;
 use std::io::{BufRead, Write};
@@ -70,8 +72,10 @@ pub struct Record {
 pub const NEMESIS: u64 = u64::MAX;
 
 /// Operations that only read. The first is linearizable. The others return the state of any node.
-pub const READ_OPERATIONS: [&str; 14] =
-    ["read", "search", "show", "frame", "final", "caught", "as_of", "owned", "members", "pass", "queue", "record", "order", "outage"];
+pub const READ_OPERATIONS: [&str; 14] = [
+    "read", "search", "show", "frame", "final", "caught", "as_of", "owned", "members", "pass",
+    "queue", "record", "order", "outage",
+];
 
 impl Record {
     /// Whether it belongs to an operation that changes the cluster's state.
@@ -152,16 +156,20 @@ pub fn write(path: &Path, records: &[Record]) -> anyhow::Result<()> {
 /// # Errors
 /// When the file cannot be read, or a line is not valid.
 pub fn read(path: &Path) -> anyhow::Result<Vec<Record>> {
-    let file = std::io::BufReader::new(std::fs::File::open(path).with_context(|| format!("cannot read {}", path.display()))?);
+    let file = std::io::BufReader::new(
+        std::fs::File::open(path).with_context(|| format!("cannot read {}", path.display()))?,
+    );
     let line = |(number, line): (usize, std::io::Result<String>)| {
-        serde_json::from_str(&line?).with_context(|| format!("{}: line {}", path.display(), number + 1))
+        serde_json::from_str(&line?)
+            .with_context(|| format!("{}: line {}", path.display(), number + 1))
     };
     file.lines().enumerate().map(line).collect()
 }
 
 /// A record in Jepsen's EDN format, for other checkers.
 pub fn edn(record: &Record) -> String {
-    let process = if record.process == NEMESIS { ":nemesis".to_owned() } else { record.process.to_string() };
+    let process =
+        if record.process == NEMESIS { ":nemesis".to_owned() } else { record.process.to_string() };
     let kind = format!("{:?}", record.kind).to_lowercase();
     let mut text = format!(
         "{{:index {}, :time {}, :process {process}, :type :{kind}, :f :{}, :value {}",
@@ -186,7 +194,9 @@ fn edn_value(value: &Value) -> String {
     match value {
         Value::Null => "nil".into(),
         Value::Bool(_) | Value::Number(_) | Value::String(_) => value.to_string(),
-        Value::Array(items) => format!("[{}]", items.iter().map(edn_value).collect::<Vec<_>>().join(" ")),
+        Value::Array(items) => {
+            format!("[{}]", items.iter().map(edn_value).collect::<Vec<_>>().join(" "))
+        }
         Value::Object(fields) => {
             let fields = fields.iter().map(|(name, value)| format!(":{name} {}", edn_value(value)));
             format!("{{{}}}", fields.collect::<Vec<_>>().join(", "))
@@ -216,7 +226,8 @@ mod tests {
 
     #[test]
     fn an_operation_without_a_completion_has_no_end() {
-        let records = [record(0, 1, Kind::Invoke), record(1, 2, Kind::Invoke), record(2, 1, Kind::Ok)];
+        let records =
+            [record(0, 1, Kind::Invoke), record(1, 2, Kind::Invoke), record(2, 1, Kind::Ok)];
         let ops = operations(&records);
         assert_eq!((ops[0].end, ops[0].to), (Kind::Ok, 20));
         assert_eq!((ops[1].end, ops[1].to), (Kind::Info, u64::MAX));
@@ -232,6 +243,10 @@ mod tests {
         write(&path, &records).unwrap();
         assert_eq!(read(&path).unwrap(), records);
         let text = edn(&records[1]);
-        assert_eq!(text, "{:index 1, :time 10, :process 1, :type :ok, :f :hold, :value {:seats [1]}, :position [3 81263]}");
+        assert_eq!(
+            text,
+            "{:index 1, :time 10, :process 1, :type :ok, :f :hold, :value {:seats [1]}, \
+             :position [3 81263]}"
+        );
     }
 }

@@ -1,4 +1,5 @@
-//! Fault tests of boxoffice that anyone can run: real processes, used only through HTTP and the command line.
+//! Fault tests of boxoffice that anyone can run: real processes, used only through HTTP and the
+//! command line.
 
 pub mod check;
 pub mod client;

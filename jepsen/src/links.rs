@@ -1,8 +1,9 @@
-//! The network between the nodes, without root. For each directed pair of nodes there is a TCP proxy, which can cut, delay or reset
-//! connections. TCP preserves the order within a connection, so packet loss is simulated by resets.
+//! The network between the nodes, without root. For each directed pair of nodes there is a TCP
+//! proxy, which can cut, delay or reset connections. TCP preserves the order within a connection,
+//! so packet loss is simulated by resets.
 //!
-//! A node's configuration can give each founder its own address, but a node that joins has one address for all. Its proxy finds out which
-//! process has connected.
+//! A node's configuration can give each founder its own address, but a node that joins has one
+//! address for all. Its proxy finds out which process has connected.
 
 mod owner;
 
@@ -51,11 +52,16 @@ struct Routes {
 }
 
 impl Links {
-    /// Opens a link from each node to each other one. `peers` are the real addresses, and the first `founders` nodes found the cluster.
+    /// Opens a link from each node to each other one. `peers` are the real addresses, and the first
+    /// `founders` nodes found the cluster.
     ///
     /// # Errors
     /// When no port is available.
-    pub async fn open(peers: &BTreeMap<u64, SocketAddr>, founders: u64, seed: u64) -> anyhow::Result<Self> {
+    pub async fn open(
+        peers: &BTreeMap<u64, SocketAddr>,
+        founders: u64,
+        seed: u64,
+    ) -> anyhow::Result<Self> {
         let mut ways = BTreeMap::new();
         let mut addresses = BTreeMap::new();
         let mut listeners = BTreeMap::new();
@@ -64,13 +70,23 @@ impl Links {
             for &to in peers.keys().filter(|to| **to != from) {
                 let listener = match listeners.entry(((to <= founders).then_some(from), to)) {
                     Entry::Occupied(shared) => shared.into_mut(),
-                    Entry::Vacant(free) => free.insert(TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?),
+                    Entry::Vacant(free) => {
+                        free.insert(TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?)
+                    }
                 };
                 addresses.insert((from, to), listener.local_addr()?);
                 let draw = Mutex::new(Draw::of(seed, "link", from * 100 + to));
-                ways.insert((from, to), Way { state: watch::Sender::new(Link::default()), touched: touched.clone(), draw });
+                ways.insert(
+                    (from, to),
+                    Way {
+                        state: watch::Sender::new(Link::default()),
+                        touched: touched.clone(),
+                        draw,
+                    },
+                );
             }
         }
+
         let routes = Arc::new(Routes { ways, processes: Mutex::default() });
         let mut proxies = JoinSet::new();
         for ((from, to), listener) in listeners {
@@ -111,7 +127,12 @@ impl Links {
 
 impl Routes {
     /// Accepts the connections to a node: those of `from`, or of all nodes.
-    async fn serve(self: Arc<Self>, listener: TcpListener, from: Option<u64>, (to, target): (u64, SocketAddr)) {
+    async fn serve(
+        self: Arc<Self>,
+        listener: TcpListener,
+        from: Option<u64>,
+        (to, target): (u64, SocketAddr),
+    ) {
         while let Ok((near, _)) = listener.accept().await {
             let routes = self.clone();
             tokio::spawn(async move {
@@ -127,7 +148,8 @@ impl Routes {
     async fn caller(&self, near: &TcpStream) -> Option<u64> {
         let from = near.peer_addr().ok()?.port();
         let to = near.local_addr().ok()?.port();
-        let processes = Vec::from_iter(self.processes.lock().unwrap_or_else(PoisonError::into_inner).clone());
+        let processes =
+            Vec::from_iter(self.processes.lock().unwrap_or_else(PoisonError::into_inner).clone());
         tokio::task::spawn_blocking(move || owner::owner(&processes, from, to)).await.ok()?
     }
 }
@@ -160,7 +182,8 @@ async fn forward(near: TcpStream, target: SocketAddr, way: &Way) {
     let _ = (near.set_nodelay(true), far.set_nodelay(true));
     let (near_read, near_write) = near.into_split();
     let (far_read, far_write) = far.into_split();
-    // Both directions belong to calls of one node: a cut link blocks its requests and the responses to them.
+    // Both directions belong to calls of one node: a cut link blocks its requests and the responses
+    // to them.
     tokio::join!(pump(near_read, far_write, way), pump(far_read, near_write, way));
 }
 
@@ -243,7 +266,11 @@ mod tests {
         while links.affected_count() == before {
             tokio::task::yield_now().await;
         }
-        assert!(tokio::time::timeout(Duration::from_millis(50), stream.read_exact(&mut byte)).await.is_err());
+        assert!(
+            tokio::time::timeout(Duration::from_millis(50), stream.read_exact(&mut byte))
+                .await
+                .is_err()
+        );
         links.heal();
         stream.read_exact(&mut byte).await.unwrap();
         assert_eq!(&byte, b"b");

@@ -1,5 +1,6 @@
-//! Full load without a history: clients hold and release seats as fast as the cluster allows, and others repeat one operation and record
-//! when it succeeded. The gaps between successes show outages.
+//! Full load without a history: clients hold and release seats as fast as the cluster allows, and
+//! others repeat one operation and record when it succeeded. The gaps between successes show
+//! outages.
 
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -54,12 +55,22 @@ impl Load {
         let http = Http::new()?;
         let coordinator = cluster.token("coordinator", None)?;
         let event = setup::event(cluster, &http, &coordinator, "Full House", SEATS, 0).await?;
-        let position = setup::position_of(cluster, &event).await.context("no node has the event")?;
+        let position =
+            setup::position_of(cluster, &event).await.context("no node has the event")?;
         let stop = Arc::default();
         let done = Arc::default();
-        let mut load = Self { cluster: cluster.clone(), event, group: position.group.into(), stop, done, tasks: Vec::new() };
+        let mut load = Self {
+            cluster: cluster.clone(),
+            event,
+            group: position.group.into(),
+            stop,
+            done,
+            tasks: Vec::new(),
+        };
         for number in 0..clients {
-            let _ = load.client(Activity::Book, &format!("load-{number}"), seed, Duration::ZERO).await?;
+            let _ = load
+                .client(Activity::Book, &format!("load-{number}"), seed, Duration::ZERO)
+                .await?;
         }
         Ok(load)
     }
@@ -78,7 +89,13 @@ impl Load {
     ///
     /// # Errors
     /// When its account cannot be created.
-    pub async fn client(&mut self, doing: Activity, name: &str, seed: u64, pause: Duration) -> anyhow::Result<Times> {
+    pub async fn client(
+        &mut self,
+        doing: Activity,
+        name: &str,
+        seed: u64,
+        pause: Duration,
+    ) -> anyhow::Result<Times> {
         let times = Times::default();
         let http = Http::new()?;
         let client = Client {
@@ -125,7 +142,13 @@ struct Client {
 }
 
 impl Client {
-    async fn run(mut self, doing: Activity, pause: Duration, stop: Arc<AtomicBool>, done: Arc<AtomicU64>) {
+    async fn run(
+        mut self,
+        doing: Activity,
+        pause: Duration,
+        stop: Arc<AtomicBool>,
+        done: Arc<AtomicU64>,
+    ) {
         let mut turn = 0_u64;
         while !stop.load(Relaxed) {
             turn += 1;
@@ -144,18 +167,38 @@ impl Client {
     }
 
     /// Sends a request to a random node.
-    async fn send_to_any(&mut self, method: Method, path: &str, key: &str, body: Option<&Value>) -> CallResult {
+    async fn send_to_any(
+        &mut self,
+        method: Method,
+        path: &str,
+        key: &str,
+        body: Option<&Value>,
+    ) -> CallResult {
         let base = self.cluster.url(*self.draw.pick(&self.cluster.nodes()));
         let token = Some(self.person.token.as_str());
         let key = (method != Method::GET).then_some(key);
-        self.http.send(&Request { method, base: &base, path, token, key, body, within: Some(TIMEOUT), ..Request::default() }).await
+        self.http
+            .send(&Request {
+                method,
+                base: &base,
+                path,
+                token,
+                key,
+                body,
+                within: Some(TIMEOUT),
+                ..Request::default()
+            })
+            .await
     }
 
-    /// Books a seat. The booking succeeds when the hold is acknowledged. The seat is released afterwards.
+    /// Books a seat. The booking succeeds when the hold is acknowledged. The seat is released
+    /// afterwards.
     async fn book(&mut self, turn: u64, stop: &AtomicBool) -> Option<(Instant, Instant)> {
         let path = format!("/event/{}/hold", self.event);
         let body = json!({"best": {"quantity": 1, "split": true}});
-        let (held, sent) = self.retry_until_definite(Method::POST, &path, &format!("hold-{turn}"), Some(&body), stop).await?;
+        let (held, sent) = self
+            .retry_until_definite(Method::POST, &path, &format!("hold-{turn}"), Some(&body), stop)
+            .await?;
         let times = (held.status == 201).then(|| (sent, Instant::now()));
         let path = format!("{path}/{}", held.body["id"].as_str()?);
         if self.keeps {
@@ -167,16 +210,26 @@ impl Client {
                 let method = Method::DELETE;
                 let token = Some(token.as_str());
                 let key = Some(path.as_str());
-                http.send(&Request { method, base: &base, path: &path, token, key, ..Request::default() }).await
+                http.send(&Request {
+                    method,
+                    base: &base,
+                    path: &path,
+                    token,
+                    key,
+                    ..Request::default()
+                })
+                .await
             });
         } else {
-            let _ = self.retry_until_definite(Method::DELETE, &path, &format!("release-{turn}"), None, stop).await;
+            let _ = self
+                .retry_until_definite(Method::DELETE, &path, &format!("release-{turn}"), None, stop)
+                .await;
         }
         times
     }
 
-    /// Repeats a request with the same key, on random nodes, until a response is definite. Returns it with the time of the successful
-    /// request.
+    /// Repeats a request with the same key, on random nodes, until a response is definite. Returns
+    /// it with the time of the successful request.
     async fn retry_until_definite(
         &mut self,
         method: Method,
@@ -187,7 +240,9 @@ impl Client {
     ) -> Option<(Reply, Instant)> {
         while !stop.load(Relaxed) {
             let sent = Instant::now();
-            if let CallResult::Definite(reply) = self.send_to_any(method.clone(), path, key, body).await {
+            if let CallResult::Definite(reply) =
+                self.send_to_any(method.clone(), path, key, body).await
+            {
                 return Some((reply, sent));
             }
             tokio::time::sleep(PAUSE).await;

@@ -1,5 +1,5 @@
-//! Parses the log files of a node, so that a fault can damage several logs and leave each entry intact on at least one node. The format is
-//! described in `raft/src/log/format.rs`.
+//! Parses the log files of a node, so that a fault can damage several logs and leave each entry
+//! intact on at least one node. The format is described in `raft/src/log/format.rs`.
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
@@ -22,8 +22,9 @@ struct Frame {
     last: usize,
 }
 
-/// Flips one bit in some frames of each folder's log: at most `most` frames, and at most a quarter of them. No entry is damaged in two
-/// logs. The end of a log is left intact, because a crash may always tear it. Returns the number of damaged frames in each folder.
+/// Flips one bit in some frames of each folder's log: at most `most` frames, and at most a quarter
+/// of them. No entry is damaged in two logs. The end of a log is left intact, because a crash may
+/// always tear it. Returns the number of damaged frames in each folder.
 ///
 /// # Errors
 /// When a file cannot be read or written.
@@ -63,23 +64,32 @@ fn flip(path: &Path, at: usize, bit: u64) -> anyhow::Result<()> {
 }
 
 fn segments(folder: &Path) -> anyhow::Result<Vec<PathBuf>> {
-    let mut paths = fs::read_dir(folder)?.map(|entry| Ok(entry?.path())).collect::<anyhow::Result<Vec<_>>>()?;
+    let mut paths =
+        fs::read_dir(folder)?.map(|entry| Ok(entry?.path())).collect::<anyhow::Result<Vec<_>>>()?;
     paths.sort();
     Ok(paths)
 }
 
 fn number(bytes: &[u8], at: usize, wide: usize) -> Option<u64> {
-    Some(bytes.get(at..at + wide)?.iter().rev().fold(0, |number, byte| number << 8 | u64::from(*byte)))
+    Some(
+        bytes
+            .get(at..at + wide)?
+            .iter()
+            .rev()
+            .fold(0, |number, byte| number << 8 | u64::from(*byte)),
+    )
 }
 
-/// The frames of a segment that contain entries, except its last frame. The frames of a segment have the same segment number and
-/// consecutive sequence numbers. Anything after them is left over from earlier use of the file.
+/// The frames of a segment that contain entries, except its last frame. The frames of a segment
+/// have the same segment number and consecutive sequence numbers. Anything after them is left over
+/// from earlier use of the file.
 fn frames(bytes: &[u8]) -> Vec<Frame> {
     let mut found = Vec::new();
     let mut at = 0;
     let mut before = None;
     while bytes.get(at..).is_some_and(|rest| rest.starts_with(b"BXL1")) {
-        let (Some(body), Some(segment), Some(sequence)) = (number(bytes, at + 4, 4), number(bytes, at + 8, 8), number(bytes, at + 16, 8))
+        let (Some(body), Some(segment), Some(sequence)) =
+            (number(bytes, at + 4, 4), number(bytes, at + 8, 8), number(bytes, at + 16, 8))
         else {
             break;
         };
@@ -128,35 +138,57 @@ mod tests {
     fn frame(segment: u64, sequence: u64, kind: u32, body: &[u8]) -> Vec<u8> {
         let length = (body.len() as u32).to_le_bytes();
         let place = [segment.to_le_bytes(), sequence.to_le_bytes()].concat();
-        let mut bytes = [b"BXL1".as_slice(), &length, &place, &kind.to_le_bytes(), &[0; 8], body].concat();
+        let mut bytes =
+            [b"BXL1".as_slice(), &length, &place, &kind.to_le_bytes(), &[0; 8], body].concat();
         bytes.resize(bytes.len().next_multiple_of(ALIGN), 0);
         bytes
     }
 
     fn record(group: u8, first: u64, count: u32, payloads: &[u8]) -> Vec<u8> {
         let size = payloads.len() as u32;
-        [&[1, group, 0, 0, 0], [0; 16].as_slice(), &first.to_le_bytes(), &count.to_le_bytes(), &size.to_le_bytes(), payloads].concat()
+        [
+            &[1, group, 0, 0, 0],
+            [0; 16].as_slice(),
+            &first.to_le_bytes(),
+            &count.to_le_bytes(),
+            &size.to_le_bytes(),
+            payloads,
+        ]
+        .concat()
     }
 
     fn log() -> Vec<u8> {
         let vote = [&[3, 8, 0, 0, 0], [0; 17].as_slice()].concat();
-        let mixed = [record(1, 5, 2, b"two of them"), vote, record(2, 9, 1, b"and another group's")].concat();
+        let mixed =
+            [record(1, 5, 2, b"two of them"), vote, record(2, 9, 1, b"and another group's")]
+                .concat();
         let old = frame(6, 5, 2, &record(1, 3, 1, b"of an older life of the file"));
-        [frame(7, 1, 1, &[8; 100]), frame(7, 2, 2, &record(1, 4, 1, b"alone")), frame(7, 3, 2, &mixed), frame(7, 4, 2, &[]), old].concat()
+        [
+            frame(7, 1, 1, &[8; 100]),
+            frame(7, 2, 2, &record(1, 4, 1, b"alone")),
+            frame(7, 3, 2, &mixed),
+            frame(7, 4, 2, &[]),
+            old,
+        ]
+        .concat()
     }
 
     #[test]
     fn entries_are_found_in_the_bytes_of_a_log() {
         let found = frames(&log());
         let log = log();
-        assert_eq!(found.iter().map(|frame| frame.entries.clone()).collect::<Vec<_>>(), [vec![(1, 4)], vec![(1, 5), (1, 6), (2, 9)]]);
+        assert_eq!(
+            found.iter().map(|frame| frame.entries.clone()).collect::<Vec<_>>(),
+            [vec![(1, 4)], vec![(1, 5), (1, 6), (2, 9)]]
+        );
         assert_eq!(found.iter().map(|frame| log[frame.last]).collect::<Vec<_>>(), [b'e', b's']);
     }
 
     #[test]
     fn no_entry_is_damaged_twice_and_the_end_stays_intact() {
         let place = tempfile::tempdir().expect("a folder");
-        let folders: Vec<PathBuf> = (0..3).map(|node| place.path().join(format!("n{node}"))).collect();
+        let folders: Vec<PathBuf> =
+            (0..3).map(|node| place.path().join(format!("n{node}"))).collect();
         let log: Vec<u8> = [frame(1, 0, 1, &[8])]
             .into_iter()
             .chain((1..40).map(|index| frame(1, index, 2, &record(0, index, 1, b"an entry"))))
@@ -167,6 +199,7 @@ mod tests {
             fs::write(folder.join("1.log"), &log).expect("it is written");
         }
         assert_eq!(flip_apart(&folders, 8, &mut Draw::new(1)).expect("they are there"), [8, 8, 8]);
+
         let differ = |folder: &PathBuf| {
             let bytes = fs::read(folder.join("1.log")).expect("it is there");
             (0..log.len()).filter(|at| bytes[*at] != log[*at]).collect::<Vec<_>>()

@@ -25,7 +25,8 @@ const EXIT_UNKNOWN: u8 = 9;
 #[command(
     name = "jepsen",
     version,
-    after_help = "Exit codes:\n  0  no anomaly\n  1  the run failed\n  8  an anomaly was found\n  9  the run is void or incomplete"
+    after_help = "Exit codes:\n  0  no anomaly\n  1  the run failed\n  8  an anomaly was found\n  \
+                  9  the run is void or incomplete"
 )]
 struct Cli {
     #[command(subcommand)]
@@ -35,27 +36,40 @@ struct Cli {
 #[derive(Subcommand)]
 enum Command {
     /// Run a workload on a new cluster, inject faults, and check the history.
-    #[command(after_help = "Examples:\n  jepsen run --workload seat --faults kill-leader,pause-leader --time 60 --seed 7\n  \
-                            jepsen run --workload sale --faults kill,provider-faults --time 120 --nodes 5\n  \
-                            jepsen run --workload sale --faults kill-leader,halves,provider-errors,failed-refunds,disputes\n  \
-                            jepsen run --workload ticket --faults kill,isolate-leader\n  \
-                            jepsen run --workload search --faults kill,pause,lose-index\n  \
-                            jepsen run --workload live --faults kill,rolling-restart\n  \
-                            jepsen run --workload queue --faults kill-leader,isolate-leader,power-cut\n  \
-                            jepsen run --workload membership --faults grow-and-shrink,replace-killed,replace-wiped --time 120\n  \
-                            jepsen run --workload sale --shards 2 --faults kill-shard,isolate-shard,kill-leader\n  \
-                            jepsen run --workload sale --faults grow,kill-leader,halves --time 180\n  \
-                            jepsen run --workload seat --net namespaces --faults halves,one-way,client-cut,lossy-links")]
+    #[command(
+        after_help = "Examples:\n  jepsen run --workload seat --faults kill-leader,pause-leader \
+                      --time 60 --seed 7\n  \
+                      jepsen run --workload sale --faults kill,provider-faults --time 120 \
+                      --nodes 5\n  \
+                      jepsen run --workload sale --faults \
+                      kill-leader,halves,provider-errors,failed-refunds,disputes\n  \
+                      jepsen run --workload ticket --faults kill,isolate-leader\n  \
+                      jepsen run --workload search --faults kill,pause,lose-index\n  \
+                      jepsen run --workload live --faults kill,rolling-restart\n  \
+                      jepsen run --workload queue --faults kill-leader,isolate-leader,power-cut\n  \
+                      jepsen run --workload membership --faults \
+                      grow-and-shrink,replace-killed,replace-wiped --time 120\n  \
+                      jepsen run --workload sale --shards 2 --faults \
+                      kill-shard,isolate-shard,kill-leader\n  \
+                      jepsen run --workload sale --faults grow,kill-leader,halves --time 180\n  \
+                      jepsen run --workload seat --net namespaces --faults \
+                      halves,one-way,client-cut,lossy-links"
+    )]
     Run(RunArgs),
-    /// Run a suite of workloads and faults, a minute each, and a long run with mixed faults. Continues an interrupted suite.
-    #[command(after_help = "Examples:\n  jepsen suite --dir store/suite\n  jepsen suite --dir store/suite --table > table.md")]
+    /// Run a suite of workloads and faults, a minute each, and a long run with mixed faults.
+    /// Continues an interrupted suite.
+    #[command(after_help = "Examples:\n  jepsen suite --dir store/suite\n  jepsen suite --dir \
+                            store/suite --table > table.md")]
     Suite(SuiteArgs),
-    /// Measure the time without bookings when the leader is lost under full load. Continues an interrupted measurement.
+    /// Measure the time without bookings when the leader is lost under full load. Continues an
+    /// interrupted measurement.
     #[command(after_help = "Examples:\n  jepsen failover --dir store/failover --kills 200\n  \
-                            jepsen failover --dir store/failover --kills 100 --by partition --raft election_min_ms=450")]
+                            jepsen failover --dir store/failover --kills 100 --by partition --raft \
+                            election_min_ms=450")]
     Failover(FailoverArgs),
     /// Run full load without faults. Exit code 8 if a leader changes.
-    #[command(after_help = "Example:\n  jepsen quiet --dir store/quiet --time 1800 --raft heartbeat_ms=100 --raft election_min_ms=450")]
+    #[command(after_help = "Example:\n  jepsen quiet --dir store/quiet --time 1800 --raft \
+                            heartbeat_ms=100 --raft election_min_ms=450")]
     Quiet(QuietArgs),
     /// Check the history of a stored run again.
     #[command(after_help = "Example:\n  jepsen check store/seat-1790000000-0")]
@@ -88,7 +102,8 @@ struct RunArgs {
     /// Number of clients.
     #[arg(long, default_value_t = 12, value_parser = clap::value_parser!(u64).range(1..=1000))]
     clients: u64,
-    /// Expected rate of completed operations per second without faults. A much slower run is void. Default: depends on the workload.
+    /// Expected rate of completed operations per second without faults. A much slower run is void.
+    /// Default: depends on the workload.
     #[arg(long)]
     rate: Option<f64>,
     /// Duration of each fault, in seconds.
@@ -225,7 +240,12 @@ fn run(args: &RunArgs) -> anyhow::Result<ExitCode> {
         println!("SKIPPED  {why}");
         return Ok(ExitCode::from(EXIT_UNKNOWN));
     }
-    eprintln!("{} ({} s), results in {}", store::repeat_command(&plan), args.time, plan.store.display());
+    eprintln!(
+        "{} ({} s), results in {}",
+        store::repeat_command(&plan),
+        args.time,
+        plan.store.display()
+    );
     let outcome = runtime()?.block_on(jepsen::run::run(&plan))?;
     print(&outcome, &plan);
     Ok(exit_code(&outcome.valid))
@@ -245,6 +265,7 @@ fn suite(args: SuiteArgs) -> anyhow::Result<ExitCode> {
     if !args.table {
         runtime()?.block_on(suite.run())?;
     }
+
     let (table, worst) = suite.table();
     print!("{table}");
     Ok(match worst {
@@ -269,7 +290,8 @@ fn failover(args: FailoverArgs) -> anyhow::Result<ExitCode> {
 }
 
 fn quiet(args: QuietArgs) -> anyhow::Result<ExitCode> {
-    let changes = runtime()?.block_on(setting(args.load)?.run_without_faults(Duration::from_secs(args.time)))?;
+    let changes = runtime()?
+        .block_on(setting(args.load)?.run_without_faults(Duration::from_secs(args.time)))?;
     println!("{changes} leader changes");
     Ok(if changes == 0 { ExitCode::SUCCESS } else { ExitCode::from(EXIT_VIOLATION) })
 }
@@ -282,12 +304,16 @@ fn runtime() -> anyhow::Result<tokio::runtime::Runtime> {
 fn binary(named: Option<PathBuf>) -> anyhow::Result<PathBuf> {
     let beside = || Some(std::env::current_exe().ok()?.parent()?.join("boxoffice"));
     let binary = named.or_else(|| beside().filter(|path| path.exists()));
-    Ok(binary.context("no boxoffice binary in the directory of this program: build it, or use --binary")?.canonicalize()?)
+    Ok(binary
+        .context("no boxoffice binary in the directory of this program: build it, or use --binary")?
+        .canonicalize()?)
 }
 
 fn print(outcome: &Outcome, plan: &Plan) {
     for fault in &outcome.faults {
-        let without = fault["without_service_s"].as_f64().map_or("-".to_owned(), |seconds| format!("{seconds:.2} s"));
+        let without = fault["without_service_s"]
+            .as_f64()
+            .map_or("-".to_owned(), |seconds| format!("{seconds:.2} s"));
         let name = fault["fault"].as_str().unwrap_or("");
         println!(
             "{name:<16} at {:>6.1} s, no writes for {without:>7}   {}",
@@ -300,7 +326,11 @@ fn print(outcome: &Outcome, plan: &Plan) {
     outcome.void.iter().for_each(|what| println!("VOID     {what}"));
     outcome.verdict.counts.iter().for_each(|(name, count)| println!("{count:>8} {name}"));
     outcome.verdict.unknown.iter().for_each(|what| println!("UNKNOWN  {what}"));
-    outcome.verdict.anomalies.iter().for_each(|anomaly| println!("ANOMALY  {}: {}", anomaly.name, anomaly.detail));
+    outcome
+        .verdict
+        .anomalies
+        .iter()
+        .for_each(|anomaly| println!("ANOMALY  {}: {}", anomaly.name, anomaly.detail));
     println!(
         "{} operations, {} successful\nvalid: {}   {}",
         outcome.operations,

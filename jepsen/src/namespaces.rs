@@ -1,5 +1,6 @@
-//! A network with one namespace per node, each with its own address, connected by a bridge. Packets are dropped at the receiver, so the
-//! sender gets no error. Clients can be cut off, too. Needs root, `ip`, `nft` and `nsenter`.
+//! A network with one namespace per node, each with its own address, connected by a bridge. Packets
+//! are dropped at the receiver, so the sender gets no error. Clients can be cut off, too. Needs
+//! root, `ip`, `nft` and `nsenter`.
 
 use std::collections::BTreeMap;
 use std::io::Write as _;
@@ -38,12 +39,17 @@ struct State {
 
 /// Why namespaces are not available here; `None` when they are.
 pub fn why_unavailable() -> Option<String> {
-    let is_root = std::fs::metadata("/proc/self").is_ok_and(|of| std::os::unix::fs::MetadataExt::uid(&of) == 0);
+    let is_root = std::fs::metadata("/proc/self")
+        .is_ok_and(|of| std::os::unix::fs::MetadataExt::uid(&of) == 0);
     let folders = ["/usr/sbin", "/sbin", "/usr/bin", "/bin"].map(Path::new);
-    let missing = ["ip", "nft", "nsenter"].into_iter().find(|tool| !folders.iter().any(|folder| folder.join(tool).exists()));
+    let missing = ["ip", "nft", "nsenter"]
+        .into_iter()
+        .find(|tool| !folders.iter().any(|folder| folder.join(tool).exists()));
     match (is_root, missing) {
         (false, _) => Some("network namespaces need root".into()),
-        (true, Some(tool)) => Some(format!("network namespaces need {tool}, which is not installed")),
+        (true, Some(tool)) => {
+            Some(format!("network namespaces need {tool}, which is not installed"))
+        }
         (true, None) => None,
     }
 }
@@ -53,7 +59,9 @@ impl Namespaces {
     pub fn create(nodes: u64) -> anyhow::Result<Self> {
         for attempt in 0..NETWORKS {
             let number = (std::process::id() + attempt) % NETWORKS + 1;
-            if run(Command::new("ip").args(["link", "add", &bridge(number), "type", "bridge"])).is_ok() {
+            if run(Command::new("ip").args(["link", "add", &bridge(number), "type", "bridge"]))
+                .is_ok()
+            {
                 let made = Self { number, nodes, state: Mutex::default() };
                 made.fill().context("cannot create network namespaces")?;
                 return Ok(made);
@@ -76,7 +84,11 @@ impl Namespaces {
             ip(&format!("-n {name} address add {}/24 dev eth0", self.address(node)))?;
             ip(&format!("-n {name} link set eth0 up"))?;
             ip(&format!("-n {name} link set lo up"))?;
-            self.rules(node, "add table inet jepsen\nadd chain inet jepsen in { type filter hook input priority 0; }\n")?;
+            self.rules(
+                node,
+                "add table inet jepsen\nadd chain inet jepsen in { type filter hook input \
+                 priority 0; }\n",
+            )?;
         }
         Ok(())
     }
@@ -107,7 +119,8 @@ impl Namespaces {
         command
     }
 
-    /// Sets the faults of packets from one node to another. Only cuts and losses are supported, because a delay needs a kernel module.
+    /// Sets the faults of packets from one node to another. Only cuts and losses are supported,
+    /// because a delay needs a kernel module.
     pub fn set(&self, from: u64, to: u64, link: Link) {
         if to == CLIENTS || from == to {
             return;
@@ -118,9 +131,19 @@ impl Namespaces {
 
     /// Removes all faults.
     pub fn heal(&self) {
-        let changed: Vec<u64> = self.state().links.iter().filter(|(_, link)| **link != Link::default()).map(|((_, to), _)| *to).collect();
+        let changed: Vec<u64> = self
+            .state()
+            .links
+            .iter()
+            .filter(|(_, link)| **link != Link::default())
+            .map(|((_, to), _)| *to)
+            .collect();
         self.state().links.clear();
-        changed.into_iter().collect::<std::collections::BTreeSet<u64>>().into_iter().for_each(|node| self.apply(node));
+        changed
+            .into_iter()
+            .collect::<std::collections::BTreeSet<u64>>()
+            .into_iter()
+            .for_each(|node| self.apply(node));
     }
 
     /// The number of packets that faults have dropped so far.
@@ -137,10 +160,15 @@ impl Namespaces {
             for ((from, _), link) in state.links.iter().filter(|((_, to), _)| *to == node) {
                 let from = self.address(*from);
                 if link.is_cut {
-                    text.push_str(&format!("add rule inet jepsen in ip saddr {from} counter drop\n"));
+                    text.push_str(&format!(
+                        "add rule inet jepsen in ip saddr {from} counter drop\n"
+                    ));
                 } else if link.reset_permille > 0 {
                     let share = link.reset_permille;
-                    text.push_str(&format!("add rule inet jepsen in ip saddr {from} numgen random mod 1000 < {share} counter drop\n"));
+                    text.push_str(&format!(
+                        "add rule inet jepsen in ip saddr {from} numgen random mod 1000 < {share} \
+                         counter drop\n"
+                    ));
                 }
             }
         }
@@ -152,7 +180,12 @@ impl Namespaces {
 
     fn rules(&self, node: u64, text: &str) -> anyhow::Result<()> {
         let mut nft = self.command(node, Path::new("nft"));
-        let mut nft = nft.args(["-f", "-"]).stdin(Stdio::piped()).stdout(Stdio::null()).spawn().context("cannot start nft")?;
+        let mut nft = nft
+            .args(["-f", "-"])
+            .stdin(Stdio::piped())
+            .stdout(Stdio::null())
+            .spawn()
+            .context("cannot start nft")?;
         nft.stdin.take().context("nft has no standard input")?.write_all(text.as_bytes())?;
         let status = nft.wait()?;
         ensure!(status.success(), "nft: {status}");
@@ -160,7 +193,10 @@ impl Namespaces {
     }
 
     fn dropped_at(&self, node: u64) -> u64 {
-        let listed = run(self.command(node, Path::new("nft")).args(["list", "chain", "inet", "jepsen", "in"])).unwrap_or_default();
+        let listed = run(self
+            .command(node, Path::new("nft"))
+            .args(["list", "chain", "inet", "jepsen", "in"]))
+        .unwrap_or_default();
         packets(&listed)
     }
 
@@ -171,7 +207,9 @@ impl Namespaces {
 
 impl Drop for Namespaces {
     fn drop(&mut self) {
-        let quietly = |line: &str| Command::new("ip").args(line.split_whitespace()).stderr(Stdio::null()).status();
+        let quietly = |line: &str| {
+            Command::new("ip").args(line.split_whitespace()).stderr(Stdio::null()).status()
+        };
         for node in 1..=self.nodes {
             let _ = quietly(&format!("netns delete {}", self.name(node)));
         }
@@ -186,14 +224,19 @@ fn bridge(number: u32) -> String {
 /// The sum of all packet counters in the rules.
 fn packets(listed: &str) -> u64 {
     let words: Vec<&str> = listed.split_whitespace().collect();
-    words.windows(2).filter(|pair| pair[0] == "packets").filter_map(|pair| pair[1].parse::<u64>().ok()).sum()
+    words
+        .windows(2)
+        .filter(|pair| pair[0] == "packets")
+        .filter_map(|pair| pair[1].parse::<u64>().ok())
+        .sum()
 }
 
 #[cfg(test)]
 mod tests {
     #[test]
     fn counters_are_summed() {
-        let listed = "ip saddr 10.77.1.2 counter packets 3 bytes 180 drop\n ip saddr 10.77.1.3 counter packets 4 bytes 9 drop";
+        let listed = "ip saddr 10.77.1.2 counter packets 3 bytes 180 drop\n ip saddr 10.77.1.3 \
+                      counter packets 4 bytes 9 drop";
         assert_eq!(super::packets(listed), 7);
     }
 }

@@ -83,13 +83,15 @@ pub enum Fault {
     TearLog,
     /// Overwrite a sector of a node's log with older data.
     StaleLog,
-    /// Flip bits in the logs of all nodes, in different entries. No node starts, but together they have all data.
+    /// Flip bits in the logs of all nodes, in different entries. No node starts, but together they
+    /// have all data.
     FlipAllLogs,
     /// Delete a node's data directory. The node must not come back with its old number.
     Wipe,
     /// Replace a node's data directory by an older copy. The node must not come back with it.
     OldData,
-    /// Replace a node's data by a copy that was taken while it ran. The node must not come back with it.
+    /// Replace a node's data by a copy that was taken while it ran. The node must not come back
+    /// with it.
     RolledBack,
     /// Delete the search index of a node.
     LoseIndex,
@@ -99,9 +101,11 @@ pub enum Fault {
     Provider,
     /// The payment provider loses responses and webhooks, is slow and declines payments.
     ProviderFaults,
-    /// The payment provider responds with 500 and replays it, whether it executes the request at once, later or never.
+    /// The payment provider responds with 500 and replays it, whether it executes the request at
+    /// once, later or never.
     ProviderErrors,
-    /// The payment provider forgets idempotency keys after seconds, while refunds are pending and responses are missing.
+    /// The payment provider forgets idempotency keys after seconds, while refunds are pending and
+    /// responses are missing.
     ForgottenKeys,
     /// Refunds fail, at once or after they have succeeded.
     FailedRefunds,
@@ -115,7 +119,8 @@ pub enum Fault {
     LoseArchive,
     /// Flip a bit in each archive file of all nodes but one.
     FlipArchive,
-    /// Crash a node at a named point: before or after a write, a sync, a rename or a step of a payment.
+    /// Crash a node at a named point: before or after a write, a sync, a rename or a step of a
+    /// payment.
     CrashPoint,
     /// Separate a node from all clients and from the payment provider, but not from other nodes.
     ClientCut,
@@ -146,7 +151,8 @@ pub struct Nemesis<'a> {
     pub event: &'a str,
     /// The event's group. Its leader is the victim of faults that affect "the leader".
     pub group: u64,
-    /// Whether the cluster grows meanwhile. The leader of the catalog does that work, so it is "the leader" half of the time.
+    /// Whether the cluster grows meanwhile. The leader of the catalog does that work, so it is "the
+    /// leader" half of the time.
     pub grows: bool,
     /// The duration of a fault.
     pub lasts: Duration,
@@ -170,7 +176,8 @@ pub struct InjectedFault {
     pub is_real: bool,
     /// Details for the report.
     pub note: String,
-    /// The longest time that any group took no write, if that was measured. Otherwise the report uses the writes of the workload.
+    /// The longest time that any group took no write, if that was measured. Otherwise the report
+    /// uses the writes of the workload.
     pub without_writes: Option<Duration>,
 }
 
@@ -192,27 +199,50 @@ impl Fault {
     pub fn why_unavailable(self, cluster: &Cluster, disks: usize, grows: bool) -> Option<String> {
         let no = |why: &str| Some(why.to_owned());
         match self {
-            Self::ClockJump | Self::ClockDrift | Self::WrongClocks if !cluster.can_skew_clocks() => no("libfaketime is not installed"),
+            Self::ClockJump | Self::ClockDrift | Self::WrongClocks
+                if !cluster.can_skew_clocks() =>
+            {
+                no("libfaketime is not installed")
+            }
             Self::DiskFull | Self::DiskHang | Self::PowerCut | Self::PowerCutAll if disks == 0 => {
                 no(Disk::why_unavailable().unwrap_or("nodes have no separate disks"))
             }
-            Self::SyncError | Self::SlowSync if !disk::has_strace() => no("strace is not installed"),
-            Self::KillShard | Self::IsolateShard if cluster.founding_shards() < 2 => no("it needs shards (--shards 2)"),
-            Self::Grow if cluster.founding_shards() > 1 => no("it starts without shards (--shards 1)"),
+            Self::SyncError | Self::SlowSync if !disk::has_strace() => {
+                no("strace is not installed")
+            }
+            Self::KillShard | Self::IsolateShard if cluster.founding_shards() < 2 => {
+                no("it needs shards (--shards 2)")
+            }
+            Self::Grow if cluster.founding_shards() > 1 => {
+                no("it starts without shards (--shards 1)")
+            }
             _ if grows && !self.combines_with_growth() => no("it cannot be combined with grow"),
             Self::Bridge if cluster.size() < 5 => no("it needs five nodes"),
-            Self::ClientCut if !cluster.network.reaches_clients() => no("it needs network namespaces (--net namespaces)"),
+            Self::ClientCut if !cluster.network.reaches_clients() => {
+                no("it needs network namespaces (--net namespaces)")
+            }
             Self::SlowLinks | Self::RefuseFollower if cluster.network.reaches_clients() => {
                 no("it needs the links of the harness (--net links)")
             }
-            Self::CrashPoint if !cluster.can_crash() => no("it needs --binary target/campaign/boxoffice_under_test: see docs/faults.md"),
+            Self::CrashPoint if !cluster.can_crash() => {
+                no("it needs --binary target/campaign/boxoffice_under_test: see docs/faults.md")
+            }
             _ => None,
         }
     }
 
     /// Whether a node is lost permanently.
     pub fn loses_a_node(self) -> bool {
-        matches!(self, Self::Wipe | Self::OldData | Self::RolledBack | Self::FlipLog | Self::FlipSnapshot | Self::TearLog | Self::StaleLog)
+        matches!(
+            self,
+            Self::Wipe
+                | Self::OldData
+                | Self::RolledBack
+                | Self::FlipLog
+                | Self::FlipSnapshot
+                | Self::TearLog
+                | Self::StaleLog
+        )
     }
 
     /// Whether it adds and removes a member in its turn.
@@ -220,17 +250,27 @@ impl Fault {
         matches!(self, Self::GrowAndShrink | Self::ReplaceKilled | Self::ReplaceWiped)
     }
 
-    /// Whether the cluster is restored from a backup afterwards. Positions from before are not valid any more.
+    /// Whether the cluster is restored from a backup afterwards. Positions from before are not
+    /// valid any more.
     pub fn needs_a_restore(self) -> bool {
         self == Self::FlipAllLogs
     }
 
-    /// Whether it is a fault of [`money`]: it needs the workload `sale`, and lasts for the whole run.
+    /// Whether it is a fault of [`money`]: it needs the workload `sale`, and lasts for the whole
+    /// run.
     pub fn is_of_money(self) -> bool {
-        matches!(self, Self::ProviderErrors | Self::ForgottenKeys | Self::FailedRefunds | Self::ProviderRefunds | Self::Disputes)
+        matches!(
+            self,
+            Self::ProviderErrors
+                | Self::ForgottenKeys
+                | Self::FailedRefunds
+                | Self::ProviderRefunds
+                | Self::Disputes
+        )
     }
 
-    /// Whether it is a fault of the [`archive`]: it needs the workload `sale`, and past events are archived during the whole run.
+    /// Whether it is a fault of the [`archive`]: it needs the workload `sale`, and past events are
+    /// archived during the whole run.
     pub fn is_of_archive(self) -> bool {
         self == Self::ArchiveNow || self.damages_archive()
     }
@@ -247,13 +287,23 @@ impl Fault {
 
     /// Whether it works although its victim may be removed at any time.
     fn combines_with_growth(self) -> bool {
-        let takes_turns = matches!(self, Self::Kill | Self::KillLeader | Self::Halves | Self::IsolateLeader | Self::PowerCut);
+        let takes_turns = matches!(
+            self,
+            Self::Kill | Self::KillLeader | Self::Halves | Self::IsolateLeader | Self::PowerCut
+        );
         takes_turns || self.is_of_money() || matches!(self, Self::ArchiveNow | Self::Grow)
     }
 
     /// Whether it only has an effect on a node that writes a lot.
     fn needs_writes(self) -> bool {
-        matches!(self, Self::CrashPoint | Self::SyncError | Self::FlipSnapshot | Self::TearLog | Self::StaleLog)
+        matches!(
+            self,
+            Self::CrashPoint
+                | Self::SyncError
+                | Self::FlipSnapshot
+                | Self::TearLog
+                | Self::StaleLog
+        )
     }
 }
 
@@ -269,23 +319,42 @@ impl Nemesis<'_> {
         let outcome = self.inject_at(fault, victim).await;
         self.recorder.fault(
             &format!("stop {}", fault.name()),
-            json!({"node": victim, "error": outcome.as_ref().err().map(|error| format!("{error:#}"))}),
+            json!({
+                "node": victim,
+                "error": outcome.as_ref().err().map(|error| format!("{error:#}")),
+            }),
         );
         let Effect { is_real, note } = outcome?;
-        Ok(InjectedFault { fault, from, to: self.recorder.now(), is_real, note, without_writes: None })
+        Ok(InjectedFault {
+            fault,
+            from,
+            to: self.recorder.now(),
+            is_real,
+            note,
+            without_writes: None,
+        })
     }
 
-    /// Whether a fault is possible now: a majority of each shard must survive, and a node that joins needs a free number.
+    /// Whether a fault is possible now: a majority of each shard must survive, and a node that
+    /// joins needs a free number.
     pub fn can_inject(&self, fault: Fault) -> bool {
-        let spares = fault.loses_a_node() && (self.lost.len() as u64 + 1) * 2 < self.cluster.copies();
-        let room = fault.changes_members() && self.cluster.spares_left() > 0 && self.lost.is_empty();
+        let spares =
+            fault.loses_a_node() && (self.lost.len() as u64 + 1) * 2 < self.cluster.copies();
+        let room =
+            fault.changes_members() && self.cluster.spares_left() > 0 && self.lost.is_empty();
         let whole = fault != Fault::FlipAllLogs || self.lost.is_empty();
         spares || room || (whole && !(fault.loses_a_node() || fault.changes_members()))
     }
 
     async fn victim(&mut self, fault: Fault) -> u64 {
-        let leads =
-            matches!(fault, Fault::KillLeader | Fault::PauseLeader | Fault::IsolateLeader | Fault::RefuseFollower | Fault::PowerCut);
+        let leads = matches!(
+            fault,
+            Fault::KillLeader
+                | Fault::PauseLeader
+                | Fault::IsolateLeader
+                | Fault::RefuseFollower
+                | Fault::PowerCut
+        );
         let group = if self.grows && self.draw.chance(50) { CATALOG } else { self.group };
         let leader = if leads { self.cluster.leader(group).await } else { None };
         let mut living = self.surviving_members();
@@ -298,13 +367,20 @@ impl Nemesis<'_> {
             Fault::Kill | Fault::KillLeader => self.kill(&[victim]).await,
             Fault::KillAll => self.kill(&self.surviving_members()).await,
             Fault::Pause | Fault::PauseLeader => self.pause(victim).await,
-            Fault::Halves | Fault::Ring | Fault::Bridge | Fault::OneWay | Fault::IsolateLeader | Fault::ClientCut => {
-                self.partition(fault, victim).await
-            }
+            Fault::Halves
+            | Fault::Ring
+            | Fault::Bridge
+            | Fault::OneWay
+            | Fault::IsolateLeader
+            | Fault::ClientCut => self.partition(fault, victim).await,
             Fault::RefuseFollower => self.refuse_follower(victim).await,
             Fault::Flapping => self.flap(victim).await,
-            Fault::SlowLinks => self.degrade_links(Link { delay_ms: 20, jitter_ms: 80, ..Link::default() }).await,
-            Fault::LossyLinks => self.degrade_links(Link { reset_permille: 20, ..Link::default() }).await,
+            Fault::SlowLinks => {
+                self.degrade_links(Link { delay_ms: 20, jitter_ms: 80, ..Link::default() }).await
+            }
+            Fault::LossyLinks => {
+                self.degrade_links(Link { reset_permille: 20, ..Link::default() }).await
+            }
             Fault::ClockJump | Fault::ClockDrift => self.skew(fault, victim).await,
             Fault::WrongClocks => self.start_all_wrong().await,
             Fault::DiskFull => self.fill_disk(victim).await,
@@ -312,7 +388,9 @@ impl Nemesis<'_> {
             Fault::PowerCut => self.cut_power(&[victim]).await,
             Fault::PowerCutAll => self.cut_power(&self.surviving_members()).await,
             Fault::SyncError | Fault::SlowSync => self.trace(fault, victim).await,
-            Fault::FlipLog | Fault::FlipSnapshot | Fault::TearLog | Fault::StaleLog => self.damage(fault, victim).await,
+            Fault::FlipLog | Fault::FlipSnapshot | Fault::TearLog | Fault::StaleLog => {
+                self.damage(fault, victim).await
+            }
             Fault::FlipAllLogs => self.damage_all().await,
             Fault::Wipe | Fault::OldData | Fault::RolledBack => self.lose_data(fault, victim).await,
             Fault::LoseIndex => self.lose_index(victim).await,
@@ -327,7 +405,9 @@ impl Nemesis<'_> {
             | Fault::Disputes
             | Fault::ArchiveNow
             | Fault::Grow => {
-                anyhow::bail!("it lasts for the whole run, and does not take turns with other faults")
+                anyhow::bail!(
+                    "it lasts for the whole run, and does not take turns with other faults"
+                )
             }
             Fault::KillShard | Fault::IsolateShard => self.lose_shard(fault, victim).await,
             Fault::CrashPoint => self.crash(victim).await,
@@ -356,13 +436,20 @@ impl Nemesis<'_> {
 
     /// Starts killed nodes, except those that a growing cluster has removed meanwhile.
     fn start_again(&self, nodes: &[u64]) -> anyhow::Result<()> {
-        self.cluster.nodes().into_iter().filter(|node| nodes.contains(node)).try_for_each(|node| self.cluster.spawn(node))
+        self.cluster
+            .nodes()
+            .into_iter()
+            .filter(|node| nodes.contains(node))
+            .try_for_each(|node| self.cluster.spawn(node))
     }
 
     async fn pause(&self, victim: u64) -> anyhow::Result<Effect> {
         self.cluster.signal(victim, libc::SIGSTOP);
         self.rest().await;
-        let stat = self.cluster.pid(victim).and_then(|pid| std::fs::read_to_string(format!("/proc/{pid}/stat")).ok());
+        let stat = self
+            .cluster
+            .pid(victim)
+            .and_then(|pid| std::fs::read_to_string(format!("/proc/{pid}/stat")).ok());
         self.cluster.signal(victim, libc::SIGCONT);
         let is_real = stat.is_some_and(|stat| stat.contains(") T "));
         Ok(Effect { is_real, note: format!("node {victim}") })
@@ -386,7 +473,10 @@ impl Nemesis<'_> {
                 "node {node} exited after a restart:\n{}",
                 crate::cluster::tail(&self.cluster.log(node))
             );
-            ensure!(since.elapsed() < Duration::from_secs(60), "node {node} is not ready after a restart");
+            ensure!(
+                since.elapsed() < Duration::from_secs(60),
+                "node {node} is not ready after a restart"
+            );
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
         Ok(())
@@ -401,14 +491,32 @@ impl Nemesis<'_> {
 
     async fn inject_provider_faults(&mut self) -> anyhow::Result<Effect> {
         let faults = json!({
-            "seed": self.draw.below(1 << 32), "lost_answer": 0.1, "lost_request": 0.05, "slow": 0.1, "slow_ms": 1500, "decline": 0.1,
-            "processing": 0.05, "capture_fails": 0.05, "duplicate_webhook": 0.2, "late_webhook": 0.2, "lost_webhook": 0.2,
-            "out_of_order_webhook": 0.2, "down": 0.05, "dispute": 0.1, "refund_pending": 0.1,
+            "seed": self.draw.below(1 << 32),
+            "lost_answer": 0.1,
+            "lost_request": 0.05,
+            "slow": 0.1,
+            "slow_ms": 1500,
+            "decline": 0.1,
+            "processing": 0.05,
+            "capture_fails": 0.05,
+            "duplicate_webhook": 0.2,
+            "late_webhook": 0.2,
+            "lost_webhook": 0.2,
+            "out_of_order_webhook": 0.2,
+            "down": 0.05,
+            "dispute": 0.1,
+            "refund_pending": 0.1,
         });
         let provider = Provider::of(self.cluster)?;
-        let is_real = provider.control("faults", &money::merged(self.provider_settings.clone(), &faults)).await.is_ok();
+        let is_real = provider
+            .control("faults", &money::merged(self.provider_settings.clone(), &faults))
+            .await
+            .is_ok();
         self.rest().await;
-        provider.control("faults", &self.provider_settings).await.context("the provider's faults could not be switched off")?;
+        provider
+            .control("faults", &self.provider_settings)
+            .await
+            .context("the provider's faults could not be switched off")?;
         Ok(Effect { is_real, note: faults.to_string() })
     }
 }

@@ -1,4 +1,5 @@
-//! The network between the nodes: TCP proxies, which need no privileges, or network namespaces, which need root and also reach clients.
+//! The network between the nodes: TCP proxies, which need no privileges, or network namespaces,
+//! which need root and also reach clients.
 
 use clap::ValueEnum;
 
@@ -40,7 +41,8 @@ impl Network {
         }
     }
 
-    /// The number of chunks or packets that faults have affected. It proves that faults took effect.
+    /// The number of chunks or packets that faults have affected. It proves that faults took
+    /// effect.
     pub fn affected_count(&self) -> u64 {
         match self {
             Self::Links(links) => links.affected_count(),

@@ -1,5 +1,6 @@
-//! Small writes to every group, which measure the longest time that any group takes none. A workload cannot show that, because it uses
-//! only some groups. The writes are not part of the history.
+//! Small writes to every group, which measure the longest time that any group takes none. A
+//! workload cannot show that, because it uses only some groups. The writes are not part of the
+//! history.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -17,7 +18,8 @@ use crate::shard::{CATALOG, EVENT_GROUPS, USER_GROUPS};
 use crate::workload::buyer::Shared;
 use crate::workload::setup;
 
-/// The time between two writes to a group. A write does not wait for the previous one, which may be stuck at a node that is cut off.
+/// The time between two writes to a group. A write does not wait for the previous one, which may be
+/// stuck at a node that is cut off.
 const INTERVAL: Duration = Duration::from_millis(200);
 /// Events and accounts get a random group. This many attempts find one in each.
 const ATTEMPTS: u64 = 60;
@@ -39,7 +41,8 @@ struct Probe {
     method: Method,
     path: String,
     token: String,
-    /// The body of the write with this number. Each differs from the previous one, so that it needs an entry in the log.
+    /// The body of the write with this number. Each differs from the previous one, so that it needs
+    /// an entry in the log.
     body: fn(u64) -> Value,
     successes: Times,
 }
@@ -51,18 +54,39 @@ impl Probes {
         let http = &shared.http;
         let staff = cluster.token("coordinator", None)?;
         let mut probes = Self { shared: shared.clone(), by_group: BTreeMap::new() };
-        let venue = |turn| json!({"name": format!("Probe {turn}"), "city": "Testville", "country": "DE", "time_zone": "Europe/Berlin"});
+        let venue = |turn| {
+            json!({
+                "name": format!("Probe {turn}"),
+                "city": "Testville",
+                "country": "DE",
+                "time_zone": "Europe/Berlin",
+            })
+        };
         probes.by_group.insert(CATALOG, Probe::new(Method::POST, "/venue".into(), &staff, venue));
         for attempt in 0..ATTEMPTS {
             let found = probes.by_group.len() as u64 - 1;
             let name = format!("probe-{attempt}");
             let probe = if found < EVENT_GROUPS {
-                let path = format!("/event/{}/block", setup::event(cluster, http, &staff, &name, 1, 0).await?);
-                let action = |turn| json!({"seats": [0], "action": if turn % 2 == 0 { "block" } else { "unblock" }, "reason": "probe"});
+                let path = format!(
+                    "/event/{}/block",
+                    setup::event(cluster, http, &staff, &name, 1, 0).await?
+                );
+                let action = |turn| {
+                    json!({
+                        "seats": [0],
+                        "action": if turn % 2 == 0 { "block" } else { "unblock" },
+                        "reason": "probe",
+                    })
+                };
                 Probe::new(Method::POST, path, &staff, action)
             } else if found < EVENT_GROUPS + USER_GROUPS {
                 let token = setup::person(cluster, http, &name).await?.token;
-                Probe::new(Method::PATCH, "/user".into(), &token, |turn| json!({"name": format!("Probe {turn}")}))
+                Probe::new(
+                    Method::PATCH,
+                    "/user".into(),
+                    &token,
+                    |turn| json!({"name": format!("Probe {turn}")}),
+                )
             } else {
                 return Ok(probes);
             };
@@ -73,7 +97,8 @@ impl Probes {
         bail!("found events and accounts only in the groups {:?}", probes.by_group.keys())
     }
 
-    /// Writes to all groups until `work` is complete. Returns its result, and the longest gap of any group.
+    /// Writes to all groups until `work` is complete. Returns its result, and the longest gap of
+    /// any group.
     pub async fn during<T>(&self, work: impl Future<Output = T>) -> (T, Gap) {
         let from = Instant::now();
         let mut in_flight = FuturesUnordered::new();
@@ -92,7 +117,10 @@ impl Probes {
                 Some(_) = in_flight.next() => {}
             }
         };
-        let gap = |(group, probe): (&u64, &Probe)| Gap { lasted: longest_gap(&probe.successes, from, Instant::now()), group: *group };
+        let gap = |(group, probe): (&u64, &Probe)| Gap {
+            lasted: longest_gap(&probe.successes, from, Instant::now()),
+            group: *group,
+        };
         (result, self.by_group.iter().map(gap).max().unwrap_or_default())
     }
 
@@ -106,13 +134,27 @@ impl Probes {
         let body = (probe.body)(turn);
         let token = Some(probe.token.as_str());
         let method = probe.method.clone();
-        let request = Request { method, base: &base, path, token, key: Some(&key), body: Some(&body), ..Request::default() };
+        let request = Request {
+            method,
+            base: &base,
+            path,
+            token,
+            key: Some(&key),
+            body: Some(&body),
+            ..Request::default()
+        };
         match self.shared.http.send(&request).await {
             CallResult::Definite(reply) if reply.status < 300 => {
-                probe.successes.lock().unwrap_or_else(std::sync::PoisonError::into_inner).push((sent, Instant::now()));
+                probe
+                    .successes
+                    .lock()
+                    .unwrap_or_else(std::sync::PoisonError::into_inner)
+                    .push((sent, Instant::now()));
                 Ok(Some(reply.position.context("a write has no position")?.group.into()))
             }
-            CallResult::Definite(reply) => bail!("{} {path}: {} {}", probe.method, reply.status, reply.body),
+            CallResult::Definite(reply) => {
+                bail!("{} {path}: {} {}", probe.method, reply.status, reply.body)
+            }
             CallResult::Again(_) | CallResult::Unknown(_) => Ok(None),
         }
     }

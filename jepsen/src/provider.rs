@@ -1,4 +1,5 @@
-//! A client of the sandbox provider: its ledger, its faults, and what others can do to a payment there.
+//! A client of the sandbox provider: its ledger, its faults, and what others can do to a payment
+//! there.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -13,7 +14,8 @@ use crate::cluster::Cluster;
 
 /// The timeout of a request.
 const RESPONSE_MAX: Duration = Duration::from_secs(30);
-/// The timeout of a refund. Faults can delay its response, which nobody needs: the ledger shows the result.
+/// The timeout of a refund. Faults can delay its response, which nobody needs: the ledger shows the
+/// result.
 const REFUND_MAX: Duration = Duration::from_secs(1);
 
 /// A line of the provider's ledger. Amounts are in cents.
@@ -95,30 +97,44 @@ impl Provider {
     /// All intents, oldest first.
     pub async fn ledger(&self) -> anyhow::Result<Vec<Intent>> {
         let text = self.send(self.http.get(format!("{}/sandbox/ledger", self.base))).await?;
-        text.lines().map(serde_json::from_str).collect::<Result<_, _>>().context("cannot read the provider's ledger")
+        text.lines()
+            .map(serde_json::from_str)
+            .collect::<Result<_, _>>()
+            .context("cannot read the provider's ledger")
     }
 
     /// How often requests have met each fault of idempotency keys, since the provider started.
     pub async fn counts(&self) -> anyhow::Result<BTreeMap<String, u64>> {
-        Ok(serde_json::from_str(&self.send(self.http.get(format!("{}/sandbox/counts", self.base))).await?)?)
+        Ok(serde_json::from_str(
+            &self.send(self.http.get(format!("{}/sandbox/counts", self.base))).await?,
+        )?)
     }
 
     /// A confirmation token for a card with these 16 digits, as Stripe.js creates it.
     pub async fn token(&self, number: &str) -> anyhow::Result<Value> {
         let form = format!("key=pk_test_sandbox&payment_method_data[card][number]={number}");
-        let created = self.send(self.http.post(format!("{}/v1/confirmation_tokens", self.base)).body(form)).await?;
+        let created = self
+            .send(self.http.post(format!("{}/v1/confirmation_tokens", self.base)).body(form))
+            .await?;
         Ok(serde_json::from_str::<Value>(&created)?["id"].take())
     }
 
     /// Posts to `/sandbox/{what}`.
     pub async fn control(&self, what: &str, body: &Value) -> anyhow::Result<()> {
-        self.send(self.http.post(format!("{}/sandbox/{what}", self.base)).json(body)).await.map(drop)
+        self.send(self.http.post(format!("{}/sandbox/{what}", self.base)).json(body))
+            .await
+            .map(drop)
     }
 
-    /// Refunds without the cluster, as staff can in the provider's dashboard. After an error, the refund may have been made.
+    /// Refunds without the cluster, as staff can in the provider's dashboard. After an error, the
+    /// refund may have been made.
     pub async fn refund(&self, intent: &str, amount: u64) -> anyhow::Result<()> {
         let form = format!("payment_intent={intent}&amount={amount}");
-        self.send(self.http.post(format!("{}/v1/refunds", self.base)).timeout(REFUND_MAX).body(form)).await.map(drop)
+        self.send(
+            self.http.post(format!("{}/v1/refunds", self.base)).timeout(REFUND_MAX).body(form),
+        )
+        .await
+        .map(drop)
     }
 
     async fn send(&self, request: RequestBuilder) -> anyhow::Result<String> {

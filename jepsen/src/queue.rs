@@ -1,4 +1,5 @@
-//! The public formulas of a queue (`docs/queue.md`), written a second time: a checker must not trust the code that made the draw.
+//! The public formulas of a queue (`docs/queue.md`), written a second time: a checker must not
+//! trust the code that made the draw.
 
 use sha2::{Digest, Sha256};
 
@@ -13,7 +14,8 @@ pub type Hash = [u8; 32];
 pub struct Published {
     /// The hash of the secret.
     pub commitment: Hash,
-    /// The number of people who joined early, and the root of their tree; `None` = people still join early.
+    /// The number of people who joined early, and the root of their tree; `None` = people still
+    /// join early.
     pub closing: Option<(u64, Hash)>,
     /// The draw; `None` = it has not taken place, or nobody joined early.
     pub draw: Option<Draw>,
@@ -106,23 +108,49 @@ mod tests {
     fn positions_are_those_of_the_documentation() {
         let people: Vec<u128> = (0..5).collect();
         let drawn = |beacon: &str| {
-            let draw = Draw { secret: [7; 32], beacon: beacon.into(), distinct: 5, seed: Hash::default() };
-            Published { commitment: sha256(&[&[7; 32]]), closing: Some((5, root(&people))), draw: Some(draw) }
+            let draw =
+                Draw { secret: [7; 32], beacon: beacon.into(), distinct: 5, seed: Hash::default() };
+            Published {
+                commitment: sha256(&[&[7; 32]]),
+                closing: Some((5, root(&people))),
+                draw: Some(draw),
+            }
         };
         let published = drawn("");
-        assert_eq!(hex(&published.commitment), "4bb06f8e4e3a7715d201d573d0aa423762e55dabd61a2c02278fa56cc6d294e0");
-        assert_eq!(hash("5baea394e9ec0ec21a0409b768e25f60f767547f0566db4526ad405cfe8a304f"), Some(root(&people)));
-        let positions = |published: &Published| [0, 1, 4].map(|number| published.position(number, number as u64));
-        assert_eq!(positions(&published), [0x4724_97b5_96e4_fc3d, 0x203b_bf5c_d8f9_4449, 0x51dd_e9b7_c3f4_8216].map(Some));
-        assert_eq!(positions(&drawn("0123abcd")), [0x17d7_2dec_16ef_0d6d, 0x3a63_2af7_8e44_51f1, 0x0382_6445_c3af_087f].map(Some));
-        assert_eq!((published.position(1, 5), published.position(9, 9)), (Some(FIRST_LATE), Some(FIRST_LATE + 4)));
+        assert_eq!(
+            hex(&published.commitment),
+            "4bb06f8e4e3a7715d201d573d0aa423762e55dabd61a2c02278fa56cc6d294e0"
+        );
+        assert_eq!(
+            hash("5baea394e9ec0ec21a0409b768e25f60f767547f0566db4526ad405cfe8a304f"),
+            Some(root(&people))
+        );
+
+        let positions = |published: &Published| {
+            [0, 1, 4].map(|number| published.position(number, number as u64))
+        };
+        assert_eq!(
+            positions(&published),
+            [0x4724_97b5_96e4_fc3d, 0x203b_bf5c_d8f9_4449, 0x51dd_e9b7_c3f4_8216].map(Some)
+        );
+        assert_eq!(
+            positions(&drawn("0123abcd")),
+            [0x17d7_2dec_16ef_0d6d, 0x3a63_2af7_8e44_51f1, 0x0382_6445_c3af_087f].map(Some)
+        );
+        assert_eq!(
+            (published.position(1, 5), published.position(9, 9)),
+            (Some(FIRST_LATE), Some(FIRST_LATE + 4))
+        );
         assert_eq!(Published { draw: None, ..published }.position(1, 1), None);
     }
 
     /// Computed with Python's hmac module.
     #[test]
     fn a_signature_is_that_of_the_standard() {
-        assert_eq!(hex(&hmac(&[7; 32], b"fan 17")), "d48b4141cf8374f6cdb5d7b272dc0499184eb0c14edf5fd06ce29aa920b40077");
+        assert_eq!(
+            hex(&hmac(&[7; 32], b"fan 17")),
+            "d48b4141cf8374f6cdb5d7b272dc0499184eb0c14edf5fd06ce29aa920b40077"
+        );
         assert_eq!((hash("d4"), hash(&"g".repeat(64))), (None, None));
     }
 }

@@ -43,7 +43,17 @@ impl Recorder {
         let Details { position, node, error } = details;
         // Read under the lock, so that times are in the order of the records.
         let time = self.now();
-        records.push(Record { index, time, process, kind, f: f.into(), value, position, node, error });
+        records.push(Record {
+            index,
+            time,
+            process,
+            kind,
+            f: f.into(),
+            value,
+            position,
+            node,
+            error,
+        });
         index
     }
 
@@ -55,7 +65,8 @@ impl Recorder {
     /// The number of operations that have completed with `ok`.
     pub fn done(&self) -> u64 {
         let records = self.records.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
-        records.iter().filter(|record| record.kind == Kind::Ok && record.process != NEMESIS).count() as u64
+        records.iter().filter(|record| record.kind == Kind::Ok && record.process != NEMESIS).count()
+            as u64
     }
 
     /// All records so far.

@@ -99,7 +99,8 @@ pub struct Outcome {
     pub operations: u64,
     /// The number of operations that happened.
     pub ok: u64,
-    /// Statistics of reads and searches. Clients send them to another node when one does not respond.
+    /// Statistics of reads and searches. Clients send them to another node when one does not
+    /// respond.
     #[serde(default)]
     pub reads: Value,
     /// The result of the checkers.
@@ -113,7 +114,8 @@ pub struct Outcome {
 pub async fn run(plan: &Plan) -> anyhow::Result<Outcome> {
     std::fs::create_dir_all(&plan.store)?;
     let disks = disks(plan)?;
-    let cluster = Arc::new(Cluster::start(options(plan, &disks)).await.context("cannot start the cluster")?);
+    let cluster =
+        Arc::new(Cluster::start(options(plan, &disks)).await.context("cannot start the cluster")?);
     let recorder = Arc::new(Recorder::default());
     let shared = Arc::new(Shared {
         cluster: cluster.clone(),
@@ -124,8 +126,13 @@ pub async fn run(plan: &Plan) -> anyhow::Result<Outcome> {
     });
     let work = plan.workload.open(plan, &shared).await.context("cannot prepare the workload")?;
     let missing = |fault: &Fault| fault.why_unavailable(&cluster, disks.len(), plan.grows());
-    let skipped = plan.faults.iter().filter_map(|fault| Some(format!("{}: {}", fault.name(), missing(fault)?))).collect();
-    let faults: Vec<Fault> = plan.faults.iter().copied().filter(|fault| missing(fault).is_none()).collect();
+    let skipped = plan
+        .faults
+        .iter()
+        .filter_map(|fault| Some(format!("{}: {}", fault.name(), missing(fault)?)))
+        .collect();
+    let faults: Vec<Fault> =
+        plan.faults.iter().copied().filter(|fault| missing(fault).is_none()).collect();
     let nemesis = Nemesis {
         cluster: &cluster,
         recorder: &recorder,
@@ -133,29 +140,44 @@ pub async fn run(plan: &Plan) -> anyhow::Result<Outcome> {
         draw: Draw::of(plan.seed, "nemesis", 0),
         event: work.event(),
         grows: plan.grows(),
-        group: position_of(&cluster, work.event()).await.map_or(1, |position| u64::from(position.group)),
+        group: position_of(&cluster, work.event())
+            .await
+            .map_or(1, |position| u64::from(position.group)),
         lasts: plan.fault_lasts,
         lost: Vec::new(),
         disks,
         provider_settings: json!({}),
     };
-    let probes = if plan.grows() { Some(Probes::open(&shared).await.context("cannot prepare the probes")?) } else { None };
+    let probes = if plan.grows() {
+        Some(Probes::open(&shared).await.context("cannot prepare the probes")?)
+    } else {
+        None
+    };
     let stop = Arc::new(AtomicBool::new(false));
     let begun = recorder.now();
     let clients = clients(plan, &work, &shared, &stop);
-    let injected = inject_faults(plan, nemesis, &faults, Archiver::new(&shared, plan, work.past_events()), probes).await;
+    let injected = inject_faults(
+        plan,
+        nemesis,
+        &faults,
+        Archiver::new(&shared, plan, work.past_events()),
+        probes,
+    )
+    .await;
     stop.store(true, Relaxed);
     let (struck, lost, disks) = injected?;
     for client in clients {
         client.await.context("a client panicked")?;
     }
+
     let mut verdict = recover_and_read(&shared, work.as_ref(), &lost).await?;
     if plan.grows() && plan.workload != Workload::Membership {
         record_registry(&shared).await;
     }
     let records = recorder.records();
     verdict.add(plan.workload.check_history(&records));
-    let members: Vec<u64> = cluster.nodes().into_iter().filter(|node| !lost.contains(node)).collect();
+    let members: Vec<u64> =
+        cluster.nodes().into_iter().filter(|node| !lost.contains(node)).collect();
     verdict.add(check::replicas::check(&cluster, &members).await);
     verdict.add(check::ledger::check(&cluster, &members).await);
     let outcome = outcome(plan, (begun, &records), verdict, &struck, skipped);
@@ -167,16 +189,21 @@ pub async fn run(plan: &Plan) -> anyhow::Result<Outcome> {
 
 /// Creates a disk for each node, if a fault needs them and they are available.
 fn disks(plan: &Plan) -> anyhow::Result<Vec<Disk>> {
-    let needs = |fault: &Fault| matches!(fault, Fault::DiskFull | Fault::DiskHang | Fault::PowerCut | Fault::PowerCutAll);
+    let needs = |fault: &Fault| {
+        matches!(fault, Fault::DiskFull | Fault::DiskHang | Fault::PowerCut | Fault::PowerCutAll)
+    };
     if !plan.faults.iter().any(needs) || Disk::why_unavailable().is_some() {
         return Ok(Vec::new());
     }
-    (1..=plan.nodes * plan.shards + plan.spares()).map(|node| Disk::create(&plan.store, &format!("d{node}"), DISK_MIB)).collect()
+    (1..=plan.nodes * plan.shards + plan.spares())
+        .map(|node| Disk::create(&plan.store, &format!("d{node}"), DISK_MIB))
+        .collect()
 }
 
 fn options(plan: &Plan, disks: &[Disk]) -> Options {
     let wants = |wanted: fn(&Fault) -> bool| plan.faults.iter().any(wanted);
-    let lies = wants(|fault| matches!(fault, Fault::ClockJump | Fault::ClockDrift | Fault::WrongClocks));
+    let lies =
+        wants(|fault| matches!(fault, Fault::ClockJump | Fault::ClockDrift | Fault::WrongClocks));
     Options {
         binary: plan.binary.clone(),
         folder: plan.store.clone(),
@@ -189,7 +216,8 @@ fn options(plan: &Plan, disks: &[Disk]) -> Options {
         faketime: if lies { faketime() } else { None },
         crashes: wants(|fault| *fault == Fault::CrashPoint) && is_test_build(&plan.binary),
         net: plan.net,
-        // With the default, a minute of this load does not create a snapshot. Nodes that get one while people join must fetch join lists.
+        // With the default, a minute of this load does not create a snapshot. Nodes that get one
+        // while people join must fetch join lists.
         snapshot_entries: if wants(|fault| *fault == Fault::FlipSnapshot) {
             // The first fault needs a snapshot after a few seconds.
             20
@@ -202,20 +230,35 @@ fn options(plan: &Plan, disks: &[Disk]) -> Options {
     }
 }
 
-fn clients(plan: &Plan, work: &Arc<dyn Work>, shared: &Arc<Shared>, stop: &Arc<AtomicBool>) -> Vec<JoinHandle<()>> {
+fn clients(
+    plan: &Plan,
+    work: &Arc<dyn Work>,
+    shared: &Arc<Shared>,
+    stop: &Arc<AtomicBool>,
+) -> Vec<JoinHandle<()>> {
     let pause = Duration::from_secs_f64(plan.clients as f64 / plan.rate.max(0.1) * 1.5);
     let client = |number| {
-        let habits = Behaviour { seed: plan.seed, copies: plan.workload.copies(), pause, stop: stop.clone() };
+        let habits = Behaviour {
+            seed: plan.seed,
+            copies: plan.workload.copies(),
+            pause,
+            stop: stop.clone(),
+        };
         tokio::spawn(work.clone().client(shared.clone(), number, habits))
     };
     (0..plan.clients).map(client).collect()
 }
 
 /// Removes all faults, resolves unknown outcomes, and reads the final state.
-async fn recover_and_read(shared: &Arc<Shared>, work: &dyn Work, lost: &[u64]) -> anyhow::Result<Verdict> {
+async fn recover_and_read(
+    shared: &Arc<Shared>,
+    work: &dyn Work,
+    lost: &[u64],
+) -> anyhow::Result<Verdict> {
     let cluster = &shared.cluster;
     cluster.network.heal();
-    let members: Vec<u64> = cluster.nodes().into_iter().filter(|node| !lost.contains(node)).collect();
+    let members: Vec<u64> =
+        cluster.nodes().into_iter().filter(|node| !lost.contains(node)).collect();
     for node in members.iter().filter(|node| !cluster.is_running(**node)) {
         cluster.spawn(*node)?;
     }
@@ -223,7 +266,9 @@ async fn recover_and_read(shared: &Arc<Shared>, work: &dyn Work, lost: &[u64]) -
     let left = shared.resolve(work.value()).await;
     let mut verdict = work.end(shared).await?;
     if left > 0 {
-        verdict.unknown.push(format!("{left} outcomes were still unknown after all faults had ended"));
+        verdict
+            .unknown
+            .push(format!("{left} outcomes were still unknown after all faults had ended"));
     }
     Ok(verdict)
 }
@@ -238,9 +283,16 @@ async fn inject_faults(
 ) -> anyhow::Result<(Vec<InjectedFault>, Vec<u64>, Vec<Disk>)> {
     let end = tokio::time::Instant::now() + plan.time;
     tokio::time::sleep(WARM_UP.min(plan.time)).await;
-    let (of_money, mut others): (Vec<Fault>, Vec<Fault>) = faults.iter().partition(|fault| fault.is_of_money());
+    let (of_money, mut others): (Vec<Fault>, Vec<Fault>) =
+        faults.iter().partition(|fault| fault.is_of_money());
     others.retain(|fault| !matches!(fault, Fault::ArchiveNow | Fault::Grow));
-    let mut money = MoneyFaults::start(nemesis.cluster, nemesis.recorder, of_money, Draw::of(plan.seed, "money", 0)).await?;
+    let mut money = MoneyFaults::start(
+        nemesis.cluster,
+        nemesis.recorder,
+        of_money,
+        Draw::of(plan.seed, "money", 0),
+    )
+    .await?;
     nemesis.provider_settings = money.settings.clone();
     let is_growing = AtomicBool::new(probes.is_some());
     let growth = async {
@@ -250,7 +302,10 @@ async fn inject_faults(
         Ok(vec![grown])
     };
     let (grown, in_turn) = tokio::select! {
-        struck = futures::future::try_join(growth, inject_in_turn(plan, &mut nemesis, &others, end, &is_growing)) => struck?,
+        struck = futures::future::try_join(
+            growth,
+            inject_in_turn(plan, &mut nemesis, &others, end, &is_growing),
+        ) => struck?,
         never = money.act() => match never {},
         never = archiver.act() => match never {},
     };
@@ -268,49 +323,89 @@ async fn inject_in_turn(
 ) -> anyhow::Result<Vec<InjectedFault>> {
     let mut struck = Vec::new();
     let mut turn: Vec<Fault> = Vec::new();
-    let has_time = || is_growing.load(Relaxed) || tokio::time::Instant::now() + plan.fault_lasts < end;
+    let has_time =
+        || is_growing.load(Relaxed) || tokio::time::Instant::now() + plan.fault_lasts < end;
     while faults.iter().any(|fault| nemesis.can_inject(*fault)) && has_time() {
         if turn.is_empty() {
             turn = faults.to_vec();
             nemesis.draw.shuffle(&mut turn);
         }
         let Some(fault) = turn.pop().filter(|fault| nemesis.can_inject(*fault)) else { continue };
-        struck.push(nemesis.inject(fault).await.with_context(|| format!("cannot inject the fault {}", fault.name()))?);
+        struck.push(
+            nemesis
+                .inject(fault)
+                .await
+                .with_context(|| format!("cannot inject the fault {}", fault.name()))?,
+        );
         tokio::time::sleep(plan.fault_pause).await;
     }
     tokio::time::sleep_until(end).await;
     Ok(struck)
 }
 
-fn outcome(plan: &Plan, (begun, records): (u64, &[Record]), verdict: Verdict, struck: &[InjectedFault], skipped: Vec<String>) -> Outcome {
-    let ended = || records.iter().filter(|record| record.process != NEMESIS && record.kind != Kind::Invoke);
+fn outcome(
+    plan: &Plan,
+    (begun, records): (u64, &[Record]),
+    verdict: Verdict,
+    struck: &[InjectedFault],
+    skipped: Vec<String>,
+) -> Outcome {
+    let ended =
+        || records.iter().filter(|record| record.process != NEMESIS && record.kind != Kind::Invoke);
     let operations = ended().count() as u64;
     let ok = ended().filter(|record| record.kind == Kind::Ok).count() as u64;
+
     // Operations of the setup do not count.
-    let first = struck.first().map_or(u64::MAX, |struck| struck.from).min(begun + plan.time.as_nanos() as u64);
-    let of_load = |record: &&Record| (begun..first).contains(&record.time) && record.kind != Kind::Info;
+    let first = struck
+        .first()
+        .map_or(u64::MAX, |struck| struck.from)
+        .min(begun + plan.time.as_nanos() as u64);
+    let of_load =
+        |record: &&Record| (begun..first).contains(&record.time) && record.kind != Kind::Info;
     let calm = ended().filter(of_load).count() as f64 / ((first - begun) as f64 / 1e9).max(0.001);
     let mut void = Vec::new();
     if calm < plan.rate * 0.3 {
-        void.push(format!("{calm:.0} operations per second before the first fault, expected {:.0}", plan.rate));
+        void.push(format!(
+            "{calm:.0} operations per second before the first fault, expected {:.0}",
+            plan.rate
+        ));
     }
     void.extend(
-        struck
-            .iter()
-            .filter(|struck| !struck.is_real)
-            .map(|struck| format!("{} had no visible effect: {}", struck.fault.name(), struck.note)),
+        struck.iter().filter(|struck| !struck.is_real).map(|struck| {
+            format!("{} had no visible effect: {}", struck.fault.name(), struck.note)
+        }),
     );
     if struck.is_empty() && !plan.faults.is_empty() {
         void.push("no fault was injected".into());
     }
-    let valid = if verdict.anomalies.is_empty() && !void.is_empty() { "void" } else { verdict.word() };
+
+    let valid =
+        if verdict.anomalies.is_empty() && !void.is_empty() { "void" } else { verdict.word() };
     let faults = struck.iter().map(|struck| {
-        let back = struck.without_writes.map(|gap| gap.as_secs_f64()).or_else(|| crate::store::recovery_seconds(records, struck));
-        json!({"fault": struck.fault.name(), "from_s": struck.from as f64 / 1e9, "to_s": struck.to as f64 / 1e9, "note": struck.note,
-               "without_service_s": back, "reads": check::read_availability::within(records, struck.from, struck.to).json()})
+        let back = struck
+            .without_writes
+            .map(|gap| gap.as_secs_f64())
+            .or_else(|| crate::store::recovery_seconds(records, struck));
+        json!({
+            "fault": struck.fault.name(),
+            "from_s": struck.from as f64 / 1e9,
+            "to_s": struck.to as f64 / 1e9,
+            "note": struck.note,
+            "without_service_s": back,
+            "reads": check::read_availability::within(records, struck.from, struck.to).json(),
+        })
     });
     let reads = check::read_availability::within(records, 0, u64::MAX).json();
-    Outcome { valid: valid.into(), void, skipped, faults: faults.collect(), operations, ok, reads, verdict }
+    Outcome {
+        valid: valid.into(),
+        void,
+        skipped,
+        faults: faults.collect(),
+        operations,
+        ok,
+        reads,
+        verdict,
+    }
 }
 
 /// The path of libfaketime in common distributions.

@@ -67,8 +67,12 @@ impl Model for SeatModel {
             Act::Hold(hold) => (seat == Seat::Free).then_some(Seat::Held(hold)),
             Act::HoldRefused => (seat != Seat::Free).then_some(seat),
             Act::Confirm(hold) => (seat == Seat::Held(hold)).then_some(Seat::Sold(hold)),
-            Act::ConfirmRefused(hold) | Act::ReleaseRefused(hold) => (seat != Seat::Held(hold)).then_some(seat),
-            Act::Release(hold) | Act::Expire(hold) => (seat == Seat::Held(hold)).then_some(Seat::Free),
+            Act::ConfirmRefused(hold) | Act::ReleaseRefused(hold) => {
+                (seat != Seat::Held(hold)).then_some(seat)
+            }
+            Act::Release(hold) | Act::Expire(hold) => {
+                (seat == Seat::Held(hold)).then_some(Seat::Free)
+            }
             Act::Void(hold) => (seat == Seat::Sold(hold)).then_some(Seat::Free),
             Act::Read(shown) => (seat.map_state() == shown).then_some(seat),
         }

@@ -1,5 +1,5 @@
-//! The groups of a test cluster, and the nodes that must hold them. The checkers compare what nodes report with this, so that a group
-//! cannot be missing unnoticed.
+//! The groups of a test cluster, and the nodes that must hold them. The checkers compare what nodes
+//! report with this, so that a group cannot be missing unnoticed.
 
 use std::fmt;
 

@@ -1,4 +1,5 @@
-//! The results of a run in its folder: the history (lines of JSON and EDN), the verdict, plots, a timeline and the nodes' logs.
+//! The results of a run in its folder: the history (lines of JSON and EDN), the verdict, plots, a
+//! timeline and the nodes' logs.
 
 use std::path::{Path, PathBuf};
 
@@ -32,8 +33,16 @@ pub fn write(plan: &Plan, records: &[Record], outcome: &Outcome) -> anyhow::Resu
 fn test(plan: &Plan) -> Value {
     let faults: Vec<String> = plan.faults.iter().map(|fault| fault.name()).collect();
     json!({
-        "workload": plan.workload.name(), "faults": faults, "time_s": plan.time.as_secs(), "seed": plan.seed, "nodes": plan.nodes,
-        "shards": plan.shards, "clients": plan.clients, "rate": plan.rate, "environment": plan.environment, "again": repeat_command(plan),
+        "workload": plan.workload.name(),
+        "faults": faults,
+        "time_s": plan.time.as_secs(),
+        "seed": plan.seed,
+        "nodes": plan.nodes,
+        "shards": plan.shards,
+        "clients": plan.clients,
+        "rate": plan.rate,
+        "environment": plan.environment,
+        "again": repeat_command(plan),
     })
 }
 
@@ -41,8 +50,10 @@ fn test(plan: &Plan) -> Value {
 pub fn repeat_command(plan: &Plan) -> String {
     let faults: Vec<String> = plan.faults.iter().map(|fault| fault.name()).collect();
     let net = if plan.net == Net::Namespaces { " --net namespaces" } else { "" };
-    let faults = if faults.is_empty() { String::new() } else { format!(" --faults {}", faults.join(",")) };
-    let shards = if plan.shards == 1 { String::new() } else { format!(" --shards {}", plan.shards) };
+    let faults =
+        if faults.is_empty() { String::new() } else { format!(" --faults {}", faults.join(",")) };
+    let shards =
+        if plan.shards == 1 { String::new() } else { format!(" --shards {}", plan.shards) };
     format!(
         "jepsen run --workload {}{faults}{net}{shards} --time {} --seed {} --nodes {}",
         plan.workload.name(),
@@ -57,7 +68,10 @@ fn explanations(records: &[Record], verdict: &Verdict) -> String {
     let mut text = format!("valid: {}\n", verdict.word());
     verdict.counts.iter().for_each(|(name, count)| text.push_str(&format!("{count} {name}\n")));
     verdict.unknown.iter().for_each(|what| text.push_str(&format!("unknown: {what}\n")));
-    verdict.anomalies.iter().for_each(|anomaly| text.push_str(&format!("\n{}", check::explain(&ops, anomaly))));
+    verdict
+        .anomalies
+        .iter()
+        .for_each(|anomaly| text.push_str(&format!("\n{}", check::explain(&ops, anomaly))));
     text
 }
 
@@ -66,7 +80,8 @@ pub fn recheck(store: &Path) -> anyhow::Result<(Verdict, String)> {
     let records = history::read(&store.join("history.jsonl"))?;
     let text = std::fs::read_to_string(store.join("test.json")).context("cannot read test.json")?;
     let test: Value = serde_json::from_str(&text).context("cannot read test.json")?;
-    let named = Workload::value_variants().iter().find(|workload| test["workload"] == workload.name());
+    let named =
+        Workload::value_variants().iter().find(|workload| test["workload"] == workload.name());
     let verdict = named.context("test.json has an unknown workload")?.check_history(&records);
     let text = explanations(&records, &verdict);
     Ok((verdict, text))
@@ -84,19 +99,28 @@ pub fn folder(root: &Path, name: &str) -> anyhow::Result<PathBuf> {
         match std::fs::create_dir(&folder) {
             Ok(()) => return Ok(folder.canonicalize()?),
             Err(error) if error.kind() == std::io::ErrorKind::AlreadyExists => {}
-            Err(error) => return Err(error).with_context(|| format!("cannot create {}", folder.display())),
+            Err(error) => {
+                return Err(error).with_context(|| format!("cannot create {}", folder.display()));
+            }
         }
     }
     anyhow::bail!("cannot create a folder in {}", root.display())
 }
 
-/// The longest time without a successful write, in seconds, from the start of a fault to the first success after its end.
+/// The longest time without a successful write, in seconds, from the start of a fault to the first
+/// success after its end.
 pub fn recovery_seconds(records: &[Record], struck: &InjectedFault) -> Option<f64> {
     let is_write = |record: &&Record| record.kind == Kind::Ok && record.is_of_a_write();
-    let end = records.iter().filter(is_write).map(|record| record.time).find(|time| *time > struck.to)?;
+    let end =
+        records.iter().filter(is_write).map(|record| record.time).find(|time| *time > struck.to)?;
     let mut last = struck.from;
     let mut longest = 0;
-    for time in records.iter().filter(is_write).map(|record| record.time).filter(|time| (struck.from..=end).contains(time)) {
+    for time in records
+        .iter()
+        .filter(is_write)
+        .map(|record| record.time)
+        .filter(|time| (struck.from..=end).contains(time))
+    {
         longest = longest.max(time - last);
         last = time;
     }

@@ -1,5 +1,5 @@
-//! A suite of runs: one for each combination of workload and fault, and a long one with mixed faults. Completed runs are skipped, so an
-//! interrupted suite can be continued.
+//! A suite of runs: one for each combination of workload and fault, and a long one with mixed
+//! faults. Completed runs are skipped, so an interrupted suite can be continued.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -58,8 +58,18 @@ struct Cell {
 
 impl Suite {
     fn cells(&self) -> Vec<Cell> {
-        let all = || Fault::value_variants().iter().copied().filter(|fault| *fault != Fault::Bridge || self.nodes >= 5);
-        let is_special = |fault: &Fault| fault.changes_members() || fault.is_of_money() || fault.is_of_archive() || fault.is_of_shards();
+        let all = || {
+            Fault::value_variants()
+                .iter()
+                .copied()
+                .filter(|fault| *fault != Fault::Bridge || self.nodes >= 5)
+        };
+        let is_special = |fault: &Fault| {
+            fault.changes_members()
+                || fault.is_of_money()
+                || fault.is_of_archive()
+                || fault.is_of_shards()
+        };
         let still = || all().filter(|fault| !is_special(fault));
         let has_namespaces = namespaces::why_unavailable().is_none();
         let single = |workload: Workload| {
@@ -68,11 +78,16 @@ impl Suite {
                 workload,
                 faults: vec![fault],
                 time: self.cell,
-                net: if fault == Fault::ClientCut && has_namespaces { Net::Namespaces } else { Net::Links },
+                net: if fault == Fault::ClientCut && has_namespaces {
+                    Net::Namespaces
+                } else {
+                    Net::Links
+                },
                 shards: 1,
             })
         };
-        let lasting: Vec<Fault> = still().filter(|fault| !fault.loses_a_node() && !fault.needs_a_restore()).collect();
+        let lasting: Vec<Fault> =
+            still().filter(|fault| !fault.loses_a_node() && !fault.needs_a_restore()).collect();
         let net = Net::Links;
         let shards = 1;
         let mixed = |name: &str, workload: Workload, time: Duration| Cell {
@@ -83,25 +98,61 @@ impl Suite {
             net,
             shards,
         };
-        let mut cells: Vec<Cell> = [Workload::Seat, Workload::Sale, Workload::Queue].into_iter().flat_map(single).collect();
-        for workload in [Workload::Idempotency, Workload::Ticket, Workload::Search, Workload::Live] {
+        let mut cells: Vec<Cell> = [Workload::Seat, Workload::Sale, Workload::Queue]
+            .into_iter()
+            .flat_map(single)
+            .collect();
+        for workload in [Workload::Idempotency, Workload::Ticket, Workload::Search, Workload::Live]
+        {
             cells.push(mixed(&format!("{}-mixed", workload.name()), workload, self.cell * 2));
         }
-        let faults = all().filter(|fault| fault.is_of_money() || matches!(fault, Fault::KillLeader | Fault::Halves)).collect();
-        cells.push(Cell { name: "sale-money".into(), workload: Workload::Sale, faults, time: self.cell * 2, net, shards });
-        for other in [None, Some(Fault::KillLeader), Some(Fault::Halves), Some(Fault::PowerCut), Some(Fault::ReplaceKilled)] {
-            let name = other.map_or("sale-archive".to_owned(), |other| format!("sale-archive-{}", other.name()));
+
+        let faults = all()
+            .filter(|fault| {
+                fault.is_of_money() || matches!(fault, Fault::KillLeader | Fault::Halves)
+            })
+            .collect();
+        cells.push(Cell {
+            name: "sale-money".into(),
+            workload: Workload::Sale,
+            faults,
+            time: self.cell * 2,
+            net,
+            shards,
+        });
+        for other in [
+            None,
+            Some(Fault::KillLeader),
+            Some(Fault::Halves),
+            Some(Fault::PowerCut),
+            Some(Fault::ReplaceKilled),
+        ] {
+            let name = other.map_or("sale-archive".to_owned(), |other| {
+                format!("sale-archive-{}", other.name())
+            });
             let faults = all().filter(|fault| fault.is_of_archive()).chain(other).collect();
-            cells.push(Cell { name, workload: Workload::Sale, faults, time: self.cell, net, shards });
+            cells.push(Cell {
+                name,
+                workload: Workload::Sale,
+                faults,
+                time: self.cell,
+                net,
+                shards,
+            });
         }
+
         // Few faults are combined with these, so that the members change often.
         let moving = [Fault::Kill, Fault::KillLeader, Fault::Pause, Fault::PauseLeader];
-        let faults = all().filter(|fault| fault.changes_members() || moving.contains(fault)).collect();
+        let faults =
+            all().filter(|fault| fault.changes_members() || moving.contains(fault)).collect();
         let workload = Workload::Membership;
         let time = self.cell * 3;
         cells.push(Cell { name: "membership-mixed".into(), workload, faults, time, net, shards });
         if has_namespaces {
-            cells.push(Cell { net: Net::Namespaces, ..mixed("seat-namespaces", Workload::Seat, self.cell * 2) });
+            cells.push(Cell {
+                net: Net::Namespaces,
+                ..mixed("seat-namespaces", Workload::Seat, self.cell * 2)
+            });
         }
         cells.extend(self.sharded_cells());
         cells.push(mixed("seat-everything", Workload::Seat, self.long));
@@ -110,14 +161,27 @@ impl Suite {
 
     /// Every workload on two shards, the faults that work on files there, and growth.
     fn sharded_cells(&self) -> Vec<Cell> {
-        let cell = |name: &str, workload: Workload, faults: &[Fault], shards: u64, time: Duration| {
-            let name = format!("{}-{name}", workload.name());
-            Cell { name, workload, faults: faults.to_vec(), time, net: Net::Links, shards }
-        };
-        let outages = [Fault::KillShard, Fault::IsolateShard, Fault::KillLeader, Fault::Halves, Fault::PowerCut, Fault::LossyLinks];
-        let replacements = [Fault::GrowAndShrink, Fault::ReplaceKilled, Fault::ReplaceWiped, Fault::KillShard];
+        let cell =
+            |name: &str, workload: Workload, faults: &[Fault], shards: u64, time: Duration| {
+                let name = format!("{}-{name}", workload.name());
+                Cell { name, workload, faults: faults.to_vec(), time, net: Net::Links, shards }
+            };
+        let outages = [
+            Fault::KillShard,
+            Fault::IsolateShard,
+            Fault::KillLeader,
+            Fault::Halves,
+            Fault::PowerCut,
+            Fault::LossyLinks,
+        ];
+        let replacements =
+            [Fault::GrowAndShrink, Fault::ReplaceKilled, Fault::ReplaceWiped, Fault::KillShard];
         let with_faults = |workload: &Workload| {
-            let faults = if *workload == Workload::Membership { replacements.as_slice() } else { outages.as_slice() };
+            let faults = if *workload == Workload::Membership {
+                replacements.as_slice()
+            } else {
+                outages.as_slice()
+            };
             cell("shards", *workload, faults, 2, self.cell)
         };
         let mut cells: Vec<Cell> = Workload::value_variants().iter().map(with_faults).collect();
@@ -128,15 +192,24 @@ impl Suite {
             cell("shards-old-data", Workload::Seat, &[Fault::OldData], 2, self.cell),
             cell("shards-flip-all-logs", Workload::Seat, &[Fault::FlipAllLogs], 2, self.cell),
             cell("shards-grow", Workload::Seat, &growth, 1, self.cell * 4),
-            cell("shards-grow", Workload::Sale, &[Fault::Grow, Fault::ArchiveNow], 1, self.cell * 2),
+            cell(
+                "shards-grow",
+                Workload::Sale,
+                &[Fault::Grow, Fault::ArchiveNow],
+                1,
+                self.cell * 2,
+            ),
         ]);
         cells
     }
 
-    /// Executes the runs that are not complete. A run that fails is reported, and tried again the next time.
+    /// Executes the runs that are not complete. A run that fails is reported, and tried again the
+    /// next time.
     pub async fn run(&self) -> anyhow::Result<()> {
         std::fs::create_dir_all(&self.folder)?;
-        let is_meant = |cell: &Cell| self.only.is_empty() || self.only.iter().any(|part| cell.name.contains(part));
+        let is_meant = |cell: &Cell| {
+            self.only.is_empty() || self.only.iter().any(|part| cell.name.contains(part))
+        };
         for cell in self.cells().into_iter().filter(is_meant) {
             let folder = self.folder.join(&cell.name);
             if done(&folder).is_some() {
@@ -144,18 +217,19 @@ impl Suite {
             }
             match self.run_cell(&cell, &folder).await {
                 Ok(outcome) => eprintln!("{}", row(&cell.name, &outcome)),
-                Err(error) => {
-                    std::fs::write(folder.join(FAILED), format!("{error:#}")).map(|()| eprintln!("| {} | failed: {error:#}", cell.name))?
-                }
+                Err(error) => std::fs::write(folder.join(FAILED), format!("{error:#}"))
+                    .map(|()| eprintln!("| {} | failed: {error:#}", cell.name))?,
             }
             std::fs::write(self.folder.join("table.md"), self.table().0)?;
         }
         Ok(())
     }
 
-    /// The tables of completed runs in Markdown: one line per run, and one line per fault. Also returns the worst of their results.
+    /// The tables of completed runs in Markdown: one line per run, and one line per fault. Also
+    /// returns the worst of their results.
     pub fn table(&self) -> (String, WorstResult) {
-        let head = "| run | operations | faults | no writes for, p50 | max | reads: all, failed, over 1 s | valid |\n";
+        let head = "| run | operations | faults | no writes for, p50 | max | reads: all, failed, \
+                    over 1 s | valid |\n";
         let mut text = format!("{head}|---|---|---|---|---|---|---|\n");
         let mut worst = WorstResult::Valid;
         let mut by_fault: BTreeMap<String, Vec<f64>> = BTreeMap::new();
@@ -168,12 +242,17 @@ impl Suite {
                         "true" => WorstResult::Valid,
                         "false" => WorstResult::Anomaly,
                         // This machine or binary does not support the fault. The table says so.
-                        _ if outcome.faults.is_empty() && !outcome.skipped.is_empty() => WorstResult::Valid,
+                        _ if outcome.faults.is_empty() && !outcome.skipped.is_empty() => {
+                            WorstResult::Valid
+                        }
                         _ => WorstResult::Unknown,
                     });
                     for fault in &outcome.faults {
                         let name = fault["fault"].as_str().unwrap_or_default().to_owned();
-                        by_fault.entry(name).or_default().extend(fault["without_service_s"].as_f64());
+                        by_fault
+                            .entry(name)
+                            .or_default()
+                            .extend(fault["without_service_s"].as_f64());
                     }
                     row(&cell.name, &outcome)
                 }
@@ -189,7 +268,13 @@ impl Suite {
         text.push_str("\n| fault | times | no writes for, p50 | max |\n|---|---|---|---|\n");
         for (fault, mut seconds) in by_fault {
             seconds.sort_by(f64::total_cmp);
-            let _ = writeln!(text, "| `{fault}` | {} | {} | {} |", seconds.len(), at(&seconds, 0.5), at(&seconds, 1.0));
+            let _ = writeln!(
+                text,
+                "| `{fault}` | {} | {} | {} |",
+                seconds.len(),
+                at(&seconds, 0.5),
+                at(&seconds, 1.0)
+            );
         }
         (text, worst)
     }
@@ -214,7 +299,9 @@ impl Suite {
             environment: Vec::new(),
             net: cell.net,
         };
-        run(&plan).await.with_context(|| format!("repeat with: {}", crate::store::repeat_command(&plan)))
+        run(&plan)
+            .await
+            .with_context(|| format!("repeat with: {}", crate::store::repeat_command(&plan)))
     }
 }
 
@@ -223,7 +310,8 @@ fn done(folder: &Path) -> Option<Outcome> {
 }
 
 fn row(name: &str, outcome: &Outcome) -> String {
-    let mut without: Vec<f64> = outcome.faults.iter().filter_map(|fault| fault["without_service_s"].as_f64()).collect();
+    let mut without: Vec<f64> =
+        outcome.faults.iter().filter_map(|fault| fault["without_service_s"].as_f64()).collect();
     without.sort_by(f64::total_cmp);
     let valid = match (outcome.skipped.is_empty(), outcome.faults.is_empty()) {
         (false, true) => format!("skipped ({})", outcome.skipped.join("; ")),
@@ -237,7 +325,11 @@ fn row(name: &str, outcome: &Outcome) -> String {
     };
     let half = at(&without, 0.5);
     let most = at(&without, 1.0);
-    format!("| {name} | {} | {} | {half} | {most} | {reads} | {valid} |", outcome.operations, outcome.faults.len())
+    format!(
+        "| {name} | {} | {} | {half} | {most} | {reads} | {valid} |",
+        outcome.operations,
+        outcome.faults.len()
+    )
 }
 
 /// The value that this share of the sorted values does not exceed.

@@ -1,4 +1,5 @@
-//! The model of a ticket: its owner, its offer, whether it was used, and the operations that each state allows.
+//! The model of a ticket: its owner, its offer, whether it was used, and the operations that each
+//! state allows.
 
 use crate::wgl::Model;
 
@@ -74,22 +75,42 @@ impl Model for TicketModel {
     }
 
     fn step(&self, ticket: &Ticket, act: &Act) -> Option<Ticket> {
-        let moved = |owner: u64, offered: Option<u64>| Ticket { owner, epoch: ticket.epoch + 1, offered, used: ticket.used };
+        let moved = |owner: u64, offered: Option<u64>| Ticket {
+            owner,
+            epoch: ticket.epoch + 1,
+            offered,
+            used: ticket.used,
+        };
         let is_good = |epoch: u64| epoch == ticket.epoch && ticket.offered.is_none();
         let same = || ticket.clone();
         match *act {
-            Act::Offer(by, to) => (ticket.owner == by && ticket.offered.is_none() && !ticket.used).then(|| moved(by, Some(to))),
-            Act::OfferRefused(by, Refusal::NotTheirs) | Act::WithdrawRefused(by, Refusal::NotTheirs) => (ticket.owner != by).then(same),
-            Act::OfferRefused(by, Refusal::State) => (ticket.owner == by && (ticket.used || ticket.offered.is_some())).then(same),
-            Act::Withdraw(by) => (ticket.owner == by && ticket.offered.is_some()).then(|| moved(by, None)),
-            Act::WithdrawRefused(by, Refusal::State) => (ticket.owner == by && ticket.offered.is_none()).then(same),
+            Act::Offer(by, to) => (ticket.owner == by && ticket.offered.is_none() && !ticket.used)
+                .then(|| moved(by, Some(to))),
+            Act::OfferRefused(by, Refusal::NotTheirs)
+            | Act::WithdrawRefused(by, Refusal::NotTheirs) => (ticket.owner != by).then(same),
+            Act::OfferRefused(by, Refusal::State) => {
+                (ticket.owner == by && (ticket.used || ticket.offered.is_some())).then(same)
+            }
+            Act::Withdraw(by) => {
+                (ticket.owner == by && ticket.offered.is_some()).then(|| moved(by, None))
+            }
+            Act::WithdrawRefused(by, Refusal::State) => {
+                (ticket.owner == by && ticket.offered.is_none()).then(same)
+            }
             Act::Accept(by) => (ticket.offered == Some(by)).then(|| moved(by, None)),
             Act::AcceptRefused(by) => (ticket.offered != Some(by)).then(same),
-            Act::Admitted(epoch) => (is_good(epoch) && !ticket.used).then(|| Ticket { used: true, ..same() }),
-            Act::NotAdmitted(epoch, GateRefusal::Transferred) => (!is_good(epoch) && epoch <= ticket.epoch).then(same),
-            Act::NotAdmitted(epoch, GateRefusal::Used) => (is_good(epoch) && ticket.used).then(same),
+            Act::Admitted(epoch) => {
+                (is_good(epoch) && !ticket.used).then(|| Ticket { used: true, ..same() })
+            }
+            Act::NotAdmitted(epoch, GateRefusal::Transferred) => {
+                (!is_good(epoch) && epoch <= ticket.epoch).then(same)
+            }
+            Act::NotAdmitted(epoch, GateRefusal::Used) => {
+                (is_good(epoch) && ticket.used).then(same)
+            }
             Act::Seen(by, epoch, offered, used) => {
-                let is_so = (ticket.owner, ticket.epoch, ticket.offered.is_some(), ticket.used) == (by, epoch, offered, used);
+                let is_so = (ticket.owner, ticket.epoch, ticket.offered.is_some(), ticket.used)
+                    == (by, epoch, offered, used);
                 is_so.then(same)
             }
             Act::NotSeen(by) => (ticket.owner != by).then(same),

@@ -1,7 +1,9 @@
-//! A linearizability checker: the search of Wing and Gong ("Testing and verifying concurrent objects", 1993) with the cache of Lowe
-//! ("Testing for linearizability", 2017). Calls are tried in the order of a linked list, and no combination is tried twice.
+//! A linearizability checker: the search of Wing and Gong ("Testing and verifying concurrent
+//! objects", 1993) with the cache of Lowe ("Testing for linearizability", 2017). Calls are tried in
+//! the order of a linked list, and no combination is tried twice.
 //!
-//! An operation without an end may take effect at any time after its start, or never. The tests compare the checker with brute force.
+//! An operation without an end may take effect at any time after its start, or never. The tests
+//! compare the checker with brute force.
 
 use std::collections::HashSet;
 use std::hash::Hash;
@@ -50,14 +52,18 @@ pub fn check<M: Model>(model: &M, calls: &[Call<M::Act>]) -> Result<(), Stuck> {
     let mut best: Option<Stuck> = None;
     let mut at = list.first();
     while list.ends_left > 0 {
-        let Some(place) = at else { return Err(best.unwrap_or(Stuck { order: Vec::new(), at: 0 })) };
+        let Some(place) = at else {
+            return Err(best.unwrap_or(Stuck { order: Vec::new(), at: 0 }));
+        };
         let Item { call, is_end } = list.items[place];
         if is_end {
             if best.as_ref().is_none_or(|best| best.order.len() < stack.len()) {
                 let order = stack.iter().map(|(place, _)| list.items[*place].call).collect();
                 best = Some(Stuck { order, at: call });
             }
-            let Some((place, before)) = stack.pop() else { return Err(best.unwrap_or(Stuck { order: Vec::new(), at: call })) };
+            let Some((place, before)) = stack.pop() else {
+                return Err(best.unwrap_or(Stuck { order: Vec::new(), at: call }));
+            };
             state = before;
             done.clear(list.items[place].call);
             list.put_back(place);
@@ -103,9 +109,14 @@ struct List {
 
 impl List {
     fn new<A>(calls: &[Call<A>]) -> Self {
-        let begins = calls.iter().enumerate().map(|(call, of)| (of.from, Item { call, is_end: false }));
-        let ends = calls.iter().enumerate().filter_map(|(call, of)| of.to.map(|to| (to, Item { call, is_end: true })));
+        let begins =
+            calls.iter().enumerate().map(|(call, of)| (of.from, Item { call, is_end: false }));
+        let ends = calls
+            .iter()
+            .enumerate()
+            .filter_map(|(call, of)| of.to.map(|to| (to, Item { call, is_end: true })));
         let mut items: Vec<(u64, Item)> = begins.chain(ends).collect();
+
         // A call that starts when another one ends may precede it.
         items.sort_by_key(|(time, item)| (*time, item.is_end, item.call));
         let items: Vec<Item> = items.into_iter().map(|(_, item)| item).collect();
@@ -114,6 +125,7 @@ impl List {
         for (place, item) in items.iter().enumerate().filter(|(_, item)| item.is_end) {
             end_of[item.call] = Some(place);
         }
+
         let ends_left = end_of.iter().flatten().count();
         let next = (0..=head).map(|place| if place == head { 0 } else { place + 1 }).collect();
         let before = (0..=head).map(|place| if place == 0 { head } else { place - 1 }).collect();
@@ -190,7 +202,8 @@ mod tests {
             if left.iter().all(|&call| calls[call].to.is_none()) {
                 return true;
             }
-            let earliest_end = left.iter().filter_map(|&call| calls[call].to).min().unwrap_or(u64::MAX);
+            let earliest_end =
+                left.iter().filter_map(|&call| calls[call].to).min().unwrap_or(u64::MAX);
             for place in 0..left.len() {
                 let call = left[place];
                 if calls[call].from > earliest_end {
@@ -221,7 +234,9 @@ mod tests {
                     5 => Act::Release(hold),
                     6 => Act::Void(hold),
                     7 => Act::ConfirmRefused(hold),
-                    _ => Act::Read([MapState::Free, MapState::Held, MapState::Sold][draw.below(3) as usize]),
+                    _ => Act::Read(
+                        [MapState::Free, MapState::Held, MapState::Sold][draw.below(3) as usize],
+                    ),
                 };
                 let from = number * 3 + draw.below(8);
                 Call { act, from, to: (!draw.chance(20)).then(|| from + 1 + draw.below(12)) }
@@ -248,7 +263,8 @@ mod tests {
     #[test]
     fn it_says_where_a_history_breaks() {
         let call = |act, from, to| Call { act, from, to: Some(to) };
-        let calls = [call(Act::Hold(1), 0, 1), call(Act::Confirm(1), 2, 3), call(Act::Hold(2), 4, 5)];
+        let calls =
+            [call(Act::Hold(1), 0, 1), call(Act::Confirm(1), 2, 3), call(Act::Hold(2), 4, 5)];
         assert_eq!(check(&SeatModel, &calls), Err(Stuck { order: vec![0, 1], at: 2 }));
     }
 }

@@ -32,23 +32,30 @@ const HOT_SEATS: u64 = 8;
 pub enum Workload {
     /// Hold, confirm, release and cancel a few seats. Each seat must be linearizable.
     Seat,
-    /// Like `seat`, with every write sent several times to different nodes. It must have one effect and one result.
+    /// Like `seat`, with every write sent several times to different nodes. It must have one effect
+    /// and one result.
     Idempotency,
     /// Purchases with payments, and refunds. Money, tickets and seats must match.
     Sale,
-    /// Buy, transfer and scan tickets. Each ticket has one owner and admits once, and old codes stop working.
+    /// Buy, transfer and scan tickets. Each ticket has one owner and admits once, and old codes
+    /// stop working.
     Ticket,
-    /// Create and change events during searches. Drafts are never shown, and in the end every node finds all events.
+    /// Create and change events during searches. Drafts are never shown, and in the end every node
+    /// finds all events.
     Search,
-    /// Watch seat maps over WebSockets and streams, on changing nodes. They have no gaps, never go back and match the ledger.
+    /// Watch seat maps over WebSockets and streams, on changing nodes. They have no gaps, never go
+    /// back and match the ledger.
     Live,
-    /// Join queues, come back, enter and book. Everyone keeps their place, the draw can be recomputed, and nobody enters too early.
+    /// Join queues, come back, enter and book. Everyone keeps their place, the draw can be
+    /// recomputed, and nobody enters too early.
     Queue,
-    /// Like `seat`, for faults that add and remove nodes. In the end, the registry and the voters are correct.
+    /// Like `seat`, for faults that add and remove nodes. In the end, the registry and the voters
+    /// are correct.
     Membership,
 }
 
-/// Converts a definite response into the result for the history, or into the reason of the failure and its details.
+/// Converts a definite response into the result for the history, or into the reason of the failure
+/// and its details.
 pub type ValueOf = fn(&Write, &Reply) -> Result<Value, (String, Value)>;
 
 /// A workload after its setup.
@@ -57,7 +64,12 @@ pub trait Work: Send + Sync {
     fn event(&self) -> &str;
 
     /// Runs one client until it is stopped.
-    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) -> BoxFuture<'static, ()>;
+    fn client(
+        self: Arc<Self>,
+        shared: Arc<Shared>,
+        number: u64,
+        habits: Behaviour,
+    ) -> BoxFuture<'static, ()>;
 
     /// The events that are over, for the faults of the archive.
     fn past_events(&self) -> Vec<String> {
@@ -98,13 +110,17 @@ impl Workload {
     pub async fn open(self, plan: &Plan, shared: &Arc<Shared>) -> anyhow::Result<Arc<dyn Work>> {
         let people = plan.clients.min(8);
         Ok(match self {
-            Self::Seat | Self::Idempotency => Arc::new(Hall::open(shared, HOT_SEATS, people, plan.time).await?),
+            Self::Seat | Self::Idempotency => {
+                Arc::new(Hall::open(shared, HOT_SEATS, people, plan.time).await?)
+            }
             Self::Sale => Arc::new(sale::Shop::open(shared, plan).await?),
             Self::Ticket => Arc::new(ticket::Tickets::open(shared, plan).await?),
             Self::Search => Arc::new(search::Catalog::open(shared).await?),
             Self::Live => Arc::new(live::Maps::open(shared, plan).await?),
             Self::Queue => Arc::new(queue::Queues::open(shared, plan).await?),
-            Self::Membership => Arc::new(membership::Members { hall: Arc::new(Hall::open(shared, HOT_SEATS, people, plan.time).await?) }),
+            Self::Membership => Arc::new(membership::Members {
+                hall: Arc::new(Hall::open(shared, HOT_SEATS, people, plan.time).await?),
+            }),
         })
     }
 
@@ -112,7 +128,9 @@ impl Workload {
     pub fn check_history(self, records: &[Record]) -> Verdict {
         let ops = operations(records);
         let mut verdict = match self {
-            Self::Seat | Self::Idempotency | Self::Queue | Self::Membership => check::seats(records, HOLD_TTL_NS),
+            Self::Seat | Self::Idempotency | Self::Queue | Self::Membership => {
+                check::seats(records, HOLD_TTL_NS)
+            }
             Self::Sale | Self::Ticket | Self::Search | Self::Live => check::responses::check(&ops),
         };
         verdict.add(match self {
@@ -121,8 +139,12 @@ impl Workload {
             Self::Ticket => check::tickets::check(&ops),
             Self::Search => check::catalog::check(&ops),
             Self::Live => check::live::check(records),
-            Self::Queue => check::queue::check(&ops, records.iter().any(|record| record.f == "start wrong-clocks")),
+            Self::Queue => check::queue::check(
+                &ops,
+                records.iter().any(|record| record.f == "start wrong-clocks"),
+            ),
         });
+
         // Other workloads read the registry only after the fault `grow`.
         if self == Self::Membership || ops.iter().any(|op| op.f == "members") {
             verdict.add(check::members::check(&ops));

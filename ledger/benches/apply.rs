@@ -1,9 +1,12 @@
-//! Measures how fast the seat ledger applies commands on one core: `cargo bench -p boxoffice-ledger --bench apply`.
+//! Measures how fast the seat ledger applies commands on one core:
+//! `cargo bench -p boxoffice-ledger --bench apply`.
 //!
-//! Every figure is the median of several runs on a fresh event of 100,000 seats, on one thread, with commands created beforehand.
-//! Everything is enabled: idempotency, digest, changes, per-user limit, outbox. Nothing is written to disk or sent: this measures the
-//! ledger alone. Time is the CPU time of the applying thread where the system reports it (Linux), so that other work on the machine matters
-//! little; elsewhere it is wall time. Words after `--` select the rows whose names contain one of them.
+//! Every figure is the median of several runs on a fresh event of 100,000 seats, on one thread,
+//! with commands created beforehand. Everything is enabled: idempotency, digest, changes, per-user
+//! limit, outbox. Nothing is written to disk or sent: this measures the ledger alone. Time is the
+//! CPU time of the applying thread where the system reports it (Linux), so that other work on the
+//! machine matters little; elsewhere it is wall time. Words after `--` select the rows whose names
+//! contain one of them.
 #![allow(clippy::unwrap_used)]
 
 #[path = "apply/workload.rs"]
@@ -31,7 +34,11 @@ const RUNS: usize = 7;
 const BATCH: usize = 256;
 
 fn main() {
-    println!("Seat ledger, one thread, an event of {SEATS} seats; medians of {} runs (lowest and highest in brackets).\n", runs());
+    println!(
+        "Seat ledger, one thread, an event of {SEATS} seats; medians of {} runs (lowest and \
+         highest in brackets).\n",
+        runs()
+    );
     row("holds of one chosen seat", "holds/s", |_| holds());
     row("hold + pay of a free seat, as pairs", "pairs/s", |_| pairs());
     row("the same, decoded before and encoded after", "pairs/s", |_| pairs_with_codec());
@@ -44,7 +51,10 @@ fn main() {
         "\nTimed: {}, over entries of {BATCH} commands.",
         if Stopwatch::cpu_nanos().is_some() { "CPU time of the thread" } else { "wall time" }
     );
-    println!("Seats are taken in random order, every user and every request id is another one, the limit per user is 4.");
+    println!(
+        "Seats are taken in random order, every user and every request id is another one, the \
+         limit per user is 4."
+    );
     println!(
         "Best available and clone are wall time of single calls. Build: {}.",
         if cfg!(debug_assertions) { "debug" } else { "optimised" }
@@ -77,7 +87,8 @@ impl Stopwatch {
 }
 
 fn runs() -> usize {
-    let runs = std::env::args().find_map(|word| word.strip_prefix("--runs=").and_then(|count| count.parse().ok()));
+    let runs = std::env::args()
+        .find_map(|word| word.strip_prefix("--runs=").and_then(|count| count.parse().ok()));
     runs.unwrap_or(RUNS).max(1)
 }
 
@@ -93,7 +104,12 @@ fn row(what: &str, unit: &str, run: impl Fn(usize) -> f64) {
     run(0); // Warms up caches and the allocator; not counted.
     let mut figures: Vec<f64> = (0..runs()).map(run).collect();
     figures.sort_by(f64::total_cmp);
-    println!("{what:<48} {:>12.0} {unit:<11} [{:.0} .. {:.0}]", figures[figures.len() / 2], figures[0], figures[figures.len() - 1]);
+    println!(
+        "{what:<48} {:>12.0} {unit:<11} [{:.0} .. {:.0}]",
+        figures[figures.len() / 2],
+        figures[0],
+        figures[figures.len() - 1]
+    );
 }
 
 fn per_second(count: usize, took: Duration) -> f64 {
@@ -102,7 +118,12 @@ fn per_second(count: usize, took: Duration) -> f64 {
 
 /// Applies commands in batches that share a timestamp, and returns the time it took.
 #[inline(never)] // So that profilers show it by name.
-fn apply_all(ledger: &mut SeatLedger, clock: &mut Clock, commands: &[SeatCommand], expected: fn(&SeatOutcome) -> bool) -> Duration {
+fn apply_all(
+    ledger: &mut SeatLedger,
+    clock: &mut Clock,
+    commands: &[SeatCommand],
+    expected: fn(&SeatOutcome) -> bool,
+) -> Duration {
     let mut changes = Vec::new();
     let begun = Stopwatch::start();
     for batch in commands.chunks(BATCH) {
@@ -127,7 +148,11 @@ fn is_rejected(outcome: &SeatOutcome) -> bool {
 }
 
 fn all_holds(first_key: u64) -> Vec<SeatCommand> {
-    seats_in_random_order(first_key).into_iter().zip(first_key..).map(|(seat, key)| hold(seat, key)).collect()
+    seats_in_random_order(first_key)
+        .into_iter()
+        .zip(first_key..)
+        .map(|(seat, key)| hold(seat, key))
+        .collect()
 }
 
 fn holds() -> f64 {
@@ -179,7 +204,8 @@ fn replays() -> f64 {
     per_second(commands.len(), apply_all(&mut ledger, &mut clock, &commands, is_hold))
 }
 
-/// Half of the seats are held. While the other half is being held, another thread writes a snapshot of a clone.
+/// Half of the seats are held. While the other half is being held, another thread writes a snapshot
+/// of a clone.
 fn holds_during_snapshot() -> f64 {
     let commands = all_holds(1);
     let (first, second) = commands.split_at(commands.len() / 2);
@@ -215,7 +241,9 @@ fn best_available() {
         let mut held = 0;
         for key in 5_000_000..5_000_400 {
             let command = best(quantity, key);
-            let SeatCommand::Hold { choice: Choice::Best { .. }, .. } = &command else { unreachable!("a Best command") };
+            let SeatCommand::Hold { choice: Choice::Best { .. }, .. } = &command else {
+                unreachable!("a Best command")
+            };
             let at: Timestamp = clock.tick();
             changes.clear();
             let begun = Instant::now();
@@ -227,7 +255,8 @@ fn best_available() {
         let middle = nanos[nanos.len() / 2];
         let high = nanos[nanos.len() * 99 / 100];
         println!(
-            "best {quantity} of 1,000 free in {SEATS}, the whole command{:>10} p50 {middle} ns, p99 {high} ns, {held} of 400 held",
+            "best {quantity} of 1,000 free in {SEATS}, the whole command{:>10} p50 {middle} ns, \
+             p99 {high} ns, {held} of 400 held",
             ""
         );
     }

@@ -1,5 +1,6 @@
-//! Accounts, and copies of their orders and tickets, which event groups deliver through their outboxes. Records for unknown accounts are
-//! stored, too: a group that was restored to an earlier time gets those accounts back later. Repeated or late records change nothing.
+//! Accounts, and copies of their orders and tickets, which event groups deliver through their
+//! outboxes. Records for unknown accounts are stored, too: a group that was restored to an earlier
+//! time gets those accounts back later. Repeated or late records change nothing.
 
 mod access;
 mod account;
@@ -39,7 +40,9 @@ use crate::snapshot::{FrameReader, FrameWriter, Header};
 use crate::time::{Now, Steady, Timestamp};
 
 pub use account::{Account, EmailChange, EmailStep, FormerAddress, Key, Reset, Session};
-pub use check::{ADDRESS_BYTES_MAX, AGENT_BYTES_MAX, KEY_NAME_CHARS_MAX, PASSWORD_HASH_BYTES_MAX, RECORDS_MAX};
+pub use check::{
+    ADDRESS_BYTES_MAX, AGENT_BYTES_MAX, KEY_NAME_CHARS_MAX, PASSWORD_HASH_BYTES_MAX, RECORDS_MAX,
+};
 pub use cluster::ClusterIdentity;
 pub use emails::{EMAIL_LINK_TTL, FORMER_ADDRESSES_MAX, UNDO_TTL};
 pub use erasure::Erasure;
@@ -68,7 +71,8 @@ const NOTICES: u8 = 25;
 const NOTICE: u8 = 26;
 const CLOCK: u32 = 15;
 
-/// The account that has, had or is about to get an e-mail address, unless the account still has its first address and this is it.
+/// The account that has, had or is about to get an e-mail address, unless the account still has its
+/// first address and this is it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct Pointer {
     /// The account, which may be in another group.
@@ -111,13 +115,15 @@ pub struct AccountLedger {
     /// Pending e-mails.
     notices: Notices,
     requests: Requests,
-    /// Covers accounts, erased ids, pointers, the cluster's identity and purchases. The other fields have their own digests.
+    /// Covers accounts, erased ids, pointers, the cluster's identity and purchases. The other
+    /// fields have their own digests.
     digest: Accumulator,
 }
 
 /// Read access.
 impl AccountLedger {
-    /// Creates a ledger that remembers at most `limit` requests. The limit must be the same on every replica.
+    /// Creates a ledger that remembers at most `limit` requests. The limit must be the same on
+    /// every replica.
     pub fn with_request_limit(limit: u64) -> Self {
         Self { requests: Requests::with_limit(limit), ..Self::default() }
     }
@@ -183,7 +189,9 @@ impl AccountLedger {
 
     /// The remembered reply to a request: its first reply, or the refusal of another fingerprint.
     pub fn first_reply(&self, request: Request) -> Option<Reply<AccountOutcome>> {
-        self.requests.first_reply(request, codec::decode).unwrap_or_else(|rejection| Some(rejected(rejection)))
+        self.requests
+            .first_reply(request, codec::decode)
+            .unwrap_or_else(|rejection| Some(rejected(rejection)))
     }
 }
 
@@ -207,18 +215,24 @@ impl AccountLedger {
         well_formed: Result<(), Rejection>,
         act: impl FnOnce(&mut Self) -> Result<AccountOutcome, Rejection>,
     ) -> Reply<AccountOutcome> {
-        match well_formed.and_then(|()| self.requests.admit(write, self.now.steady, codec::decode)) {
+        match well_formed.and_then(|()| self.requests.admit(write, self.now.steady, codec::decode))
+        {
             Err(rejection) => return rejected(rejection),
             Ok(Some(first)) => return first,
             Ok(None) => {}
         }
         let reply = reply_of(act(self));
         let was_refused = matches!(reply.outcome, AccountOutcome::Rejected(_));
-        self.requests.remember(write, self.now.steady, was_refused, |bytes| codec::write(&reply, bytes));
+        self.requests
+            .remember(write, self.now.steady, was_refused, |bytes| codec::write(&reply, bytes));
         reply
     }
 
-    fn register(&mut self, account: Account, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
+    fn register(
+        &mut self,
+        account: Account,
+        changes: &mut Vec<Change>,
+    ) -> Result<AccountOutcome, Rejection> {
         if self.emails.contains(&*account.email) || self.pointers.contains(&*account.email) {
             return Err(Rejection::EmailTaken);
         }
@@ -231,7 +245,12 @@ impl AccountLedger {
         Ok(AccountOutcome::Registered { user })
     }
 
-    fn rename(&mut self, user: UserId, name: &str, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
+    fn rename(
+        &mut self,
+        user: UserId,
+        name: &str,
+        changes: &mut Vec<Change>,
+    ) -> Result<AccountOutcome, Rejection> {
         self.change(user, changes, |account| {
             account.name = name.into();
             Ok(AccountOutcome::Done)
@@ -240,19 +259,31 @@ impl AccountLedger {
 }
 
 impl AccountLedger {
-    fn execute(&mut self, command: &AccountCommand, changes: &mut Vec<Change>) -> Reply<AccountOutcome> {
+    fn execute(
+        &mut self,
+        command: &AccountCommand,
+        changes: &mut Vec<Change>,
+    ) -> Reply<AccountOutcome> {
         match command {
             _ if self.is_closed_to(command) => rejected(not_found("user")),
             AccountCommand::Rename { request, user, name } => {
-                self.run_once(request.changes(user.slot()), check::name(name), |ledger| ledger.rename(*user, name, changes))
+                self.run_once(request.changes(user.slot()), check::name(name), |ledger| {
+                    ledger.rename(*user, name, changes)
+                })
             }
-            AccountCommand::Erasure { user, command } => reply_of(self.erasure(*user, command, changes)),
+            AccountCommand::Erasure { user, command } => {
+                reply_of(self.erasure(*user, command, changes))
+            }
             AccountCommand::Register { request, user, email, name, password_hash, role } => {
-                let well_formed = check::register(email, name, password_hash).and_then(|()| check::not_guest(*role));
+                let well_formed = check::register(email, name, password_hash)
+                    .and_then(|()| check::not_guest(*role));
                 self.run_once(request.changes(user.slot()), well_formed, |ledger| {
                     let email = Arc::from(email.as_str());
                     let name = name.clone();
-                    ledger.register(Account::new(*user, email, name, password_hash.clone(), *role, ledger.now), changes)
+                    ledger.register(
+                        Account::new(*user, email, name, password_hash.clone(), *role, ledger.now),
+                        changes,
+                    )
                 })
             }
             AccountCommand::SetRole { request, user, role, actor, email } => {
@@ -271,22 +302,39 @@ impl AccountLedger {
                 reply_of(Ok(AccountOutcome::Done))
             }
             // Guests have no password and no API keys.
-            AccountCommand::Password { user, .. } | AccountCommand::Key { user, .. } if self.is_guest(*user) => rejected(not_found("user")),
-            AccountCommand::Email { user, command } if self.is_guest(*user) && !command.is_about_an_address() => {
+            AccountCommand::Password { user, .. } | AccountCommand::Key { user, .. }
+                if self.is_guest(*user) =>
+            {
                 rejected(not_found("user"))
             }
-            AccountCommand::WrongPassword { name, account, address } => reply_of(Ok(self.count_guess(name, *account, address))),
-            AccountCommand::EventChanged { request, event, known_start, starts_at, waiting, topics } => {
-                self.run_once(request.changes(event.slot()), Ok(()), |ledger| {
-                    ledger.queue_event_notices(*event, *known_start, *starts_at, *topics, waiting);
+            AccountCommand::Email { user, command }
+                if self.is_guest(*user) && !command.is_about_an_address() =>
+            {
+                rejected(not_found("user"))
+            }
+            AccountCommand::WrongPassword { name, account, address } => {
+                reply_of(Ok(self.count_guess(name, *account, address)))
+            }
+            AccountCommand::EventChanged {
+                request,
+                event,
+                known_start,
+                starts_at,
+                waiting,
+                topics,
+            } => self.run_once(request.changes(event.slot()), Ok(()), |ledger| {
+                ledger.queue_event_notices(*event, *known_start, *starts_at, *topics, waiting);
+                Ok(AccountOutcome::Done)
+            }),
+            AccountCommand::WebhookDisabled { request, user, webhook } => {
+                self.run_once(request.changes(user.slot()), Ok(()), |ledger| {
+                    ledger.queue_access_notice(*user, NoticeKind::WebhookDisabled(*webhook));
                     Ok(AccountOutcome::Done)
                 })
             }
-            AccountCommand::WebhookDisabled { request, user, webhook } => self.run_once(request.changes(user.slot()), Ok(()), |ledger| {
-                ledger.queue_access_notice(*user, NoticeKind::WebhookDisabled(*webhook));
-                Ok(AccountOutcome::Done)
-            }),
-            AccountCommand::OrderLost { request, email, order } => self.queue_lost_order(*request, email, *order),
+            AccountCommand::OrderLost { request, email, order } => {
+                self.queue_lost_order(*request, email, *order)
+            }
             AccountCommand::MailTickets { user, order } => {
                 self.queue_tickets(*user, *order);
                 reply_of(Ok(AccountOutcome::Done))
@@ -301,10 +349,20 @@ impl AccountLedger {
             AccountCommand::Guest { user, command } => self.guest(*user, command, changes),
             AccountCommand::Key { user, command } => self.key(*user, command, changes),
             AccountCommand::Cluster(command) => self.cluster(command),
-            AccountCommand::Audited(_) => rejected(check::malformed("", "an audited command cannot contain another audited command")),
+            AccountCommand::Audited(_) => rejected(check::malformed(
+                "",
+                "an audited command cannot contain another audited command",
+            )),
             AccountCommand::Denied { actor, address, what, times } => {
                 let detail = format!("{times} times");
-                self.audit.get_mut(Trail::Denied).push(self.now.at, Some(*actor), AuditAction::RequestDenied, what, &detail, address);
+                self.audit.get_mut(Trail::Denied).push(
+                    self.now.at,
+                    Some(*actor),
+                    AuditAction::RequestDenied,
+                    what,
+                    &detail,
+                    address,
+                );
                 reply_of(Ok(AccountOutcome::Done))
             }
         }
@@ -315,22 +373,40 @@ impl Machine for AccountLedger {
     type Command = AccountCommand;
     type Outcome = AccountOutcome;
 
-    fn apply(&mut self, now: impl Into<Now>, command: &AccountCommand, changes: &mut Vec<Change>) -> Reply<AccountOutcome> {
+    fn apply(
+        &mut self,
+        now: impl Into<Now>,
+        command: &AccountCommand,
+        changes: &mut Vec<Change>,
+    ) -> Reply<AccountOutcome> {
         self.advance(now.into());
         self.requests.prune(self.now.steady);
         match command {
             AccountCommand::Audited(asked) => {
-                let is_over = |account: &Account| asked.version.is_some_and(|version| version < account.version);
+                let is_over = |account: &Account| {
+                    asked.version.is_some_and(|version| version < account.version)
+                };
                 if let Some(account) = self.user(asked.actor).filter(|account| is_over(account)) {
-                    return rejected(Rejection::VersionMismatch { current: account.version.into() });
+                    return rejected(Rejection::VersionMismatch {
+                        current: account.version.into(),
+                    });
                 }
                 self.asked_from.clone_from(&asked.address);
                 let reply = self.execute(&asked.command, changes);
                 self.asked_from.clear();
-                if let (AccountCommand::Erasure { user, .. }, AccountOutcome::Done) = (&*asked.command, &reply.outcome) {
+                if let (AccountCommand::Erasure { user, .. }, AccountOutcome::Done) =
+                    (&*asked.command, &reply.outcome)
+                {
                     let trail = self.audit.get_mut(Trail::Done);
                     let guest = format!("{user}");
-                    trail.push(self.now.at, Some(asked.actor), AuditAction::AccountErased, &guest, "started by an admin", &asked.address);
+                    trail.push(
+                        self.now.at,
+                        Some(asked.actor),
+                        AuditAction::AccountErased,
+                        &guest,
+                        "started by an admin",
+                        &asked.address,
+                    );
                 }
                 reply
             }
@@ -368,13 +444,25 @@ impl Machine for AccountLedger {
         self.notices.check()?;
         let mut digest = self.check_accounts()?;
         self.check_purchases(&mut digest)?;
-        if digest == self.digest { Ok(()) } else { Err(String::from("the digest of the accounts does not match")) }
+        if digest == self.digest {
+            Ok(())
+        } else {
+            Err(String::from("the digest of the accounts does not match"))
+        }
     }
 
     fn write_snapshot(&self, sink: &mut dyn FnMut(&[u8])) {
-        let header = Header { machine: MACHINE, now: self.now, request_limit: self.requests.limit(), level: self.level };
+        let header = Header {
+            machine: MACHINE,
+            now: self.now,
+            request_limit: self.requests.limit(),
+            level: self.level,
+        };
         let mut writer = FrameWriter::new(sink, &header);
-        self.accounts.sorted().into_iter().for_each(|(_, account)| writer.record(ACCOUNT, &**account));
+        self.accounts
+            .sorted()
+            .into_iter()
+            .for_each(|(_, account)| writer.record(ACCOUNT, &**account));
         self.write_purchases(&mut writer);
         self.erased.sorted().into_iter().for_each(|(user, ())| writer.record(ERASED, user));
         for (email, pointer) in self.pointers.sorted() {
@@ -393,7 +481,11 @@ impl Machine for AccountLedger {
 
     fn read_snapshot(frames: &mut dyn Iterator<Item = Vec<u8>>) -> Result<Self, CodecError> {
         let (mut reader, header) = FrameReader::new(frames, MACHINE)?;
-        let mut ledger = Self { now: header.now, level: header.level, ..Self::with_request_limit(header.request_limit) };
+        let mut ledger = Self {
+            now: header.now,
+            level: header.level,
+            ..Self::with_request_limit(header.request_limit)
+        };
         while let Some((kind, bytes)) = reader.next_record()? {
             ledger.read_record(kind, bytes)?;
         }

@@ -1,6 +1,6 @@
-//! The audit trail of a group: who did what, in the order of the log. Each entry's hash covers the one before, so that no entry can be
-//! changed or removed unnoticed. Above a limit, the oldest entries are deleted. The hash of the last deleted entry is kept as the start of
-//! the chain.
+//! The audit trail of a group: who did what, in the order of the log. Each entry's hash covers the
+//! one before, so that no entry can be changed or removed unnoticed. Above a limit, the oldest
+//! entries are deleted. The hash of the last deleted entry is kept as the start of the chain.
 
 use alloc::format;
 use alloc::string::String;
@@ -22,7 +22,9 @@ pub const ENTRIES_MAX: usize = 10_000;
 /// The longest object, detail and address, in bytes. Longer texts are truncated.
 pub const TEXT_BYTES_MAX: usize = 200;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames,
+)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum AuditAction {
@@ -75,7 +77,8 @@ pub enum AuditAction {
     /// A performer was created or changed.
     #[n(15)]
     PerformerChanged,
-    /// A request was denied. These entries have a separate trail, so that a flood of them does not displace the others.
+    /// A request was denied. These entries have a separate trail, so that a flood of them does not
+    /// displace the others.
     #[n(16)]
     RequestDenied,
     /// A promo code was created or changed.
@@ -96,10 +99,12 @@ pub enum AuditAction {
     /// A gate was registered or closed, or its list of staff changed.
     #[n(22)]
     GateChanged,
-    /// Staff created, paused, resumed or drained a queue, let someone bypass it, or entered the beacon's value.
+    /// Staff created, paused, resumed or drained a queue, let someone bypass it, or entered the
+    /// beacon's value.
     #[n(23)]
     QueueChanged,
-    /// A change of an account's e-mail address was undone with the link that was mailed to the old address.
+    /// A change of an account's e-mail address was undone with the link that was mailed to the old
+    /// address.
     #[n(30)]
     EmailChangeUndone,
     /// The owner of an account had it erased.
@@ -114,7 +119,8 @@ pub enum AuditAction {
     /// Staff took back the entry of a ticket.
     #[n(42)]
     ScanUndone,
-    /// Staff exported orders or tickets, loaded a door list, or printed or mailed the tickets of an order.
+    /// Staff exported orders or tickets, loaded a door list, or printed or mailed the tickets of an
+    /// order.
     #[n(43)]
     DataExported,
     /// An operator activated a restored cluster.
@@ -137,13 +143,15 @@ pub enum AuditAction {
     SuspensionChanged,
 }
 
-/// A group has several trails, so that what is easy to repeat displaces no decisions, and customers displace nothing about staff.
+/// A group has several trails, so that what is easy to repeat displaces no decisions, and customers
+/// displace nothing about staff.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr, VariantNames)]
 #[strum(serialize_all = "snake_case")]
 pub enum Trail {
     /// Decisions about roles, events, refunds and nodes.
     Done = 0,
-    /// What all staff can repeat at will: log-ins, changes of their own accounts, sales at the counter, undone scans, exports.
+    /// What all staff can repeat at will: log-ins, changes of their own accounts, sales at the
+    /// counter, undone scans, exports.
     Staff = 1,
     /// What customers did to their own accounts, and failed log-ins to these.
     Customers = 2,
@@ -154,7 +162,10 @@ pub enum Trail {
 impl AuditAction {
     /// The trail of an action in the catalog or in a group of events.
     pub(crate) fn trail(self) -> Trail {
-        if matches!(self, Self::SoldInPerson | Self::ReservationChanged | Self::ScanUndone | Self::DataExported) {
+        if matches!(
+            self,
+            Self::SoldInPerson | Self::ReservationChanged | Self::ScanUndone | Self::DataExported
+        ) {
             Trail::Staff
         } else {
             Trail::Done
@@ -177,7 +188,8 @@ impl Trails {
 
     /// The entries of all trails, oldest first.
     pub fn entries(&self) -> Vec<&AuditEntry> {
-        let mut all: Vec<&AuditEntry> = self.0.iter().flat_map(|trail| trail.entries.iter()).collect();
+        let mut all: Vec<&AuditEntry> =
+            self.0.iter().flat_map(|trail| trail.entries.iter()).collect();
         all.sort_by_key(|entry| entry.at);
         all
     }
@@ -192,10 +204,16 @@ impl Trails {
         self.0.iter().try_for_each(Audit::check)
     }
 
-    /// Writes the start of each trail that was ever used (kind `root`), and its entries (kind `entry`).
+    /// Writes the start of each trail that was ever used (kind `root`), and its entries (kind
+    /// `entry`).
     pub(crate) fn write_snapshot(&self, writer: &mut FrameWriter<'_>, root: u8, entry: u8) {
-        for (number, trail) in (0_u8..).zip(&self.0).filter(|(_, trail)| trail.entries.next_number() > 0) {
-            writer.record(root, &(number, Root { first: trail.entries.first_number(), hash: trail.root }));
+        for (number, trail) in
+            (0_u8..).zip(&self.0).filter(|(_, trail)| trail.entries.next_number() > 0)
+        {
+            writer.record(
+                root,
+                &(number, Root { first: trail.entries.first_number(), hash: trail.root }),
+            );
             trail.entries.iter().for_each(|one| writer.record(entry, &(number, one)));
         }
     }
@@ -211,7 +229,9 @@ impl Trails {
     }
 
     fn numbered(&mut self, number: u8) -> Result<&mut Audit, CodecError> {
-        self.0.get_mut(usize::from(number)).ok_or_else(|| CodecError::broken("an unknown audit trail"))
+        self.0
+            .get_mut(usize::from(number))
+            .ok_or_else(|| CodecError::broken("an unknown audit trail"))
     }
 }
 
@@ -264,12 +284,21 @@ pub struct Audit {
 }
 
 impl Audit {
-    pub fn push(&mut self, at: Timestamp, actor: Option<UserId>, action: AuditAction, object: &str, detail: &str, address: &str) {
+    pub fn push(
+        &mut self,
+        at: Timestamp,
+        actor: Option<UserId>,
+        action: AuditAction,
+        object: &str,
+        detail: &str,
+        address: &str,
+    ) {
         let number = self.entries.next_number();
         let object = truncate_text(object);
         let detail = truncate_text(detail);
         let address = truncate_text(address);
-        let mut entry = AuditEntry { number, at, actor, action, object, detail, address, hash: [0; 32] };
+        let mut entry =
+            AuditEntry { number, at, actor, action, object, detail, address, hash: [0; 32] };
         entry.hash = chain_hash(&self.head, &entry);
         self.store(entry);
         if self.entries.len() > ENTRIES_MAX
@@ -298,7 +327,12 @@ impl Audit {
     pub fn accumulator(&self) -> Accumulator {
         let mut digest = self.digest;
         if self.entries.next_number() > 0 {
-            digest.add(RecordHasher::new(ROOT_TAG).u64(self.entries.first_number()).bytes(&self.root).finish());
+            digest.add(
+                RecordHasher::new(ROOT_TAG)
+                    .u64(self.entries.first_number())
+                    .bytes(&self.root)
+                    .finish(),
+            );
         }
         digest
     }
@@ -387,7 +421,14 @@ mod tests {
     fn trail(count: u64) -> Audit {
         let mut audit = Audit::default();
         for number in 0..count {
-            audit.push(Timestamp(number), Some(UserId(7)), AuditAction::RoleChanged, "usr_1", "customer -> gate", "");
+            audit.push(
+                Timestamp(number),
+                Some(UserId(7)),
+                AuditAction::RoleChanged,
+                "usr_1",
+                "customer -> gate",
+                "",
+            );
         }
         audit
     }
@@ -397,8 +438,22 @@ mod tests {
         let one = trail(3);
         let other = {
             let mut audit = trail(1);
-            audit.push(Timestamp(1), None, AuditAction::RoleChanged, "usr_1", "customer -> gate", "");
-            audit.push(Timestamp(2), Some(UserId(7)), AuditAction::RoleChanged, "usr_1", "customer -> gate", "");
+            audit.push(
+                Timestamp(1),
+                None,
+                AuditAction::RoleChanged,
+                "usr_1",
+                "customer -> gate",
+                "",
+            );
+            audit.push(
+                Timestamp(2),
+                Some(UserId(7)),
+                AuditAction::RoleChanged,
+                "usr_1",
+                "customer -> gate",
+                "",
+            );
             audit
         };
         assert_ne!(one.entry(2).unwrap().hash, other.entry(2).unwrap().hash);
@@ -413,8 +468,14 @@ mod tests {
         assert_eq!(audit.range(), 5..ENTRIES_MAX as u64 + 5);
         assert_ne!(audit.root(), [0; 32]);
         audit.check().unwrap();
-        assert_eq!(page(&audit, None, 2).iter().map(|entry| entry.number).collect::<Vec<_>>(), [5, 6]);
-        assert_eq!(page(&audit, Some(9), 2).iter().map(|entry| entry.number).collect::<Vec<_>>(), [10, 11]);
+        assert_eq!(
+            page(&audit, None, 2).iter().map(|entry| entry.number).collect::<Vec<_>>(),
+            [5, 6]
+        );
+        assert_eq!(
+            page(&audit, Some(9), 2).iter().map(|entry| entry.number).collect::<Vec<_>>(),
+            [10, 11]
+        );
         assert!(page(&audit, Some(u64::MAX), 2).is_empty());
     }
 

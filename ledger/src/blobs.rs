@@ -1,7 +1,7 @@
 //! The store of seating plans: content-addressed blobs that arrive in chunks, in order.
 //!
-//! A blob is decoded and checked when its last chunk arrives, and its plan and index are kept with it. The number of unfinished uploads is
-//! limited: a new one replaces the oldest.
+//! A blob is decoded and checked when its last chunk arrives, and its plan and index are kept with
+//! it. The number of unfinished uploads is limited: a new one replaces the oldest.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -83,14 +83,19 @@ impl Blobs {
     /// Stores a chunk. Returns whether its blob is complete. Repeated chunks change nothing.
     ///
     /// # Errors
-    /// `Malformed` for invalid sizes, or if the complete blob is not a valid plan (it is then deleted). `WrongState` if an earlier chunk is
-    /// missing.
+    /// `Malformed` for invalid sizes, or if the complete blob is not a valid plan (it is then
+    /// deleted). `WrongState` if an earlier chunk is missing.
     pub fn put(&mut self, chunk: &BlobChunk) -> Result<bool, Rejection> {
         check_sizes(chunk)?;
         if let Some(blob) = self.complete.get(&chunk.hash) {
             let same = blob.bytes.len() == chunk.total as usize;
-            return if same { Ok(true) } else { Err(malformed("/total", "must be the length of the stored blob")) };
+            return if same {
+                Ok(true)
+            } else {
+                Err(malformed("/total", "must be the length of the stored blob"))
+            };
         }
+
         let place = self.upload_of(chunk)?;
         let upload = &mut self.uploads[place];
         let end = chunk.offset + chunk.bytes.len() as u32;
@@ -113,16 +118,25 @@ impl Blobs {
         let place = self.uploads.iter().position(|upload| upload.hash == chunk.hash);
         let length = place.map_or(0, |place| self.uploads[place].length);
         if chunk.offset > length {
-            return Err(Rejection::WrongState { detail: format!("{length} bytes of the blob are already uploaded: continue from there") });
+            return Err(Rejection::WrongState {
+                detail: format!(
+                    "{length} bytes of the blob are already uploaded: continue from there"
+                ),
+            });
         }
         if let Some(place) = place {
             let same = self.uploads[place].total == chunk.total;
-            return if same { Ok(place) } else { Err(malformed("/total", "must be the length with which the upload started")) };
+            return if same {
+                Ok(place)
+            } else {
+                Err(malformed("/total", "must be the length with which the upload started"))
+            };
         }
         if self.uploads.len() == UPLOADS_MAX {
             let oldest = self.uploads.remove(0);
             self.digest.remove(oldest.record_hash());
         }
+
         let upload = Upload { hash: chunk.hash, total: chunk.total, length: 0, pieces: Vec::new() };
         self.digest.add(upload.record_hash());
         self.uploads.push(upload);
@@ -134,7 +148,10 @@ impl Blobs {
         let plan = decode_plan(&bytes).map_err(|error| malformed("/bytes", &error.to_string()))?;
         plan.validate().map_err(|problems| {
             let first = problems.first().map(ToString::to_string).unwrap_or_default();
-            malformed("/bytes", &format!("invalid seating plan: {} problems, the first: {first}", problems.len()))
+            malformed(
+                "/bytes",
+                &format!("invalid seating plan: {} problems, the first: {first}", problems.len()),
+            )
         })?;
         let index = Arc::new(PlanIndex::new(Arc::new(plan)));
         let record_hash = complete_hash(upload.hash, &bytes);
@@ -160,26 +177,47 @@ impl Blobs {
             }
             digest.add(blob.record_hash);
         }
+
         for upload in &self.uploads {
             let length: usize = upload.pieces.iter().map(|piece| piece.len()).sum();
-            if length != upload.length as usize || upload.length >= upload.total || self.complete.contains(&upload.hash) {
-                return Err(format!("the upload of {} has {length} of {} bytes", upload.hash, upload.total));
+            if length != upload.length as usize
+                || upload.length >= upload.total
+                || self.complete.contains(&upload.hash)
+            {
+                return Err(format!(
+                    "the upload of {} has {length} of {} bytes",
+                    upload.hash, upload.total
+                ));
             }
             digest.add(upload.record_hash());
         }
         if self.uploads.len() > UPLOADS_MAX {
             return Err(format!("{} uploads in progress", self.uploads.len()));
         }
-        if digest == self.digest { Ok(()) } else { Err(String::from("the digest of the blobs does not match")) }
+        if digest == self.digest {
+            Ok(())
+        } else {
+            Err(String::from("the digest of the blobs does not match"))
+        }
     }
 
     /// Writes all blobs: complete ones by hash, then unfinished uploads, oldest first.
     pub(crate) fn write_snapshot(&self, writer: &mut FrameWriter<'_>) {
         for (hash, blob) in self.complete.sorted() {
-            write_pieces(writer, *hash, blob.bytes.len() as u32, blob.bytes.chunks(CHUNK_BYTES_MAX));
+            write_pieces(
+                writer,
+                *hash,
+                blob.bytes.len() as u32,
+                blob.bytes.chunks(CHUNK_BYTES_MAX),
+            );
         }
         for upload in &self.uploads {
-            write_pieces(writer, upload.hash, upload.total, upload.pieces.iter().map(|piece| &**piece));
+            write_pieces(
+                writer,
+                upload.hash,
+                upload.total,
+                upload.pieces.iter().map(|piece| &**piece),
+            );
         }
     }
 
@@ -189,11 +227,18 @@ impl Blobs {
     /// When the record does not decode or does not follow the previous one.
     pub(crate) fn read_record(&mut self, bytes: &[u8]) -> Result<(), CodecError> {
         let chunk: BlobChunk = codec::read_record(bytes)?;
-        self.put(&chunk).map(|_| ()).map_err(|rejection| CodecError::Broken(format!("a piece of a blob: {rejection:?}")))
+        self.put(&chunk)
+            .map(|_| ())
+            .map_err(|rejection| CodecError::Broken(format!("a piece of a blob: {rejection:?}")))
     }
 }
 
-fn write_pieces<'a>(writer: &mut FrameWriter<'_>, hash: PlanHash, total: u32, pieces: impl Iterator<Item = &'a [u8]>) {
+fn write_pieces<'a>(
+    writer: &mut FrameWriter<'_>,
+    hash: PlanHash,
+    total: u32,
+    pieces: impl Iterator<Item = &'a [u8]>,
+) {
     let mut offset = 0;
     for piece in pieces {
         writer.record(BLOB, &BlobChunk { hash, total, offset, bytes: piece.to_vec() });

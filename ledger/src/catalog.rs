@@ -1,5 +1,5 @@
-//! The catalog: venues, performers, events and plans, replicated to every node. It does not contain the states of seats. Event groups send
-//! summaries of their sales.
+//! The catalog: venues, performers, events and plans, replicated to every node. It does not contain
+//! the states of seats. Event groups send summaries of their sales.
 
 mod audited;
 mod backup;
@@ -83,7 +83,8 @@ pub struct CatalogLedger {
     payment_cursor: String,
     /// Ascending by epoch. Empty = only the key of epoch 0.
     key_epochs: Vec<KeyEpoch>,
-    /// Covers venues, performers, events, summaries and demand. The other fields have their own digests.
+    /// Covers venues, performers, events, summaries and demand. The other fields have their own
+    /// digests.
     digest: Accumulator,
     // Indexes, derived from the maps above.
     venue_order: CowSet<VenueId>,
@@ -96,7 +97,8 @@ pub struct CatalogLedger {
 
 /// Read access.
 impl CatalogLedger {
-    /// Creates a ledger that remembers at most `limit` requests. The limit must be the same on every replica.
+    /// Creates a ledger that remembers at most `limit` requests. The limit must be the same on
+    /// every replica.
     pub fn with_request_limit(limit: u64) -> Self {
         Self { requests: Requests::with_limit(limit), ..Self::default() }
     }
@@ -148,7 +150,8 @@ impl CatalogLedger {
         self.summaries.get(&event)
     }
 
-    /// Events whose sale, or whose newest terms, their event group does not have yet, except cancelled ones; ascending.
+    /// Events whose sale, or whose newest terms, their event group does not have yet, except
+    /// cancelled ones; ascending.
     pub fn unprovisioned(&self) -> impl Iterator<Item = EventId> + '_ {
         self.unprovisioned.iter()
     }
@@ -168,7 +171,8 @@ impl CatalogLedger {
         self.blobs.get(hash)
     }
 
-    /// How far the payment provider's list of events is handled, in the format of the provider's adapter; empty at first.
+    /// How far the payment provider's list of events is handled, in the format of the provider's
+    /// adapter; empty at first.
     pub fn payment_cursor(&self) -> &str {
         &self.payment_cursor
     }
@@ -179,7 +183,9 @@ impl CatalogLedger {
 
     /// The remembered reply to a request: its first reply, or the refusal of another fingerprint.
     pub fn first_reply(&self, request: Request) -> Option<Reply<CatalogOutcome>> {
-        self.requests.first_reply(request, codec::decode).unwrap_or_else(|rejection| Some(rejected(rejection)))
+        self.requests
+            .first_reply(request, codec::decode)
+            .unwrap_or_else(|rejection| Some(rejected(rejection)))
     }
 }
 
@@ -199,62 +205,87 @@ impl CatalogLedger {
         well_formed: Result<(), Rejection>,
         act: impl FnOnce(&mut Self) -> Result<CatalogOutcome, Rejection>,
     ) -> Reply<CatalogOutcome> {
-        match well_formed.and_then(|()| self.requests.admit(write, self.now.steady, codec::decode)) {
+        match well_formed.and_then(|()| self.requests.admit(write, self.now.steady, codec::decode))
+        {
             Err(rejection) => return rejected(rejection),
             Ok(Some(first)) => return first,
             Ok(None) => {}
         }
         let reply = reply_of(act(self));
         let was_refused = matches!(reply.outcome, CatalogOutcome::Rejected(_));
-        self.requests.remember(write, self.now.steady, was_refused, |bytes| codec::write(&reply, bytes));
+        self.requests
+            .remember(write, self.now.steady, was_refused, |bytes| codec::write(&reply, bytes));
         reply
     }
 
-    fn carry_out(&mut self, command: &CatalogCommand, changes: &mut Vec<Change>) -> Reply<CatalogOutcome> {
+    fn carry_out(
+        &mut self,
+        command: &CatalogCommand,
+        changes: &mut Vec<Change>,
+    ) -> Reply<CatalogOutcome> {
         match command {
-            CatalogCommand::PlanChunk(chunk) => reply_of(self.blobs.put(chunk).map(|_| CatalogOutcome::Done)),
-            CatalogCommand::PutVenue { request, venue } => {
-                self.run_once(put::versioned(*request, venue.id.slot(), venue.version), check::venue(venue), |ledger| {
-                    ledger.put_venue(venue, changes)
-                })
+            CatalogCommand::PlanChunk(chunk) => {
+                reply_of(self.blobs.put(chunk).map(|_| CatalogOutcome::Done))
             }
-            CatalogCommand::PutPerformer { request, performer } => {
-                self.run_once(put::versioned(*request, performer.id.slot(), performer.version), check::performer(performer), |ledger| {
-                    ledger.put_performer(performer, changes)
-                })
-            }
-            CatalogCommand::PutEvent { request, event } => {
-                self.run_once(put::versioned(*request, event.id.slot(), event.version), check::event(event), |ledger| {
-                    ledger.put_event(event, changes)
-                })
-            }
+            CatalogCommand::PutVenue { request, venue } => self.run_once(
+                put::versioned(*request, venue.id.slot(), venue.version),
+                check::venue(venue),
+                |ledger| ledger.put_venue(venue, changes),
+            ),
+            CatalogCommand::PutPerformer { request, performer } => self.run_once(
+                put::versioned(*request, performer.id.slot(), performer.version),
+                check::performer(performer),
+                |ledger| ledger.put_performer(performer, changes),
+            ),
+            CatalogCommand::PutEvent { request, event } => self.run_once(
+                put::versioned(*request, event.id.slot(), event.version),
+                check::event(event),
+                |ledger| ledger.put_event(event, changes),
+            ),
             CatalogCommand::DeleteEvent { request, event } => {
-                self.run_once(request.changes(event.slot()), Ok(()), |ledger| ledger.delete_draft(*event, changes))
+                self.run_once(request.changes(event.slot()), Ok(()), |ledger| {
+                    ledger.delete_draft(*event, changes)
+                })
             }
-            CatalogCommand::Exported { request, event, .. } => self.run_once(request.changes(event.slot()), Ok(()), |ledger| {
-                let known = ledger.event(*event).ok_or_else(|| put::not_found("event"))?;
-                Ok(CatalogOutcome::Stored { id: event.0, version: known.version })
-            }),
+            CatalogCommand::Exported { request, event, .. } => {
+                self.run_once(request.changes(event.slot()), Ok(()), |ledger| {
+                    let known = ledger.event(*event).ok_or_else(|| put::not_found("event"))?;
+                    Ok(CatalogOutcome::Stored { id: event.0, version: known.version })
+                })
+            }
             CatalogCommand::Provisioned { event, terms, summary } => {
                 reply_of(self.set_provisioned(*event, *terms, summary.as_ref(), changes))
             }
             CatalogCommand::RotateKey { request, overlap } => {
-                self.run_once(request.creates(Slot::new(0)), Ok(()), |ledger| ledger.rotate_key(*overlap))
+                self.run_once(request.creates(Slot::new(0)), Ok(()), |ledger| {
+                    ledger.rotate_key(*overlap)
+                })
             }
-            CatalogCommand::MarkNotified { event, news } => reply_of(self.mark_announced(*event, *news)),
-            CatalogCommand::Summaries(lines) => reply_of(check::summaries(lines).and_then(|()| self.set_summaries(lines, changes))),
-            CatalogCommand::Views(lines) => reply_of(check::views(lines).map(|()| self.count_views(lines, changes))),
+            CatalogCommand::MarkNotified { event, news } => {
+                reply_of(self.mark_announced(*event, *news))
+            }
+            CatalogCommand::Summaries(lines) => {
+                reply_of(check::summaries(lines).and_then(|()| self.set_summaries(lines, changes)))
+            }
+            CatalogCommand::Views(lines) => {
+                reply_of(check::views(lines).map(|()| self.count_views(lines, changes)))
+            }
             CatalogCommand::Webhook(command) => self.execute_webhook(command),
             CatalogCommand::Member(command) => self.execute_member(command),
             CatalogCommand::BackupStatus(command) => self.run_backup_command(command),
-            CatalogCommand::PaymentCursor(cursor) if cursor.len() > PAYMENT_URL_BYTES_MAX => rejected(check::malformed("", "too long")),
+            CatalogCommand::PaymentCursor(cursor) if cursor.len() > PAYMENT_URL_BYTES_MAX => {
+                rejected(check::malformed("", "too long"))
+            }
             CatalogCommand::PaymentCursor(cursor) => {
                 self.payment_cursor.clone_from(cursor);
                 reply_of(Ok(CatalogOutcome::Done))
             }
             CatalogCommand::Pulse => reply_of(Ok(CatalogOutcome::Done)),
             CatalogCommand::Raise(level) => reply_of(self.raise_to(*level)),
-            CatalogCommand::Audited(_) => rejected(check::malformed("", "an audited command cannot contain another audited command")),
+            CatalogCommand::Audited(_) => rejected(check::malformed(
+                "",
+                "an audited command cannot contain another audited command",
+            )),
         }
     }
 
@@ -263,7 +294,10 @@ impl CatalogLedger {
         let mut unprovisioned = CowSet::new();
         let mut unnotified = CowSet::new();
         self.venues.sorted().into_iter().for_each(|(_, venue)| digest.add(hash_venue(venue)));
-        self.performers.sorted().into_iter().for_each(|(_, performer)| digest.add(hash_performer(performer)));
+        self.performers
+            .sorted()
+            .into_iter()
+            .for_each(|(_, performer)| digest.add(hash_performer(performer)));
         for (id, event) in self.events.sorted() {
             digest.add(hash_event(event));
             let sound = event.id == *id && event.version > 0 && self.venues.contains(&event.venue);
@@ -277,6 +311,7 @@ impl CatalogLedger {
                 unnotified.insert(*id);
             }
         }
+
         for (id, summary) in self.summaries.sorted() {
             digest.add(hash_summary(summary));
             if !self.events.contains(id) {
@@ -289,7 +324,11 @@ impl CatalogLedger {
             && self.performer_order.len() == self.performers.len()
             && self.unprovisioned.iter().eq(unprovisioned.iter())
             && self.unnotified.iter().eq(unnotified.iter());
-        if lists { Ok(digest) } else { Err(String::from("an index of the catalog does not match the records")) }
+        if lists {
+            Ok(digest)
+        } else {
+            Err(String::from("an index of the catalog does not match the records"))
+        }
     }
 
     fn read_record(&mut self, kind: u8, bytes: &[u8]) -> Result<(), CodecError> {
@@ -334,7 +373,12 @@ impl Machine for CatalogLedger {
     type Command = CatalogCommand;
     type Outcome = CatalogOutcome;
 
-    fn apply(&mut self, now: impl Into<Now>, command: &CatalogCommand, changes: &mut Vec<Change>) -> Reply<CatalogOutcome> {
+    fn apply(
+        &mut self,
+        now: impl Into<Now>,
+        command: &CatalogCommand,
+        changes: &mut Vec<Change>,
+    ) -> Reply<CatalogOutcome> {
         self.now = self.now.next(now.into());
         self.requests.prune(self.now.steady);
         match command {
@@ -377,18 +421,33 @@ impl Machine for CatalogLedger {
         self.audit.check()?;
         self.webhooks.check()?;
         self.members.check(self.level)?;
-        if self.check_records()? == self.digest { Ok(()) } else { Err(String::from("the digest of the catalog does not match")) }
+        if self.check_records()? == self.digest {
+            Ok(())
+        } else {
+            Err(String::from("the digest of the catalog does not match"))
+        }
     }
 
     fn write_snapshot(&self, sink: &mut dyn FnMut(&[u8])) {
-        let header = Header { machine: MACHINE, now: self.now, request_limit: self.requests.limit(), level: self.level };
+        let header = Header {
+            machine: MACHINE,
+            now: self.now,
+            request_limit: self.requests.limit(),
+            level: self.level,
+        };
         let mut writer = FrameWriter::new(sink, &header);
         self.blobs.write_snapshot(&mut writer);
         self.venues().for_each(|venue| writer.record(VENUE, venue));
         self.performers().for_each(|performer| writer.record(PERFORMER, performer));
         self.events().for_each(|event| writer.record(EVENT, event));
-        self.summaries.sorted().into_iter().for_each(|(_, summary)| writer.record(SUMMARY, summary));
-        self.demand.sorted().into_iter().for_each(|(id, demand)| writer.record(DEMAND, &(*id, *demand)));
+        self.summaries
+            .sorted()
+            .into_iter()
+            .for_each(|(_, summary)| writer.record(SUMMARY, summary));
+        self.demand
+            .sorted()
+            .into_iter()
+            .for_each(|(id, demand)| writer.record(DEMAND, &(*id, *demand)));
         self.visitors.write_snapshot(&mut writer);
         self.webhooks.write_snapshot(&mut writer, WEBHOOK, WEBHOOK_CURSOR);
         self.members.write_snapshot(&mut writer, MEMBER);
@@ -402,7 +461,11 @@ impl Machine for CatalogLedger {
 
     fn read_snapshot(frames: &mut dyn Iterator<Item = Vec<u8>>) -> Result<Self, CodecError> {
         let (mut reader, header) = FrameReader::new(frames, MACHINE)?;
-        let mut ledger = Self { now: header.now, level: header.level, ..Self::with_request_limit(header.request_limit) };
+        let mut ledger = Self {
+            now: header.now,
+            level: header.level,
+            ..Self::with_request_limit(header.request_limit)
+        };
         while let Some((kind, bytes)) = reader.next_record()? {
             ledger.read_record(kind, bytes)?;
         }

@@ -1,10 +1,12 @@
-//! Encoding of commands, replies, snapshots, seating plans and rows of the change journal: CBOR, derived from the ledger's own types.
+//! Encoding of commands, replies, snapshots, seating plans and rows of the change journal: CBOR,
+//! derived from the ledger's own types.
 //!
-//! Every field and variant has a number, `#[n(3)]`. Numbers are never changed or reused, and a new field is an `Option` that may be
-//! set only from a new feature level on, see `level`.
+//! Every field and variant has a number, `#[n(3)]`. Numbers are never changed or reused, and a new
+//! field is an `Option` that may be set only from a new feature level on, see `level`.
 //!
-//! Every value has exactly one encoding. So if the bytes are longer than the encoding of the value that was read from them, they contain a
-//! field that this build does not know, at any depth. That is reported as [`CodecError::Unknown`], never silently dropped.
+//! Every value has exactly one encoding. So if the bytes are longer than the encoding of the value
+//! that was read from them, they contain a field that this build does not know, at any depth. That
+//! is reported as [`CodecError::Unknown`], never silently dropped.
 
 pub(crate) mod audited;
 pub(crate) mod shared;
@@ -63,7 +65,8 @@ pub(crate) fn without_texts(encoded: &[u8]) -> Vec<u8> {
     kept
 }
 
-/// The first item, the bytes after it, and whether it is a text. Of arrays, maps and tags, only the head is an item.
+/// The first item, the bytes after it, and whether it is a text. Of arrays, maps and tags, only the
+/// head is an item.
 fn next_item(bytes: &[u8]) -> Option<(&[u8], &[u8], bool)> {
     let major = bytes.first()? >> 5;
     let info = bytes.first()? & 0x1f;
@@ -72,7 +75,10 @@ fn next_item(bytes: &[u8]) -> Option<(&[u8], &[u8], bool)> {
         24..28 => 1 << (info - 24),
         _ => return None,
     };
-    let argument = bytes.get(1..1 + argument_bytes)?.iter().fold(0, |value: u64, &byte| value << 8 | u64::from(byte));
+    let argument = bytes
+        .get(1..1 + argument_bytes)?
+        .iter()
+        .fold(0, |value: u64, &byte| value << 8 | u64::from(byte));
     let content = match (major, info) {
         (2 | 3, 0..24) => usize::from(info),
         (2 | 3, _) => usize::try_from(argument).ok()?,
@@ -85,7 +91,9 @@ fn next_item(bytes: &[u8]) -> Option<(&[u8], &[u8], bool)> {
 impl fmt::Display for CodecError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Unknown(what) => write!(f, "this build does not support {what}: install a newer version"),
+            Self::Unknown(what) => {
+                write!(f, "this build does not support {what}: install a newer version")
+            }
             Self::Broken(what) => write!(f, "invalid encoding: {what}"),
         }
     }
@@ -109,20 +117,25 @@ pub(crate) fn write<T: Encode<()>>(value: &T, bytes: &mut Vec<u8>) {
 /// Decodes a command or a reply.
 ///
 /// # Errors
-/// [`CodecError::Unknown`] for another version, or for a variant or field that this build does not know; [`CodecError::Broken`] for
-/// anything else.
-pub(crate) fn decode<T: CborLen<()> + for<'b> Decode<'b, ()>>(bytes: &[u8]) -> Result<T, CodecError> {
+/// [`CodecError::Unknown`] for another version, or for a variant or field that this build does not
+/// know; [`CodecError::Broken`] for anything else.
+pub(crate) fn decode<T: CborLen<()> + for<'b> Decode<'b, ()>>(
+    bytes: &[u8],
+) -> Result<T, CodecError> {
     read_record(check_version(bytes)?)
 }
 
 /// Checks the version byte and returns the bytes after it.
 ///
 /// # Errors
-/// [`CodecError::Unknown`] for another version; [`CodecError::Broken`] if the bytes do not start with a version.
+/// [`CodecError::Unknown`] for another version; [`CodecError::Broken`] if the bytes do not start
+/// with a version.
 pub(crate) fn check_version(bytes: &[u8]) -> Result<&[u8], CodecError> {
     match bytes.split_first() {
         Some((&VERSION, rest)) => Ok(rest),
-        Some((version, _)) if version & 0xf0 == VERSION_MARK => Err(CodecError::Unknown(format!("version {version:#x} of the encoding"))),
+        Some((version, _)) if version & 0xf0 == VERSION_MARK => {
+            Err(CodecError::Unknown(format!("version {version:#x} of the encoding")))
+        }
         _ => Err(CodecError::broken("the version is missing")),
     }
 }
@@ -142,7 +155,10 @@ pub(crate) fn write_record<T: Encode<()>>(value: &T, bytes: &mut Vec<u8>) {
 }
 
 /// Decodes a list without spare capacity: `#[cbor(decode_with = "crate::codec::exact")]`.
-pub(crate) fn exact<'b, C, T: Decode<'b, C>>(decoder: &mut Decoder<'b>, context: &mut C) -> Result<Vec<T>, minicbor::decode::Error> {
+pub(crate) fn exact<'b, C, T: Decode<'b, C>>(
+    decoder: &mut Decoder<'b>,
+    context: &mut C,
+) -> Result<Vec<T>, minicbor::decode::Error> {
     let mut list = Vec::decode(decoder, context)?;
     list.shrink_to_fit();
     Ok(list)
@@ -152,9 +168,15 @@ pub(crate) fn exact<'b, C, T: Decode<'b, C>>(decoder: &mut Decoder<'b>, context:
 ///
 /// # Errors
 /// Like [`decode`].
-pub(crate) fn read_record<T: CborLen<()> + for<'b> Decode<'b, ()>>(bytes: &[u8]) -> Result<T, CodecError> {
+pub(crate) fn read_record<T: CborLen<()> + for<'b> Decode<'b, ()>>(
+    bytes: &[u8],
+) -> Result<T, CodecError> {
     let value: T = minicbor::decode(bytes)?;
-    if minicbor::len(&value) == bytes.len() { Ok(value) } else { Err(CodecError::unknown("a field of the message")) }
+    if minicbor::len(&value) == bytes.len() {
+        Ok(value)
+    } else {
+        Err(CodecError::unknown("a field of the message"))
+    }
 }
 
 #[cfg(test)]
@@ -182,8 +204,13 @@ mod tests {
 
     #[test]
     fn only_texts_are_left_out() {
-        let reduced = |number, text: Option<&str>| without_texts(&encode(&Known { number, text: text.map(String::from) }));
-        assert_eq!(reduced(1 << 40, Some("sold out")), reduced(1 << 40, Some(&"no seats are left".repeat(20))));
+        let reduced = |number, text: Option<&str>| {
+            without_texts(&encode(&Known { number, text: text.map(String::from) }))
+        };
+        assert_eq!(
+            reduced(1 << 40, Some("sold out")),
+            reduced(1 << 40, Some(&"no seats are left".repeat(20)))
+        );
         assert_ne!(reduced(1 << 40, Some("sold out")), reduced(1 << 41, Some("sold out")));
         assert_ne!(reduced(5, Some("sold out")), reduced(5, None));
         assert_eq!(reduced(5, None), encode(&Known { number: 5, text: None }));
@@ -197,13 +224,25 @@ mod tests {
         let known = Known { number: 5, text: None };
         let good = encode(&known);
         assert_eq!(decode::<Known>(&good), Ok(known));
-        assert_eq!(encode(&Newer { number: 5, text: None, added: None }), good, "a new field that is not set changes nothing");
+        assert_eq!(
+            encode(&Newer { number: 5, text: None, added: None }),
+            good,
+            "a new field that is not set changes nothing"
+        );
+
         let newer = encode(&Newer { number: 5, text: None, added: Some(1) });
         let other_version = [vec![VERSION + 1], good[1..].to_vec()].concat();
         for bytes in [newer, other_version, [good.clone(), vec![0]].concat()] {
             assert!(matches!(decode::<Known>(&bytes), Err(CodecError::Unknown(_))), "{bytes:?}");
         }
-        for bytes in [vec![], vec![VERSION], good[..good.len() - 1].to_vec(), vec![VERSION, 0xff], vec![VERSION, 0x81, 0x60]] {
+
+        for bytes in [
+            vec![],
+            vec![VERSION],
+            good[..good.len() - 1].to_vec(),
+            vec![VERSION, 0xff],
+            vec![VERSION, 0x81, 0x60],
+        ] {
             assert!(matches!(decode::<Known>(&bytes), Err(CodecError::Broken(_))), "{bytes:?}");
         }
     }

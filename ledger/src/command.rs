@@ -40,8 +40,8 @@ pub use roles::{Role, Scope, Scopes};
 pub use seats::{ReservationAction, SeatCommand};
 pub use terms::SaleTerms;
 
-/// A piece of a content-addressed blob (an encoded plan). Repeats are harmless. The ledger checks only sizes and order; the node that
-/// creates the chunks checks that the content matches the hash.
+/// A piece of a content-addressed blob (an encoded plan). Repeats are harmless. The ledger checks
+/// only sizes and order; the node that creates the chunks checks that the content matches the hash.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct BlobChunk {
     #[n(0)]
@@ -56,7 +56,8 @@ pub struct BlobChunk {
     pub bytes: Vec<u8>,
 }
 
-/// Limits of a hold beyond the terms of its event. The node that receives the request fills them in, and the ledger enforces them.
+/// Limits of a hold beyond the terms of its event. The node that receives the request fills them
+/// in, and the ledger enforces them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct HoldBounds {
     /// The time at which the sale ends; `None` = never.
@@ -77,14 +78,17 @@ pub struct HoldBounds {
     /// The highest total that can be paid; 0 = no maximum.
     #[n(5)]
     pub most_total: u64,
-    /// The sale round in which the buyer requested the hold. It is refused in any other round. `None` = any round.
+    /// The sale round in which the buyer requested the hold. It is refused in any other round.
+    /// `None` = any round.
     #[n(6)]
     pub sale_round: Option<u64>,
-    /// Whether staff hold the seats at the box office. Then blocked seats can be held, too, and only `sales_end` and a cancellation
-    /// refuse the hold: the state of the online sale, the queue, the limits of buyers and the rules for neighbouring seats do not apply.
+    /// Whether staff hold the seats at the box office. Then blocked seats can be held, too, and
+    /// only `sales_end` and a cancellation refuse the hold: the state of the online sale, the
+    /// queue, the limits of buyers and the rules for neighbouring seats do not apply.
     #[n(7)]
     pub is_in_person: bool,
-    /// The reservation from which the box office takes the chosen seats. They return to it unless they are sold.
+    /// The reservation from which the box office takes the chosen seats. They return to it unless
+    /// they are sold.
     #[n(8)]
     pub reservation: Option<HoldId>,
 }
@@ -173,8 +177,8 @@ pub enum BlockAction {
     Kill,
 }
 
-/// A command together with the account that sent it. The ledger runs the command as usual and adds an entry to the group's audit trail if
-/// the command changed something.
+/// A command together with the account that sent it. The ledger runs the command as usual and adds
+/// an entry to the group's audit trail if the command changed something.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct Audited<C> {
     #[n(0)]
@@ -182,8 +186,9 @@ pub struct Audited<C> {
     /// The network address that the request came from; empty = unknown.
     #[n(1)]
     pub address: String,
-    /// The version of the actor's account for which the access token was issued; `None` = the token does not contain it. A user group
-    /// refuses the command if the account has a later version: the actor's access was revoked while the request was on its way.
+    /// The version of the actor's account for which the access token was issued; `None` = the token
+    /// does not contain it. A user group refuses the command if the account has a later version:
+    /// the actor's access was revoked while the request was on its way.
     #[n(2)]
     pub version: Option<u32>,
     /// Must not itself be an audited command.

@@ -1,11 +1,13 @@
-//! The digest of a machine's state: a sum of record hashes that does not depend on their order. It is updated with each record.
+//! The digest of a machine's state: a sum of record hashes that does not depend on their order. It
+//! is updated with each record.
 //!
-//! It serves to compare replicas and does not resist deliberate collisions. Every step is defined on fixed-width integers, so the result is
-//! the same on every platform.
+//! It serves to compare replicas and does not resist deliberate collisions. Every step is defined
+//! on fixed-width integers, so the result is the same on every platform.
 //!
-//! Digests are part of the data format: snapshots, archive files, backups and log entries contain them, and nodes of different versions
-//! compare them. So the hash of an existing record never changes. A new field adds nothing while it is unset, and an enum that is hashed
-//! with `as` states the number of each variant.
+//! Digests are part of the data format: snapshots, archive files, backups and log entries contain
+//! them, and nodes of different versions compare them. So the hash of an existing record never
+//! changes. A new field adds nothing while it is unset, and an enum that is hashed with `as` states
+//! the number of each variant.
 
 use crate::codec;
 use crate::cow::fold;
@@ -19,8 +21,8 @@ pub struct Digest(#[cbor(n(0), with = "crate::codec::wide")] pub u128);
 
 /// The digest of a changing set of records.
 ///
-/// To change a record, remove its old hash and add its new one. Each kind of record has a separate tag, so that equal fields of different
-/// kinds do not cancel out.
+/// To change a record, remove its old hash and add its new one. Each kind of record has a separate
+/// tag, so that equal fields of different kinds do not cancel out.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Accumulator(u128);
 
@@ -112,7 +114,8 @@ impl RecordHasher {
         hasher.u64(u64::from_le_bytes(tail))
     }
 
-    /// Adds a value in its encoded form, so that the digest covers exactly what a snapshot contains.
+    /// Adds a value in its encoded form, so that the digest covers exactly what a snapshot
+    /// contains.
     pub(crate) fn record<T: Encode<()> + CborLen<()>>(self, value: &T) -> Self {
         self.bytes(&codec::record(value))
     }
@@ -158,16 +161,27 @@ mod tests {
 
     #[test]
     fn fields_tags_lengths_and_order_within_a_record_matter() {
-        let records: Vec<Vec<u64>> =
-            vec![vec![], vec![0], vec![0, 0], vec![1, 2], vec![2, 1], vec![1 << 32, 2], vec![1, 2, 0], vec![u64::MAX], vec![3 << 62]];
-        let mut hashes: BTreeSet<u128> = records.iter().flat_map(|record| [hash(1, record), hash(2, record)]).collect();
+        let records: Vec<Vec<u64>> = vec![
+            vec![],
+            vec![0],
+            vec![0, 0],
+            vec![1, 2],
+            vec![2, 1],
+            vec![1 << 32, 2],
+            vec![1, 2, 0],
+            vec![u64::MAX],
+            vec![3 << 62],
+        ];
+        let mut hashes: BTreeSet<u128> =
+            records.iter().flat_map(|record| [hash(1, record), hash(2, record)]).collect();
         for text in ["", "\0", "\0\0", "abcdefgh", "abcdefg", "abcdefghi"] {
             hashes.insert(RecordHasher::new(1).bytes(text.as_bytes()).finish());
         }
         hashes.insert(RecordHasher::new(1).option(None).finish());
         hashes.insert(RecordHasher::new(1).option(Some(0)).finish());
-        // The record [0], `bytes("")` and `option(None)` are the same, and so are `bytes("\0")` and `option(Some(0))`. No other records may
-        // collide.
+
+        // The record [0], `bytes("")` and `option(None)` are the same, and so are `bytes("\0")` and
+        // `option(Some(0))`. No other records may collide.
         assert_eq!(hashes.len(), 18 + 6 + 2 - 3);
     }
 
@@ -186,13 +200,18 @@ mod tests {
 
     #[test]
     fn small_records_do_not_collide() {
-        let hashes: BTreeSet<u128> = (0..300_u64).flat_map(|a| (0..300_u64).map(move |b| hash(1, &[a, b]))).collect();
+        let hashes: BTreeSet<u128> =
+            (0..300_u64).flat_map(|a| (0..300_u64).map(move |b| hash(1, &[a, b]))).collect();
         assert_eq!(hashes.len(), 90_000);
     }
 
     #[test]
     fn the_hash_is_the_same_on_every_platform() {
-        let record = RecordHasher::new(3).u128(0x0102_0304_0506_0708_090a_0b0c_0d0e_0f10).u32(7).option(Some(9)).bytes(b"row A");
+        let record = RecordHasher::new(3)
+            .u128(0x0102_0304_0506_0708_090a_0b0c_0d0e_0f10)
+            .u32(7)
+            .option(Some(9))
+            .bytes(b"row A");
         assert_eq!(record.finish(), PINNED);
     }
 

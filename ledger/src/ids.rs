@@ -1,14 +1,16 @@
-//! Typed 128-bit ids. The node that receives a request generates them, and commands carry them. Nothing here reads a clock or a random
-//! source.
+//! Typed 128-bit ids. The node that receives a request generates them, and commands carry them.
+//! Nothing here reads a clock or a random source.
 //!
-//! Layout, most significant bit first: 48 bits of milliseconds since the Unix epoch, 12 bits of slot, 68 bits of entropy. So ids sort by
-//! time, and an id alone identifies its slot. The slot table maps the slot to its group.
+//! Layout, most significant bit first: 48 bits of milliseconds since the Unix epoch, 12 bits of
+//! slot, 68 bits of entropy. So ids sort by time, and an id alone identifies its slot. The slot
+//! table maps the slot to its group.
 
 use alloc::string::String;
 use core::fmt;
 use minicbor::{CborLen, Decode, Encode};
 
-/// Number of slots in the key space. It never changes. The slot table (in cluster-config) maps slots to groups.
+/// Number of slots in the key space. It never changes. The slot table (in cluster-config) maps
+/// slots to groups.
 pub const SLOT_COUNT: u16 = 4096;
 
 /// One of [`SLOT_COUNT`] partitions of the key space.
@@ -33,7 +35,10 @@ pub struct IdError;
 
 impl fmt::Display for IdError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("not an id of this kind: expected the type's prefix and 26 lower-case base-32 characters")
+        f.write_str(
+            "not an id of this kind: expected the type's prefix and 26 lower-case \
+             base-32 characters",
+        )
     }
 }
 
@@ -43,7 +48,8 @@ impl core::error::Error for IdError {}
 pub(crate) const ALPHABET: &[u8; 32] = b"0123456789abcdefghjkmnpqrstvwxyz";
 const TEXT_LENGTH: usize = 26;
 
-/// The value of each letter, by its byte; [`NO_DIGIT`] for all other bytes. Nearly every request has ids to parse.
+/// The value of each letter, by its byte; [`NO_DIGIT`] for all other bytes. Nearly every request
+/// has ids to parse.
 const DIGITS: [u8; 256] = {
     let mut digits = [NO_DIGIT; 256];
     let mut value = 0;
@@ -140,34 +146,61 @@ macro_rules! id_type {
     };
 }
 
-id_type!(/// A show that is sold. Its slot is chosen at random.
-    EventId, "evt_");
-id_type!(/// An account. Its slot is derived from its e-mail address, so one group can check that the address is unique.
-    UserId, "usr_");
-id_type!(/// A temporary reservation of seats. Has the slot of its event.
-    HoldId, "hld_");
-id_type!(/// An order. Has the slot of its event; the low 16 bits are zero (see [`TicketId::of_order`]).
-    OrderId, "ord_");
-id_type!(/// Admission for one person. Has the slot of its event.
-    TicketId, "tkt_");
-id_type!(/// A place where events happen.
-    VenueId, "ven_");
-id_type!(/// An artist or a team.
-    PerformerId, "prf_");
-id_type!(/// One attempt to pay an order; also the idempotency key at the payment provider.
-    AttemptId, "pay_");
-id_type!(/// A refund; also the idempotency key at the payment provider.
-    RefundId, "rfd_");
-id_type!(/// One log-in of an account, from its first refresh token to its last. Has the slot of the account.
-    SessionId, "ses_");
-id_type!(/// An API key of an account. Has the slot of the account.
-    KeyId, "key_");
+id_type!(
+    /// A show that is sold. Its slot is chosen at random.
+    EventId, "evt_"
+);
+id_type!(
+    /// An account. Its slot is derived from its e-mail address, so one group can check that the
+    /// address is unique.
+    UserId, "usr_"
+);
+id_type!(
+    /// A temporary reservation of seats. Has the slot of its event.
+    HoldId, "hld_"
+);
+id_type!(
+    /// An order. Has the slot of its event; the low 16 bits are zero (see [`TicketId::of_order`]).
+    OrderId, "ord_"
+);
+id_type!(
+    /// Admission for one person. Has the slot of its event.
+    TicketId, "tkt_"
+);
+id_type!(
+    /// A place where events happen.
+    VenueId, "ven_"
+);
+id_type!(
+    /// An artist or a team.
+    PerformerId, "prf_"
+);
+id_type!(
+    /// One attempt to pay an order; also the idempotency key at the payment provider.
+    AttemptId, "pay_"
+);
+id_type!(
+    /// A refund; also the idempotency key at the payment provider.
+    RefundId, "rfd_"
+);
+id_type!(
+    /// One log-in of an account, from its first refresh token to its last. Has the slot of the account.
+    SessionId, "ses_"
+);
+id_type!(
+    /// An API key of an account. Has the slot of the account.
+    KeyId, "key_"
+);
 
-id_type!(/// A customer's webhook.
-    WebhookId, "whk_");
+id_type!(
+    /// A customer's webhook.
+    WebhookId, "whk_"
+);
 
-id_type!(/// A backup of the whole cluster.
-    BackupId, "bck_");
+id_type!(
+    /// A backup of the whole cluster.
+    BackupId, "bck_"
+);
 
 impl OrderId {
     /// Like [`OrderId::new`], but clears the low 16 bits for the numbers of the order's tickets.
@@ -177,7 +210,8 @@ impl OrderId {
 }
 
 impl TicketId {
-    /// The id of an order's ticket with this ordinal, from 0. A pure function, so every replica issues the same ids.
+    /// The id of an order's ticket with this ordinal, from 0. A pure function, so every replica
+    /// issues the same ids.
     pub const fn of_order(order: OrderId, ordinal: u16) -> Self {
         Self(order.0 | ordinal as u128)
     }
@@ -194,7 +228,8 @@ impl fmt::Debug for SecretHash {
     }
 }
 
-/// The content address of a seating plan: a 256-bit hash of its encoding, computed before the plan is proposed.
+/// The content address of a seating plan: a 256-bit hash of its encoding, computed before the plan
+/// is proposed.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode, CborLen)]
 #[cbor(transparent)]
 pub struct PlanHash(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 32]);
@@ -222,7 +257,8 @@ impl PlanHash {
     }
 }
 
-/// The content address of an image: a 256-bit hash of the stored file, computed before the image is proposed.
+/// The content address of an image: a 256-bit hash of the stored file, computed before the image is
+/// proposed.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode, CborLen)]
 #[cbor(transparent)]
 pub struct MediaHash(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 32]);
@@ -249,7 +285,8 @@ impl core::str::FromStr for MediaHash {
     }
 }
 
-/// The name of an archive file: two bytes for the slot of its event, then the first 22 bytes of a hash of the file.
+/// The name of an archive file: two bytes for the slot of its event, then the first 22 bytes of a
+/// hash of the file.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode, CborLen)]
 #[cbor(transparent)]
 pub struct ArchiveId(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 24]);
@@ -288,8 +325,9 @@ impl core::str::FromStr for ArchiveId {
     }
 }
 
-/// Identifies a person in the queue of one event: a keyed hash of their e-mail address, or of another proof of identity. It does not reveal
-/// who it is. Its text form has 32 lower-case hexadecimal digits.
+/// Identifies a person in the queue of one event: a keyed hash of their e-mail address, or of
+/// another proof of identity. It does not reveal who it is. Its text form has 32 lower-case
+/// hexadecimal digits.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode, CborLen)]
 #[cbor(transparent)]
 pub struct PersonId(#[cbor(n(0), with = "crate::codec::wide")] pub u128);
@@ -342,7 +380,8 @@ fn hex_digit(letter: u8) -> Result<u8, IdError> {
     }
 }
 
-/// Identifies one write of one caller, so that retries are recognised: a hash of the caller, the path and the Idempotency-Key.
+/// Identifies one write of one caller, so that retries are recognised: a hash of the caller, the
+/// path and the Idempotency-Key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode, CborLen)]
 #[cbor(transparent)]
 pub struct RequestId(#[cbor(n(0), with = "crate::codec::wide")] pub u128);
@@ -378,8 +417,14 @@ mod tests {
     fn foreign_and_broken_texts_are_refused() {
         let id = EventId::new(1, Slot::new(2), 3);
         let long = alloc::format!("{}0", text(id));
-        for bad in ["", "evt_", "usr_00000000000000000000000000", "evt_0000000000000000000000000U", "evt_80000000000000000000000000", &long]
-        {
+        for bad in [
+            "",
+            "evt_",
+            "usr_00000000000000000000000000",
+            "evt_0000000000000000000000000U",
+            "evt_80000000000000000000000000",
+            &long,
+        ] {
             assert_eq!(EventId::parse(bad), Err(IdError), "{bad}");
         }
     }
@@ -393,7 +438,11 @@ mod tests {
         assert_eq!(text(hash).parse::<MediaHash>(), Err(IdError));
         let digits = "ab".repeat(31);
         for bad in ["AB", "+1", "1", "abc", " a", "é", "g0"] {
-            assert_eq!(PlanHash::parse(&alloc::format!("lay_{digits}{bad}")), Err(IdError), "{bad}");
+            assert_eq!(
+                PlanHash::parse(&alloc::format!("lay_{digits}{bad}")),
+                Err(IdError),
+                "{bad}"
+            );
         }
     }
 
@@ -401,7 +450,13 @@ mod tests {
     fn a_person_has_one_text_form() {
         let person = PersonId(0xab << 100 | 9);
         assert_eq!(text(person).parse(), Ok(person));
-        for bad in ["", "9", "0000000000000000000000000000000g", "0000000000000000000000000000000A", "+0000000000000000000000000000009"] {
+        for bad in [
+            "",
+            "9",
+            "0000000000000000000000000000000g",
+            "0000000000000000000000000000000A",
+            "+0000000000000000000000000000009",
+        ] {
             assert_eq!(bad.parse::<PersonId>(), Err(IdError), "{bad}");
         }
     }

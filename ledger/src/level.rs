@@ -1,12 +1,14 @@
 //! Feature levels: how builds of different versions share one log.
 //!
-//! Every group stores its level in its state, and a log entry raises it. A level is raised only when every node runs a build that knows it,
-//! and it never falls. Two things depend on it:
+//! Every group stores its level in its state, and a log entry raises it. A level is raised only
+//! when every node runs a build that knows it, and it never falls. Two things depend on it:
 //!
-//! - **Which commands may be proposed.** `Machine::needed_level` names the level of a new command, or of an old one with a new field set.
-//!   Until the group has reached it, the node that receives the request refuses it, so that no build meets a command that it cannot decode.
-//! - **Which rules apply.** A changed rule checks the level of the state and keeps the old behaviour below it. The same holds for new
-//!   replies, new records and new fields of records: a state below their level contains none of them.
+//! - **Which commands may be proposed.** `Machine::needed_level` names the level of a new command,
+//!   or of an old one with a new field set. Until the group has reached it, the node that receives
+//!   the request refuses it, so that no build meets a command that it cannot decode.
+//! - **Which rules apply.** A changed rule checks the level of the state and keeps the old
+//!   behaviour below it. The same holds for new replies, new records and new fields of records: a
+//!   state below their level contains none of them.
 //!
 //! Such a change gets a line in [`HISTORY`]. `next_level` is an example.
 
@@ -21,7 +23,8 @@ use minicbor::{CborLen, Decode, Encode};
 #[cbor(transparent)]
 pub struct Level(#[n(0)] pub u32);
 
-/// The first version that supports each level, starting with level 1. Adding a line creates a new level.
+/// The first version that supports each level, starting with level 1. Adding a line creates a new
+/// level.
 pub const HISTORY: &[&str] = &["0.1.0-rc.1"];
 
 fn history() -> impl Iterator<Item = &'static str> {
@@ -58,7 +61,11 @@ impl Level {
         if self <= Self::newest() {
             return Ok(self);
         }
-        Err(CodecError::Unknown(format!("feature level {} (it supports up to level {})", self.0, Self::newest().0)))
+        Err(CodecError::Unknown(format!(
+            "feature level {} (it supports up to level {})",
+            self.0,
+            Self::newest().0
+        )))
     }
 
     /// The contribution to the state's digest.

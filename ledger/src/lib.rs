@@ -1,5 +1,5 @@
-//! The ledger: the deterministic state machines that the cluster replicates. No I/O, no clock, no random source, no floats, no iteration in
-//! hash order.
+//! The ledger: the deterministic state machines that the cluster replicates. No I/O, no clock, no
+//! random source, no floats, no iteration in hash order.
 #![no_std]
 #![forbid(unsafe_code)]
 #![cfg_attr(test, allow(clippy::unwrap_used))]

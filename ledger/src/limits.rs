@@ -1,5 +1,6 @@
-//! Limits of user input: lengths of texts, number of items in one command, highest price. The ledger enforces them. The API imports them
-//! for its schemas and rejects invalid input before it is proposed to a log.
+//! Limits of user input: lengths of texts, number of items in one command, highest price. The
+//! ledger enforces them. The API imports them for its schemas and rejects invalid input before it
+//! is proposed to a log.
 
 use core::ops::RangeInclusive;
 
@@ -46,10 +47,12 @@ pub const PERFORMERS_MAX: usize = 32;
 /// The most images of an event.
 pub const IMAGES_MAX: usize = 8;
 
-/// The highest price of one ticket, in minor units. The sum over a full venue still fits into 64 bits.
+/// The highest price of one ticket, in minor units. The sum over a full venue still fits into 64
+/// bits.
 pub const PRICE_MAX: u64 = 1_000_000_000_000;
 
-/// The shortest and the longest TTL of a hold. The API accepts no less than `limits.hold_ttl_min_s` of the configuration.
+/// The shortest and the longest TTL of a hold. The API accepts no less than `limits.hold_ttl_min_s`
+/// of the configuration.
 pub const HOLD_TTL_RANGE: RangeInclusive<Millis> = Millis::from_secs(1)..=Millis::from_mins(30);
 
 /// The most seats and area places in one hold.
@@ -82,8 +85,10 @@ pub const QUEUE_JOINS_MAX: usize = 3_000;
 /// The most people in one queue.
 pub const QUEUE_PEOPLE_MAX: u64 = 1 << 30;
 
-/// The shortest and the longest session of a person whose turn has come in a queue. The shortest are for simulated sales.
-pub const QUEUE_SESSION_RANGE: RangeInclusive<Millis> = Millis::from_secs(10)..=Millis::from_mins(60);
+/// The shortest and the longest session of a person whose turn has come in a queue. The shortest
+/// are for simulated sales.
+pub const QUEUE_SESSION_RANGE: RangeInclusive<Millis> =
+    Millis::from_secs(10)..=Millis::from_mins(60);
 
 /// The longest time in which all pages ask for their turn once after the opening.
 pub const QUEUE_SPREAD_MAX: Millis = Millis::from_mins(10);

@@ -13,25 +13,34 @@ use crate::time::{Now, Steady};
 
 /// A deterministic state machine over the log of one group.
 ///
-/// `Clone` takes a frozen copy. Its cost depends on the number of chunks, not of records, and the copy shares its data with the original
-/// until either changes (copy on write). A snapshot is written from a clone while the original keeps applying entries.
+/// `Clone` takes a frozen copy. Its cost depends on the number of chunks, not of records, and the
+/// copy shares its data with the original until either changes (copy on write). A snapshot is
+/// written from a clone while the original keeps applying entries.
 pub trait Machine: Clone + Default + Send + Sync + 'static {
     type Command: Send;
     type Outcome: Send;
 
-    /// Applies one command of an entry with these times. Total: every command gets a reply, whatever it contains. Everything that is due
-    /// by then expires first. Steady time never goes back within a group; an earlier value counts as the last one.
-    fn apply(&mut self, now: impl Into<Now>, command: &Self::Command, changes: &mut Vec<Change>) -> Reply<Self::Outcome>;
+    /// Applies one command of an entry with these times. Total: every command gets a reply,
+    /// whatever it contains. Everything that is due by then expires first. Steady time never goes
+    /// back within a group; an earlier value counts as the last one.
+    fn apply(
+        &mut self,
+        now: impl Into<Now>,
+        command: &Self::Command,
+        changes: &mut Vec<Change>,
+    ) -> Reply<Self::Outcome>;
 
     /// The feature level of the state. It never falls.
     fn level(&self) -> Level;
 
-    /// The lowest feature level at which a command may be proposed. Below it, some members cannot decode the command.
+    /// The lowest feature level at which a command may be proposed. Below it, some members cannot
+    /// decode the command.
     fn needed_level(_command: &Self::Command) -> Level {
         Level::FIRST
     }
 
-    /// The archived event that must come back into memory before this command is repeated; `None` if the outcome is final.
+    /// The archived event that must come back into memory before this command is repeated; `None`
+    /// if the outcome is final.
     fn event_to_recall(_command: &Self::Command, _outcome: &Self::Outcome) -> Option<EventId> {
         None
     }
@@ -39,8 +48,8 @@ pub trait Machine: Clone + Default + Send + Sync + 'static {
     /// Creates the command that raises the feature level.
     fn raise(level: Level) -> Self::Command;
 
-    /// The next time at which something expires; `None` = nothing is waiting. A group that is past this time and has no traffic gets a
-    /// Pulse.
+    /// The next time at which something expires; `None` = nothing is waiting. A group that is past
+    /// this time and has no traffic gets a Pulse.
     fn next_deadline(&self) -> Option<Steady>;
 
     /// The digest of the state, maintained incrementally: O(1).
@@ -52,13 +61,15 @@ pub trait Machine: Clone + Default + Send + Sync + 'static {
     /// A description of the first broken invariant.
     fn check_invariants(&self) -> Result<(), String>;
 
-    /// Writes the whole state as frames of about 256 KiB at most, in an order that depends on the state alone.
+    /// Writes the whole state as frames of about 256 KiB at most, in an order that depends on the
+    /// state alone.
     fn write_snapshot(&self, sink: &mut dyn FnMut(&[u8]));
 
     /// Rebuilds a machine from the frames of [`Machine::write_snapshot`].
     ///
     /// # Errors
-    /// When a frame does not decode or is out of order, or when the digest of the rebuilt state differs from the one in the snapshot.
+    /// When a frame does not decode or is out of order, or when the digest of the rebuilt state
+    /// differs from the one in the snapshot.
     fn read_snapshot(frames: &mut dyn Iterator<Item = Vec<u8>>) -> Result<Self, CodecError>;
 
     /// Encodes a command. Called once, before the command is proposed.
@@ -67,8 +78,9 @@ pub trait Machine: Clone + Default + Send + Sync + 'static {
     /// Decodes a command.
     ///
     /// # Errors
-    /// [`CodecError::Unknown`] for a command that this build does not know: the group must halt on this node, because other nodes may know
-    /// it. Any other error means that no build accepts the bytes, so every node refuses them in the same way.
+    /// [`CodecError::Unknown`] for a command that this build does not know: the group must halt on
+    /// this node, because other nodes may know it. Any other error means that no build accepts the
+    /// bytes, so every node refuses them in the same way.
     fn decode_command(bytes: &[u8]) -> Result<Self::Command, CodecError>;
 
     fn encode_reply(reply: &Reply<Self::Outcome>) -> Vec<u8>;

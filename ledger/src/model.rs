@@ -1,4 +1,5 @@
-//! The records and values of each area, which commands, state machines and other crates share. Nothing here applies a command.
+//! The records and values of each area, which commands, state machines and other crates share.
+//! Nothing here applies a command.
 
 pub mod backup;
 pub mod change;

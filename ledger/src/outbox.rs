@@ -1,8 +1,8 @@
-//! The outbox of an event group: records that it must still deliver to user groups. Part of the replicated state, written by the same entry
-//! that sells the seats.
+//! The outbox of an event group: records that it must still deliver to user groups. Part of the
+//! replicated state, written by the same entry that sells the seats.
 //!
-//! Each target slot has a separate queue with consecutive sequence numbers from 1, which are never reused. Acknowledged records are
-//! deleted. So an unavailable target does not delay the others.
+//! Each target slot has a separate queue with consecutive sequence numbers from 1, which are never
+//! reused. Acknowledged records are deleted. So an unavailable target does not delay the others.
 
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::sync::Arc;
@@ -39,7 +39,8 @@ struct Queue {
     last: u64,
     /// Number of acknowledged records in the first chunk.
     skip: usize,
-    /// The unacknowledged records, after `skip` acknowledged ones. Every chunk but the last has [`CHUNK`] records.
+    /// The unacknowledged records, after `skip` acknowledged ones. Every chunk but the last has
+    /// [`CHUNK`] records.
     chunks: VecDeque<Arc<Vec<Delivery>>>,
 }
 
@@ -84,9 +85,15 @@ impl Outbox {
         Arc::make_mut(self.targets.entry(target).or_default()).push(record)
     }
 
-    /// Removes the target's records up to number `upto`, and calls `forgotten` for each. A number that was already acknowledged has no
-    /// effect; one beyond the last record counts as the last record.
-    pub(crate) fn acknowledge(&mut self, target: u32, upto: u64, mut forgotten: impl FnMut(u64, &Delivery)) {
+    /// Removes the target's records up to number `upto`, and calls `forgotten` for each. A number
+    /// that was already acknowledged has no effect; one beyond the last record counts as the last
+    /// record.
+    pub(crate) fn acknowledge(
+        &mut self,
+        target: u32,
+        upto: u64,
+        mut forgotten: impl FnMut(u64, &Delivery),
+    ) {
         let Some(queue) = self.targets.get_mut(&target) else { return };
         let upto = upto.min(queue.last);
         if upto <= queue.acknowledged {
@@ -115,7 +122,10 @@ impl Outbox {
 
     /// Targets with unacknowledged records, ascending.
     pub fn targets(&self) -> impl Iterator<Item = u32> + '_ {
-        self.targets.iter().filter(|(_, queue)| queue.last > queue.acknowledged).map(|(&target, _)| target)
+        self.targets
+            .iter()
+            .filter(|(_, queue)| queue.last > queue.acknowledged)
+            .map(|(&target, _)| target)
     }
 
     /// The unacknowledged records of a target with their sequence numbers, oldest first.
@@ -125,17 +135,28 @@ impl Outbox {
 
     /// The undelivered records of one user, oldest first. Reads only the queue of that user's slot.
     pub fn undelivered(&self, user: UserId) -> Vec<Delivery> {
-        self.records(target_of(user)).map(|(_, record)| record).filter(|record| record.user() == user).cloned().collect()
+        self.records(target_of(user))
+            .map(|(_, record)| record)
+            .filter(|record| record.user() == user)
+            .cloned()
+            .collect()
     }
 
     /// All targets that ever had records, ascending.
     pub fn cursors(&self) -> impl Iterator<Item = Cursor> + '_ {
-        self.targets.iter().map(|(&target, queue)| Cursor { target, acknowledged: queue.acknowledged, last: queue.last })
+        self.targets.iter().map(|(&target, queue)| Cursor {
+            target,
+            acknowledged: queue.acknowledged,
+            last: queue.last,
+        })
     }
 
     /// Restores a target with an empty queue. Its records follow by [`Outbox::push`].
     pub(crate) fn restore(&mut self, target: u32, acknowledged: u64) {
-        self.targets.insert(target, Arc::new(Queue { acknowledged, last: acknowledged, ..Queue::default() }));
+        self.targets.insert(
+            target,
+            Arc::new(Queue { acknowledged, last: acknowledged, ..Queue::default() }),
+        );
     }
 }
 
@@ -198,7 +219,10 @@ mod tests {
             let seen: Vec<u64> = outbox.records(4).map(|(number, _)| number).collect();
             assert_eq!(seen, (acknowledged + 1..=last).collect::<Vec<_>>());
             assert!(outbox.records(4).all(|(number, one)| *one == record(user, number)));
-            assert_eq!((outbox.waiting(), outbox.acknowledged(4)), (last - acknowledged, acknowledged));
+            assert_eq!(
+                (outbox.waiting(), outbox.acknowledged(4)),
+                (last - acknowledged, acknowledged)
+            );
             if step % 500 == 7 {
                 frozen = (outbox.clone(), acknowledged + 1..last + 1);
             }
@@ -208,7 +232,11 @@ mod tests {
 
     #[test]
     fn an_unavailable_target_does_not_delay_others() {
-        let users = [UserId::new(1, Slot::new(4), 1), UserId::new(1, Slot::new(4), 2), UserId::new(1, Slot::new(5), 3)];
+        let users = [
+            UserId::new(1, Slot::new(4), 1),
+            UserId::new(1, Slot::new(4), 2),
+            UserId::new(1, Slot::new(5), 3),
+        ];
         let mut outbox = Outbox::default();
         for receipt in 0..300 {
             let user = users[receipt as usize % 3];
@@ -218,10 +246,16 @@ mod tests {
         outbox.acknowledge(5, 100, |_, _| ());
         outbox.acknowledge(6, 1, |_, _| ());
         assert_eq!((outbox.targets().collect::<Vec<_>>(), outbox.waiting()), (vec![4], 200));
-        assert_eq!((outbox.undelivered(users[0]).len(), outbox.undelivered(users[2]).len()), (100, 0));
+        assert_eq!(
+            (outbox.undelivered(users[0]).len(), outbox.undelivered(users[2]).len()),
+            (100, 0)
+        );
         assert_eq!(
             outbox.cursors().collect::<Vec<_>>(),
-            [Cursor { target: 4, acknowledged: 0, last: 200 }, Cursor { target: 5, acknowledged: 100, last: 100 }]
+            [
+                Cursor { target: 4, acknowledged: 0, last: 200 },
+                Cursor { target: 5, acknowledged: 100, last: 100 }
+            ]
         );
     }
 }

@@ -1,4 +1,5 @@
-//! The replies to commands. A refusal is an outcome, not an error. Refusals are listed in order of precedence.
+//! The replies to commands. A refusal is an outcome, not an error. Refusals are listed in order of
+//! precedence.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -45,7 +46,8 @@ pub struct HoldInfo {
     /// Its order, once a payment has been started.
     #[n(10)]
     pub order: Option<OrderId>,
-    /// If the event has ticket types: its tickets, first those of the seats and then those of the areas.
+    /// If the event has ticket types: its tickets, first those of the seats and then those of the
+    /// areas.
     #[n(11)]
     pub tickets: Option<Vec<TicketQuote>>,
     /// `None` = no tax.
@@ -73,17 +75,20 @@ pub enum Rejection {
     /// The request id was used before with another fingerprint.
     #[n(1)]
     RequestReused,
-    /// Too many objects, such as holds, were created in the last ten minutes to remember another request.
+    /// Too many objects, such as holds, were created in the last ten minutes to remember another
+    /// request.
     #[n(2)]
     RequestsFull,
     /// The event, hold, order, ticket, venue, ... does not exist or belongs to another account.
     #[n(3)]
     NotFound {
-        /// The type of the object: "event", "hold", "order", "ticket", "venue", "performer", "plan", "user", "queue".
+        /// The type of the object: "event", "hold", "order", "ticket", "venue", "performer",
+        /// "plan", "user", "queue".
         #[n(0)]
         what: String,
     },
-    /// The event is archived. This is never remembered, so that the command can be repeated once the event is back.
+    /// The event is archived. This is never remembered, so that the command can be repeated once
+    /// the event is back.
     #[n(27)]
     Archived,
     /// The object changed since the client read it.
@@ -247,7 +252,9 @@ pub enum Rejection {
 }
 
 /// Why an account is still needed, and cannot be erased now.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames,
+)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Obstacle {
@@ -324,7 +331,8 @@ pub enum SeatOutcome {
         #[n(1)]
         early: bool,
     },
-    /// A person entered from the queue. A repeat gets the open session, which belongs to another account if that one holds seats.
+    /// A person entered from the queue. A repeat gets the open session, which belongs to another
+    /// account if that one holds seats.
     #[n(11)]
     Entered(#[n(0)] QueueSession),
     /// Refused: nothing changed.

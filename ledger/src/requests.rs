@@ -1,18 +1,21 @@
-//! Remembered replies, for idempotency: a retry gets the first reply. The same request id with other content is refused.
+//! Remembered replies, for idempotency: a retry gets the first reply. The same request id with
+//! other content is refused.
 //!
 //! There are three tables, so that one kind of request cannot displace another:
 //!
 //! ```text
 //!  table       effect of a repeat          kept for     when full
 //!  refusals    none, nothing changed       15 minutes   deletes the oldest
-//!  creations   would create another one    24 hours     deletes replies older than 10 minutes; refuses new ones if there are none
+//!  creations   would create another one    24 hours     deletes replies older than 10 minutes;
+//!                                                       refuses new ones if there are none
 //!  changes     none, already in effect     24 hours     deletes the oldest
 //! ```
-//! Holds are creations. Paying, extending, releasing, refunding and scanning are changes, so they are never refused because a table is
-//! full.
+//! Holds are creations. Paying, extending, releasing, refunding and scanning are changes, so they
+//! are never refused because a table is full.
 //!
-//! One index maps a request's id to its table and position, so remembering costs one small map entry and a copy of the reply. If two ids
-//! have the same 64-bit hash, only the first is remembered: the second is refused as if the id had been reused.
+//! One index maps a request's id to its table and position, so remembering costs one small map
+//! entry and a copy of the reply. If two ids have the same 64-bit hash, only the first is
+//! remembered: the second is refused as if the id had been reused.
 
 mod table;
 
@@ -39,13 +42,16 @@ pub const REFUSED_FOR: Millis = Millis::from_mins(15);
 /// How long a creation is remembered even if the table is full.
 pub const CREATED_FOR: Millis = Millis::from_mins(10);
 
-/// The default limit for creations, and also for changes. The limit for refusals is a quarter of it.
+/// The default limit for creations, and also for changes. The limit for refusals is a quarter of
+/// it.
 pub const LIMIT_DEFAULT: u64 = 8_000_000;
 
-/// The average size of a refusal for which the table has room. If refusals are larger, fewer are remembered.
+/// The average size of a refusal for which the table has room. If refusals are larger, fewer are
+/// remembered.
 const REFUSAL_BYTES: u64 = 64;
 
-/// The most expired replies of a table that one command deletes. It is more than a command can add, so expired replies do not accumulate.
+/// The most expired replies of a table that one command deletes. It is more than a command can add,
+/// so expired replies do not accumulate.
 const FORGET_STEPS: usize = 32;
 
 /// An index entry holds the number of the table above this many bits of the position.
@@ -140,8 +146,8 @@ pub struct Requests {
     tables: [Table; 3],
     limit: u64,
     digest: Accumulator,
-    /// The number of replies that each table deleted early because it was full, since this node built or loaded the state. Not part of the
-    /// state.
+    /// The number of replies that each table deleted early because it was full, since this node
+    /// built or loaded the state. Not part of the state.
     forgotten_early: [u64; 3],
 }
 
@@ -152,11 +158,18 @@ impl Default for Requests {
 }
 
 impl Requests {
-    /// An empty set of replies with this limit for creations, the same limit for changes, and a quarter of it for refusals. The limit must
-    /// be the same on every replica, because it decides what is refused and deleted.
+    /// An empty set of replies with this limit for creations, the same limit for changes, and a
+    /// quarter of it for refusals. The limit must be the same on every replica, because it decides
+    /// what is refused and deleted.
     pub fn with_limit(limit: u64) -> Self {
         let tables = [Table::new(24), Table::new(128), Table::new(128)];
-        Self { places: CowIndex::default(), tables, limit, digest: Accumulator::default(), forgotten_early: [0; 3] }
+        Self {
+            places: CowIndex::default(),
+            tables,
+            limit,
+            digest: Accumulator::default(),
+            forgotten_early: [0; 3],
+        }
     }
 
     /// The number of replies in a table.
@@ -164,7 +177,8 @@ impl Requests {
         self.tables[kind as usize].len()
     }
 
-    /// The number of replies that a table deleted early because it was full, counted on this node since it built or loaded the state.
+    /// The number of replies that a table deleted early because it was full, counted on this node
+    /// since it built or loaded the state.
     pub fn forgotten_early(&self, kind: Kind) -> u64 {
         self.forgotten_early[kind as usize]
     }
@@ -173,7 +187,8 @@ impl Requests {
         self.limit
     }
 
-    /// Changes the limit. Every replica must do this before it applies anything, with the same value.
+    /// Changes the limit. Every replica must do this before it applies anything, with the same
+    /// value.
     pub fn set_limit(&mut self, limit: u64) {
         self.limit = limit;
     }
@@ -195,7 +210,8 @@ impl Requests {
     /// The first reply to a request, marked as replayed; `None` if the request is new.
     ///
     /// # Errors
-    /// `RequestReused` if the id was used before with another fingerprint; `WrongState` if this build cannot decode the first reply.
+    /// `RequestReused` if the id was used before with another fingerprint; `WrongState` if this
+    /// build cannot decode the first reply.
     pub fn first_reply<O>(
         &self,
         request: Request,
@@ -206,12 +222,15 @@ impl Requests {
             Lookup::Reused => Err(Rejection::RequestReused),
             Lookup::Replay(bytes) => match decode(bytes) {
                 Ok(first) => Ok(Some(Reply { replayed: true, ..first })),
-                Err(error) => Err(Rejection::WrongState { detail: format!("the first reply cannot be decoded: {error}") }),
+                Err(error) => Err(Rejection::WrongState {
+                    detail: format!("the first reply cannot be decoded: {error}"),
+                }),
             },
         }
     }
 
-    /// Decides whether to run a request: `None` = it is new, run it. Otherwise returns the first reply, marked as replayed.
+    /// Decides whether to run a request: `None` = it is new, run it. Otherwise returns the first
+    /// reply, marked as replayed.
     ///
     /// # Errors
     /// Like [`Requests::first_reply`], and `RequestsFull` for a creation if its table is full.
@@ -222,19 +241,28 @@ impl Requests {
         decode: impl FnOnce(&[u8]) -> Result<Reply<O>, CodecError>,
     ) -> Result<Option<Reply<O>>, Rejection> {
         match self.first_reply(write.request, decode) {
-            Ok(None) if write.kind == Kind::Creation && !self.has_room_for_creation(at) => Err(Rejection::RequestsFull),
+            Ok(None) if write.kind == Kind::Creation && !self.has_room_for_creation(at) => {
+                Err(Rejection::RequestsFull)
+            }
             other => other,
         }
     }
 
     fn has_room_for_creation(&self, at: Steady) -> bool {
         let table = &self.tables[Kind::Creation as usize];
-        table.len() < self.limit_of(Kind::Creation) || table.oldest().is_some_and(|(record, _)| record.at.plus(CREATED_FOR) <= at)
+        table.len() < self.limit_of(Kind::Creation)
+            || table.oldest().is_some_and(|(record, _)| record.at.plus(CREATED_FOR) <= at)
     }
 
-    /// Remembers the reply to a request that [`Requests::admit`] accepted. `write_reply` appends the encoded reply. `at` must not go
-    /// back.
-    pub fn remember(&mut self, write: Write, at: Steady, was_refused: bool, write_reply: impl FnOnce(&mut Vec<u8>)) {
+    /// Remembers the reply to a request that [`Requests::admit`] accepted. `write_reply` appends
+    /// the encoded reply. `at` must not go back.
+    pub fn remember(
+        &mut self,
+        write: Write,
+        at: Steady,
+        was_refused: bool,
+        write_reply: impl FnOnce(&mut Vec<u8>),
+    ) {
         let kind = if was_refused { Kind::Refusal } else { write.kind };
         let hash64 = write.request.id.hash64();
         if self.find(hash64).is_some() {
@@ -253,14 +281,16 @@ impl Requests {
     fn is_over_limit(&self, kind: Kind) -> bool {
         let table = &self.tables[kind as usize];
         let limit = self.limit_of(kind);
-        table.len() > limit || (kind == Kind::Refusal && table.len() > 1 && table.bytes() > limit * REFUSAL_BYTES)
+        table.len() > limit
+            || (kind == Kind::Refusal && table.len() > 1 && table.bytes() > limit * REFUSAL_BYTES)
     }
 
     fn forget_oldest(&mut self, kind: Kind) {
         let table = &mut self.tables[kind as usize];
         let Some((record, reply)) = table.oldest() else { return };
         self.digest.remove(hash(kind, record, reply));
-        self.places.remove(record.request().id.hash64(), index_entry(kind, table.positions().start));
+        self.places
+            .remove(record.request().id.hash64(), index_entry(kind, table.positions().start));
         table.pop();
     }
 
@@ -286,7 +316,9 @@ impl Requests {
     fn all(&self) -> impl Iterator<Item = (Kind, u64, &Record, &[u8])> {
         let of_table = |kind: Kind| {
             let table = &self.tables[kind as usize];
-            table.positions().filter_map(move |position| table.get(position).map(|(record, reply)| (kind, position, record, reply)))
+            table.positions().filter_map(move |position| {
+                table.get(position).map(|(record, reply)| (kind, position, record, reply))
+            })
         };
         Kind::ALL.into_iter().flat_map(of_table)
     }
@@ -301,28 +333,53 @@ impl Requests {
         let mut count = 0;
         for (kind, position, record, reply) in self.all() {
             let id = record.request().id;
-            if self.places.find(id.hash64(), |found| found == index_entry(kind, position)).is_none() {
-                return Err(format!("request {:x} is not found at position {position} of {}", id.0, kind.table()));
+            if self.places.find(id.hash64(), |found| found == index_entry(kind, position)).is_none()
+            {
+                return Err(format!(
+                    "request {:x} is not found at position {position} of {}",
+                    id.0,
+                    kind.table()
+                ));
             }
             if last.0 == kind && record.at < last.1 {
-                return Err(format!("the reply at position {position} of {} is older than the previous one", kind.table()));
+                return Err(format!(
+                    "the reply at position {position} of {} is older than the previous one",
+                    kind.table()
+                ));
             }
             last = (kind, record.at);
             count = count + 1;
             digest.add(hash(kind, record, reply));
         }
+
         let expected: u64 = self.tables.iter().map(Table::len).sum();
         if count != expected || self.places.len() as u64 != expected {
-            return Err(format!("{} request ids and {count} replies, expected {expected}", self.places.len()));
+            return Err(format!(
+                "{} request ids and {count} replies, expected {expected}",
+                self.places.len()
+            ));
         }
-        if digest == self.digest { Ok(()) } else { Err(String::from("the digest of the remembered requests does not match")) }
+        if digest == self.digest {
+            Ok(())
+        } else {
+            Err(String::from("the digest of the remembered requests does not match"))
+        }
     }
 
     pub(crate) fn write_snapshot(&self, writer: &mut FrameWriter<'_>) {
         for (kind, _, record, reply) in self.all() {
             let request = record.request();
             let reply = reply.to_vec();
-            writer.record(REMEMBERED, &Remembered { request, at: record.at, slot: record.slot.number(), table: kind as u8, reply });
+            writer.record(
+                REMEMBERED,
+                &Remembered {
+                    request,
+                    at: record.at,
+                    slot: record.slot.number(),
+                    table: kind as u8,
+                    reply,
+                },
+            );
         }
     }
 
@@ -332,7 +389,10 @@ impl Requests {
     /// When the record does not decode or is a duplicate.
     pub(crate) fn read_record(&mut self, bytes: &[u8]) -> Result<(), CodecError> {
         let Remembered { request, at, slot: number, table, reply } = codec::read_record(bytes)?;
-        let kind = Kind::ALL.get(usize::from(table)).copied().ok_or_else(|| CodecError::unknown("a table of requests"))?;
+        let kind = Kind::ALL
+            .get(usize::from(table))
+            .copied()
+            .ok_or_else(|| CodecError::unknown("a table of requests"))?;
         if self.find(request.id.hash64()).is_some() {
             return Err(CodecError::broken("a duplicate remembered request"));
         }
@@ -353,7 +413,9 @@ impl Requests {
             let first = table.positions().start;
             table.get(first + u64::from(place.wrapping_sub(first as u32) & POSITION_MASK))
         };
-        let place = self.places.find(hash, |place| at(place).is_some_and(|(record, _)| record.request().id.hash64() == hash))?;
+        let place = self.places.find(hash, |place| {
+            at(place).is_some_and(|(record, _)| record.request().id.hash64() == hash)
+        })?;
         at(place)
     }
 }
@@ -367,7 +429,11 @@ const fn index_entry(kind: Kind, position: u64) -> u32 {
 fn hash(kind: Kind, record: &Record, reply: &[u8]) -> u128 {
     let request = record.request();
     let place = u32::from(record.slot.number()) << 2 | kind as u32;
-    let hasher = RecordHasher::new(TAG).u128(request.id.0).u64(request.fingerprint).u64(record.at.0).u32(place);
+    let hasher = RecordHasher::new(TAG)
+        .u128(request.id.0)
+        .u64(request.fingerprint)
+        .u64(record.at.0)
+        .u32(place);
     match kind {
         Kind::Refusal => hasher.bytes(&codec::without_texts(reply)).finish(),
         _ => hasher.bytes(reply).finish(),

@@ -1,18 +1,20 @@
-//! The seat ledger: the deterministic state machine of an event group. It contains the sales of the group's events.
+//! The seat ledger: the deterministic state machine of an event group. It contains the sales of the
+//! group's events.
 //!
 //! ```text
-//!  command --> expire what is due --> validate --> requests (a retry?) --> transaction (the rules) --> reply, changes, outbox
+//!  command --> expire what is due --> validate --> requests (a retry?)
+//!          --> transaction (the rules) --> reply, changes, outbox
 //!
-//!  per event   seat_records   state of each seat, and its hold or ticket                               } records: in the digest
-//!              areas, holds, orders (with attempts and tickets), users, scans, promos, prices, queue,  } and in snapshots
-//!              waiting list                                                                            }
-//!              free_seats, counters                                                                    } derived
-//!  per group   plans, remembered requests, outbox, audit trail, stubs                                  records
-//!              schedule: deadlines, ended holds, open attempts                                         derived
+//!  per event   seat_records: state of each seat, and its hold or ticket   } records: in the digest
+//!              areas, holds, orders (with attempts and tickets), users,   } and in snapshots
+//!              scans, promos, prices, queue, waiting list                 }
+//!              free_seats, counters                                       derived
+//!  per group   plans, remembered requests, outbox, audit trail, stubs     records
+//!              schedule: deadlines, ended holds, open attempts            derived
 //! ```
-//! The rules are in the folders of the areas: `booking`, `payments`, `tickets`, `queue` and `archive`.
-//! `transaction` changes seats, areas, holds, orders and users together with everything derived from them. The modules of the commands
-//! change the other records.
+//! The rules are in the folders of the areas: `booking`, `payments`, `tickets`, `queue` and
+//! `archive`. `transaction` changes seats, areas, holds, orders and users together with everything
+//! derived from them. The modules of the commands change the other records.
 
 mod apply;
 mod archive;
@@ -83,14 +85,16 @@ pub struct SeatLedger {
     outbox: Outbox,
     /// Actions of staff.
     audit: Trails,
-    /// The digest of all records except those of `stubs`, `blobs`, `requests` and `audit`, which have their own.
+    /// The digest of all records except those of `stubs`, `blobs`, `requests` and `audit`, which
+    /// have their own.
     digest: Accumulator,
     /// `None` in a clone that has not applied a command yet.
     schedule: Option<Schedule>,
 }
 
 impl Clone for SeatLedger {
-    /// Shares all chunks with the original. The schedule is left out; the clone rebuilds it when it applies a command.
+    /// Shares all chunks with the original. The schedule is left out; the clone rebuilds it when it
+    /// applies a command.
     fn clone(&self) -> Self {
         Self {
             now: self.now,

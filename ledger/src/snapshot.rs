@@ -1,5 +1,6 @@
-//! The format of snapshots: a sequence of frames. A frame has one byte for the kind of its records, then the records, each after its length
-//! in four bytes. The first record is a header. The last is a footer with the digest and the number of records.
+//! The format of snapshots: a sequence of frames. A frame has one byte for the kind of its records,
+//! then the records, each after its length in four bytes. The first record is a header. The last is
+//! a footer with the digest and the number of records.
 
 use alloc::format;
 use alloc::string::String;
@@ -15,7 +16,8 @@ use crate::time::Now;
 /// A frame is written once it has this many bytes.
 const FRAME_BYTES: usize = 192 * 1024;
 
-/// The largest frame that a reader accepts. Records have at most 64 KiB, except for unusually large replies and orders.
+/// The largest frame that a reader accepts. Records have at most 64 KiB, except for unusually large
+/// replies and orders.
 const FRAME_BYTES_MAX: usize = 4 * 1024 * 1024;
 
 /// The size of the length before each record.
@@ -67,7 +69,8 @@ impl<'a> FrameWriter<'a> {
         let mut writer = Self { sink, frame: Vec::new(), records: 0 };
         let machine = String::from(header.machine);
         let Header { now, request_limit, level, .. } = *header;
-        writer.record(HEADER, &HeaderRecord { version: VERSION, machine, now, request_limit, level });
+        writer
+            .record(HEADER, &HeaderRecord { version: VERSION, machine, now, request_limit, level });
         writer
     }
 
@@ -115,31 +118,50 @@ impl<'a> FrameReader<'a> {
     /// Starts to read a snapshot of this machine.
     ///
     /// # Errors
-    /// When there is no valid header, or when the snapshot has another version, an unknown feature level, or belongs to another machine.
-    pub fn new(frames: &'a mut dyn Iterator<Item = Vec<u8>>, machine: &'static str) -> Result<(Self, Header), CodecError> {
+    /// When there is no valid header, or when the snapshot has another version, an unknown feature
+    /// level, or belongs to another machine.
+    pub fn new(
+        frames: &'a mut dyn Iterator<Item = Vec<u8>>,
+        machine: &'static str,
+    ) -> Result<(Self, Header), CodecError> {
         let mut reader = Self { frames, frame: Vec::new(), place: 0, records: 0, footer: None };
-        let (kind, bytes) = reader.next_raw()?.ok_or_else(|| CodecError::broken("an empty snapshot"))?;
+        let (kind, bytes) =
+            reader.next_raw()?.ok_or_else(|| CodecError::broken("an empty snapshot"))?;
         if kind != HEADER {
             return Err(CodecError::broken("a snapshot without a header"));
         }
+
         let header: HeaderRecord = read_record(bytes)?;
         if header.version != VERSION {
             return Err(CodecError::Unknown(format!("version {} of the encoding", header.version)));
         }
         if header.machine != machine {
-            return Err(CodecError::Broken(format!("a snapshot of {:?} instead of {machine:?}", header.machine)));
+            return Err(CodecError::Broken(format!(
+                "a snapshot of {:?} instead of {machine:?}",
+                header.machine
+            )));
         }
-        Ok((reader, Header { machine, now: header.now, request_limit: header.request_limit, level: header.level.check_supported()? }))
+        Ok((
+            reader,
+            Header {
+                machine,
+                now: header.now,
+                request_limit: header.request_limit,
+                level: header.level.check_supported()?,
+            },
+        ))
     }
 
     /// The next record with its kind; `None` after the footer.
     ///
     /// # Errors
-    /// When a frame is truncated or follows the footer, or when the footer is missing or has another number of records.
+    /// When a frame is truncated or follows the footer, or when the footer is missing or has
+    /// another number of records.
     pub fn next_record(&mut self) -> Result<Option<(u8, &[u8])>, CodecError> {
         let before = self.records;
         let ended = self.footer.is_some();
-        // Two steps, because otherwise the borrow of the returned record would extend into the branch of the footer.
+        // Two steps, because otherwise the borrow of the returned record would extend into the
+        // branch of the footer.
         match self.advance()? {
             None if ended => Ok(None),
             None => Err(CodecError::broken("a snapshot without an end")),
@@ -147,7 +169,9 @@ impl<'a> FrameReader<'a> {
             Some((FOOTER, start)) => {
                 let (digest, records): (Digest, u64) = read_record(&self.frame[start..self.place])?;
                 if records != before {
-                    return Err(CodecError::Broken(format!("{before} records, but the footer counts {records}")));
+                    return Err(CodecError::Broken(format!(
+                        "{before} records, but the footer counts {records}"
+                    )));
                 }
                 self.footer = Some(digest);
                 match self.advance()? {
@@ -165,14 +189,19 @@ impl<'a> FrameReader<'a> {
     /// # Errors
     /// When it differs from the digest in the footer, or when there was no footer.
     pub fn finish(self, digest: Digest) -> Result<(), CodecError> {
-        if self.footer == Some(digest) { Ok(()) } else { Err(CodecError::broken("the digest of the snapshot does not match")) }
+        if self.footer == Some(digest) {
+            Ok(())
+        } else {
+            Err(CodecError::broken("the digest of the snapshot does not match"))
+        }
     }
 
     fn next_raw(&mut self) -> Result<Option<(u8, &[u8])>, CodecError> {
         Ok(self.advance()?.map(|(kind, start)| (kind, &self.frame[start..self.place])))
     }
 
-    /// Advances to the next record. Returns its kind and its start in the frame. `place` is its end.
+    /// Advances to the next record. Returns its kind and its start in the frame. `place` is its
+    /// end.
     fn advance(&mut self) -> Result<Option<(u8, usize)>, CodecError> {
         while self.place >= self.frame.len() {
             let Some(frame) = self.frames.next() else { return Ok(None) };
@@ -182,8 +211,11 @@ impl<'a> FrameReader<'a> {
             self.frame = frame;
             self.place = 1;
         }
+
         let rest = &self.frame[self.place..];
-        let (length, rest) = rest.split_first_chunk::<LENGTH_BYTES>().ok_or_else(|| CodecError::broken("a truncated record length"))?;
+        let (length, rest) = rest
+            .split_first_chunk::<LENGTH_BYTES>()
+            .ok_or_else(|| CodecError::broken("a truncated record length"))?;
         let start = self.place + LENGTH_BYTES;
         let length = u32::from_be_bytes(*length) as usize;
         if length > rest.len() {
@@ -206,7 +238,12 @@ mod tests {
     fn write(count: u32) -> Vec<Vec<u8>> {
         let mut frames = vec![];
         let mut sink = |frame: &[u8]| frames.push(frame.to_vec());
-        let header = Header { machine: "test", now: Timestamp(7).into(), request_limit: 9, level: Level::FIRST };
+        let header = Header {
+            machine: "test",
+            now: Timestamp(7).into(),
+            request_limit: 9,
+            level: Level::FIRST,
+        };
         let mut writer = FrameWriter::new(&mut sink, &header);
         for number in 0..count {
             writer.record(KIND, &(number, vec![1_u8; 1000]));

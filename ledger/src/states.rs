@@ -38,7 +38,9 @@ impl SeatState {
 }
 
 /// State of an event's sale.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen, IntoStaticStr, VariantNames,
+)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum SaleState {
@@ -60,7 +62,9 @@ pub enum SaleState {
 }
 
 /// State of a hold. It ends in exactly one way.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen, IntoStaticStr, VariantNames,
+)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum HoldState {
@@ -84,7 +88,20 @@ pub enum HoldState {
 }
 
 /// State of an order.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen, IntoStaticStr, VariantNames, EnumString)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    Hash,
+    Encode,
+    Decode,
+    CborLen,
+    IntoStaticStr,
+    VariantNames,
+    EnumString,
+)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum OrderState {
@@ -112,7 +129,9 @@ pub enum OrderState {
 }
 
 /// State of a payment attempt. The allowed transitions are in `orders.rs`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen, IntoStaticStr, VariantNames,
+)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum AttemptState {
@@ -146,14 +165,17 @@ pub enum AttemptState {
 }
 
 /// State of a refund.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen, IntoStaticStr, VariantNames,
+)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum RefundState {
     /// The provider has not been asked yet, or the refund is pending there.
     #[n(0)]
     Requested,
-    /// The provider sent the money, or the amount was zero. The buyer's bank can still send it back: the refund then fails.
+    /// The provider sent the money, or the amount was zero. The buyer's bank can still send it
+    /// back: the refund then fails.
     #[n(1)]
     Done,
     /// The provider or the buyer's bank refused it. Final.

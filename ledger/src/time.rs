@@ -1,30 +1,39 @@
-//! Time in the ledger: timestamps that arrive with log entries, and intervals. The ledger cannot read a clock.
+//! Time in the ledger: timestamps that arrive with log entries, and intervals. The ledger cannot
+//! read a clock.
 //!
-//! Each entry has a wall time and a steady time. Wall time decides whether a date has been reached (a sale opens at ten) and records when
-//! something happened. It follows real clocks, so it can jump ahead, and an operator can set it back. Steady time only advances: a
-//! duration, such as two minutes, is measured in steady time.
+//! Each entry has a wall time and a steady time. Wall time decides whether a date has been reached
+//! (a sale opens at ten) and records when something happened. It follows real clocks, so it can
+//! jump ahead, and an operator can set it back. Steady time only advances: a duration, such as two
+//! minutes, is measured in steady time.
 
 use core::fmt;
 use minicbor::{CborLen, Decode, Encode};
 
 /// Wall time: microseconds since the Unix epoch, assigned by the leader.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode, CborLen)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode, CborLen,
+)]
 #[cbor(transparent)]
 pub struct Timestamp(#[n(0)] pub u64);
 
-/// Steady time: the microseconds that have passed for a group, counted from the wall time of its first entry. It never goes back. While
-/// clocks are right it is close to wall time. It does not advance while the whole group is stopped.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode, CborLen)]
+/// Steady time: the microseconds that have passed for a group, counted from the wall time of its
+/// first entry. It never goes back. While clocks are right it is close to wall time. It does not
+/// advance while the whole group is stopped.
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode, CborLen,
+)]
 #[cbor(transparent)]
 pub struct Steady(#[n(0)] pub u64);
 
 /// The times of an entry.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct Now {
-    /// The group's wall time, which is written into records. It goes back only when an operator corrects it.
+    /// The group's wall time, which is written into records. It goes back only when an operator
+    /// corrects it.
     #[n(0)]
     pub at: Timestamp,
-    /// The cluster time. It decides whether a date has been reached. It differs from `at` only after clocks were ahead and were corrected.
+    /// The cluster time. It decides whether a date has been reached. It differs from `at` only
+    /// after clocks were ahead and were corrected.
     #[n(1)]
     pub clock: Timestamp,
     #[n(2)]
@@ -32,7 +41,9 @@ pub struct Now {
 }
 
 /// An interval in milliseconds.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode, CborLen)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode, CborLen,
+)]
 #[cbor(transparent)]
 pub struct Millis(#[n(0)] pub u64);
 
@@ -74,13 +85,19 @@ impl Now {
     /// Clamps all times to these bounds, in microseconds.
     pub fn clamp(self, first_us: u64, last_us: u64) -> Self {
         let within = |us: u64| us.clamp(first_us, last_us);
-        Self { at: Timestamp(within(self.at.0)), clock: Timestamp(within(self.clock.0)), steady: Steady(within(self.steady.0)) }
+        Self {
+            at: Timestamp(within(self.at.0)),
+            clock: Timestamp(within(self.clock.0)),
+            steady: Steady(within(self.steady.0)),
+        }
     }
 
-    /// The wall time that corresponds to a steady time, rounded to half a second. For display only; no rule depends on it.
+    /// The wall time that corresponds to a steady time, rounded to half a second. For display only;
+    /// no rule depends on it.
     ///
-    /// The two times drift apart by microseconds from entry to entry. Only whole seconds of the difference count, so that a client that
-    /// asks again, or asks another node, gets the same time.
+    /// The two times drift apart by microseconds from entry to entry. Only whole seconds of the
+    /// difference count, so that a client that asks again, or asks another node, gets the same
+    /// time.
     pub fn moment(self, steady: Steady) -> Timestamp {
         const SECOND_US: u64 = 1_000_000;
         let whole = |us: u64| us.saturating_add(SECOND_US / 2) / SECOND_US * SECOND_US;

@@ -8,8 +8,8 @@ use proc_macro::TokenStream;
 use quote::{ToTokens, quote};
 use syn::visit_mut::{self, VisitMut};
 use syn::{
-    Block, FnArg, ImplItem, Item, Lifetime, Pat, ReceiverKind, ReturnType, Signature, TraitItem, TypeReference, parse_macro_input,
-    parse_quote,
+    Block, FnArg, ImplItem, Item, Lifetime, Pat, ReceiverKind, ReturnType, Signature, TraitItem,
+    TypeReference, parse_macro_input, parse_quote,
 };
 
 /// Lets a `dyn` trait have `async` methods. Put it on the trait and on each implementation.

@@ -18,7 +18,8 @@ pub fn config(config: &Config, secret: [u8; 32], tls: Option<Arc<Clients>>) -> A
     api.proxy_protocol = limits.proxy_protocol;
     api.exempt = networks(&limits.exempt);
     api.metrics_readers = networks(&limits.metrics_readers);
-    [api.connections_max, api.sockets_max] = files::for_clients([limits.connections_max, limits.sockets_max]);
+    [api.connections_max, api.sockets_max] =
+        files::for_clients([limits.connections_max, limits.sockets_max]);
     api.allowed_origins.clone_from(&config.allowed_origins);
     api.provider = config.payment.provider;
     api.publishable_key.clone_from(&config.payment.publishable_key);
@@ -26,8 +27,10 @@ pub fn config(config: &Config, secret: [u8; 32], tls: Option<Arc<Clients>>) -> A
     api.public_url = config.public_url_base();
     api.media_base = config.media.base().into();
     api.secure_cookies = config.public_url_base().starts_with("https://");
+
     // The burst is a fifteenth of the requests per minute, but never less than a page load needs.
-    let rate = |per_minute: u32| Rate { per_minute: per_minute.max(1), burst: (per_minute / 15).max(20) };
+    let rate =
+        |per_minute: u32| Rate { per_minute: per_minute.max(1), burst: (per_minute / 15).max(20) };
     api.limits.address = rate(config.limits.address_per_minute);
     api.limits.user = rate(config.limits.user_per_minute);
     api.limits.login_address = rate(config.limits.logins_per_minute);

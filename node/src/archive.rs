@@ -1,12 +1,14 @@
-//! This node's part of the archive of past events: its files, their copies on other nodes, and the caches of what they contain.
-//! `docs/archive.md` describes the whole.
+//! This node's part of the archive of past events: its files, their copies on other nodes, and the
+//! caches of what they contain. `docs/archive.md` describes the whole.
 //!
 //! ```text
 //! one order  -> order_cache (sled) -> else the event
 //! an event   -> recently loaded    -> else its file, decoded
-//! a file     -> files (this disk)  -> else another replica of its group, checked by its hash, stored
+//! a file     -> files (this disk)  -> else another replica of its group,
+//!                                     checked by its hash, stored
 //! ```
-//! Nothing here knows the ledger's state: the caller passes the stub, and so decides which file counts.
+//! Nothing here knows the ledger's state: the caller passes the stub, and so decides which file
+//! counts.
 
 pub mod files;
 pub mod order_cache;
@@ -31,7 +33,8 @@ use crate::process::blocking::blocking;
 use files::{FILE_BYTES_MAX, Files, is_file, unpack};
 use order_cache::{OrderCache, PastOrder};
 
-/// The start of the name by which nodes request a file. No hash of an image begins like this, except by a chance of 1 to 2^64.
+/// The start of the name by which nodes request a file. No hash of an image begins like this,
+/// except by a chance of 1 to 2^64.
 const PREFIX: [u8; 8] = *b"archive:";
 /// How many loaded events are kept, and for how long after their last use.
 const RECENT_MAX: usize = 4;
@@ -63,7 +66,8 @@ pub(crate) struct Archive {
     peers: BlobPeers,
     /// The last used one first.
     recent: Mutex<VecDeque<(ArchiveId, Instant, Arc<EventSale>)>>,
-    /// A file is loaded under one of these. So at most two loads run at a time, and requests for one event share a load.
+    /// A file is loaded under one of these. So at most two loads run at a time, and requests for
+    /// one event share a load.
     loading: [Arc<tokio::sync::Mutex<()>>; 2],
     filling: Arc<Semaphore>,
 }
@@ -116,13 +120,15 @@ impl Archive {
         Ok(())
     }
 
-    /// Reads a file. If this node lacks it, it is fetched from one of the other replicas and stored.
+    /// Reads a file. If this node lacks it, it is fetched from one of the other replicas and
+    /// stored.
     pub async fn read(&self, listed: ListedFile, replicas: &[NodeId]) -> Result<Bytes, Unreadable> {
         let ListedFile { event, id, .. } = listed;
         if let Some(file) = self.local(id).await {
             self.missing.lock().remove(&id);
             return Ok(file);
         }
+
         let is_new = self.missing.lock().insert(id, event).is_none();
         let mut why = Unreadable::Lost;
         for &replica in replicas {
@@ -139,7 +145,12 @@ impl Archive {
             }
         }
         if is_new {
-            tracing::error!(%event, file = %id, ?why, "archive file unreadable on all nodes: run `boxoffice archive repair`");
+            tracing::error!(
+                %event,
+                file = %id,
+                ?why,
+                "archive file unreadable on all nodes: run `boxoffice archive repair`"
+            );
         }
         Err(why)
     }
@@ -153,27 +164,41 @@ impl Archive {
             let Ok(Some(file)) = self.fetch(from, id).await else { return false };
             self.store(id, file).await
         };
-        stored.inspect_err(|error| tracing::warn!(file = %id, %error, "failed to store an archive file")).is_ok()
+        stored
+            .inspect_err(
+                |error| tracing::warn!(file = %id, %error, "failed to store an archive file"),
+            )
+            .is_ok()
     }
 
-    /// Asks a replica to store a file of this node. Returns whether it confirmed in time that the file is durable there.
+    /// Asks a replica to store a file of this node. Returns whether it confirmed in time that the
+    /// file is durable there.
     pub async fn copy_to(&self, replica: NodeId, id: ArchiveId, timeout: Duration) -> bool {
         self.peers.keep(replica, blob_name(id), timeout).await
     }
 
     /// A replica's copy of a file; `None` if it has none, or a damaged one.
     async fn fetch(&self, replica: NodeId, id: ArchiveId) -> Result<Option<Bytes>, NoResponse> {
-        let Some(file) = download(&self.peers, replica, blob_name(id), FILE_BYTES_MAX).await? else { return Ok(None) };
+        let Some(file) = download(&self.peers, replica, blob_name(id), FILE_BYTES_MAX).await?
+        else {
+            return Ok(None);
+        };
         blocking(move || Ok(is_file(id, &file).then_some(file))).await.map_err(|_| NoResponse)
     }
 
     /// The event in a stub's newest file.
-    pub async fn load(self: &Arc<Self>, stub: &Stub, codec: ArchiveCodec, replicas: &[NodeId]) -> Result<Arc<EventSale>, Unreadable> {
+    pub async fn load(
+        self: &Arc<Self>,
+        stub: &Stub,
+        codec: ArchiveCodec,
+        replicas: &[NodeId],
+    ) -> Result<Arc<EventSale>, Unreadable> {
         let event = stub.event;
         let file = stub.file;
         if let Some(sale) = self.recently_loaded(file.id) {
             return Ok(sale);
         }
+
         let loading = Arc::clone(&self.loading[usize::from(file.id.0[23] & 1)]).lock_owned().await;
         if let Some(sale) = self.recently_loaded(file.id) {
             return Ok(sale);
@@ -181,10 +206,15 @@ impl Archive {
         let bytes = self.read(stub.newest_file(), replicas).await?;
         let archive = Arc::clone(self);
         let now = Instant::now();
+
         // This goes on if the request is dropped, so that its retry finds the event.
         let load = move || {
             let _loading = loading;
-            let sale = Arc::new(codec.decode(&unpack(&bytes, file.bytes)?, file.digest).map_err(io::Error::other)?);
+            let sale = Arc::new(
+                codec
+                    .decode(&unpack(&bytes, file.bytes)?, file.digest)
+                    .map_err(io::Error::other)?,
+            );
             archive.counters.loads.fetch_add(1, Relaxed);
             let mut recent = archive.recent.lock();
             recent.push_front((file.id, now, Arc::clone(&sale)));
@@ -211,9 +241,13 @@ impl Archive {
         self.recent.lock().retain(|(_, used_at, _)| used_at.elapsed() < RECENT_FOR);
     }
 
-    /// An order from the cache, with the stub of its event. A row counts only if it is from the newest file of one of these archived
-    /// events: any other one may lack a refund.
-    pub async fn cached_order<'a>(&self, order: OrderId, archived: &'a [Stub]) -> Option<(&'a Stub, PastOrder)> {
+    /// An order from the cache, with the stub of its event. A row counts only if it is from the
+    /// newest file of one of these archived events: any other one may lack a refund.
+    pub async fn cached_order<'a>(
+        &self,
+        order: OrderId,
+        archived: &'a [Stub],
+    ) -> Option<(&'a Stub, PastOrder)> {
         let orders = Arc::clone(&self.orders);
         let (file, found) = blocking(move || Ok(orders.get(order))).await.ok()??;
         if boxoffice_raft::testing::planted::has("cache-serves-old-row") {
@@ -222,7 +256,8 @@ impl Archive {
         Some((archived.iter().find(|stub| stub.file.id == file)?, found))
     }
 
-    /// Adds the orders of a file to the cache, in the background. If another file is being added, the next miss tries again.
+    /// Adds the orders of a file to the cache, in the background. If another file is being added,
+    /// the next miss tries again.
     pub fn cache_orders(&self, file: ArchiveId, sale: Arc<EventSale>) {
         if self.orders.lacks(file)
             && let Ok(filling) = Arc::clone(&self.filling).try_acquire_owned()

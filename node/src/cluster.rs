@@ -1,4 +1,5 @@
-//! What keeps the nodes of a cluster in agreement: certificates, shared settings, and checks of the ledgers.
+//! What keeps the nodes of a cluster in agreement: certificates, shared settings, and checks of the
+//! ledgers.
 
 pub mod certificates;
 pub mod inspect;

@@ -13,10 +13,17 @@ const PIECE_TIMEOUT: Duration = Duration::from_secs(2);
 ///
 /// # Errors
 /// When the peer does not respond, or sends more than `bytes_max`.
-pub async fn download(peers: &BlobPeers, peer: NodeId, name: BlobHash, bytes_max: usize) -> Result<Option<Bytes>, NoResponse> {
+pub async fn download(
+    peers: &BlobPeers,
+    peer: NodeId,
+    name: BlobHash,
+    bytes_max: usize,
+) -> Result<Option<Bytes>, NoResponse> {
     let mut whole = Vec::new();
     loop {
-        let Some(piece) = peers.read(peer, name, whole.len() as u64, PIECE_TIMEOUT).await? else { return Ok(None) };
+        let Some(piece) = peers.read(peer, name, whole.len() as u64, PIECE_TIMEOUT).await? else {
+            return Ok(None);
+        };
         whole.extend_from_slice(&piece.data);
         if whole.len() as u64 >= piece.total {
             return Ok(Some(whole.into()));

@@ -1,5 +1,6 @@
-//! Notifies this node's live maps, workers and search indexer of applied changes. It never blocks apply and keeps no history: a listener
-//! that wakes up reads the ledger. The history is in the [journal](crate::changes::journal).
+//! Notifies this node's live maps, workers and search indexer of applied changes. It never blocks
+//! apply and keeps no history: a listener that wakes up reads the ledger. The history is in the
+//! [journal](crate::changes::journal).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -77,7 +78,12 @@ pub struct Unindexed {
 }
 
 impl Feed {
-    pub fn new(hub: Arc<Hub>, journal: Journal, lists: Arc<JoinLists>, groups: impl Iterator<Item = GroupId>) -> Self {
+    pub fn new(
+        hub: Arc<Hub>,
+        journal: Journal,
+        lists: Arc<JoinLists>,
+        groups: impl Iterator<Item = GroupId>,
+    ) -> Self {
         let wakers = groups.map(|group| (group, Wakers::default())).collect();
         Self {
             hub,
@@ -124,7 +130,9 @@ impl Feed {
     fn note_for_lists(&self, changes: &[Change]) {
         for change in changes {
             match change {
-                Change::CatalogEvent { event, .. } => drop(self.unranked.lock().events.insert(*event)),
+                Change::CatalogEvent { event, .. } => {
+                    drop(self.unranked.lock().events.insert(*event))
+                }
                 Change::CatalogVenue { venue } => drop(self.unranked.lock().venues.insert(*venue)),
                 _ => {}
             }
@@ -148,7 +156,10 @@ impl Feed {
                     unindexed.get_or_insert_with(|| self.unindexed.lock()).venues.insert(*venue);
                 }
                 Change::CatalogPerformer { performer } => {
-                    unindexed.get_or_insert_with(|| self.unindexed.lock()).performers.insert(*performer);
+                    unindexed
+                        .get_or_insert_with(|| self.unindexed.lock())
+                        .performers
+                        .insert(*performer);
                 }
                 // The catalog does not store whether an event is on sale.
                 Change::Sale { event, .. } if last_sale.replace(*event) != Some(*event) => {
@@ -172,7 +183,8 @@ impl Feed {
         }
     }
 
-    /// Call this when a group has reached a new feature level: the pages of its events can show more.
+    /// Call this when a group has reached a new feature level: the pages of its events can show
+    /// more.
     pub fn outdate_pages(&self) {
         self.hub.outdate_pages();
     }
@@ -191,9 +203,13 @@ impl Feed {
             self.counts.note(change);
             match change {
                 Change::Outbox { .. } => outbox = true,
-                Change::Joined { event, first, people } => self.lists.add(group, *event, *first, people),
+                Change::Joined { event, first, people } => {
+                    self.lists.add(group, *event, *first, people)
+                }
                 Change::Attempt { .. } | Change::Refund { .. } => attempts = true,
-                Change::CatalogEvent { .. } | Change::CatalogVenue { .. } | Change::CatalogPerformer { .. } => catalog = true,
+                Change::CatalogEvent { .. }
+                | Change::CatalogVenue { .. }
+                | Change::CatalogPerformer { .. } => catalog = true,
                 Change::Sale { state: SaleState::Cancelled, event, .. } => {
                     // Its payments must be cancelled and its orders refunded.
                     attempts = true;

@@ -1,5 +1,6 @@
-//! The server. `start.rs` wires a node together, and `replica.rs` connects the ledgers to Raft. `service/AREA/` has the requests and
-//! workers of an area. `AREA/` has its files and its clients of outside systems, and never names the service.
+//! The server. `start.rs` wires a node together, and `replica.rs` connects the ledgers to Raft.
+//! `service/AREA/` has the requests and workers of an area. `AREA/` has its files and its clients
+//! of outside systems, and never names the service.
 
 mod accounts;
 mod api_config;

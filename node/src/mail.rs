@@ -1,4 +1,5 @@
-//! E-mails: how they are composed and sent. They go to the configured mail server, or into files if there is none.
+//! E-mails: how they are composed and sent. They go to the configured mail server, or into files if
+//! there is none.
 
 mod files;
 mod html;
@@ -66,20 +67,32 @@ impl Email {
 }
 
 impl Texts {
-    /// The e-mail with the text `id` and its `.subject`. A variable `link` must end a line, and becomes the `.button`.
+    /// The e-mail with the text `id` and its `.subject`. A variable `link` must end a line, and
+    /// becomes the `.button`.
     pub(crate) fn email(&self, to: String, id: &str, args: &FluentArgs<'_>) -> Email {
         let button = match args.get("link") {
-            Some(FluentValue::String(url)) => Some(Button { label: self.format(&format!("{id}.button"), args), url: url.to_string() }),
+            Some(FluentValue::String(url)) => Some(Button {
+                label: self.format(&format!("{id}.button"), args),
+                url: url.to_string(),
+            }),
             _ => None,
         };
-        Email { button, ..Email::new(to, self.format(&format!("{id}.subject"), args), self.format(id, args) + "\n") }
+        Email {
+            button,
+            ..Email::new(
+                to,
+                self.format(&format!("{id}.subject"), args),
+                self.format(id, args) + "\n",
+            )
+        }
     }
 }
 
 /// Why an e-mail was not sent.
 #[derive(Debug, thiserror::Error)]
 pub enum SendError {
-    /// No e-mail can be sent at the moment: the mail server is unreachable, or refuses our password or our sender.
+    /// No e-mail can be sent at the moment: the mail server is unreachable, or refuses our password
+    /// or our sender.
     #[error("{0}")]
     Unavailable(String),
     /// The mail server refused this e-mail, and may accept others.
@@ -99,7 +112,8 @@ pub enum Refusal {
     Permanent,
     /// The server asks for another try.
     Temporary,
-    /// The server names a reason that an operator can remove, such as a quota, or that we may not relay.
+    /// The server names a reason that an operator can remove, such as a quota, or that we may not
+    /// relay.
     Policy,
 }
 
@@ -111,7 +125,8 @@ impl From<Failure> for SendError {
 
 #[async_trait]
 pub trait Mailer: Send + Sync {
-    /// Sends an e-mail, or stores it for sending. Once this returns, a crash of this node does not lose it.
+    /// Sends an e-mail, or stores it for sending. Once this returns, a crash of this node does not
+    /// lose it.
     async fn send(&self, email: Email) -> Result<(), SendError>;
 
     /// How many e-mails it sends at a time.
@@ -133,7 +148,12 @@ pub trait Mailer: Send + Sync {
 pub fn open(config: &Config) -> anyhow::Result<Arc<dyn Mailer>> {
     let sender = Sender::new(&config.mail, &config.site)?;
     Ok(match config.mail.server() {
-        Some(server) => Arc::new(SmtpMailer::new(server, &config.mail, config.public_url.as_deref(), sender)?),
-        None => Arc::new(FileMailer::new(config.mail.dir.clone().unwrap_or_else(|| config.data_dir.join("mail")), sender)),
+        Some(server) => {
+            Arc::new(SmtpMailer::new(server, &config.mail, config.public_url.as_deref(), sender)?)
+        }
+        None => Arc::new(FileMailer::new(
+            config.mail.dir.clone().unwrap_or_else(|| config.data_dir.join("mail")),
+            sender,
+        )),
     })
 }

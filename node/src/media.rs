@@ -1,11 +1,14 @@
 //! Images: files named by the hash of their content. The ledger stores only the hashes.
 //!
 //! ```text
-//! upload -> re-encode (picture) -> durable here (store) -> copied to a majority of the nodes -> 201
-//! request -> here? -> else fetch from another node, check the hash, store -> scale down once, store
+//! upload  -> re-encode (picture) -> durable here (store)
+//!         -> copied to a majority of the nodes -> 201
+//! request -> here? -> else fetch from another node, check the hash, store
+//!         -> scale down once, store
 //! ```
-//! A file is checked when it arrives and each time it is read from disk; a damaged one is fetched again. A node that was down fetches
-//! requested images at once, and the other images of events in the background (`service/media/fetch_worker.rs`).
+//! A file is checked when it arrives and each time it is read from disk; a damaged one is fetched
+//! again. A node that was down fetches requested images at once, and the other images of events in
+//! the background (`service/media/fetch_worker.rs`).
 
 mod bucket;
 mod cache;
@@ -43,25 +46,39 @@ const WAITING_MAX: usize = 64;
 /// Number of locks: images whose hashes end in the same bits are fetched and resized one at a time.
 const TURNS: usize = 32;
 
-/// Reads an image from the store of a node that is not running; `None` when it is missing or damaged.
+/// Reads an image from the store of a node that is not running; `None` when it is missing or
+/// damaged.
 ///
 /// # Errors
 /// When the store cannot be opened.
-pub async fn read_offline(config: &Media, data_dir: &Path, hash: MediaHash) -> anyhow::Result<Option<Bytes>> {
+pub async fn read_offline(
+    config: &Media,
+    data_dir: &Path,
+    hash: MediaHash,
+) -> anyhow::Result<Option<Bytes>> {
     let store = Store::open(config, data_dir)?;
     Ok(store.read(Name { hash, width: None }).await.filter(|bytes| hash_of(bytes) == hash))
 }
 
-/// Writes an image from a backup into the store of a node, unless it is there. A running cluster may use the same bucket.
+/// Writes an image from a backup into the store of a node, unless it is there. A running cluster
+/// may use the same bucket.
 ///
 /// # Errors
 /// When the store cannot be opened or written.
-pub async fn restore(config: &Media, data_dir: &Path, hash: MediaHash, bytes: Bytes) -> anyhow::Result<()> {
+pub async fn restore(
+    config: &Media,
+    data_dir: &Path,
+    hash: MediaHash,
+    bytes: Bytes,
+) -> anyhow::Result<()> {
     let store = Store::open(config, data_dir)?;
     if store.read(Name { hash, width: None }).await.as_ref() == Some(&bytes) {
         return Ok(());
     }
-    store.write(Name { hash, width: None }, bytes).await.map_err(|_| anyhow::anyhow!("cannot write image {hash}"))
+    store
+        .write(Name { hash, width: None }, bytes)
+        .await
+        .map_err(|_| anyhow::anyhow!("cannot write image {hash}"))
 }
 
 pub struct Library {
@@ -79,15 +96,25 @@ pub struct Library {
 }
 
 impl Library {
-    /// Opens the configured store. With `cores` CPU cores, half of them may process images at the same time, but at most two.
+    /// Opens the configured store. With `cores` CPU cores, half of them may process images at the
+    /// same time, but at most two.
     ///
     /// # Errors
     /// When the store cannot be opened.
-    pub fn open(config: &Media, data_dir: &Path, standby: Standby, peers: BlobPeers, cores: usize) -> anyhow::Result<Arc<Self>> {
+    pub fn open(
+        config: &Media,
+        data_dir: &Path,
+        standby: Standby,
+        peers: BlobPeers,
+        cores: usize,
+    ) -> anyhow::Result<Arc<Self>> {
         let mut store = Store::open(config, data_dir)?;
         store.standby = standby;
         let peers = (!store.is_shared()).then_some(peers);
-        Ok(Arc::new(Self { base: config.base().into(), ..Self::new(store, peers, (cores / 2).clamp(1, 2)) }))
+        Ok(Arc::new(Self {
+            base: config.base().into(),
+            ..Self::new(store, peers, (cores / 2).clamp(1, 2))
+        }))
     }
 
     fn new(store: Store, peers: Option<BlobPeers>, drawing: usize) -> Self {
@@ -102,17 +129,20 @@ impl Library {
         }
     }
 
-    /// Base URL of images for clients, without a slash at its end. Empty when each node serves them.
+    /// Base URL of images for clients, without a slash at its end. Empty when each node serves
+    /// them.
     pub fn base(&self) -> Arc<str> {
         Arc::clone(&self.base)
     }
 
-    /// Stores an upload: durable here and at enough other nodes for a majority. If copying fails, the local file stays. It does no harm,
-    /// and a retry of the upload uses it.
+    /// Stores an upload: durable here and at enough other nodes for a majority. If copying fails,
+    /// the local file stays. It does no harm, and a retry of the upload uses it.
     pub async fn add(&self, deadline: Instant, upload: Bytes) -> BackendResult<StoredMedia> {
-        let drawn = self.draw(deadline, move || picture::reencode(&upload)).await?.map_err(refused)?;
+        let drawn =
+            self.draw(deadline, move || picture::reencode(&upload)).await?.map_err(refused)?;
         let Picture { bytes, media_type, width, height } = drawn;
-        let stored = StoredMedia { hash: hash_of(&bytes), media_type, width, height, bytes: bytes.len() };
+        let stored =
+            StoredMedia { hash: hash_of(&bytes), media_type, width, height, bytes: bytes.len() };
         let name = Name { hash: stored.hash, width: None };
         self.store.write(name, bytes.into()).await.map_err(|_| Failure::Overloaded(5_000))?;
         self.copy(stored.hash).await?;
@@ -122,21 +152,31 @@ impl Library {
     /// Copies a local file to the other nodes. Fails when fewer than a majority have it.
     async fn copy(&self, hash: MediaHash) -> BackendResult<()> {
         let Some(peers) = &self.peers else { return Ok(()) };
-        let copies = join_all(peers.others().into_iter().map(|peer| peers.keep(peer, hash.0, COPY_TIMEOUT))).await;
+        let copies =
+            join_all(peers.others().into_iter().map(|peer| peers.keep(peer, hash.0, COPY_TIMEOUT)))
+                .await;
         let kept = 1 + copies.into_iter().filter(|kept| *kept).count();
         if kept < peers.quorum() { Err(Failure::NoQuorum(1_000)) } else { Ok(()) }
     }
 
     /// An image: the stored file, or a version that is at most `width` pixels wide.
-    pub async fn get(&self, deadline: Instant, hash: MediaHash, width: Option<u32>) -> BackendResult<MediaFile> {
+    pub async fn get(
+        &self,
+        deadline: Instant,
+        hash: MediaHash,
+        width: Option<u32>,
+    ) -> BackendResult<MediaFile> {
         let bytes = async {
             match width {
                 None => self.stored_file(hash).await,
                 Some(width) => self.scaled_down(deadline, hash, width).await,
             }
         };
-        let bytes = tokio::time::timeout_at(deadline.into(), bytes).await.map_err(|_| Failure::Overloaded(1_000))??;
-        let found = bytes.and_then(|bytes| Some(MediaFile { media_type: picture::media_type(&bytes)?, bytes }));
+        let bytes = tokio::time::timeout_at(deadline.into(), bytes)
+            .await
+            .map_err(|_| Failure::Overloaded(1_000))??;
+        let found = bytes
+            .and_then(|bytes| Some(MediaFile { media_type: picture::media_type(&bytes)?, bytes }));
         found.ok_or(Failure::NotFound("image"))
     }
 
@@ -152,7 +192,8 @@ impl Library {
 
     /// Whether the image is here. If not, tries to fetch it from another node.
     pub async fn ensure(&self, hash: MediaHash) -> BackendResult<bool> {
-        Ok(self.store.has(Name { hash, width: None }).await || self.stored_file(hash).await?.is_some())
+        Ok(self.store.has(Name { hash, width: None }).await
+            || self.stored_file(hash).await?.is_some())
     }
 
     /// The stored file of an image; `None` when there is none.
@@ -161,6 +202,7 @@ impl Library {
         if let Some(bytes) = self.cache.get(name) {
             return Ok(Some(bytes));
         }
+
         let mut found = self.verified_file(hash).await;
         if found.is_none() {
             let _turn = self.lock_image(hash).await;
@@ -186,12 +228,19 @@ impl Library {
     }
 
     /// A version that is at most `width` pixels wide. It is scaled once, and stored.
-    async fn scaled_down(&self, deadline: Instant, hash: MediaHash, width: u32) -> BackendResult<Option<Bytes>> {
+    async fn scaled_down(
+        &self,
+        deadline: Instant,
+        hash: MediaHash,
+        width: u32,
+    ) -> BackendResult<Option<Bytes>> {
         let name = Name { hash, width: Some(width) };
         if let Some(bytes) = self.cache.get(name) {
             return Ok(Some(bytes));
         }
-        let drawn = self.store.read(name).await.filter(|bytes| picture::media_type(bytes).is_some());
+
+        let drawn =
+            self.store.read(name).await.filter(|bytes| picture::media_type(bytes).is_some());
         let bytes = match drawn {
             Some(bytes) => bytes,
             None => {
@@ -201,7 +250,11 @@ impl Library {
                     return Ok(Some(bytes)); // Another request has scaled it in the meantime.
                 }
                 let source = whole.clone();
-                match self.draw(deadline, move || picture::scale_down(&source, width)).await?.map_err(refused)? {
+                match self
+                    .draw(deadline, move || picture::scale_down(&source, width))
+                    .await?
+                    .map_err(refused)?
+                {
                     Some(picture) => {
                         let bytes = Bytes::from(picture.bytes);
                         // It can be scaled again, so a failed write does not matter.
@@ -216,8 +269,9 @@ impl Library {
         Ok(Some(bytes))
     }
 
-    /// Fetches a file from the first node that has it, and stores it. Returns `None` if a majority cannot have the file, which
-    /// means that its upload was never acknowledged. Fails if too few nodes respond to tell.
+    /// Fetches a file from the first node that has it, and stores it. Returns `None` if a majority
+    /// cannot have the file, which means that its upload was never acknowledged. Fails if too few
+    /// nodes respond to tell.
     async fn fetch_from_anyone(&self, hash: MediaHash) -> BackendResult<Option<Bytes>> {
         let Some(peers) = &self.peers else { return Ok(None) };
         let others = peers.others();
@@ -234,13 +288,21 @@ impl Library {
     }
 
     /// Fetches a file from a node in parts, checks it and stores it.
-    async fn fetch(&self, peers: &BlobPeers, peer: NodeId, hash: MediaHash) -> Result<Option<Bytes>, NoResponse> {
-        let Some(bytes) = download(peers, peer, hash.0, KEPT_BYTES_MAX).await? else { return Ok(None) };
+    async fn fetch(
+        &self,
+        peers: &BlobPeers,
+        peer: NodeId,
+        hash: MediaHash,
+    ) -> Result<Option<Bytes>, NoResponse> {
+        let Some(bytes) = download(peers, peer, hash.0, KEPT_BYTES_MAX).await? else {
+            return Ok(None);
+        };
         if hash_of(&bytes) != hash {
             tracing::error!(%peer, %hash, "a node returned the wrong image");
             return Err(NoResponse);
         }
-        // A failed write does not matter for reading. Callers that need the file on disk check for it.
+        // A failed write does not matter for reading. Callers that need the file on disk check for
+        // it.
         let _ = self.store.write(Name { hash, width: None }, bytes.clone()).await;
         Ok(Some(bytes))
     }
@@ -250,10 +312,15 @@ impl Library {
     }
 
     /// Runs CPU-bound work on a blocking thread, as soon as the limit allows it.
-    async fn draw<T: Send + 'static>(&self, deadline: Instant, work: impl FnOnce() -> T + Send + 'static) -> BackendResult<T> {
+    async fn draw<T: Send + 'static>(
+        &self,
+        deadline: Instant,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> BackendResult<T> {
         let busy = || Failure::Overloaded(1_000);
         let _place = self.waiting.try_acquire().map_err(|_| busy())?;
-        let room = tokio::time::timeout_at(deadline.into(), Arc::clone(&self.room).acquire_owned()).await;
+        let room =
+            tokio::time::timeout_at(deadline.into(), Arc::clone(&self.room).acquire_owned()).await;
         let permit = room.map_err(|_| busy())?.map_err(|_| busy())?;
         let done = tokio::task::spawn_blocking(move || {
             let _permit = permit; // Held until the work is done, even if the caller has gone.
@@ -279,7 +346,8 @@ impl Blobs for Library {
             return true;
         }
         let Some(peers) = &self.peers else { return false };
-        matches!(self.fetch(peers, from, hash).await, Ok(Some(_))) && self.store.has(Name { hash, width: None }).await
+        matches!(self.fetch(peers, from, hash).await, Ok(Some(_)))
+            && self.store.has(Name { hash, width: None }).await
     }
 }
 
@@ -290,7 +358,11 @@ pub fn hash_of(bytes: &[u8]) -> MediaHash {
 
 /// The error for an invalid upload.
 fn refused(fault: Fault) -> Failure {
-    Failure::Invalid(vec![Problem { pointer: String::new(), code: fault.into_str(), detail: fault.to_string() }])
+    Failure::Invalid(vec![Problem {
+        pointer: String::new(),
+        code: fault.into_str(),
+        detail: fault.to_string(),
+    }])
 }
 
 #[cfg(test)]
@@ -309,7 +381,9 @@ mod tests {
 
     fn upload(shade: u8) -> Bytes {
         let mut bytes = std::io::Cursor::new(Vec::new());
-        RgbImage::from_pixel(700, 350, Rgb([shade, 9, 200])).write_to(&mut bytes, image::ImageFormat::Png).unwrap();
+        RgbImage::from_pixel(700, 350, Rgb([shade, 9, 200]))
+            .write_to(&mut bytes, image::ImageFormat::Png)
+            .unwrap();
         bytes.into_inner().into()
     }
 
@@ -319,14 +393,31 @@ mod tests {
         let stored = library.add(soon(), upload(1)).await.unwrap();
         assert_eq!((stored.width, stored.height, stored.media_type), (700, 350, "image/jpeg"));
         assert_eq!(library.add(soon(), upload(1)).await.unwrap(), stored, "the same again");
+
         let whole = library.get(soon(), stored.hash, None).await.unwrap();
         assert_eq!((whole.bytes.len(), hash_of(&whole.bytes)), (stored.bytes, stored.hash));
         let small = library.get(soon(), stored.hash, Some(320)).await.unwrap();
         assert_eq!(image::load_from_memory(&small.bytes).unwrap().width(), 320);
-        assert!(library.store.has(Name { hash: stored.hash, width: Some(320) }).await, "it is drawn once");
-        assert_eq!(library.get(soon(), stored.hash, Some(1280)).await.unwrap(), whole, "nothing is drawn larger");
-        assert!(matches!(library.get(soon(), MediaHash([0; 32]), Some(320)).await, Err(Failure::NotFound(_))));
-        assert_eq!((library.ensure(stored.hash).await.unwrap(), library.ensure(MediaHash([0; 32])).await.unwrap()), (true, false));
+        assert!(
+            library.store.has(Name { hash: stored.hash, width: Some(320) }).await,
+            "it is drawn once"
+        );
+        assert_eq!(
+            library.get(soon(), stored.hash, Some(1280)).await.unwrap(),
+            whole,
+            "nothing is drawn larger"
+        );
+        assert!(matches!(
+            library.get(soon(), MediaHash([0; 32]), Some(320)).await,
+            Err(Failure::NotFound(_))
+        ));
+        assert_eq!(
+            (
+                library.ensure(stored.hash).await.unwrap(),
+                library.ensure(MediaHash([0; 32])).await.unwrap()
+            ),
+            (true, false)
+        );
     }
 
     #[tokio::test]
@@ -338,18 +429,27 @@ mod tests {
         assert!(matches!(library.get(soon(), stored.hash, None).await, Err(Failure::NotFound(_))));
         assert!(!library.keep(NodeId(2), stored.hash.0).await);
         library.add(soon(), upload(2)).await.unwrap();
-        assert!(library.get(soon(), stored.hash, None).await.is_ok() && library.keep(NodeId(2), stored.hash.0).await);
+        assert!(
+            library.get(soon(), stored.hash, None).await.is_ok()
+                && library.keep(NodeId(2), stored.hash.0).await
+        );
     }
 
     #[tokio::test]
     async fn invalid_uploads_are_refused_and_so_is_overload() {
         let library = library();
         let refused = library.add(soon(), Bytes::from_static(b"<html>")).await.unwrap_err();
-        assert!(matches!(&refused, Failure::Invalid(problems) if problems[0].code == "not_an_image"), "{refused:?}");
+        assert!(
+            matches!(&refused, Failure::Invalid(problems) if problems[0].code == "not_an_image"),
+            "{refused:?}"
+        );
         let _all = library.room.acquire().await.unwrap();
         let late = library.add(Instant::now(), upload(4)).await.unwrap_err();
         assert!(matches!(late, Failure::Overloaded(_)), "{late:?}");
         let _places = library.waiting.acquire_many(WAITING_MAX as u32).await.unwrap();
-        assert!(matches!(library.add(soon(), upload(4)).await.unwrap_err(), Failure::Overloaded(_)));
+        assert!(matches!(
+            library.add(soon(), upload(4)).await.unwrap_err(),
+            Failure::Overloaded(_)
+        ));
     }
 }

@@ -4,15 +4,20 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use boxoffice_ledger::ids::{Request, RequestId, Slot};
 
-/// Milliseconds since the Unix epoch by this machine's clock. Only for ids, which sort by it. Decisions use `Service::clock`.
+/// Milliseconds since the Unix epoch by this machine's clock. Only for ids, which sort by it.
+/// Decisions use `Service::clock`.
 pub fn now_ms() -> u64 {
-    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |elapsed| u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX))
+    SystemTime::now()
+        .duration_since(UNIX_EPOCH)
+        .map_or(0, |elapsed| u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX))
 }
 
 /// 128 random bits from the operating system, or from a per-thread generator seeded by it.
 pub fn entropy() -> u128 {
     use std::cell::RefCell;
-    thread_local!(static POOL: RefCell<Pool> = const { RefCell::new(Pool { bytes: [0; 512], left: 0 }) });
+    thread_local! {
+        static POOL: RefCell<Pool> = const { RefCell::new(Pool { bytes: [0; 512], left: 0 }) };
+    }
     POOL.with(|pool| pool.borrow_mut().take())
 }
 
@@ -40,13 +45,15 @@ pub fn random_slot() -> Slot {
     Slot::new(entropy() as u16)
 }
 
-/// The slot of an account: a hash of its normalised e-mail, so that an e-mail is unique within one group.
+/// The slot of an account: a hash of its normalised e-mail, so that an e-mail is unique within one
+/// group.
 pub fn slot_of_email(email: &str) -> Slot {
     let hash = blake3::hash(email.as_bytes());
     Slot::new(u16::from_le_bytes([hash.as_bytes()[0], hash.as_bytes()[1]]))
 }
 
-/// A request that is the same for the same change of an object, so that a repeat has no second effect.
+/// A request that is the same for the same change of an object, so that a repeat has no second
+/// effect.
 pub fn request(purpose: &[u8], object: u128, change: &[u8]) -> Request {
     let mut hasher = blake3::Hasher::new();
     hasher.update(purpose).update(&object.to_le_bytes()).update(change);
@@ -55,7 +62,8 @@ pub fn request(purpose: &[u8], object: u128, change: &[u8]) -> Request {
     Request { id: RequestId(u128::from_le_bytes(id)), fingerprint: 0 }
 }
 
-/// An id in this slot that has all other bits from `seed`, so that every retry of a request gets the same one.
+/// An id in this slot that has all other bits from `seed`, so that every retry of a request gets
+/// the same one.
 pub fn in_slot(seed: u128, slot: Slot) -> u128 {
     const SLOT_BITS: u128 = 0xfff << 68;
     (seed & !SLOT_BITS) | (u128::from(slot.number()) << 68)

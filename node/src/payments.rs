@@ -1,5 +1,6 @@
-//! The interface to payment providers. Nothing in here retries or guesses: without a response the state is unknown until the caller asks
-//! again. A provider remembers idempotency keys only for a while, so the caller looks for an object before it repeats its creation.
+//! The interface to payment providers. Nothing in here retries or guesses: without a response the
+//! state is unknown until the caller asks again. A provider remembers idempotency keys only for a
+//! while, so the caller looks for an object before it repeats its creation.
 
 pub mod events;
 pub mod health;
@@ -43,7 +44,8 @@ pub enum ProviderStatus {
     Authorized {
         /// In minor units.
         amount: u64,
-        /// The fingerprint of the card, which is the same for each of its tokens. `None` if it is no card, and in events.
+        /// The fingerprint of the card, which is the same for each of its tokens. `None` if it is
+        /// no card, and in events.
         card: Option<String>,
     },
     /// The money was taken.
@@ -55,15 +57,16 @@ pub enum ProviderStatus {
     },
     /// It was not authorized.
     Declined {
-        /// The provider's decline code if the buyer or their card is the reason. Else one of [`boxoffice_ledger::model::orders::failure`].
+        /// The provider's decline code if the buyer or their card is the reason. Else one of
+        /// [`boxoffice_ledger::model::orders::failure`].
         code: String,
     },
     /// Cancelled, by us or because the authorization expired: no money is reserved.
     Cancelled,
 }
 
-/// An attempt to create. All of it is in the ledger, so that any node can repeat the call. Only the event's name and the buyer's address
-/// can differ then.
+/// An attempt to create. All of it is in the ledger, so that any node can repeat the call. Only the
+/// event's name and the buyer's address can differ then.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Charge {
     pub origin: Origin,
@@ -72,10 +75,11 @@ pub struct Charge {
     pub method: String,
     /// When the attempt began, in seconds since the Unix epoch.
     pub begun_s: u64,
-    /// The event's current name, by which people recognise the payment; empty if this node does not know the event yet. A repeat with
-    /// another name must return the first attempt.
+    /// The event's current name, by which people recognise the payment; empty if this node does not
+    /// know the event yet. A repeat with another name must return the first attempt.
     pub event_name: String,
-    /// The buyer's address, to reach them if a restore loses the order; `None` if their account cannot be read.
+    /// The buyer's address, to reach them if a restore loses the order; `None` if their account
+    /// cannot be read.
     pub email: Option<String>,
 }
 
@@ -97,8 +101,8 @@ pub enum Refunding {
     Created(RefundReport),
     /// It was not created, for the reason with this code.
     Refused(String),
-    /// An earlier request for it ended with an error of the provider, which may still create it. The provider repeats that error until it
-    /// forgets the key. Another key could pay twice.
+    /// An earlier request for it ended with an error of the provider, which may still create it.
+    /// The provider repeats that error until it forgets the key. Another key could pay twice.
     Undecided,
 }
 
@@ -120,8 +124,9 @@ pub struct Origin {
     pub event: EventId,
 }
 
-/// State of an attempt, and the provider's own id of it. The id is empty when the provider refused to create anything; the state is then
-/// [`ProviderStatus::Declined`] or [`ProviderStatus::RateLimited`].
+/// State of an attempt, and the provider's own id of it. The id is empty when the provider refused
+/// to create anything; the state is then [`ProviderStatus::Declined`] or
+/// [`ProviderStatus::RateLimited`].
 pub type ProviderAttempt = (ProviderStatus, String);
 
 /// An attempt of this cluster, as the provider has it.
@@ -147,7 +152,8 @@ pub struct Payments {
     pub next: Option<String>,
 }
 
-/// The provider did not respond in time, or its response says nothing about the request. The state is unknown until the caller asks again.
+/// The provider did not respond in time, or its response says nothing about the request. The state
+/// is unknown until the caller asks again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the payment provider did not answer")]
 pub struct NoResponse;
@@ -163,7 +169,8 @@ pub struct Payable {
     pub most: u64,
 }
 
-/// A payment provider. `reference` is always its id of a payment. After [`NoResponse`], a change may have happened or not.
+/// A payment provider. `reference` is always its id of a payment. After [`NoResponse`], a change
+/// may have happened or not.
 #[async_trait]
 pub trait PaymentProvider: Send + Sync + 'static {
     /// The totals that it accepts in this currency; `None` = it does not support the currency.
@@ -181,10 +188,12 @@ pub trait PaymentProvider: Send + Sync + 'static {
         false
     }
 
-    /// Creates and confirms the attempt, to be captured later. While the provider remembers the key, a repeat returns the current state.
+    /// Creates and confirms the attempt, to be captured later. While the provider remembers the
+    /// key, a repeat returns the current state.
     async fn authorize(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse>;
 
-    /// Looks for an attempt whose reference is unknown. Creates nothing. During a large sale, it may miss one that exists.
+    /// Looks for an attempt whose reference is unknown. Creates nothing. During a large sale, it
+    /// may miss one that exists.
     async fn find(&self, charge: &Charge) -> Result<Option<ProviderAttempt>, NoResponse>;
 
     /// A payment; `None` if the provider has none of this cluster with this reference.
@@ -193,11 +202,12 @@ pub trait PaymentProvider: Send + Sync + 'static {
     /// Cancels a payment unless it is captured or processing, and returns its state afterwards.
     async fn cancel(&self, reference: &str) -> Result<ProviderStatus, NoResponse>;
 
-    /// Captures the reserved money, and returns the state afterwards. If that is declined or cancelled, it can no longer be captured.
+    /// Captures the reserved money, and returns the state afterwards. If that is declined or
+    /// cancelled, it can no longer be captured.
     async fn capture(&self, reference: &str) -> Result<ProviderStatus, NoResponse>;
 
-    /// Refunds captured money. Only while the provider remembers the key does a repeat refund nothing more: ask for
-    /// [`PaymentProvider::refunds`] first.
+    /// Refunds captured money. Only while the provider remembers the key does a repeat refund
+    /// nothing more: ask for [`PaymentProvider::refunds`] first.
     async fn refund(&self, refund: &NewRefund<'_>) -> Result<Refunding, NoResponse>;
 
     /// All refunds of a payment, oldest first, including those made in the provider's dashboard.
@@ -206,20 +216,25 @@ pub trait PaymentProvider: Send + Sync + 'static {
     /// All disputes about a payment.
     async fn disputes(&self, reference: &str) -> Result<Vec<DisputeReport>, NoResponse>;
 
-    /// A page of this cluster's payments that the provider created at `since_s` (seconds since the Unix epoch) or later. `after` is the
-    /// cursor from the previous page.
+    /// A page of this cluster's payments that the provider created at `since_s` (seconds since the
+    /// Unix epoch) or later. `after` is the cursor from the previous page.
     async fn list(&self, since_s: u64, after: Option<&str>) -> Result<Payments, NoResponse>;
 
-    /// What happened after `cursor`, which is empty at first. If the provider no longer has all these events, the next pages describe
-    /// every object that it created since `since_s` instead.
+    /// What happened after `cursor`, which is empty at first. If the provider no longer has all
+    /// these events, the next pages describe every object that it created since `since_s` instead.
     async fn events(&self, cursor: &str, since_s: u64) -> Result<Events, NoResponse>;
 
-    /// Verifies and parses a webhook message: its raw body and signature header, at `now_s` seconds since the Unix epoch. `None` if it
-    /// does not concern this cluster.
+    /// Verifies and parses a webhook message: its raw body and signature header, at `now_s` seconds
+    /// since the Unix epoch. `None` if it does not concern this cluster.
     ///
     /// # Errors
     /// [`Refused`]: the message is malformed, or its signature is invalid or too old.
-    fn receive(&self, body: &[u8], signature: &str, now_s: u64) -> Result<Option<ProviderEvent>, Refused>;
+    fn receive(
+        &self,
+        body: &[u8],
+        signature: &str,
+        now_s: u64,
+    ) -> Result<Option<ProviderEvent>, Refused>;
 
     /// How the provider has responded to this node.
     fn requests(&self) -> Requests {
@@ -231,13 +246,20 @@ pub trait PaymentProvider: Send + Sync + 'static {
 ///
 /// # Errors
 /// When a file with a secret cannot be read, or TLS cannot be set up.
-pub fn open(config: &Config, standby: Standby) -> anyhow::Result<(Arc<dyn PaymentProvider>, Arc<Pacer>)> {
+pub fn open(
+    config: &Config,
+    standby: Standby,
+) -> anyhow::Result<(Arc<dyn PaymentProvider>, Arc<Pacer>)> {
     let pacer = Arc::new(Pacer::new(config.payment.rate_limits()));
     let provider = open_with(config, Arc::clone(&pacer), standby)?;
     Ok((provider, pacer))
 }
 
-fn open_with(config: &Config, pacer: Arc<Pacer>, standby: Standby) -> anyhow::Result<Arc<dyn PaymentProvider>> {
+fn open_with(
+    config: &Config,
+    pacer: Arc<Pacer>,
+    standby: Standby,
+) -> anyhow::Result<Arc<dyn PaymentProvider>> {
     let payment = &config.payment;
     let (Some(base_url), Some(key_file)) = (&payment.base_url, &payment.key_file) else {
         return Ok(Arc::new(NoProvider)); // A checked configuration with a provider has both.
@@ -245,10 +267,15 @@ fn open_with(config: &Config, pacer: Arc<Pacer>, standby: Standby) -> anyhow::Re
     if payment.provider == ProviderKind::None {
         return Ok(Arc::new(NoProvider));
     }
+
     let access = Access {
         base_url: base_url.clone(),
         key: secret::read_text(key_file)?,
-        webhook_secrets: payment.webhook_secret_files.iter().map(|path| secret::read_text(path)).collect::<anyhow::Result<_>>()?,
+        webhook_secrets: payment
+            .webhook_secret_files
+            .iter()
+            .map(|path| secret::read_text(path))
+            .collect::<anyhow::Result<_>>()?,
         return_url: config.return_url(),
         cluster: config.cluster.0.clone(),
         pacer,

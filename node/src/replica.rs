@@ -32,12 +32,21 @@ pub struct Replicas {
 
 impl Replicas {
     pub fn new(counts: GroupCounts, shard: Shard) -> Self {
-        let events = counts.event_groups().filter(|group| shard.holds(*group)).map(|group| (group, Replica::new(group))).collect();
-        let users = counts.user_groups().filter(|group| shard.holds(*group)).map(|group| (group, Replica::new(group))).collect();
+        let events = counts
+            .event_groups()
+            .filter(|group| shard.holds(*group))
+            .map(|group| (group, Replica::new(group)))
+            .collect();
+        let users = counts
+            .user_groups()
+            .filter(|group| shard.holds(*group))
+            .map(|group| (group, Replica::new(group)))
+            .collect();
         Self { counts, shard, catalog: Replica::new(CATALOG), events, users }
     }
 
-    /// Follows the catalog. While that is empty, this node cannot know whether its cluster was restored, so it is on standby too.
+    /// Follows the catalog. While that is empty, this node cannot know whether its cluster was
+    /// restored, so it is on standby too.
     pub fn standby(&self) -> Standby {
         let catalog = self.catalog.clone();
         Standby::until(move || {
@@ -68,7 +77,8 @@ pub struct Replica<M> {
     reached: Arc<Reached>,
 }
 
-/// Log index of the last entry applied to the state, set while the state is locked, and of the last one whose changes were published.
+/// Log index of the last entry applied to the state, set while the state is locked, and of the last
+/// one whose changes were published.
 #[derive(Default)]
 struct Reached {
     applied: AtomicU64,
@@ -77,7 +87,11 @@ struct Reached {
 
 impl<M> Clone for Replica<M> {
     fn clone(&self) -> Self {
-        Self { group: self.group, state: Arc::clone(&self.state), reached: Arc::clone(&self.reached) }
+        Self {
+            group: self.group,
+            state: Arc::clone(&self.state),
+            reached: Arc::clone(&self.reached),
+        }
     }
 }
 
@@ -96,7 +110,8 @@ impl<M: Machine> Replica<M> {
         self.state.read()
     }
 
-    /// Index of the last log entry applied to the ledger. Exact while the caller holds the guard from [`Replica::read`].
+    /// Index of the last log entry applied to the ledger. Exact while the caller holds the guard
+    /// from [`Replica::read`].
     pub fn index(&self) -> u64 {
         self.reached.applied.load(Ordering::Acquire)
     }
@@ -106,13 +121,15 @@ impl<M: Machine> Replica<M> {
         self.reached.published.load(Ordering::Acquire) >= index
     }
 
-    /// The state machine that applies a group's log to this replica and publishes the changes to `feed`. If the group was stopped and is
-    /// opened again, the replica is emptied first: a snapshot or the log from its start follows.
+    /// The state machine that applies a group's log to this replica and publishes the changes to
+    /// `feed`. If the group was stopped and is opened again, the replica is emptied first: a
+    /// snapshot or the log from its start follows.
     pub fn machine(&self, feed: Arc<Feed>) -> Box<dyn StateMachine> {
         let group = self.group;
         let state = Arc::clone(&self.state);
         let reached = Arc::clone(&self.reached);
-        let applier = Applier { group, state, reached, feed, changes: Vec::new(), is_restored: false };
+        let applier =
+            Applier { group, state, reached, feed, changes: Vec::new(), is_restored: false };
         if self.index() > 0 {
             applier.replace(M::default(), 0);
         }
@@ -122,7 +139,11 @@ impl<M: Machine> Replica<M> {
 
 /// Converts the timestamps of a log entry for the ledger.
 pub fn now_of(stamp: Stamp) -> Now {
-    Now { at: Timestamp(stamp.at_us), clock: Timestamp(stamp.clock_us()), steady: Steady(stamp.steady_us) }
+    Now {
+        at: Timestamp(stamp.at_us),
+        clock: Timestamp(stamp.clock_us()),
+        steady: Steady(stamp.steady_us),
+    }
 }
 
 struct Applier<M> {
@@ -149,7 +170,13 @@ impl<M: Machine> Applier<M> {
 }
 
 impl<M: Machine> StateMachine for Applier<M> {
-    fn apply(&mut self, position: Position, stamp: Stamp, commands: &[Bytes], mut replies: Option<&mut Vec<Bytes>>) -> Result<(), Halt> {
+    fn apply(
+        &mut self,
+        position: Position,
+        stamp: Stamp,
+        commands: &[Bytes],
+        mut replies: Option<&mut Vec<Bytes>>,
+    ) -> Result<(), Halt> {
         let mut decoded = Vec::with_capacity(commands.len());
         for bytes in commands {
             match M::decode_command(bytes) {
@@ -181,7 +208,12 @@ impl<M: Machine> StateMachine for Applier<M> {
         }
         if !self.changes.is_empty() {
             self.feed.publish(position.group, position.index, &self.changes);
-            self.feed.journal().entry(position.group, position.index, Timestamp(stamp.at_us), &mut self.changes);
+            self.feed.journal().entry(
+                position.group,
+                position.index,
+                Timestamp(stamp.at_us),
+                &mut self.changes,
+            );
         }
         self.reached.published.store(position.index, Ordering::Release);
         Ok(())
@@ -200,10 +232,18 @@ impl<M: Machine> StateMachine for Applier<M> {
     }
 
     fn freeze(&self) -> Box<dyn Frozen> {
-        Box::new(FrozenLedger { ledger: self.state.read().clone(), group: self.group, feed: Arc::clone(&self.feed) })
+        Box::new(FrozenLedger {
+            ledger: self.state.read().clone(),
+            group: self.group,
+            feed: Arc::clone(&self.feed),
+        })
     }
 
-    fn restore(&mut self, index: u64, frames: &mut dyn Iterator<Item = io::Result<Vec<u8>>>) -> io::Result<()> {
+    fn restore(
+        &mut self,
+        index: u64,
+        frames: &mut dyn Iterator<Item = io::Result<Vec<u8>>>,
+    ) -> io::Result<()> {
         let mut broken = None;
         let mut whole = frames.map_while(|frame| frame.map_err(|error| broken = Some(error)).ok());
         let built = M::read_snapshot(&mut whole);
@@ -229,7 +269,8 @@ struct FrozenLedger<M> {
 
 impl<M: Machine> Frozen for FrozenLedger<M> {
     fn write(&mut self, sink: &mut dyn FnMut(&[u8]) -> io::Result<()>) -> io::Result<()> {
-        // Once the snapshot exists, the entries before it are not replayed any more. So the journal and join lists must be durable first.
+        // Once the snapshot exists, the entries before it are not replayed any more. So the journal
+        // and join lists must be durable first.
         self.feed.journal().mark(self.group, self.ledger.digest().0);
         self.feed.lists().sync(self.group)?;
         let mut outcome = Ok(());
@@ -265,7 +306,9 @@ mod tests {
             for index in 1..=3 {
                 let pulse = machine.pulse();
                 let stamp = Stamp { at_us: index * 1_000_000, ..Stamp::default() };
-                machine.apply(Position { incarnation: 0, group, index }, stamp, &[pulse], None).unwrap();
+                machine
+                    .apply(Position { incarnation: 0, group, index }, stamp, &[pulse], None)
+                    .unwrap();
                 digests.push(machine.digest());
             }
             digests

@@ -1,5 +1,6 @@
-//! Implements the API: it chooses the group, the consistency and the steps of each call. Each area has a folder with its requests, its
-//! workers and its private `State`. This file has what they share.
+//! Implements the API: it chooses the group, the consistency and the steps of each call. Each area
+//! has a folder with its requests, its workers and its private `State`. This file has what they
+//! share.
 
 pub mod accounts;
 pub mod archive;
@@ -20,7 +21,9 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
-use boxoffice_api::backend::{Backend, BackendResult, Caller, Context, Failure, Freshness, Read, Revision, Written};
+use boxoffice_api::backend::{
+    Backend, BackendResult, Caller, Context, Failure, Freshness, Read, Revision, Written,
+};
 use boxoffice_cluster_config::groups::{CATALOG, GroupCounts, Shard};
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use boxoffice_cluster_config::request_tag::RequestTag;
@@ -77,7 +80,12 @@ pub struct Service {
 /// Wraps a privileged command with its caller, for the audit trail.
 pub fn audited<C>(cx: Context, caller: Caller, command: C) -> Audited<C> {
     let address = cx.from.map(|address| address.to_string()).unwrap_or_default();
-    Audited { actor: caller.user, address, version: cx.grant.and_then(|grant| grant.version), command: Box::new(command) }
+    Audited {
+        actor: caller.user,
+        address,
+        version: cx.grant.and_then(|grant| grant.version),
+        command: Box::new(command),
+    }
 }
 
 /// The context of background work, which has no caller.
@@ -109,7 +117,8 @@ impl<O> Applied<O> {
 impl Backend for Service {}
 
 impl Service {
-    /// The random id of this cluster; `None` while this node waits for the bootstrap. A restore creates a new one.
+    /// The random id of this cluster; `None` while this node waits for the bootstrap. A restore
+    /// creates a new one.
     pub fn cluster_id(&self) -> Option<boxoffice_cluster_config::ids::ClusterId> {
         self.raft.cluster_id()
     }
@@ -127,7 +136,8 @@ impl Service {
         self.counts.of_user_slot(slot.number())
     }
 
-    /// This node's replica of the seat ledger of an event. Only for code that runs on a holder; all other code uses [`Service::ask`].
+    /// This node's replica of the seat ledger of an event. Only for code that runs on a holder; all
+    /// other code uses [`Service::ask`].
     #[track_caller]
     pub fn seats(&self, event: EventId) -> BackendResult<&Replica<SeatLedger>> {
         self.seat_ledger(self.event_group(event))
@@ -156,81 +166,119 @@ impl Service {
         Ok(own)
     }
 
-    /// Proposes a command to a group, and returns the ledger's reply. If the command needs an event that is archived, this brings the event
-    /// back and repeats the command.
-    pub async fn write<M: Machine>(&self, cx: Context, group: GroupId, command: &M::Command) -> BackendResult<Applied<M::Outcome>> {
+    /// Proposes a command to a group, and returns the ledger's reply. If the command needs an event
+    /// that is archived, this brings the event back and repeats the command.
+    pub async fn write<M: Machine>(
+        &self,
+        cx: Context,
+        group: GroupId,
+        command: &M::Command,
+    ) -> BackendResult<Applied<M::Outcome>> {
         loop {
             let applied = self.propose::<M>(cx, group, command).await?;
-            let Some(event) = M::event_to_recall(command, &applied.outcome) else { return Ok(applied) };
+            let Some(event) = M::event_to_recall(command, &applied.outcome) else {
+                return Ok(applied);
+            };
             // Few calls get here. Without the box, the futures of all would be large enough for it.
             Box::pin(self.ask_event(cx, event).recall(event)).await?;
         }
     }
 
-    /// All commands of this node take this path. It refuses those that some members of the group do not support yet.
-    async fn propose<M: Machine>(&self, cx: Context, group: GroupId, command: &M::Command) -> BackendResult<Applied<M::Outcome>> {
-        let committed = self.ask(cx, group).commit(M::needed_level(command), M::encode_command(command).into()).await?;
+    /// All commands of this node take this path. It refuses those that some members of the group do
+    /// not support yet.
+    async fn propose<M: Machine>(
+        &self,
+        cx: Context,
+        group: GroupId,
+        command: &M::Command,
+    ) -> BackendResult<Applied<M::Outcome>> {
+        let committed = self
+            .ask(cx, group)
+            .commit(M::needed_level(command), M::encode_command(command).into())
+            .await?;
         let reply = M::decode_reply(&committed.value).map_err(|error| {
             tracing::error!(%group, %error, "failed to decode an answer of the ledger");
             Failure::Unknown
         })?;
-        Ok(Applied { outcome: reply.outcome, replayed: reply.replayed, revision: committed.revision })
+        Ok(Applied {
+            outcome: reply.outcome,
+            replayed: reply.replayed,
+            revision: committed.revision,
+        })
     }
 
-    /// Waits until this node's replica of a group is as fresh as the context requires. Returns its revision and its age in milliseconds.
+    /// Waits until this node's replica of a group is as fresh as the context requires. Returns its
+    /// revision and its age in milliseconds.
     pub async fn fresh(&self, cx: Context, group: GroupId) -> BackendResult<(Revision, u64)> {
         if cx.freshness == Freshness::Linearizable {
             return self.barrier(cx, group).await;
         }
         let handle = self.group(group)?;
         for revision in cx.freshness.at_least() {
-            if revision.incarnation != handle.incarnation() || self.counts.kind(GroupId(revision.group)).is_none() {
+            if revision.incarnation != handle.incarnation()
+                || self.counts.kind(GroupId(revision.group)).is_none()
+            {
                 return Err(Failure::Gone);
             }
             if revision.group != group.0 {
                 continue;
             }
             let deadline = cx.deadline.min(Instant::now() + MIN_REVISION_WAIT);
-            Box::pin(handle.wait_applied(revision.index, deadline.into())).await.map_err(read_failure)?;
+            Box::pin(handle.wait_applied(revision.index, deadline.into()))
+                .await
+                .map_err(read_failure)?;
         }
-        let revision = Revision { incarnation: handle.incarnation(), group: group.0, index: handle.applied() };
+
+        let revision =
+            Revision { incarnation: handle.incarnation(), group: group.0, index: handle.applied() };
         Ok((revision, handle.age_ms()))
     }
 
-    /// The time by which this node decides: cluster time, which a quorum agrees on. So a jump of this node's own clock neither ends
-    /// sessions nor lets a payment expire.
+    /// The time by which this node decides: cluster time, which a quorum agrees on. So a jump of
+    /// this node's own clock neither ends sessions nor lets a payment expire.
     pub fn clock(&self) -> Timestamp {
         Timestamp(self.groups.get(&CATALOG).map_or(0, Group::now_us))
     }
 
-    /// Waits until everything that this node writes gets a later timestamp than everything that it has read, in any group.
+    /// Waits until everything that this node writes gets a later timestamp than everything that it
+    /// has read, in any group.
     pub async fn catch_up(&self) {
         if let Some(catalog) = self.groups.get(&CATALOG) {
             catalog.catch_up().await;
         }
     }
 
-    /// The steady time of a group. Durations are measured with it, because corrections of clocks do not change it.
+    /// The steady time of a group. Durations are measured with it, because corrections of clocks do
+    /// not change it.
     pub fn steady(&self, group: GroupId) -> Steady {
         Steady(self.groups.get(&group).map_or(0, Group::steady_us))
     }
 
-    /// Waits until this node's replica has everything that was acknowledged before the call, for a linearizable read.
+    /// Waits until this node's replica has everything that was acknowledged before the call, for a
+    /// linearizable read.
     pub async fn barrier(&self, cx: Context, group: GroupId) -> BackendResult<(Revision, u64)> {
         let handle = self.group(group)?;
-        // Most calls never get here. Without the box, their futures would still be large enough for it.
-        let index = Box::pin(handle.read_barrier_for(cx.request, cx.deadline.into())).await.map_err(read_failure)?;
+        // Most calls never get here. Without the box, their futures would still be large enough for
+        // it.
+        let index = Box::pin(handle.read_barrier_for(cx.request, cx.deadline.into()))
+            .await
+            .map_err(read_failure)?;
         Ok((Revision { incarnation: handle.incarnation(), group: group.0, index }, 0))
     }
 
     /// Reads this node's replica of a ledger once it is as fresh as the context requires.
-    pub async fn read<M: Machine, T>(&self, cx: Context, replica: &Replica<M>, select: impl FnOnce(&M) -> T) -> BackendResult<Read<T>> {
+    pub async fn read<M: Machine, T>(
+        &self,
+        cx: Context,
+        replica: &Replica<M>,
+        select: impl FnOnce(&M) -> T,
+    ) -> BackendResult<Read<T>> {
         let reached = self.fresh(cx, replica.group()).await?;
         Ok(read_at(replica, reached, select))
     }
 
-    /// Reads an item that this replica may not have yet. If it is missing, a quorum confirms that first. So an item that another node has
-    /// just acknowledged is never "not found" here.
+    /// Reads an item that this replica may not have yet. If it is missing, a quorum confirms that
+    /// first. So an item that another node has just acknowledged is never "not found" here.
     pub async fn find<M: Machine, T>(
         &self,
         cx: Context,
@@ -246,9 +294,14 @@ impl Service {
     }
 }
 
-/// Reads a replica that has reached a revision, and returns the revision of the state that was read. Newer entries may have been applied
-/// since, and a client that has seen them must not get an older state from the next node.
-fn read_at<M: Machine, T>(replica: &Replica<M>, (reached, age_ms): (Revision, u64), select: impl FnOnce(&M) -> T) -> Read<T> {
+/// Reads a replica that has reached a revision, and returns the revision of the state that was
+/// read. Newer entries may have been applied since, and a client that has seen them must not get an
+/// older state from the next node.
+fn read_at<M: Machine, T>(
+    replica: &Replica<M>,
+    (reached, age_ms): (Revision, u64),
+    select: impl FnOnce(&M) -> T,
+) -> Read<T> {
     let ledger = replica.read();
     let revision = Revision { index: reached.index.max(replica.index()), ..reached };
     Read { value: select(&ledger), revision, age_ms }
@@ -262,7 +315,9 @@ fn some<T>(read: Read<Option<T>>) -> Option<Read<T>> {
 /// Translates a failed proposal for the caller.
 pub fn propose_failure(error: ProposeError) -> Failure {
     match error {
-        ProposeError::NoLeader | ProposeError::Halted | ProposeError::ShuttingDown => Failure::NoQuorum(1000),
+        ProposeError::NoLeader | ProposeError::Halted | ProposeError::ShuttingDown => {
+            Failure::NoQuorum(1000)
+        }
         ProposeError::Overloaded => Failure::Overloaded(100),
         ProposeError::DiskFull => Failure::Overloaded(5000),
         ProposeError::TooLarge => Failure::Invalid(vec![boxoffice_api::backend::Problem {
@@ -278,7 +333,9 @@ pub fn propose_failure(error: ProposeError) -> Failure {
 pub fn read_failure(error: ReadError) -> Failure {
     match error {
         ReadError::DiskFull => Failure::Overloaded(5000),
-        ReadError::NoLeader | ReadError::Deadline | ReadError::Halted | ReadError::ShuttingDown => Failure::NoQuorum(500),
+        ReadError::NoLeader | ReadError::Deadline | ReadError::Halted | ReadError::ShuttingDown => {
+            Failure::NoQuorum(500)
+        }
     }
 }
 

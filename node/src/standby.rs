@@ -1,4 +1,5 @@
-//! A restored cluster may be a rehearsal beside the real one, with the same settings. So it is on standby until an operator activates it.
+//! A restored cluster may be a rehearsal beside the real one, with the same settings. So it is on
+//! standby until an operator activates it.
 //!
 //! Each place where an effect leaves the cluster checks this:
 //!

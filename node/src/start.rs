@@ -47,11 +47,12 @@ use crate::service::{self, Service, Sharding};
 use crate::tickets::keys::Keyring;
 use crate::{api_config, payments};
 
-/// Runs a node until `stop` completes, then hands over its leaderships and closes. Boxed, so that the node is compiled in this crate
-/// instead of where it is called.
+/// Runs a node until `stop` completes, then hands over its leaderships and closes. Boxed, so that
+/// the node is compiled in this crate instead of where it is called.
 ///
 /// # Errors
-/// When the node cannot start. The error names the configuration, disk, log or address that is at fault.
+/// When the node cannot start. The error names the configuration, disk, log or address that is at
+/// fault.
 pub fn run(config: Config, stop: BoxFuture<'static, ()>) -> BoxFuture<'static, anyhow::Result<()>> {
     Box::pin(start(config, stop))
 }
@@ -59,21 +60,34 @@ pub fn run(config: Config, stop: BoxFuture<'static, ()>) -> BoxFuture<'static, a
 async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<()> {
     check_may_start(&config)?;
     let secret = secret::read(&config.secret_file)?;
-    std::fs::create_dir_all(&config.data_dir).with_context(|| format!("cannot create the data directory {}", config.data_dir.display()))?;
+    std::fs::create_dir_all(&config.data_dir).with_context(|| {
+        format!("cannot create the data directory {}", config.data_dir.display())
+    })?;
     for exposed in crate::process::permissions::exposed(&config) {
         tracing::warn!(%exposed, "other users have access: run chmod go= on it");
     }
-    for warning in crate::queue::beacon::check(&config.beacon)?.into_iter().map(String::from).chain(config.limits.warnings()) {
+    for warning in crate::queue::beacon::check(&config.beacon)?
+        .into_iter()
+        .map(String::from)
+        .chain(config.limits.warnings())
+    {
         tracing::warn!("{warning}");
     }
-    let door = reserve(&config.http).await.with_context(|| format!("cannot listen for HTTP on {}", config.http))?;
+    let door = reserve(&config.http)
+        .await
+        .with_context(|| format!("cannot listen for HTTP on {}", config.http))?;
     let certificates = Arc::new(Certificates::open(&config)?);
     let keyring = Keyring::new(&secret, &config.tickets)?;
     let mut api = api_config::config(&config, secret, certificates.clients.clone());
     let hub = Hub::new();
     let shard = own_shard(&config);
     let lists = Arc::new(JoinLists::new(&config.data_dir));
-    let feed = Arc::new(Feed::new(Arc::clone(&hub), journal(&config, shard)?, lists, config.groups.of_shard(shard)));
+    let feed = Arc::new(Feed::new(
+        Arc::clone(&hub),
+        journal(&config, shard)?,
+        lists,
+        config.groups.of_shard(shard),
+    ));
 
     let replicas = Replicas::new(config.groups, shard);
     let (provider, pacer) = payments::open(&config, replicas.standby())?;
@@ -86,8 +100,13 @@ async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<(
         pacer,
         keyring,
         index: open_search(&config).await?,
-        passwords: Arc::new(Passwords::new().context("cannot start the threads that hash passwords")?),
-        webhook_sender: Arc::new(WebhookSender::new(config.webhooks.allow_private).context("cannot create the client for webhooks")?),
+        passwords: Arc::new(
+            Passwords::new().context("cannot start the threads that hash passwords")?,
+        ),
+        webhook_sender: Arc::new(
+            WebhookSender::new(config.webhooks.allow_private)
+                .context("cannot create the client for webhooks")?,
+        ),
         certificates,
         archive_files: Files::of(&config.data_dir),
         order_cache: OrderCache::new(&config.data_dir, config.archive.cache_mib),
@@ -97,19 +116,24 @@ async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<(
 
     let clock = Arc::clone(&service);
     api.clock = Arc::new(move || clock.clock().0);
-    let api = Api::new(Arc::clone(&service) as Arc<dyn Backend>, api, hub).context("cannot set up the HTTP API")?;
+    let api = Api::new(Arc::clone(&service) as Arc<dyn Backend>, api, hub)
+        .context("cannot set up the HTTP API")?;
     service.sharding.api.get_or_init(|| api.clone());
     if let Some(address) = &config.probes {
-        let listener = tokio::net::TcpListener::bind(address).await.with_context(|| format!("cannot listen for probes on {address}"))?;
+        let listener = tokio::net::TcpListener::bind(address)
+            .await
+            .with_context(|| format!("cannot listen for probes on {address}"))?;
         tokio::spawn(critical::task(boxoffice_api::server::serve_probes(listener, api.clone())));
     }
-    let listener = door.listen(WAITING_MAX).with_context(|| format!("cannot listen for HTTP on {}", config.http))?;
+    let listener = door
+        .listen(WAITING_MAX)
+        .with_context(|| format!("cannot listen for HTTP on {}", config.http))?;
     tracing::info!(node = %config.node, http = %config.http, peer = %config.peer, "serving");
     serve(listener, api, &service, stop).await
 }
 
-/// Binds an address without listening yet. While the node loads its ledgers, clients are refused at once and try another node, instead of
-/// waiting here.
+/// Binds an address without listening yet. While the node loads its ledgers, clients are refused at
+/// once and try another node, instead of waiting here.
 async fn reserve(address: &str) -> std::io::Result<TcpSocket> {
     let mut last = std::io::Error::new(std::io::ErrorKind::InvalidInput, "not a valid address");
     for address in tokio::net::lookup_host(address).await? {
@@ -150,9 +174,20 @@ pub(crate) fn assemble(
     raft: &Arc<RaftNode>,
 ) -> anyhow::Result<Arc<Service>> {
     let standby = replicas.standby();
-    let media = Library::open(&config.media, &config.data_dir, standby.clone(), raft.blob_peers(), crate::process::scheduling::cores())?;
-    let archive = Arc::new(Archive::new(outside.archive_files, outside.order_cache, raft.blob_peers()));
-    let shared_files = SharedFiles { images: Arc::clone(&media), lists: Arc::clone(feed.lists()), archive: Arc::clone(&archive) };
+    let media = Library::open(
+        &config.media,
+        &config.data_dir,
+        standby.clone(),
+        raft.blob_peers(),
+        crate::process::scheduling::cores(),
+    )?;
+    let archive =
+        Arc::new(Archive::new(outside.archive_files, outside.order_cache, raft.blob_peers()));
+    let shared_files = SharedFiles {
+        images: Arc::clone(&media),
+        lists: Arc::clone(feed.lists()),
+        archive: Arc::clone(&archive),
+    };
     raft.announce_settings(shared_settings::fingerprints(config, secret));
     let event_groups: Vec<GroupId> = replicas.events.keys().copied().collect();
     let beacon = Beacon::new(&config.beacon)?;
@@ -164,12 +199,20 @@ pub(crate) fn assemble(
         shard: replicas.shard,
         sharding: Sharding::default(),
         raft: Arc::clone(raft),
-        groups: config.groups.all().filter_map(|group| raft.group(group).map(|handle| (group, handle))).collect(),
+        groups: config
+            .groups
+            .all()
+            .filter_map(|group| raft.group(group).map(|handle| (group, handle)))
+            .collect(),
         replicas,
         feed,
         credentials: Credentials::new(secret),
         booking: service::booking::State::new(&event_groups),
-        payments: service::payments::State::new(outside.provider, outside.pacer, config.payment.bank_time_ms()),
+        payments: service::payments::State::new(
+            outside.provider,
+            outside.pacer,
+            config.payment.bank_time_ms(),
+        ),
         tickets: service::tickets::State::new(outside.keyring),
         queue: service::queue::State::new(&event_groups, beacon),
         catalog: service::catalog::State::new(outside.index),
@@ -179,17 +222,31 @@ pub(crate) fn assemble(
         changes: service::changes::State::new(secret, outside.webhook_sender, standby),
         archive: service::archive::State::new(archive, config.archive.after_days),
         backup: service::backup::State::new(config.backup.clone(), config.data_dir.clone(), secret),
-        cluster: service::cluster::State::new(config.cluster.clone(), founders(config), outside.certificates, shared_files),
+        cluster: service::cluster::State::new(
+            config.cluster.clone(),
+            founders(config),
+            outside.certificates,
+            shared_files,
+        ),
     });
     raft.serve_blobs(Arc::downgrade(&service) as Weak<dyn Blobs>);
     raft.calls().serve(Arc::downgrade(&service) as Weak<dyn Holder>);
-    service.payments.pacer().global_limiter.get_or_init(|| Arc::downgrade(&service) as Weak<dyn payments::pacer::GlobalLimiter>);
+    service
+        .payments
+        .pacer()
+        .global_limiter
+        .get_or_init(|| Arc::downgrade(&service) as Weak<dyn payments::pacer::GlobalLimiter>);
     Ok(service)
 }
 
-/// Serves until `stop` completes, then shuts down in order: leaderships are handed over before the first connection is closed, so that
-/// groups are without a leader as briefly as possible.
-async fn serve(listener: tokio::net::TcpListener, api: Api, service: &Service, stop: BoxFuture<'static, ()>) -> anyhow::Result<()> {
+/// Serves until `stop` completes, then shuts down in order: leaderships are handed over before the
+/// first connection is closed, so that groups are without a leader as briefly as possible.
+async fn serve(
+    listener: tokio::net::TcpListener,
+    api: Api,
+    service: &Service,
+    stop: BoxFuture<'static, ()>,
+) -> anyhow::Result<()> {
     let leaving = {
         let raft = Arc::clone(&service.raft);
         async move {
@@ -197,7 +254,9 @@ async fn serve(listener: tokio::net::TcpListener, api: Api, service: &Service, s
             raft.hand_over().await;
         }
     };
-    boxoffice_api::server::serve(listener, api, Box::pin(leaving)).await.context("cannot serve HTTP")?;
+    boxoffice_api::server::serve(listener, api, Box::pin(leaving))
+        .await
+        .context("cannot serve HTTP")?;
     service.finish_answers().await;
     service.raft.shutdown().await;
     tracing::info!("stopped");
@@ -206,47 +265,68 @@ async fn serve(listener: tokio::net::TcpListener, api: Api, service: &Service, s
 
 /// A founder's shard is in the configuration. A node that joined later got it with its invitation.
 fn own_shard(config: &Config) -> Shard {
-    config.shards().get(&config.node).copied().or_else(|| shard_of(&RealDisk, &config.data_dir)).unwrap_or_default()
+    config
+        .shards()
+        .get(&config.node)
+        .copied()
+        .or_else(|| shard_of(&RealDisk, &config.data_dir))
+        .unwrap_or_default()
 }
 
 fn journal(config: &Config, shard: Shard) -> anyhow::Result<Journal> {
-    Journal::open(&config.data_dir.join("changes"), config.groups.of_shard(shard), config.changes.keep_bytes)
-        .context("cannot open the change journal")
+    Journal::open(
+        &config.data_dir.join("changes"),
+        config.groups.of_shard(shard),
+        config.changes.keep_bytes,
+    )
+    .context("cannot open the change journal")
 }
 
 async fn open_search(config: &Config) -> anyhow::Result<boxoffice_search::Index> {
     let dir = config.data_dir.join("search");
-    tokio::task::spawn_blocking(move || boxoffice_search::Index::open(&dir)).await?.context("cannot open the search index")
+    tokio::task::spawn_blocking(move || boxoffice_search::Index::open(&dir))
+        .await?
+        .context("cannot open the search index")
 }
 
 async fn start_raft(options: RaftOptions, machines: Machines) -> anyhow::Result<Arc<RaftNode>> {
-    let starting = tokio::task::spawn_blocking(move || RaftNode::start(options, Env::real(), machines));
+    let starting =
+        tokio::task::spawn_blocking(move || RaftNode::start(options, Env::real(), machines));
     Ok(Arc::new(starting.await.context("cannot start Raft")?.context("cannot start Raft")?))
 }
 
-/// The founders of the cluster for its registry, by node number. Empty if this node is not one of them.
+/// The founders of the cluster for its registry, by node number. Empty if this node is not one of
+/// them.
 fn founders(config: &Config) -> Vec<Founder> {
     let own = config.is_founder();
     let mut founders: Vec<Founder> = config
         .members
         .iter()
         .filter(|_| own)
-        .map(|member| Founder { node: member.node.0, peer: member.peer.clone(), http: member.http.clone(), shard: member.shard.into() })
+        .map(|member| Founder {
+            node: member.node.0,
+            peer: member.peer.clone(),
+            http: member.http.clone(),
+            shard: member.shard.into(),
+        })
         .collect();
     founders.sort_by_key(|founder| founder.node);
     founders
 }
 
-/// Checks that a data directory is empty, or has a format and a feature level that this version supports. It changes nothing, whereas
-/// opening the change journal would take newer rows for damage.
+/// Checks that a data directory is empty, or has a format and a feature level that this version
+/// supports. It changes nothing, whereas opening the change journal would take newer rows for
+/// damage.
 pub fn check_data_format(data_dir: &std::path::Path) -> anyhow::Result<()> {
     let context = || format!("cannot use {}", data_dir.display());
     check_format(&RealDisk, data_dir).with_context(context)?;
-    check_level(&RealDisk, data_dir, Level::newest().0).map_err(anyhow::Error::msg).with_context(context)
+    check_level(&RealDisk, data_dir, Level::newest().0)
+        .map_err(anyhow::Error::msg)
+        .with_context(context)
 }
 
-/// Checks that this node may start: this version can read its data directory, and it is a founder or `boxoffice cluster join`
-/// prepared the directory.
+/// Checks that this node may start: this version can read its data directory, and it is a founder
+/// or `boxoffice cluster join` prepared the directory.
 ///
 /// # Errors
 /// When it may not. The error says what to do.
@@ -254,16 +334,23 @@ pub fn check_may_start(config: &Config) -> anyhow::Result<()> {
     check_data_format(&config.data_dir)?;
     ensure!(
         config.is_founder() || is_prepared(&RealDisk, &config.data_dir),
-        "node {} is not a member of the cluster, and {} was not prepared for joining it: ask an admin to run `boxoffice cluster add`, then \
-         run `boxoffice cluster join` on this machine",
+        "node {} is not a member of the cluster, and {} was not prepared for joining it: ask an \
+         admin to run `boxoffice cluster add`, then run `boxoffice cluster join` on this machine",
         config.node.0,
         config.data_dir.display()
     );
     Ok(())
 }
 
-fn raft_options(config: &Config, shard: Shard, certificates: &Certificates) -> anyhow::Result<RaftOptions> {
-    let listen = config.peer.parse().with_context(|| format!("peer = {:?}: write address:port", config.peer))?;
+fn raft_options(
+    config: &Config,
+    shard: Shard,
+    certificates: &Certificates,
+) -> anyhow::Result<RaftOptions> {
+    let listen = config
+        .peer
+        .parse()
+        .with_context(|| format!("peer = {:?}: write address:port", config.peer))?;
     let tuning = Tuning {
         heartbeat_ms: config.raft.heartbeat_ms,
         election_min_ms: config.raft.election_min_ms,

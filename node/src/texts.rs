@@ -1,4 +1,5 @@
-//! The words and formats of e-mails and printed tickets. They are Fluent files beside the shop's: `web/src/texts/{language}/mail.ftl`.
+//! The words and formats of e-mails and printed tickets. They are Fluent files beside the shop's:
+//! `web/src/texts/{language}/mail.ftl`.
 
 use std::sync::Arc;
 
@@ -19,9 +20,10 @@ macro_rules! args {
     (@value $name:ident) => { $name };
     (@value $name:ident $value:expr) => { $value };
     ($($name:ident $(= $value:expr)?),+) => {
-        fluent_bundle::FluentArgs::from_iter([
-            $((stringify!($name), fluent_bundle::FluentValue::from(args!(@value $name $($value)?)))),+
-        ])
+        fluent_bundle::FluentArgs::from_iter([$((
+            stringify!($name),
+            fluent_bundle::FluentValue::from(args!(@value $name $($value)?)),
+        )),+])
     };
 }
 pub(crate) use args;
@@ -38,11 +40,17 @@ impl Texts {
     pub fn of(language: &str) -> anyhow::Result<Self> {
         let mut files = translations(FILE);
         let known = Vec::from_iter(files.keys().cloned()).join(", ");
-        let source = files.remove(language).with_context(|| format!("site.language = {language:?}: write one of {known}"))?;
+        let source = files
+            .remove(language)
+            .with_context(|| format!("site.language = {language:?}: write one of {known}"))?;
         let path = format!("texts/{language}/{FILE}");
-        let resource = FluentResource::try_new(source).map_err(|(_, errors)| anyhow!("{path}: {errors:?}"))?;
-        let tag = language.parse().map_err(|_| anyhow!("{path}: name the folder with a language tag, such as fr"))?;
+        let resource =
+            FluentResource::try_new(source).map_err(|(_, errors)| anyhow!("{path}: {errors:?}"))?;
+        let tag = language
+            .parse()
+            .map_err(|_| anyhow!("{path}: name the folder with a language tag, such as fr"))?;
         let mut bundle = FluentBundle::new_concurrent(vec![tag]);
+
         // Invisible marks around variables would become part of links.
         bundle.set_use_isolating(false);
         bundle.add_resource(resource).map_err(|errors| anyhow!("{path}: {errors:?}"))?;
@@ -59,15 +67,24 @@ impl Texts {
         self.format(id, &FluentArgs::new())
     }
 
-    /// The text `name`, or `name.attribute`. If it or a variable is missing, a debug build panics, and a release shows its name.
+    /// The text `name`, or `name.attribute`. If it or a variable is missing, a debug build panics,
+    /// and a release shows its name.
     pub fn format(&self, id: &str, args: &FluentArgs<'_>) -> String {
         let pattern = match id.split_once('.') {
-            Some((name, part)) => self.0.get_message(name).and_then(|message| message.get_attribute(part)).map(|part| part.value()),
+            Some((name, part)) => self
+                .0
+                .get_message(name)
+                .and_then(|message| message.get_attribute(part))
+                .map(|part| part.value()),
             None => self.0.get_message(id).and_then(|message| message.value()),
         };
         let mut errors = Vec::new();
-        let text = pattern.map(|pattern| self.0.format_pattern(pattern, Some(args), &mut errors).into_owned());
-        debug_assert!(text.is_some() && errors.is_empty(), "the text {id} is missing or incomplete: {errors:?}");
+        let text = pattern
+            .map(|pattern| self.0.format_pattern(pattern, Some(args), &mut errors).into_owned());
+        debug_assert!(
+            text.is_some() && errors.is_empty(),
+            "the text {id} is missing or incomplete: {errors:?}"
+        );
         text.unwrap_or_else(|| id.to_owned())
     }
 
@@ -78,7 +95,13 @@ impl Texts {
 
     /// Such as `25.50 EUR`.
     pub fn money(&self, money: Money) -> String {
-        self.format("money", &args!(amount = self.decimal(&Decimal(money).to_string()), currency = money.currency.code()))
+        self.format(
+            "money",
+            &args!(
+                amount = self.decimal(&Decimal(money).to_string()),
+                currency = money.currency.code()
+            ),
+        )
     }
 
     /// The date in an IANA time zone, such as `1 July 2027`.
@@ -91,7 +114,15 @@ impl Texts {
     pub fn moment(&self, at: Timestamp, zone: &str) -> String {
         let local = zones::local(at, zone);
         let [hour, minute] = [local.hour(), local.minute()].map(|number| format!("{number:02}"));
-        self.format("moment", &args!(weekday = local.weekday().to_monday_one_offset(), date = self.day(at, zone), hour, minute))
+        self.format(
+            "moment",
+            &args!(
+                weekday = local.weekday().to_monday_one_offset(),
+                date = self.day(at, zone),
+                hour,
+                minute
+            ),
+        )
     }
 
     /// The name of a section or area. Only the default name of a standing area is translated.
@@ -101,15 +132,27 @@ impl Texts {
 
     /// What e-mails and tickets say about the seller.
     pub fn seller_lines(&self, site: &Site) -> Vec<String> {
-        let seller: Vec<&str> = site.seller_name.iter().chain(&site.seller_address).map(String::as_str).collect();
+        let seller: Vec<&str> =
+            site.seller_name.iter().chain(&site.seller_address).map(String::as_str).collect();
         let seller = (!seller.is_empty()).then(|| seller.join(", "));
-        let facts = [("seller", &seller), ("seller-tax-id", &site.tax_id), ("seller-contact", &site.contact_email)];
-        facts.into_iter().filter_map(|(id, fact)| Some(self.format(id, &args!(value = fact.as_ref()?)))).collect()
+        let facts = [
+            ("seller", &seller),
+            ("seller-tax-id", &site.tax_id),
+            ("seller-contact", &site.contact_email),
+        ];
+        facts
+            .into_iter()
+            .filter_map(|(id, fact)| Some(self.format(id, &args!(value = fact.as_ref()?))))
+            .collect()
     }
 
     /// The title and the address of each legal page.
     pub fn legal_pages(&self, site: &Site) -> Vec<(String, String)> {
-        let pages = [("legal-terms", &site.terms_url), ("legal-privacy", &site.privacy_url), ("legal-notice", &site.legal_notice_url)];
+        let pages = [
+            ("legal-terms", &site.terms_url),
+            ("legal-privacy", &site.privacy_url),
+            ("legal-notice", &site.legal_notice_url),
+        ];
         pages.into_iter().filter_map(|(id, url)| Some((self.get(id), url.clone()?))).collect()
     }
 }

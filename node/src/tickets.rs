@@ -1,11 +1,17 @@
-//! Tickets as people use them: a signed code in a QR symbol, as SVG for screens, as PNG for e-mails, and as a PDF page for printers.
+//! Tickets as people use them: a signed code in a QR symbol, as SVG for screens, as PNG for
+//! e-mails, and as a PDF page for printers.
 //!
 //! ```text
-//!  pass     content of a code, in 53 bytes      keys    signing keys, derived from the cluster's secret
-//!  base45   compact text encoding for QR        qr      the QR symbol
-//!  svg, pdf drawings of a ticket                map     seating plan around the seat     font    fonts of the PDF
+//!  pass       content of a code, in 53 bytes
+//!  keys       signing keys, derived from the cluster's secret
+//!  base45     compact text encoding for QR
+//!  qr         the QR symbol
+//!  svg, pdf   drawings of a ticket
+//!  map        seating plan around the seat
+//!  font       fonts of the PDF
 //! ```
-//! Everything here is a pure function of its arguments. Whether a ticket admits is decided by the event's group.
+//! Everything here is a pure function of its arguments. Whether a ticket admits is decided by the
+//! event's group.
 
 mod base45;
 mod font;
@@ -42,7 +48,10 @@ impl Printed<'_> {
     fn place(&self) -> String {
         let ticket = self.ticket;
         if ticket.seat.is_some() {
-            self.texts.format("ticket-seated", &args!(section = &*ticket.section, row = &*ticket.row, seat = &*ticket.seat_name))
+            self.texts.format(
+                "ticket-seated",
+                &args!(section = &*ticket.section, row = &*ticket.row, seat = &*ticket.seat_name),
+            )
         } else {
             self.texts.format("ticket-standing", &args!(area = self.texts.section(&ticket.section)))
         }
@@ -50,13 +59,21 @@ impl Printed<'_> {
 
     /// The start in the venue's local time.
     fn starts(&self) -> String {
-        if self.event.is_undated { self.texts.get("no-date") } else { self.moment(self.event.starts_at) }
+        if self.event.is_undated {
+            self.texts.get("no-date")
+        } else {
+            self.moment(self.event.starts_at)
+        }
     }
 
     /// A moment in the venue's local time, with the abbreviation of its zone.
     fn moment(&self, at: Timestamp) -> String {
-        let zone = boxoffice_api::zones::local(at, &self.venue.time_zone).strftime("%Z").to_string();
-        self.texts.format("moment-with-zone", &args!(moment = self.texts.moment(at, &self.venue.time_zone), zone))
+        let zone =
+            boxoffice_api::zones::local(at, &self.venue.time_zone).strftime("%Z").to_string();
+        self.texts.format(
+            "moment-with-zone",
+            &args!(moment = self.texts.moment(at, &self.venue.time_zone), zone),
+        )
     }
 }
 

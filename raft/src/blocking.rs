@@ -6,7 +6,10 @@ use std::io;
 ///
 /// # Errors
 /// The errors of `work`, or `Other` if it panicked.
-pub async fn blocking<T: Send + 'static>(inline: bool, work: impl FnOnce() -> io::Result<T> + Send + 'static) -> io::Result<T> {
+pub async fn blocking<T: Send + 'static>(
+    inline: bool,
+    work: impl FnOnce() -> io::Result<T> + Send + 'static,
+) -> io::Result<T> {
     if inline {
         return work();
     }

@@ -1,4 +1,5 @@
-//! Encoding of log entries: one byte for the kind, then a protobuf message. There is no version number: a new layout gets a new kind.
+//! Encoding of log entries: one byte for the kind, then a protobuf message. There is no version
+//! number: a new layout gets a new kind.
 
 use bytes::{BufMut, Bytes, BytesMut};
 use openraft::EntryPayload;
@@ -66,7 +67,9 @@ pub fn payload_of(entry: RaftEntry) -> Bytes {
         EntryPayload::Normal(batch) => batch.0,
         EntryPayload::Membership(membership) => {
             let mut bytes = vec![MEMBERSHIP];
-            proto::Membership::from(&membership).encode(&mut bytes).expect("a vector grows as needed");
+            proto::Membership::from(&membership)
+                .encode(&mut bytes)
+                .expect("a vector grows as needed");
             bytes.into()
         }
     }
@@ -77,7 +80,9 @@ pub fn entry_of(id: LogId, payload: Bytes) -> Result<RaftEntry, CodecError> {
     let payload = match payload.first().copied() {
         Some(BLANK) => EntryPayload::Blank,
         Some(BATCH) => EntryPayload::Normal(Batch(payload)),
-        Some(MEMBERSHIP) => EntryPayload::Membership(proto::Membership::decode(payload.slice(1..))?.try_into()?),
+        Some(MEMBERSHIP) => {
+            EntryPayload::Membership(proto::Membership::decode(payload.slice(1..))?.try_into()?)
+        }
         Some(kind) => return Err(CodecError::Kind(kind)),
         None => return Err(CodecError::Empty),
     };
@@ -110,7 +115,9 @@ impl From<&Membership> for proto::Membership {
     fn from(membership: &Membership) -> Self {
         let sets = membership.get_joint_config().iter();
         Self {
-            voters: sets.map(|set| proto::NodeSet { nodes: set.iter().copied().collect() }).collect(),
+            voters: sets
+                .map(|set| proto::NodeSet { nodes: set.iter().copied().collect() })
+                .collect(),
             nodes: membership.nodes().map(|(node, _)| *node).collect(),
         }
     }
@@ -123,14 +130,19 @@ impl TryFrom<proto::Membership> for Membership {
         if membership.voters.is_empty() {
             return Ok(Self::default());
         }
-        let voters = membership.voters.into_iter().map(|set| set.nodes.into_iter().collect()).collect();
+        let voters =
+            membership.voters.into_iter().map(|set| set.nodes.into_iter().collect()).collect();
         let nodes = membership.nodes.into_iter().map(|node| (node, EmptyNode::new()));
-        Self::new(voters, nodes.collect::<std::collections::BTreeMap<_, _>>()).map_err(|error| CodecError::Membership(error.to_string()))
+        Self::new(voters, nodes.collect::<std::collections::BTreeMap<_, _>>())
+            .map_err(|error| CodecError::Membership(error.to_string()))
     }
 }
 
 /// A membership and the id of the entry that contains it.
-pub fn stored_membership(membership: Option<proto::Membership>, at: Option<proto::LogId>) -> Result<StoredMembership, CodecError> {
+pub fn stored_membership(
+    membership: Option<proto::Membership>,
+    at: Option<proto::LogId>,
+) -> Result<StoredMembership, CodecError> {
     Ok(StoredMembership::new(at.map(LogId::from), membership.unwrap_or_default().try_into()?))
 }
 
@@ -147,7 +159,12 @@ mod tests {
     #[test]
     fn a_batch_survives_the_encoding_for_log_and_peers() {
         let commands = vec![Bytes::from_static(b"one"), Bytes::new(), Bytes::from_static(b"three")];
-        let stamp = Stamp { at_us: 1_700_000_000_000_001, steady_us: 1_700_000_000_000_000, resets: 1, clock_us: 1_690_000_000_000_000 };
+        let stamp = Stamp {
+            at_us: 1_700_000_000_000_001,
+            steady_us: 1_700_000_000_000_000,
+            resets: 1,
+            clock_us: 1_690_000_000_000_000,
+        };
         let batch = encode_batch(stamp, commands.clone());
         assert_eq!(stamp_of(&batch.0), Some(stamp));
         let entry = RaftEntry { log_id: id(7), payload: EntryPayload::Normal(batch) };
@@ -162,7 +179,8 @@ mod tests {
         let voters = vec![BTreeSet::from([1, 2, 3]), BTreeSet::from([1, 2])];
         let nodes = [1u64, 2, 3, 4].map(|node| (node, EmptyNode::new()));
         let membership = Membership::new(voters, std::collections::BTreeMap::from(nodes)).unwrap();
-        let entry = RaftEntry { log_id: id(9), payload: EntryPayload::Membership(membership.clone()) };
+        let entry =
+            RaftEntry { log_id: id(9), payload: EntryPayload::Membership(membership.clone()) };
         let back = from_log(to_log(entry)).unwrap();
         let EntryPayload::Membership(found) = back.payload else { panic!("not a membership") };
         assert_eq!(found, membership);
@@ -174,7 +192,10 @@ mod tests {
         let bytes = encode_batch(stamp, vec![Bytes::from_static(b"hi"), Bytes::new()]).0;
         let entry = entry_of(id(1), bytes.clone()).unwrap();
         let EntryPayload::Normal(batch) = entry.payload else { panic!("not a batch") };
-        assert_eq!(decode_batch(&batch).unwrap(), (stamp, vec![Bytes::from_static(b"hi"), Bytes::new()]));
+        assert_eq!(
+            decode_batch(&batch).unwrap(),
+            (stamp, vec![Bytes::from_static(b"hi"), Bytes::new()])
+        );
         assert_eq!(stamp_of(&bytes), Some(stamp));
     }
 

@@ -1,8 +1,10 @@
-//! The file system, as the log and the snapshots use it: an object-safe trait, the real implementation, and a simulated one for tests.
+//! The file system, as the log and the snapshots use it: an object-safe trait, the real
+//! implementation, and a simulated one for tests.
 //!
-//! All methods are synchronous: they are called from the log's own threads or from a blocking context. Offsets and sizes are in bytes.
-//! After a crash, a caller can rely only on file contents written before a successful `sync_data`, and on names created, renamed or removed
-//! before a successful `sync_dir` of their directory.
+//! All methods are synchronous: they are called from the log's own threads or from a blocking
+//! context. Offsets and sizes are in bytes. After a crash, a caller can rely only on file contents
+//! written before a successful `sync_data`, and on names created, renamed or removed before a
+//! successful `sync_dir` of their directory.
 
 pub(crate) mod files;
 mod read_only;
@@ -31,7 +33,8 @@ pub trait Disk: Send + Sync + 'static {
     /// `NotFound` if the file does not exist, or any other I/O error.
     fn open(&self, path: &Path) -> io::Result<Box<dyn DiskFile>>;
 
-    /// Renames a file and replaces the target if it exists. Durable after `sync_dir` of the directory.
+    /// Renames a file and replaces the target if it exists. Durable after `sync_dir` of the
+    /// directory.
     fn rename(&self, from: &Path, to: &Path) -> io::Result<()>;
 
     /// Removes a file. Durable after `sync_dir` of its directory.
@@ -67,14 +70,15 @@ pub trait Disk: Send + Sync + 'static {
 
 /// An open file. Handles can be shared between threads, and stay valid when the file is renamed.
 pub trait DiskFile: Send + Sync {
-    /// Reads into `buffer` from `offset` and returns the number of bytes read. It is less than the size of the buffer only at the end of
-    /// the file.
+    /// Reads into `buffer` from `offset` and returns the number of bytes read. It is less than the
+    /// size of the buffer only at the end of the file.
     fn read_at(&self, offset: u64, buffer: &mut [u8]) -> io::Result<usize>;
 
     /// Writes all of `bytes` at `offset`, growing the file if needed.
     ///
     /// # Errors
-    /// `StorageFull` if the disk is full (some of the bytes may have been written), or any other I/O error.
+    /// `StorageFull` if the disk is full (some of the bytes may have been written), or any other
+    /// I/O error.
     fn write_at(&self, offset: u64, bytes: &[u8]) -> io::Result<()>;
 
     /// Length of the file in bytes.
@@ -86,7 +90,8 @@ pub trait DiskFile: Send + Sync {
     /// Makes contents and length durable.
     ///
     /// # Errors
-    /// Any I/O error. After an error, it is unknown what is durable, and a successful second call proves nothing.
+    /// Any I/O error. After an error, it is unknown what is durable, and a successful second call
+    /// proves nothing.
     fn sync_data(&self) -> io::Result<()>;
 
     /// Makes contents and all metadata durable.
@@ -96,7 +101,8 @@ pub trait DiskFile: Send + Sync {
     fn sync_all(&self) -> io::Result<()>;
 }
 
-/// Whether the error means that the disk or the quota is full. This is temporary: it ends when space is freed.
+/// Whether the error means that the disk or the quota is full. This is temporary: it ends when
+/// space is freed.
 pub fn is_full(error: &io::Error) -> bool {
     matches!(error.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded)
 }

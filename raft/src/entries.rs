@@ -33,7 +33,8 @@ pub enum Content {
     },
     /// Commands that share one stamp.
     Batch {
-        /// As the leader wrote it. The batch is applied with [`Stamp::after`] the stamp of the previous one.
+        /// As the leader wrote it. The batch is applied with [`Stamp::after`] the stamp of the
+        /// previous one.
         stamp: Stamp,
         /// Opaque to this crate.
         commands: Vec<Bytes>,
@@ -58,7 +59,8 @@ pub(crate) fn decode(entry: Entry) -> Result<LogEntry, EntriesError> {
     let index = entry.id.index;
     let term = entry.id.term;
     let node = entry.id.node;
-    let content = content(entry).map_err(|error| EntriesError::Unknown { index, reason: error.to_string() })?;
+    let content = content(entry)
+        .map_err(|error| EntriesError::Unknown { index, reason: error.to_string() })?;
     Ok(LogEntry { index, term, node, content })
 }
 
@@ -70,7 +72,11 @@ fn content(entry: Entry) -> Result<Content, codec::CodecError> {
             Content::Batch { stamp, commands }
         }
         EntryPayload::Membership(membership) => Content::Membership {
-            voters: membership.get_joint_config().iter().map(|set| set.iter().copied().collect()).collect(),
+            voters: membership
+                .get_joint_config()
+                .iter()
+                .map(|set| set.iter().copied().collect())
+                .collect(),
             nodes: membership.nodes().map(|(node, _)| *node).collect(),
         },
     })

@@ -1,4 +1,5 @@
-//! Interfaces to everything outside the process, so that a simulation can run a whole cluster in one thread under a seed.
+//! Interfaces to everything outside the process, so that a simulation can run a whole cluster in
+//! one thread under a seed.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -22,14 +23,17 @@ pub struct Env {
     pub random: Arc<dyn Random>,
     /// The transport to the peers. `None`: gRPC over TCP.
     pub peers: Option<Arc<dyn Peers>>,
-    /// Called when the log has failed and can no longer guarantee durability. `None` ends the process, which is right outside of tests.
+    /// Called when the log has failed and can no longer guarantee durability. `None` ends the
+    /// process, which is right outside of tests.
     pub on_log_failure: Option<OnFatal>,
     /// Runs file I/O in place instead of on other threads, for simulations in one thread.
     pub inline_blocking: bool,
-    /// Runs the loops of the log. `None`: on their own threads, or with `inline_blocking` as tasks of the caller's runtime.
+    /// Runs the loops of the log. `None`: on their own threads, or with `inline_blocking` as tasks
+    /// of the caller's runtime.
     pub log_loops: Option<Arc<dyn Spawn + Send + Sync>>,
-    /// Continues this start, as [`RaftNode::boot`](crate::node::RaftNode::boot) names it, and goes on leading in the same terms. Peers then
-    /// see no restart. This is unsafe, and only for tests of a machine that is reverted with its memory.
+    /// Continues this start, as [`RaftNode::boot`](crate::node::RaftNode::boot) names it, and goes
+    /// on leading in the same terms. Peers then see no restart. This is unsafe, and only for tests
+    /// of a machine that is reverted with its memory.
     pub resumed_boot: Option<Boot>,
 }
 
@@ -92,7 +96,8 @@ impl Random for SystemRandom {
     }
 }
 
-/// The connection to a peer that a call uses. Separate lanes keep bulk data from delaying heartbeats.
+/// The connection to a peer that a call uses. Separate lanes keep bulk data from delaying
+/// heartbeats.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Lane {
     /// Entries, forwarded commands, reads.
@@ -150,7 +155,8 @@ pub trait Peers: Send + Sync + 'static {
     /// Updates the addresses of the nodes. A transport without addresses ignores it.
     fn update_members(&self, _book: &AddressBook) {}
 
-    /// The peers that refuse connections, as a machine does whose process has died. A peer that is only silent need not be listed.
+    /// The peers that refuse connections, as a machine does whose process has died. A peer that is
+    /// only silent need not be listed.
     fn refusing(&self) -> watch::Receiver<BTreeSet<NodeId>>;
 }
 

@@ -1,8 +1,10 @@
-//! Errors of groups and nodes. For a failed command, they also report whether it may still have been executed.
+//! Errors of groups and nodes. For a failed command, they also report whether it may still have
+//! been executed.
 
 use std::io;
 
-/// Why a command has no reply. Every variant except `Unknown` is definite: the command was not and will not be executed.
+/// Why a command has no reply. Every variant except `Unknown` is definite: the command was not and
+/// will not be executed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ProposeError {
     /// No leader was reachable before the deadline.
@@ -10,7 +12,8 @@ pub enum ProposeError {
     NoLeader,
     #[error("too many commands are waiting")]
     Overloaded,
-    /// The disk of the leader is full, or the disks of too many other voters. The group recovers when there is room again.
+    /// The disk of the leader is full, or the disks of too many other voters. The group recovers
+    /// when there is room again.
     #[error("too few nodes of the group have free disk space")]
     DiskFull,
     /// The command is larger than a batch may be.
@@ -21,7 +24,8 @@ pub enum ProposeError {
     Halted,
     #[error("the node is shutting down")]
     ShuttingDown,
-    /// The deadline passed, the connection broke, or the leader changed after the command was sent. It may or may not be executed.
+    /// The deadline passed, the connection broke, or the leader changed after the command was sent.
+    /// It may or may not be executed.
     #[error("it is unknown whether the command was executed")]
     Unknown,
 }
@@ -89,7 +93,10 @@ pub enum StartError {
         expected: String,
     },
     /// A newer version wrote the data directory.
-    #[error("the data directory has format {found}, but this version reads only formats up to {newest}: install a newer version")]
+    #[error(
+        "the data directory has format {found}, but this version reads only formats up to \
+         {newest}: install a newer version"
+    )]
     NewerFormat {
         /// The format of the directory.
         found: u32,
@@ -98,8 +105,8 @@ pub enum StartError {
     },
     /// The data directory has a format that is no longer read.
     #[error(
-        "the data directory has format {found}, but this version reads only formats from {oldest} on: run the version that wrote it, or \
-         move it away to start with an empty one"
+        "the data directory has format {found}, but this version reads only formats from {oldest} \
+         on: run the version that wrote it, or move it away to start with an empty one"
     )]
     OlderFormat {
         /// The format of the directory.

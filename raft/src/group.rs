@@ -40,8 +40,8 @@ use status::{GroupStatus, of_group};
 
 /// Pause before a read that found no leader is retried.
 const READ_RETRY: Duration = Duration::from_millis(20);
-/// Retries, and the pause between them, before a group that seems to have lost its quorum refuses commands. After a stall of this node,
-/// heartbeats may still be waiting next to the commands.
+/// Retries, and the pause between them, before a group that seems to have lost its quorum refuses
+/// commands. After a stall of this node, heartbeats may still be waiting next to the commands.
 const LOST_RETRIES: usize = 2;
 const LOST_PAUSE: Duration = Duration::from_millis(20);
 /// Timeout of [`Group::snapshot_now`].
@@ -59,8 +59,9 @@ impl Group {
         self.core.group_log.state().purged.map_or(0, |purged| purged.index + 1)
     }
 
-    /// Reads applied entries, starting at `from` or at the first that is not purged: at most `count`, and about [`READ_BYTES_MAX`] bytes.
-    /// This blocks on the disk and must not run on threads that serve requests.
+    /// Reads applied entries, starting at `from` or at the first that is not purged: at most
+    /// `count`, and about [`READ_BYTES_MAX`] bytes. This blocks on the disk and must not run on
+    /// threads that serve requests.
     pub fn entries(&self, from: u64, count: usize) -> Result<Vec<LogEntry>, EntriesError> {
         let end = from.max(self.first_index()).saturating_add(count as u64).min(self.applied() + 1);
         let from = from.max(self.first_index());
@@ -84,52 +85,77 @@ impl Group {
         History::of(self.core.id, self.core.snapshots.clone(), self.core.group_log.clone())
     }
 
-    /// Keeps the entries after this one in this node's log for a backup, as long as the disk has room. `None`: no backup needs them.
+    /// Keeps the entries after this one in this node's log for a backup, as long as the disk has
+    /// room. `None`: no backup needs them.
     pub fn keep_entries_after(&self, index: Option<u64>) {
         self.core.keep_after(index.unwrap_or(u64::MAX));
     }
 
-    /// Staleness of this node's state in milliseconds: it includes every entry that was committed this long ago. `u64::MAX` if that is
-    /// unknown.
+    /// Staleness of this node's state in milliseconds: it includes every entry that was committed
+    /// this long ago. `u64::MAX` if that is unknown.
     pub fn age_ms(&self) -> u64 {
-        self.core.data_age().map_or(u64::MAX, |age| u64::try_from(age.as_millis()).unwrap_or(u64::MAX))
+        self.core
+            .data_age()
+            .map_or(u64::MAX, |age| u64::try_from(age.as_millis()).unwrap_or(u64::MAX))
     }
 
-    /// Executes a command in the group, wherever its leader is, and returns the reply of the state machine.
+    /// Executes a command in the group, wherever its leader is, and returns the reply of the state
+    /// machine.
     ///
     /// # Errors
     /// All but `Unknown` are definite: the command was not executed.
-    pub async fn propose(&self, command: Bytes, deadline: Instant) -> Result<Committed, ProposeError> {
+    pub async fn propose(
+        &self,
+        command: Bytes,
+        deadline: Instant,
+    ) -> Result<Committed, ProposeError> {
         self.propose_for(RequestTag::NONE, command, deadline).await
     }
 
     /// Like [`Group::propose`], for a request whose tag appears in the logs of all nodes involved.
-    pub async fn propose_for(&self, request: RequestTag, command: Bytes, deadline: Instant) -> Result<Committed, ProposeError> {
-        let span = if is_traced() { debug_span!(target: LOG_TARGET, "propose", group = self.core.id.0) } else { Span::none() };
+    pub async fn propose_for(
+        &self,
+        request: RequestTag,
+        command: Bytes,
+        deadline: Instant,
+    ) -> Result<Committed, ProposeError> {
+        let span = if is_traced() {
+            debug_span!(target: LOG_TARGET, "propose", group = self.core.id.0)
+        } else {
+            Span::none()
+        };
         self.submit(Proposal { command, deadline, request, span, resets_time: false }).await
     }
 
-    /// Until this time, lets this node's batches wait for more commands, so that they are at least `interval` apart. Fewer batches take
-    /// less CPU time on all nodes.
+    /// Until this time, lets this node's batches wait for more commands, so that they are at least
+    /// `interval` apart. Fewer batches take less CPU time on all nodes.
     pub fn pace(&self, interval: Duration, until: Instant) {
         self.core.queue.pace(interval, until);
     }
 
-    /// Sets the group's wall time back to cluster time, if fast clocks have moved it ahead. Otherwise it only adds an entry.
-    pub async fn reset_time(&self, request: RequestTag, deadline: Instant) -> Result<Committed, ProposeError> {
+    /// Sets the group's wall time back to cluster time, if fast clocks have moved it ahead.
+    /// Otherwise it only adds an entry.
+    pub async fn reset_time(
+        &self,
+        request: RequestTag,
+        deadline: Instant,
+    ) -> Result<Committed, ProposeError> {
         let command = self.core.progress.pulse().ok_or(ProposeError::NoLeader)?;
-        self.submit(Proposal { command, deadline, request, span: Span::none(), resets_time: true }).await
+        self.submit(Proposal { command, deadline, request, span: Span::none(), resets_time: true })
+            .await
     }
 
     async fn submit(&self, proposal: Proposal) -> Result<Committed, ProposeError> {
         let deadline = proposal.deadline;
-        // The queue closes a little after the core has stopped. Until then, it would still send commands to the last known leader.
+        // The queue closes a little after the core has stopped. Until then, it would still send
+        // commands to the last known leader.
         if self.core.progress.halted().is_some() {
             return Err(ProposeError::Halted);
         }
         if self.core.has_lost_quorum() && self.stays_lost().await {
             return Err(ProposeError::NoLeader);
         }
+
         let (sequence, outcome) = self.core.queue.push(proposal)?;
         match timeout_at(deadline, outcome).await {
             // The queue also returns this if it notices the expired deadline before this call does.
@@ -156,29 +182,41 @@ impl Group {
         true
     }
 
-    /// Whether no leader is known, or the last contact with it is older than its lease. On the leader, contact with a quorum counts.
+    /// Whether no leader is known, or the last contact with it is older than its lease. On the
+    /// leader, contact with a quorum counts.
     pub fn is_out_of_touch(&self) -> bool {
         let lease = Duration::from_millis(self.core.tuning.election_max_ms);
-        self.core.leadership().leader.is_none() || self.core.contact_age().is_none_or(|age| age > lease)
+        self.core.leadership().leader.is_none()
+            || self.core.contact_age().is_none_or(|age| age > lease)
     }
 
-    /// Waits until this node has applied everything that was acknowledged anywhere before the call. Returns the last applied index.
+    /// Waits until this node has applied everything that was acknowledged anywhere before the call.
+    /// Returns the last applied index.
     pub async fn read_barrier(&self, deadline: Instant) -> Result<u64, ReadError> {
         self.read_barrier_for(RequestTag::NONE, deadline).await
     }
 
     /// Like [`Group::read_barrier`], for a request whose tag appears in the leader's log.
-    pub async fn read_barrier_for(&self, request: RequestTag, deadline: Instant) -> Result<u64, ReadError> {
-        let _span = is_traced().then(|| debug_span!(target: LOG_TARGET, "read barrier", group = self.core.id.0));
+    pub async fn read_barrier_for(
+        &self,
+        request: RequestTag,
+        deadline: Instant,
+    ) -> Result<u64, ReadError> {
+        let _span = is_traced()
+            .then(|| debug_span!(target: LOG_TARGET, "read barrier", group = self.core.id.0));
         loop {
             match timeout_at(deadline, read_point(&self.core, request)).await {
                 Ok(Ok(index)) => {
                     self.wait_applied(index, deadline).await?;
                     return Ok(self.core.progress.applied().max(index));
                 }
-                Ok(Err(ReadError::NoLeader)) if Instant::now() + READ_RETRY < deadline => sleep(READ_RETRY).await,
+                Ok(Err(ReadError::NoLeader)) if Instant::now() + READ_RETRY < deadline => {
+                    sleep(READ_RETRY).await
+                }
                 Ok(Err(error)) => return Err(error),
-                Err(_) if self.core.leadership().leader.is_none() => return Err(ReadError::NoLeader),
+                Err(_) if self.core.leadership().leader.is_none() => {
+                    return Err(ReadError::NoLeader);
+                }
                 Err(_) => return Err(ReadError::Deadline),
             }
         }
@@ -212,18 +250,20 @@ impl Group {
         self.core.watch_leadership()
     }
 
-    /// Cluster time in microseconds since the Unix epoch: the earliest stamp of the next batch, if this node leads.
+    /// Cluster time in microseconds since the Unix epoch: the earliest stamp of the next batch, if
+    /// this node leads.
     pub fn now_us(&self) -> u64 {
         self.core.time.now_us()
     }
 
-    /// Waits until this node's proposals, in any group, get later stamps than every entry that it has seen in any group. Returns at once,
-    /// unless clocks were corrected in the last seconds.
+    /// Waits until this node's proposals, in any group, get later stamps than every entry that it
+    /// has seen in any group. Returns at once, unless clocks were corrected in the last seconds.
     pub async fn catch_up(&self) {
         self.core.time.catch_up().await;
     }
 
-    /// Steady time of the group in microseconds, as the next batch would have it if this node leads; 0 before the first.
+    /// Steady time of the group in microseconds, as the next batch would have it if this node
+    /// leads; 0 before the first.
     pub fn steady_us(&self) -> u64 {
         self.core.progress.clock.steady_us()
     }
@@ -238,7 +278,8 @@ impl Group {
         self.core.progress.digests()
     }
 
-    /// What this node's log has reported as durable: (term, node) of the vote, and the last entry. Both must survive any crash.
+    /// What this node's log has reported as durable: (term, node) of the vote, and the last entry.
+    /// Both must survive any crash.
     pub fn durable(&self) -> (Option<(u64, u64)>, Option<u64>) {
         let vote = self.core.group_log.state().vote.map(|vote| (vote.term, vote.node));
         (vote, self.core.group_log.written())
@@ -258,7 +299,9 @@ impl Group {
         let wanted = core.progress.applied();
         let deadline = Instant::now() + SNAPSHOT_MAX;
         loop {
-            if let Some(newest) = core.snapshots.newest().filter(|newest| newest.last.index >= wanted) {
+            if let Some(newest) =
+                core.snapshots.newest().filter(|newest| newest.last.index >= wanted)
+            {
                 return Ok(newest.last.index);
             }
             let raft = core.raft().ok_or(SnapshotError::NotRunning)?;
@@ -271,7 +314,8 @@ impl Group {
     }
 }
 
-/// Whether the caller is in a span. The constant writes of background work are not, and would each be a trace of their own.
+/// Whether the caller is in a span. The constant writes of background work are not, and would each
+/// be a trace of their own.
 fn is_traced() -> bool {
     tracing::span_enabled!(target: LOG_TARGET, tracing::Level::DEBUG) && !Span::current().is_none()
 }

@@ -17,7 +17,8 @@ pub struct Meter {
 pub struct Durations {
     /// The sum of all durations, in microseconds.
     pub sum_us: u64,
-    /// The upper bound of each bucket in microseconds, and its count. Ascending, without empty buckets.
+    /// The upper bound of each bucket in microseconds, and its count. Ascending, without empty
+    /// buckets.
     pub steps: Vec<(u64, u64)>,
 }
 
@@ -37,8 +38,12 @@ impl Meter {
 
     /// The counts so far.
     pub fn read(&self) -> Durations {
-        let steps = self.steps.iter().enumerate().map(|(at, count)| (upper(at), count.load(Relaxed)));
-        Durations { sum_us: self.sum_us.load(Relaxed), steps: steps.filter(|(_, count)| *count > 0).collect() }
+        let steps =
+            self.steps.iter().enumerate().map(|(at, count)| (upper(at), count.load(Relaxed)));
+        Durations {
+            sum_us: self.sum_us.load(Relaxed),
+            steps: steps.filter(|(_, count)| *count > 0).collect(),
+        }
     }
 }
 
@@ -110,8 +115,15 @@ mod tests {
         (1..=100).for_each(|micros| meter.count(Duration::from_micros(micros)));
         let read = meter.read();
         assert_eq!((read.count(), read.sum_us), (100, 5050));
-        assert!(read.steps.is_sorted() && read.steps.last().is_some_and(|last| last.0 >= 100), "{read:?}");
-        assert!((50..=63).contains(&read.percentile_us(50)) && (99..=127).contains(&read.percentile_us(99)), "{read:?}");
+        assert!(
+            read.steps.is_sorted() && read.steps.last().is_some_and(|last| last.0 >= 100),
+            "{read:?}"
+        );
+        assert!(
+            (50..=63).contains(&read.percentile_us(50))
+                && (99..=127).contains(&read.percentile_us(99)),
+            "{read:?}"
+        );
         assert_eq!(Durations::default().percentile_us(99), 0);
         let both = read.merged_with(&read);
         assert_eq!((both.count(), both.sum_us, both.steps.len()), (200, 10_100, read.steps.len()));

@@ -5,17 +5,19 @@
 //!      |                             |
 //!  queue -> batcher                read rounds                     Group: the public handle
 //!      |        \ not the leader     |
-//!      | leader  `-- Forward --> peer's queue                      transport: one gRPC stream per peer and lane
-//!      v                                                            handler: handles calls
-//!  openraft core <------ Append / Vote / Install ------> peers      network: calls peers
+//!      | leader  `-- Forward --> peer's queue                      transport: one gRPC stream
+//!      |                                                                      per peer and lane
+//!      v                                                           handler: handles calls
+//!  openraft core <------ Append / Vote / Install ------> peers     network: calls peers
 //!      |         \
 //!  log_store      adapter: apply -> StateMachine -> replies, digests, snapshots
 //!      |                                    |
 //!  log: one for all groups, one fdatasync     snapshot files
 //! ```
 //!
-//! Reading order: `state_machine` (what a group replicates), `group` (how a command gets into the log, and is applied), `log`, `peers` (the
-//! other nodes, and how they become a cluster), `node`. Only this crate knows openraft, the peer protocol and the files of the log.
+//! Reading order: `state_machine` (what a group replicates), `group` (how a command gets into the
+//! log, and is applied), `log`, `peers` (the other nodes, and how they become a cluster), `node`.
+//! Only this crate knows openraft, the peer protocol and the files of the log.
 
 #![cfg_attr(test, allow(clippy::unwrap_used))]
 
@@ -43,7 +45,8 @@ mod types;
 
 pub use tokio::time::Instant;
 
-/// Log filter: openraft warns of every call that an unreachable peer does not respond to. This crate logs it once.
+/// Log filter: openraft warns of every call that an unreachable peer does not respond to. This
+/// crate logs it once.
 pub const LOG_FILTER: &str = "openraft=error";
 
 mod proto {

@@ -1,38 +1,47 @@
-//! The durable log of a node: one segmented log for all its Raft groups. It is independent of consensus and networking.
+//! The durable log of a node: one segmented log for all its Raft groups. It is independent of
+//! consensus and networking.
 //!
 //! ```text
-//!  GroupLog (many)            Writer (one thread)                      files
-//!  append, save_vote    --->  take all that is queued by all groups    <number>.log   live segments, oldest to newest
-//!  truncate, purge,  queue    -> one frame -> one write                 spare-*.log   zeroed or recycled, ready for use
-//!  save_committed             -> ONE fdatasync -> all callbacks         lock
+//!  GroupLog (many)            Writer (one thread)               files
+//!  append, save_vote    --->  take all that is queued           <number>.log   live segments,
+//!  truncate, purge,    queue  by all groups                                    oldest to newest
+//!  save_committed             -> one frame -> one write         spare-*.log    zeroed or recycled,
+//!       |                     -> ONE fdatasync                                 ready for use
+//!       |                     -> all callbacks                  lock
 //!       |                          ^
 //!       v reads                    | spare segments, free space
 //!  memory: places of all           |
 //!  entries, recent entries    Preallocator (a second thread)
 //! ```
 //!
-//! **Why one log**: fdatasync is the expensive part of a write, so all groups share it. While one runs, the next frame accumulates; there
-//! is no timer.
+//! **Why one log**: fdatasync is the expensive part of a write, so all groups share it. While one
+//! runs, the next frame accumulates; there is no timer.
 //!
-//! **Why prepared segments**: fdatasync is 2.5 to 3 times faster when it overwrites blocks that the file system has already allocated and
-//! written than when the file grows. New segments are zeroed in the background. Old ones are renamed and reused as they are, since every
-//! checksum depends on the segment's number.
+//! **Why prepared segments**: fdatasync is 2.5 to 3 times faster when it overwrites blocks that the
+//! file system has already allocated and written than when the file grows. New segments are zeroed
+//! in the background. Old ones are renamed and reused as they are, since every checksum depends on
+//! the segment's number.
 //!
-//! **Guarantees**: when a callback gets `Ok`, its write and all earlier ones of the group survive a power failure. A write that was not
-//! acknowledged may or may not survive. Damaged bytes are refused at the start or at the read; see `recovery.rs` for the one exception. The
-//! log relies on disks to write sectors of 512 bytes atomically.
+//! **Guarantees**: when a callback gets `Ok`, its write and all earlier ones of the group survive a
+//! power failure. A write that was not acknowledged may or may not survive. Damaged bytes are
+//! refused at the start or at the read; see `recovery.rs` for the one exception. The log relies on
+//! disks to write sectors of 512 bytes atomically.
 //!
-//! **Old segments**: each segment starts with a checkpoint of all groups, so an older one can be removed once it contains no live entry.
-//! `pinning_groups` names groups that purge too rarely. If that does not help, their few live entries are moved to the head.
+//! **Old segments**: each segment starts with a checkpoint of all groups, so an older one can be
+//! removed once it contains no live entry. `pinning_groups` names groups that purge too rarely. If
+//! that does not help, their few live entries are moved to the head.
 //!
-//! **A full disk**: `writable` turns false below `free_bytes_min`. Entries that are already accepted go into the active segment, then into
-//! the spare, then into short segments that use the reserved space. After that, writes wait until there is room again. No append is ever
-//! refused because of a full disk. So at least one segment plus `free_bytes_min` of accepted entries fit after `writable` turns false.
+//! **A full disk**: `writable` turns false below `free_bytes_min`. Entries that are already
+//! accepted go into the active segment, then into the spare, then into short segments that use the
+//! reserved space. After that, writes wait until there is room again. No append is ever refused
+//! because of a full disk. So at least one segment plus `free_bytes_min` of accepted entries fit
+//! after `writable` turns false.
 //!
-//! **A failed write or fdatasync** calls `LogOptions::on_fatal`, which by default aborts the process: it is unknown what is on the disk.
+//! **A failed write or fdatasync** calls `LogOptions::on_fatal`, which by default aborts the
+//! process: it is unknown what is on the disk.
 //!
-//! Reading order: `types`, `format`, `memory`, `durable`, `shared`, `writer`, `segments`, `preallocator`, `reclaim`, `recovery`, `reader`,
-//! `view`, `salvage`.
+//! Reading order: `types`, `format`, `memory`, `durable`, `shared`, `writer`, `segments`,
+//! `preallocator`, `reclaim`, `recovery`, `reader`, `view`, `salvage`.
 
 mod durable;
 mod format;
@@ -68,20 +77,24 @@ use runs::Runs;
 pub use salvage::Salvage;
 use shared::{Op, OpKind, Shared};
 pub use spawn::{Spawn, Threads};
-pub use types::{Done, Entry, EntryId, FREE_BYTES_MIN, GroupState, LogError, LogOptions, LogStats, OnFatal, Vote};
+pub use types::{
+    Done, Entry, EntryId, FREE_BYTES_MIN, GroupState, LogError, LogOptions, LogStats, OnFatal, Vote,
+};
 pub use view::LogView;
 use writer::{ActiveSegment, Writer};
 
 /// Minimum size of a segment, in bytes.
 const SEGMENT_BYTES_MIN: u64 = 4 << 10;
 
-/// The log of a node. A cheap handle. The log is closed when the last handle, including those of groups, is dropped.
+/// The log of a node. A cheap handle. The log is closed when the last handle, including those of
+/// groups, is dropped.
 #[derive(Clone)]
 pub struct Log {
     handle: Arc<Handle>,
 }
 
-/// One group of the log. A cheap handle. All writes of a group take effect in the order of the calls.
+/// One group of the log. A cheap handle. All writes of a group take effect in the order of the
+/// calls.
 #[derive(Clone)]
 pub struct GroupLog {
     handle: Arc<Handle>,
@@ -103,7 +116,8 @@ impl Log {
     /// Opens or creates the log and recovers its state. Its loops run on their own threads.
     ///
     /// # Errors
-    /// `Damaged` if acknowledged bytes are missing or changed (the segments are left untouched), `InUse`, or `Io`.
+    /// `Damaged` if acknowledged bytes are missing or changed (the segments are left untouched),
+    /// `InUse`, or `Io`.
     pub fn open(disk: Arc<dyn Disk>, options: LogOptions) -> Result<Self, LogError> {
         Self::open_with(disk, options, &Threads)
     }
@@ -112,21 +126,31 @@ impl Log {
     ///
     /// # Errors
     /// See `open`.
-    pub fn open_with(disk: Arc<dyn Disk>, options: LogOptions, spawn: &dyn Spawn) -> Result<Self, LogError> {
+    pub fn open_with(
+        disk: Arc<dyn Disk>,
+        options: LogOptions,
+        spawn: &dyn Spawn,
+    ) -> Result<Self, LogError> {
         let (log, writer, preallocator) = Self::open_parts(disk, options)?;
         let dir = log.handle.shared.options.dir.clone();
-        let started =
-            spawn.spawn("log-writer", Box::pin(writer.run())).and_then(|()| spawn.spawn("log-prealloc", Box::pin(preallocator.run())));
+        let started = spawn
+            .spawn("log-writer", Box::pin(writer.run()))
+            .and_then(|()| spawn.spawn("log-prealloc", Box::pin(preallocator.run())));
         started.map_err(|error| LogError::io("start the threads of the log in", &dir, error))?;
         Ok(log)
     }
 
     /// Opens the log without starting its loops.
-    fn open_parts(disk: Arc<dyn Disk>, mut options: LogOptions) -> Result<(Self, Writer, Preallocator), LogError> {
+    fn open_parts(
+        disk: Arc<dyn Disk>,
+        mut options: LogOptions,
+    ) -> Result<(Self, Writer, Preallocator), LogError> {
         options.segment_bytes = options.segment_bytes.clamp(SEGMENT_BYTES_MIN, 2 << 30);
-        options.short_segment_bytes = options.short_segment_bytes.clamp(SEGMENT_BYTES_MIN, options.segment_bytes);
+        options.short_segment_bytes =
+            options.short_segment_bytes.clamp(SEGMENT_BYTES_MIN, options.segment_bytes);
         let shared = Arc::new(Shared::new(disk, options)?);
-        let writer = match recovery::recover(&shared.segments.scan(shared.options.segment_bytes)?)? {
+        let writer = match recovery::recover(&shared.segments.scan(shared.options.segment_bytes)?)?
+        {
             Some(recovered) => Self::resume(&shared, recovered)?,
             None => Self::begin(&shared)?,
         };
@@ -153,27 +177,48 @@ impl Log {
     fn resume(shared: &Arc<Shared>, recovered: Recovered) -> Result<Writer, LogError> {
         let Recovered { groups, tail, sequence, unused } = recovered;
         shared.segments.sync_names()?;
-        // After a kill, or even after a failed sync, the last frame may be only in the page cache. It must be durable before anything
-        // depends on it.
+        // After a kill, or even after a failed sync, the last frame may be only in the page cache.
+        // It must be durable before anything depends on it.
         let length = usize::try_from(tail.end - tail.last_frame).expect("a frame fits into memory");
         let mut frame = vec![0; length];
         let file = &tail.segment.file;
         let path = shared.segments.path(tail.number);
-        file.read_at(tail.last_frame, &mut frame).map_err(|error| LogError::io("read", &path, error))?;
-        file.write_at(tail.last_frame, &frame).map_err(|error| LogError::io("write", &path, error))?;
+        file.read_at(tail.last_frame, &mut frame)
+            .map_err(|error| LogError::io("read", &path, error))?;
+        file.write_at(tail.last_frame, &frame)
+            .map_err(|error| LogError::io("write", &path, error))?;
         file.sync_data().map_err(|error| LogError::io("sync", &path, error))?;
 
         let mut cells = BTreeMap::new();
         for (group, state) in &groups {
             let mut runs = Runs::default();
-            let slots = state.entries().inspect(|(id, _)| runs.push(*id)).map(|(_, slot)| slot).collect();
-            let known = GroupState { vote: state.vote, purged: state.purged, last: None, committed: state.committed };
-            cells.insert(*group, memory::cell(*group, Memory::recovered(&known, state.first, slots, runs)));
+            let slots =
+                state.entries().inspect(|(id, _)| runs.push(*id)).map(|(_, slot)| slot).collect();
+            let known = GroupState {
+                vote: state.vote,
+                purged: state.purged,
+                last: None,
+                committed: state.committed,
+            };
+            cells.insert(
+                *group,
+                memory::cell(*group, Memory::recovered(&known, state.first, slots, runs)),
+            );
         }
         shared.set_groups(cells);
-        let active =
-            ActiveSegment { number: tail.number, segment: tail.segment, offset: tail.end, frames: tail.frames, sealed: tail.sealed };
-        let mut writer = Writer::new(Arc::clone(shared), recovery::durable_groups(&groups), active, sequence + 1);
+        let active = ActiveSegment {
+            number: tail.number,
+            segment: tail.segment,
+            offset: tail.end,
+            frames: tail.frames,
+            sealed: tail.sealed,
+        };
+        let mut writer = Writer::new(
+            Arc::clone(shared),
+            recovery::durable_groups(&groups),
+            active,
+            sequence + 1,
+        );
         writer.next = unused;
         writer.mark()?;
         writer.reclaim();
@@ -195,8 +240,8 @@ impl Log {
         self.handle.shared.stats()
     }
 
-    /// False while the disk is too full or stalled, the queue is too long, or the log has stopped. Refuse proposals then, before they reach
-    /// consensus.
+    /// False while the disk is too full or stalled, the queue is too long, or the log has stopped.
+    /// Refuse proposals then, before they reach consensus.
     pub fn writable(&self) -> bool {
         self.handle.shared.writable()
     }
@@ -211,16 +256,18 @@ impl Log {
         self.handle.shared.stats.free_bytes.load(Relaxed)
     }
 
-    /// Groups whose entries pin the oldest segment while the log is larger than `LogOptions::reclaim_bytes`. They should take a snapshot
-    /// and purge. Sorted.
+    /// Groups whose entries pin the oldest segment while the log is larger than
+    /// `LogOptions::reclaim_bytes`. They should take a snapshot and purge. Sorted.
     pub fn pinning_groups(&self) -> Vec<u32> {
         self.handle.shared.pinning.lock().clone()
     }
 
-    /// Writes all queued operations and stops the loops. Blocks until that is done. Later calls on any handle are refused with `Closed`.
+    /// Writes all queued operations and stops the loops. Blocks until that is done. Later calls on
+    /// any handle are refused with `Closed`.
     ///
     /// # Errors
-    /// `Failed` if the log had stopped before, or could not write everything because the disk is full.
+    /// `Failed` if the log had stopped before, or could not write everything because the disk is
+    /// full.
     pub fn close(self) -> Result<(), LogError> {
         self.handle.shared.close_with(LogError::Closed, false);
         self.handle.shared.wait_ended();
@@ -251,7 +298,8 @@ impl GroupLog {
         self.cell.group
     }
 
-    /// The state of the group: entries, purge mark and committed index as of the last call, and the last durable vote.
+    /// The state of the group: entries, purge mark and committed index as of the last call, and the
+    /// last durable vote.
     pub fn state(&self) -> GroupState {
         self.cell.memory.lock().state()
     }
@@ -261,15 +309,18 @@ impl GroupLog {
         self.cell.memory.lock().written()
     }
 
-    /// Appends entries after the last one. An empty group accepts any first index. The entries can be read at once; `done` is called when
-    /// they and all earlier writes of the group are durable. Without entries, the call is a barrier.
+    /// Appends entries after the last one. An empty group accepts any first index. The entries can
+    /// be read at once; `done` is called when they and all earlier writes of the group are durable.
+    /// Without entries, the call is a barrier.
     ///
-    /// `done` gets `Gap`, `TooLarge` or `Closed` if nothing was written, and `Failed` if that is unknown. A full disk is not an error: the
-    /// write waits for room.
+    /// `done` gets `Gap`, `TooLarge` or `Closed` if nothing was written, and `Failed` if that is
+    /// unknown. A full disk is not an error: the write waits for room.
     pub fn append(&self, entries: Vec<Entry>, done: Done) {
         let shared = &self.handle.shared;
         let mut memory = self.cell.memory.lock();
-        let checked = self.check(&entries, memory.next()).and_then(|()| shared.close_reason().map_or(Ok(()), Err));
+        let checked = self
+            .check(&entries, memory.next())
+            .and_then(|()| shared.close_reason().map_or(Ok(()), Err));
         if let Err(error) = checked {
             drop(memory);
             return done(Err(error));
@@ -278,13 +329,17 @@ impl GroupLog {
             drop(memory);
             return self.push(OpKind::Barrier { done });
         }
+
         let mut refused = None;
         let mut done = Some(done);
-        let mut parts = split(entries, shared.options.frame_bytes.min(shared.entry_bytes_max())).into_iter().peekable();
+        let mut parts = split(entries, shared.options.frame_bytes.min(shared.entry_bytes_max()))
+            .into_iter()
+            .peekable();
         while let Some(entries) = parts.next() {
             let serial = memory.append(&entries);
             let done = if parts.peek().is_none() { done.take() } else { None };
-            refused = shared.push(self.op(OpKind::Entries { entries, serial, done })).err().or(refused);
+            refused =
+                shared.push(self.op(OpKind::Entries { entries, serial, done })).err().or(refused);
         }
         drop(memory);
         if let Some(refused) = refused {
@@ -297,9 +352,13 @@ impl GroupLog {
         if let Some(entry) = entries.iter().find(|entry| entry.payload.len() > limit) {
             return Err(LogError::TooLarge { bytes: entry.payload.len(), limit });
         }
-        let Some(first) = next.or(entries.first().map(|entry| entry.id.index)) else { return Ok(()) };
+        let Some(first) = next.or(entries.first().map(|entry| entry.id.index)) else {
+            return Ok(());
+        };
         match (first..).zip(entries).find(|(expected, entry)| entry.id.index != *expected) {
-            Some((expected, entry)) => Err(LogError::Gap { group: self.cell.group, expected, found: entry.id.index }),
+            Some((expected, entry)) => {
+                Err(LogError::Gap { group: self.cell.group, expected, found: entry.id.index })
+            }
             None => Ok(()),
         }
     }
@@ -315,20 +374,23 @@ impl GroupLog {
         }
     }
 
-    /// Removes all entries after `last`, or all entries if it is `None`. Durable together with the next append or vote.
+    /// Removes all entries after `last`, or all entries if it is `None`. Durable together with the
+    /// next append or vote.
     pub fn truncate_after(&self, last: Option<u64>) {
         let from = last.map_or(0, |last| last.saturating_add(1));
         let mut memory = self.cell.memory.lock();
         if let Some(cut) = memory.truncate(from) {
             self.push(OpKind::Truncate { from: cut.from });
-            // Recovery may replay the truncation without the entry that is now the last one, if that was moved or purged later.
+            // Recovery may replay the truncation without the entry that is now the last one, if
+            // that was moved or purged later.
             if let Some(id) = cut.committed {
                 self.push(OpKind::Committed { id });
             }
         }
     }
 
-    /// Removes all entries up to `upto`, which may be beyond the last one. Only call this once a snapshot that covers them is durable.
+    /// Removes all entries up to `upto`, which may be beyond the last one. Only call this once a
+    /// snapshot that covers them is durable.
     pub fn purge(&self, upto: EntryId) {
         let mut memory = self.cell.memory.lock();
         if memory.purge(upto) {
@@ -336,7 +398,8 @@ impl GroupLog {
         }
     }
 
-    /// Records the last committed entry. It is written with the next append, or on its own after `LogOptions::held`.
+    /// Records the last committed entry. It is written with the next append, or on its own after
+    /// `LogOptions::held`.
     pub fn save_committed(&self, id: EntryId) {
         let mut memory = self.cell.memory.lock();
         if memory.set_committed(id) {
@@ -344,17 +407,20 @@ impl GroupLog {
         }
     }
 
-    /// Reads consecutive entries, starting at `range.start` (or the first one after the purge mark): as many as fit into `bytes_max` of
-    /// payload, but at least one if there is any. Recent entries come from memory, older ones from the disk, with verified checksums. A
-    /// read that starts with older entries may end where the recent ones start.
+    /// Reads consecutive entries, starting at `range.start` (or the first one after the purge
+    /// mark): as many as fit into `bytes_max` of payload, but at least one if there is any. Recent
+    /// entries come from memory, older ones from the disk, with verified checksums. A read that
+    /// starts with older entries may end where the recent ones start.
     ///
     /// # Errors
-    /// `Damaged` if the bytes on the disk are not the ones that were written, `Io` if they cannot be read.
+    /// `Damaged` if the bytes on the disk are not the ones that were written, `Io` if they cannot
+    /// be read.
     pub fn read(&self, range: Range<u64>, bytes_max: usize) -> Result<Vec<Entry>, LogError> {
         reader::read(&self.handle.shared, &self.cell, &range, bytes_max)
     }
 
-    /// Removes the group with its entries and its vote, in order with other calls. A later append starts a new group.
+    /// Removes the group with its entries and its vote, in order with other calls. A later append
+    /// starts a new group.
     pub fn drop_group(&self) {
         let mut memory = self.cell.memory.lock();
         memory.clear();
@@ -365,8 +431,8 @@ impl GroupLog {
         Op { cell: Arc::clone(&self.cell), kind }
     }
 
-    /// Queues an operation. If the log refuses it, its callback runs at once, so the caller must not hold the group's lock if there is a
-    /// callback.
+    /// Queues an operation. If the log refuses it, its callback runs at once, so the caller must
+    /// not hold the group's lock if there is a callback.
     fn push(&self, kind: OpKind) {
         if let Err(refused) = self.handle.shared.push(self.op(kind)) {
             refused.complete();
@@ -377,9 +443,12 @@ impl GroupLog {
 /// Splits entries into parts of one leader each, and of at most about `bytes_max`.
 fn split(entries: Vec<Entry>, bytes_max: usize) -> Vec<Vec<Entry>> {
     let same = |a: &Entry, b: &Entry| (a.id.term, a.id.node) == (b.id.term, b.id.node);
-    if format::entries_bytes(&entries) <= bytes_max && entries.windows(2).all(|pair| same(&pair[0], &pair[1])) {
+    if format::entries_bytes(&entries) <= bytes_max
+        && entries.windows(2).all(|pair| same(&pair[0], &pair[1]))
+    {
         return vec![entries];
     }
+
     let mut parts: Vec<Vec<Entry>> = Vec::new();
     let mut bytes = 0;
     for entry in entries {

@@ -1,4 +1,5 @@
-//! A Raft node: opens the log and all groups, serves its peers, runs the periodic work, and shuts down in order.
+//! A Raft node: opens the log and all groups, serves its peers, runs the periodic work, and shuts
+//! down in order.
 
 pub(crate) mod balance;
 mod failover;
@@ -81,8 +82,9 @@ struct Running {
 }
 
 impl RaftNode {
-    /// Starts a node on its own threads, so that other work of the process cannot cost it an election. Returns when all groups have
-    /// replayed the entries that this node knows to be committed. Does not wait for leaders.
+    /// Starts a node on its own threads, so that other work of the process cannot cost it an
+    /// election. Returns when all groups have replayed the entries that this node knows to be
+    /// committed. Does not wait for leaders.
     ///
     /// # Errors
     /// See [`StartError`]. No part of the node keeps running.
@@ -112,7 +114,11 @@ impl RaftNode {
     }
 
     /// Starts a node on the caller's runtime, for simulations in one thread.
-    pub async fn open(options: RaftOptions, env: Env, machines: Machines) -> Result<Self, StartError> {
+    pub async fn open(
+        options: RaftOptions,
+        env: Env,
+        machines: Machines,
+    ) -> Result<Self, StartError> {
         Ok(Self { inner: Inner::open(options, env, machines).await?, runtime: Mutex::new(None) })
     }
 
@@ -125,7 +131,8 @@ impl RaftNode {
         self.inner.peers.cluster_id()
     }
 
-    /// Creates a cluster of the founders, if all of them respond and none belongs to one. It is safe to repeat, on any node.
+    /// Creates a cluster of the founders, if all of them respond and none belongs to one. It is
+    /// safe to repeat, on any node.
     pub async fn bootstrap(&self) -> Result<ClusterId, BootstrapError> {
         self.inner.handler.bootstrap.run().await
     }
@@ -170,7 +177,8 @@ impl RaftNode {
         &self.inner.handler.calls
     }
 
-    /// Announces this node's settings to its peers. They must be the same on all nodes, see [`NodeStatus::settings`].
+    /// Announces this node's settings to its peers. They must be the same on all nodes, see
+    /// [`NodeStatus::settings`].
     pub fn announce_settings(&self, settings: Fingerprints) {
         self.inner.peers.settings().set_own(settings);
     }
@@ -180,7 +188,8 @@ impl RaftNode {
         self.inner.peers.book().current()
     }
 
-    /// Replaces the address book, unless this node has a newer one. The book is stored and passed on to other nodes.
+    /// Replaces the address book, unless this node has a newer one. The book is stored and passed
+    /// on to other nodes.
     pub fn set_book(&self, book: AddressBook) {
         self.inner.peers.replace_book(book);
     }
@@ -193,9 +202,21 @@ impl RaftNode {
             groups: inner.groups.values().map(|core| of_group(core)).collect(),
             log: inner.log.stats(),
             writable: inner.log.writable(),
-            expelled: inner.peers.expelled().map(str::to_owned).or_else(|| inner.handler.bootstrap.exclusion()),
-            reachable: inner.peers.others().filter(|peer| inner.peers.health(*peer, ALIVE).is_some()).map(NodeId).collect(),
-            settings: inner.peers.settings().compare(&inner.peers.others().map(NodeId).collect::<Vec<_>>()),
+            expelled: inner
+                .peers
+                .expelled()
+                .map(str::to_owned)
+                .or_else(|| inner.handler.bootstrap.exclusion()),
+            reachable: inner
+                .peers
+                .others()
+                .filter(|peer| inner.peers.health(*peer, ALIVE).is_some())
+                .map(NodeId)
+                .collect(),
+            settings: inner
+                .peers
+                .settings()
+                .compare(&inner.peers.others().map(NodeId).collect::<Vec<_>>()),
             refused: inner.peers.refusals().counts(),
             levels: inner.peers.levels(),
             clock_offset_us: inner.handler.time.own_offset_us(),
@@ -203,8 +224,9 @@ impl RaftNode {
         }
     }
 
-    /// Transfers leadership of this node's groups to other nodes before it stops. Commands wait in the meantime and continue at the new
-    /// leaders. [`RaftNode::is_stopping`] is true from then on.
+    /// Transfers leadership of this node's groups to other nodes before it stops. Commands wait in
+    /// the meantime and continue at the new leaders. [`RaftNode::is_stopping`] is true from then
+    /// on.
     pub async fn hand_over(&self) {
         self.inner.running.stopping.store(true, Ordering::Relaxed);
         let inner = self.inner.clone();
@@ -223,8 +245,8 @@ impl RaftNode {
         self.inner.running.stopping.load(Ordering::Relaxed)
     }
 
-    /// Shuts down in order: transfers leadership where that is quick and safe, refuses further commands, then closes the groups and the
-    /// log.
+    /// Shuts down in order: transfers leadership where that is quick and safe, refuses further
+    /// commands, then closes the groups and the log.
     pub async fn shutdown(&self) {
         let inner = self.inner.clone();
         let stop = async move { inner.stop().await };
@@ -256,36 +278,76 @@ impl Drop for RaftNode {
 }
 
 impl Inner {
-    async fn open(options: RaftOptions, env: Env, machines: Machines) -> Result<Arc<Self>, StartError> {
-        options.check(is_prepared(env.disk.as_ref(), &options.data_dir)).map_err(|text| StartError::Options(text.to_owned()))?;
+    async fn open(
+        options: RaftOptions,
+        env: Env,
+        machines: Machines,
+    ) -> Result<Arc<Self>, StartError> {
+        options
+            .check(is_prepared(env.disk.as_ref(), &options.data_dir))
+            .map_err(|text| StartError::Options(text.to_owned()))?;
         let acceptor = acceptor(&options);
-        let transport = env.peers.clone().unwrap_or_else(|| Arc::new(GrpcPeers::new(options.node, acceptor.clone(), Handle::current())));
+        let transport = env.peers.clone().unwrap_or_else(|| {
+            Arc::new(GrpcPeers::new(options.node, acceptor.clone(), Handle::current()))
+        });
         let (env, transport) = crate::testing::planted::plant(env, transport);
-        let config = supervise::raft_config(&options.tuning, &options.cluster.0, &env).map_err(StartError::Options)?;
-        env.disk.create_dir_all(&options.data_dir).map_err(StartError::io("create the data directory"))?;
-        let identity = Identity::claim(&env.disk, &options.data_dir, &options.cluster, options.node, options.shard, env.random.as_ref())?;
+        let config = supervise::raft_config(&options.tuning, &options.cluster.0, &env)
+            .map_err(StartError::Options)?;
+        env.disk
+            .create_dir_all(&options.data_dir)
+            .map_err(StartError::io("create the data directory"))?;
+        let identity = Identity::claim(
+            &env.disk,
+            &options.data_dir,
+            &options.cluster,
+            options.node,
+            options.shard,
+            env.random.as_ref(),
+        )?;
         let book = open_book(&options, &env)?;
         builds::check(options.level, book.current().level).map_err(StartError::OldBuild)?;
         let log = open_log(&options, &env).await?;
         let snapshots = open_snapshots(&options, &env)?;
         let incarnation = Arc::new(Incarnation::default());
-        let peers = open_peers(&options, &env, identity, book, transport, &acceptor, synced_at_start(&log, &snapshots))?;
+        let peers = open_peers(
+            &options,
+            &env,
+            identity,
+            book,
+            transport,
+            &acceptor,
+            synced_at_start(&log, &snapshots),
+        )?;
         let peers = Arc::new(peers.with_incarnation(incarnation.clone()).with_level(options.level));
-        let founders: BTreeMap<GroupId, _> = options.groups.iter().map(|group| (*group, options.founders(*group))).collect();
-        let bootstrap = Bootstrap::new(peers.clone(), options.founders(CATALOG), options.layout(), env.random.clone());
+        let founders: BTreeMap<GroupId, _> =
+            options.groups.iter().map(|group| (*group, options.founders(*group))).collect();
+        let bootstrap = Bootstrap::new(
+            peers.clone(),
+            options.founders(CATALOG),
+            options.layout(),
+            env.random.clone(),
+        );
         let (listener, address) = bind(options.listen).await?;
         peers.apply_book();
-        let time = Arc::new(ClusterTime::new(env.clock.clone(), peers.book().current().members.len()));
+        let time =
+            Arc::new(ClusterTime::new(env.clock.clone(), peers.book().current().members.len()));
         let building = Arc::new(Semaphore::new(1));
         let housekeeping = Arc::new(Notify::new());
-        let every = SnapshotEvery { entries: options.tuning.snapshot_every_entries, bytes: options.tuning.snapshot_every_bytes };
+        let every = SnapshotEvery {
+            entries: options.tuning.snapshot_every_entries,
+            bytes: options.tuning.snapshot_every_bytes,
+        };
         let mut groups = BTreeMap::new();
         for (id, snapshots) in snapshots {
             let context = GroupContext {
                 cluster: options.cluster.clone(),
                 group: id,
                 incarnation: incarnation.clone(),
-                progress: Arc::new(Progress::new(every, options.tuning.digests_kept, housekeeping.clone())),
+                progress: Arc::new(Progress::new(
+                    every,
+                    options.tuning.digests_kept,
+                    housekeeping.clone(),
+                )),
                 time: time.clone(),
                 snapshots,
                 log: log.clone(),
@@ -294,14 +356,38 @@ impl Inner {
             };
             let tuning = options.tuning.clone();
             let founders = founders[&id].clone();
-            let parts = Parts { id, node: options.node, tuning, founders, context, peers: peers.clone(), runtime: Handle::current() };
+            let parts = Parts {
+                id,
+                node: options.node,
+                tuning,
+                founders,
+                context,
+                peers: peers.clone(),
+                runtime: Handle::current(),
+            };
             groups.insert(id, Arc::new(GroupCore::new(parts)));
         }
         learn_incarnation(&incarnation, &groups);
         let blobs = BlobServer::default();
         let calls = Arc::new(Calls::new(peers.clone(), time.clone()));
-        let handler = Arc::new(Handler { peers: peers.clone(), groups: groups.clone(), time, log: log.clone(), blobs, calls, bootstrap });
-        let inner = Arc::new(Self { node: options.node, groups, peers, log, handler, address, running: Running::default() });
+        let handler = Arc::new(Handler {
+            peers: peers.clone(),
+            groups: groups.clone(),
+            time,
+            log: log.clone(),
+            blobs,
+            calls,
+            bootstrap,
+        });
+        let inner = Arc::new(Self {
+            node: options.node,
+            groups,
+            peers,
+            log,
+            handler,
+            address,
+            running: Running::default(),
+        });
         if let Some(listener) = listener {
             let served = serve(listener, acceptor, inner.handler.clone(), std::future::pending());
             inner.spawn(async move {
@@ -316,12 +402,25 @@ impl Inner {
         let opener = Opener { machines, random: env.random.clone(), config };
         inner.open_groups(&opener).await?;
         let cores: Vec<_> = inner.groups.values().cloned().collect();
-        inner.spawn(housekeeping::heartbeat(cores.clone(), Duration::from_millis(options.tuning.heartbeat_ms)));
+        inner.spawn(housekeeping::heartbeat(
+            cores.clone(),
+            Duration::from_millis(options.tuning.heartbeat_ms),
+        ));
         inner.spawn(housekeeping::pulse(cores.clone()));
-        inner.spawn(housekeeping::snapshots(cores.clone(), inner.log.clone(), building, housekeeping));
+        inner.spawn(housekeeping::snapshots(
+            cores.clone(),
+            inner.log.clone(),
+            building,
+            housekeeping,
+        ));
         inner.spawn(failover::run(cores.clone(), inner.peers.clone()));
         inner.spawn(housekeeping::watch_disk(inner.peers.clone(), inner.log.clone()));
-        inner.spawn(balance::run(cores, inner.peers.clone(), inner.log.clone(), options.tuning.spread_after));
+        inner.spawn(balance::run(
+            cores,
+            inner.peers.clone(),
+            inner.log.clone(),
+            options.tuning.spread_after,
+        ));
         Ok(inner)
     }
 
@@ -335,9 +434,15 @@ impl Inner {
                 (core, opened)
             });
         }
+
         while let Some(opened) = opening.join_next().await {
-            let (core, raft) = opened.map_err(|error| StartError::Options(format!("opening a group panicked: {error}")))?;
-            let raft = raft.map_err(|error| StartError::Group { group: core.id.0, reason: error.to_string() })?;
+            let (core, raft) = opened.map_err(|error| {
+                StartError::Options(format!("opening a group panicked: {error}"))
+            })?;
+            let raft = raft.map_err(|error| StartError::Group {
+                group: core.id.0,
+                reason: error.to_string(),
+            })?;
             self.spawn(batcher::run(core.clone()));
             self.spawn(supervise::watch(core, opener.clone(), raft));
         }
@@ -354,6 +459,7 @@ impl Inner {
         for core in self.groups.values() {
             core.queue.refuse_all(ProposeError::ShuttingDown, true);
         }
+
         for task in self.running.tasks.lock().drain(..) {
             task.abort();
         }
@@ -376,14 +482,19 @@ impl Inner {
     /// Transfers each group that this node leads to a reachable voter, all concurrently.
     async fn hand_over(&self) {
         join_all(self.groups.values().filter(|core| core.leadership().is_leader).map(|core| {
-            let alive = core.voters().into_iter().filter(|voter| self.peers.health(*voter, ALIVE).is_some());
+            let alive = core
+                .voters()
+                .into_iter()
+                .filter(|voter| self.peers.health(*voter, ALIVE).is_some());
             let alive = self.peers.without_slow(alive.collect());
             async move {
                 let Some(&to) = alive.get(core.id.0 as usize % alive.len().max(1)) else { return };
                 let group = Group { core: core.clone() };
                 match group.transfer_leader(NodeId(to)).await {
                     Ok(()) => tracing::info!(group = %core.id, to, "leadership transferred"),
-                    Err(error) => tracing::info!(group = %core.id, to, %error, "leadership transfer failed"),
+                    Err(error) => {
+                        tracing::info!(group = %core.id, to, %error, "leadership transfer failed")
+                    }
                 }
             }
         }))
@@ -391,9 +502,14 @@ impl Inner {
     }
 }
 
-/// Snapshots contain the incarnation that they belong to. A log without a snapshot belongs to the first one.
+/// Snapshots contain the incarnation that they belong to. A log without a snapshot belongs to the
+/// first one.
 fn learn_incarnation(incarnation: &Incarnation, groups: &BTreeMap<GroupId, Arc<GroupCore>>) {
-    let said = groups.values().filter_map(|core| core.snapshots.newest()).map(|snapshot| snapshot.head.incarnation).max();
+    let said = groups
+        .values()
+        .filter_map(|core| core.snapshots.newest())
+        .map(|snapshot| snapshot.head.incarnation)
+        .max();
     let has_log = groups.values().any(|core| core.group_log.state().last.is_some());
     said.or(has_log.then_some(0)).into_iter().for_each(|number| incarnation.set_once(number));
 }
@@ -402,7 +518,12 @@ fn learn_incarnation(incarnation: &Incarnation, groups: &BTreeMap<GroupId, Arc<G
 async fn ping_once_bootstrapped(handler: Arc<Handler>) {
     handler.bootstrap.wait().await;
     handler.time.begin_comparing();
-    housekeeping::ping(handler.peers.clone(), handler.time.clone(), handler.groups.values().cloned().collect()).await;
+    housekeeping::ping(
+        handler.peers.clone(),
+        handler.time.clone(),
+        handler.groups.values().cloned().collect(),
+    )
+    .await;
 }
 
 async fn open_log(options: &RaftOptions, env: &Env) -> Result<Log, StartError> {
@@ -421,28 +542,50 @@ async fn open_log(options: &RaftOptions, env: &Env) -> Result<Log, StartError> {
         };
         return Log::open_with(env.disk.clone(), settings, loops).map_err(StartError::Log);
     }
+
     let disk = env.disk.clone();
     let opened = tokio::task::spawn_blocking(move || Log::open(disk, settings)).await;
-    opened.map_err(|error| StartError::Options(format!("opening the log panicked: {error}")))?.map_err(StartError::Log)
+    opened
+        .map_err(|error| StartError::Options(format!("opening the log panicked: {error}")))?
+        .map_err(StartError::Log)
 }
 
 /// Runs the loops of the log as tasks of the caller's runtime.
 struct InPlace;
 
 impl crate::log::Spawn for InPlace {
-    fn spawn(&self, _name: &'static str, work: std::pin::Pin<Box<dyn Future<Output = ()> + Send>>) -> std::io::Result<()> {
+    fn spawn(
+        &self,
+        _name: &'static str,
+        work: std::pin::Pin<Box<dyn Future<Output = ()> + Send>>,
+    ) -> std::io::Result<()> {
         tokio::spawn(work);
         Ok(())
     }
 }
 
 /// Opens the snapshots of all groups.
-fn open_snapshots(options: &RaftOptions, env: &Env) -> Result<BTreeMap<GroupId, Arc<Store>>, StartError> {
+fn open_snapshots(
+    options: &RaftOptions,
+    env: &Env,
+) -> Result<BTreeMap<GroupId, Arc<Store>>, StartError> {
     let dir = snapshot_dir(&options.data_dir);
     let idle_max = options.tuning.follower_idle_max;
     env.disk.create_dir_all(&dir).map_err(StartError::io("create the directory of snapshots"))?;
-    let open = |id: &GroupId| Ok((*id, Arc::new(Store::open(env.disk.clone(), &dir, &options.cluster, *id)?.with_idle_max(idle_max))));
-    options.groups.iter().map(open).collect::<std::io::Result<_>>().map_err(StartError::io("read the snapshots"))
+    let open = |id: &GroupId| {
+        Ok((
+            *id,
+            Arc::new(
+                Store::open(env.disk.clone(), &dir, &options.cluster, *id)?.with_idle_max(idle_max),
+            ),
+        ))
+    };
+    options
+        .groups
+        .iter()
+        .map(open)
+        .collect::<std::io::Result<_>>()
+        .map_err(StartError::io("read the snapshots"))
 }
 
 /// What the disk has of each group.
@@ -472,19 +615,29 @@ fn open_peers(
 
 /// The checks of incoming connections.
 fn acceptor(options: &RaftOptions) -> PeerAcceptor {
-    PeerAcceptor { security: options.tls.clone().map(|tls| Security::new(tls, &options.cluster)), refusals: Arc::default() }
+    PeerAcceptor {
+        security: options.tls.clone().map(|tls| Security::new(tls, &options.cluster)),
+        refusals: Arc::default(),
+    }
 }
 
 fn open_book(options: &RaftOptions, env: &Env) -> Result<Arc<StoredAddressBook>, StartError> {
-    let configured = AddressBook { members: options.members.clone(), shards: options.shards.clone(), ..AddressBook::default() };
-    let book = StoredAddressBook::open(env.disk.clone(), &options.data_dir, &options.cluster, configured);
+    let configured = AddressBook {
+        members: options.members.clone(),
+        shards: options.shards.clone(),
+        ..AddressBook::default()
+    };
+    let book =
+        StoredAddressBook::open(env.disk.clone(), &options.data_dir, &options.cluster, configured);
     book.map(Arc::new).map_err(StartError::io("read the address book"))
 }
 
 async fn bind(listen: Listen) -> Result<(Option<TcpListener>, Option<SocketAddr>), StartError> {
     let listener = match listen {
         Listen::Nowhere => return Ok((None, None)),
-        Listen::Address(address) => TcpListener::bind(address).await.map_err(StartError::io("listen for peers"))?,
+        Listen::Address(address) => {
+            TcpListener::bind(address).await.map_err(StartError::io("listen for peers"))?
+        }
         Listen::Bound(listener) => {
             listener.set_nonblocking(true).map_err(StartError::io("listen for peers"))?;
             TcpListener::from_std(listener).map_err(StartError::io("listen for peers"))?

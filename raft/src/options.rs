@@ -27,12 +27,13 @@ pub enum Listen {
 pub struct RaftOptions {
     /// The name of the cluster. Peers with another one are refused.
     pub cluster: ClusterName,
-    /// This node: a key of `members`, or one whose data directory was prepared by `bootstrap::prepare`.
+    /// This node: a key of `members`, or one whose data directory was prepared by
+    /// `bootstrap::prepare`.
     pub node: NodeId,
     /// Contains the identity, the log and the snapshots. Created if missing.
     pub data_dir: PathBuf,
-    /// The nodes that founded the cluster, with the `host:port` of their peer services. The address book in the data directory contains the
-    /// current members.
+    /// The nodes that founded the cluster, with the `host:port` of their peer services. The address
+    /// book in the data directory contains the current members.
     pub members: BTreeMap<NodeId, String>,
     pub listen: Listen,
     /// Mutual TLS between nodes. `None`: unencrypted, for isolated networks only.
@@ -43,7 +44,8 @@ pub struct RaftOptions {
     pub shard: Shard,
     /// The groups of this node's shard.
     pub groups: Vec<GroupId>,
-    /// The newest feature level that this build supports. A node below the cluster's level cannot take part.
+    /// The newest feature level that this build supports. A node below the cluster's level cannot
+    /// take part.
     pub level: u32,
     pub tuning: Tuning,
 }
@@ -54,23 +56,30 @@ impl RaftOptions {
         if !self.members.contains_key(&self.node) {
             return Vec::new();
         }
-        let holds = |member: &&NodeId| self.shards.get(*member).is_none_or(|shard| shard.holds(group));
+        let holds =
+            |member: &&NodeId| self.shards.get(*member).is_none_or(|shard| shard.holds(group));
         self.members.keys().filter(holds).map(|member| member.0).collect()
     }
 
     /// The founders with their shards, such as `n1 1/2, n2 2/2`. All founders must agree on it.
     pub(crate) fn layout(&self) -> String {
-        let describe = |node: &NodeId| format!("n{} {}", node.0, self.shards.get(node).copied().unwrap_or_default());
+        let describe = |node: &NodeId| {
+            format!("n{} {}", node.0, self.shards.get(node).copied().unwrap_or_default())
+        };
         self.members.keys().map(describe).collect::<Vec<_>>().join(", ")
     }
 
-    /// Checks that the options do not contradict each other. `is_prepared`: whether the data directory has an address book.
+    /// Checks that the options do not contradict each other. `is_prepared`: whether the data
+    /// directory has an address book.
     pub(crate) fn check(&self, is_prepared: bool) -> Result<(), &'static str> {
         if !self.cluster.is_valid() {
             return Err("the cluster name must be 1 to 64 characters of a-z, 0-9 and -");
         }
         if !self.members.contains_key(&self.node) && !is_prepared {
-            return Err("the node is not a member, and its data directory was not prepared for joining the cluster");
+            return Err(
+                "the node is not a member, and its data directory was not prepared for joining \
+                 the cluster",
+            );
         }
         if self.groups.is_empty() {
             return Err("no groups are configured");
@@ -97,11 +106,14 @@ pub struct Tuning {
     pub snapshot_every_entries: u64,
     /// A snapshot is taken when this many bytes of commands were applied since the last one.
     pub snapshot_every_bytes: u64,
-    /// Entries that stay in the log even if a snapshot covers them, so that a follower can catch up without a snapshot.
+    /// Entries that stay in the log even if a snapshot covers them, so that a follower can catch up
+    /// without a snapshot.
     pub keep_entries: u64,
-    /// While the disk is full, replication to a follower that lacks more than this many entries is paused, so that the log can be purged.
+    /// While the disk is full, replication to a follower that lacks more than this many entries is
+    /// paused, so that the log can be purged.
     pub lag_entries_max: u64,
-    /// A snapshot and the log after it are kept for a follower until it has read nothing for this long.
+    /// A snapshot and the log after it are kept for a follower until it has read nothing for this
+    /// long.
     pub follower_idle_max: Duration,
     /// Maximum number of batches of one group in flight.
     pub in_flight_batches: usize,
@@ -117,13 +129,15 @@ pub struct Tuning {
     pub chunk_bytes: usize,
     /// Digests kept per group, one for each of the last entries.
     pub digests_kept: usize,
-    /// How long leadership must have been stable before leaders are balanced. Zero disables balancing.
+    /// How long leadership must have been stable before leaders are balanced. Zero disables
+    /// balancing.
     pub spread_after: Duration,
     /// Size of a segment of the log, in bytes.
     pub log_segment_bytes: u64,
     /// While the log is larger than this, groups take snapshots and purge earlier.
     pub log_reclaim_bytes: u64,
-    /// Entries that are not in a backup yet are purged only if less than this is free on the disk of the log, in bytes.
+    /// Entries that are not in a backup yet are purged only if less than this is free on the disk
+    /// of the log, in bytes.
     pub backup_free_bytes_min: u64,
     /// Whether all entries are kept for a backup until `Group::keep_entries_after` is called.
     pub is_backed_up: bool,

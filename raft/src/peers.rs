@@ -1,4 +1,5 @@
-//! Calls to peers: adds the identity of this node to every call, checks which node responds, and classifies failures.
+//! Calls to peers: adds the identity of this node to every call, checks which node responds, and
+//! classifies failures.
 
 pub mod address_book;
 pub mod blobs;
@@ -171,7 +172,14 @@ impl PeerClient {
 
     /// The other members.
     pub fn others(&self) -> impl Iterator<Item = u64> + use<> {
-        let others: Vec<u64> = self.book.current().members.keys().map(|member| member.0).filter(|member| *member != self.node).collect();
+        let others: Vec<u64> = self
+            .book
+            .current()
+            .members
+            .keys()
+            .map(|member| member.0)
+            .filter(|member| *member != self.node)
+            .collect();
         others.into_iter()
     }
 
@@ -191,7 +199,8 @@ impl PeerClient {
         }
     }
 
-    /// Applies the address book: updates the transport, and expels this node if it was removed or its build is too old.
+    /// Applies the address book: updates the transport, and expels this node if it was removed or
+    /// its build is too old.
     pub fn apply_book(&self) {
         let book = self.book.current();
         self.transport.update_members(&book);
@@ -205,7 +214,14 @@ impl PeerClient {
     }
 
     /// Calls a peer, and waits at most `time_limit` for the response.
-    pub async fn call(&self, to: u64, group: u32, lane: Lane, body: request::Body, time_limit: Duration) -> Result<reply::Body, CallError> {
+    pub async fn call(
+        &self,
+        to: u64,
+        group: u32,
+        lane: Lane,
+        body: request::Body,
+        time_limit: Duration,
+    ) -> Result<reply::Body, CallError> {
         if let Some(reason) = self.expelled.get() {
             return Err(CallError::NotSent(reason.clone()));
         }
@@ -215,6 +231,7 @@ impl PeerClient {
             self.records.request_ping(to);
             return Err(CallError::NotSent(format!("n{to} has restarted and is not verified yet")));
         }
+
         let to_start = to_start.unwrap_or_default();
         let request = proto::Request {
             cluster: self.cluster.clone(),
@@ -229,7 +246,8 @@ impl PeerClient {
             level: self.builds.own,
             body: Some(body),
         };
-        let reply = match timeout(time_limit, self.transport.call(lane, PeerRequest(request))).await {
+        let reply = match timeout(time_limit, self.transport.call(lane, PeerRequest(request))).await
+        {
             Ok(Ok(PeerReply(reply))) => reply,
             Ok(Err(PeerError::NotSent(detail))) => return Err(CallError::NotSent(detail)),
             Ok(Err(PeerError::Lost(detail))) => return Err(CallError::Lost(detail)),
@@ -238,20 +256,30 @@ impl PeerClient {
         if reply.from == to && matches!(reply.body, Some(reply::Body::Pong(_))) {
             self.incarnation.adopt(reply.incarnation);
         }
+
         // The peer may have executed the call.
         self.check_remembered(reply.from, group, reply.remembered).map_err(CallError::Lost)?;
         let build = self.builds.admit(NodeId(to), reply.level, self.book.current().level);
         match reply.body {
-            _ if reply.from != to => Err(CallError::Refused(Reason::WrongNode, format!("n{} responded instead of n{to}", reply.from))),
+            _ if reply.from != to => Err(CallError::Refused(
+                Reason::WrongNode,
+                format!("n{} responded instead of n{to}", reply.from),
+            )),
             Some(reply::Body::Refused(refused)) => {
                 self.take_refusal(to, &refused);
                 Err(CallError::Refused(refused.reason(), refused.detail))
             }
-            Some(_) if build.is_err() => Err(CallError::Refused(Reason::OldBuild, format!("the build of n{to} is too old"))),
+            Some(_) if build.is_err() => {
+                Err(CallError::Refused(Reason::OldBuild, format!("the build of n{to} is too old")))
+            }
             Some(body) => {
                 // A call that needs no start may have been handled by another one.
                 if let Some(synced) = reply.synced.filter(|_| needs_start) {
-                    self.records.record_synced(to, to_start, std::iter::once((group, synced.into())));
+                    self.records.record_synced(
+                        to,
+                        to_start,
+                        std::iter::once((group, synced.into())),
+                    );
                 }
                 Ok(body)
             }
@@ -262,16 +290,29 @@ impl PeerClient {
     fn take_refusal(&self, from: u64, refused: &proto::Refused) {
         match refused.reason() {
             Reason::UnknownStart => self.records.request_ping(from),
-            Reason::Removed | Reason::OldBuild => self.expel(format!("n{from} refuses this node: {}", refused.detail)),
+            Reason::Removed | Reason::OldBuild => {
+                self.expel(format!("n{from} refuses this node: {}", refused.detail))
+            }
             Reason::StaleNode => self.expel_as_stale(from, &refused.detail),
             _ => {}
         }
     }
 
-    /// Checks that this node still has what a peer remembers of it, and expels it otherwise. See `reverts`.
-    fn check_remembered(&self, peer: u64, group: u32, remembered: Option<proto::Synced>) -> Result<(), String> {
-        if remembered.is_some_and(|remembered| self.synced.has_less_than(group, remembered.into())) {
-            let detail = format!("n{} was reverted to an earlier state: g{group} lacks votes or entries that it acknowledged", self.node);
+    /// Checks that this node still has what a peer remembers of it, and expels it otherwise. See
+    /// `reverts`.
+    fn check_remembered(
+        &self,
+        peer: u64,
+        group: u32,
+        remembered: Option<proto::Synced>,
+    ) -> Result<(), String> {
+        if remembered.is_some_and(|remembered| self.synced.has_less_than(group, remembered.into()))
+        {
+            let detail = format!(
+                "n{} was reverted to an earlier state: g{group} lacks votes or entries that it \
+                 acknowledged",
+                self.node
+            );
             self.expel_as_stale(peer, &detail);
             return Err(detail);
         }
@@ -280,7 +321,10 @@ impl PeerClient {
 
     /// Expels this node for good, also after a restart, because a peer has shown that it lost data.
     pub fn expel_as_stale(&self, peer: u64, detail: &str) {
-        let replace = format!("replace it with `boxoffice cluster remove {}` and `boxoffice cluster add`", self.node);
+        let replace = format!(
+            "replace it with `boxoffice cluster remove {}` and `boxoffice cluster add`",
+            self.node
+        );
         let reason = format!("n{peer} refuses this node: {detail}; {replace}");
         if let Err(error) = self.identity.record_refusal(&reason) {
             tracing::warn!(%error, "failed to record the refusal in the data directory");
@@ -294,14 +338,21 @@ impl PeerClient {
     /// The refusal to respond with.
     pub fn admit(&self, request: &proto::Request) -> Result<(), proto::Refused> {
         if request.cluster != self.cluster {
-            let cluster = String::from_utf8_lossy(&request.cluster).chars().take(64).collect::<String>();
-            self.refusals.count_identity(&NodeId(request.from), &format!("it belongs to cluster {cluster:?}"));
+            let cluster =
+                String::from_utf8_lossy(&request.cluster).chars().take(64).collect::<String>();
+            self.refusals.count_identity(
+                &NodeId(request.from),
+                &format!("it belongs to cluster {cluster:?}"),
+            );
             return Err(refusal(Reason::WrongCluster, "this node belongs to another cluster"));
         }
-        let is_for_bootstrap = matches!(request.body, Some(request::Body::Discover(_) | request::Body::Bootstrap(_)));
+
+        let is_for_bootstrap =
+            matches!(request.body, Some(request::Body::Discover(_) | request::Body::Bootstrap(_)));
         if !is_for_bootstrap {
             self.check_cluster_id(request)?;
         }
+
         let book = self.book.current();
         let from = NodeId(request.from);
         if request.to == self.node && book.removed.contains(&from) {
@@ -309,7 +360,10 @@ impl PeerClient {
         }
         if request.to != self.node || !book.members.contains_key(&from) {
             let detail = format!("n{} does not accept this call from n{}", self.node, request.from);
-            self.refusals.count_identity(&NodeId(request.from), &format!("unexpected call to n{}", request.to));
+            self.refusals.count_identity(
+                &NodeId(request.from),
+                &format!("unexpected call to n{}", request.to),
+            );
             return Err(refusal(Reason::WrongNode, &detail));
         }
         if let Some(reason) = self.expelled.get() {
@@ -323,13 +377,17 @@ impl PeerClient {
 
     /// Checks that the caller and this node belong to the same cluster.
     fn check_cluster_id(&self, request: &proto::Request) -> Result<(), proto::Refused> {
-        let Some((own, other)) = self.cluster_id().zip(ClusterId::from_wire(request.cluster_id)) else {
+        let Some((own, other)) = self.cluster_id().zip(ClusterId::from_wire(request.cluster_id))
+        else {
             return Err(refusal(Reason::NotReady, "one of the two nodes belongs to no cluster"));
         };
         if own == other {
             return Ok(());
         }
-        let detail = format!("n{} belongs to cluster {other}, but n{} to cluster {own}", request.from, self.node);
+        let detail = format!(
+            "n{} belongs to cluster {other}, but n{} to cluster {own}",
+            request.from, self.node
+        );
         self.refusals.count_identity(&NodeId(request.from), &detail);
         Err(refusal(Reason::WrongCluster, &detail))
     }
@@ -349,14 +407,18 @@ impl PeerClient {
                 Ok(())
             }
             (_, Some(body)) if !needs_start(body) => Ok(()),
-            (Admission::NotYet, _) => Err(refusal(Reason::UnknownStart, &format!("n{from} has restarted and is not verified yet"))),
+            (Admission::NotYet, _) => Err(refusal(
+                Reason::UnknownStart,
+                &format!("n{from} has restarted and is not verified yet"),
+            )),
             (Admission::Yes, _) if request.to_start != self.identity.boot.nonce => {
                 Err(refusal(Reason::UnknownStart, "this node has restarted since"))
             }
             (Admission::Yes, _) => {
                 let synced = request.synced.map(|synced| (request.group, synced.into()));
                 self.records.record_synced(from, start, synced.into_iter());
-                self.check_remembered(from, request.group, request.remembered).map_err(|detail| refusal(Reason::NotReady, &detail))
+                self.check_remembered(from, request.group, request.remembered)
+                    .map_err(|detail| refusal(Reason::NotReady, &detail))
             }
         }
     }
@@ -364,10 +426,16 @@ impl PeerClient {
     /// What peers check before this start takes part.
     pub fn introduction(&self) -> proto::Introduction {
         let Identity { directory, boot, .. } = &self.identity;
-        proto::Introduction { directory: *directory, boot: boot.number, nonce: boot.nonce, groups: self.synced.at_start() }
+        proto::Introduction {
+            directory: *directory,
+            boot: boot.number,
+            nonce: boot.nonce,
+            groups: self.synced.at_start(),
+        }
     }
 
-    /// Checks the start that responded to a ping. Returns whether both nodes may call each other from now on.
+    /// Checks the start that responded to a ping. Returns whether both nodes may call each other
+    /// from now on.
     pub async fn check_start(&self, node: u64, pong: &proto::Pong) -> bool {
         let introduction = pong.introduction.clone().unwrap_or_default();
         match self.records.check(node, &introduction).await {
@@ -385,7 +453,14 @@ impl PeerClient {
         let incarnation = self.incarnation.to_wire();
         let level = self.builds.own;
         let remembered = self.records.remembered(to, to_start, group);
-        PeerReply(proto::Reply { from: self.node, synced, remembered, incarnation, level, body: Some(body) })
+        PeerReply(proto::Reply {
+            from: self.node,
+            synced,
+            remembered,
+            incarnation,
+            level,
+            body: Some(body),
+        })
     }
 
     /// Records that a peer responded to a ping.
@@ -410,7 +485,8 @@ impl PeerClient {
 
     /// These nodes without the slow ones, unless all are slow.
     pub fn without_slow(&self, nodes: Vec<u64>) -> Vec<u64> {
-        let (slow, quick): (Vec<u64>, Vec<u64>) = nodes.into_iter().partition(|node| self.is_slow(*node));
+        let (slow, quick): (Vec<u64>, Vec<u64>) =
+            nodes.into_iter().partition(|node| self.is_slow(*node));
         if quick.is_empty() { slow } else { quick }
     }
 
@@ -451,11 +527,22 @@ impl PeerClient {
     }
 }
 
-/// Whether a call requires that both starts are checked. Pings are part of that check, the bootstrap comes before it, and files do not
-/// depend on what a node remembers.
+/// Whether a call requires that both starts are checked. Pings are part of that check, the
+/// bootstrap comes before it, and files do not depend on what a node remembers.
 fn needs_start(body: &request::Body) -> bool {
-    use request::Body::{Bootstrap, Discover, KeepBlob, LatestSnapshot, Ping, ReadBlob, ReadSnapshot};
-    !matches!(body, Ping(_) | ReadSnapshot(_) | LatestSnapshot(_) | ReadBlob(_) | KeepBlob(_) | Discover(_) | Bootstrap(_))
+    use request::Body::{
+        Bootstrap, Discover, KeepBlob, LatestSnapshot, Ping, ReadBlob, ReadSnapshot,
+    };
+    !matches!(
+        body,
+        Ping(_)
+            | ReadSnapshot(_)
+            | LatestSnapshot(_)
+            | ReadBlob(_)
+            | KeepBlob(_)
+            | Discover(_)
+            | Bootstrap(_)
+    )
 }
 
 pub(crate) fn refusal(reason: Reason, detail: &str) -> proto::Refused {

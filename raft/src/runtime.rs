@@ -1,7 +1,8 @@
 //! The async runtime for openraft: tokio, with timers rounded up to a common grid.
 //!
-//! The core of each group ticks about fifty times a second, at its own phase. On a node with a dozen groups, that is hundreds of
-//! unnecessary wake-ups per second. On a common grid, one wake-up serves the ticks of all groups.
+//! The core of each group ticks about fifty times a second, at its own phase. On a node with a
+//! dozen groups, that is hundreds of unnecessary wake-ups per second. On a common grid, one wake-up
+//! serves the ticks of all groups.
 
 use std::future::Future;
 use std::io;
@@ -14,7 +15,8 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 use openraft_rt_tokio::{TokioInstant, TokioRuntime};
 use tokio::time::Instant;
 
-/// Step of the grid. Ticks only check the election timeout, which is at least twenty times as long by default.
+/// Step of the grid. Ticks only check the election timeout, which is at least twenty times as long
+/// by default.
 const GRID: Duration = Duration::from_millis(50);
 
 /// Start of the grid.
@@ -38,7 +40,8 @@ impl AsyncRuntime for Aligned {
     type Sleep = <TokioRuntime as AsyncRuntime>::Sleep;
     type Instant = TokioInstant;
     type TimeoutError = <TokioRuntime as AsyncRuntime>::TimeoutError;
-    type Timeout<R, T: Future<Output = R> + OptionalSend> = <TokioRuntime as AsyncRuntime>::Timeout<R, T>;
+    type Timeout<R, T: Future<Output = R> + OptionalSend> =
+        <TokioRuntime as AsyncRuntime>::Timeout<R, T>;
     type ThreadLocalRng = <TokioRuntime as AsyncRuntime>::ThreadLocalRng;
     type Mpsc = <TokioRuntime as AsyncRuntime>::Mpsc;
     type Watch = <TokioRuntime as AsyncRuntime>::Watch;
@@ -64,11 +67,17 @@ impl AsyncRuntime for Aligned {
         tokio::time::sleep_until(aligned(Instant::now() + left))
     }
 
-    fn timeout<R, F: Future<Output = R> + OptionalSend>(duration: Duration, future: F) -> Self::Timeout<R, F> {
+    fn timeout<R, F: Future<Output = R> + OptionalSend>(
+        duration: Duration,
+        future: F,
+    ) -> Self::Timeout<R, F> {
         TokioRuntime::timeout(duration, future)
     }
 
-    fn timeout_at<R, F: Future<Output = R> + OptionalSend>(deadline: Self::Instant, future: F) -> Self::Timeout<R, F> {
+    fn timeout_at<R, F: Future<Output = R> + OptionalSend>(
+        deadline: Self::Instant,
+        future: F,
+    ) -> Self::Timeout<R, F> {
         TokioRuntime::timeout_at(deadline, future)
     }
 

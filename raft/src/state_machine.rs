@@ -7,7 +7,8 @@ use bytes::Bytes;
 
 pub use crate::time::stamp::Stamp;
 
-/// Creates the state machine of a group in its initial state. Called once per group at the start, and again when a group is reopened.
+/// Creates the state machine of a group in its initial state. Called once per group at the start,
+/// and again when a group is reopened.
 pub type Machines = std::sync::Arc<dyn Fn(GroupId) -> Box<dyn StateMachine> + Send + Sync>;
 
 /// A position in a group's log. Positions of different incarnations are not comparable.
@@ -34,16 +35,26 @@ impl Halt {
     }
 }
 
-/// A replicated state machine. Its methods are called one at a time. Only the result of `freeze` is used concurrently.
+/// A replicated state machine. Its methods are called one at a time. Only the result of `freeze` is
+/// used concurrently.
 pub trait StateMachine: Send + 'static {
-    /// Applies one committed batch. If a caller waits for `replies`, one per command is added to them, in the same order. Otherwise (on
-    /// followers, after a restart) replies are not needed. The stamp is the same on every replica; see [`Stamp`] for its guarantees.
+    /// Applies one committed batch. If a caller waits for `replies`, one per command is added to
+    /// them, in the same order. Otherwise (on followers, after a restart) replies are not needed.
+    /// The stamp is the same on every replica; see [`Stamp`] for its guarantees.
     ///
     /// # Errors
-    /// `Halt` if this node cannot apply the batch (an unknown command, a broken invariant). The group then halts on this node.
-    fn apply(&mut self, position: Position, stamp: Stamp, commands: &[Bytes], replies: Option<&mut Vec<Bytes>>) -> Result<(), Halt>;
+    /// `Halt` if this node cannot apply the batch (an unknown command, a broken invariant). The
+    /// group then halts on this node.
+    fn apply(
+        &mut self,
+        position: Position,
+        stamp: Stamp,
+        commands: &[Bytes],
+        replies: Option<&mut Vec<Bytes>>,
+    ) -> Result<(), Halt>;
 
-    /// Steady time in microseconds at which the next timed change is due, if there is one. The leader proposes `pulse` by then.
+    /// Steady time in microseconds at which the next timed change is due, if there is one. The
+    /// leader proposes `pulse` by then.
     fn deadline_us(&self) -> Option<u64>;
 
     /// The command that only advances time. It never changes.
@@ -52,15 +63,22 @@ pub trait StateMachine: Send + 'static {
     /// Digest of the whole state as applied so far. Called after every entry, so it must be O(1).
     fn digest(&self) -> u128;
 
-    /// An immutable view of the current state, which another thread writes as a snapshot. Must be fast.
+    /// An immutable view of the current state, which another thread writes as a snapshot. Must be
+    /// fast.
     fn freeze(&self) -> Box<dyn Frozen>;
 
-    /// Replaces the whole state by the frames of a snapshot, in the order in which they were written. `index` is its last entry.
+    /// Replaces the whole state by the frames of a snapshot, in the order in which they were
+    /// written. `index` is its last entry.
     ///
     /// # Errors
-    /// Errors of the iterator, `InvalidData` if the frames are malformed, or `Unsupported` if only a newer build supports them, which halts
-    /// the group on this node. After an error, the machine is discarded.
-    fn restore(&mut self, index: u64, frames: &mut dyn Iterator<Item = io::Result<Vec<u8>>>) -> io::Result<()>;
+    /// Errors of the iterator, `InvalidData` if the frames are malformed, or `Unsupported` if only
+    /// a newer build supports them, which halts the group on this node. After an error, the machine
+    /// is discarded.
+    fn restore(
+        &mut self,
+        index: u64,
+        frames: &mut dyn Iterator<Item = io::Result<Vec<u8>>>,
+    ) -> io::Result<()>;
 }
 
 /// An immutable state that can be written as a snapshot.

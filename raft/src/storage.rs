@@ -1,4 +1,5 @@
-//! A data directory as a whole: whose it is, and how it is read, copied and repaired outside a running group.
+//! A data directory as a whole: whose it is, and how it is read, copied and repaired outside a
+//! running group.
 
 pub mod data_dir;
 pub mod history;

@@ -1,9 +1,10 @@
-//! Cluster time: the time that the wall clocks of a quorum agree on, advanced by the monotonic clock. Small differences are slewed. A large
-//! one is stepped if it lasts, in either direction.
+//! Cluster time: the time that the wall clocks of a quorum agree on, advanced by the monotonic
+//! clock. Small differences are slewed. A large one is stepped if it lasts, in either direction.
 //!
-//! If clocks are missing and the others disagree, they leave a range open. In this range, the nodes use the time of the one that is
-//! furthest ahead: another one may have restarted, or its machine may have been paused, and with it its monotonic clock. Otherwise they
-//! would refuse each other's timestamps.
+//! If clocks are missing and the others disagree, they leave a range open. In this range, the nodes
+//! use the time of the one that is furthest ahead: another one may have restarted, or its machine
+//! may have been paused, and with it its monotonic clock. Otherwise they would refuse each other's
+//! timestamps.
 
 pub mod stamp;
 
@@ -20,19 +21,23 @@ use stamp::is_ahead;
 
 /// Maximum age of a peer's report.
 const REPORT_AGE_MAX: Duration = Duration::from_secs(5);
-/// How long after a start the clocks of all members are required. After that, those of a quorum are enough.
+/// How long after a start the clocks of all members are required. After that, those of a quorum are
+/// enough.
 const STARTUP_WAIT: Duration = Duration::from_millis(1500);
-/// How long after a start a leader waits for the clocks of a quorum of all members. See [`ClusterTime::agree_among_voters`].
+/// How long after a start a leader waits for the clocks of a quorum of all members. See
+/// [`ClusterTime::agree_among_voters`].
 const QUORUM_WAIT: Duration = Duration::from_secs(3);
 /// Maximum rate of a slew: one part in this many.
 const SLEW_PARTS: i64 = 20;
 /// A difference larger than this is stepped once it has lasted for `STEP_AFTER`.
 const SLEW_MAX: Duration = Duration::from_secs(1);
 const STEP_AFTER: Duration = Duration::from_secs(5);
-/// A node follows another one that is further ahead than this. It is more than the error of a report, which is at most half the timeout of
-/// a ping, and less than the difference at which timestamps are refused.
+/// A node follows another one that is further ahead than this. It is more than the error of a
+/// report, which is at most half the timeout of a ping, and less than the difference at which
+/// timestamps are refused.
 const BEHIND_MAX: Duration = Duration::from_millis(500);
-/// Nodes that follow corrected clocks disagree for no longer than this. A group that is further ahead waits for an operator.
+/// Nodes that follow corrected clocks disagree for no longer than this. A group that is further
+/// ahead waits for an operator.
 const CATCH_UP_MAX: Duration = Duration::from_secs(10);
 /// Minimum interval between log lines about refused stamps.
 const LOG_EVERY: Duration = Duration::from_secs(60);
@@ -93,10 +98,16 @@ impl ClusterTime {
             refused: 0,
             refusal_logged_us: 0,
         };
-        Self { clock, start: Instant::now(), members: AtomicUsize::new(members), state: Mutex::new(state) }
+        Self {
+            clock,
+            start: Instant::now(),
+            members: AtomicUsize::new(members),
+            state: Mutex::new(state),
+        }
     }
 
-    /// Starts the time in which the clocks of all members are required. A new cluster may have waited long for its bootstrap.
+    /// Starts the time in which the clocks of all members are required. A new cluster may have
+    /// waited long for its bootstrap.
     pub fn begin_comparing(&self) {
         self.state.lock().comparing_since_us = self.mono_us();
     }
@@ -106,8 +117,8 @@ impl ClusterTime {
         self.members.store(members, Relaxed);
     }
 
-    /// Whether the clocks of a quorum were compared since the start. Before that, cluster time is this node's own clock, which may be
-    /// wrong, so it must not be used for stamps.
+    /// Whether the clocks of a quorum were compared since the start. Before that, cluster time is
+    /// this node's own clock, which may be wrong, so it must not be used for stamps.
     pub fn is_agreed(&self) -> bool {
         self.state.lock().agreed
     }
@@ -128,13 +139,15 @@ impl ClusterTime {
         self.clock.now_us()
     }
 
-    /// How far this node's own clock is ahead of cluster time, in microseconds; negative if it is behind.
+    /// How far this node's own clock is ahead of cluster time, in microseconds; negative if it is
+    /// behind.
     pub fn own_offset_us(&self) -> i64 {
         self.wall_us() as i64 - self.now_us() as i64
     }
 
-    /// Records the stamp of an entry in any group. Later proposals of this node may depend on that entry, so they get a later stamp. A
-    /// stamp far ahead of cluster time is refused, so that a group with a wrong time does not affect the others; this then returns false.
+    /// Records the stamp of an entry in any group. Later proposals of this node may depend on that
+    /// entry, so they get a later stamp. A stamp far ahead of cluster time is refused, so that a
+    /// group with a wrong time does not affect the others; this then returns false.
     pub fn observe(&self, at_us: u64) -> bool {
         let now_us = self.now_us();
         let mut state = self.state.lock();
@@ -142,7 +155,8 @@ impl ClusterTime {
             state.refuse(at_us, now_us);
             return false;
         }
-        state.seen_us = if is_ahead(state.seen_us, now_us) { at_us } else { state.seen_us.max(at_us) };
+        state.seen_us =
+            if is_ahead(state.seen_us, now_us) { at_us } else { state.seen_us.max(at_us) };
         true
     }
 
@@ -152,8 +166,9 @@ impl ClusterTime {
         Some(self.state.lock().seen_us).filter(|seen_us| !is_ahead(*seen_us, now_us)).unwrap_or(0)
     }
 
-    /// Waits until this node's proposals get later stamps than every entry that it has seen. While clocks are corrected, nodes disagree
-    /// about the time for some seconds, and refuse each other's stamps. Does not wait for a stamp that is more than `CATCH_UP_MAX` ahead.
+    /// Waits until this node's proposals get later stamps than every entry that it has seen. While
+    /// clocks are corrected, nodes disagree about the time for some seconds, and refuse each
+    /// other's stamps. Does not wait for a stamp that is more than `CATCH_UP_MAX` ahead.
     pub async fn catch_up(&self) {
         loop {
             let now_us = self.now_us();
@@ -179,8 +194,8 @@ impl ClusterTime {
         self.state.lock().refused
     }
 
-    /// Records that a peer's clock showed `wall_us` in the middle of a call that took `round_trip`. `cluster_us` is what the peer takes for
-    /// cluster time; 0 if it does not know that yet.
+    /// Records that a peer's clock showed `wall_us` in the middle of a call that took `round_trip`.
+    /// `cluster_us` is what the peer takes for cluster time; 0 if it does not know that yet.
     pub fn report(&self, node: u64, wall_us: u64, cluster_us: u64, round_trip: Duration) {
         let mono_us = self.mono_us();
         let offset = |at_us: u64| at_us as i64 + (round_trip / 2).as_micros() as i64 - mono_us;
@@ -199,23 +214,30 @@ impl ClusterTime {
         let members = self.members.load(Relaxed);
         let Some((earliest_us, latest_us)) = bounds(&offsets, members) else { return };
         if state.agreed {
-            let ahead_us = state.others_us().filter(|other_us| other_us.saturating_sub(state.offset_us) > BEHIND_MAX.as_micros() as i64);
+            let ahead_us = state.others_us().filter(|other_us| {
+                other_us.saturating_sub(state.offset_us) > BEHIND_MAX.as_micros() as i64
+            });
             state.target_us = ahead_us.unwrap_or(state.offset_us).clamp(earliest_us, latest_us);
             state.step(mono_us);
-        } else if offsets.len() >= members || mono_us - state.comparing_since_us >= STARTUP_WAIT.as_micros() as i64 {
+        } else if offsets.len() >= members
+            || mono_us - state.comparing_since_us >= STARTUP_WAIT.as_micros() as i64
+        {
             state.agree(earliest_us, latest_us);
         }
     }
 
-    /// Like [`Self::is_agreed`], for the leader of a group with this many voters. A group can have a quorum while most members are away:
-    /// other shards may be down, or new nodes not started yet. After `QUORUM_WAIT`, as many clocks as that quorum are enough to begin.
+    /// Like [`Self::is_agreed`], for the leader of a group with this many voters. A group can have
+    /// a quorum while most members are away: other shards may be down, or new nodes not started
+    /// yet. After `QUORUM_WAIT`, as many clocks as that quorum are enough to begin.
     pub fn agree_among_voters(&self, voters: usize) -> bool {
         let mono_us = self.mono_us();
         let wall_us = self.wall_us();
         let mut state = self.state.lock();
         if !state.agreed && mono_us - state.comparing_since_us >= QUORUM_WAIT.as_micros() as i64 {
             let offsets = state.offsets(mono_us, wall_us);
-            if let Some((earliest_us, latest_us)) = bounds(&offsets, voters.max(offsets.len() * 2 - 1)) {
+            if let Some((earliest_us, latest_us)) =
+                bounds(&offsets, voters.max(offsets.len() * 2 - 1))
+            {
                 state.agree(earliest_us, latest_us);
             }
         }
@@ -227,9 +249,9 @@ impl ClusterTime {
     }
 }
 
-/// The range in which the time lies if any minority of the members has a wrong clock, from these clocks in ascending order. `None` without
-/// a quorum. With all members' clocks, the range is the median. If some are missing, the others can disagree, and it is unknown which of
-/// them are right.
+/// The range in which the time lies if any minority of the members has a wrong clock, from these
+/// clocks in ascending order. `None` without a quorum. With all members' clocks, the range is the
+/// median. If some are missing, the others can disagree, and it is unknown which of them are right.
 fn bounds(offsets: &[i64], members: usize) -> Option<(i64, i64)> {
     let wrong_max = members - (members / 2 + 1).min(members);
     let other = offsets.len().checked_sub(wrong_max + 1).filter(|_| offsets.len() > members / 2)?;
@@ -241,7 +263,12 @@ impl State {
     fn offsets(&mut self, mono_us: i64, wall_us: u64) -> Vec<i64> {
         let oldest_us = mono_us - REPORT_AGE_MAX.as_micros() as i64;
         self.reports.retain(|_, report| report.heard_us >= oldest_us);
-        let mut offsets: Vec<i64> = self.reports.values().map(|report| report.offset_us).chain([wall_us as i64 - mono_us]).collect();
+        let mut offsets: Vec<i64> = self
+            .reports
+            .values()
+            .map(|report| report.offset_us)
+            .chain([wall_us as i64 - mono_us])
+            .collect();
         offsets.sort_unstable();
         offsets
     }
@@ -251,7 +278,8 @@ impl State {
         self.reports.values().filter_map(|report| report.agreed_us).max()
     }
 
-    /// Begins with a time in this range. If no other node knows the time, it is better to be late than ahead of every correct clock.
+    /// Begins with a time in this range. If no other node knows the time, it is better to be late
+    /// than ahead of every correct clock.
     fn agree(&mut self, earliest_us: i64, latest_us: i64) {
         let begin_us = self.others_us().unwrap_or(earliest_us).clamp(earliest_us, latest_us);
         self.agreed = true;
@@ -267,7 +295,11 @@ impl State {
         if now_us.abs_diff(self.refusal_logged_us) >= LOG_EVERY.as_micros() as u64 {
             self.refusal_logged_us = now_us;
             let seconds = at_us.saturating_sub(now_us) / 1_000_000;
-            tracing::warn!(seconds, refused = self.refused, "entry timestamp ahead of cluster time; other groups ignore it");
+            tracing::warn!(
+                seconds,
+                refused = self.refused,
+                "entry timestamp ahead of cluster time; other groups ignore it"
+            );
         }
     }
 
@@ -289,8 +321,13 @@ impl State {
         let difference_us = self.target_us - self.offset_us;
         if difference_us.unsigned_abs() <= SLEW_MAX.as_micros() as u64 {
             self.far_since_us = None;
-        } else if mono_us - *self.far_since_us.get_or_insert(mono_us) >= STEP_AFTER.as_micros() as i64 {
-            tracing::warn!(seconds = difference_us / 1_000_000, "cluster clocks corrected, cluster time follows");
+        } else if mono_us - *self.far_since_us.get_or_insert(mono_us)
+            >= STEP_AFTER.as_micros() as i64
+        {
+            tracing::warn!(
+                seconds = difference_us / 1_000_000,
+                "cluster clocks corrected, cluster time follows"
+            );
             self.offset_us = self.target_us;
             self.far_since_us = None;
         }

@@ -1,4 +1,5 @@
-//! The type configuration of openraft, shared by all groups, and conversions between its types and ours.
+//! The type configuration of openraft, shared by all groups, and conversions between its types and
+//! ours.
 
 use std::fmt;
 
@@ -99,7 +100,10 @@ pub fn vote(vote: &RaftVote) -> Vote {
 
 /// Converts a vote to openraft.
 pub fn raft_vote(vote: Vote) -> RaftVote {
-    RaftVote { leader_id: LeaderId { term: vote.term, node_id: vote.node }, committed: vote.committed }
+    RaftVote {
+        leader_id: LeaderId { term: vote.term, node_id: vote.node },
+        committed: vote.committed,
+    }
 }
 
 impl From<EntryId> for proto::LogId {

@@ -20,12 +20,22 @@ impl ApiError {
 
     /// No such object.
     pub fn missing(what: &str, id: &str) -> Self {
-        Self::new(404, "invalid_request_error", "resource_missing", &format!("No such {what}: '{id}'"))
+        Self::new(
+            404,
+            "invalid_request_error",
+            "resource_missing",
+            &format!("No such {what}: '{id}'"),
+        )
     }
 
     /// No such path.
     pub fn unknown_path(method: &str, path: &str) -> Self {
-        Self::new(404, "invalid_request_error", "url_invalid", &format!("Unrecognized request URL ({method}: {path})."))
+        Self::new(
+            404,
+            "invalid_request_error",
+            "url_invalid",
+            &format!("Unrecognized request URL ({method}: {path})."),
+        )
     }
 
     /// The key is missing or wrong.
@@ -35,13 +45,17 @@ impl ApiError {
 
     /// The idempotency key was used with other parameters.
     pub fn key_reused() -> Self {
-        let message = "Keys for idempotent requests can only be used with the same parameters they were first used with.";
+        let message = "Keys for idempotent requests can only be used with the same parameters they \
+                       were first used with.";
         Self::new(400, "idempotency_error", "idempotency_key_in_use", message)
     }
 
     /// A failure that does not tell whether the request was executed.
     pub fn internal() -> Self {
-        Self { status: 500, body: json!({"type": "api_error", "message": "An unknown error occurred."}) }
+        Self {
+            status: 500,
+            body: json!({"type": "api_error", "message": "An unknown error occurred."}),
+        }
     }
 
     /// Temporarily unavailable.

@@ -1,4 +1,5 @@
-//! Operations that only the sandbox has: setting faults, simulating an outage, deciding disputes and refunds, and reading its ledger.
+//! Operations that only the sandbox has: setting faults, simulating an outage, deciding disputes
+//! and refunds, and reading its ledger.
 
 use std::time::Duration;
 
@@ -49,29 +50,49 @@ pub async fn handle(provider: &Provider, call: &Call, what: &str) -> Reply {
                     provider.set_faults(faults.clone()).await;
                     Reply::json(200, &json!(faults))
                 }
-                Some(name) => ApiError::invalid("parameter_invalid", &format!("{name} must be between 0 and 1")).into(),
+                Some(name) => ApiError::invalid(
+                    "parameter_invalid",
+                    &format!("{name} must be between 0 and 1"),
+                )
+                .into(),
             },
             Err(error) => error.into(),
         },
-        ("GET", "faults") => Reply::json(200, &json!(provider.read_durable(|books| books.faults().clone()).await)),
+        ("GET", "faults") => {
+            Reply::json(200, &json!(provider.read_durable(|books| books.faults().clone()).await))
+        }
         ("POST", "down") => match serde_json::from_slice::<OutageBody>(&call.body) {
             Ok(OutageBody { seconds }) if (0.0..=DOWN_S_MAX as f64).contains(&seconds) => {
                 provider.start_outage(Duration::from_secs_f64(seconds));
                 Reply::json(200, &json!({"seconds": seconds}))
             }
-            _ => ApiError::invalid("parameter_invalid", "send {\"seconds\": N}, with N from 0 to 3600").into(),
+            _ => ApiError::invalid(
+                "parameter_invalid",
+                "send {\"seconds\": N}, with N from 0 to 3600",
+            )
+            .into(),
         },
         ("POST", "dispute") => match parse::<DisputeBody>(call) {
-            Ok(body) => provider.change(|draft| disputes::set_status(draft, &body.payment_intent, body.status)).await.into(),
+            Ok(body) => provider
+                .change(|draft| disputes::set_status(draft, &body.payment_intent, body.status))
+                .await
+                .into(),
             Err(error) => error.into(),
         },
         ("POST", "refund") => match parse::<RefundBody>(call) {
-            Ok(body) => provider.change(|draft| refunds::set_status(draft, &body.refund, body.status)).await.into(),
+            Ok(body) => provider
+                .change(|draft| refunds::set_status(draft, &body.refund, body.status))
+                .await
+                .into(),
             Err(error) => error.into(),
         },
         ("GET", "counts") => Reply::json(200, &json!(provider.counts())),
         ("GET", "ledger") => {
-            let body = provider.read_durable(|books| books.intents().all().map(|intent| line(books, intent)).collect::<String>()).await;
+            let body = provider
+                .read_durable(|books| {
+                    books.intents().all().map(|intent| line(books, intent)).collect::<String>()
+                })
+                .await;
             Reply { status: 200, kind: "application/x-ndjson", header: None, body: body.into() }
         }
         (method, _) => ApiError::unknown_path(method, &call.path).into(),
@@ -79,7 +100,8 @@ pub async fn handle(provider: &Provider, call: &Call, what: &str) -> Reply {
 }
 
 fn parse<T: DeserializeOwned>(call: &Call) -> Result<T, ApiError> {
-    serde_json::from_slice(&call.body).map_err(|error| ApiError::invalid("parameter_invalid", &error.to_string()))
+    serde_json::from_slice(&call.body)
+        .map_err(|error| ApiError::invalid("parameter_invalid", &error.to_string()))
 }
 
 /// An intent as a line of the ledger. Amounts are in minor units.
@@ -100,7 +122,9 @@ fn line(books: &ProviderState, intent: &Intent) -> String {
         "refunds": books.refunds().of(&intent.id).map(refund_entry).collect::<Vec<_>>(),
         "disputed": dispute.is_some(),
         "dispute": dispute.map(|dispute| dispute.status),
-        "charged_back": dispute.filter(|dispute| dispute.status == DisputeStatus::Lost).map_or(0, |dispute| dispute.amount),
+        "charged_back": dispute.filter(
+            |dispute| dispute.status == DisputeStatus::Lost,
+        ).map_or(0, |dispute| dispute.amount),
         "faults": intent.quirks,
         "method": intent.method,
         "created_ms": intent.created_ms,

@@ -11,7 +11,8 @@ use boxoffice_node::new_id;
 /// The delay of late events, in milliseconds.
 const LATE_MS: u64 = 20_000;
 
-/// The delay of the first event when events are out of order, in milliseconds. It arrives after the next one.
+/// The delay of the first event when events are out of order, in milliseconds. It arrives after the
+/// next one.
 const OUT_OF_ORDER_MS: u64 = 3_000;
 
 /// How the response to an executed request is sent.
@@ -42,7 +43,14 @@ pub struct Draft<'a> {
 impl<'a> Draft<'a> {
     /// A draft without changes.
     pub fn new(books: &'a ProviderState, site: &'a str, now_ms: u64) -> Self {
-        Self { books, site, now_ms, records: Vec::new(), after: ResponseMode::Respond, next: books.next_seq() }
+        Self {
+            books,
+            site,
+            now_ms,
+            records: Vec::new(),
+            after: ResponseMode::Respond,
+            next: books.next_seq(),
+        }
     }
 
     /// The next sequence number.
@@ -59,14 +67,19 @@ impl<'a> Draft<'a> {
     /// Records an intent and its event. Returns its JSON.
     pub fn put_intent(&mut self, intent: &Intent, kind: &str) -> Value {
         self.records.push(Record::Intent(intent.clone().into()));
-        self.record_event(kind, &intent.quirks, &objects::intent(self.books, self.site, intent, false));
+        self.record_event(
+            kind,
+            &intent.quirks,
+            &objects::intent(self.books, self.site, intent, false),
+        );
         objects::intent(self.books, self.site, intent, true)
     }
 
     /// Records an event for the list of events and for the webhooks.
     pub fn record_event(&mut self, kind: &str, quirks: &[Quirk], object: &Value) {
         let has = |quirk: Quirk| quirks.contains(&quirk);
-        let copies = if has(Quirk::LostWebhook) { 0 } else { 1 + u32::from(has(Quirk::DuplicateWebhook)) };
+        let copies =
+            if has(Quirk::LostWebhook) { 0 } else { 1 + u32::from(has(Quirk::DuplicateWebhook)) };
         let is_first = kind == Status::RequiresCapture.event();
         let late = if has(Quirk::LateWebhook) { LATE_MS } else { 0 };
         let behind = if has(Quirk::OutOfOrderWebhook) && is_first { OUT_OF_ORDER_MS } else { 0 };

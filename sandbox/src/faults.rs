@@ -1,5 +1,6 @@
-//! Random faults for test campaigns. Each draw depends only on the seed, the request's key and the number of earlier requests with that
-//! key. The same campaign therefore has the same faults, no matter how its requests are interleaved.
+//! Random faults for test campaigns. Each draw depends only on the seed, the request's key and the
+//! number of earlier requests with that key. The same campaign therefore has the same faults, no
+//! matter how its requests are interleaved.
 
 use serde::{Deserialize, Serialize};
 
@@ -137,7 +138,11 @@ impl Faults {
 
     /// Whether the fault `name` affects the `nth` request with this key.
     pub fn affects(&self, name: &str, key: &str, nth: u32) -> bool {
-        let Some((_, rate)) = self.rates().into_iter().find(|(known, rate)| *known == name && *rate > 0.0) else { return false };
+        let Some((_, rate)) =
+            self.rates().into_iter().find(|(known, rate)| *known == name && *rate > 0.0)
+        else {
+            return false;
+        };
         let mut hasher = blake3::Hasher::new();
         hasher.update(&self.seed.to_le_bytes()).update(&nth.to_le_bytes());
         hasher.update(name.as_bytes()).update(b"\0").update(key.as_bytes());
@@ -146,10 +151,17 @@ impl Faults {
         f64::from(u32::from_le_bytes(draw)) < rate * 4_294_967_296.0
     }
 
-    /// How the `nth` request with this key fails with 500, if it does. `of_method` is the fault of its payment method.
+    /// How the `nth` request with this key fails with 500, if it does. `of_method` is the fault of
+    /// its payment method.
     pub fn error(&self, key: &str, nth: u32, of_method: Option<Quirk>) -> Option<Quirk> {
-        let all = [("error_before", Quirk::ErrorBefore), ("error_after", Quirk::ErrorAfter), ("error_late", Quirk::ErrorLate)];
-        all.into_iter().find(|(name, quirk)| of_method == Some(*quirk) || self.affects(name, key, nth)).map(|(_, quirk)| quirk)
+        let all = [
+            ("error_before", Quirk::ErrorBefore),
+            ("error_after", Quirk::ErrorAfter),
+            ("error_late", Quirk::ErrorLate),
+        ];
+        all.into_iter()
+            .find(|(name, quirk)| of_method == Some(*quirk) || self.affects(name, key, nth))
+            .map(|(_, quirk)| quirk)
     }
 
     /// The faults of a payment that is created with this key.
@@ -166,7 +178,10 @@ impl Faults {
             ("out_of_order_webhook", Quirk::OutOfOrderWebhook),
             ("lost_webhook", Quirk::LostWebhook),
         ];
-        all.into_iter().filter(|(name, _)| self.affects(name, key, 0)).map(|(_, quirk)| quirk).collect()
+        all.into_iter()
+            .filter(|(name, _)| self.affects(name, key, 0))
+            .map(|(_, quirk)| quirk)
+            .collect()
     }
 }
 
@@ -176,7 +191,9 @@ mod tests {
 
     fn struck(seed: u64, rate: f64) -> Vec<usize> {
         let faults = Faults { seed, lost_answer: rate, ..Faults::default() };
-        (0..10_000).filter(|number| faults.affects("lost_answer", &format!("key {number}"), 0)).collect()
+        (0..10_000)
+            .filter(|number| faults.affects("lost_answer", &format!("key {number}"), 0))
+            .collect()
     }
 
     #[test]
@@ -192,7 +209,8 @@ mod tests {
     #[test]
     fn a_repeated_request_gets_a_new_draw() {
         let faults = Faults { lost_answer: 0.5, ..Faults::default() };
-        let draws: Vec<bool> = (0..64).map(|nth| faults.affects("lost_answer", "key", nth)).collect();
+        let draws: Vec<bool> =
+            (0..64).map(|nth| faults.affects("lost_answer", "key", nth)).collect();
         assert!(draws.contains(&true) && draws.contains(&false));
     }
 

@@ -1,4 +1,5 @@
-//! Parameters in Stripe's format: form-encoded pairs and `metadata[name]=value`. Unknown names are refused.
+//! Parameters in Stripe's format: form-encoded pairs and `metadata[name]=value`. Unknown names are
+//! refused.
 
 use std::collections::BTreeMap;
 
@@ -18,12 +19,17 @@ impl Form {
     /// # Errors
     /// The first unknown name.
     pub fn check_names(&self, names: &[&str]) -> Result<(), ApiError> {
-        let unknown = self
-            .0
-            .iter()
-            .find(|(name, _)| !names.contains(&name.as_str()) && !name.starts_with("metadata[") && !name.starts_with("expand["));
+        let unknown = self.0.iter().find(|(name, _)| {
+            !names.contains(&name.as_str())
+                && !name.starts_with("metadata[")
+                && !name.starts_with("expand[")
+        });
         match unknown {
-            Some((name, _)) => Err(ApiError::invalid("parameter_unknown", &format!("Received unknown parameter: {name}")).with_param(name)),
+            Some((name, _)) => Err(ApiError::invalid(
+                "parameter_unknown",
+                &format!("Received unknown parameter: {name}"),
+            )
+            .with_param(name)),
             None => Ok(()),
         }
     }
@@ -43,9 +49,10 @@ impl Form {
     /// # Errors
     /// When it is missing or empty.
     pub fn required(&self, name: &str) -> Result<&str, ApiError> {
-        self.get(name)
-            .filter(|value| !value.is_empty())
-            .ok_or_else(|| ApiError::invalid("parameter_missing", &format!("Missing required param: {name}.")).with_param(name))
+        self.get(name).filter(|value| !value.is_empty()).ok_or_else(|| {
+            ApiError::invalid("parameter_missing", &format!("Missing required param: {name}."))
+                .with_param(name)
+        })
     }
 
     /// An amount in the currency's unit at Stripe, at least 1.
@@ -55,9 +62,17 @@ impl Form {
     pub fn amount(&self, name: &str) -> Result<Option<u64>, ApiError> {
         let Some(text) = self.get(name) else { return Ok(None) };
         match text.parse::<u64>() {
-            Ok(0) => Err(ApiError::invalid("parameter_invalid_integer", "This value must be greater than or equal to 1.").with_param(name)),
+            Ok(0) => Err(ApiError::invalid(
+                "parameter_invalid_integer",
+                "This value must be greater than or equal to 1.",
+            )
+            .with_param(name)),
             Ok(amount) => Ok(Some(amount)),
-            Err(_) => Err(ApiError::invalid("parameter_invalid_integer", &format!("Invalid integer: {text}")).with_param(name)),
+            Err(_) => Err(ApiError::invalid(
+                "parameter_invalid_integer",
+                &format!("Invalid integer: {text}"),
+            )
+            .with_param(name)),
         }
     }
 
@@ -99,7 +114,8 @@ mod tests {
 
     #[test]
     fn nested_names_are_read_and_unknown_ones_refused() {
-        let form = Form::parse(b"amount=1200&metadata%5Border%5D=ord_1&expand[]=latest_charge&odd=1");
+        let form =
+            Form::parse(b"amount=1200&metadata%5Border%5D=ord_1&expand[]=latest_charge&odd=1");
         assert_eq!(form.amount("amount").ok(), Some(Some(1200)));
         assert_eq!(form.metadata(), BTreeMap::from([("order".to_owned(), "ord_1".to_owned())]));
         assert!(form.expands("latest_charge"));

@@ -50,7 +50,10 @@ pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, Ap
     let manual = match form.get("capture_method") {
         None | Some("automatic" | "automatic_async") => false,
         Some("manual") => true,
-        Some(_) => return Err(ApiError::invalid("parameter_unknown", "Invalid capture_method.").with_param("capture_method")),
+        Some(_) => {
+            return Err(ApiError::invalid("parameter_unknown", "Invalid capture_method.")
+                .with_param("capture_method"));
+        }
     };
     let token = form.get("confirmation_token");
     let of_token = token.map(|token| tokens::method(draft.books, token)).transpose()?;
@@ -67,13 +70,19 @@ pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, Ap
         manual,
         method: method.map(|method| method.token.to_owned()),
         token: token.map(ToOwned::to_owned),
-        fingerprint: token.and_then(tokens::fingerprint).or_else(|| methods::fingerprint(form.get("payment_method")?).map(Into::into)),
+        fingerprint: token
+            .and_then(tokens::fingerprint)
+            .or_else(|| methods::fingerprint(form.get("payment_method")?).map(Into::into)),
         uses_sdk: form.get("use_stripe_sdk").map_or(token.is_some(), |value| value == "true"),
         metadata: form.metadata(),
         description: form.get("description").map(ToOwned::to_owned),
         statement_descriptor_suffix: form.get("statement_descriptor_suffix").map(ToOwned::to_owned),
         return_url: form.get("return_url").map(ToOwned::to_owned),
-        status: if method.is_some() { Status::RequiresConfirmation } else { Status::RequiresPaymentMethod },
+        status: if method.is_some() {
+            Status::RequiresConfirmation
+        } else {
+            Status::RequiresPaymentMethod
+        },
         authorized: 0,
         captured: 0,
         refusal: None,
@@ -84,8 +93,12 @@ pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, Ap
     if !form.is_on("confirm") {
         return Ok(draft.put_intent(&intent, Status::RequiresConfirmation.event()));
     }
+
     let Some(method) = method else {
-        return Err(ApiError::invalid("parameter_missing", "You cannot confirm this PaymentIntent without a payment method."));
+        return Err(ApiError::invalid(
+            "parameter_missing",
+            "You cannot confirm this PaymentIntent without a payment method.",
+        ));
     };
     draft.after = match method.quirk {
         Some(Quirk::SlowAnswer) => ResponseMode::Slow(SLOW_MS),
@@ -93,7 +106,9 @@ pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, Ap
         _ => ResponseMode::Respond,
     };
     let fate = match method.fate {
-        ConfirmResult::Pays if draft.books.faults().affects("decline", key, 0) => ConfirmResult::Declined("generic_decline"),
+        ConfirmResult::Pays if draft.books.faults().affects("decline", key, 0) => {
+            ConfirmResult::Declined("generic_decline")
+        }
         fate => fate,
     };
     apply_confirm_result(draft, &mut intent, fate)
@@ -113,8 +128,12 @@ pub fn confirm(draft: &mut Draft<'_>, id: &str, form: &Form) -> Result<Value, Ap
     if let Some(url) = form.get("return_url") {
         intent.return_url = Some(url.to_owned());
     }
+
     let Some(token) = intent.method.clone() else {
-        return Err(ApiError::invalid("parameter_missing", "You cannot confirm this PaymentIntent without a payment method."));
+        return Err(ApiError::invalid(
+            "parameter_missing",
+            "You cannot confirm this PaymentIntent without a payment method.",
+        ));
     };
     intent.refusal = None;
     apply_confirm_result(draft, &mut intent, known_method(&token)?.fate)
@@ -150,7 +169,9 @@ pub fn capture(draft: &mut Draft<'_>, id: &str, form: &Form) -> Result<Value, Ap
         intent.cancellation = Some("automatic".into());
         let object = draft.put_intent(&intent, intent.status.event());
         let message = "The charge cannot be captured because it has expired.";
-        return Err(ApiError::invalid("charge_expired_for_capture", message).with("payment_intent", object));
+        return Err(
+            ApiError::invalid("charge_expired_for_capture", message).with("payment_intent", object)
+        );
     }
     Ok(take(draft, &mut intent))
 }
@@ -163,25 +184,32 @@ pub fn cancel(draft: &mut Draft<'_>, id: &str, form: &Form) -> Result<Value, Api
         return Err(unexpected(draft, &intent, "cancel"));
     }
     intent.status = Status::Canceled;
-    intent.cancellation = Some(form.get("cancellation_reason").unwrap_or("requested_by_customer").to_owned());
+    intent.cancellation =
+        Some(form.get("cancellation_reason").unwrap_or("requested_by_customer").to_owned());
     Ok(draft.put_intent(&intent, intent.status.event()))
 }
 
 /// Authorizes an intent that is in `processing`.
 pub fn finish_processing(draft: &mut Draft<'_>, id: &str) {
-    if let Some(mut intent) = draft.books.intents().get(id).filter(|intent| intent.status == Status::Processing).cloned() {
+    if let Some(mut intent) =
+        draft.books.intents().get(id).filter(|intent| intent.status == Status::Processing).cloned()
+    {
         intent.settles_ms = None;
         authorize(draft, &mut intent);
     }
 }
 
-/// Refuses a description or a statement suffix that Stripe refuses. Only ASCII counts as Latin here.
+/// Refuses a description or a statement suffix that Stripe refuses. Only ASCII counts as Latin
+/// here.
 fn check_descriptions(form: &Form) -> Result<(), ApiError> {
-    let invalid =
-        |name: &str, rule: &str| Err(ApiError::invalid("parameter_invalid_string", &format!("The {name} {rule}.")).with_param(name));
+    let invalid = |name: &str, rule: &str| {
+        Err(ApiError::invalid("parameter_invalid_string", &format!("The {name} {rule}."))
+            .with_param(name))
+    };
     if form.get("description").is_some_and(|text| text.chars().count() > DESCRIPTION_CHARS_MAX) {
         return invalid("description", "must be at most 1000 characters");
     }
+
     let name = "statement_descriptor_suffix";
     let Some(suffix) = form.get(name) else { return Ok(()) };
     if !suffix.chars().all(|letter| matches!(letter, ' '..='~')) {
@@ -202,16 +230,25 @@ fn known(draft: &Draft<'_>, id: &str) -> Result<Intent, ApiError> {
 }
 
 fn known_method(token: &str) -> Result<&'static methods::Method, ApiError> {
-    methods::find(token).ok_or_else(|| ApiError::missing("PaymentMethod", token).with_param("payment_method").with_status(400))
+    methods::find(token).ok_or_else(|| {
+        ApiError::missing("PaymentMethod", token).with_param("payment_method").with_status(400)
+    })
 }
 
 fn unexpected(draft: &Draft<'_>, intent: &Intent, verb: &str) -> ApiError {
-    let message = format!("You cannot {verb} this PaymentIntent because it has a status of {}.", intent.status.into_str());
+    let message = format!(
+        "You cannot {verb} this PaymentIntent because it has a status of {}.",
+        intent.status.into_str()
+    );
     let object = objects::intent(draft.books, draft.site, intent, true);
     ApiError::invalid("payment_intent_unexpected_state", &message).with("payment_intent", object)
 }
 
-fn apply_confirm_result(draft: &mut Draft<'_>, intent: &mut Intent, fate: ConfirmResult) -> Result<Value, ApiError> {
+fn apply_confirm_result(
+    draft: &mut Draft<'_>,
+    intent: &mut Intent,
+    fate: ConfirmResult,
+) -> Result<Value, ApiError> {
     match fate {
         ConfirmResult::Pays if intent.quirks.contains(&Quirk::Processing) => {
             intent.status = Status::Processing;
@@ -224,7 +261,8 @@ fn apply_confirm_result(draft: &mut Draft<'_>, intent: &mut Intent, fate: Confir
             Ok(draft.put_intent(intent, intent.status.event()))
         }
         ConfirmResult::Declined(decline_code) => {
-            let code = if decline_code == "expired_card" { "expired_card" } else { "card_declined" };
+            let code =
+                if decline_code == "expired_card" { "expired_card" } else { "card_declined" };
             refuse(intent, code, decline_code);
             let object = draft.put_intent(intent, intent.status.event());
             Err(ApiError::declined(code, decline_code).with("payment_intent", object))

@@ -1,5 +1,6 @@
-//! The sandbox provider's durable state: an append-only file of checksummed lines. One thread writes it, with one fdatasync for all waiting
-//! lines. At start the file is read up to its last complete line and replaced by a compact one.
+//! The sandbox provider's durable state: an append-only file of checksummed lines. One thread
+//! writes it, with one fdatasync for all waiting lines. At start the file is read up to its last
+//! complete line and replaced by a compact one.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::Write;
@@ -39,12 +40,17 @@ pub fn read(folder: &Path) -> anyhow::Result<Vec<String>> {
         match text_of(line) {
             Some(text) => texts.push(text),
             None if lines[place + 1..].iter().any(|later| text_of(later).is_some()) => {
-                bail!("{} is damaged in line {}, and intact lines follow it", path.display(), place + 1)
+                bail!(
+                    "{} is damaged in line {}, and intact lines follow it",
+                    path.display(),
+                    place + 1
+                )
             }
             None => {
                 tracing::warn!(
                     lines = lines.len() - place,
-                    "dropped an incomplete entry at the end of the journal: it was never acknowledged"
+                    "dropped an incomplete entry at the end of the journal: it was never \
+                     acknowledged"
                 );
                 break;
             }
@@ -76,7 +82,8 @@ impl Journal {
         Ok(Self { lines, durable })
     }
 
-    /// Queues a text with its number. Numbers must rise, so the caller holds the lock that orders them.
+    /// Queues a text with its number. Numbers must rise, so the caller holds the lock that orders
+    /// them.
     pub fn append(&self, number: u64, text: &str) {
         // Sending cannot fail: the thread runs as long as the process.
         let _ = self.lines.send((number, line_of(text)));
@@ -90,7 +97,12 @@ impl Journal {
     }
 }
 
-fn write_all(mut file: File, path: PathBuf, queue: &Receiver<(u64, Vec<u8>)>, done: &watch::Sender<u64>) {
+fn write_all(
+    mut file: File,
+    path: PathBuf,
+    queue: &Receiver<(u64, Vec<u8>)>,
+    done: &watch::Sender<u64>,
+) {
     while let Ok((mut number, mut bytes)) = queue.recv() {
         for (later, line) in queue.try_iter().take(LINES_AT_ONCE - 1) {
             number = later;

@@ -1,11 +1,12 @@
-//! The sandbox provider: a payment provider for tests and development that moves no money. It implements the part of Stripe's public
-//! API that boxoffice needs, keeps its state through crashes, and injects faults on demand.
+//! The sandbox provider: a payment provider for tests and development that moves no money. It
+//! implements the part of Stripe's public API that boxoffice needs, keeps its state through
+//! crashes, and injects faults on demand.
 //!
 //! ```text
 //!  server  HTTP            page     the buyer's page      control  faults, ledger
 //!     |                      |                               |
-//!  provider  one request: faults, idempotency, change, wait until durable <-- webhooks  sends what is due
-//!     |            |
+//!  provider  one request: faults, idempotency, change, wait until durable <-- webhooks  sends what
+//!     |            |                                                                    is due
 //!  call, intents, refunds, disputes, lists  what a request changes: a draft of records
 //!     |            |
 //!  books (memory)  journal (disk)
@@ -78,13 +79,18 @@ pub struct Options {
 /// # Errors
 /// When its journal cannot be read or written, or its address cannot be bound.
 pub async fn run(options: Options, stop: impl Future<Output = ()>) -> anyhow::Result<()> {
-    std::fs::create_dir_all(&options.data).with_context(|| format!("cannot create {}", options.data.display()))?;
+    std::fs::create_dir_all(&options.data)
+        .with_context(|| format!("cannot create {}", options.data.display()))?;
     let (books, journal) = open(&options.data)?;
-    let listener = TcpListener::bind(&options.listen).await.with_context(|| format!("cannot listen on {}", options.listen))?;
+    let listener = TcpListener::bind(&options.listen)
+        .await
+        .with_context(|| format!("cannot listen on {}", options.listen))?;
     let address = listener.local_addr().context("cannot read the address of the listener")?;
     let site = options.public_url.unwrap_or_else(|| format!("http://{address}"));
-    let provider = Arc::new(Provider::new(books, journal, options.key, site.trim_end_matches('/').to_owned()));
-    let http = boxoffice_node::payments::http::client(&options.webhooks).context("cannot create an HTTP client")?;
+    let provider =
+        Arc::new(Provider::new(books, journal, options.key, site.trim_end_matches('/').to_owned()));
+    let http = boxoffice_node::payments::http::client(&options.webhooks)
+        .context("cannot create an HTTP client")?;
     let sender = WebhookSender { urls: options.webhooks, secret: options.webhook_secret, http };
     tokio::spawn(sender.run(Arc::clone(&provider)));
     tracing::info!(%address, data = %options.data.display(), "the sandbox provider is serving");
@@ -96,7 +102,8 @@ pub async fn run(options: Options, stop: impl Future<Output = ()>) -> anyhow::Re
 fn open(data: &std::path::Path) -> anyhow::Result<(ProviderState, Journal)> {
     let mut books = ProviderState::default();
     for text in journal::read(data)? {
-        let records: Vec<Record> = serde_json::from_str(&text).context("cannot read a line of the journal")?;
+        let records: Vec<Record> =
+            serde_json::from_str(&text).context("cannot read a line of the journal")?;
         records.into_iter().for_each(|record| books.apply(record));
     }
     books.apply(Record::Expire(new_id::now_ms()));

@@ -1,4 +1,5 @@
-//! Stripe's rate limits and latencies. The limits hold for every period of one second, without room for bursts.
+//! Stripe's rate limits and latencies. The limits hold for every period of one second, without room
+//! for bursts.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};

@@ -1,4 +1,5 @@
-//! The test payment methods: tokens whose names say what happens to a payment. `tokens` maps test card numbers to them.
+//! The test payment methods: tokens whose names say what happens to a payment. `tokens` maps test
+//! card numbers to them.
 
 use serde::{Deserialize, Serialize};
 
@@ -21,7 +22,8 @@ pub enum Quirk {
     SlowAnswer,
     /// The response to the creation is lost.
     LostAnswer,
-    /// The request is not executed. The response is 500, and is replayed until the key is forgotten.
+    /// The request is not executed. The response is 500, and is replayed until the key is
+    /// forgotten.
     ErrorBefore,
     /// The same response, but the request is executed.
     ErrorAfter,
@@ -76,29 +78,68 @@ pub const METHODS: [Method; 25] = [
     refused("pm_test_declined", "is declined", "generic_decline"),
     refused("pm_card_chargeDeclined", "is declined", "generic_decline"),
     refused("pm_test_insufficient_funds", "is declined: insufficient funds", "insufficient_funds"),
-    refused("pm_card_chargeDeclinedInsufficientFunds", "is declined: insufficient funds", "insufficient_funds"),
-    Method { token: "pm_test_3ds", note: "pays after the buyer accepts on the provider's page", fate: ConfirmResult::Action, quirk: None },
-    Method { token: "pm_card_authenticationRequired", note: "the same", fate: ConfirmResult::Action, quirk: None },
+    refused(
+        "pm_card_chargeDeclinedInsufficientFunds",
+        "is declined: insufficient funds",
+        "insufficient_funds",
+    ),
+    Method {
+        token: "pm_test_3ds",
+        note: "pays after the buyer accepts on the provider's page",
+        fate: ConfirmResult::Action,
+        quirk: None,
+    },
+    Method {
+        token: "pm_card_authenticationRequired",
+        note: "the same",
+        fate: ConfirmResult::Action,
+        quirk: None,
+    },
     pays("pm_test_slow", "pays, but the response takes 30 s", Some(Quirk::SlowAnswer)),
     pays("pm_test_lost_answer", "pays, but the response is lost", Some(Quirk::LostAnswer)),
     pays("pm_test_error", "fails with 500", Some(Quirk::ErrorBefore)),
     pays("pm_test_error_after", "pays, but the response is 500", Some(Quirk::ErrorAfter)),
     pays("pm_test_error_late", "fails with 500, and pays 2 s later", Some(Quirk::ErrorLate)),
     pays("pm_test_processing", "pays after 2 s of processing", Some(Quirk::Processing)),
-    pays("pm_test_capture_fails", "is authorized, but cannot be captured", Some(Quirk::CaptureFails)),
+    pays(
+        "pm_test_capture_fails",
+        "is authorized, but cannot be captured",
+        Some(Quirk::CaptureFails),
+    ),
     pays("pm_test_dispute", "pays, and is disputed after the capture", Some(Quirk::Dispute)),
     pays("pm_test_refund_fails", "pays, but cannot be refunded", Some(Quirk::RefundFails)),
     pays("pm_test_refund_pending", "pays; a refund takes 2 s", Some(Quirk::RefundPending)),
-    pays("pm_test_refund_fails_later", "pays; the first refund succeeds, and fails 2 s later", Some(Quirk::RefundFailsLater)),
-    pays("pm_test_duplicate_webhook", "pays, and every event is sent twice", Some(Quirk::DuplicateWebhook)),
-    pays("pm_test_late_webhook", "pays, and every event is sent 20 s late", Some(Quirk::LateWebhook)),
-    pays("pm_test_out_of_order_webhook", "pays, and the first event is sent after the second", Some(Quirk::OutOfOrderWebhook)),
+    pays(
+        "pm_test_refund_fails_later",
+        "pays; the first refund succeeds, and fails 2 s later",
+        Some(Quirk::RefundFailsLater),
+    ),
+    pays(
+        "pm_test_duplicate_webhook",
+        "pays, and every event is sent twice",
+        Some(Quirk::DuplicateWebhook),
+    ),
+    pays(
+        "pm_test_late_webhook",
+        "pays, and every event is sent 20 s late",
+        Some(Quirk::LateWebhook),
+    ),
+    pays(
+        "pm_test_out_of_order_webhook",
+        "pays, and the first event is sent after the second",
+        Some(Quirk::OutOfOrderWebhook),
+    ),
     pays("pm_test_lost_webhook", "pays, and no event is sent", Some(Quirk::LostWebhook)),
     refused("pm_test_expired_card", "is declined: the card has expired", "expired_card"),
-    pays("pm_test_card_", "pays; append a name for a separate card, which can pay for at most two buyers", None),
+    pays(
+        "pm_test_card_",
+        "pays; append a name for a separate card, which can pay for at most two buyers",
+        None,
+    ),
 ];
 
-/// The fingerprint of the card behind a token. Most test methods have none: they count as a new card each time.
+/// The fingerprint of the card behind a token. Most test methods have none: they count as a new
+/// card each time.
 pub fn fingerprint(token: &str) -> Option<&str> {
     token.strip_prefix("pm_test_card_").filter(|name| !name.is_empty())
 }
@@ -116,7 +157,11 @@ mod tests {
     #[test]
     fn tokens_are_distinct() {
         for (place, method) in METHODS.iter().enumerate() {
-            assert!(METHODS[..place].iter().all(|other| other.token != method.token), "{}", method.token);
+            assert!(
+                METHODS[..place].iter().all(|other| other.token != method.token),
+                "{}",
+                method.token
+            );
         }
     }
 }

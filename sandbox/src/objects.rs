@@ -16,7 +16,10 @@ pub fn intent(books: &ProviderState, site: &str, intent: &Intent, expand_charge:
             return json!({"type": "use_stripe_sdk", "use_stripe_sdk": {}});
         }
         let url = format!("{site}/sandbox/action/{}", intent.id);
-        json!({"type": "redirect_to_url", "redirect_to_url": {"url": url, "return_url": intent.return_url}})
+        json!({
+            "type": "redirect_to_url",
+            "redirect_to_url": {"url": url, "return_url": intent.return_url},
+        })
     });
     let latest_charge = match intent.authorized {
         0 => Value::Null,
@@ -75,7 +78,12 @@ fn charge_id(intent: &str) -> String {
 fn refusal(intent: &Intent) -> Value {
     match &intent.refusal {
         Some((code, decline_code)) => {
-            json!({"type": "card_error", "code": code, "decline_code": decline_code, "message": "Your card was declined."})
+            json!({
+                "type": "card_error",
+                "code": code,
+                "decline_code": decline_code,
+                "message": "Your card was declined.",
+            })
         }
         None => Value::Null,
     }

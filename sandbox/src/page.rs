@@ -14,10 +14,12 @@ pub async fn handle(provider: &Provider, call: &Call, id: &str) -> Reply {
     match call.method.as_str() {
         "GET" => show(&intent),
         "POST" => match Form::parse(&call.body).get("decision") {
-            Some(decision @ ("accept" | "decline")) => match provider.decide(id, decision == "accept").await {
-                Ok(intent) => redirect_to_shop(&intent),
-                Err(_) => html(409, "<p>This payment does not wait for a decision.</p>"),
-            },
+            Some(decision @ ("accept" | "decline")) => {
+                match provider.decide(id, decision == "accept").await {
+                    Ok(intent) => redirect_to_shop(&intent),
+                    Err(_) => html(409, "<p>This payment does not wait for a decision.</p>"),
+                }
+            }
             _ => html(400, "<p>Send decision=accept or decision=decline.</p>"),
         },
         _ => html(405, "<p>This page supports only GET and POST.</p>"),
@@ -26,10 +28,18 @@ pub async fn handle(provider: &Provider, call: &Call, id: &str) -> Reply {
 
 fn show(intent: &Intent) -> Reply {
     if intent.status != Status::RequiresAction {
-        return html(200, &format!("<p>Nothing to do: the payment has the status {}.</p>", intent.status.into_str()));
+        return html(
+            200,
+            &format!(
+                "<p>Nothing to do: the payment has the status {}.</p>",
+                intent.status.into_str()
+            ),
+        );
     }
     let total = match Currency::parse(&intent.currency.to_ascii_uppercase()) {
-        Some(currency) => Money { amount: stripe::minor_units(currency, intent.amount), currency }.to_string(),
+        Some(currency) => {
+            Money { amount: stripe::minor_units(currency, intent.amount), currency }.to_string()
+        }
         None => format!("{} {}", intent.amount, intent.currency),
     };
     html(
@@ -44,8 +54,13 @@ fn show(intent: &Intent) -> Reply {
 
 /// Redirects to the shop, with the parameters that Stripe adds to the URL.
 fn redirect_to_shop(intent: &Intent) -> Reply {
-    let result = if intent.status == Status::RequiresPaymentMethod { "failed" } else { "succeeded" };
-    let Some(url) = intent.return_url.as_deref().filter(|url| url.starts_with("https://") || url.starts_with("http://")) else {
+    let result =
+        if intent.status == Status::RequiresPaymentMethod { "failed" } else { "succeeded" };
+    let Some(url) = intent
+        .return_url
+        .as_deref()
+        .filter(|url| url.starts_with("https://") || url.starts_with("http://"))
+    else {
         return html(200, &format!("<p>The payment {result}.</p>"));
     };
     let joint = if url.contains('?') { '&' } else { '?' };
@@ -54,6 +69,9 @@ fn redirect_to_shop(intent: &Intent) -> Reply {
 }
 
 fn html(status: u16, body: &str) -> Reply {
-    let page = format!("<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>Sandbox bank</title><body>{body}</body></html>");
+    let page = format!(
+        "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>Sandbox \
+         bank</title><body>{body}</body></html>"
+    );
     Reply { status, kind: "text/html; charset=utf-8", header: None, body: page.into() }
 }

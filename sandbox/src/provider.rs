@@ -1,4 +1,5 @@
-//! The processing of a request: authentication, faults, idempotency, the change itself, and the wait until it is durable.
+//! The processing of a request: authentication, faults, idempotency, the change itself, and the
+//! wait until it is durable.
 
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
@@ -39,7 +40,8 @@ struct Inner {
     limiter: Limiter,
 }
 
-/// The numbers of requests since the start: all with the secret key, and those that met a fault which leaves no trace in the ledger.
+/// The numbers of requests since the start: all with the secret key, and those that met a fault
+/// which leaves no trace in the ledger.
 #[derive(Clone, Copy, Default, Serialize)]
 pub struct Counts {
     requests: u64,
@@ -66,7 +68,8 @@ impl Inner {
         self.line
     }
 
-    /// Makes the changes that are due. Every request does this first, so that a slow webhook cannot delay them.
+    /// Makes the changes that are due. Every request does this first, so that a slow webhook cannot
+    /// delay them.
     fn settle(&mut self, journal: &Journal, site: &str, now_ms: u64) {
         for what in self.books.due_settling(now_ms) {
             let mut draft = Draft::new(&self.books, site, now_ms);
@@ -75,7 +78,10 @@ impl Inner {
                 Settling::Refund(id) => refunds::settle(&mut draft, &id),
                 Settling::Request(seq) => {
                     // Nobody gets the result: the key keeps its 500.
-                    let _ = self.books.late_request(seq).map(|request| Call::late(request).run(&mut draft));
+                    let _ = self
+                        .books
+                        .late_request(seq)
+                        .map(|request| Call::late(request).run(&mut draft));
                     draft.records.push(Record::Executed(seq));
                 }
             }
@@ -94,19 +100,31 @@ impl Inner {
 impl Provider {
     /// A provider with this state. `site` is its URL, without a slash at the end.
     pub fn new(books: ProviderState, journal: Journal, key: String, site: String) -> Self {
-        let inner =
-            Inner { books, line: 0, tries: HashMap::new(), down_until: None, counts: Counts::default(), limiter: Limiter::default() };
+        let inner = Inner {
+            books,
+            line: 0,
+            tries: HashMap::new(),
+            down_until: None,
+            counts: Counts::default(),
+            limiter: Limiter::default(),
+        };
         Self { inner: Mutex::new(inner), journal, key, site, bell: Notify::new() }
     }
 
-    /// Whether the caller has the key, as a Bearer token or as the user name of Basic authentication.
+    /// Whether the caller has the key, as a Bearer token or as the user name of Basic
+    /// authentication.
     pub fn is_authorized(&self, call: &Call) -> bool {
-        let Some((scheme, rest)) = call.authorization.as_deref().and_then(|header| header.split_once(' ')) else { return false };
+        let Some((scheme, rest)) =
+            call.authorization.as_deref().and_then(|header| header.split_once(' '))
+        else {
+            return false;
+        };
         if scheme.eq_ignore_ascii_case("bearer") {
             return rest == self.key;
         }
         let decoded = base64::engine::general_purpose::STANDARD.decode(rest).unwrap_or_default();
-        scheme.eq_ignore_ascii_case("basic") && decoded.split(|&byte| byte == b':').next() == Some(self.key.as_bytes())
+        scheme.eq_ignore_ascii_case("basic")
+            && decoded.split(|&byte| byte == b':').next() == Some(self.key.as_bytes())
     }
 
     /// Whether an outage is simulated.
@@ -123,12 +141,16 @@ impl Provider {
         self.inner.lock().down_until = Some(Instant::now() + how_long);
     }
 
-    /// Replaces the faults. Keys and events that have expired do not return if the new settings keep them longer.
+    /// Replaces the faults. Keys and events that have expired do not return if the new settings
+    /// keep them longer.
     pub async fn set_faults(&self, faults: Faults) {
         let line = {
             let mut inner = self.inner.lock();
             inner.tries.clear();
-            inner.write(&self.journal, vec![Record::Expire(new_id::now_ms()), Record::Faults(Box::new(faults))])
+            inner.write(
+                &self.journal,
+                vec![Record::Expire(new_id::now_ms()), Record::Faults(Box::new(faults))],
+            )
         };
         self.journal.wait(line).await;
     }
@@ -137,15 +159,23 @@ impl Provider {
     pub async fn handle(&self, call: &Call) -> Option<Reply> {
         if call.method == "POST" && call.path == "/v1/confirmation_tokens" {
             // Pages of any site call this, without the secret key.
-            return Some(Reply { header: Some(("access-control-allow-origin", "*".into())), ..tokens::create(&call.form()).into() });
+            return Some(Reply {
+                header: Some(("access-control-allow-origin", "*".into())),
+                ..tokens::create(&call.form()).into()
+            });
         }
-        let publishable_key = call.authorization.as_deref().and_then(|header| header.strip_prefix("Bearer pk_"));
-        if let Some(key) = publishable_key.filter(|_| call.method == "POST" && call.path == "/v1/tokens") {
+
+        let publishable_key =
+            call.authorization.as_deref().and_then(|header| header.strip_prefix("Bearer pk_"));
+        if let Some(key) =
+            publishable_key.filter(|_| call.method == "POST" && call.path == "/v1/tokens")
+        {
             return Some(tokens::create_pii(&call.form(), key).into());
         }
         if !self.is_authorized(call) {
             return Some(ApiError::unauthorized().into());
         }
+
         let (faults, key, nth) = {
             let mut inner = self.inner.lock();
             let key = call.fault_key(&inner.books);
@@ -168,13 +198,16 @@ impl Provider {
         if faults.affects("too_many", &key, nth) {
             return Some(ApiError::too_many().into());
         }
+
         let (reply, after, line) = self.execute(call, nth);
         self.journal.wait(line).await;
         self.bell.notify_one();
         match after {
             ResponseMode::Lost => return None,
             ResponseMode::Slow(ms) => tokio::time::sleep(Duration::from_millis(ms)).await,
-            ResponseMode::Respond if faults.stripe_limits => tokio::time::sleep(limits::latency()).await,
+            ResponseMode::Respond if faults.stripe_limits => {
+                tokio::time::sleep(limits::latency()).await
+            }
             ResponseMode::Respond => {}
         }
         if faults.affects("lost_answer", &key, nth) {
@@ -192,22 +225,30 @@ impl Provider {
         let fingerprint = form.fingerprint(&call.path);
         let key = call.key.as_ref().filter(|_| call.method == "POST");
         let mut inner = self.inner.lock();
+
         // Under the lock, so that the order of creation is also the order of time.
         let now_ms = new_id::now_ms();
         inner.settle(&self.journal, &self.site, now_ms);
         if let Some(known) = key.and_then(|key| inner.books.key(key, now_ms)) {
             let reply = if known.fingerprint == fingerprint {
                 let header = Some(("idempotent-replayed", "true".to_owned()));
-                Reply { status: known.status, kind: "application/json", header, body: known.body.clone().into() }
+                Reply {
+                    status: known.status,
+                    kind: "application/json",
+                    header,
+                    body: known.body.clone().into(),
+                }
             } else {
                 ApiError::key_reused().into()
             };
             inner.counts.error_replayed += u64::from(reply.status == 500);
             return (reply, ResponseMode::Respond, inner.line);
         }
+
         let is_forgotten = key.is_some_and(|key| inner.books.has_forgotten(key, now_ms));
         let mut draft = Draft::new(&inner.books, &self.site, now_ms);
-        let of_method = form.get("payment_method").and_then(methods::find).and_then(|method| method.quirk);
+        let of_method =
+            form.get("payment_method").and_then(methods::find).and_then(|method| method.quirk);
         let error = key.and_then(|key| inner.books.faults().error(key, nth, of_method));
         let reply = match error {
             Some(error) => fail(&mut draft, call, error),
@@ -215,10 +256,18 @@ impl Provider {
         };
         let after = draft.after;
         let mut records = draft.records;
-        // A refusal that changes nothing is not stored: a retry gets the same response, or succeeds if that is possible by then.
+
+        // A refusal that changes nothing is not stored: a retry gets the same response, or succeeds
+        // if that is possible by then.
         if let Some(key) = key.filter(|_| error.is_some() || !records.is_empty()) {
             let body = String::from_utf8_lossy(&reply.body).into_owned();
-            records.push(Record::Key(Key { key: key.clone(), fingerprint, at_ms: now_ms, status: reply.status, body }));
+            records.push(Record::Key(Key {
+                key: key.clone(),
+                fingerprint,
+                at_ms: now_ms,
+                status: reply.status,
+                body,
+            }));
         }
         inner.counts.key_forgotten += u64::from(is_forgotten);
         inner.counts.error_before += u64::from(error == Some(Quirk::ErrorBefore));
@@ -281,7 +330,8 @@ impl Provider {
     }
 }
 
-/// Responds with 500. The kind of error decides whether the request is executed now, later or never.
+/// Responds with 500. The kind of error decides whether the request is executed now, later or
+/// never.
 fn fail(draft: &mut Draft<'_>, call: &Call, error: Quirk) -> Reply {
     if error == Quirk::ErrorAfter {
         let _ = call.run(draft);

@@ -29,7 +29,8 @@ pub enum Record {
     Late(LateRequest),
     /// The late request with this `seq` was executed.
     Executed(u64),
-    /// Removes the keys and events that have expired at this time, in milliseconds since the Unix epoch.
+    /// Removes the keys and events that have expired at this time, in milliseconds since the Unix
+    /// epoch.
     Expire(u64),
     /// The active faults.
     Faults(Box<Faults>),
@@ -189,7 +190,8 @@ pub struct Event {
     pub created_ms: u64,
     /// Such as `payment_intent.succeeded`.
     pub kind: String,
-    /// The object after the change, as JSON text, which takes a fraction of the memory of a parsed value.
+    /// The object after the change, as JSON text, which takes a fraction of the memory of a parsed
+    /// value.
     pub object: String,
     pub delivery: Delivery,
 }

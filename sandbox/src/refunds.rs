@@ -23,21 +23,31 @@ pub fn create(draft: &mut Draft<'_>, form: &Form) -> Result<Value, ApiError> {
         ));
     }
     if books.dispute_of(id).is_some_and(|dispute| dispute.status != DisputeStatus::Won) {
-        return Err(ApiError::invalid("charge_disputed", "The charge has been charged back; cannot issue a refund."));
+        return Err(ApiError::invalid(
+            "charge_disputed",
+            "The charge has been charged back; cannot issue a refund.",
+        ));
     }
+
     let done = books.refund_total(id, RefundStatus::Succeeded);
     let pending = books.refund_total(id, RefundStatus::Pending);
     let left = intent.captured - (done + pending).min(intent.captured);
     let amount = form.amount("amount")?.unwrap_or(left);
     if left == 0 {
-        return Err(ApiError::invalid("charge_already_refunded", "The charge has already been refunded."));
+        return Err(ApiError::invalid(
+            "charge_already_refunded",
+            "The charge has already been refunded.",
+        ));
     }
     if amount > left {
-        return Err(
-            ApiError::invalid("amount_too_large", "The refund is greater than the remaining amount of the charge.").with_param("amount")
-        );
+        return Err(ApiError::invalid(
+            "amount_too_large",
+            "The refund is greater than the remaining amount of the charge.",
+        )
+        .with_param("amount"));
     }
-    amounts::check_decimals(&intent.currency, amount).map_err(|error| error.with_param("amount"))?;
+    amounts::check_decimals(&intent.currency, amount)
+        .map_err(|error| error.with_param("amount"))?;
     let has = |quirk: Quirk| intent.quirks.contains(&quirk);
     let status = if has(Quirk::RefundFails) {
         RefundStatus::Failed
@@ -61,19 +71,31 @@ pub fn create(draft: &mut Draft<'_>, form: &Form) -> Result<Value, ApiError> {
     };
     let object = put(draft, &mut refund, "refund.created");
     if status != RefundStatus::Failed {
-        draft.record_event("charge.refunded", &intent.quirks, &objects::charge(books, intent, amount));
+        draft.record_event(
+            "charge.refunded",
+            &intent.quirks,
+            &objects::charge(books, intent, amount),
+        );
     }
     Ok(object)
 }
 
 /// Ends a pending refund, or fails one that has succeeded.
-pub fn set_status(draft: &mut Draft<'_>, id: &str, status: RefundStatus) -> Result<Value, ApiError> {
-    let mut refund = draft.books.refunds().get(id).cloned().ok_or_else(|| ApiError::missing("refund", id))?;
+pub fn set_status(
+    draft: &mut Draft<'_>,
+    id: &str,
+    status: RefundStatus,
+) -> Result<Value, ApiError> {
+    let mut refund =
+        draft.books.refunds().get(id).cloned().ok_or_else(|| ApiError::missing("refund", id))?;
     if refund.status == status {
         return Ok(objects::refund(&refund));
     }
     if refund.status == RefundStatus::Failed || status == RefundStatus::Pending {
-        return Err(ApiError::invalid("parameter_invalid", "A refund cannot become pending again, and a failed one stays failed."));
+        return Err(ApiError::invalid(
+            "parameter_invalid",
+            "A refund cannot become pending again, and a failed one stays failed.",
+        ));
     }
     refund.status = status;
     Ok(put(draft, &mut refund, "refund.updated"))
@@ -82,12 +104,17 @@ pub fn set_status(draft: &mut Draft<'_>, id: &str, status: RefundStatus) -> Resu
 /// Changes a refund that is due: a pending one succeeds, and one that has succeeded fails.
 pub fn settle(draft: &mut Draft<'_>, id: &str) {
     if let Some(mut refund) = draft.books.refunds().get(id).cloned() {
-        refund.status = if refund.status == RefundStatus::Pending { RefundStatus::Succeeded } else { RefundStatus::Failed };
+        refund.status = if refund.status == RefundStatus::Pending {
+            RefundStatus::Succeeded
+        } else {
+            RefundStatus::Failed
+        };
         put(draft, &mut refund, "refund.updated");
     }
 }
 
-/// Records a refund that has reached a status, its events, and when it changes next. Returns its JSON.
+/// Records a refund that has reached a status, its events, and when it changes next. Returns its
+/// JSON.
 fn put(draft: &mut Draft<'_>, refund: &mut Refund, kind: &str) -> Value {
     let books = draft.books;
     let lasts_ms = match refund.status {
@@ -99,7 +126,11 @@ fn put(draft: &mut Draft<'_>, refund: &mut Refund, kind: &str) -> Value {
     refund.failed_ms = (refund.status == RefundStatus::Failed).then_some(draft.now_ms);
     draft.records.push(Record::Refund(refund.clone()));
     let object = objects::refund(refund);
-    let quirks = books.intents().get(&refund.intent).map(|intent| intent.quirks.as_slice()).unwrap_or_default();
+    let quirks = books
+        .intents()
+        .get(&refund.intent)
+        .map(|intent| intent.quirks.as_slice())
+        .unwrap_or_default();
     draft.record_event(kind, quirks, &object);
     if refund.status == RefundStatus::Failed {
         draft.record_event("refund.failed", quirks, &object);

@@ -27,14 +27,17 @@ const BODY_BYTES_MAX: usize = 64 * 1024;
 #[error("no response")]
 struct Dropped;
 
-/// Serves until `stop` completes. Open requests are dropped, as in a crash: every acknowledged change is durable.
+/// Serves until `stop` completes. Open requests are dropped, as in a crash: every acknowledged
+/// change is durable.
 pub async fn serve(listener: TcpListener, provider: Arc<Provider>, stop: impl Future<Output = ()>) {
     let mut stop = std::pin::pin!(stop);
     loop {
         tokio::select! {
             () = &mut stop => return,
             accepted = listener.accept() => match accepted {
-                Ok((stream, _)) => drop(tokio::spawn(serve_connection(stream, Arc::clone(&provider)))),
+                Ok((stream, _)) => {
+                    drop(tokio::spawn(serve_connection(stream, Arc::clone(&provider))));
+                }
                 // There is no free file descriptor, or the client has disconnected.
                 Err(_) => tokio::time::sleep(Duration::from_millis(50)).await,
             },
@@ -54,7 +57,9 @@ async fn serve_connection(stream: TcpStream, provider: Arc<Provider>) {
 
 async fn handle(provider: &Provider, request: Request<Incoming>) -> Option<Reply> {
     let (head, body) = request.into_parts();
-    let header = |name: &str| head.headers.get(name).and_then(|value| value.to_str().ok()).map(ToOwned::to_owned);
+    let header = |name: &str| {
+        head.headers.get(name).and_then(|value| value.to_str().ok()).map(ToOwned::to_owned)
+    };
     let mut call = Call {
         method: head.method.as_str().to_owned(),
         path: head.uri.path().to_owned(),
@@ -65,11 +70,19 @@ async fn handle(provider: &Provider, request: Request<Incoming>) -> Option<Reply
     };
     match Limited::new(body, BODY_BYTES_MAX).collect().await {
         Ok(body) => call.body = body.to_bytes(),
-        Err(_) => return Some(ApiError::invalid("body_too_large", "The body is too large or did not arrive.").into()),
+        Err(_) => {
+            return Some(
+                ApiError::invalid("body_too_large", "The body is too large or did not arrive.")
+                    .into(),
+            );
+        }
     }
+
     let segments: Vec<&str> = call.path.trim_matches('/').split('/').collect();
     match segments.as_slice() {
-        ["sandbox", "action", id] if !provider.is_down() => Some(page::handle(provider, &call, id).await),
+        ["sandbox", "action", id] if !provider.is_down() => {
+            Some(page::handle(provider, &call, id).await)
+        }
         ["sandbox", what] => Some(control::handle(provider, &call, what).await),
         _ if provider.is_down() => None,
         _ => provider.handle(&call).await,
@@ -78,7 +91,8 @@ async fn handle(provider: &Provider, request: Request<Incoming>) -> Option<Reply
 
 fn response(reply: Reply) -> Response<Full<Bytes>> {
     let mut response = Response::new(Full::new(reply.body));
-    *response.status_mut() = hyper::StatusCode::from_u16(reply.status).unwrap_or(hyper::StatusCode::INTERNAL_SERVER_ERROR);
+    *response.status_mut() = hyper::StatusCode::from_u16(reply.status)
+        .unwrap_or(hyper::StatusCode::INTERNAL_SERVER_ERROR);
     let headers = response.headers_mut();
     headers.insert(hyper::header::CONTENT_TYPE, HeaderValue::from_static(reply.kind));
     headers.insert(hyper::header::CACHE_CONTROL, HeaderValue::from_static("no-store"));

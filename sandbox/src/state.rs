@@ -1,9 +1,12 @@
-//! The sandbox provider's state in memory: every object by id and by age, and what is due. It is rebuilt from the journal at start.
+//! The sandbox provider's state in memory: every object by id and by age, and what is due. It is
+//! rebuilt from the journal at start.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use super::faults::Faults;
-use super::record::{Delivery, Dispute, Event, Intent, Key, LateRequest, Record, Refund, RefundStatus};
+use super::record::{
+    Delivery, Dispute, Event, Intent, Key, LateRequest, Record, Refund, RefundStatus,
+};
 use super::table::Table;
 
 /// Something that changes by itself after a while.
@@ -102,7 +105,11 @@ impl ProviderState {
 
     /// The total of an intent's refunds with this status, in minor units.
     pub fn refund_total(&self, intent: &str, status: RefundStatus) -> u64 {
-        self.refunds.of(intent).filter(|refund| refund.status == status).map(|refund| refund.amount).sum()
+        self.refunds
+            .of(intent)
+            .filter(|refund| refund.status == status)
+            .map(|refund| refund.amount)
+            .sum()
     }
 
     /// The events, including expired ones that are not removed yet.
@@ -110,14 +117,17 @@ impl ProviderState {
         &self.events
     }
 
-    /// Events that were created before this time have expired, in milliseconds since the Unix epoch.
+    /// Events that were created before this time have expired, in milliseconds since the Unix
+    /// epoch.
     pub fn events_kept_from_ms(&self, now_ms: u64) -> u64 {
         (now_ms + 1).saturating_sub(self.faults.event_ttl_ms)
     }
 
     /// The first response for an idempotency key.
     pub fn key(&self, key: &str, now_ms: u64) -> Option<&Key> {
-        self.keys.get(key).filter(|known| now_ms.saturating_sub(known.at_ms) < self.faults.key_ttl_ms)
+        self.keys
+            .get(key)
+            .filter(|known| now_ms.saturating_sub(known.at_ms) < self.faults.key_ttl_ms)
     }
 
     /// Whether a key has expired since the last restart or change of the settings.
@@ -133,7 +143,11 @@ impl ProviderState {
 
     /// The objects to decide now.
     pub fn due_settling(&self, now_ms: u64) -> Vec<Settling> {
-        self.settling.iter().take_while(|(due_ms, _)| *due_ms <= now_ms).map(|(_, what)| what.clone()).collect()
+        self.settling
+            .iter()
+            .take_while(|(due_ms, _)| *due_ms <= now_ms)
+            .map(|(_, what)| what.clone())
+            .collect()
     }
 
     /// The time of the next delivery or decision, in milliseconds since the Unix epoch.
@@ -156,7 +170,11 @@ impl ProviderState {
         let id = refund.id.clone();
         let settles_ms = refund.settles_ms;
         let before = self.refunds.put(refund);
-        self.track_settling(before.and_then(|before| before.settles_ms), settles_ms, Settling::Refund(id));
+        self.track_settling(
+            before.and_then(|before| before.settles_ms),
+            settles_ms,
+            Settling::Refund(id),
+        );
     }
 
     fn track_settling(&mut self, before: Option<u64>, after: Option<u64>, what: Settling) {

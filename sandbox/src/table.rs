@@ -10,7 +10,8 @@ pub trait Row {
     fn seq(&self) -> u64;
     /// When it was created, in milliseconds since the Unix epoch.
     fn created_ms(&self) -> u64;
-    /// The value that rows are looked up by: the token of an intent, the intent of a refund, the type of an event.
+    /// The value that rows are looked up by: the token of an intent, the intent of a refund, the
+    /// type of an event.
     fn group(&self) -> Option<&str>;
 }
 
@@ -69,8 +70,19 @@ impl<T: Row> Table<T> {
     }
 
     /// The rows with these positions, oldest first: those of one group, or all.
-    pub fn range(&self, group: Option<&str>, seqs: Range<u64>) -> Box<dyn DoubleEndedIterator<Item = &T> + '_> {
+    pub fn range(
+        &self,
+        group: Option<&str>,
+        seqs: Range<u64>,
+    ) -> Box<dyn DoubleEndedIterator<Item = &T> + '_> {
         let Some(group) = group else { return Box::new(self.rows.range(seqs).map(|(_, row)| row)) };
-        Box::new(self.by_group.get(group).map(|group| group.range(seqs)).into_iter().flatten().filter_map(|seq| self.at(*seq)))
+        Box::new(
+            self.by_group
+                .get(group)
+                .map(|group| group.range(seqs))
+                .into_iter()
+                .flatten()
+                .filter_map(|seq| self.at(*seq)),
+        )
     }
 }

@@ -1,7 +1,8 @@
-//! Confirmation tokens, which a stand-in for Stripe.js creates in the browser from one of Stripe's test card numbers.
+//! Confirmation tokens, which a stand-in for Stripe.js creates in the browser from one of Stripe's
+//! test card numbers.
 //!
-//! A token has the form `ctoken_<random>_<number>`, so nothing is stored until an intent uses it. Other numbers are refused: the sandbox
-//! never keeps a real one.
+//! A token has the form `ctoken_<random>_<number>`, so nothing is stored until an intent uses it.
+//! Other numbers are refused: the sandbox never keeps a real one.
 
 use serde_json::{Value, json};
 
@@ -11,8 +12,8 @@ use super::draft::Draft;
 use super::form::Form;
 use super::state::ProviderState;
 
-/// Stripe's test card numbers, and the test methods that behave like them. For crowds, any 16 digits with one of the two
-/// short entries at their start are a card. No bank issues those.
+/// Stripe's test card numbers, and the test methods that behave like them. For crowds, any 16
+/// digits with one of the two short entries at their start are a card. No bank issues those.
 const CARDS: [(&str, &str); 9] = [
     ("999900", "pm_test_ok"),
     ("999903", "pm_test_3ds"),
@@ -25,7 +26,8 @@ const CARDS: [(&str, &str); 9] = [
     ("4000002760003184", "pm_test_3ds"),
 ];
 
-/// `POST /v1/confirmation_tokens`. As in requests of Stripe.js, the parameter `key` has the publishable key.
+/// `POST /v1/confirmation_tokens`. As in requests of Stripe.js, the parameter `key` has the
+/// publishable key.
 pub fn create(form: &Form) -> Result<Value, ApiError> {
     const NUMBER: &str = "payment_method_data[card][number]";
     if form.get("key") != Some(PUBLISHABLE_KEY) {
@@ -48,7 +50,8 @@ pub fn create_for_test(form: &Form) -> Result<Value, ApiError> {
     retrieve(&format!("{}_{number}", Draft::id("ctoken")))
 }
 
-/// `POST /v1/tokens`. The id ends with the publishable key, which counts as another account's unless it ends with `_sandbox`.
+/// `POST /v1/tokens`. The id ends with the publishable key, which counts as another account's
+/// unless it ends with `_sandbox`.
 pub fn create_pii(form: &Form, key: &str) -> Result<Value, ApiError> {
     form.required("pii[id_number]")?;
     Ok(json!({"id": format!("{}_{key}", Draft::id("pii")), "object": "token"}))
@@ -58,7 +61,12 @@ pub fn create_pii(form: &Form, key: &str) -> Result<Value, ApiError> {
 pub fn retrieve(id: &str) -> Result<Value, ApiError> {
     let (number, _) = card(id)?;
     let card = json!({"fingerprint": fingerprint(id), "last4": &number[number.len() - 4..]});
-    Ok(json!({"id": id, "object": "confirmation_token", "livemode": false, "payment_method_preview": {"type": "card", "card": card}}))
+    Ok(json!({
+        "id": id,
+        "object": "confirmation_token",
+        "livemode": false,
+        "payment_method_preview": {"type": "card", "card": card},
+    }))
 }
 
 /// The test method with which a token pays.
@@ -66,10 +74,12 @@ pub fn retrieve(id: &str) -> Result<Value, ApiError> {
 /// # Errors
 /// When there is no such token, or an intent has used it.
 pub fn method(books: &ProviderState, id: &str) -> Result<&'static str, ApiError> {
-    let (_, method) = card(id).map_err(|error| error.with_param("confirmation_token").with_status(400))?;
+    let (_, method) =
+        card(id).map_err(|error| error.with_param("confirmation_token").with_status(400))?;
     if books.intents().of(id).next().is_some() {
         let message = "This ConfirmationToken has already been used.";
-        return Err(ApiError::invalid("confirmation_token_already_used", message).with_param("confirmation_token"));
+        return Err(ApiError::invalid("confirmation_token_already_used", message)
+            .with_param("confirmation_token"));
     }
     Ok(method)
 }
@@ -80,8 +90,13 @@ pub fn fingerprint(id: &str) -> Option<String> {
 }
 
 fn card(id: &str) -> Result<(&str, &'static str), ApiError> {
-    let number = id.strip_prefix("ctoken_").and_then(|rest| rest.split_once('_')).map(|(_, number)| number);
-    let number = number.filter(|number| number.len() == 16 && number.bytes().all(|byte| byte.is_ascii_digit())).unwrap_or_default();
+    let number =
+        id.strip_prefix("ctoken_").and_then(|rest| rest.split_once('_')).map(|(_, number)| number);
+    let number = number
+        .filter(|number| number.len() == 16 && number.bytes().all(|byte| byte.is_ascii_digit()))
+        .unwrap_or_default();
     let known = CARDS.into_iter().find(|(known, _)| number.starts_with(known));
-    known.map(|(_, method)| (number, method)).ok_or_else(|| ApiError::missing("confirmation_token", id))
+    known
+        .map(|(_, method)| (number, method))
+        .ok_or_else(|| ApiError::missing("confirmation_token", id))
 }

@@ -1,4 +1,5 @@
-//! Sends signed events to the webhooks until each is accepted, and decides undecided payments and refunds when they are due.
+//! Sends signed events to the webhooks until each is accepted, and decides undecided payments and
+//! refunds when they are due.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,7 +19,8 @@ const CONCURRENCY: usize = 16;
 /// The timeout of a webhook's response.
 const RESPONSE_MAX: Duration = Duration::from_secs(3);
 
-/// The pause after the first failure, in milliseconds. It doubles with each further failure, up to the maximum.
+/// The pause after the first failure, in milliseconds. It doubles with each further failure, up to
+/// the maximum.
 const PAUSE_MS: u64 = 250;
 const PAUSE_MS_MAX: u64 = 60_000;
 
@@ -50,11 +52,15 @@ impl WebhookSender {
                 continue;
             }
             if events.is_empty() {
-                let wait = next_ms.map_or(IDLE, |next| Duration::from_millis(next.saturating_sub(new_id::now_ms()).max(5)));
+                let wait = next_ms.map_or(IDLE, |next| {
+                    Duration::from_millis(next.saturating_sub(new_id::now_ms()).max(5))
+                });
                 let _ = tokio::time::timeout(wait.min(IDLE), provider.bell.notified()).await;
                 continue;
             }
-            let sent = futures::stream::iter(events).map(|event| self.deliver(event)).buffer_unordered(CONCURRENCY);
+            let sent = futures::stream::iter(events)
+                .map(|event| self.deliver(event))
+                .buffer_unordered(CONCURRENCY);
             provider.record_deliveries(sent.collect().await);
         }
     }
@@ -76,8 +82,10 @@ impl WebhookSender {
 
     async fn send(&self, url: &str, event: &Value) -> bool {
         let body = event.to_string();
-        let signed = signature::sign(self.secret.as_bytes(), new_id::now_ms() / 1000, body.as_bytes());
-        let request = self.http.post(url).timeout(RESPONSE_MAX).header("content-type", "application/json");
+        let signed =
+            signature::sign(self.secret.as_bytes(), new_id::now_ms() / 1000, body.as_bytes());
+        let request =
+            self.http.post(url).timeout(RESPONSE_MAX).header("content-type", "application/json");
         let response = request.header(signature::HEADER, signed).body(body).send().await;
         response.is_ok_and(|response| response.status().is_success())
     }

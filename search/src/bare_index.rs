@@ -1,4 +1,5 @@
-//! A plain tantivy index of the same events, with its default query parser and scores. Only the benchmark uses it, as a baseline.
+//! A plain tantivy index of the same events, with its default query parser and scores. Only the
+//! benchmark uses it, as a baseline.
 
 use std::path::Path;
 
@@ -23,7 +24,10 @@ impl BareIndex {
     ///
     /// # Errors
     /// [`SearchError::Index`] if it cannot be written.
-    pub fn build(dir: &Path, events: impl IntoIterator<Item = EventDoc>) -> Result<BareIndex, SearchError> {
+    pub fn build(
+        dir: &Path,
+        events: impl IntoIterator<Item = EventDoc>,
+    ) -> Result<BareIndex, SearchError> {
         build(dir, events).map_err(|error| SearchError::Index(error.to_string()))
     }
 
@@ -40,8 +44,8 @@ impl BareIndex {
 
 fn build(dir: &Path, events: impl IntoIterator<Item = EventDoc>) -> tantivy::Result<BareIndex> {
     let mut schema = Schema::builder();
-    let texts: [Field; 6] =
-        ["name", "performers", "venue", "city", "category", "description"].map(|name| schema.add_text_field(name, TEXT));
+    let texts: [Field; 6] = ["name", "performers", "venue", "city", "category", "description"]
+        .map(|name| schema.add_text_field(name, TEXT));
     let id = schema.add_text_field("id", STRING | STORED);
     let starts_at = schema.add_u64_field("starts_at", FAST);
     let index = tantivy::Index::create_in_dir(dir, schema.build())?;
@@ -49,7 +53,12 @@ fn build(dir: &Path, events: impl IntoIterator<Item = EventDoc>) -> tantivy::Res
     for event in events {
         let mut document = TantivyDocument::new();
         let [name, performers, venue, city, category, description] = texts;
-        let single = [(name, &event.name), (venue, &event.venue), (city, &event.city), (category, &event.category)];
+        let single = [
+            (name, &event.name),
+            (venue, &event.venue),
+            (city, &event.city),
+            (category, &event.category),
+        ];
         for (field, text) in single.into_iter().chain([(description, &event.description)]) {
             document.add_text(field, text);
         }

@@ -42,7 +42,11 @@ const NAMES: [&str; 35] = [
 /// All names of a city, if it is listed.
 pub(crate) fn names(city: &str) -> impl Iterator<Item = &'static str> {
     let city = crate::fold(city);
-    NAMES.into_iter().find(|names| names.split(' ').any(|name| name == city)).into_iter().flat_map(|names| names.split(' '))
+    NAMES
+        .into_iter()
+        .find(|names| names.split(' ').any(|name| name == city))
+        .into_iter()
+        .flat_map(|names| names.split(' '))
 }
 
 #[cfg(test)]
@@ -51,6 +55,9 @@ mod tests {
 
     #[test]
     fn every_name_is_a_word_of_the_index() {
-        NAMES.iter().flat_map(|names| names.split(' ')).for_each(|name| assert_eq!(crate::fold(name), name));
+        NAMES
+            .iter()
+            .flat_map(|names| names.split(' '))
+            .for_each(|name| assert_eq!(crate::fold(name), name));
     }
 }

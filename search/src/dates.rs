@@ -1,8 +1,22 @@
-//! English words for dates, so that "june", "saturday" and "2026" find events on these days, in local time.
+//! English words for dates, so that "june", "saturday" and "2026" find events on these days, in
+//! local time.
 
-const MONTHS: [&str; 12] =
-    ["january", "february", "march", "april", "may", "june", "july", "august", "september", "october", "november", "december"];
-const WEEKDAYS: [&str; 7] = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
+const MONTHS: [&str; 12] = [
+    "january",
+    "february",
+    "march",
+    "april",
+    "may",
+    "june",
+    "july",
+    "august",
+    "september",
+    "october",
+    "november",
+    "december",
+];
+const WEEKDAYS: [&str; 7] =
+    ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
 /// Microseconds of a day.
 const DAY_US: u64 = 86_400_000_000;
 /// Letters in the short forms of months and weekdays.
@@ -23,7 +37,10 @@ pub struct LocalDay {
 impl LocalDay {
     /// The words that match this date, separated by spaces.
     pub(crate) fn words(self) -> String {
-        let (Some(month), Some(weekday)) = (nth(&MONTHS, self.month), nth(&WEEKDAYS, self.weekday)) else { return String::new() };
+        let (Some(month), Some(weekday)) = (nth(&MONTHS, self.month), nth(&WEEKDAYS, self.weekday))
+        else {
+            return String::new();
+        };
         let suffix = match self.day {
             1 | 21 | 31 => "st",
             2 | 22 => "nd",
@@ -41,7 +58,10 @@ impl LocalDay {
             (_, 2) => " tues",
             _ => "",
         };
-        format!("{weekday} {short_day} {day} {day}{suffix} {month} {short_month} {}{others}", self.year)
+        format!(
+            "{weekday} {short_day} {day} {day}{suffix} {month} {short_month} {}{others}",
+            self.year
+        )
     }
 
     /// The number of months since year 0; `None` for an unknown date.
@@ -70,7 +90,8 @@ impl Days {
         }
     }
 
-    /// Whether `at` is on one of these days, relative to `now`. Both are local times of the same city, in microseconds.
+    /// Whether `at` is on one of these days, relative to `now`. Both are local times of the same
+    /// city, in microseconds.
     pub(crate) fn contains(self, at_us: u64, now_us: u64) -> bool {
         let day = at_us / DAY_US;
         let today = now_us / DAY_US;
@@ -99,13 +120,25 @@ mod tests {
     #[test]
     fn days_are_named_from_today() {
         // Days since 1970: the 4th is a Monday, the 9th a Saturday, the 10th a Sunday.
-        let fits = |word: &str, day: u64, today: u64| Days::from_word(word).unwrap().contains(day * DAY_US + 1, today * DAY_US + 2);
+        let fits = |word: &str, day: u64, today: u64| {
+            Days::from_word(word).unwrap().contains(day * DAY_US + 1, today * DAY_US + 2)
+        };
         assert_eq!(
-            [fits("tonight", 5, 5), fits("today", 6, 5), fits("tomorrow", 6, 5), fits("tomorrow", 5, 5)],
+            [
+                fits("tonight", 5, 5),
+                fits("today", 6, 5),
+                fits("tomorrow", 6, 5),
+                fits("tomorrow", 5, 5)
+            ],
             [true, false, true, false]
         );
-        let weekend = |today| (4..18).filter(|day| fits("weekend", *day, today)).collect::<Vec<_>>();
-        assert_eq!([weekend(4), weekend(8), weekend(9), weekend(10)], [vec![9, 10], vec![9, 10], vec![9, 10], vec![10]]);
+
+        let weekend =
+            |today| (4..18).filter(|day| fits("weekend", *day, today)).collect::<Vec<_>>();
+        assert_eq!(
+            [weekend(4), weekend(8), weekend(9), weekend(10)],
+            [vec![9, 10], vec![9, 10], vec![9, 10], vec![10]]
+        );
         assert_eq!(Days::from_word("monday"), None);
     }
 
@@ -113,10 +146,15 @@ mod tests {
     fn days_have_words() {
         let day = LocalDay { year: 2026, month: 6, day: 13, weekday: 6 };
         assert_eq!(day.words(), "saturday sat 13 13th june jun 2026");
-        assert_eq!(LocalDay { month: 9, weekday: 4, ..day }.words(), "thursday thu 13 13th september sep 2026 sept thur thurs");
+        assert_eq!(
+            LocalDay { month: 9, weekday: 4, ..day }.words(),
+            "thursday thu 13 13th september sep 2026 sept thur thurs"
+        );
         assert_eq!(month_text(day.month_number().unwrap()), "2026-06");
         assert_eq!(month_text(LocalDay { month: 12, ..day }.month_number().unwrap()), "2026-12");
-        for wrong in [LocalDay::default(), LocalDay { month: 13, ..day }, LocalDay { weekday: 8, ..day }] {
+        for wrong in
+            [LocalDay::default(), LocalDay { month: 13, ..day }, LocalDay { weekday: 8, ..day }]
+        {
             assert_eq!(wrong.words(), "");
         }
         assert_eq!(LocalDay::default().month_number(), None);

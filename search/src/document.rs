@@ -47,7 +47,8 @@ pub struct EventDoc {
     pub starts_at_us: u64,
     /// The start in local time, encoded as if local time were UTC.
     pub starts_local_us: u64,
-    /// The end, in microseconds since the Unix epoch. From then on, searches for upcoming events do not find the event.
+    /// The end, in microseconds since the Unix epoch. From then on, searches for upcoming events do
+    /// not find the event.
     pub over_at_us: u64,
     /// The date of the start, in local time.
     pub day: LocalDay,
@@ -56,28 +57,37 @@ pub struct EventDoc {
     /// The lowest price of the free places, in minor units; `None` if no place is free.
     pub from_price: Option<u64>,
     pub availability: Availability,
-    /// The time from which places can be held, in microseconds since the Unix epoch; 0 = now. `None` if the sale has no such time.
+    /// The time from which places can be held, in microseconds since the Unix epoch; 0 = now.
+    /// `None` if the sale has no such time.
     pub on_sale_from_us: Option<u64>,
     /// A measure of demand. Ranking uses its logarithm.
     pub popularity: u64,
 }
 
-/// Fingerprints that show which part of an event's document has changed. They are the same on every node and in every run.
+/// Fingerprints that show which part of an event's document has changed. They are the same on every
+/// node and in every run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Fingerprints {
     /// Hash of the texts, ids and times.
     pub content: u64,
-    /// Hash of the fields that sales change: price, availability, start of the sale, and the logarithm of the popularity.
+    /// Hash of the fields that sales change: price, availability, start of the sale, and the
+    /// logarithm of the popularity.
     pub figures: u64,
 }
 
 impl EventDoc {
     pub fn fingerprints(&self) -> Fingerprints {
         let mut content = Fnv::default();
-        let texts = [&self.name, &self.description, &self.venue, &self.city, &self.country, &self.category];
+        let texts =
+            [&self.name, &self.description, &self.venue, &self.city, &self.country, &self.category];
         texts.into_iter().chain(&self.performers).for_each(|text| content.text(text));
-        self.performer_ids.iter().chain([&self.venue_id]).for_each(|id| content.bytes(&id.to_le_bytes()));
-        [self.starts_at_us, self.starts_local_us, self.over_at_us].iter().for_each(|time| content.bytes(&time.to_le_bytes()));
+        self.performer_ids
+            .iter()
+            .chain([&self.venue_id])
+            .for_each(|id| content.bytes(&id.to_le_bytes()));
+        [self.starts_at_us, self.starts_local_us, self.over_at_us]
+            .iter()
+            .for_each(|time| content.bytes(&time.to_le_bytes()));
         content.bytes(&self.day.year.to_le_bytes());
         content.bytes(&[self.day.month, self.day.day, self.day.weekday]);
         content.bytes(&self.currency);
@@ -120,7 +130,9 @@ impl Default for Fnv {
 impl Fnv {
     /// Adds bytes.
     pub fn bytes(&mut self, bytes: &[u8]) {
-        self.0 = bytes.iter().fold(self.0, |hash, &byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01B3));
+        self.0 = bytes
+            .iter()
+            .fold(self.0, |hash, &byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01B3));
     }
 
     /// Adds a text with its length, so that different lists of texts never have the same bytes.
@@ -136,7 +148,11 @@ mod tests {
 
     #[test]
     fn a_tenth_is_enough() {
-        let cases = [(0, 0, Availability::SoldOut), (0, 9, Availability::SoldOut), (9, 100, Availability::Few)];
+        let cases = [
+            (0, 0, Availability::SoldOut),
+            (0, 9, Availability::SoldOut),
+            (9, 100, Availability::Few),
+        ];
         for (free, capacity, class) in cases {
             assert_eq!(Availability::of(free, capacity), class);
         }
@@ -146,12 +162,26 @@ mod tests {
 
     #[test]
     fn prints_show_what_changed() {
-        let event = EventDoc { name: "ab".into(), venue: "c".into(), popularity: 5, ..EventDoc::default() };
+        let event =
+            EventDoc { name: "ab".into(), venue: "c".into(), popularity: 5, ..EventDoc::default() };
         let prints = event.fingerprints();
-        assert_ne!(EventDoc { name: "a".into(), venue: "bc".into(), ..event.clone() }.fingerprints().content, prints.content);
-        assert_eq!(EventDoc { popularity: 7, ..event.clone() }.fingerprints(), prints, "the same number of digits");
+        assert_ne!(
+            EventDoc { name: "a".into(), venue: "bc".into(), ..event.clone() }
+                .fingerprints()
+                .content,
+            prints.content
+        );
+        assert_eq!(
+            EventDoc { popularity: 7, ..event.clone() }.fingerprints(),
+            prints,
+            "the same number of digits"
+        );
+
         let sold = EventDoc { popularity: 8, ..event.clone() }.fingerprints();
         assert_eq!((sold.content, sold.figures == prints.figures), (prints.content, false));
-        assert_ne!(EventDoc { from_price: Some(0), ..event }.fingerprints().figures, prints.figures);
+        assert_ne!(
+            EventDoc { from_price: Some(0), ..event }.fingerprints().figures,
+            prints.figures
+        );
     }
 }

@@ -13,8 +13,8 @@ use crate::tables::Tables;
 
 /// Most values of one facet in a result: those with the most hits.
 pub const FACET_VALUES_MAX: usize = 20;
-/// Most values of one facet that one segment reports. Because of this limit, counts of values that are rare in every segment can be too
-/// low.
+/// Most values of one facet that one segment reports. Because of this limit, counts of values that
+/// are rare in every segment can be too low.
 const SEGMENT_VALUES_MAX: usize = 200;
 
 /// Number of facets.
@@ -52,7 +52,8 @@ impl Facet {
         }
     }
 
-    /// The values of a segment's events as small numbers: ordinals of texts, or months. `None` if no event has a value.
+    /// The values of a segment's events as small numbers: ordinals of texts, or months. `None` if
+    /// no event has a value.
     pub(crate) fn numbers(self, segment: &SegmentReader) -> tantivy::Result<Option<Column<u64>>> {
         let columns = segment.fast_fields();
         let numbers = match self {
@@ -73,10 +74,15 @@ pub(crate) struct FacetCounter {
 
 impl FacetCounter {
     pub fn new(facets: &[Facet]) -> Self {
-        FacetCounter { facets: facets.to_vec(), totals: vec![BTreeMap::new(); facets.len()], counted: BTreeMap::new() }
+        FacetCounter {
+            facets: facets.to_vec(),
+            totals: vec![BTreeMap::new(); facets.len()],
+            counted: BTreeMap::new(),
+        }
     }
 
-    /// Counts the hits of a segment. `dates` are further hits with their series, which counts once for each value that it has.
+    /// Counts the hits of a segment. `dates` are further hits with their series, which counts once
+    /// for each value that it has.
     pub fn count_hits(
         &mut self,
         matches: &Matches,
@@ -95,18 +101,27 @@ impl FacetCounter {
             let mut series_by_value: HashMap<u64, HashSet<u64>> = HashMap::new();
             for &(doc, series) in dates {
                 let value = values[doc as usize];
-                counts[value as usize] += u32::from(series_by_value.entry(value.into()).or_default().insert(series));
+                counts[value as usize] +=
+                    u32::from(series_by_value.entry(value.into()).or_default().insert(series));
             }
-            let mut found: Vec<(u64, u32)> = (numbers.min_value()..).zip(counts.split_off(1)).filter(|(_, count)| *count > 0).collect();
+            let mut found: Vec<(u64, u32)> = (numbers.min_value()..)
+                .zip(counts.split_off(1))
+                .filter(|(_, count)| *count > 0)
+                .collect();
             found.sort_unstable_by_key(|&(value, count)| (u32::MAX - count, value));
             found.truncate(SEGMENT_VALUES_MAX);
             let texts = segment.fast_fields();
             let texts = if facet == Facet::Month { None } else { texts.str(facet.column())? };
             for (value, mut count) in found {
-                let text = texts.as_ref().map_or_else(|| Ok(month_text(value)), |texts| text_of(texts, value))?;
+                let text = texts
+                    .as_ref()
+                    .map_or_else(|| Ok(month_text(value)), |texts| text_of(texts, value))?;
                 if let Some(series) = series_by_value.remove(&(value - numbers.min_value() + 1)) {
                     let counted = self.counted.entry((facet, text.clone())).or_default();
-                    count -= series.into_iter().map(|series| u32::from(!counted.insert(series))).sum::<u32>();
+                    count -= series
+                        .into_iter()
+                        .map(|series| u32::from(!counted.insert(series)))
+                        .sum::<u32>();
                 }
                 *total.entry(text).or_default() += u64::from(count);
             }

@@ -6,7 +6,9 @@ use tantivy::columnar::Column;
 use crate::document::{currency_number, series_number};
 use crate::facets::{Facet, text_of};
 use crate::matches::Matches;
-use crate::schema::{AVAILABILITY, CURRENCY, FROM_PRICE, ON_SALE, OVER_AT, SERIES, STARTS_AT, STARTS_LOCAL};
+use crate::schema::{
+    AVAILABILITY, CURRENCY, FROM_PRICE, ON_SALE, OVER_AT, SERIES, STARTS_AT, STARTS_LOCAL,
+};
 use crate::tables::Tables;
 use crate::{QUERY_WORDS_MAX, Query, text};
 
@@ -21,11 +23,21 @@ pub(crate) fn words(wanted: &str) -> Vec<String> {
 pub(crate) fn matches_nothing(query: &Query) -> bool {
     query.to_us == Some(0)
         || query.to_day_us == Some(0)
-        || [&query.city, &query.category].into_iter().flatten().any(|wanted| words(wanted).is_empty())
+        || [&query.city, &query.category]
+            .into_iter()
+            .flatten()
+            .any(|wanted| words(wanted).is_empty())
 }
 
-/// Keeps the events that pass the query's filters. Filters by single words and ids have been applied before.
-pub(crate) fn narrow(matches: &mut Matches, segment: &SegmentReader, tables: &Tables, query: &Query, now_us: u64) -> tantivy::Result<()> {
+/// Keeps the events that pass the query's filters. Filters by single words and ids have been
+/// applied before.
+pub(crate) fn narrow(
+    matches: &mut Matches,
+    segment: &SegmentReader,
+    tables: &Tables,
+    query: &Query,
+    now_us: u64,
+) -> tantivy::Result<()> {
     let columns = segment.fast_fields();
     let currency = query.currency.map(currency_number);
     let series = query.series.as_deref().map(series_number);
@@ -47,21 +59,34 @@ pub(crate) fn narrow(matches: &mut Matches, segment: &SegmentReader, tables: &Ta
         let column: Column<u64> = columns.u64(name)?;
         matches.retain(|doc| column.first(doc).is_some_and(|number| fit.contains(&number)));
     }
+
     for (facet, wanted) in [(Facet::City, &query.city), (Facet::Category, &query.category)] {
-        let Some(words) = wanted.as_ref().map(|wanted| words(wanted)).filter(|words| words.len() > 1) else { continue };
+        let Some(words) =
+            wanted.as_ref().map(|wanted| words(wanted)).filter(|words| words.len() > 1)
+        else {
+            continue;
+        };
         keep_adjacent(matches, segment, tables, facet, &words)?;
     }
     Ok(())
 }
 
-/// Keeps the events whose text has these words next to each other. Each distinct text is checked once.
-fn keep_adjacent(matches: &mut Matches, segment: &SegmentReader, tables: &Tables, facet: Facet, words: &[String]) -> tantivy::Result<()> {
+/// Keeps the events whose text has these words next to each other. Each distinct text is checked
+/// once.
+fn keep_adjacent(
+    matches: &mut Matches,
+    segment: &SegmentReader,
+    tables: &Tables,
+    facet: Facet,
+    words: &[String],
+) -> tantivy::Result<()> {
     let Some(column) = segment.fast_fields().str(facet.column())? else {
         matches.retain(|_| false);
         return Ok(());
     };
     let values = tables.values(facet, segment)?;
     let mut fits: Vec<Option<bool>> = vec![None; column.num_terms() + 1];
+
     // Events without a text do not match.
     fits[0] = Some(false);
     for &doc in &matches.docs {

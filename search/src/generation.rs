@@ -16,12 +16,12 @@ use crate::storage::Storage;
 use crate::tables::Tables;
 use crate::text;
 
-/// Memory budgets for uncommitted documents, in bytes: for updates, the minimum that tantivy accepts; for building an index, enough to
-/// create few segments.
+/// Memory budgets for uncommitted documents, in bytes: for updates, the minimum that tantivy
+/// accepts; for building an index, enough to create few segments.
 pub(crate) const UPDATE_BYTES: usize = 15_000_000;
 pub(crate) const FILL_BYTES: usize = 100_000_000;
-/// Segments of at most `SMALL_SEGMENT` events are merged with each other. Larger ones are merged with segments that are at most
-/// `LAYER_FACTOR` times larger.
+/// Segments of at most `SMALL_SEGMENT` events are merged with each other. Larger ones are merged
+/// with segments that are at most `LAYER_FACTOR` times larger.
 const SMALL_SEGMENT: u32 = 1_000;
 const LAYER_FACTOR: f64 = 3.0;
 /// Files that tantivy keeps beside its segments.
@@ -51,8 +51,14 @@ pub(crate) fn open(generation: &Generation) -> tantivy::Result<Option<OpenGenera
         return Ok(None);
     }
     let index = tantivy::Index::open(Storage::open(&generation.path)?)?;
-    let position = index.load_metas()?.payload.as_deref().and_then(|payload| position_of(payload, generation.version));
-    let Some(fields) = Fields::of(&index.schema()).filter(|_| position.is_some()) else { return Ok(None) };
+    let position = index
+        .load_metas()?
+        .payload
+        .as_deref()
+        .and_then(|payload| position_of(payload, generation.version));
+    let Some(fields) = Fields::of(&index.schema()).filter(|_| position.is_some()) else {
+        return Ok(None);
+    };
     if let Some(file) = index.validate_checksum()?.into_iter().next() {
         let error = std::io::Error::new(std::io::ErrorKind::InvalidData, "checksum mismatch");
         return Err(OpenReadError::wrap_io_error(error, file).into());
@@ -61,11 +67,18 @@ pub(crate) fn open(generation: &Generation) -> tantivy::Result<Option<OpenGenera
 }
 
 /// Creates an empty generation.
-pub(crate) fn create(generation: &Generation, writer_bytes: usize) -> tantivy::Result<OpenGeneration> {
+pub(crate) fn create(
+    generation: &Generation,
+    writer_bytes: usize,
+) -> tantivy::Result<OpenGeneration> {
     std::fs::create_dir_all(&generation.path)?;
     let schema = schema();
-    let Some(fields) = Fields::of(&schema) else { return Err(tantivy::TantivyError::SchemaError("a field is missing".into())) };
-    let index = tantivy::Index::builder().schema(schema).open_or_create(Storage::open(&generation.path)?)?;
+    let Some(fields) = Fields::of(&schema) else {
+        return Err(tantivy::TantivyError::SchemaError("a field is missing".into()));
+    };
+    let index = tantivy::Index::builder()
+        .schema(schema)
+        .open_or_create(Storage::open(&generation.path)?)?;
     start(index, generation, fields, None, writer_bytes)
 }
 
@@ -78,11 +91,17 @@ fn start(
 ) -> tantivy::Result<OpenGeneration> {
     index.tokenizers().register(text::ANALYZER, text::analyzer());
     index.tokenizers().register(text::CUT, WhitespaceTokenizer::default());
-    let options = IndexWriterOptions::builder().memory_budget_per_thread(writer_bytes).num_worker_threads(1).num_merge_threads(1).build();
+    let options = IndexWriterOptions::builder()
+        .memory_budget_per_thread(writer_bytes)
+        .num_worker_threads(1)
+        .num_merge_threads(1)
+        .build();
     let writer: IndexWriter = index.writer_with_options(options)?;
     let mut policy = LogMergePolicy::default();
-    // Every commit creates a segment. Merge early, so that a search opens few posting lists, but merge only segments of similar
-    // size, so that each event is rewritten only a few times. Also merge segments in which half of the events are deleted.
+
+    // Every commit creates a segment. Merge early, so that a search opens few posting lists, but
+    // merge only segments of similar size, so that each event is rewritten only a few times. Also
+    // merge segments in which half of the events are deleted.
     policy.set_min_num_segments(6);
     policy.set_min_layer_size(SMALL_SEGMENT);
     policy.set_level_log_size(LAYER_FACTOR.log2());
@@ -91,12 +110,23 @@ fn start(
     let reader = index.reader_builder().reload_policy(ReloadPolicy::Manual).try_into()?;
     let searcher = reader.searcher();
     let view = RwLock::new(View { tables: Tables::of(&searcher, None), searcher, position });
-    Ok(OpenGeneration { generation: generation.clone(), fields, reader, writer: Mutex::new(writer), view })
+    Ok(OpenGeneration {
+        generation: generation.clone(),
+        fields,
+        reader,
+        writer: Mutex::new(writer),
+        view,
+    })
 }
 
 impl OpenGeneration {
-    /// Applies changes and commits them with their position. If the commit fails, the changes are rolled back.
-    pub fn commit(&self, position: u64, change: impl FnOnce(&mut IndexWriter, &Fields) -> tantivy::Result<()>) -> tantivy::Result<()> {
+    /// Applies changes and commits them with their position. If the commit fails, the changes are
+    /// rolled back.
+    pub fn commit(
+        &self,
+        position: u64,
+        change: impl FnOnce(&mut IndexWriter, &Fields) -> tantivy::Result<()>,
+    ) -> tantivy::Result<()> {
         let mut writer = self.writer.lock();
         let attempt = || {
             change(&mut writer, &self.fields)?;
@@ -120,7 +150,8 @@ impl OpenGeneration {
         Ok(())
     }
 
-    /// Waits for all merges and closes the generation. It can then be opened for searches with its final segments.
+    /// Waits for all merges and closes the generation. It can then be opened for searches with its
+    /// final segments.
     pub fn finish(self) -> tantivy::Result<()> {
         self.writer.into_inner().wait_merging_threads()
     }

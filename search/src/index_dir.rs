@@ -1,5 +1,6 @@
-//! The folder of an index. It has one subfolder per generation, `v<version>-<number>`. The next generation is built beside the current
-//! one and replaces it when it is complete. The remains of an interrupted build are removed at the next start.
+//! The folder of an index. It has one subfolder per generation, `v<version>-<number>`. The next
+//! generation is built beside the current one and replaces it when it is complete. The remains of
+//! an interrupted build are removed at the next start.
 
 use std::fs;
 use std::io;
@@ -33,7 +34,9 @@ impl Generation {
 
 /// The generations in the folder: the latest schema version first, then the highest number.
 pub(crate) fn generations(root: &Path) -> io::Result<Vec<Generation>> {
-    let paths = fs::read_dir(root)?.map(|entry| entry.map(|entry| entry.path())).collect::<io::Result<Vec<_>>>()?;
+    let paths = fs::read_dir(root)?
+        .map(|entry| entry.map(|entry| entry.path()))
+        .collect::<io::Result<Vec<_>>>()?;
     let mut found: Vec<Generation> = paths.into_iter().filter_map(Generation::read).collect();
     found.sort_by_key(|generation| std::cmp::Reverse((generation.version, generation.number)));
     Ok(found)

@@ -1,12 +1,15 @@
-//! Full-text search over the events of a catalog: one index per node, fed by the node's own catalog replica.
+//! Full-text search over the events of a catalog: one index per node, fed by the node's own catalog
+//! replica.
 //!
 //! ```text
 //!  catalog changes --apply(docs, position)--> [ index files ] --search(query)--> ids, best first
 //!                                                   |
-//!                    position() after a restart <---+   damaged or deleted: empty; older version: serves until it is refilled
+//!                    position() after a restart <---+   damaged or deleted: empty
+//!                                                       older version: serves until it is refilled
 //! ```
-//! The index can always be rebuilt from the catalog, so its files are never fsynced, and their checksums are verified when they are
-//! opened. Calls block on disk and CPU: keep them off the threads of the async runtime. Only this crate depends on tantivy.
+//! The index can always be rebuilt from the catalog, so its files are never fsynced, and their
+//! checksums are verified when they are opened. Calls block on disk and CPU: keep them off the
+//! threads of the async runtime. Only this crate depends on tantivy.
 
 #![cfg_attr(test, allow(clippy::unwrap_used))]
 
@@ -50,7 +53,8 @@ pub use names::{NameQuery, letters};
 pub use series::DateChoice;
 pub use suggest::{Kind, SUGGESTIONS_MAX, Suggestion};
 
-/// A text as the index compares it: words in lower case without accents, one space between them. For exact filters.
+/// A text as the index compares it: words in lower case without accents, one space between them.
+/// For exact filters.
 pub fn fold(text: &str) -> String {
     text::words(text).map_or_else(|| text.to_lowercase(), |words| words.join(" "))
 }
@@ -62,11 +66,13 @@ pub const QUERY_WORDS_MAX: usize = 12;
 /// Most hits of one page.
 pub const HITS_MAX: usize = 1_000;
 
-/// A search. Every text is valid. Each word must match in some field. The last word may be unfinished, and words in double quotes must
-/// be consecutive. Stop words such as "in" and "the" are ignored.
+/// A search. Every text is valid. Each word must match in some field. The last word may be
+/// unfinished, and words in double quotes must be consecutive. Stop words such as "in" and "the"
+/// are ignored.
 ///
-/// A word that no event has also matches with typing errors, and all words do if nothing is found otherwise. If that finds nothing
-/// either, the best partial matches are returned. An empty text finds all events; a text without a single word finds none.
+/// A word that no event has also matches with typing errors, and all words do if nothing is found
+/// otherwise. If that finds nothing either, the best partial matches are returned. An empty text
+/// finds all events; a text without a single word finds none.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Query {
     /// The text as the user typed it.
@@ -75,7 +81,8 @@ pub struct Query {
     pub from_us: Option<u64>,
     /// Only events that start before this time.
     pub to_us: Option<u64>,
-    /// Only events that start on this day or later, in local time. The value is midnight, encoded as if local time were UTC.
+    /// Only events that start on this day or later, in local time. The value is midnight, encoded
+    /// as if local time were UTC.
     pub from_day_us: Option<u64>,
     /// Only events that start before this day, in local time.
     pub to_day_us: Option<u64>,
@@ -112,7 +119,8 @@ pub struct Query {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Hit {
     pub id: u128,
-    /// Higher is better. Only the order has a meaning. All nodes at the same position compute the same score.
+    /// Higher is better. Only the order has a meaning. All nodes at the same position compute the
+    /// same score.
     pub score: u64,
 }
 
@@ -167,14 +175,17 @@ impl FromStr for Cursor {
             return Err(InvalidCursor);
         }
         let mut parts = text.split('.');
-        let mut part = || parts.next().and_then(|part| u128::from_str_radix(part, 16).ok()).ok_or(InvalidCursor);
+        let mut part = || {
+            parts.next().and_then(|part| u128::from_str_radix(part, 16).ok()).ok_or(InvalidCursor)
+        };
         let score = part()?;
         let id = part()?;
         let now_us = part()?;
         let effort = part()?;
         let short = |number: u128| u64::try_from(number).map_err(|_| InvalidCursor);
         let efforts = [Effort::AllWords, Effort::TypingErrors, Effort::FewerWords];
-        let effort = efforts.into_iter().find(|known| *known as u128 == effort).ok_or(InvalidCursor)?;
+        let effort =
+            efforts.into_iter().find(|known| *known as u128 == effort).ok_or(InvalidCursor)?;
         if parts.next().is_some() {
             return Err(InvalidCursor);
         }
@@ -187,7 +198,8 @@ impl FromStr for Cursor {
 #[error("invalid search cursor")]
 pub struct InvalidCursor;
 
-/// The index could not be opened, changed or searched. After a failed change, searches use the previous state.
+/// The index could not be opened, changed or searched. After a failed change, searches use the
+/// previous state.
 #[derive(Debug, thiserror::Error)]
 pub enum SearchError {
     /// Another process has the index open.

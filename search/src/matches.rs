@@ -1,5 +1,6 @@
-//! Intersects the posting lists of a segment one by one, the shortest first. The matches so far are plain arrays, so each step is a
-//! simple loop over numbers, and its cost is limited by the length of the list and by the number of matches.
+//! Intersects the posting lists of a segment one by one, the shortest first. The matches so far are
+//! plain arrays, so each step is a simple loop over numbers, and its cost is limited by the length
+//! of the list and by the number of matches.
 
 use std::io;
 
@@ -9,8 +10,8 @@ use tantivy::{DocId, SegmentReader, TERMINATED};
 use crate::postings::{PartPostings, Source};
 use crate::weights::{Weight, Weights};
 
-/// Cost of a lookup of one event in one list, and of reading one event in a scan of a whole list. The unit is the cost of clearing
-/// the mark of one event. These are estimates.
+/// Cost of a lookup of one event in one list, and of reading one event in a scan of a whole list.
+/// The unit is the cost of clearing the mark of one event. These are estimates.
 const LOOK_UP: usize = 100;
 const READ: usize = 13;
 
@@ -19,13 +20,19 @@ const READ: usize = 13;
 pub(crate) struct Matches {
     pub docs: Vec<DocId>,
     pub weights: Vec<Weight>,
-    /// Scratch space for a scan: for each event of the segment its weight plus 1, or 0 if the list does not have it.
+    /// Scratch space for a scan: for each event of the segment its weight plus 1, or 0 if the list
+    /// does not have it.
     marks: Vec<Weight>,
 }
 
 impl Matches {
-    /// Finds the events that are in all of `segments_postings` and not deleted. Events that are also in `extra` get its weights too.
-    pub fn find(segment: &SegmentReader, mut segments_postings: Vec<&PartPostings>, extra: &[&PartPostings]) -> io::Result<Matches> {
+    /// Finds the events that are in all of `segments_postings` and not deleted. Events that are
+    /// also in `extra` get its weights too.
+    pub fn find(
+        segment: &SegmentReader,
+        mut segments_postings: Vec<&PartPostings>,
+        extra: &[&PartPostings],
+    ) -> io::Result<Matches> {
         let mut matches = Matches::default();
         segments_postings.sort_by_key(|part_postings| part_postings.len());
         let Some((first, rest)) = segments_postings.split_first() else {
@@ -41,7 +48,9 @@ impl Matches {
         if let Some(alive) = segment.alive_bitset() {
             matches.retain(|doc| alive.is_alive(doc));
         }
-        for part_postings in extra.iter().filter(|part_postings| !part_postings.sources.is_empty()) {
+
+        for part_postings in extra.iter().filter(|part_postings| !part_postings.sources.is_empty())
+        {
             let found = matches.look_up(part_postings, segment.max_doc() as usize)?;
             for (weight, found) in matches.weights.iter_mut().zip(found) {
                 *weight += found.saturating_sub(1);
@@ -62,6 +71,7 @@ impl Matches {
             (self.docs, self.weights) = marked.map(|(doc, mark)| (doc as DocId, mark - 1)).unzip();
             return Ok(());
         }
+
         let mut found: Vec<(DocId, Weight)> = Vec::with_capacity(part_postings.len());
         for source in &part_postings.sources {
             source.each(|doc, weight| found.push((doc, Weight::MAX - weight)))?;
@@ -69,12 +79,18 @@ impl Matches {
         // The highest weight of an event comes first.
         found.sort_unstable();
         found.dedup_by_key(|(doc, _)| *doc);
-        (self.docs, self.weights) = found.into_iter().map(|(doc, rest)| (doc, Weight::MAX - rest)).unzip();
+        (self.docs, self.weights) =
+            found.into_iter().map(|(doc, rest)| (doc, Weight::MAX - rest)).unzip();
         Ok(())
     }
 
-    /// The weight of each match for a part of the query plus 1; 0 for those that do not have the part.
-    pub fn look_up(&mut self, part_postings: &PartPostings, max_doc: usize) -> io::Result<Vec<Weight>> {
+    /// The weight of each match for a part of the query plus 1; 0 for those that do not have the
+    /// part.
+    pub fn look_up(
+        &mut self,
+        part_postings: &PartPostings,
+        max_doc: usize,
+    ) -> io::Result<Vec<Weight>> {
         let seeking = LOOK_UP * self.docs.len() * part_postings.sources.len();
         let marking = READ * part_postings.len() + max_doc;
         if marking < seeking {
@@ -159,7 +175,11 @@ impl Source {
                 while !list.docs().is_empty() {
                     docs.extend_from_slice(list.docs());
                     // The list has no frequencies if all grades have the same weight.
-                    weights.extend(list.freqs().iter().map(|grade| graded[(*grade as usize).min(graded.len() - 1)]));
+                    weights.extend(
+                        list.freqs()
+                            .iter()
+                            .map(|grade| graded[(*grade as usize).min(graded.len() - 1)]),
+                    );
                     weights.resize(docs.len(), graded[0]);
                     list.advance();
                 }
@@ -184,7 +204,9 @@ impl Source {
                     let at = list.seek(doc);
                     match list.doc(at) {
                         TERMINATED => break,
-                        here if here == doc => *found = (*found).max(weight_of(&list, at, weights) + 1),
+                        here if here == doc => {
+                            *found = (*found).max(weight_of(&list, at, weights) + 1)
+                        }
                         _ => {}
                     }
                 }

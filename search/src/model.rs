@@ -11,7 +11,8 @@ use crate::{Availability, EventDoc, Index, Query, text};
 const NOW: u64 = 1_780_000_000_000_000;
 const HOUR: u64 = 3_600_000_000;
 /// Words, and their frequencies: one in `EVERY` events has the word.
-const WORDS: [&str; 8] = ["all", "halves", "third", "tenth", "fiftieth", "hundredth", "hundreds", "thousandth"];
+const WORDS: [&str; 8] =
+    ["all", "halves", "third", "tenth", "fiftieth", "hundredth", "hundreds", "thousandth"];
 const EVERY: [u64; 8] = [1, 2, 3, 10, 50, 100, 170, 1_000];
 
 /// A pseudo-random number (splitmix64).
@@ -37,10 +38,13 @@ fn event(number: u64) -> EventDoc {
             field.push(' ');
         }
     }
-    event.city = ["New York", "York New", "Berlin", "New Berlin York"][(mixed(number) >> 5) as usize % 4].to_owned();
+    event.city = ["New York", "York New", "Berlin", "New Berlin York"]
+        [(mixed(number) >> 5) as usize % 4]
+        .to_owned();
     event.starts_at_us = NOW + (mixed(number + 1) % 20_000) * HOUR - 1_000 * HOUR;
     event.popularity = mixed(number + 2) % 5_000;
-    event.availability = [Availability::SoldOut, Availability::Available][(mixed(number) & 1) as usize];
+    event.availability =
+        [Availability::SoldOut, Availability::Available][(mixed(number) & 1) as usize];
     event.from_price = Some(mixed(number + 3) % 100);
     event.currency = [*b"EUR", *b"JPY"][(mixed(number + 4) & 1) as usize];
     event
@@ -70,7 +74,8 @@ fn indexed(event: &EventDoc) -> (BTreeMap<String, Grade>, Vec<String>) {
     (words, pairs)
 }
 
-/// The weight of an event for a query without typing errors, whose last word may be unfinished; `None` if it does not match.
+/// The weight of an event for a query without typing errors, whose last word may be unfinished;
+/// `None` if it does not match.
 fn weight(event: &EventDoc, query: &Query) -> Option<Weight> {
     let (words, pairs) = indexed(event);
     let asked = text::cut(&query.text);
@@ -86,11 +91,17 @@ fn weight(event: &EventDoc, query: &Query) -> Option<Weight> {
         });
         sum += ways.max()?;
     }
-    sum += asked.windows(2).filter(|two| pairs.contains(&text::pair(&two[0], &two[1]))).map(|_| PAIR[0]).sum::<Weight>();
+    sum += asked
+        .windows(2)
+        .filter(|two| pairs.contains(&text::pair(&two[0], &two[1])))
+        .map(|_| PAIR[0])
+        .sum::<Weight>();
     sum += if !asked.is_empty() && asked == text::cut(&event.name) { WHOLE_NAME[0] } else { 0 };
-    let city =
-        query.city.as_ref().is_none_or(|city| format!(" {} ", crate::fold(&event.city)).contains(&format!(" {} ", crate::fold(city))));
-    let price = query.max_price.is_none_or(|most| event.from_price.is_some_and(|price| price <= most));
+    let city = query.city.as_ref().is_none_or(|city| {
+        format!(" {} ", crate::fold(&event.city)).contains(&format!(" {} ", crate::fold(city)))
+    });
+    let price =
+        query.max_price.is_none_or(|most| event.from_price.is_some_and(|price| price <= most));
     let currency = query.currency.is_none_or(|currency| event.currency == currency);
     let free = !query.available_only || event.availability != Availability::SoldOut;
     let soon = query.to_us.is_none_or(|to| event.starts_at_us < to);
@@ -101,10 +112,14 @@ fn weight(event: &EventDoc, query: &Query) -> Option<Weight> {
 fn the_index_finds_what_the_model_finds() {
     let dir = TempDir::new().unwrap();
     let index = Index::open(dir.path()).unwrap();
-    let mut events: BTreeMap<u128, EventDoc> = (0..3_000).map(event).map(|event| (event.id, event)).collect();
+    let mut events: BTreeMap<u128, EventDoc> =
+        (0..3_000).map(event).map(|event| (event.id, event)).collect();
     index.replace(events.values().cloned(), 1).unwrap();
-    // Replace some events and delete others, so that there are several segments with deleted events.
-    let changed: Vec<EventDoc> = (0..400).map(|number| EventDoc { id: event(number * 7).id, ..event(number + 10_000) }).collect();
+    // Replace some events and delete others, so that there are several segments with deleted
+    // events.
+    let changed: Vec<EventDoc> = (0..400)
+        .map(|number| EventDoc { id: event(number * 7).id, ..event(number + 10_000) })
+        .collect();
     let gone: Vec<u128> = (0..200).map(|number| event(number * 11 + 1).id).collect();
     index.apply(changed.clone(), gone.clone(), 2).unwrap();
     events.retain(|id, _| !gone.contains(id));
@@ -122,7 +137,8 @@ fn the_index_finds_what_the_model_finds() {
         }
         let query = Query {
             text,
-            city: (draw >> 10 & 3 == 0).then(|| ["york", "new york", "berlin york"][(draw >> 12) as usize % 3].to_owned()),
+            city: (draw >> 10 & 3 == 0)
+                .then(|| ["york", "new york", "berlin york"][(draw >> 12) as usize % 3].to_owned()),
             currency: (draw >> 20 & 3 == 0).then_some(*b"EUR"),
             max_price: (draw >> 20 & 3 == 0).then_some(30),
             to_us: (draw >> 22 & 3 == 0).then_some(NOW + 5_000 * HOUR),
@@ -130,7 +146,10 @@ fn the_index_finds_what_the_model_finds() {
             now_us: NOW,
             ..Query::default()
         };
-        let fits = |event: &EventDoc| weight(event, &query).map(|weight| (score(weight, ranking.factor(packed(event))), event.id));
+        let fits = |event: &EventDoc| {
+            weight(event, &query)
+                .map(|weight| (score(weight, ranking.factor(packed(event))), event.id))
+        };
         let mut expected: Vec<(u64, u128)> = events.values().filter_map(fits).collect();
         expected.sort_unstable_by_key(|(score, id)| (u64::MAX - score, *id));
         let hits = index.search(&query, 50, None).unwrap();

@@ -1,5 +1,6 @@
-//! Finds the posting lists for a word: its own, those of longer words that start or end with it, those of similar words (typing errors),
-//! and those for two words that are written as one ("newyork") or one word that is written as two ("foot ball").
+//! Finds the posting lists for a word: its own, those of longer words that start or end with it,
+//! those of similar words (typing errors), and those for two words that are written as one
+//! ("newyork") or one word that is written as two ("foot ball").
 
 use std::io;
 use std::sync::Arc;
@@ -12,16 +13,20 @@ use tantivy::{DocId, InvertedIndexReader, Searcher, SegmentReader, TERMINATED};
 use crate::dates::Days;
 use crate::query::{Part, whole_name};
 use crate::schema::{Fields, STARTS_AT, STARTS_LOCAL, id_text};
-use crate::weights::{DATE, ENDING, FILTER, ONE_TYPO, PAIR, TWO_TYPOS, TYPED, UNFINISHED, WHOLE_NAME, Weight, Weights};
+use crate::weights::{
+    DATE, ENDING, FILTER, ONE_TYPO, PAIR, TWO_TYPOS, TYPED, UNFINISHED, WHOLE_NAME, Weight, Weights,
+};
 use crate::words::{ENDING_LETTERS_MIN, HEAD_LETTERS_MIN};
 use crate::{Query, text};
 
 /// The shortest words that can match with one typing error and with two, in letters.
 const ONE_TYPO_LETTERS: usize = 4;
 const TWO_TYPOS_LETTERS: usize = 8;
-/// Longer words never match with typing errors, because the search for similar words would cost too much.
+/// Longer words never match with typing errors, because the search for similar words would cost too
+/// much.
 const TYPO_LETTERS_MAX: usize = 24;
-/// A word can match as two words if each has at least `SPLIT_LETTERS_MIN` letters, and both together at most `SPLIT_BYTES_MAX` bytes.
+/// A word can match as two words if each has at least `SPLIT_LETTERS_MIN` letters, and both
+/// together at most `SPLIT_BYTES_MAX` bytes.
 const SPLIT_LETTERS_MIN: usize = 2;
 const SPLIT_BYTES_MAX: usize = 32;
 /// The shortest unfinished word that matches longer ones, in letters.
@@ -35,7 +40,8 @@ pub(crate) enum Source {
     Listed { docs: Vec<DocId>, weight: Weight },
 }
 
-/// The events that match one part of a query in any way. An event in several sources gets the highest weight.
+/// The events that match one part of a query in any way. An event in several sources gets the
+/// highest weight.
 #[derive(Default)]
 pub(crate) struct PartPostings {
     pub sources: Vec<Source>,
@@ -51,9 +57,16 @@ impl Source {
     }
 
     /// Opens the posting list of a term.
-    pub fn open(index: &InvertedIndexReader, info: &TermInfo, weights: &Weights) -> io::Result<BlockSegmentPostings> {
+    pub fn open(
+        index: &InvertedIndexReader,
+        info: &TermInfo,
+        weights: &Weights,
+    ) -> io::Result<BlockSegmentPostings> {
         let graded = weights.iter().any(|weight| *weight != weights[0]);
-        index.read_block_postings_from_terminfo(info, if graded { IndexRecordOption::WithFreqs } else { IndexRecordOption::Basic })
+        index.read_block_postings_from_terminfo(
+            info,
+            if graded { IndexRecordOption::WithFreqs } else { IndexRecordOption::Basic },
+        )
     }
 }
 
@@ -78,41 +91,71 @@ pub(crate) struct Lookup<'a> {
 }
 
 impl Lookup<'_> {
-    /// The postings of each part of a query. `respelled` has the parts of its other spelling, if there is one.
-    pub fn parts(&self, parts: &[Part], respelled: &[Part]) -> tantivy::Result<Vec<SegmentPostings>> {
+    /// The postings of each part of a query. `respelled` has the parts of its other spelling, if
+    /// there is one.
+    pub fn parts(
+        &self,
+        parts: &[Part],
+        respelled: &[Part],
+    ) -> tantivy::Result<Vec<SegmentPostings>> {
         let word_at = |at: usize| match parts.get(at) {
             Some(Part::Word { word, .. }) => Some(word.as_str()),
             _ => None,
         };
         let part = |(at, part): (usize, &Part)| match part {
             Part::Word { word, unfinished } => {
-                let before = at.checked_sub(1).and_then(word_at).map(|before| format!("{before}{word}"));
+                let before =
+                    at.checked_sub(1).and_then(word_at).map(|before| format!("{before}{word}"));
                 let after = word_at(at + 1).map(|after| format!("{word}{after}"));
-                let is_letter = |at: &usize| word_at(*at).is_some_and(|word| word.chars().count() == 1);
+                let is_letter =
+                    |at: &usize| word_at(*at).is_some_and(|word| word.chars().count() == 1);
                 let first = (0..=at).rev().take_while(is_letter).last();
-                let initials = first.map(|first| (first..).take_while(is_letter).filter_map(word_at).collect::<String>());
+                let initials = first.map(|first| {
+                    (first..).take_while(is_letter).filter_map(word_at).collect::<String>()
+                });
                 let other = match respelled.get(at) {
-                    Some(Part::Word { word: other, .. }) if respelled.len() == parts.len() && other != word => Some(other.clone()),
+                    Some(Part::Word { word: other, .. })
+                        if respelled.len() == parts.len() && other != word =>
+                    {
+                        Some(other.clone())
+                    }
                     _ => None,
                 };
-                self.word(word, *unfinished, [before, after, initials.filter(|initials| initials.len() > 2), other].into_iter().flatten())
+                self.word(
+                    word,
+                    *unfinished,
+                    [before, after, initials.filter(|initials| initials.len() > 2), other]
+                        .into_iter()
+                        .flatten(),
+                )
             }
             Part::Phrase(words) => self.phrase(words, words.len() as Weight),
         };
         parts.iter().enumerate().map(part).collect()
     }
 
-    /// The postings that only add weight: those of the query as a whole name, and of each pair of consecutive words.
-    pub fn bonuses(&self, parts: &[Part], respelled: &[Part]) -> tantivy::Result<Vec<SegmentPostings>> {
+    /// The postings that only add weight: those of the query as a whole name, and of each pair of
+    /// consecutive words.
+    pub fn bonuses(
+        &self,
+        parts: &[Part],
+        respelled: &[Part],
+    ) -> tantivy::Result<Vec<SegmentPostings>> {
         let mut named = self.empty();
         for parts in [parts, respelled].into_iter().filter(|parts| !parts.is_empty()) {
             self.term(&mut named, self.fields.pairs, &whole_name(parts), &WHOLE_NAME)?;
         }
+
         let mut bonuses = vec![named];
         for two in parts.windows(2) {
             if let [Part::Word { word: first, .. }, Part::Word { word: second, .. }] = two {
                 let mut segments_postings = self.empty();
-                self.term(&mut segments_postings, self.fields.pairs, &text::pair(first, second), &PAIR)?;
+                self.term(
+                    &mut segments_postings,
+                    self.fields.pairs,
+                    &text::pair(first, second),
+                    &PAIR,
+                )?;
                 bonuses.push(segments_postings);
             }
         }
@@ -122,11 +165,18 @@ impl Lookup<'_> {
     /// The postings of the filters by words and ids.
     pub fn filters(&self, query: &Query) -> tantivy::Result<Vec<SegmentPostings>> {
         let mut filters = Vec::new();
-        let ids = [(self.fields.venue_id, query.venue_id), (self.fields.performer_ids, query.performer_id)];
+        let ids = [
+            (self.fields.venue_id, query.venue_id),
+            (self.fields.performer_ids, query.performer_id),
+        ];
         let ids = ids.into_iter().filter_map(|(field, id)| id.map(|id| (field, id_text(id))));
         let texts = [(self.fields.city, &query.city), (self.fields.category, &query.category)];
-        let texts = texts.into_iter().filter_map(|(field, wanted)| wanted.as_ref().map(|wanted| (field, wanted)));
-        let words = texts.flat_map(|(field, wanted)| crate::filters::words(wanted).into_iter().map(move |word| (field, word)));
+        let texts = texts
+            .into_iter()
+            .filter_map(|(field, wanted)| wanted.as_ref().map(|wanted| (field, wanted)));
+        let words = texts.flat_map(|(field, wanted)| {
+            crate::filters::words(wanted).into_iter().map(move |word| (field, word))
+        });
         for (field, term) in ids.chain(words) {
             let mut segments_postings = self.empty();
             self.term(&mut segments_postings, field, &term, &FILTER)?;
@@ -139,13 +189,22 @@ impl Lookup<'_> {
         self.searcher.segment_readers().iter().map(|_| PartPostings::default()).collect()
     }
 
-    fn each(&self, field: Field) -> impl Iterator<Item = tantivy::Result<(usize, Arc<InvertedIndexReader>)>> + '_ {
+    fn each(
+        &self,
+        field: Field,
+    ) -> impl Iterator<Item = tantivy::Result<(usize, Arc<InvertedIndexReader>)>> + '_ {
         let segments = self.searcher.segment_readers().iter().enumerate();
         segments.map(move |(at, segment)| Ok((at, segment.inverted_index(field)?)))
     }
 
     /// Adds the postings of a term. Returns whether any segment has it.
-    fn term(&self, segments_postings: &mut SegmentPostings, field: Field, term: &str, weights: &'static Weights) -> tantivy::Result<bool> {
+    fn term(
+        &self,
+        segments_postings: &mut SegmentPostings,
+        field: Field,
+        term: &str,
+        weights: &'static Weights,
+    ) -> tantivy::Result<bool> {
         let mut known = false;
         for found in self.each(field) {
             let (at, index) = found?;
@@ -157,9 +216,15 @@ impl Lookup<'_> {
         Ok(known)
     }
 
-    /// The postings of a word. `joined` is the word written together with the word before it, and with the one after it. A single letter
-    /// is also joined with all single letters around it, so that "R.E.M." finds "REM".
-    fn word(&self, word: &str, unfinished: bool, joined: impl Iterator<Item = String>) -> tantivy::Result<SegmentPostings> {
+    /// The postings of a word. `joined` is the word written together with the word before it, and
+    /// with the one after it. A single letter is also joined with all single letters around it, so
+    /// that "R.E.M." finds "REM".
+    fn word(
+        &self,
+        word: &str,
+        unfinished: bool,
+        joined: impl Iterator<Item = String>,
+    ) -> tantivy::Result<SegmentPostings> {
         let mut segments_postings = self.empty();
         let mut known = self.term(&mut segments_postings, self.fields.words, word, &TYPED)?
             | self.term(&mut segments_postings, self.fields.dates, word, &DATE)?;
@@ -169,25 +234,39 @@ impl Lookup<'_> {
         if let Some(days) = Days::from_word(word) {
             self.add_days(&mut segments_postings, days)?;
         }
+
         let letters = word.chars().count();
         if unfinished && letters >= PREFIX_LETTERS_MIN {
-            known |= self.add_longer(&mut segments_postings, self.fields.words, word, 1, &UNFINISHED)?;
+            known |=
+                self.add_longer(&mut segments_postings, self.fields.words, word, 1, &UNFINISHED)?;
         }
         if letters >= ENDING_LETTERS_MIN {
-            self.add_longer(&mut segments_postings, self.fields.endings, &text::reversed(word), HEAD_LETTERS_MIN, &ENDING)?;
+            self.add_longer(
+                &mut segments_postings,
+                self.fields.endings,
+                &text::reversed(word),
+                HEAD_LETTERS_MIN,
+                &ENDING,
+            )?;
         }
         known = known || self.add_split_words(&mut segments_postings, word)?;
-        if (known && !self.loose) || letters > TYPO_LETTERS_MAX || word.bytes().any(|byte| byte.is_ascii_digit()) {
+        if (known && !self.loose)
+            || letters > TYPO_LETTERS_MAX
+            || word.bytes().any(|byte| byte.is_ascii_digit())
+        {
             return Ok(segments_postings);
         }
-        let found = letters >= ONE_TYPO_LETTERS && self.add_typos(&mut segments_postings, word, 1, &ONE_TYPO)?;
+
+        let found = letters >= ONE_TYPO_LETTERS
+            && self.add_typos(&mut segments_postings, word, 1, &ONE_TYPO)?;
         if letters >= TWO_TYPOS_LETTERS && (!found || self.loose) {
             self.add_typos(&mut segments_postings, word, 2, &TWO_TYPOS)?;
         }
         Ok(segments_postings)
     }
 
-    /// Adds the terms of a field that start with this word, and have at least `more` further bytes. Returns whether there are any.
+    /// Adds the terms of a field that start with this word, and have at least `more` further bytes.
+    /// Returns whether there are any.
     fn add_longer(
         &self,
         segments_postings: &mut SegmentPostings,
@@ -202,6 +281,7 @@ impl Lookup<'_> {
         if let Some(last) = end.last_mut() {
             *last += 1;
         }
+
         for found in self.each(field) {
             let (at, index) = found?;
             let mut terms = index.terms().range().gt(word).lt(&end).into_stream()?;
@@ -210,13 +290,18 @@ impl Lookup<'_> {
                     continue;
                 }
                 any = true;
-                segments_postings[at].sources.push(Source::Term { index: Arc::clone(&index), info: terms.value().clone(), weights });
+                segments_postings[at].sources.push(Source::Term {
+                    index: Arc::clone(&index),
+                    info: terms.value().clone(),
+                    weights,
+                });
             }
         }
         Ok(any)
     }
 
-    /// Adds the words that differ by at most this many typing errors. Returns whether there are any.
+    /// Adds the words that differ by at most this many typing errors. Returns whether there are
+    /// any.
     fn add_typos(
         &self,
         segments_postings: &mut SegmentPostings,
@@ -224,21 +309,31 @@ impl Lookup<'_> {
         errors: u8,
         weights: &'static Weights,
     ) -> tantivy::Result<bool> {
-        let automaton = FuzzyTermQuery::new(Term::from_field_text(self.fields.words, word), errors, true).automaton()?;
+        let automaton =
+            FuzzyTermQuery::new(Term::from_field_text(self.fields.words, word), errors, true)
+                .automaton()?;
         let mut any = false;
         for found in self.each(self.fields.words) {
             let (at, index) = found?;
             let mut terms = index.terms().search(&automaton).without_keys().into_stream()?;
             while terms.advance() {
                 any = true;
-                segments_postings[at].sources.push(Source::Term { index: Arc::clone(&index), info: terms.value().clone(), weights });
+                segments_postings[at].sources.push(Source::Term {
+                    index: Arc::clone(&index),
+                    info: terms.value().clone(),
+                    weights,
+                });
             }
         }
         Ok(any)
     }
 
     /// Adds the events that have this word as two consecutive words. Returns whether there are any.
-    fn add_split_words(&self, segments_postings: &mut SegmentPostings, word: &str) -> tantivy::Result<bool> {
+    fn add_split_words(
+        &self,
+        segments_postings: &mut SegmentPostings,
+        word: &str,
+    ) -> tantivy::Result<bool> {
         if word.len() > SPLIT_BYTES_MAX {
             return Ok(false);
         }
@@ -249,8 +344,13 @@ impl Lookup<'_> {
                 break;
             }
             let mut ignored = self.empty();
-            if self.term(&mut ignored, self.fields.words, first, &TYPED)? && self.term(&mut ignored, self.fields.words, second, &TYPED)? {
-                for (part_postings, found) in segments_postings.iter_mut().zip(self.phrase(&[first.to_owned(), second.to_owned()], 1)?) {
+            if self.term(&mut ignored, self.fields.words, first, &TYPED)?
+                && self.term(&mut ignored, self.fields.words, second, &TYPED)?
+            {
+                for (part_postings, found) in segments_postings
+                    .iter_mut()
+                    .zip(self.phrase(&[first.to_owned(), second.to_owned()], 1)?)
+                {
                     any |= found.len() > 0;
                     part_postings.sources.extend(found.sources);
                 }
@@ -261,14 +361,21 @@ impl Lookup<'_> {
 
     /// Adds the events on these days, in the local time of each event.
     fn add_days(&self, segments_postings: &mut SegmentPostings, days: Days) -> tantivy::Result<()> {
-        for (part_postings, segment) in segments_postings.iter_mut().zip(self.searcher.segment_readers()) {
+        for (part_postings, segment) in
+            segments_postings.iter_mut().zip(self.searcher.segment_readers())
+        {
             let utc = segment.fast_fields().u64(STARTS_AT)?;
             let local = segment.fast_fields().u64(STARTS_LOCAL)?;
             let fits = |doc: &DocId| match (utc.first(*doc), local.first(*doc)) {
-                (Some(utc), Some(local)) => days.contains(local, self.now_us.saturating_add(local).saturating_sub(utc)),
+                (Some(utc), Some(local)) => {
+                    days.contains(local, self.now_us.saturating_add(local).saturating_sub(utc))
+                }
                 _ => false,
             };
-            part_postings.sources.push(Source::Listed { docs: (0..segment.max_doc()).filter(fits).collect(), weight: DATE[0] });
+            part_postings.sources.push(Source::Listed {
+                docs: (0..segment.max_doc()).filter(fits).collect(),
+                weight: DATE[0],
+            });
         }
         Ok(())
     }
@@ -277,18 +384,27 @@ impl Lookup<'_> {
     fn phrase(&self, words: &[String], count: Weight) -> tantivy::Result<SegmentPostings> {
         let mut segments_postings = self.empty();
         for (field, grade) in self.fields.graded() {
-            let query = PhraseQuery::new(words.iter().map(|word| Term::from_field_text(field, word)).collect());
+            let query = PhraseQuery::new(
+                words.iter().map(|word| Term::from_field_text(field, word)).collect(),
+            );
             let weight = query.weight(EnableScoring::disabled_from_searcher(self.searcher))?;
-            for (part_postings, segment) in segments_postings.iter_mut().zip(self.searcher.segment_readers()) {
+            for (part_postings, segment) in
+                segments_postings.iter_mut().zip(self.searcher.segment_readers())
+            {
                 let docs = listed(&*weight, segment)?;
-                part_postings.sources.push(Source::Listed { docs, weight: count * TYPED[grade as usize] });
+                part_postings
+                    .sources
+                    .push(Source::Listed { docs, weight: count * TYPED[grade as usize] });
             }
         }
         Ok(segments_postings)
     }
 }
 
-fn listed(weight: &dyn tantivy::query::Weight, segment: &SegmentReader) -> tantivy::Result<Vec<DocId>> {
+fn listed(
+    weight: &dyn tantivy::query::Weight,
+    segment: &SegmentReader,
+) -> tantivy::Result<Vec<DocId>> {
     let mut docs = Vec::new();
     let mut scorer = weight.scorer(segment, 1.0)?;
     let mut doc = scorer.doc();

@@ -1,5 +1,6 @@
-//! The order of hits: first the number of words that match without typing errors, plus one for the whole name, then text weight x
-//! popularity x soonness, then the id. Only one page of hits is kept in memory.
+//! The order of hits: first the number of words that match without typing errors, plus one for the
+//! whole name, then text weight x popularity x soonness, then the id. Only one page of hits is kept
+//! in memory.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -23,7 +24,8 @@ const BEGUN: f64 = 0.3;
 const SOLD_OUT: f64 = 0.7;
 /// The increase of the factor with each binary digit of the popularity.
 const POPULARITY_STEP: f64 = std::f64::consts::LN_2 / 4.0;
-/// The relevance has this many steps per unit of weight. Its largest value fits 32 bits. The number of exact words is in the bits above.
+/// The relevance has this many steps per unit of weight. Its largest value fits 32 bits. The number
+/// of exact words is in the bits above.
 const RELEVANCE_STEPS: f32 = 1e5;
 const RELEVANCE_BITS: u32 = 32;
 
@@ -33,15 +35,16 @@ type Key = (u64, Reverse<u128>);
 /// The weight of an event's text is multiplied by this.
 pub(crate) type Factor = f32;
 
-/// The fields of an event that ranking needs, packed into one number, so that each hit costs one read: the start in seconds, the step
-/// of the popularity, and the availability.
+/// The fields of an event that ranking needs, packed into one number, so that each hit costs one
+/// read: the start in seconds, the step of the popularity, and the availability.
 pub(crate) fn packed(event: &EventDoc) -> u64 {
     let starts_at_s = event.starts_at_us / SECOND_US;
     let popularity = u64::from(popularity_step(event.popularity));
     starts_at_s << 16 | popularity << 8 | event.availability as u64
 }
 
-/// The ranking during one minute. The factors do not depend on the query, so they are computed once for all queries of that minute.
+/// The ranking during one minute. The factors do not depend on the query, so they are computed once
+/// for all queries of that minute.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Ranking {
     minute: u64,
@@ -62,7 +65,8 @@ impl Ranking {
             Some(ahead) => 1.0 + 1.0 / (1.0 + ahead as f64 / (DAY_S * SOON_DAYS)),
             None => BEGUN,
         };
-        let availability = if availability == Availability::SoldOut as u64 { SOLD_OUT } else { 1.0 };
+        let availability =
+            if availability == Availability::SoldOut as u64 { SOLD_OUT } else { 1.0 };
         (popularity * soonness * availability) as Factor
     }
 }
@@ -83,11 +87,20 @@ pub(crate) struct TopHits {
 impl TopHits {
     /// Collects at most `limit` hits, and only those after the cursor.
     pub fn new(limit: usize, after: Option<Cursor>) -> Self {
-        TopHits { limit, after: after.map(|cursor| (cursor.score, Reverse(cursor.id))), best: BinaryHeap::new() }
+        TopHits {
+            limit,
+            after: after.map(|cursor| (cursor.score, Reverse(cursor.id))),
+            best: BinaryHeap::new(),
+        }
     }
 
     /// Adds the hits of a segment.
-    pub fn add_hits(&mut self, matches: &Matches, factors: &[Factor], segment: &SegmentReader) -> tantivy::Result<()> {
+    pub fn add_hits(
+        &mut self,
+        matches: &Matches,
+        factors: &[Factor],
+        segment: &SegmentReader,
+    ) -> tantivy::Result<()> {
         let columns = segment.fast_fields();
         let id_high = columns.u64(ID_HIGH)?;
         let id_low = columns.u64(ID_LOW)?;
@@ -99,7 +112,10 @@ impl TopHits {
                 continue;
             }
             let number = |column: &Column<u64>| column.first(doc).unwrap_or(0);
-            self.offer((score, Reverse(u128::from(number(&id_high)) << 64 | u128::from(number(&id_low)))));
+            self.offer((
+                score,
+                Reverse(u128::from(number(&id_high)) << 64 | u128::from(number(&id_low))),
+            ));
             least = self.score_min();
         }
         Ok(())
@@ -129,7 +145,11 @@ impl TopHits {
 
     /// The best hits, best first.
     pub fn hits(self) -> Vec<Hit> {
-        self.best.into_sorted_vec().into_iter().map(|Reverse((score, Reverse(id)))| Hit { id, score }).collect()
+        self.best
+            .into_sorted_vec()
+            .into_iter()
+            .map(|Reverse((score, Reverse(id)))| Hit { id, score })
+            .collect()
     }
 }
 
@@ -142,7 +162,15 @@ mod tests {
     const DAY: u64 = 86_400_000_000;
 
     fn of(text: Weight, popularity: u64, starts_at_us: u64, availability: Availability) -> u64 {
-        score(text, Ranking::at(NOW).factor(packed(&EventDoc { popularity, starts_at_us, availability, ..EventDoc::default() })))
+        score(
+            text,
+            Ranking::at(NOW).factor(packed(&EventDoc {
+                popularity,
+                starts_at_us,
+                availability,
+                ..EventDoc::default()
+            })),
+        )
     }
 
     #[test]

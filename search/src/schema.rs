@@ -1,7 +1,10 @@
-//! The schema of the index: the texts of an event by field and all together, and numbers to filter, group and rank by.
+//! The schema of the index: the texts of an event by field and all together, and numbers to filter,
+//! group and rank by.
 
 use tantivy::TantivyDocument;
-use tantivy::schema::{FAST, Field, INDEXED, IndexRecordOption, STRING, Schema, Term, TextFieldIndexing, TextOptions};
+use tantivy::schema::{
+    FAST, Field, INDEXED, IndexRecordOption, STRING, Schema, Term, TextFieldIndexing, TextOptions,
+};
 
 use crate::document::{EventDoc, currency_number, series_number};
 use crate::query::{required_parts, whole_name};
@@ -34,8 +37,8 @@ pub(crate) const CATEGORY_SHOWN: &str = "category_shown";
 /// Ids as text, to filter and to group by.
 pub(crate) const VENUE_ID: &str = "venue_id";
 
-/// Raise this when the fields or the tokenization change. An index of an older version is then rebuilt, and serves until then if it has
-/// all of these fields.
+/// Raise this when the fields or the tokenization change. An index of an older version is then
+/// rebuilt, and serves until then if it has all of these fields.
 pub(crate) const VERSION: u32 = 11;
 
 /// Handles of the fields.
@@ -52,7 +55,8 @@ pub(crate) struct Fields {
     description: Field,
     /// Words for the date of the start.
     pub dates: Field,
-    /// The words of all texts except `dates`, once each. Their frequency is the grade of the best field that has them.
+    /// The words of all texts except `dates`, once each. Their frequency is the grade of the best
+    /// field that has them.
     pub words: Field,
     /// Pairs of consecutive words in all texts except the description, and the whole name.
     pub pairs: Field,
@@ -84,7 +88,10 @@ pub(crate) struct Fields {
 /// The schema of this version.
 pub(crate) fn schema() -> Schema {
     let text = |cut, record| {
-        let indexing = TextFieldIndexing::default().set_tokenizer(cut).set_index_option(record).set_fieldnorms(false);
+        let indexing = TextFieldIndexing::default()
+            .set_tokenizer(cut)
+            .set_index_option(record)
+            .set_fieldnorms(false);
         TextOptions::default().set_indexing_options(indexing)
     };
     let phrases = text(ANALYZER, IndexRecordOption::WithFreqsAndPositions);
@@ -103,7 +110,19 @@ pub(crate) fn schema() -> Schema {
     for name in [NAME_SHOWN, PERFORMER_SHOWN, VENUE_SHOWN, CITY_SHOWN, CATEGORY_SHOWN] {
         schema.add_text_field(name, shown.clone());
     }
-    let numbers = [ID_HIGH, ID_LOW, RANK, MONTH, CONTENT_FINGERPRINT, FIGURES_FINGERPRINT, CURRENCY, FROM_PRICE, AVAILABILITY, ON_SALE];
+
+    let numbers = [
+        ID_HIGH,
+        ID_LOW,
+        RANK,
+        MONTH,
+        CONTENT_FINGERPRINT,
+        FIGURES_FINGERPRINT,
+        CURRENCY,
+        FROM_PRICE,
+        AVAILABILITY,
+        ON_SALE,
+    ];
     for name in numbers.into_iter().chain([STARTS_AT, STARTS_LOCAL, OVER_AT, SERIES]) {
         schema.add_u64_field(name, FAST);
     }
@@ -182,7 +201,8 @@ impl Fields {
             (self.category, Grade::Kind, &event.category),
             (self.description, Grade::Description, &event.description),
         ];
-        let performers = event.performers.iter().map(|performer| (self.performers, Grade::Performer, performer));
+        let performers =
+            event.performers.iter().map(|performer| (self.performers, Grade::Performer, performer));
         let mut words = Words::default();
         for (field, grade, text) in single.into_iter().chain(performers) {
             for text in names::spellings(text).map(|text| clean(&text)) {
@@ -190,7 +210,11 @@ impl Fields {
                 document.add_text(field, text);
             }
         }
-        for parts in names::spellings(&event.name).filter_map(|name| required_parts(&name)).filter(|parts| !parts.is_empty()) {
+
+        for parts in names::spellings(&event.name)
+            .filter_map(|name| required_parts(&name))
+            .filter(|parts| !parts.is_empty())
+        {
             document.add_text(self.pairs, whole_name(&parts));
         }
         city::names(&event.city).for_each(|name| words.add_word(name.to_owned(), Grade::Place));
@@ -204,13 +228,19 @@ impl Fields {
             (self.city_shown, &event.city),
             (self.category_shown, &event.category),
         ];
-        for (field, text) in shown.into_iter().chain(event.performers.iter().map(|performer| (self.performer_shown, performer))) {
+        for (field, text) in shown
+            .into_iter()
+            .chain(event.performers.iter().map(|performer| (self.performer_shown, performer)))
+        {
             if !text.is_empty() {
                 document.add_text(field, text);
             }
         }
         document.add_text(self.venue_id, id_text(event.venue_id));
-        event.performer_ids.iter().for_each(|id| document.add_text(self.performer_ids, id_text(*id)));
+        event
+            .performer_ids
+            .iter()
+            .for_each(|id| document.add_text(self.performer_ids, id_text(*id)));
         self.numbers(event, &mut document);
         document
     }
@@ -231,9 +261,14 @@ impl Fields {
             (self.availability, event.availability as u64),
             (self.on_sale, event.on_sale_from_us.map_or(0, |from| from.max(1))),
         ];
-        let optional = [(self.month, event.day.month_number()), (self.from_price, event.from_price)];
-        let optional = optional.into_iter().filter_map(|(field, number)| number.map(|number| (field, number)));
-        numbers.into_iter().chain(optional).for_each(|(field, number)| document.add_u64(field, number));
+        let optional =
+            [(self.month, event.day.month_number()), (self.from_price, event.from_price)];
+        let optional =
+            optional.into_iter().filter_map(|(field, number)| number.map(|number| (field, number)));
+        numbers
+            .into_iter()
+            .chain(optional)
+            .for_each(|(field, number)| document.add_u64(field, number));
     }
 }
 

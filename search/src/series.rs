@@ -1,4 +1,5 @@
-//! Collapses the matching dates of a series into one hit. This happens before the cursor applies, so a series is on one page only.
+//! Collapses the matching dates of a series into one hit. This happens before the cursor applies,
+//! so a series is on one page only.
 
 use std::collections::HashMap;
 
@@ -10,7 +11,8 @@ use crate::rank::{Factor, score};
 use crate::schema::{AVAILABILITY, ID_HIGH, ID_LOW, ON_SALE, OVER_AT, SERIES, STARTS_AT};
 use crate::{Availability, Hit};
 
-/// Decides which date stands for a series, in searches and in lists: the lowest one. The fields are compared in their order.
+/// Decides which date stands for a series, in searches and in lists: the lowest one. The fields are
+/// compared in their order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct DateChoice {
     pub is_over: bool,
@@ -27,7 +29,8 @@ pub struct DateChoice {
 pub(crate) struct SeriesHits(HashMap<u64, (DateChoice, u64)>);
 
 impl SeriesHits {
-    /// Takes the dates of all series out of a segment's matches. Returns them, each with its series.
+    /// Takes the dates of all series out of a segment's matches. Returns them, each with its
+    /// series.
     pub fn take_dates(
         &mut self,
         matches: &mut Matches,
@@ -41,6 +44,7 @@ impl SeriesHits {
         if keys.max_value() == 0 {
             return Ok(dates);
         }
+
         let over_at = column(OVER_AT)?;
         let availability = column(AVAILABILITY)?;
         let on_sale = column(ON_SALE)?;
@@ -61,6 +65,7 @@ impl SeriesHits {
             *best = (best.0.min(date), best.1.max(score(weight, factors[doc as usize])));
             dates.push((doc, series));
         }
+
         let mut taken = dates.iter().peekable();
         matches.retain(|doc| taken.next_if(|date| date.0 == doc).is_none());
         Ok(dates)

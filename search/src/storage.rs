@@ -1,17 +1,22 @@
-//! The files of the index. They are written without fsync, and their checksums are verified when they are opened.
+//! The files of the index. They are written without fsync, and their checksums are verified when
+//! they are opened.
 //!
-//! An index can be rebuilt from the catalog, and fsyncs here would delay those of the log. After a power failure, files may therefore
-//! be damaged, which their checksums detect. Segments have the checksums of tantivy. The small files that are replaced as a whole (the
-//! list of segments, the position) get one at their end.
+//! An index can be rebuilt from the catalog, and fsyncs here would delay those of the log. After a
+//! power failure, files may therefore be damaged, which their checksums detect. Segments have the
+//! checksums of tantivy. The small files that are replaced as a whole (the list of segments, the
+//! position) get one at their end.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use tantivy::directory::error::{DeleteError, LockError, OpenDirectoryError, OpenReadError, OpenWriteError};
+use tantivy::directory::error::{
+    DeleteError, LockError, OpenDirectoryError, OpenReadError, OpenWriteError,
+};
 use tantivy::directory::{
-    AntiCallToken, Directory, DirectoryLock, FileHandle, Lock, MmapDirectory, TerminatingWrite, WatchCallback, WatchHandle, WritePtr,
+    AntiCallToken, Directory, DirectoryLock, FileHandle, Lock, MmapDirectory, TerminatingWrite,
+    WatchCallback, WatchHandle, WritePtr,
 };
 
 const CHECKSUM_BYTES: usize = 8;
@@ -32,7 +37,9 @@ impl Storage {
 
 /// FNV-1a, which is sufficient for small files and accidental damage.
 fn checksum(bytes: &[u8]) -> [u8; CHECKSUM_BYTES] {
-    let hash = bytes.iter().fold(0xCBF2_9CE4_8422_2325_u64, |hash, &byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01B3));
+    let hash = bytes.iter().fold(0xCBF2_9CE4_8422_2325_u64, |hash, &byte| {
+        (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01B3)
+    });
     hash.to_le_bytes()
 }
 
@@ -68,12 +75,15 @@ impl Directory for Storage {
         self.files.exists(path)
     }
 
-    /// Each file is written once. An existing file is left over from a commit that a crash or a full disk interrupted. It is replaced,
-    /// because the repeated commit uses the same names.
+    /// Each file is written once. An existing file is left over from a commit that a crash or a
+    /// full disk interrupted. It is replaced, because the repeated commit uses the same names.
     fn open_write(&self, path: &Path) -> Result<WritePtr, OpenWriteError> {
         let target = self.folder.join(path);
-        let removed = fs::remove_file(&target).or_else(|error| if error.kind() == io::ErrorKind::NotFound { Ok(()) } else { Err(error) });
-        let file = removed.and_then(|()| OpenOptions::new().write(true).create_new(true).open(&target));
+        let removed = fs::remove_file(&target).or_else(|error| {
+            if error.kind() == io::ErrorKind::NotFound { Ok(()) } else { Err(error) }
+        });
+        let file =
+            removed.and_then(|()| OpenOptions::new().write(true).create_new(true).open(&target));
         let file = file.map_err(|error| OpenWriteError::wrap_io_error(error, path.to_owned()))?;
         Ok(BufWriter::new(Box::new(Unflushed(file))))
     }

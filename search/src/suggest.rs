@@ -1,7 +1,9 @@
-//! Suggestions while a user types: names of events, performers, venues and cities that have the words so far, each once.
+//! Suggestions while a user types: names of events, performers, venues and cities that have the
+//! words so far, each once.
 //!
 //! ```text
-//!  "new yo" --name|performers|venue|city begin with these words--> events --grouped by that text--> best texts of each kind
+//!  "new yo" --name|performers|venue|city begin with these words--> events
+//!           --grouped by that text--> best texts of each kind
 //! ```
 
 use std::cmp::Reverse;
@@ -25,7 +27,8 @@ use crate::weights::EMPTY_QUERY;
 pub const SUGGESTIONS_MAX: usize = 20;
 /// Most texts of one kind that one segment reports.
 const GROUPS_MAX: usize = 64;
-/// The shortest last word that can match with one typing error, in letters. It does so only if nothing matches exactly.
+/// The shortest last word that can match with one typing error, in letters. It does so only if
+/// nothing matches exactly.
 const TYPO_LETTERS: usize = 4;
 
 /// Set in the value of a suggestion that was typed in full, so that it comes first.
@@ -52,17 +55,37 @@ pub struct Suggestion {
 }
 
 /// The best suggestions for a text, best first.
-pub(crate) fn suggest(searcher: &Searcher, fields: &Fields, typed: &str, limit: usize, now_us: u64) -> tantivy::Result<Vec<Suggestion>> {
-    let Some(words) = first_words(typed).filter(|words| !words.is_empty()) else { return Ok(Vec::new()) };
+pub(crate) fn suggest(
+    searcher: &Searcher,
+    fields: &Fields,
+    typed: &str,
+    limit: usize,
+    now_us: u64,
+) -> tantivy::Result<Vec<Suggestion>> {
+    let Some(words) = first_words(typed).filter(|words| !words.is_empty()) else {
+        return Ok(Vec::new());
+    };
     let exact = all_kinds(searcher, fields, &words, false, now_us)?;
     let may_err = words.last().is_some_and(|last| last.chars().count() >= TYPO_LETTERS);
-    let mut found = if exact.is_empty() && may_err { all_kinds(searcher, fields, &words, true, now_us)? } else { exact };
-    found.sort_by_cached_key(|(value, suggestion)| (Reverse(*value), suggestion.kind, suggestion.text.clone()));
+    let mut found = if exact.is_empty() && may_err {
+        all_kinds(searcher, fields, &words, true, now_us)?
+    } else {
+        exact
+    };
+    found.sort_by_cached_key(|(value, suggestion)| {
+        (Reverse(*value), suggestion.kind, suggestion.text.clone())
+    });
     found.truncate(limit.min(SUGGESTIONS_MAX));
     Ok(found.into_iter().map(|(_, suggestion)| suggestion).collect())
 }
 
-fn all_kinds(searcher: &Searcher, fields: &Fields, words: &[String], typo: bool, now_us: u64) -> tantivy::Result<Vec<(u64, Suggestion)>> {
+fn all_kinds(
+    searcher: &Searcher,
+    fields: &Fields,
+    words: &[String],
+    typo: bool,
+    now_us: u64,
+) -> tantivy::Result<Vec<(u64, Suggestion)>> {
     let kinds: [(Kind, Field, &'static str); 4] = [
         (Kind::Event, fields.name, NAME_SHOWN),
         (Kind::Performer, fields.performers, PERFORMER_SHOWN),
@@ -71,14 +94,24 @@ fn all_kinds(searcher: &Searcher, fields: &Fields, words: &[String], typo: bool,
     ];
     let mut found = Vec::new();
     for (kind, field, column) in kinds {
-        let groups = searcher.search(&*prefix_query(field, words, typo), &Groups { column, now_us })?;
+        let groups =
+            searcher.search(&*prefix_query(field, words, typo), &Groups { column, now_us })?;
         for (text, group) in groups {
             // An event can have several performers, of which only some match.
-            let own = spellings(&text).filter_map(|text| text::words(&text)).find(|own| matches(own, words, typo));
+            let own = spellings(&text)
+                .filter_map(|text| text::words(&text))
+                .find(|own| matches(own, words, typo));
             if let Some(own) = own {
-                let begins = own.first().is_some_and(|first| words.first().is_some_and(|word| first.starts_with(word.as_str())));
-                let value = group.score.saturating_mul(u64::from(u64::BITS - group.events.leading_zeros())) << u32::from(begins);
-                found.push((value | u64::from(own == words) << WHOLE_NAME_BIT, Suggestion { kind, text, events: group.events }));
+                let begins = own.first().is_some_and(|first| {
+                    words.first().is_some_and(|word| first.starts_with(word.as_str()))
+                });
+                let value =
+                    group.score.saturating_mul(u64::from(u64::BITS - group.events.leading_zeros()))
+                        << u32::from(begins);
+                found.push((
+                    value | u64::from(own == words) << WHOLE_NAME_BIT,
+                    Suggestion { kind, text, events: group.events },
+                ));
             }
         }
     }
@@ -88,11 +121,14 @@ fn all_kinds(searcher: &Searcher, fields: &Fields, words: &[String], typo: bool,
 /// Whether a text has all words. The last one may be unfinished.
 fn matches(own: &[String], words: &[String], typo: bool) -> bool {
     let Some((last, finished)) = words.split_last() else { return false };
-    let begins = |word: &String| if typo { begins_nearly(word, last) } else { word.starts_with(last.as_str()) };
+    let begins = |word: &String| {
+        if typo { begins_nearly(word, last) } else { word.starts_with(last.as_str()) }
+    };
     finished.iter().all(|word| own.contains(word)) && own.iter().any(begins)
 }
 
-/// Whether a word starts with the typed text, apart from one letter that is missing, extra or wrong, or two that are swapped.
+/// Whether a word starts with the typed text, apart from one letter that is missing, extra or
+/// wrong, or two that are swapped.
 fn begins_nearly(word: &str, typed: &str) -> bool {
     let word: Vec<char> = word.chars().collect();
     let typed: Vec<char> = typed.chars().collect();
@@ -135,7 +171,11 @@ impl Collector for Groups {
     type Fruit = Found;
     type Child = SegmentGroups;
 
-    fn for_segment(&self, _: SegmentOrdinal, segment: &SegmentReader) -> tantivy::Result<SegmentGroups> {
+    fn for_segment(
+        &self,
+        _: SegmentOrdinal,
+        segment: &SegmentReader,
+    ) -> tantivy::Result<SegmentGroups> {
         let columns = segment.fast_fields();
         Ok(SegmentGroups {
             column: columns.str(self.column)?,
@@ -177,7 +217,10 @@ impl SegmentCollector for SegmentGroups {
         if self.over_at.first(doc).is_some_and(|at| at <= self.now_us) {
             return;
         }
-        let hit = Group { score: score(EMPTY_QUERY, self.ranking.factor(self.packed.first(doc).unwrap_or(0))), events: 1 };
+        let hit = Group {
+            score: score(EMPTY_QUERY, self.ranking.factor(self.packed.first(doc).unwrap_or(0))),
+            events: 1,
+        };
         for ordinal in column.ords().values_for_doc(doc) {
             self.groups.entry(ordinal).or_default().add(hit);
         }
@@ -186,7 +229,9 @@ impl SegmentCollector for SegmentGroups {
     fn harvest(self) -> io::Result<Found> {
         let Some(column) = self.column else { return Ok(Found::new()) };
         let mut best: Vec<(u64, Group)> = self.groups.into_iter().collect();
-        best.sort_unstable_by_key(|(ordinal, group)| (Reverse((group.score, group.events)), *ordinal));
+        best.sort_unstable_by_key(|(ordinal, group)| {
+            (Reverse((group.score, group.events)), *ordinal)
+        });
         best.truncate(GROUPS_MAX);
         best.into_iter().map(|(ordinal, group)| Ok((text_of(&column, ordinal)?, group))).collect()
     }

@@ -1,5 +1,5 @@
-//! Plain arrays over the events of one segment, with the values that are read for each hit. They are computed on first use, and kept as
-//! long as searches use the segment.
+//! Plain arrays over the events of one segment, with the values that are read for each hit. They
+//! are computed on first use, and kept as long as searches use the segment.
 
 use std::sync::{Arc, OnceLock};
 
@@ -11,7 +11,8 @@ use crate::facets::{FACETS, Facet};
 use crate::rank::{Factor, Ranking};
 use crate::schema::RANK;
 
-/// Minutes for which the factors are kept: the current one, the one before, and those of searches with several pages.
+/// Minutes for which the factors are kept: the current one, the one before, and those of searches
+/// with several pages.
 const MOMENTS: usize = 4;
 
 /// The arrays of one segment.
@@ -24,26 +25,47 @@ pub(crate) struct Tables {
 }
 
 impl Tables {
-    /// The tables of a view's segments, in their order. Segments that the previous view had keep their tables.
-    pub fn of(searcher: &Searcher, before: Option<(&Searcher, &[Arc<Tables>])>) -> Vec<Arc<Tables>> {
+    /// The tables of a view's segments, in their order. Segments that the previous view had keep
+    /// their tables.
+    pub fn of(
+        searcher: &Searcher,
+        before: Option<(&Searcher, &[Arc<Tables>])>,
+    ) -> Vec<Arc<Tables>> {
         let known = |segment: &SegmentReader| {
             let (searcher, tables) = before?;
-            let at = searcher.segment_readers().iter().position(|known| known.segment_id() == segment.segment_id())?;
+            let at = searcher
+                .segment_readers()
+                .iter()
+                .position(|known| known.segment_id() == segment.segment_id())?;
             tables.get(at).cloned()
         };
-        searcher.segment_readers().iter().map(|segment| known(segment).unwrap_or_default()).collect()
+        searcher
+            .segment_readers()
+            .iter()
+            .map(|segment| known(segment).unwrap_or_default())
+            .collect()
     }
 
     /// The ranking factors of all events.
-    pub fn factors(&self, ranking: Ranking, segment: &SegmentReader) -> tantivy::Result<Arc<[Factor]>> {
+    pub fn factors(
+        &self,
+        ranking: Ranking,
+        segment: &SegmentReader,
+    ) -> tantivy::Result<Arc<[Factor]>> {
         let known = |factors: &[(Ranking, Arc<[Factor]>)]| {
-            factors.iter().find(|(moment, _)| *moment == ranking).map(|(_, factors)| Arc::clone(factors))
+            factors
+                .iter()
+                .find(|(moment, _)| *moment == ranking)
+                .map(|(_, factors)| Arc::clone(factors))
         };
         if let Some(factors) = known(&self.factors.lock()) {
             return Ok(factors);
         }
+
         let packed: Column<u64> = segment.fast_fields().u64(RANK)?;
-        let made: Arc<[Factor]> = (0..segment.max_doc()).map(|doc| ranking.factor(packed.first(doc).unwrap_or(0))).collect();
+        let made: Arc<[Factor]> = (0..segment.max_doc())
+            .map(|doc| ranking.factor(packed.first(doc).unwrap_or(0)))
+            .collect();
         let mut factors = self.factors.lock();
         if known(&factors).is_none() {
             factors.truncate(MOMENTS - 1);
@@ -60,7 +82,12 @@ impl Tables {
         }
         let column = facet.numbers(segment)?;
         let least = column.as_ref().map_or(0, |column| column.min_value());
-        let value = |doc| column.as_ref().and_then(|column| column.first(doc)).map_or(0, |value| (value - least) as u32 + 1);
+        let value = |doc| {
+            column
+                .as_ref()
+                .and_then(|column| column.first(doc))
+                .map_or(0, |value| (value - least) as u32 + 1)
+        };
         let made = (0..segment.max_doc()).map(value).collect();
         Ok(cell.get_or_init(|| made))
     }

@@ -1,4 +1,5 @@
-//! Tests of the index with the World Cup's fixtures: hits and their order, restarts, and damaged files.
+//! Tests of the index with the World Cup's fixtures: hits and their order, restarts, and damaged
+//! files.
 
 mod spellings;
 
@@ -9,17 +10,22 @@ use std::path::{Path, PathBuf};
 use tempfile::TempDir;
 
 use crate::schema::VERSION;
-use crate::{Availability, Cursor, EventDoc, Facet, Index, InvalidCursor, Kind, LocalDay, Query, SearchError};
+use crate::{
+    Availability, Cursor, EventDoc, Facet, Index, InvalidCursor, Kind, LocalDay, Query, SearchError,
+};
 
 const HOUR: u64 = 3_600_000_000;
 const NOW: u64 = 1_780_000_000_000_000;
 
-/// The 104 matches, one hour apart, with ids from 1. They are parsed here because this crate does not depend on the importer.
+/// The 104 matches, one hour apart, with ids from 1. They are parsed here because this crate does
+/// not depend on the importer.
 fn fixtures() -> Vec<EventDoc> {
     let matches = include_str!("../../demo/events/worldcup2026.csv").lines().skip(1);
     let event = |(position, line): (usize, &str)| {
         let cells: Vec<&str> = line.split(',').collect();
-        let [name, _start, venue, city, country, ..] = cells[..] else { panic!("too few cells: {line}") };
+        let [name, _start, venue, city, country, ..] = cells[..] else {
+            panic!("too few cells: {line}")
+        };
         let (round, teams) = name.trim_start_matches("World Cup 2026 ").split_once(": ").unwrap();
         EventDoc {
             id: position as u128 + 1,
@@ -37,7 +43,12 @@ fn fixtures() -> Vec<EventDoc> {
             on_sale_from_us: position.is_multiple_of(2).then_some(0),
             venue_id: ground_id(city),
             performer_ids: vec![position as u128],
-            day: LocalDay { year: 2026, month: 6 + (position / 60) as u8, day: 13, weekday: 1 + (position % 7) as u8 },
+            day: LocalDay {
+                year: 2026,
+                month: 6 + (position / 60) as u8,
+                day: 13,
+                weekday: 1 + (position % 7) as u8,
+            },
             performers: teams.split(" v ").map(str::to_owned).collect(),
             ..EventDoc::default()
         }
@@ -60,7 +71,8 @@ fn filled(dir: &Path) -> Index {
 
 /// The folder of the only generation in an index's folder.
 fn generation(dir: &Path) -> PathBuf {
-    let mut all: Vec<PathBuf> = fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().path()).collect();
+    let mut all: Vec<PathBuf> =
+        fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().path()).collect();
     assert_eq!(all.len(), 1, "{all:?}");
     all.remove(0)
 }
@@ -73,7 +85,9 @@ fn query(text: &str) -> Query {
 fn names(index: &Index, query: &Query) -> Vec<String> {
     let all = fixtures();
     let hits = index.search(query, 200, None).unwrap().hits;
-    hits.iter().map(|hit| all.iter().find(|event| event.id == hit.id).unwrap().name.clone()).collect()
+    hits.iter()
+        .map(|hit| all.iter().find(|event| event.id == hit.id).unwrap().name.clone())
+        .collect()
 }
 
 #[test]
@@ -81,8 +95,18 @@ fn people_find_what_they_mean() {
     let dir = TempDir::new().unwrap();
     let index = filled(dir.path());
     let all = fixtures();
-    let ids = |test: &dyn Fn(&EventDoc) -> bool| all.iter().filter(|event| test(event)).map(|event| event.id).collect::<BTreeSet<_>>();
-    let found = |text: &str| index.search(&query(text), 200, None).unwrap().hits.iter().map(|hit| hit.id).collect::<BTreeSet<_>>();
+    let ids = |test: &dyn Fn(&EventDoc) -> bool| {
+        all.iter().filter(|event| test(event)).map(|event| event.id).collect::<BTreeSet<_>>()
+    };
+    let found = |text: &str| {
+        index
+            .search(&query(text), 200, None)
+            .unwrap()
+            .hits
+            .iter()
+            .map(|hit| hit.id)
+            .collect::<BTreeSet<_>>()
+    };
 
     let mexico = ids(&|event| event.name.contains("Mexico") || event.country == "MX");
     assert!(mexico.len() >= 5);
@@ -101,8 +125,14 @@ fn people_find_what_they_mean() {
     assert_eq!(found("levis stadium").len(), 6);
     assert_eq!(names(&index, &query("bosnia herzegovina usa"))[0], "USA v Bosnia & Herzegovina");
     assert_eq!(found("united states"), ids(&|event| event.country == "US"));
-    assert_eq!((found("worldcup final").len(), found("newyork final")), (found("world cup final").len(), finals.clone()));
-    assert_eq!((found("met life stadium"), found("phila delphia")), (found("metlife stadium"), found("philadelphia")));
+    assert_eq!(
+        (found("worldcup final").len(), found("newyork final")),
+        (found("world cup final").len(), finals.clone())
+    );
+    assert_eq!(
+        (found("met life stadium"), found("phila delphia")),
+        (found("metlife stadium"), found("philadelphia"))
+    );
     assert_eq!(found("philadelfia"), found("philadelphia"));
     assert_eq!(found("filadelphia").len(), 6, "two errors in a long word");
     assert!(found("mexico zanzibar") == mexico, "no event has both words");
@@ -130,14 +160,45 @@ fn quoted_words_are_consecutive() {
 fn a_word_found_as_typed_beats_one_with_an_error() {
     let dir = TempDir::new().unwrap();
     let index = Index::open(dir.path()).unwrap();
-    let event = |id, name: &str, popularity| EventDoc { id, name: name.to_owned(), popularity, starts_at_us: NOW, ..EventDoc::default() };
+    let event = |id, name: &str, popularity| EventDoc {
+        id,
+        name: name.to_owned(),
+        popularity,
+        starts_at_us: NOW,
+        ..EventDoc::default()
+    };
     let described = EventDoc { description: "with Marla".to_owned(), ..event(3, "Evening", 0) };
-    index.apply(vec![event(1, "Marta", u64::MAX), event(2, "Marla", 0), described, event(4, "Marlas", 90)], Vec::new(), 1).unwrap();
-    let found: Vec<u128> = index.search(&query("marla"), 10, None).unwrap().hits.iter().map(|hit| hit.id).collect();
-    assert_eq!(found, [2, 4, 3], "the whole name, unfinished but popular, in the description; what is known has no error");
-    let found: Vec<u128> = index.search(&query("marla marta"), 10, None).unwrap().hits.iter().map(|hit| hit.id).collect();
+    index
+        .apply(
+            vec![
+                event(1, "Marta", u64::MAX),
+                event(2, "Marla", 0),
+                described,
+                event(4, "Marlas", 90),
+            ],
+            Vec::new(),
+            1,
+        )
+        .unwrap();
+    let found: Vec<u128> =
+        index.search(&query("marla"), 10, None).unwrap().hits.iter().map(|hit| hit.id).collect();
+    assert_eq!(
+        found,
+        [2, 4, 3],
+        "the whole name, unfinished but popular, in the description; what is known has no error"
+    );
+
+    let found: Vec<u128> = index
+        .search(&query("marla marta"), 10, None)
+        .unwrap()
+        .hits
+        .iter()
+        .map(|hit| hit.id)
+        .collect();
     assert_eq!(found[..2], [1, 2], "nothing has both: then one may be an error");
-    let found: Vec<u128> = index.search(&query("marla "), 10, None).unwrap().hits.iter().map(|hit| hit.id).collect();
+
+    let found: Vec<u128> =
+        index.search(&query("marla "), 10, None).unwrap().hits.iter().map(|hit| hit.id).collect();
     assert_eq!(found[..2], [2, 3]);
 }
 
@@ -147,7 +208,10 @@ fn filters_narrow() {
     let index = filled(dir.path());
     let count = |query: Query| index.search(&query, 200, None).unwrap().hits.len();
     assert_eq!(count(query("")), 104);
-    assert_eq!(count(Query { from_us: Some(NOW + 10 * HOUR), to_us: Some(NOW + 20 * HOUR), ..query("") }), 10);
+    assert_eq!(
+        count(Query { from_us: Some(NOW + 10 * HOUR), to_us: Some(NOW + 20 * HOUR), ..query("") }),
+        10
+    );
     assert_eq!(count(Query { city: Some("NEW YORK".to_owned()), ..query("") }), 8);
     assert_eq!(count(Query { city: Some("Jersey York".to_owned()), ..query("") }), 0);
     assert_eq!(count(Query { city: Some("?!".to_owned()), ..query("") }), 0);
@@ -155,6 +219,7 @@ fn filters_narrow() {
     assert_eq!(count(Query { category: Some("opera".to_owned()), ..query("") }), 0);
     assert_eq!(count(Query { max_price: Some(5_009), ..query("") }), 10);
     assert_eq!(count(Query { from_us: Some(u64::MAX), to_us: Some(0), ..query("") }), 0);
+
     let sold_out = EventDoc { availability: Availability::SoldOut, ..fixtures().remove(0) };
     index.apply(vec![sold_out], Vec::new(), 8).unwrap();
     assert_eq!(count(Query { available_only: true, ..query("") }), 103);
@@ -181,7 +246,17 @@ fn pages_join_without_gap_or_repetition() {
         assert_eq!(joined, whole.hits, "{text:?}");
     }
     assert_eq!(index.search(&query("football"), 0, None).unwrap().hits, []);
-    for text in ["", "1.2.3", "1.2.3.0.5", "x.1.1.0", "1.1.ffffffffffffffffff.0", "1.1.1.3", "+1.1.1.0", "-1.1.1.0"] {
+
+    for text in [
+        "",
+        "1.2.3",
+        "1.2.3.0.5",
+        "x.1.1.0",
+        "1.1.ffffffffffffffffff.0",
+        "1.1.1.3",
+        "+1.1.1.0",
+        "-1.1.1.0",
+    ] {
         assert_eq!(text.parse::<Cursor>(), Err(InvalidCursor), "{text}");
     }
 }
@@ -241,7 +316,9 @@ fn many_small_commits_leave_few_segments() {
     assert_eq!((index.len(), index.position()), (104, Some(59)));
     drop(index);
     let segments = || {
-        let names = fs::read_dir(generation(dir.path())).unwrap().map(|entry| entry.unwrap().file_name().into_string().unwrap());
+        let names = fs::read_dir(generation(dir.path()))
+            .unwrap()
+            .map(|entry| entry.unwrap().file_name().into_string().unwrap());
         names.filter(|name| name.ends_with(".idx")).count()
     };
     let index = Index::open(dir.path()).unwrap();
@@ -262,15 +339,17 @@ fn a_restart_keeps_the_index() {
     assert_eq!(index.len(), 103, "and the owner is not disturbed");
 }
 
-/// The node crashes after a commit has written its files and before it takes effect. After the restart, the same commit writes the same
-/// files.
+/// The node crashes after a commit has written its files and before it takes effect. After the
+/// restart, the same commit writes the same files.
 #[test]
 fn an_interrupted_commit_can_be_repeated() {
     let dir = TempDir::new().unwrap();
     drop(filled(dir.path()));
     let folder = generation(dir.path());
-    let kept = ["meta.json", ".managed.json"].map(|name| (folder.join(name), fs::read(folder.join(name)).unwrap()));
-    let replace = || Index::open(dir.path()).unwrap().apply(fixtures().split_off(90), Vec::new(), 8);
+    let kept = ["meta.json", ".managed.json"]
+        .map(|name| (folder.join(name), fs::read(folder.join(name)).unwrap()));
+    let replace =
+        || Index::open(dir.path()).unwrap().apply(fixtures().split_off(90), Vec::new(), 8);
     replace().unwrap();
     kept.iter().for_each(|(path, bytes)| fs::write(path, bytes).unwrap());
     replace().unwrap();
@@ -295,7 +374,8 @@ fn a_missing_folder_starts_empty_and_can_be_filled() {
     assert!(matches!(Index::open(&dir.path().join("plain")), Err(SearchError::Folder(_))));
 }
 
-/// Each file is corrupted, truncated and removed in turn. The index then has all events or is empty.
+/// Each file is corrupted, truncated and removed in turn. The index then has all events or is
+/// empty.
 #[test]
 fn damage_is_never_served() {
     let whole = TempDir::new().unwrap();
@@ -303,8 +383,10 @@ fn damage_is_never_served() {
     let root = whole;
     let whole = generation(root.path());
     let name = whole.file_name().unwrap().to_owned();
-    let files: Vec<_> = fs::read_dir(&whole).unwrap().map(|entry| entry.unwrap().file_name()).collect();
+    let files: Vec<_> =
+        fs::read_dir(&whole).unwrap().map(|entry| entry.unwrap().file_name()).collect();
     assert!(files.len() > 5);
+
     let expected = 104;
     for file in &files {
         let bytes = fs::read(whole.join(file)).unwrap();
@@ -315,7 +397,13 @@ fn damage_is_never_served() {
             }
             Some(bytes)
         };
-        let damages = [flip(0), flip(bytes.len() / 2), flip(bytes.len().saturating_sub(1)), Some(bytes[..bytes.len() / 2].to_vec()), None];
+        let damages = [
+            flip(0),
+            flip(bytes.len() / 2),
+            flip(bytes.len().saturating_sub(1)),
+            Some(bytes[..bytes.len() / 2].to_vec()),
+            None,
+        ];
         for (number, damage) in damages.into_iter().enumerate() {
             let dir = TempDir::new().unwrap();
             let copy = dir.path().join(&name);
@@ -358,13 +446,17 @@ fn an_older_index_serves_until_it_is_rebuilt() {
     let index = filled(dir.path());
     assert!(!index.needs_rebuild());
     drop(index);
-    // The index as an older build leaves it: with another version in the folder's name and in the commit.
+    // The index as an older build leaves it: with another version in the folder's name and in the
+    // commit.
     let old = generation(dir.path());
     let meta = fs::read(old.join("meta.json")).unwrap();
-    let text = String::from_utf8(meta[..meta.len() - 8].to_vec()).unwrap().replace(&format!("\"{VERSION}:7\""), "\"1:7\"");
+    let text = String::from_utf8(meta[..meta.len() - 8].to_vec())
+        .unwrap()
+        .replace(&format!("\"{VERSION}:7\""), "\"1:7\"");
     let mut checksum = crate::document::Fnv::default();
     checksum.bytes(text.as_bytes());
-    fs::write(old.join("meta.json"), [text.as_bytes(), &checksum.0.to_le_bytes()].concat()).unwrap();
+    fs::write(old.join("meta.json"), [text.as_bytes(), &checksum.0.to_le_bytes()].concat())
+        .unwrap();
     fs::rename(&old, dir.path().join("v1-9")).unwrap();
     fs::create_dir(dir.path().join(format!("v{VERSION}-10"))).unwrap();
 
@@ -373,11 +465,16 @@ fn an_older_index_serves_until_it_is_rebuilt() {
     assert_eq!((index.position(), index.len()), (Some(7), 104));
     let before = names(&index, &query("mexico"));
     let mut served = 0;
-    let events = fixtures().into_iter().inspect(|_| served += usize::from(names(&index, &query("mexico")) == before));
+    let events = fixtures()
+        .into_iter()
+        .inspect(|_| served += usize::from(names(&index, &query("mexico")) == before));
     index.replace(events, 12).unwrap();
     assert_eq!(served, 104, "it responds all the while");
     assert!(!index.needs_rebuild());
-    assert_eq!((index.position(), index.len(), names(&index, &query("mexico"))), (Some(12), 104, before));
+    assert_eq!(
+        (index.position(), index.len(), names(&index, &query("mexico"))),
+        (Some(12), 104, before)
+    );
     drop(index);
     assert_eq!(generation(dir.path()), dir.path().join(format!("v{VERSION}-10")));
     assert_eq!(Index::open(dir.path()).unwrap().position(), Some(12));
@@ -388,7 +485,8 @@ fn prints_are_stored_with_the_events() {
     let dir = TempDir::new().unwrap();
     let index = filled(dir.path());
     let known: BTreeMap<_, _> = index.fingerprints().unwrap().into_iter().collect();
-    let expected: BTreeMap<_, _> = fixtures().iter().map(|event| (event.id, event.fingerprints())).collect();
+    let expected: BTreeMap<_, _> =
+        fixtures().iter().map(|event| (event.id, event.fingerprints())).collect();
     assert_eq!(known, expected);
 }
 
@@ -405,6 +503,7 @@ fn more_filters_narrow() {
     assert_eq!(count(Query { on_sale_only: true, ..query("") }), 52);
     assert_eq!(count(Query { performer_id: Some(3), ..query("") }), 1);
     assert_eq!(count(Query { venue_id: Some(1), ..query("") }), 0);
+
     let all = fixtures();
     let venue = all[0].venue_id;
     let expected = all.iter().filter(|event| event.venue_id == venue).count();
@@ -422,15 +521,27 @@ fn facets_count_all_hits() {
     let hits = index.search(&Query { facets, ..query("mexico") }, 2, None).unwrap();
     let all = fixtures();
     let found = names(&index, &query("mexico")).len() as u64;
-    let [cities, categories, venues, months] = hits.facets.as_slice() else { panic!("{:?}", hits.facets) };
+    let [cities, categories, venues, months] = hits.facets.as_slice() else {
+        panic!("{:?}", hits.facets)
+    };
     assert_eq!(categories.values, [("football".to_owned(), found)]);
     assert_eq!(months.values.iter().map(|(_, count)| count).sum::<u64>(), found);
     assert_eq!(months.values[0].0, "2026-06");
+
     let sum = |counts: &[(String, u64)]| counts.iter().map(|(_, count)| count).sum::<u64>();
     assert_eq!((sum(&cities.values), sum(&venues.values)), (found, found));
     assert!(cities.values.windows(2).all(|pair| pair[0].1 >= pair[1].1), "{cities:?}");
-    assert!(venues.values.iter().all(|(id, _)| all.iter().any(|event| crate::schema::id_text(event.venue_id) == *id)));
-    assert_eq!(index.search(&query("mexico"), 2, None).unwrap().facets, [], "only if they are asked for");
+    assert!(
+        venues
+            .values
+            .iter()
+            .all(|(id, _)| all.iter().any(|event| crate::schema::id_text(event.venue_id) == *id))
+    );
+    assert_eq!(
+        index.search(&query("mexico"), 2, None).unwrap().facets,
+        [],
+        "only if they are asked for"
+    );
 }
 
 #[test]
@@ -443,17 +554,32 @@ fn suggestions_complete_the_typed_text() {
         found.into_iter().map(|suggestion| (suggestion.kind, suggestion.text)).collect()
     };
     assert!(texts("cura").contains(&(Kind::Performer, "Cura\u{e7}ao".to_owned())));
-    assert!(texts("CURAC\u{327}").contains(&(Kind::Performer, "Cura\u{e7}ao".to_owned())), "accents do not matter");
+    assert!(
+        texts("CURAC\u{327}").contains(&(Kind::Performer, "Cura\u{e7}ao".to_owned())),
+        "accents do not matter"
+    );
     assert_eq!(texts("levis s"), [(Kind::Venue, venue_name("Levi"))]);
-    assert!(texts("mex").iter().any(|(kind, text)| *kind == Kind::City && text.starts_with("Mexico City")));
-    assert!(texts("mexcio").contains(&(Kind::Performer, "Mexico".to_owned())), "one error is forgiven");
+    assert!(
+        texts("mex")
+            .iter()
+            .any(|(kind, text)| *kind == Kind::City && text.starts_with("Mexico City"))
+    );
+    assert!(
+        texts("mexcio").contains(&(Kind::Performer, "Mexico".to_owned())),
+        "one error is forgiven"
+    );
     assert!(texts("south k").iter().all(|(_, text)| text.contains("South Korea")));
+
     let found = texts("s");
     assert!(found.len() == 8 && found.iter().collect::<BTreeSet<_>>().len() == 8, "{found:?}");
     for nothing in ["", "  ", "?!", "qqqq", "mexico zanz", &"x".repeat(10_000)] {
         assert_eq!(texts(nothing), [], "{nothing}");
     }
-    assert_eq!(index.suggest("cura", 8, NOW + 200 * HOUR).unwrap().0, [], "what is over is not suggested");
+    assert_eq!(
+        index.suggest("cura", 8, NOW + 200 * HOUR).unwrap().0,
+        [],
+        "what is over is not suggested"
+    );
     let all = index.suggest("a", usize::MAX, NOW).unwrap().0;
     assert!(all.len() <= crate::SUGGESTIONS_MAX);
 }
@@ -469,7 +595,12 @@ fn hostile_texts_cost_little() {
     let dir = TempDir::new().unwrap();
     let index = filled(dir.path());
     let facets = vec![Facet::City, Facet::Category, Facet::Venue, Facet::Month];
-    for text in ["aa aa aa aa ".repeat(1 << 16), "\"a b\" ".repeat(1 << 16), "abcdefgh".repeat(1 << 16), "e ".repeat(1 << 18)] {
+    for text in [
+        "aa aa aa aa ".repeat(1 << 16),
+        "\"a b\" ".repeat(1 << 16),
+        "abcdefgh".repeat(1 << 16),
+        "e ".repeat(1 << 18),
+    ] {
         let query = Query { city: Some(text.clone()), facets: facets.clone(), text, ..query("") };
         assert_eq!(index.search(&query, usize::MAX, None).unwrap().hits, []);
         let text = query.text;

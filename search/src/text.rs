@@ -1,6 +1,8 @@
 //! Splits texts into words, in the same way for documents and queries.
 
-use tantivy::tokenizer::{AsciiFoldingFilter, LowerCaser, RemoveLongFilter, SimpleTokenizer, TextAnalyzer};
+use tantivy::tokenizer::{
+    AsciiFoldingFilter, LowerCaser, RemoveLongFilter, SimpleTokenizer, TextAnalyzer,
+};
 
 /// The name of the analyzer in the schema.
 pub(crate) const ANALYZER: &str = "event_text";
@@ -21,15 +23,17 @@ pub(crate) fn analyzer() -> TextAnalyzer {
 }
 
 /// Stop words. A query ignores them unless they are quoted or it has no other words.
-const FILLERS: [&str; 14] = ["a", "an", "and", "at", "by", "for", "from", "in", "of", "on", "the", "this", "to", "with"];
+const FILLERS: [&str; 14] =
+    ["a", "an", "and", "at", "by", "for", "from", "in", "of", "on", "the", "this", "to", "with"];
 
 /// Whether this is a stop word.
 pub(crate) fn is_filler(word: &str) -> bool {
     FILLERS.contains(&word)
 }
 
-/// Prepares a text for the analyzer. Removes characters that would split a word: accents, and the apostrophe before an s. Text in a script
-/// without spaces becomes overlapping pairs of characters, because finding its words would need a dictionary for each language.
+/// Prepares a text for the analyzer. Removes characters that would split a word: accents, and the
+/// apostrophe before an s. Text in a script without spaces becomes overlapping pairs of characters,
+/// because finding its words would need a dictionary for each language.
 pub(crate) fn clean(text: &str) -> String {
     let plain = crate::names::plain(text);
     let mut cleaned = String::with_capacity(text.len());
@@ -63,18 +67,27 @@ pub(crate) fn join_unspaced(text: &str) -> String {
     joined
 }
 
-/// Whether a character is of a script that does not separate words. Korean does, but attaches particles and joins compounds.
+/// Whether a character is of a script that does not separate words. Korean does, but attaches
+/// particles and joins compounds.
 fn is_unspaced(letter: char) -> bool {
-    let is_thai_lao_tibetan_myanmar_or_khmer = matches!(letter, '\u{E00}'..='\u{109F}' | '\u{1780}'..='\u{17FF}');
-    let is_kana_or_hangul = matches!(letter, '\u{3040}'..='\u{30FF}' | '\u{31F0}'..='\u{31FF}' | '\u{AC00}'..='\u{D7AF}');
+    let is_thai_lao_tibetan_myanmar_or_khmer =
+        matches!(letter, '\u{E00}'..='\u{109F}' | '\u{1780}'..='\u{17FF}');
+    let is_kana_or_hangul = matches!(
+        letter,
+        '\u{3040}'..='\u{30FF}' | '\u{31F0}'..='\u{31FF}' | '\u{AC00}'..='\u{D7AF}'
+    );
     is_thai_lao_tibetan_myanmar_or_khmer || is_kana_or_hangul || is_ideograph(letter)
 }
 
 fn is_ideograph(letter: char) -> bool {
-    matches!(letter, '\u{3005}' | '\u{3400}'..='\u{9FFF}' | '\u{F900}'..='\u{FAFF}' | '\u{20000}'..='\u{3FFFF}')
+    matches!(
+        letter,
+        '\u{3005}' | '\u{3400}'..='\u{9FFF}' | '\u{F900}'..='\u{FAFF}' | '\u{20000}'..='\u{3FFFF}'
+    )
 }
 
-/// Moves a run of characters into the text, as pairs with spaces around them. A single character stays single.
+/// Moves a run of characters into the text, as pairs with spaces around them. A single character
+/// stays single.
 fn push_pairs(text: &mut String, run: &mut Vec<char>) {
     for pair in run.windows(run.len().clamp(1, 2)) {
         text.push(' ');
@@ -84,15 +97,20 @@ fn push_pairs(text: &mut String, run: &mut Vec<char>) {
     run.clear();
 }
 
-/// Further words by which a text after [`clean`] is found: single ideographs, which are often whole words, and names without their
-/// symbols, such as "rem" for "R.E.M." and "pink" for "P!nk".
+/// Further words by which a text after [`clean`] is found: single ideographs, which are often whole
+/// words, and names without their symbols, such as "rem" for "R.E.M." and "pink" for "P!nk".
 pub(crate) fn other_spellings(text: &str) -> Vec<String> {
-    let mut found: Vec<String> = text.chars().filter(|letter| is_ideograph(*letter)).map(String::from).collect();
+    let mut found: Vec<String> =
+        text.chars().filter(|letter| is_ideograph(*letter)).map(String::from).collect();
     let is_symbol = |letter: char| !letter.is_alphanumeric();
-    let names = text.split_whitespace().map(|name| name.trim_matches(|letter| is_symbol(letter) && letter != '$'));
+    let names = text
+        .split_whitespace()
+        .map(|name| name.trim_matches(|letter| is_symbol(letter) && letter != '$'));
     for name in names.filter(|name| name.contains(is_symbol)) {
         let as_letters = name.replace('$', "s").replace('!', "i").replace('@', "a");
-        found.extend([name, &as_letters].into_iter().flat_map(|name| cut(&name.replace(is_symbol, ""))));
+        found.extend(
+            [name, &as_letters].into_iter().flat_map(|name| cut(&name.replace(is_symbol, ""))),
+        );
     }
     found
 }
@@ -102,11 +120,14 @@ pub(crate) fn reversed(word: &str) -> String {
     word.chars().rev().collect()
 }
 
-/// The words of a text, in order. `None` if a word is too long to be indexed, because no event can match it.
+/// The words of a text, in order. `None` if a word is too long to be indexed, because no event can
+/// match it.
 pub(crate) fn words(text: &str) -> Option<Vec<String>> {
     let text = clean(text);
     let words = cut(&text);
-    let too_long = text.split(|letter: char| !letter.is_alphanumeric()).any(|word| word.len() >= WORD_BYTES_MAX);
+    let too_long = text
+        .split(|letter: char| !letter.is_alphanumeric())
+        .any(|word| word.len() >= WORD_BYTES_MAX);
     (!too_long).then_some(words)
 }
 

@@ -1,7 +1,8 @@
-//! The weight of a word in a hit. It depends on how the word matches, and on the best field that has it.
+//! The weight of a word in a hit. It depends on how the word matches, and on the best field that
+//! has it.
 //!
-//! Each word of an event is indexed once. Its frequency in the index is the grade of the best field that has it, so one posting list per
-//! word contains both the events and their weights.
+//! Each word of an event is indexed once. Its frequency in the index is the grade of the best field
+//! that has it, so one posting list per word contains both the events and their weights.
 //!
 //! ```text
 //!  bits 12..16: number of exact words     bits 0..12: sum of the weights of all words, in tenths
@@ -10,7 +11,8 @@
 /// The weight of a word, or the sum for all words of a hit.
 pub(crate) type Weight = u16;
 
-/// Added for each exact word, that is, one that matches without typing errors. It is larger than all other weights together.
+/// Added for each exact word, that is, one that matches without typing errors. It is larger than
+/// all other weights together.
 pub(crate) const EXACT: Weight = 1 << EXACT_SHIFT;
 /// The lowest bit of the number of exact words.
 pub(crate) const EXACT_SHIFT: u32 = 12;
@@ -36,14 +38,16 @@ pub(crate) const TYPED: Weights = [0, EXACT + 10, EXACT + 30, EXACT + 50, EXACT 
 pub(crate) const UNFINISHED: Weights = [0, EXACT + 9, EXACT + 9, EXACT + 9, EXACT + 9, EXACT + 40];
 /// The word matches the date of the start.
 pub(crate) const DATE: Weights = [EXACT + 40; 6];
-/// The word is the last part of a longer one. That can be chance, as with "ring" in "engineering", so it is not an exact word.
+/// The word is the last part of a longer one. That can be chance, as with "ring" in "engineering",
+/// so it is not an exact word.
 pub(crate) const ENDING: Weights = [20; 6];
 /// The word matches with one typing error, or with two.
 pub(crate) const ONE_TYPO: Weights = [10; 6];
 pub(crate) const TWO_TYPOS: Weights = [5; 6];
 /// Added if two consecutive words are also consecutive in the event.
 pub(crate) const PAIR: Weights = [15; 6];
-/// Added if the query is the event's whole name. It counts as one more exact word, so no popularity makes up for it.
+/// Added if the query is the event's whole name. It counts as one more exact word, so no popularity
+/// makes up for it.
 pub(crate) const WHOLE_NAME: Weights = [EXACT; 6];
 /// Filters add no weight.
 pub(crate) const FILTER: Weights = [0; 6];
@@ -59,7 +63,13 @@ mod tests {
     fn weights_never_add_up_to_an_exact_word() {
         let words = QUERY_WORDS_MAX as Weight;
         let best = words * TYPED[Grade::Name as usize] + words * PAIR[0];
-        assert_eq!((best >> EXACT_SHIFT, usize::from(best >> EXACT_SHIFT)), (words, QUERY_WORDS_MAX));
-        assert!(best < Weight::MAX - WHOLE_NAME[0], "one is left to tell what counts nothing from what is not there");
+        assert_eq!(
+            (best >> EXACT_SHIFT, usize::from(best >> EXACT_SHIFT)),
+            (words, QUERY_WORDS_MAX)
+        );
+        assert!(
+            best < Weight::MAX - WHOLE_NAME[0],
+            "one is left to tell what counts nothing from what is not there"
+        );
     }
 }

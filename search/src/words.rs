@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::text;
 use crate::weights::Grade;
 
-/// The shortest last part of a compound that is found by itself, and the shortest part before it, in letters.
+/// The shortest last part of a compound that is found by itself, and the shortest part before it,
+/// in letters.
 pub(crate) const ENDING_LETTERS_MIN: usize = 4;
 pub(crate) const HEAD_LETTERS_MIN: usize = 3;
 
@@ -24,7 +25,8 @@ impl Words {
         let mut before: Option<String> = None;
         for word in text::cut(text) {
             self.add_word(word.clone(), grade);
-            // A description has many pairs, which say little. Stop words are skipped because queries ignore them too.
+            // A description has many pairs, which say little. Stop words are skipped because
+            // queries ignore them too.
             if grade == Grade::Description || text::is_filler(&word) {
                 continue;
             }

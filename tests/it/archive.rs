@@ -1,4 +1,5 @@
-//! Past events leave memory. Their orders read as before, a late change brings the event back, and a lost file is repaired.
+//! Past events leave memory. Their orders read as before, a late change brings the event back, and
+//! a lost file is repaired.
 
 mod rules;
 
@@ -16,7 +17,9 @@ use boxoffice_tests::people::{self, PASSWORD, as_person, log_in};
 use boxoffice_tests::shop::{self, Terms, eventually, id};
 use serde_json::{Value, json};
 
-use crate::backup::{config_of, configs, flip, json_of, other, refusal_of, reopened, shipped, write_config};
+use crate::backup::{
+    config_of, configs, flip, json_of, other, refusal_of, reopened, shipped, write_config,
+};
 use crate::tickets::scan::at_second;
 
 const PRICE: u64 = 2_500;
@@ -30,19 +33,29 @@ pub async fn put_on_sale(staff: &Client) -> String {
 pub async fn move_start(staff: &Client, event: &str, in_seconds: i64) {
     let path = format!("/event/{event}");
     eventually("the new start", TIMEOUT, async || {
-        let version = staff.get(&format!("{path}?consistency=linearizable")).await.expect(200)["version"].clone();
-        let change = staff.request("PATCH", &path).header("If-Match", format!("\"{version}\"")).header("Idempotency-Key", new_key());
+        let version =
+            staff.get(&format!("{path}?consistency=linearizable")).await.expect(200)["version"]
+                .clone();
+        let change = staff
+            .request("PATCH", &path)
+            .header("If-Match", format!("\"{version}\""))
+            .header("Idempotency-Key", new_key());
         // On a slow machine, a near start may have passed when the request arrives.
-        (staff.send(change.json(&json!({"starts_at": at_second(in_seconds)}))).await.ok()?.status == 200).then_some(())
+        (staff.send(change.json(&json!({"starts_at": at_second(in_seconds)}))).await.ok()?.status
+            == 200)
+            .then_some(())
     })
     .await;
 }
 
-/// Archives an event as soon as it is over and settled, and waits until all running nodes know. Returns the name of its file.
+/// Archives an event as soon as it is over and settled, and waits until all running nodes know.
+/// Returns the name of its file.
 pub async fn archive(cluster: &Cluster, event: &str) -> String {
     let operator = cluster.client(1, Role::Operator);
     let path = format!("/event/{event}/archive");
-    let file = eventually("the archiving", TIMEOUT, async || operator.post(&path, &json!({})).await.body["file"].as_str().map(Into::into));
+    let file = eventually("the archiving", TIMEOUT, async || {
+        operator.post(&path, &json!({})).await.body["file"].as_str().map(Into::into)
+    });
     let file = file.await;
     for node in 1..=cluster.size() {
         let _ = cluster
@@ -69,7 +82,13 @@ async fn metric(cluster: &Cluster, node: u64, name: &str) -> f64 {
 async fn read_all(cluster: &Cluster, node: u64, reads: &[(&Client, String)]) -> Vec<Value> {
     let mut bodies = Vec::new();
     for (client, path) in reads {
-        bodies.push(client.moved_to(&cluster.url(node)).get(&format!("{path}?consistency=linearizable")).await.expect(200));
+        bodies.push(
+            client
+                .moved_to(&cluster.url(node))
+                .get(&format!("{path}?consistency=linearizable"))
+                .await
+                .expect(200),
+        );
     }
     bodies
 }
@@ -77,7 +96,13 @@ async fn read_all(cluster: &Cluster, node: u64, reads: &[(&Client, String)]) -> 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_archived_event_reads_as_before_and_comes_back_for_late_changes() {
     let cluster = Cluster::prepare(Options::default()).expect("configurations are written");
-    write_config(&cluster.config(3), &Config { archive: Archive { cache_mib: 0, ..Archive::default() }, ..config_of(&cluster, 3) });
+    write_config(
+        &cluster.config(3),
+        &Config {
+            archive: Archive { cache_mib: 0, ..Archive::default() },
+            ..config_of(&cluster, 3)
+        },
+    );
     cluster.provider().spawn().expect("the provider starts");
     (1..=3).for_each(|node| cluster.spawn(node).expect("the node starts"));
     cluster.bootstrap().and_then(|()| cluster.wait_ready()).expect("the cluster is ready");
@@ -86,64 +111,130 @@ async fn an_archived_event_reads_as_before_and_comes_back_for_late_changes() {
     let event = put_on_sale(&staff).await;
     let ada = people::register(&visitor, "ada").await;
     let buyer = as_person(&visitor, &log_in(&visitor, &ada.email, PASSWORD).await.expect(201));
-    let guest = as_person(&visitor, &visitor.post("/user/guest", &json!({"email": ada.email})).await.expect(201));
+    let guest = as_person(
+        &visitor,
+        &visitor.post("/user/guest", &json!({"email": ada.email})).await.expect(201),
+    );
     let paid = shop::buy(&buyer, &event, 0).await;
     let of_guest = shop::buy(&guest, &event, 1).await;
-    let hold = format!("/event/{event}/hold/{}", id(&shop::hold(&buyer, &event, &[2]).await.expect(201)));
+    let hold =
+        format!("/event/{event}/hold/{}", id(&shop::hold(&buyer, &event, &[2]).await.expect(201)));
     assert_eq!(shop::pay_with(&buyer, &hold, "pm_test_declined").await.status, 402);
     let unpaid = buyer.get(&hold).await.expect(200)["order"].as_str().expect("an order").to_owned();
     assert!(buyer.delete(&hold).await.status < 300);
     // The provider's report of the decline is a late change too, if it arrives after the archiving.
-    let is_reported = async || staff.get(&format!("/order/{unpaid}")).await.body["attempts"][0]["provider_id"].is_string().then_some(());
+    let is_reported = async || {
+        staff.get(&format!("/order/{unpaid}")).await.body["attempts"][0]["provider_id"]
+            .is_string()
+            .then_some(())
+    };
     eventually("the report of the decline", TIMEOUT, is_reported).await;
     let early = cluster.command(&["archive", "run", "--event", &event]);
-    assert!(early.status.code() == Some(4) && String::from_utf8_lossy(&early.stderr).contains("is not over"), "{early:?}");
+    assert!(
+        early.status.code() == Some(4)
+            && String::from_utf8_lossy(&early.stderr).contains("is not over"),
+        "{early:?}"
+    );
 
     let order = format!("/order/{}", id(&paid));
     let ticket = format!("/user/ticket/{}", paid["tickets"][0].as_str().expect("a ticket"));
-    let of_staff = ["ticket", "scan", "sale", "allocation"].map(|report| format!("/event/{event}/{report}"));
-    let mut reads = vec![(&buyer, order.clone()), (&buyer, ticket.clone()), (&buyer, format!("/order/{unpaid}")), (&staff, order.clone())];
+    let of_staff =
+        ["ticket", "scan", "sale", "allocation"].map(|report| format!("/event/{event}/{report}"));
+    let mut reads = vec![
+        (&buyer, order.clone()),
+        (&buyer, ticket.clone()),
+        (&buyer, format!("/order/{unpaid}")),
+        (&staff, order.clone()),
+    ];
     reads.extend(of_staff.map(|path| (&staff, path)));
     move_start(&staff, &event, 2).await;
     archive(&cluster, &event).await;
-    assert_eq!(cluster.json(&["archive", "recall", "--event", &event, "-o", "json"]).expect("it comes back")["archived"], false);
+    assert_eq!(
+        cluster
+            .json(&["archive", "recall", "--event", &event, "-o", "json"])
+            .expect("it comes back")["archived"],
+        false
+    );
     let in_memory = read_all(&cluster, 1, &reads).await;
     archive(&cluster, &event).await;
     for node in 1..=3 {
         let loads = metric(&cluster, node, "loads_total").await;
         assert_eq!(read_all(&cluster, node, &reads).await, in_memory, "node {node}");
-        assert!((1.0..=loads + 1.0).contains(&metric(&cluster, node, "loads_total").await), "all reads share one load");
+        assert!(
+            (1.0..=loads + 1.0).contains(&metric(&cluster, node, "loads_total").await),
+            "all reads share one load"
+        );
     }
-    eventually("the cache", TIMEOUT, async || (metric(&cluster, 2, "cache_bytes").await > 0.0).then_some(())).await;
-    assert_eq!((read_all(&cluster, 2, &reads).await, metric(&cluster, 3, "cache_bytes").await), (in_memory, 0.0));
+    eventually("the cache", TIMEOUT, async || {
+        (metric(&cluster, 2, "cache_bytes").await > 0.0).then_some(())
+    })
+    .await;
+    assert_eq!(
+        (read_all(&cluster, 2, &reads).await, metric(&cluster, 3, "cache_bytes").await),
+        (in_memory, 0.0)
+    );
     assert_eq!(shop::tickets(&buyer).await.0[0]["state"], "past");
-    assert_eq!(visitor.get(&format!("/event/{event}")).await.expect(200)["sale"]["state"], "closed");
+    assert_eq!(
+        visitor.get(&format!("/event/{event}")).await.expect(200)["sale"]["state"],
+        "closed"
+    );
     let _ = cluster.client(2, Role::Customer).get(&order).await.problem(404, "not_found");
     let _ = buyer.post(&format!("{order}/refund"), &json!({})).await.problem(410, "event_archived");
-    let _ = shop::hold(&buyer.moved_to(&cluster.url(3)), &event, &[3]).await.problem(409, "sale_not_open");
+    let _ = shop::hold(&buyer.moved_to(&cluster.url(3)), &event, &[3])
+        .await
+        .problem(409, "sale_not_open");
 
     // A late refund. Node 2 has the order from before it in its cache.
-    let _ = staff.moved_to(&cluster.url(3)).post(&format!("{order}/refund"), &json!({"amount": 700})).await.expect(201);
+    let _ = staff
+        .moved_to(&cluster.url(3))
+        .post(&format!("{order}/refund"), &json!({"amount": 700}))
+        .await
+        .expect(201);
     archive(&cluster, &event).await;
     assert_eq!(read_all(&cluster, 2, &reads).await[0]["refunded"]["amount"], 700);
-    assert!(cluster.email_with(&ada.email, "Your refund").await.expect("an e-mail").contains("7.00"));
+    assert!(
+        cluster.email_with(&ada.email, "Your refund").await.expect("an e-mail").contains("7.00")
+    );
 
     let hand_over = json!({"token": people::link(&cluster, &ada.email, "guest").await});
     let _ = buyer.post("/user/guest/hand-over", &hand_over).await.expect(200);
     archive(&cluster, &event).await;
-    eventually("the guest's ticket", TIMEOUT, async || (shop::tickets(&buyer).await.0.len() == 2).then_some(())).await;
+    eventually("the guest's ticket", TIMEOUT, async || {
+        (shop::tickets(&buyer).await.0.len() == 2).then_some(())
+    })
+    .await;
 
     let disputed = format!("/order/{}", id(&of_guest));
-    let lost = json!({"payment_intent": staff.get(&disputed).await.expect(200)["attempts"][0]["provider_id"], "status": "lost"});
+    let lost = json!({
+        "payment_intent": staff.get(&disputed).await.expect(200)["attempts"][0]["provider_id"],
+        "status": "lost",
+    });
     let _ = cluster.provider().client().post("/sandbox/dispute", &lost).await.expect(200);
-    eventually("the chargeback", TIMEOUT, async || (staff.get(&disputed).await.body["state"] == "charged_back").then_some(())).await;
+    eventually("the chargeback", TIMEOUT, async || {
+        (staff.get(&disputed).await.body["state"] == "charged_back").then_some(())
+    })
+    .await;
     archive(&cluster, &event).await;
-    assert_eq!(cluster.json(&["check", "payments", "-o", "json"]).expect("both sides agree")["totals"][0]["ledger"]["refunded"], 700);
+    assert_eq!(
+        cluster.json(&["check", "payments", "-o", "json"]).expect("both sides agree")["totals"][0]
+            ["ledger"]["refunded"],
+        700
+    );
     cluster.json(&["check", "ledger", "-o", "json"]).expect("the invariants hold");
 
     move_start(&staff, &event, 3600).await;
-    eventually("a sale on the new date", TIMEOUT, async || (shop::hold(&buyer, &event, &[3]).await.status == 201).then_some(())).await;
-    assert_eq!(cluster.emails_to(&ada.email).iter().filter(|email| email.contains("Subject: Your refund")).count(), 1);
+    eventually("a sale on the new date", TIMEOUT, async || {
+        (shop::hold(&buyer, &event, &[3]).await.status == 201).then_some(())
+    })
+    .await;
+    assert_eq!(
+        cluster
+            .emails_to(&ada.email)
+            .iter()
+            .filter(|email| email.contains("Subject: Your refund"))
+            .count(),
+        1
+    );
     check::replicas_agree(&cluster).await.expect("the replicas agree");
 }
 
@@ -153,55 +244,99 @@ async fn files_are_repaired_copied_to_new_nodes_and_restored() {
     let backup = Backup { dir: Some(dir.path().into()), ship_interval_s: 1, ..Backup::default() };
     let from = dir.path().display().to_string();
     let at_once = Archive { after_days: 0, cache_mib: 0 };
-    let mut cluster = Cluster::start(Options { backup, archive: at_once, ..Options::default() }).expect("the cluster starts");
+    let mut cluster = Cluster::start(Options { backup, archive: at_once, ..Options::default() })
+        .expect("the cluster starts");
     let staff = cluster.client(1, Role::Coordinator);
     let user = cluster.new_token(Role::Customer).user;
-    let buyer_at = |cluster: &Cluster, node| cluster.anonymous_client(node).with_token(&cluster.token_of(&user, Role::Customer));
+    let buyer_at = |cluster: &Cluster, node| {
+        cluster.anonymous_client(node).with_token(&cluster.token_of(&user, Role::Customer))
+    };
     let event = put_on_sale(&staff).await;
     let order = format!("/order/{}", id(&shop::buy(&buyer_at(&cluster, 1), &event, 0).await));
     move_start(&staff, &event, 2).await;
-    eventually("the worker to archive it", TIMEOUT, async || (metric(&cluster, 1, "events").await == 1.0).then_some(())).await;
+    eventually("the worker to archive it", TIMEOUT, async || {
+        (metric(&cluster, 1, "events").await == 1.0).then_some(())
+    })
+    .await;
     let file = archive(&cluster, &event).await;
     shipped(&cluster).await;
 
     flip(&path_of(&cluster, 1, &file));
     std::fs::remove_file(path_of(&cluster, 2, &file)).expect("every node has the file");
     let receipt = buyer_at(&cluster, 1).get(&order).await.expect(200);
-    eventually("the repair", TIMEOUT, async || cluster.command(&["archive", "verify"]).status.success().then_some(())).await;
+    eventually("the repair", TIMEOUT, async || {
+        cluster.command(&["archive", "verify"]).status.success().then_some(())
+    })
+    .await;
 
-    // Only node 1 has the event loaded. A background repair may copy the file once more while it is removed.
+    // Only node 1 has the event loaded. A background repair may copy the file once more while it is
+    // removed.
     eventually("the loss on all nodes", TIMEOUT, async || {
-        (1..=3).filter(|node| std::fs::remove_file(path_of(&cluster, *node, &file)).is_ok()).count().eq(&0).then_some(())
+        (1..=3)
+            .filter(|node| std::fs::remove_file(path_of(&cluster, *node, &file)).is_ok())
+            .count()
+            .eq(&0)
+            .then_some(())
     })
     .await;
     let reader = buyer_at(&cluster, 2);
-    let _ = reader.send_once(reader.request("GET", &order)).await.expect("a response").problem(503, "archive_unavailable");
-    assert_eq!((metric(&cluster, 2, "files_missing").await, cluster.command(&["archive", "verify"]).status.code()), (1.0, Some(8)));
-    assert!(String::from_utf8_lossy(&cluster.command(&["doctor"]).stdout).contains("n2 lacks the files of 1 events"));
-    let postpone = staff.request("POST", &format!("/event/{event}/postpone")).header("Idempotency-Key", new_key());
+    let _ = reader
+        .send_once(reader.request("GET", &order))
+        .await
+        .expect("a response")
+        .problem(503, "archive_unavailable");
+    assert_eq!(
+        (
+            metric(&cluster, 2, "files_missing").await,
+            cluster.command(&["archive", "verify"]).status.code()
+        ),
+        (1.0, Some(8))
+    );
+    assert!(
+        String::from_utf8_lossy(&cluster.command(&["doctor"]).stdout)
+            .contains("n2 lacks the files of 1 events")
+    );
+    let postpone = staff
+        .request("POST", &format!("/event/{event}/postpone"))
+        .header("Idempotency-Key", new_key());
     let postponed = staff.send_once(postpone.json(&json!({"starts_at": at_second(3600)}))).await;
     let _ = postponed.expect("a response").problem(503, "archive_unavailable");
     cluster.json(&["archive", "repair", "-o", "json"]).expect("the backup has the file");
-    assert_eq!((reader.get(&order).await.expect(200), metric(&cluster, 2, "files_missing").await), (receipt.clone(), 0.0));
+    assert_eq!(
+        (reader.get(&order).await.expect(200), metric(&cluster, 2, "files_missing").await),
+        (receipt.clone(), 0.0)
+    );
 
     let node = cluster.add_node().expect("a node joins");
     let operator = cluster.client(1, Role::Operator);
-    let is_active = async || (operator.get("/cluster/member").await.body["data"][3]["state"] == "active").then_some(());
+    let is_active = async || {
+        (operator.get("/cluster/member").await.body["data"][3]["state"] == "active").then_some(())
+    };
     eventually("the new node to be active", TIMEOUT, is_active).await;
     assert!(path_of(&cluster, node, &file).exists());
 
     (1..=node).for_each(|node| cluster.kill(node));
     let restored = other(1, &cluster);
     let restore = ["restore", "--from", &from, "--into", &configs(&restored)];
-    let copy =
-        dir.path().join(json_of(&["list", "--from", &from])["data"][0]["cluster_id"].as_str().expect("an id")).join("archive").join(&file);
+    let copy = dir
+        .path()
+        .join(json_of(&["list", "--from", &from])["data"][0]["cluster_id"].as_str().expect("an id"))
+        .join("archive")
+        .join(&file);
     flip(&copy);
     let (code, error) = refusal_of(&restore);
-    assert!(code == Some(1) && error.contains(&event) && error.contains("--without-archive"), "{error}");
+    assert!(
+        code == Some(1) && error.contains(&event) && error.contains("--without-archive"),
+        "{error}"
+    );
     json_of(&[&restore[..], &["--without-archive", "--dry-run"]].concat());
     flip(&copy);
     json_of(&restore);
     reopened(&restored).await;
     assert_eq!(buyer_at(&restored, 1).get(&order).await.expect(200), receipt);
-    assert_eq!(cluster.provider().ledger().await[0]["refunded"], 0, "the restored cluster knows the payment");
+    assert_eq!(
+        cluster.provider().ledger().await[0]["refunded"],
+        0,
+        "the restored cluster knows the payment"
+    );
 }

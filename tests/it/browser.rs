@@ -1,4 +1,5 @@
-//! The web page in a real browser, and its modules under Node.js. The tests are skipped with a message if these are not installed.
+//! The web page in a real browser, and its modules under Node.js. The tests are skipped with a
+//! message if these are not installed.
 
 use std::path::PathBuf;
 use std::process::Command;
@@ -13,18 +14,31 @@ fn the_pages_modules_pass_their_tests() {
     if !has_program("node") {
         return skip("node", "install Node.js");
     }
-    let output = Command::new("node").args(["--test", "web/test/"]).current_dir(source_tree()).output().expect("node runs");
+    let output = Command::new("node")
+        .args(["--test", "web/test/"])
+        .current_dir(source_tree())
+        .output()
+        .expect("node runs");
     let text = String::from_utf8_lossy(&output.stdout);
     assert!(output.status.success(), "{text}\n{}", String::from_utf8_lossy(&output.stderr));
-    assert!(!text.contains("# tests 0") && !text.contains("tests 0\n"), "no test was found: {text}");
+    assert!(
+        !text.contains("# tests 0") && !text.contains("tests 0\n"),
+        "no test was found: {text}"
+    );
 }
 
 #[test]
 fn a_skipped_test_says_what_to_install() {
     let name = "browser::the_pages_modules_pass_their_tests";
-    let mut command = Command::new(std::env::current_exe().expect("the operating system knows this executable"));
-    command.args(["--exact", name]).env("PATH", "").env_remove("BOXOFFICE_REQUIRE").env_remove("RUST_TEST_NOCAPTURE");
-    let errors = String::from_utf8_lossy(&command.output().expect("the test runs").stderr).into_owned();
+    let mut command =
+        Command::new(std::env::current_exe().expect("the operating system knows this executable"));
+    command
+        .args(["--exact", name])
+        .env("PATH", "")
+        .env_remove("BOXOFFICE_REQUIRE")
+        .env_remove("RUST_TEST_NOCAPTURE");
+    let errors =
+        String::from_utf8_lossy(&command.output().expect("the test runs").stderr).into_owned();
     assert!(errors.contains(&format!("SKIPPED {name}: install Node.js")), "{errors}");
 }
 
@@ -44,7 +58,10 @@ fn browser_tests() -> Option<PathBuf> {
 #[tokio::test]
 async fn a_guest_buys_in_a_browser() {
     let report = run_scenarios("browser:purchase").await;
-    assert!(report.is_none_or(|report| report.contains("pass 1\n")), "the name of the scenario has changed");
+    assert!(
+        report.is_none_or(|report| report.contains("pass 1\n")),
+        "the name of the scenario has changed"
+    );
 }
 
 #[tokio::test]
@@ -56,8 +73,9 @@ async fn shop_console_and_gate_work_in_a_browser() {
     run_scenarios("browser").await;
 }
 
-/// Runs a script of `web/package.json`, and returns its output unless it is skipped. The browser's node holds only the catalog, so it needs
-/// the others for nearly everything. `web/README.md` explains the variables.
+/// Runs a script of `web/package.json`, and returns its output unless it is skipped. The browser's
+/// node holds only the catalog, so it needs the others for nearly everything. `web/README.md`
+/// explains the variables.
 async fn run_scenarios(script: &str) -> Option<String> {
     let folder = browser_tests()?;
     let _permit = permit(Load::Heavy);

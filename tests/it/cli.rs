@@ -1,5 +1,5 @@
-//! The command line as people and scripts use it: output, streams and exit codes of each command. The expected output is in the files of
-//! this folder; `UPDATE_CLI=1` writes them again.
+//! The command line as people and scripts use it: output, streams and exit codes of each command.
+//! The expected output is in the files of this folder; `UPDATE_CLI=1` writes them again.
 
 mod bench;
 mod client_commands;

@@ -1,4 +1,5 @@
-//! The HTTP contract: the program's OpenAPI 3.1 document is valid, and for any request a node responds as the document specifies.
+//! The HTTP contract: the program's OpenAPI 3.1 document is valid, and for any request a node
+//! responds as the document specifies.
 
 mod ask;
 mod bookings;

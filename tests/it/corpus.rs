@@ -1,5 +1,6 @@
-//! This build opens the data directory and restores the backup of every version in `tests/data/corpus`, and responds as that version did.
-//! `ledger/tests/corpus.rs` replays their commands.
+//! This build opens the data directory and restores the backup of every version in
+//! `tests/data/corpus`, and responds as that version did. `ledger/tests/corpus.rs` replays their
+//! commands.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -22,17 +23,29 @@ use crate::tickets::scan::SOON;
 /// Fields of responses that depend on the moment of the request, or that a restore changes.
 const VOLATILE: [&str; 2] = ["revision", "sale_round"];
 
-const ADVICE: &str = "Data of an earlier version must give the same responses. Undo the change of the format, or put the new rule behind a \
-    feature level: see \"The frozen corpus\" in CONTRIBUTING.md.";
+const ADVICE: &str = "Data of an earlier version must give the same responses. Undo the change of \
+                      the format, or put the new rule behind a feature level: see \"The frozen \
+                      corpus\" in CONTRIBUTING.md.";
 
 /// One node with its files in this folder.
 fn options(folder: &Path) -> Options {
-    Options { nodes: 1, groups: GroupCounts { events: 1, users: 1 }, folder: Some(folder.into()), ..Options::default() }
+    Options {
+        nodes: 1,
+        groups: GroupCounts { events: 1, users: 1 },
+        folder: Some(folder.into()),
+        ..Options::default()
+    }
 }
 
 /// A tar file keeps file modes and empty folders, and compresses the preallocated log.
 fn tar(mode: &str, corpus: &Path, folder: &Path, more: &[&str]) {
-    let status = Command::new("tar").arg(mode).arg(corpus.join("node.tar.gz")).arg("-C").arg(folder).args(more).status();
+    let status = Command::new("tar")
+        .arg(mode)
+        .arg(corpus.join("node.tar.gz"))
+        .arg("-C")
+        .arg(folder)
+        .args(more)
+        .status();
     assert!(status.expect("tar runs").success());
 }
 
@@ -44,14 +57,17 @@ async fn read(client: &Client, path: &str) -> Value {
     client.get(&format!("{path}?consistency=linearizable")).await.expect(200)
 }
 
-/// Sells tickets for a past and a distant event. Writes the node's files and its responses to `corpus`.
+/// Sells tickets for a past and a distant event. Writes the node's files and its responses to
+/// `corpus`.
 async fn freeze(corpus: &Path) {
     let folder = tempfile::tempdir_in(binary::scratch()).expect("a folder");
     let dir = folder.path().join("backups");
     let key = folder.path().join("backup-key");
     fs::create_dir(&dir).and_then(|()| fs::write(&key, "5a".repeat(32))).expect("they are new");
-    let backup = Backup { dir: Some(dir), key_file: Some(key), ship_interval_s: 1, ..Backup::default() };
-    let cluster = Cluster::start(Options { backup, ..options(folder.path()) }).expect("the node starts");
+    let backup =
+        Backup { dir: Some(dir), key_file: Some(key), ship_interval_s: 1, ..Backup::default() };
+    let cluster =
+        Cluster::start(Options { backup, ..options(folder.path()) }).expect("the node starts");
     let visitor = cluster.anonymous_client(1);
     let (staff, organiser) = people::organiser(&cluster, 1).await;
     let ada = people::register(&visitor, "ada").await;
@@ -59,31 +75,59 @@ async fn freeze(corpus: &Path) {
     let more = json!({"starts_at": "2099-05-01T19:30:00Z", "refunds": {"who": "buyer"}});
     let event = shop::put_on_sale(&staff, &Terms { more, ..Terms::free(8).priced(2_500) }).await;
     let past = archive::put_on_sale(&staff).await;
-    let mut orders = vec![shop::buy(&buyer, &event, 0).await, shop::buy(&buyer, &event, 1).await, shop::buy(&buyer, &past, 0).await];
+    let mut orders = vec![
+        shop::buy(&buyer, &event, 0).await,
+        shop::buy(&buyer, &event, 1).await,
+        shop::buy(&buyer, &past, 0).await,
+    ];
     move_start(&staff, &past, 2).await;
     archive::archive(&cluster, &past).await;
-    json_of(&["create", "--endpoint", &cluster.url(1), "--token", &cluster.new_token(Role::Operator).token]);
+    json_of(&[
+        "create",
+        "--endpoint",
+        &cluster.url(1),
+        "--token",
+        &cluster.new_token(Role::Operator).token,
+    ]);
 
-    // The backup made every group take a snapshot. The rest is only in the log, and in the rounds of the backup.
+    // The backup made every group take a snapshot. The rest is only in the log, and in the rounds
+    // of the backup.
     orders.push(shop::buy(&buyer, &event, 2).await);
     let mut scans = Vec::new();
     let ticket = |order: &Value| format!("/user/ticket/{}", text(&order["tickets"][0]));
     for (order, status, reason) in [(0, 200, None), (1, 409, Some("void")), (3, 200, None)] {
-        scans.push(json!({"code": read(&buyer, &ticket(&orders[order])).await["code"], "status": status, "reason": reason}));
+        scans.push(json!({
+            "code": read(&buyer, &ticket(&orders[order])).await["code"],
+            "status": status,
+            "reason": reason,
+        }));
     }
     let refunded = format!("/order/{}", id(&orders[1]));
     let _ = buyer.post(&format!("{refunded}/refund"), &json!({})).await.expect(201);
-    let _ = staff.post(&format!("/event/{event}/gate"), &json!({"name": "North", "users": [organiser.id]})).await.expect(204);
-    let key = buyer.post("/key", &json!({"name": "Shop", "scopes": ["book"]})).await.expect(201)["key"].take();
-    eventually("the refund", TIMEOUT, async || (read(&buyer, &refunded).await["refunds"][0]["state"] == "done").then_some(())).await;
+    let _ = staff
+        .post(&format!("/event/{event}/gate"), &json!({"name": "North", "users": [organiser.id]}))
+        .await
+        .expect(204);
+    let key =
+        buyer.post("/key", &json!({"name": "Shop", "scopes": ["book"]})).await.expect(201)["key"]
+            .take();
+    eventually("the refund", TIMEOUT, async || {
+        (read(&buyer, &refunded).await["refunds"][0]["state"] == "done").then_some(())
+    })
+    .await;
     cluster.email_with(&ada.email, "Your refund").await.expect("an e-mail");
     shipped(&cluster).await;
 
     let mut of_buyer = vec!["/user".to_owned(), "/user/order".to_owned()];
-    of_buyer.extend(orders.iter().flat_map(|order| [format!("/order/{}", id(order)), ticket(order)]));
-    let of_staff = [&event, &past].map(|event| ["", "/ticket", "/order"].map(|part| format!("/event/{event}{part}"))).concat();
+    of_buyer
+        .extend(orders.iter().flat_map(|order| [format!("/order/{}", id(order)), ticket(order)]));
+    let of_staff = [&event, &past]
+        .map(|event| ["", "/ticket", "/order"].map(|part| format!("/event/{event}{part}")))
+        .concat();
     let mut frozen = json!({"event": event, "password": PASSWORD, "api_key": key, "scans": scans});
-    for (who, client, email, paths) in [("buyer", &buyer, &ada.email, of_buyer), ("staff", &staff, &organiser.email, of_staff)] {
+    for (who, client, email, paths) in
+        [("buyer", &buyer, &ada.email, of_buyer), ("staff", &staff, &organiser.email, of_staff)]
+    {
         frozen[who]["email"] = json!(email);
         for path in paths {
             frozen[who]["responses"][&path] = read(client, &path).await;
@@ -100,11 +144,15 @@ fn differences(place: &str, frozen: &Value, now: &Value) -> Vec<String> {
     match (frozen, now) {
         (Value::Object(fields), Value::Object(_)) => {
             let stable = fields.iter().filter(|(name, _)| !VOLATILE.contains(&name.as_str()));
-            stable.flat_map(|(name, value)| differences(&format!("{place}.{name}"), value, &now[name])).collect()
+            stable
+                .flat_map(|(name, value)| {
+                    differences(&format!("{place}.{name}"), value, &now[name])
+                })
+                .collect()
         }
-        (Value::Array(old), Value::Array(new)) if old.len() == new.len() => {
-            (0..old.len()).flat_map(|at| differences(&format!("{place}[{at}]"), &old[at], &new[at])).collect()
-        }
+        (Value::Array(old), Value::Array(new)) if old.len() == new.len() => (0..old.len())
+            .flat_map(|at| differences(&format!("{place}[{at}]"), &old[at], &new[at]))
+            .collect(),
         _ if frozen == now => Vec::new(),
         _ => vec![format!("{place}: was {frozen}, is {now}")],
     }
@@ -112,7 +160,10 @@ fn differences(place: &str, frozen: &Value, now: &Value) -> Vec<String> {
 
 /// Logs in with a frozen password, and compares that person's responses.
 async fn check_responses(visitor: &Client, frozen: &Value, who: &str) -> Client {
-    let person = as_person(visitor, &log_in(visitor, text(&frozen[who]["email"]), text(&frozen["password"])).await.expect(201));
+    let person = as_person(
+        visitor,
+        &log_in(visitor, text(&frozen[who]["email"]), text(&frozen["password"])).await.expect(201),
+    );
     let mut found = Vec::new();
     for (path, response) in frozen[who]["responses"].as_object().expect("responses by path") {
         found.extend(differences(path, response, &read(&person, path).await));
@@ -121,46 +172,82 @@ async fn check_responses(visitor: &Client, frozen: &Value, who: &str) -> Client 
     person
 }
 
-/// Starts a node from the data directory or the backup of a corpus. Checks its responses, sells a ticket, and scans the old codes.
+/// Starts a node from the data directory or the backup of a corpus. Checks its responses, sells a
+/// ticket, and scans the old codes.
 async fn check(corpus: &Path, from_backup: bool) {
     println!("corpus {}, from its backup: {from_backup}. {ADVICE}", corpus.display());
-    let frozen: Value = serde_json::from_slice(&fs::read(corpus.join("responses.json")).expect("it is there")).expect("JSON");
+    let frozen: Value =
+        serde_json::from_slice(&fs::read(corpus.join("responses.json")).expect("it is there"))
+            .expect("JSON");
     let folder = tempfile::tempdir_in(binary::scratch()).expect("a folder");
+
     // The first corpus has its data one level deeper.
-    tar("-xzf", corpus, folder.path(), &["--no-same-owner", "--transform=s,^n1/data,n1,;s,^provider/data,provider,"]);
+    tar(
+        "-xzf",
+        corpus,
+        folder.path(),
+        &["--no-same-owner", "--transform=s,^n1/data,n1,;s,^provider/data,provider,"],
+    );
     let cluster = Cluster::prepare(options(folder.path())).expect("the configuration is written");
     cluster.provider().spawn().expect("the provider starts");
     if from_backup {
         fs::remove_dir_all(cluster.data_dir(1)).expect("it was unpacked");
-        let [from, key] = ["backups", "backup-key"].map(|name| folder.path().join(name).display().to_string());
+        let [from, key] =
+            ["backups", "backup-key"].map(|name| folder.path().join(name).display().to_string());
         json_of(&["restore", "--from", &from, "--key-file", &key, "--into", &configs(&cluster)]);
         reopened(&cluster).await;
     } else {
-        cluster.spawn(1).and_then(|()| cluster.wait_ready()).expect("the node opens the data directory");
+        cluster
+            .spawn(1)
+            .and_then(|()| cluster.wait_ready())
+            .expect("the node opens the data directory");
     }
+
     let visitor = cluster.anonymous_client(1);
     let event = text(&frozen["event"]);
     let buyer = check_responses(&visitor, &frozen, "buyer").await;
     let staff = check_responses(&visitor, &frozen, "staff").await;
-    let _ = shop::hold(&visitor.with_token(text(&frozen["api_key"])), event, &[0]).await.expect(409);
+    let _ =
+        shop::hold(&visitor.with_token(text(&frozen["api_key"])), event, &[0]).await.expect(409);
     shop::buy(&buyer, event, 1).await;
     move_start(&staff, event, SOON).await;
     for (number, scan) in frozen["scans"].as_array().expect("a list").iter().enumerate() {
-        let body = json!({"code": scan["code"], "gate": "North", "nonce": format!("scan-{number}"), "event": event});
-        let reply = staff.send(staff.request("POST", "/scan").json(&body)).await.expect("a response");
-        assert!(scan["status"] == reply.status && scan["reason"] == reply.body["reason"], "{scan}: {}", reply.text);
+        let body = json!({
+            "code": scan["code"],
+            "gate": "North",
+            "nonce": format!("scan-{number}"),
+            "event": event,
+        });
+        let reply =
+            staff.send(staff.request("POST", "/scan").json(&body)).await.expect("a response");
+        assert!(
+            scan["status"] == reply.status && scan["reason"] == reply.body["reason"],
+            "{scan}: {}",
+            reply.text
+        );
     }
     cluster.json(&["check", "ledger", "-o", "json"]).expect("the invariants hold");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_data_of_every_version_is_opened_and_restored() {
-    let list = |folder: &Path| fs::read_dir(folder).expect("a folder").map(|entry| entry.expect("an entry").path()).collect::<Vec<_>>();
+    let list = |folder: &Path| {
+        fs::read_dir(folder)
+            .expect("a folder")
+            .map(|entry| entry.expect("an entry").path())
+            .collect::<Vec<_>>()
+    };
     let versions = list(&binary::source_tree().join("tests/data/corpus"));
     assert!(!versions.is_empty(), "there is no corpus: run scripts/freeze-corpus");
+
     for corpus in versions.iter().filter(|path| path.is_dir()) {
-        let bytes: u64 = list(corpus).iter().map(|file| file.metadata().expect("a file").len()).sum();
-        assert!(bytes < 1_000_000, "{} has {bytes} bytes: keep a corpus below 1 MB", corpus.display());
+        let bytes: u64 =
+            list(corpus).iter().map(|file| file.metadata().expect("a file").len()).sum();
+        assert!(
+            bytes < 1_000_000,
+            "{} has {bytes} bytes: keep a corpus below 1 MB",
+            corpus.display()
+        );
         check(corpus, false).await;
         check(corpus, true).await;
     }
@@ -171,7 +258,8 @@ async fn the_data_of_every_version_is_opened_and_restored() {
 #[ignore = "campaign"]
 async fn a_new_corpus_is_frozen() {
     let scratch = tempfile::tempdir().expect("a folder");
-    let corpus = std::env::var_os("FREEZE_CORPUS").map_or_else(|| scratch.path().into(), PathBuf::from);
+    let corpus =
+        std::env::var_os("FREEZE_CORPUS").map_or_else(|| scratch.path().into(), PathBuf::from);
     freeze(&corpus).await;
     check(&corpus, false).await;
     check(&corpus, true).await;

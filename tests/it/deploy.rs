@@ -33,7 +33,8 @@ fn replace(text: &str, from: &str, to: &str) -> String {
 #[track_caller]
 fn output(command: &mut Command) -> String {
     let done = command.stdin(Stdio::null()).output().expect("the command runs");
-    let [out, err] = [done.stdout, done.stderr].map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
+    let [out, err] =
+        [done.stdout, done.stderr].map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
     assert!(done.status.success(), "{command:?}: {}\n{out}{err}", done.status);
     out
 }
@@ -42,13 +43,18 @@ fn output(command: &mut Command) -> String {
 fn shell(folder: &Path, script: &str) -> Command {
     let mut command = Command::new("sh");
     let script = format!("boxoffice() {{ '{}' \"$@\"; }}\n{script}", binary::boxoffice().display());
-    command.args(["-euc", &script]).current_dir(folder).env("BOXOFFICE_CONTEXTS", folder.join("contexts"));
+    command
+        .args(["-euc", &script])
+        .current_dir(folder)
+        .env("BOXOFFICE_CONTEXTS", folder.join("contexts"));
     command
 }
 
 /// Whether the report of `doctor` has a check that has passed.
 fn is_ok(report: &str, check: &str) -> bool {
-    report.lines().any(|line| line.strip_prefix("ok ").is_some_and(|rest| rest.trim_start().starts_with(check)))
+    report.lines().any(|line| {
+        line.strip_prefix("ok ").is_some_and(|rest| rest.trim_start().starts_with(check))
+    })
 }
 
 #[track_caller]
@@ -92,7 +98,11 @@ impl Drop for Daemon {
         if std::thread::panicking() {
             let log = self.log();
             let lines: Vec<&str> = log.lines().collect();
-            eprintln!("the end of {}:\n{}", self.log.display(), lines[lines.len().saturating_sub(20)..].join("\n"));
+            eprintln!(
+                "the end of {}:\n{}",
+                self.log.display(),
+                lines[lines.len().saturating_sub(20)..].join("\n")
+            );
         }
     }
 }

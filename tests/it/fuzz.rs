@@ -1,6 +1,7 @@
-//! "Fuzz targets for every decoder of bytes from outside": each decoder must handle a bounded number of mutated inputs, on any toolchain.
-//! Its memory must be proportional to the input, and an input with a checksum or seal must be refused if one bit is flipped. `fuzz/` runs
-//! the same functions for any length of time.
+//! "Fuzz targets for every decoder of bytes from outside": each decoder must handle a bounded
+//! number of mutated inputs, on any toolchain. Its memory must be proportional to the input, and an
+//! input with a checksum or seal must be refused if one bit is flipped. `fuzz/` runs the same
+//! functions for any length of time.
 
 mod meter;
 
@@ -10,7 +11,8 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use boxoffice_tests::binary;
 use boxoffice_tests::fuzz::{Mutator, TARGETS, Target, regressions, seeds};
 
-/// The memory that a decoder may allocate: a constant part for buffers of fixed size, and a part for each byte of input.
+/// The memory that a decoder may allocate: a constant part for buffers of fixed size, and a part
+/// for each byte of input.
 const BYTES_ALWAYS: usize = 8 << 20;
 const BYTES_PER_BYTE: usize = 512;
 
@@ -20,7 +22,9 @@ fn call(target: &Target, input: &[u8]) -> Result<bool, String> {
     let allowed = BYTES_ALWAYS + BYTES_PER_BYTE * input.len();
     match outcome {
         Err(_) => Err("it panicked, as printed above".into()),
-        Ok(_) if peak > allowed => Err(format!("it allocated {peak} bytes for {} bytes of input", input.len())),
+        Ok(_) if peak > allowed => {
+            Err(format!("it allocated {peak} bytes for {} bytes of input", input.len()))
+        }
         Ok(accepted) => Ok(accepted),
     }
 }
@@ -28,18 +32,27 @@ fn call(target: &Target, input: &[u8]) -> Result<bool, String> {
 /// The factor for the number of inputs, and the seed.
 fn effort() -> (u32, u64) {
     let number = |name: &str| std::env::var(name).ok().and_then(|text| text.parse::<u64>().ok());
-    (number("FUZZ_TIMES").and_then(|times| u32::try_from(times).ok()).unwrap_or(1), number("FUZZ_SEED").unwrap_or(0))
+    (
+        number("FUZZ_TIMES").and_then(|times| u32::try_from(times).ok()).unwrap_or(1),
+        number("FUZZ_SEED").unwrap_or(0),
+    )
 }
 
 /// Stores an input that causes an error. Returns a description with its path.
 fn keep(target: &Target, input: &[u8], what: &str) -> String {
     let path = binary::scratch().join(format!("fuzz-{}-{:016x}", target.name, crc(input)));
     let kept = fs::write(&path, input).map(|()| path.display().to_string()).unwrap_or_default();
-    format!("{}: {what}: {kept}: {:?}", target.name, String::from_utf8_lossy(&input[..input.len().min(200)]))
+    format!(
+        "{}: {what}: {kept}: {:?}",
+        target.name,
+        String::from_utf8_lossy(&input[..input.len().min(200)])
+    )
 }
 
 fn crc(input: &[u8]) -> u64 {
-    input.iter().fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3))
+    input.iter().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
+        (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3)
+    })
 }
 
 #[test]
@@ -57,13 +70,21 @@ fn every_decoder_handles_mutated_inputs() {
         let mut accepted = 0;
         for number in 0..inputs.saturating_add(8) {
             // Mutations rarely produce the shortest inputs.
-            let input = if number < 8 { vec![number as u8; number as usize / 2] } else { mutator.input(&seeds[target.name]) };
+            let input = if number < 8 {
+                vec![number as u8; number as usize / 2]
+            } else {
+                mutator.input(&seeds[target.name])
+            };
             match call(target, &input) {
                 Ok(yes) => accepted += u32::from(yes),
                 Err(what) => faults.push(keep(target, &input, &what)),
             }
         }
-        println!("{}: {inputs} inputs, {accepted} accepted, {} ms", target.name, begun.elapsed().as_millis());
+        println!(
+            "{}: {inputs} inputs, {accepted} accepted, {} ms",
+            target.name,
+            begun.elapsed().as_millis()
+        );
     }
     assert!(faults.is_empty(), "{} faults:\n{}", faults.len(), faults.join("\n"));
 }
@@ -78,7 +99,8 @@ fn seeds_are_accepted_and_flipped_bits_are_detected() {
                 complaints.push(keep(
                     target,
                     seed,
-                    "a seed is refused (if the ledger's format changed, run its tests with UPDATE_SEEDS=1)",
+                    "a seed is refused (if the ledger's format changed, run its tests with \
+                     UPDATE_SEEDS=1)",
                 ));
             }
             // For long seeds, only some bits are flipped, at different positions within a byte.
@@ -87,7 +109,11 @@ fn seeds_are_accepted_and_flipped_bits_are_detected() {
                 let mut other = seed.clone();
                 other[bit / 8] ^= 1 << (bit % 8);
                 if (target.run)(&other) {
-                    complaints.push(keep(target, &other, &format!("accepted with bit {bit} flipped")));
+                    complaints.push(keep(
+                        target,
+                        &other,
+                        &format!("accepted with bit {bit} flipped"),
+                    ));
                 }
             }
         }

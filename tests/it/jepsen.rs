@@ -14,7 +14,10 @@ use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::{binary, cluster};
 
 fn plan(workload: Workload, faults: &[Fault], bug: Option<&str>) -> (tempfile::TempDir, Plan) {
-    let folder = tempfile::Builder::new().prefix("jepsen-").tempdir_in(binary::scratch()).expect("a folder can be made");
+    let folder = tempfile::Builder::new()
+        .prefix("jepsen-")
+        .tempdir_in(binary::scratch())
+        .expect("a folder can be made");
     let environment = bug.map(|bug| ("BOXOFFICE_PLANTED".to_owned(), bug.to_owned()));
     let plan = Plan {
         binary: PathBuf::from(binary::boxoffice()),
@@ -40,55 +43,108 @@ fn assert_good(outcome: &Outcome, plan: &Plan) {
     let verdict = &outcome.verdict;
     assert!(verdict.is_valid() && outcome.ok > 20, "{outcome:#?}");
     assert_eq!(outcome.skipped, Vec::<String>::new());
-    for name in ["history.jsonl", "history.edn", "results.json", "results.txt", "index.html", "latency.svg", "rate.svg", "n1/log"] {
+    for name in [
+        "history.jsonl",
+        "history.edn",
+        "results.json",
+        "results.txt",
+        "index.html",
+        "latency.svg",
+        "rate.svg",
+        "n1/log",
+    ] {
         assert!(plan.store.join(name).exists(), "{name} is missing");
     }
+
     // The stored history leads to the same verdict.
-    let (again, text) = ::jepsen::store::recheck(&plan.store).expect("the stored run can be judged");
+    let (again, text) =
+        ::jepsen::store::recheck(&plan.store).expect("the stored run can be judged");
     assert!(again.is_valid(), "{text}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_good_cluster_passes_kills_and_partitions() {
     let _permit = permit(Load::Heavy);
-    let (_folder, plan) = plan(Workload::Seat, &[Fault::KillLeader, Fault::IsolateLeader, Fault::RefuseFollower], None);
+    let (_folder, plan) = plan(
+        Workload::Seat,
+        &[Fault::KillLeader, Fault::IsolateLeader, Fault::RefuseFollower],
+        None,
+    );
     let outcome = run(&plan).await.expect("the run comes to its end");
     assert_good(&outcome, &plan);
-    assert!(!outcome.faults.is_empty() && outcome.verdict.counts["operations on seats searched"] > 20, "{outcome:#?}");
+    assert!(
+        !outcome.faults.is_empty() && outcome.verdict.counts["operations on seats searched"] > 20,
+        "{outcome:#?}"
+    );
 }
 
-/// Sells seats for money while each of these faults is injected at least once, unless the machine is slow.
+/// Sells seats for money while each of these faults is injected at least once, unless the machine
+/// is slow.
 async fn assert_sale_survives(faults: &[Fault]) {
     let _permit = permit(Load::Heavy);
     let (_folder, plan) = plan(Workload::Sale, faults, None);
     let plan = Plan { time: Duration::from_secs(4 + 5 * faults.len() as u64), ..plan };
     let outcome = run(&plan).await.expect("the run comes to its end");
     assert_good(&outcome, &plan);
-    assert!(!outcome.faults.is_empty() && outcome.verdict.counts["orders compared with the provider's ledger"] > 10, "{outcome:#?}");
+    assert!(
+        !outcome.faults.is_empty()
+            && outcome.verdict.counts["orders compared with the provider's ledger"] > 10,
+        "{outcome:#?}"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "campaign"]
 async fn orders_match_the_providers_ledger_after_kills_and_faults_of_the_provider() {
-    assert_sale_survives(&[Fault::Kill, Fault::KillLeader, Fault::KillAll, Fault::Provider, Fault::ProviderFaults]).await;
+    assert_sale_survives(&[
+        Fault::Kill,
+        Fault::KillLeader,
+        Fault::KillAll,
+        Fault::Provider,
+        Fault::ProviderFaults,
+    ])
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "campaign"]
 async fn money_and_tickets_follow_the_provider_through_errors_refunds_disputes_and_failovers() {
     let _permit = permit(Load::Heavy);
-    let money = [Fault::ProviderErrors, Fault::ForgottenKeys, Fault::FailedRefunds, Fault::ProviderRefunds, Fault::Disputes];
-    let (_folder, plan) = plan(Workload::Sale, &[&money[..], &[Fault::KillLeader, Fault::Halves]].concat(), None);
-    let plan = Plan { time: Duration::from_secs(32), clients: 24, fault_pause: Duration::from_secs(5), ..plan };
+    let money = [
+        Fault::ProviderErrors,
+        Fault::ForgottenKeys,
+        Fault::FailedRefunds,
+        Fault::ProviderRefunds,
+        Fault::Disputes,
+    ];
+    let (_folder, plan) =
+        plan(Workload::Sale, &[&money[..], &[Fault::KillLeader, Fault::Halves]].concat(), None);
+    let plan = Plan {
+        time: Duration::from_secs(32),
+        clients: 24,
+        fault_pause: Duration::from_secs(5),
+        ..plan
+    };
     let outcome = run(&plan).await.expect("the run comes to its end");
     assert_good(&outcome, &plan);
     for name in plan.faults.iter().map(|fault| fault.name()) {
         let has_no_effect = outcome.void.iter().any(|why| why.starts_with(&name));
-        assert!(outcome.faults.iter().any(|fault| fault["fault"] == name) && !has_no_effect, "{name}: {outcome:#?}");
+        assert!(
+            outcome.faults.iter().any(|fault| fault["fault"] == name) && !has_no_effect,
+            "{name}: {outcome:#?}"
+        );
     }
+
     let count = |name: &str| outcome.verdict.counts[name];
-    assert!(count("refunds by buyers and staff") > 20 && count("failed refunds that staff tried again") > 0, "{outcome:#?}");
-    assert!(count("milliseconds of the longest pin") <= 40_000, "30 s and a failover: {outcome:#?}");
+    assert!(
+        count("refunds by buyers and staff") > 20
+            && count("failed refunds that staff tried again") > 0,
+        "{outcome:#?}"
+    );
+    assert!(
+        count("milliseconds of the longest pin") <= 40_000,
+        "30 s and a failover: {outcome:#?}"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -100,20 +156,30 @@ async fn everything_acknowledged_survives_a_power_cut() {
     assert_sale_survives(&[Fault::PowerCut, Fault::PowerCutAll]).await;
 }
 
-/// Sells seats while past events are archived, read and refunded, and each of these faults is injected, unless the machine is slow. A run
-/// is only valid if archived orders were read and refunded, so a slow machine gets a second, longer one.
+/// Sells seats while past events are archived, read and refunded, and each of these faults is
+/// injected, unless the machine is slow. A run is only valid if archived orders were read and
+/// refunded, so a slow machine gets a second, longer one.
 async fn assert_archive_survives(faults: &[Fault]) {
     let _permit = permit(Load::Heavy);
     for factor in [1, 3] {
         let (_folder, plan) = plan(Workload::Sale, &[&[Fault::ArchiveNow], faults].concat(), None);
         let fault_lasts = Duration::from_millis(1500);
         let time = Duration::from_secs(4 + 4 * faults.len() as u64);
-        let plan = Plan { time: time * factor, fault_lasts, fault_pause: plan.fault_pause * factor, ..plan };
+        let plan = Plan {
+            time: time * factor,
+            fault_lasts,
+            fault_pause: plan.fault_pause * factor,
+            ..plan
+        };
         let outcome = run(&plan).await.expect("the run comes to its end");
-        let had_effect = outcome.verdict.unknown.is_empty() && !outcome.void.iter().any(|why| why.contains("no visible effect"));
+        let had_effect = outcome.verdict.unknown.is_empty()
+            && !outcome.void.iter().any(|why| why.contains("no visible effect"));
         if had_effect || !outcome.verdict.anomalies.is_empty() {
             assert_good(&outcome, &plan);
-            return assert!(outcome.verdict.counts["refunds of archived orders"] > 0, "{outcome:#?}");
+            return assert!(
+                outcome.verdict.counts["refunds of archived orders"] > 0,
+                "{outcome:#?}"
+            );
         }
         assert_eq!(factor, 1, "{outcome:#?}");
     }
@@ -130,7 +196,9 @@ async fn archived_orders_survive_lost_and_damaged_files() {
 async fn archived_orders_survive_failovers_partitions_and_power_cuts() {
     let mut faults = vec![Fault::LoseArchive, Fault::FlipArchive, Fault::KillLeader, Fault::Halves];
     match Disk::why_unavailable() {
-        Some(why) => cluster::skip("root", &format!("{why}; run it as root, with e2fsprogs installed")),
+        Some(why) => {
+            cluster::skip("root", &format!("{why}; run it as root, with e2fsprogs installed"))
+        }
         None => faults.push(Fault::PowerCut),
     }
     assert_archive_survives(&faults).await;
@@ -148,13 +216,26 @@ async fn a_cluster_grows_to_two_shards_during_a_sale_while_leaders_are_killed() 
     let _permit = permit(Load::Heavy);
     let (_folder, plan) = plan(Workload::Sale, &[Fault::Grow, Fault::KillLeader], None);
     // The sale and the kills go on until the cluster has grown, and no time remains to go back.
-    let plan = Plan { time: Duration::from_secs(3), clients: 6, rate: 15.0, fault_pause: Duration::from_secs(4), ..plan };
+    let plan = Plan {
+        time: Duration::from_secs(3),
+        clients: 6,
+        rate: 15.0,
+        fault_pause: Duration::from_secs(4),
+        ..plan
+    };
     let outcome = run(&plan).await.expect("the run comes to its end");
     assert_good(&outcome, &plan);
     let count = |name: &str| outcome.verdict.counts[name];
-    assert_eq!((count("shards in the registry"), count("nodes in the registry")), (2, 6), "{outcome:#?}");
+    assert_eq!(
+        (count("shards in the registry"), count("nodes in the registry")),
+        (2, 6),
+        "{outcome:#?}"
+    );
     assert!(outcome.faults.iter().any(|fault| fault["fault"] == "kill-leader"), "{outcome:#?}");
-    assert!(count("orders compared with the provider's ledger") > 10 && count("valid tickets") > 0, "{outcome:#?}");
+    assert!(
+        count("orders compared with the provider's ledger") > 10 && count("valid tickets") > 0,
+        "{outcome:#?}"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -174,7 +255,10 @@ async fn live_maps_match_the_ledger_on_every_node() {
     let (_folder, plan) = plan(Workload::Live, &[Fault::Kill, Fault::SlowLinks], None);
     let outcome = run(&plan).await.expect("the run comes to its end");
     assert_good(&outcome, &plan);
-    assert!(outcome.verdict.counts["maps compared with an earlier state of the ledger"] > 0, "{outcome:#?}");
+    assert!(
+        outcome.verdict.counts["maps compared with an earlier state of the ledger"] > 0,
+        "{outcome:#?}"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -187,5 +271,8 @@ async fn people_keep_their_places_in_queues_during_failovers() {
     let outcome = run(&plan).await.expect("the run comes to its end");
     assert_good(&outcome, &plan);
     let count = |name: &str| outcome.verdict.counts[name];
-    assert!(count("draws that were recomputed") > 0 && count("people who entered from queues") > 1, "{outcome:#?}");
+    assert!(
+        count("draws that were recomputed") > 0 && count("people who entered from queues") > 1,
+        "{outcome:#?}"
+    );
 }

@@ -1,4 +1,5 @@
-//! Tests of the whole product against real processes, with one module per area. `tidy` checks the structure of the source tree.
+//! Tests of the whole product against real processes, with one module per area. `tidy` checks the
+//! structure of the source tree.
 
 mod accounts;
 mod booking;

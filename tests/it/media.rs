@@ -1,5 +1,6 @@
-//! "A CDN for media": every node serves an image that was uploaded at one of them, in smaller sizes on request, even after that node is
-//! gone. The web page loads images only from the configured host.
+//! "A CDN for media": every node serves an image that was uploaded at one of them, in smaller sizes
+//! on request, even after that node is gone. The web page loads images only from the configured
+//! host.
 
 use std::io::Cursor;
 
@@ -22,7 +23,13 @@ pub fn picture(width: u32, height: u32, format: ImageFormat) -> Vec<u8> {
 }
 
 async fn upload(client: &Client, kind: &str, bytes: Vec<u8>) -> (u16, Value) {
-    let response = client.request("POST", "/media").header("Content-Type", kind).body(bytes).send().await.expect("a response");
+    let response = client
+        .request("POST", "/media")
+        .header("Content-Type", kind)
+        .body(bytes)
+        .send()
+        .await
+        .expect("a response");
     (response.status().as_u16(), response.json().await.expect("JSON"))
 }
 
@@ -39,7 +46,8 @@ pub async fn uploaded(client: &Client, kind: &str, bytes: Vec<u8>) -> Value {
 /// The response of a node. Repeats the request after server errors.
 async fn get(cluster: &Cluster, node: u64, path: &str) -> Response {
     shop::eventually(&format!("node {node} answers {path}"), TIMEOUT, async || {
-        let response = Client::at(&cluster.url(node)).request("GET", path).send().await.expect("a response");
+        let response =
+            Client::at(&cluster.url(node)).request("GET", path).send().await.expect("a response");
         (response.status().as_u16() < 500).then_some(response)
     })
     .await
@@ -56,17 +64,23 @@ pub async fn shown(cluster: &Cluster, node: u64, path: &str) -> (u32, String) {
 
 /// Uploads that are not images, or have another format than they claim.
 async fn lies_are_noticed(staff: &Client) {
-    let (status, problem) = upload(staff, "image/png", b"<html><script>alert(1)</script></html>".to_vec()).await;
+    let (status, problem) =
+        upload(staff, "image/png", b"<html><script>alert(1)</script></html>".to_vec()).await;
     assert_eq!((status, &problem["errors"][0]["code"]), (422, &json!("not_an_image")), "{problem}");
     let (status, problem) = upload(staff, "text/html", picture(8, 8, ImageFormat::Png)).await;
     assert_eq!((status, &problem["code"]), (415, &json!("unsupported_media_type")));
+
     // A header that claims 60,000 x 60,000 pixels, with a correct checksum.
     let mut bomb = picture(8, 8, ImageFormat::Png);
     bomb[16..33].copy_from_slice(&[0, 0, 0xea, 0x60, 0, 0, 0xea, 0x60, 8, 2, 0, 0, 0, 0, 0, 0, 0]);
     let sum = crc(&bomb[12..29]).to_be_bytes();
     bomb[29..33].copy_from_slice(&sum);
     let (status, problem) = upload(staff, "image/png", bomb).await;
-    assert_eq!((status, &problem["errors"][0]["code"]), (422, &json!("too_many_pixels")), "{problem}");
+    assert_eq!(
+        (status, &problem["errors"][0]["code"]),
+        (422, &json!("too_many_pixels")),
+        "{problem}"
+    );
     let stored = uploaded(staff, "image/png", picture(64, 32, ImageFormat::Jpeg)).await;
     assert_eq!(stored["media_type"], "image/jpeg", "what it is, is judged by its content");
 }
@@ -80,21 +94,30 @@ fn crc(bytes: &[u8]) -> u32 {
 #[tokio::test]
 async fn an_image_survives_the_loss_of_its_first_node() {
     let media = Media { base_url: Some(CDN.into()), ..Media::default() };
-    let cluster = Cluster::start(Options { media, ..Options::default() }).expect("the cluster starts");
+    let cluster =
+        Cluster::start(Options { media, ..Options::default() }).expect("the cluster starts");
     let staff = cluster.client(1, Role::Coordinator);
     lies_are_noticed(&staff).await;
 
     // Node 3 is down during the upload.
     cluster.kill(3);
     let stored = uploaded(&staff, "image/webp", picture(900, 450, ImageFormat::WebP)).await;
-    assert_eq!((&stored["width"], &stored["media_type"]), (&json!(900), &json!("image/jpeg")), "{stored}");
+    assert_eq!(
+        (&stored["width"], &stored["media_type"]),
+        (&json!(900), &json!("image/jpeg")),
+        "{stored}"
+    );
     let id = stored["id"].as_str().expect("an id");
     let path = format!("/media/{id}");
     assert_eq!(stored["url"], format!("{CDN}{path}"));
     assert_eq!(shown(&cluster, 2, &path).await, (900, "image/jpeg".into()));
     cluster.spawn(3).expect("node 3 starts");
     cluster.wait_ready().expect("node 3 is ready");
-    assert_eq!(shown(&cluster, 3, &format!("{path}?width=320")).await, (320, "image/jpeg".into()), "it gets what it lacks");
+    assert_eq!(
+        shown(&cluster, 3, &format!("{path}?width=320")).await,
+        (320, "image/jpeg".into()),
+        "it gets what it lacks"
+    );
 
     // An event can refer to the image, but not to one that does not exist.
     let more = json!({"images": [id]});
@@ -104,9 +127,13 @@ async fn an_image_survives_the_loss_of_its_first_node() {
     let body = json!({"images": [format!("img_{}", "ab".repeat(32))]});
     let version = event["version"].as_u64().expect("a version");
     let own = format!("/event/{}", event["id"].as_str().expect("an id"));
-    let change = staff.request("PATCH", &own).header("If-Match", format!("\"{version}\"")).json(&body);
+    let change =
+        staff.request("PATCH", &own).header("If-Match", format!("\"{version}\"")).json(&body);
     let problem = staff.send(change).await.expect("a response").body;
-    assert_eq!((&problem["errors"][0]["pointer"], &problem["errors"][0]["code"]), (&json!("/images/0"), &json!("no_such_image")));
+    assert_eq!(
+        (&problem["errors"][0]["pointer"], &problem["errors"][0]["code"]),
+        (&json!("/images/0"), &json!("no_such_image"))
+    );
     let poster = get(&cluster, 2, event["poster"].as_str().expect("a poster")).await;
     assert_eq!(poster.headers()["content-type"], "image/svg+xml");
 
@@ -115,7 +142,8 @@ async fn an_image_survives_the_loss_of_its_first_node() {
     let policy = page.headers()["content-security-policy"].to_str().expect("text");
     assert!(policy.contains("img-src 'self' data: https://cdn.example;"), "{policy}");
 
-    // The node that accepted the upload is killed. The others serve the image, and without a majority they refuse uploads.
+    // The node that accepted the upload is killed. The others serve the image, and without a
+    // majority they refuse uploads.
     cluster.kill(1);
     for node in [2, 3] {
         assert_eq!(shown(&cluster, node, &path).await.0, 900, "node {node}");
@@ -126,11 +154,13 @@ async fn an_image_survives_the_loss_of_its_first_node() {
     let staff = cluster.client(2, Role::Coordinator);
     uploaded(&staff, "image/png", picture(40, 40, ImageFormat::Png)).await; // A majority is enough.
     cluster.kill(3);
-    let refused = shop::eventually("an upload without a majority is refused", TIMEOUT, async || {
-        let (status, problem) = upload(&staff, "image/png", picture(41, 41, ImageFormat::Png)).await;
-        assert!(matches!(status, 503 | 504), "{status} {problem}");
-        (problem["code"] == "no_quorum").then_some(problem)
-    });
+    let refused =
+        shop::eventually("an upload without a majority is refused", TIMEOUT, async || {
+            let (status, problem) =
+                upload(&staff, "image/png", picture(41, 41, ImageFormat::Png)).await;
+            assert!(matches!(status, 503 | 504), "{status} {problem}");
+            (problem["code"] == "no_quorum").then_some(problem)
+        });
     assert_eq!(refused.await["status"], 503);
     assert_eq!(shown(&cluster, 2, &path).await.0, 900, "looking goes on");
 }

@@ -8,9 +8,16 @@ use boxoffice_tests::sim::options::{Layout, Options};
 /// Runs the simulator. Returns its output.
 fn simulate(arguments: &[&str]) -> String {
     let _permit = permit(Load::Heavy);
-    let output = Command::new(env!("CARGO_BIN_EXE_simulate")).args(arguments).output().expect("it was built with this test");
+    let output = Command::new(env!("CARGO_BIN_EXE_simulate"))
+        .args(arguments)
+        .output()
+        .expect("it was built with this test");
     let text = String::from_utf8_lossy(&output.stdout).into_owned();
-    assert!(output.status.success(), "simulate {arguments:?}\n{text}\n{}", String::from_utf8_lossy(&output.stderr));
+    assert!(
+        output.status.success(),
+        "simulate {arguments:?}\n{text}\n{}",
+        String::from_utf8_lossy(&output.stderr)
+    );
     text
 }
 
@@ -28,8 +35,11 @@ fn ten_seeds_keep_every_promise() {
 #[test]
 fn runs_with_shards_keep_every_promise_and_repeat() {
     for layout in [Layout::TwoShards, Layout::Growing] {
-        let seed = (1..).find(|seed| Options::draw(*seed, 3).layout == layout).expect("a seed with that layout");
-        let text = simulate(&["--from", &seed.to_string(), "--seeds", "1", "--secs", "3", "--twice"]);
+        let seed = (1..)
+            .find(|seed| Options::draw(*seed, 3).layout == layout)
+            .expect("a seed with that layout");
+        let text =
+            simulate(&["--from", &seed.to_string(), "--seeds", "1", "--secs", "3", "--twice"]);
         assert!(text.contains("1 seeds, 0 broken"), "{text}");
     }
 }
@@ -48,20 +58,31 @@ fn every_planted_bug_is_found() {
     assert!(!text.contains("NOT FOUND"), "{text}");
 }
 
-/// Takes the first seed in which the seat is sold twice if nobody notices the revert, so that the test is known to reach that point.
+/// Takes the first seed in which the seat is sold twice if nobody notices the revert, so that the
+/// test is known to reach that point.
 #[test]
 #[ignore = "campaign"]
 fn a_node_that_is_reverted_with_its_memory_sells_no_seat_twice() {
     let sells_twice_if_unnoticed = |seed: &String| {
         let _permit = permit(Load::Heavy);
         let arguments = ["--seed", seed, "--secs", "1", "--plant", "revert-unnoticed"];
-        let output = Command::new(env!("CARGO_BIN_EXE_simulate")).args(arguments).output().expect("it was built with this test");
-        String::from_utf8_lossy(&output.stdout).contains("sold before the revert: true, after it: true")
+        let output = Command::new(env!("CARGO_BIN_EXE_simulate"))
+            .args(arguments)
+            .output()
+            .expect("it was built with this test");
+        String::from_utf8_lossy(&output.stdout)
+            .contains("sold before the revert: true, after it: true")
     };
     let seeds = (1..).filter(|seed| Options::draw(*seed, 1).revert).take(20);
-    let mut runs =
-        seeds.map(|seed| seed.to_string()).filter(sells_twice_if_unnoticed).map(|seed| simulate(&["--seed", &seed, "--secs", "1"]));
-    // A stand-in that lacks an entry which was sent but not yet written is refused before the first sale.
-    let text = runs.find(|text| text.contains("sold before the revert: true")).expect("a seed that sells twice");
+    let mut runs = seeds
+        .map(|seed| seed.to_string())
+        .filter(sells_twice_if_unnoticed)
+        .map(|seed| simulate(&["--seed", &seed, "--secs", "1"]));
+
+    // A stand-in that lacks an entry which was sent but not yet written is refused before the first
+    // sale.
+    let text = runs
+        .find(|text| text.contains("sold before the revert: true"))
+        .expect("a seed that sells twice");
     assert!(text.contains("sold before the revert: true, after it: false"), "{text}");
 }

@@ -1,4 +1,5 @@
-//! Checks the structure of the source tree: dependencies between crates, sizes, forbidden words, and documents that must match the code.
+//! Checks the structure of the source tree: dependencies between crates, sizes, forbidden words,
+//! and documents that must match the code.
 
 mod crates;
 mod documents;

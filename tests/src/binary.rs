@@ -1,5 +1,5 @@
-//! The binary under test. It is built from this source tree with the profile of the tests, and has crash points that the environment can
-//! arm.
+//! The binary under test. It is built from this source tree with the profile of the tests, and has
+//! crash points that the environment can arm.
 
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
@@ -11,14 +11,16 @@ use boxoffice::launcher::process::Program;
 /// The binary's name: `src/bin/boxoffice_under_test.rs`.
 const NAME: &str = "boxoffice_under_test";
 
-/// The path of the binary: `BOXOFFICE_BIN` if that is set, otherwise the one that `cargo test` has built with the tests.
+/// The path of the binary: `BOXOFFICE_BIN` if that is set, otherwise the one that `cargo test` has
+/// built with the tests.
 ///
 /// # Panics
 /// When there is neither.
 pub fn boxoffice() -> &'static Path {
     static BINARY: OnceLock<PathBuf> = OnceLock::new();
     BINARY.get_or_init(|| {
-        let given = std::env::var_os("BOXOFFICE_BIN").or_else(|| std::env::var_os(format!("CARGO_BIN_EXE_{NAME}")));
+        let given = std::env::var_os("BOXOFFICE_BIN")
+            .or_else(|| std::env::var_os(format!("CARGO_BIN_EXE_{NAME}")));
         given.expect("run the tests with cargo test, or set BOXOFFICE_BIN").into()
     })
 }
@@ -28,9 +30,12 @@ pub(crate) fn program() -> Program {
     Program { path: boxoffice().into(), spawn: crate::process::spawn }
 }
 
-/// A command that runs `boxoffice-bench`. The binary under test is that program if it is called by that name, which saves linking another.
+/// A command that runs `boxoffice-bench`. The binary under test is that program if it is called by
+/// that name, which saves linking another.
 pub fn bench() -> Command {
-    let mut command = Command::new(std::env::var_os(format!("CARGO_BIN_EXE_{NAME}")).unwrap_or_else(|| boxoffice().into()));
+    let mut command = Command::new(
+        std::env::var_os(format!("CARGO_BIN_EXE_{NAME}")).unwrap_or_else(|| boxoffice().into()),
+    );
     command.arg0("boxoffice-bench").env("BOXOFFICE_BIN", boxoffice());
     command
 }
@@ -42,7 +47,8 @@ pub fn source_tree() -> &'static Path {
 
 /// A folder for the files of test runs, on the same disk as the build.
 pub fn scratch() -> PathBuf {
-    let folder = std::env::var_os("BOXOFFICE_TEST_DIR").map_or_else(|| target().join("tmp"), PathBuf::from);
+    let folder =
+        std::env::var_os("BOXOFFICE_TEST_DIR").map_or_else(|| target().join("tmp"), PathBuf::from);
     std::fs::create_dir_all(&folder).expect("the scratch folder can be created");
     folder
 }

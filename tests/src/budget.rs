@@ -1,5 +1,6 @@
-//! Limits how many tests run processes concurrently. Otherwise they would starve each other, which causes elections, timeouts and refusals
-//! without any fault. Tests without processes need no permit.
+//! Limits how many tests run processes concurrently. Otherwise they would starve each other, which
+//! causes elections, timeouts and refusals without any fault. Tests without processes need no
+//! permit.
 
 use std::cell::{Cell, RefCell};
 use std::fs::File;
@@ -23,7 +24,8 @@ static ENDED: Condvar = Condvar::new();
 /// The permit to run processes. Dropping it lets the next test start.
 pub struct Permit(Load);
 
-/// Waits for a permit. A test that already has one gets the same again, so that it can run several clusters.
+/// Waits for a permit. A test that already has one gets the same again, so that it can run several
+/// clusters.
 ///
 /// # Panics
 /// When campaigns are run in the default build, whose clusters are not the ones that they expect.
@@ -48,7 +50,9 @@ impl Permit {
         let _turn = TURN.lock().unwrap_or_else(PoisonError::into_inner);
         let capacity = 4 * available_parallelism().map_or(1, usize::from);
         let used = USED.lock().unwrap_or_else(PoisonError::into_inner);
-        *ENDED.wait_while(used, |used| *used + load as usize > capacity).unwrap_or_else(PoisonError::into_inner) += load as usize;
+        *ENDED
+            .wait_while(used, |used| *used + load as usize > capacity)
+            .unwrap_or_else(PoisonError::into_inner) += load as usize;
         STOPWATCH.with(|stopwatch| stopwatch.had_permit.set(true));
         Self(load)
     }
@@ -61,7 +65,8 @@ impl Drop for Permit {
     }
 }
 
-/// Measures this test from the first call to its end, and appends `SECONDS NAME` to the file that `TEST_TIMES` names.
+/// Measures this test from the first call to its end, and appends `SECONDS NAME` to the file that
+/// `TEST_TIMES` names.
 pub fn start_stopwatch() {
     STOPWATCH.with(|_| ());
 }
@@ -86,7 +91,11 @@ impl Drop for Stopwatch {
         if let (Some(path), Some(test)) = (std::env::var_os("TEST_TIMES"), &self.test) {
             let kind = if self.had_permit.get() { " (own processes)" } else { "" };
             let line = format!("{:6.1} {test}{kind}\n", self.since.elapsed().as_secs_f64());
-            let _ = File::options().create(true).append(true).open(path).and_then(|mut file| file.write_all(line.as_bytes()));
+            let _ = File::options()
+                .create(true)
+                .append(true)
+                .open(path)
+                .and_then(|mut file| file.write_all(line.as_bytes()));
         }
     }
 }

@@ -20,8 +20,8 @@ pub struct Agreement {
     pub digest: String,
 }
 
-/// Compares every group's digest on all nodes, at the newest index that all of them have. That index is at least the highest one that any
-/// node had applied when this was called.
+/// Compares every group's digest on all nodes, at the newest index that all of them have. That
+/// index is at least the highest one that any node had applied when this was called.
 ///
 /// # Errors
 /// One line for each group whose replicas differ or do not reach a common index in time.
@@ -30,8 +30,12 @@ pub async fn replicas_agree(cluster: &Cluster) -> Result<Vec<Agreement>, Vec<Str
 }
 
 /// Like [`replicas_agree`], for some of the nodes.
-pub async fn replicas_of(cluster: &Cluster, nodes: impl IntoIterator<Item = u64>) -> Result<Vec<Agreement>, Vec<String>> {
-    let nodes: Vec<Client> = nodes.into_iter().map(|node| cluster.client(node, Role::Operator)).collect();
+pub async fn replicas_of(
+    cluster: &Cluster,
+    nodes: impl IntoIterator<Item = u64>,
+) -> Result<Vec<Agreement>, Vec<String>> {
+    let nodes: Vec<Client> =
+        nodes.into_iter().map(|node| cluster.client(node, Role::Operator)).collect();
     let mut agreements = Vec::new();
     let mut complaints = Vec::new();
     for group in cluster.groups().all() {
@@ -51,6 +55,7 @@ async fn group_agrees(nodes: &[Client], group: u32) -> Result<Agreement, String>
             floor = floor.max(index);
         }
     }
+
     let mut seen = Vec::new();
     while since.elapsed() < TIMEOUT {
         let mut newest = Vec::new();
@@ -71,10 +76,14 @@ async fn group_agrees(nodes: &[Client], group: u32) -> Result<Agreement, String>
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    Err(format!("group {group}: the replicas never reach the same index from {floor} on; last seen: {seen:?}"))
+    Err(format!(
+        "group {group}: the replicas never reach the same index from {floor} on; last \
+         seen: {seen:?}"
+    ))
 }
 
-/// The digest of a node's replica at an index, or at the newest one; `None` if the node does not have it.
+/// The digest of a node's replica at an index, or at the newest one; `None` if the node does not
+/// have it.
 async fn digest(node: &Client, group: u32, index: Option<u64>) -> Option<(u64, String)> {
     let path = match index {
         Some(index) => format!("/digest/{group}?index={index}"),
@@ -88,5 +97,10 @@ async fn digest(node: &Client, group: u32, index: Option<u64>) -> Option<(u64, S
 pub async fn applied(client: &Client) -> BTreeMap<u64, u64> {
     let status: Value = client.get("/status").await.expect(200);
     let groups = status["groups"].as_array().expect("a list of groups");
-    groups.iter().map(|line| (line["group"].as_u64().expect("a number"), line["applied"].as_u64().expect("an index"))).collect()
+    groups
+        .iter()
+        .map(|line| {
+            (line["group"].as_u64().expect("a number"), line["applied"].as_u64().expect("an index"))
+        })
+        .collect()
 }

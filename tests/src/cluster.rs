@@ -1,4 +1,5 @@
-//! A cluster of real `boxoffice serve` processes. It adds faults, wrong clocks and clients to the launcher's [`LocalCluster`].
+//! A cluster of real `boxoffice serve` processes. It adds faults, wrong clocks and clients to the
+//! launcher's [`LocalCluster`].
 
 mod emails;
 mod growth;
@@ -53,7 +54,9 @@ impl Cluster {
     pub fn start(options: Options) -> anyhow::Result<Self> {
         match Self::start_once(options.clone()) {
             // Another process may have taken a port after it was found free.
-            Err(error) if options.folder.is_none() && format!("{error:#}").contains("in use") => Self::start_once(options),
+            Err(error) if options.folder.is_none() && format!("{error:#}").contains("in use") => {
+                Self::start_once(options)
+            }
             started => started,
         }
     }
@@ -74,24 +77,37 @@ impl Cluster {
         let permit = (!options.is_shared).then(|| permit(Load::Light));
         let folder = match &options.folder {
             Some(folder) => folder.clone(),
-            None => tempfile::Builder::new().prefix("cluster-").tempdir_in(binary::scratch())?.keep(),
+            None => {
+                tempfile::Builder::new().prefix("cluster-").tempdir_in(binary::scratch())?.keep()
+            }
         };
         if options.is_shared {
             process::remove_at_exit(folder.clone());
         }
+
         let nodes = options.nodes as usize;
         let plan = Plan {
             program: binary::program(),
             name: "test",
-            shards: Shard::all(options.shards).cycle().skip(options.first_shard as usize - 1).take(nodes).collect(),
+            shards: Shard::all(options.shards)
+                .cycle()
+                .skip(options.first_shard as usize - 1)
+                .take(nodes)
+                .collect(),
             ports: free_ports(2 * nodes + 1)?,
             https: options.https,
         };
         let local = LocalCluster::prepare(&folder, plan, |config| options.apply(config))?;
         let provider = Provider::new(Arc::clone(&local.provider))?;
-        let rights = setup::Cluster::open(&local.config(1), &[format!("http://{}", local.settings(1).http)])?;
-        let cluster = Self { local, newer: Mutex::default(), options, rights, provider, _permit: permit };
-        for (node, offset) in (1..).zip(&cluster.options.clocks).filter(|(_, offset)| !offset.is_empty()) {
+        let rights = setup::Cluster::open(
+            &local.config(1),
+            &[format!("http://{}", local.settings(1).http)],
+        )?;
+        let cluster =
+            Self { local, newer: Mutex::default(), options, rights, provider, _permit: permit };
+        for (node, offset) in
+            (1..).zip(&cluster.options.clocks).filter(|(_, offset)| !offset.is_empty())
+        {
             cluster.set_clock(node, offset);
         }
         Ok(cluster)
@@ -142,10 +158,13 @@ impl Cluster {
 
     /// Corrects the clocks that were wrong at the start.
     pub fn correct_clocks(&self) {
-        (1..=self.size()).filter(|node| self.clock_file(*node).exists()).for_each(|node| self.set_clock(node, "+0"));
+        (1..=self.size())
+            .filter(|node| self.clock_file(*node).exists())
+            .for_each(|node| self.set_clock(node, "+0"));
     }
 
-    /// The token of a new account id with this role. The account does not exist, which is sufficient for booking.
+    /// The token of a new account id with this role. The account does not exist, which is
+    /// sufficient for booking.
     ///
     /// # Panics
     /// When signing fails.
@@ -158,7 +177,9 @@ impl Cluster {
     /// # Panics
     /// When the id is not valid, or signing fails.
     pub fn token_of(&self, user: &str, role: Role) -> String {
-        self.rights.token(UserId::parse(user).expect("a user's id"), role).expect("a token can be made")
+        self.rights
+            .token(UserId::parse(user).expect("a user's id"), role)
+            .expect("a token can be made")
     }
 
     /// A client of a node, with the token of a new account id with this role.
@@ -232,7 +253,12 @@ impl Cluster {
     }
 
     /// Like [`Cluster::spawn_to_crash`], with another build of `boxoffice`.
-    pub fn spawn_program(&self, node: u64, program: &Path, point: Option<&str>) -> anyhow::Result<()> {
+    pub fn spawn_program(
+        &self,
+        node: u64,
+        program: &Path,
+        point: Option<&str>,
+    ) -> anyhow::Result<()> {
         let mut command = self.command_with_clock(node, program);
         command.env("BOXOFFICE_PLANTED", self.options.planted);
         command.envs(self.options.environment.iter().cloned());
@@ -296,13 +322,22 @@ impl Drop for Cluster {
             self.kill(node);
         }
         self.provider.kill();
-        let has_bug = |log: String| ["panicked at", "a group of another shard was expected"].iter().any(|sign| log.contains(sign));
-        let panicked = (1..=self.size()).filter(|&node| has_bug(self.log(node))).collect::<Vec<_>>();
+        let has_bug = |log: String| {
+            ["panicked at", "a group of another shard was expected"]
+                .iter()
+                .any(|sign| log.contains(sign))
+        };
+        let panicked =
+            (1..=self.size()).filter(|&node| has_bug(self.log(node))).collect::<Vec<_>>();
         if std::thread::panicking() {
             eprintln!("the nodes' files are kept in {}", self.dir.display());
             (1..=self.size()).for_each(|node| eprintln!("{}", self.process(node).end_of_log()));
         } else {
-            assert!(panicked.is_empty(), "nodes {panicked:?} reported a bug: see their logs in {}", self.dir.display());
+            assert!(
+                panicked.is_empty(),
+                "nodes {panicked:?} reported a bug: see their logs in {}",
+                self.dir.display()
+            );
             if self.options.folder.is_none() {
                 let _ = fs::remove_dir_all(&self.dir);
             }

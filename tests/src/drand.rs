@@ -48,18 +48,34 @@ pub fn invented(round: u64) -> Signature {
 
 /// Responds to one request.
 fn respond(mut stream: TcpStream) -> std::io::Result<()> {
-    let mut head = BufReader::new(stream.try_clone()?).lines().take_while(|line| line.as_ref().is_ok_and(|line| !line.is_empty()));
+    let mut head = BufReader::new(stream.try_clone()?)
+        .lines()
+        .take_while(|line| line.as_ref().is_ok_and(|line| !line.is_empty()));
     let first = head.next().transpose()?.unwrap_or_default();
     head.for_each(drop);
     let path = first.split(' ').nth(1).unwrap_or_default();
     let (path, is_liar) = path.strip_prefix("/liar").map_or((path, false), |path| (path, true));
-    let round = path.rsplit('/').next().and_then(|round| round.parse().ok()).filter(|round| drand::path(*round) == path);
+    let round = path
+        .rsplit('/')
+        .next()
+        .and_then(|round| round.parse().ok())
+        .filter(|round| drand::path(*round) == path);
     let (status, body) = match round {
         Some(round) => {
             let signature = if is_liar { invented(round) } else { signature(round) };
-            ("200 OK", format!(r#"{{"round":{round},"randomness":"{}","signature":"{signature}"}}"#, signature.value()))
+            (
+                "200 OK",
+                format!(
+                    r#"{{"round":{round},"randomness":"{}","signature":"{signature}"}}"#,
+                    signature.value()
+                ),
+            )
         }
         None => ("404 Not Found", String::new()),
     };
-    write!(stream, "HTTP/1.1 {status}\r\ncontent-length: {}\r\nconnection: close\r\n\r\n{body}", body.len())
+    write!(
+        stream,
+        "HTTP/1.1 {status}\r\ncontent-length: {}\r\nconnection: close\r\n\r\n{body}",
+        body.len()
+    )
 }

@@ -1,4 +1,5 @@
-//! Wrong wall clocks of nodes, through libfaketime. The monotonic clock, which timers use, is not affected.
+//! Wrong wall clocks of nodes, through libfaketime. The monotonic clock, which timers use, is not
+//! affected.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -15,7 +16,8 @@ pub fn library() -> Option<PathBuf> {
     PLACES.iter().map(Path::new).find(|path| path.exists()).map(Path::to_owned)
 }
 
-/// Runs a program with an offset of its clock that a file defines, such as `+1h`. Changes of the file take effect while it runs.
+/// Runs a program with an offset of its clock that a file defines, such as `+1h`. Changes of the
+/// file take effect while it runs.
 ///
 /// # Panics
 /// When the library is not installed.

@@ -1,8 +1,8 @@
-//! Every decoder of untrusted bytes as one function. The fuzzer calls them by name (`fuzz/`). The tests call them on any toolchain, with
-//! the seeds and with mutations of them.
+//! Every decoder of untrusted bytes as one function. The fuzzer calls them by name (`fuzz/`). The
+//! tests call them on any toolchain, with the seeds and with mutations of them.
 //!
-//! A function returns whether the input is accepted. It panics when a guarantee is broken: encoding what was decoded gives an equal value,
-//! and a decoded value can be applied.
+//! A function returns whether the input is accepted. It panics when a guarantee is broken: encoding
+//! what was decoded gives an equal value, and a decoded value can be applied.
 
 mod imports;
 mod ledger;

@@ -1,4 +1,5 @@
-//! Switches on the test hooks that the environment asks for. Only the programs of this crate do, so `boxoffice` ignores these variables.
+//! Switches on the test hooks that the environment asks for. Only the programs of this crate do, so
+//! `boxoffice` ignores these variables.
 //!
 //! | variable | hook |
 //! |---|---|
@@ -26,10 +27,17 @@ pub fn enable() -> anyhow::Result<()> {
 
 /// Refuses the variable or flag `name` if this build has no hooks.
 pub fn check_available(name: &str) -> anyhow::Result<()> {
-    ensure!(cfg!(debug_assertions), "{name} needs a build with test hooks: use --profile campaign instead of --release");
+    ensure!(
+        cfg!(debug_assertions),
+        "{name} needs a build with test hooks: use --profile campaign instead of --release"
+    );
     Ok(())
 }
 
 fn variable(name: &str) -> anyhow::Result<Option<String>> {
-    std::env::var(name).ok().filter(|value| !value.is_empty()).map(|value| check_available(name).map(|()| value)).transpose()
+    std::env::var(name)
+        .ok()
+        .filter(|value| !value.is_empty())
+        .map(|value| check_available(name).map(|()| value))
+        .transpose()
 }

@@ -1,8 +1,10 @@
-//! A small HTTP client for tests, with JSON bodies. It distinguishes requests that may have been executed from those that were not.
-//! Unlike the typed client of `api`, it returns the status and headers of every response, and can send malformed requests.
+//! A small HTTP client for tests, with JSON bodies. It distinguishes requests that may have been
+//! executed from those that were not. Unlike the typed client of `api`, it returns the status and
+//! headers of every response, and can send malformed requests.
 //!
-//! Like any client that follows the documentation, it repeats a request with the same key when the response asks for it. So a slow machine
-//! or an election does not fail a test. Functions that start with `try_`, and [`Client::send_once`], send a request only once.
+//! Like any client that follows the documentation, it repeats a request with the same key when the
+//! response asks for it. So a slow machine or an election does not fail a test. Functions that
+//! start with `try_`, and [`Client::send_once`], send a request only once.
 
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -11,7 +13,8 @@ use std::time::{Duration, Instant};
 use reqwest::header::HeaderMap;
 use serde_json::Value;
 
-/// The timeout of anything that happens in the background, on a busy machine with an unoptimised build.
+/// The timeout of anything that happens in the background, on a busy machine with an unoptimised
+/// build.
 pub const TIMEOUT: Duration = Duration::from_secs(120);
 /// The timeout of one response. Nodes respond within seconds, but the machine may be slow.
 const RESPONSE_MAX: Duration = Duration::from_secs(30);
@@ -45,7 +48,12 @@ impl Reply {
     /// When they differ, or the response is not a problem.
     #[track_caller]
     pub fn problem(self, status: u16, code: &str) -> Value {
-        assert_eq!((self.status, self.body["code"].as_str()), (status, Some(code)), "{}", self.text);
+        assert_eq!(
+            (self.status, self.body["code"].as_str()),
+            (status, Some(code)),
+            "{}",
+            self.text
+        );
         assert_eq!(self.header("content-type"), Some("application/problem+json"));
         self.body
     }
@@ -60,9 +68,13 @@ impl Reply {
         self.status == 429 || self.is_undecided()
     }
 
-    /// Whether the request was not executed, or its outcome is unknown. The same request with the same key may succeed at once.
+    /// Whether the request was not executed, or its outcome is unknown. The same request with the
+    /// same key may succeed at once.
     pub fn is_undecided(&self) -> bool {
-        matches!(self.body["code"].as_str(), Some("no_quorum" | "overloaded" | "not_ready" | "outcome_unknown" | "request_timeout"))
+        matches!(
+            self.body["code"].as_str(),
+            Some("no_quorum" | "overloaded" | "not_ready" | "outcome_unknown" | "request_timeout")
+        )
     }
 }
 
@@ -95,8 +107,12 @@ impl Client {
     }
 
     fn with_roots(base: &str, root: Option<reqwest::Certificate>) -> Self {
-        let http =
-            boxoffice_api::client::http().timeout(RESPONSE_MAX).no_proxy().tls_certs_only(root).build().expect("the client can be built");
+        let http = boxoffice_api::client::http()
+            .timeout(RESPONSE_MAX)
+            .no_proxy()
+            .tls_certs_only(root)
+            .build()
+            .expect("the client can be built");
         Self { http, base: base.trim_end_matches('/').to_owned(), token: None, forwarded_for: None }
     }
 
@@ -119,7 +135,10 @@ impl Client {
     pub fn request(&self, method: &str, path: &str) -> reqwest::RequestBuilder {
         let method = reqwest::Method::from_bytes(method.as_bytes()).expect("a method");
         let request = self.http.request(method, format!("{}{path}", self.base));
-        let request = self.forwarded_for.iter().fold(request, |request, address| request.header("X-Forwarded-For", address));
+        let request = self
+            .forwarded_for
+            .iter()
+            .fold(request, |request, address| request.header("X-Forwarded-For", address));
         match &self.token {
             Some(token) => request.bearer_auth(token),
             None => request,
@@ -132,11 +151,17 @@ impl Client {
         let status = response.status().as_u16();
         let headers = response.headers().clone();
         let text = response.text().await?;
-        Ok(Reply { status, headers, body: serde_json::from_str(&text).unwrap_or(Value::Null), text })
+        Ok(Reply {
+            status,
+            headers,
+            body: serde_json::from_str(&text).unwrap_or(Value::Null),
+            text,
+        })
     }
 
-    /// Sends a request to a running node, and repeats it while the outcome is undecided. Also retries once when there is no response,
-    /// because the connection may belong to a process that has restarted since.
+    /// Sends a request to a running node, and repeats it while the outcome is undecided. Also
+    /// retries once when there is no response, because the connection may belong to a process that
+    /// has restarted since.
     pub async fn send(&self, request: reqwest::RequestBuilder) -> reqwest::Result<Reply> {
         let since = Instant::now();
         let mut is_lost = false;
@@ -144,7 +169,11 @@ impl Client {
             let Some(copy) = request.try_clone() else { return self.send_once(request).await };
             match self.send_once(copy).await {
                 Ok(reply) if reply.is_undecided() => {
-                    assert!(since.elapsed() < TIMEOUT, "still undecided; a test that expects this sends only once: {}", reply.text);
+                    assert!(
+                        since.elapsed() < TIMEOUT,
+                        "still undecided; a test that expects this sends only once: {}",
+                        reply.text
+                    );
                     eprintln!("retrying after: {}", reply.text);
                 }
                 Err(error) if !is_lost => {
@@ -172,7 +201,9 @@ impl Client {
     /// # Panics
     /// When there is no response.
     pub async fn get(&self, path: &str) -> Reply {
-        self.send(self.request("GET", path)).await.unwrap_or_else(|error| panic!("GET {}{path}: {error:?}", self.base))
+        self.send(self.request("GET", path))
+            .await
+            .unwrap_or_else(|error| panic!("GET {}{path}: {error:?}", self.base))
     }
 
     /// Sends a POST request to a running node, with a new key.
@@ -189,7 +220,9 @@ impl Client {
     /// When there is no response.
     pub async fn post_with(&self, path: &str, key: &str, body: &Value) -> Reply {
         let request = self.request("POST", path).header("Idempotency-Key", key).json(body);
-        self.send(request).await.unwrap_or_else(|error| panic!("POST {}{path}: {error:?}", self.base))
+        self.send(request)
+            .await
+            .unwrap_or_else(|error| panic!("POST {}{path}: {error:?}", self.base))
     }
 
     /// Sends a POST request to a node that may crash before it responds. `None` if it does.
@@ -203,7 +236,9 @@ impl Client {
     /// When there is no response.
     pub async fn patch(&self, path: &str, body: &Value) -> Reply {
         let request = self.request("PATCH", path).header("Idempotency-Key", new_key()).json(body);
-        self.send(request).await.unwrap_or_else(|error| panic!("PATCH {}{path}: {error:?}", self.base))
+        self.send(request)
+            .await
+            .unwrap_or_else(|error| panic!("PATCH {}{path}: {error:?}", self.base))
     }
 
     /// Sends a DELETE request to a running node, with a new key.
@@ -212,7 +247,9 @@ impl Client {
     /// When there is no response.
     pub async fn delete(&self, path: &str) -> Reply {
         let request = self.request("DELETE", path).header("Idempotency-Key", new_key());
-        self.send(request).await.unwrap_or_else(|error| panic!("DELETE {}{path}: {error:?}", self.base))
+        self.send(request)
+            .await
+            .unwrap_or_else(|error| panic!("DELETE {}{path}: {error:?}", self.base))
     }
 }
 

@@ -1,4 +1,5 @@
-//! Clusters of real processes for the tests: started, killed, paused, restarted, and used over HTTP.
+//! Clusters of real processes for the tests: started, killed, paused, restarted, and used over
+//! HTTP.
 //!
 //! ```text
 //!  tests/it
@@ -9,7 +10,8 @@
 //!  cluster, http     what tests add to the launcher of `dev`; a small client
 //!  provider          the sandbox provider that takes a cluster's payments
 //!  fuzz              every decoder of untrusted bytes as one function, and mutated inputs for them
-//!  receiver, drand   HTTP servers: one records webhooks, one has random values for the draws of queues
+//!  receiver, drand   HTTP servers: one records webhooks,
+//!                    one has random values for the draws of queues
 //!  budget            limits how many tests run processes concurrently
 //!      |
 //!  sim               whole clusters in one thread, reproducible by seed, for bin/simulate

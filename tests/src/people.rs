@@ -1,4 +1,5 @@
-//! Accounts: registration, log-in, links in e-mails. Apart from `shop`, only this file knows the request bodies of these calls.
+//! Accounts: registration, log-in, links in e-mails. Apart from `shop`, only this file knows the
+//! request bodies of these calls.
 
 use boxoffice_ledger::command::Role;
 use serde_json::{Value, json};
@@ -24,7 +25,10 @@ pub fn new_email(name: &str) -> String {
 /// Creates an account.
 pub async fn register(client: &Client, name: &str) -> Person {
     let email = new_email(name);
-    let account = client.post("/user", &json!({"email": email, "name": name, "password": PASSWORD})).await.expect(201);
+    let account = client
+        .post("/user", &json!({"email": email, "name": name, "password": PASSWORD}))
+        .await
+        .expect(201);
     Person { id: crate::shop::id(&account), email }
 }
 
@@ -38,7 +42,8 @@ pub async fn with_role(cluster: &Cluster, node: u64, role: &str) -> (Client, Per
     let visitor = cluster.anonymous_client(node);
     let person = register(&visitor, "olga").await;
     let admin = cluster.client(node, Role::Admin);
-    let _ = admin.post(&format!("/user/{}/role", person.id), &json!({"role": role})).await.expect(200);
+    let _ =
+        admin.post(&format!("/user/{}/role", person.id), &json!({"role": role})).await.expect(200);
     (as_person(&visitor, &log_in(&visitor, &person.email, PASSWORD).await.expect(201)), person)
 }
 
@@ -52,12 +57,17 @@ pub async fn log_in(client: &Client, email: &str, password: &str) -> Reply {
 /// # Panics
 /// When the response has no access token.
 pub fn as_person(client: &Client, session: &Value) -> Client {
-    client.with_token(session["access_token"].as_str().unwrap_or_else(|| panic!("no token in {session}")))
+    client.with_token(
+        session["access_token"].as_str().unwrap_or_else(|| panic!("no token in {session}")),
+    )
 }
 
 /// The same client as a new guest with this e-mail address.
 pub async fn guest(client: &Client, email: &str) -> Client {
-    as_person(client, &client.post("/user/guest", &serde_json::json!({"email": email})).await.expect(201))
+    as_person(
+        client,
+        &client.post("/user/guest", &serde_json::json!({"email": email})).await.expect(201),
+    )
 }
 
 /// The same client with a new account whose e-mail address is confirmed, and that address.
@@ -73,16 +83,27 @@ pub async fn confirmed(cluster: &Cluster, client: &Client, name: &str) -> (Clien
 /// # Panics
 /// When the response does not set it.
 pub fn device(log_in: &Reply) -> String {
-    let mut cookies = log_in.headers.get_all("set-cookie").iter().filter_map(|value| value.to_str().ok()?.split(';').next());
-    cookies.rfind(|cookie| cookie.starts_with("boxoffice_device=")).expect("a cookie for the device").to_owned()
+    let mut cookies = log_in
+        .headers
+        .get_all("set-cookie")
+        .iter()
+        .filter_map(|value| value.to_str().ok()?.split(';').next());
+    cookies
+        .rfind(|cookie| cookie.starts_with("boxoffice_device="))
+        .expect("a cookie for the device")
+        .to_owned()
 }
 
-/// Confirms an account's e-mail address, or changes it to a new one, with the link that is sent there.
+/// Confirms an account's e-mail address, or changes it to a new one, with the link that is sent
+/// there.
 pub async fn confirm(cluster: &Cluster, person: &Client, email: &str) {
-    let asked = person.post("/user/email", &serde_json::json!({"email": email, "password": PASSWORD})).await;
+    let asked = person
+        .post("/user/email", &serde_json::json!({"email": email, "password": PASSWORD}))
+        .await;
     assert_eq!(asked.status, 202, "{}", asked.text);
     let token = link(cluster, email, "email").await;
-    let _ = person.post("/user/email/confirm", &serde_json::json!({"token": token})).await.expect(200);
+    let _ =
+        person.post("/user/email/confirm", &serde_json::json!({"token": token})).await.expect(200);
 }
 
 /// The token of the link that `boxoffice user admin-link` prints.
@@ -91,8 +112,13 @@ pub async fn confirm(cluster: &Cluster, person: &Client, email: &str) {
 /// When the command fails.
 pub fn first_admin_token(cluster: &Cluster) -> String {
     let mut command = std::process::Command::new(crate::binary::boxoffice());
-    let output = command.args(["user", "admin-link", "--config"]).arg(cluster.config(1)).output().expect("the command runs");
-    token(&String::from_utf8_lossy(&output.stdout), "claim").unwrap_or_else(|| panic!("no link: {output:?}"))
+    let output = command
+        .args(["user", "admin-link", "--config"])
+        .arg(cluster.config(1))
+        .output()
+        .expect("the command runs");
+    token(&String::from_utf8_lossy(&output.stdout), "claim")
+        .unwrap_or_else(|| panic!("no link: {output:?}"))
 }
 
 /// Exchanges a refresh token.
@@ -100,12 +126,16 @@ pub async fn refresh(client: &Client, session: &Value) -> Reply {
     client.post("/session/refresh", &json!({"refresh_token": session["refresh_token"]})).await
 }
 
-/// The token of the link in the newest e-mail to an address. `kind` is the part of the URL before it.
+/// The token of the link in the newest e-mail to an address. `kind` is the part of the URL before
+/// it.
 ///
 /// # Panics
 /// When there is no e-mail with such a link.
 pub async fn link(cluster: &Cluster, address: &str, kind: &str) -> String {
-    let message = cluster.email_with(address, &format!("/#/{kind}/")).await.unwrap_or_else(|error| panic!("{error}"));
+    let message = cluster
+        .email_with(address, &format!("/#/{kind}/"))
+        .await
+        .unwrap_or_else(|error| panic!("{error}"));
     token(&message, kind).unwrap_or_else(|| panic!("no link to {kind} in {message}"))
 }
 
@@ -117,12 +147,24 @@ pub fn token(text: &str, kind: &str) -> Option<String> {
 
 /// The code of a key from `POST /user/totp`, this many time steps from now.
 pub fn totp_code(key: &Value, steps: u64) -> String {
-    let generator = totp_rs::Totp::from_url(key["uri"].as_str().expect("a link")).expect("apps can read it");
-    generator.generate(std::time::UNIX_EPOCH.elapsed().expect("it is past").as_secs() + 30 * steps).to_string()
+    let generator =
+        totp_rs::Totp::from_url(key["uri"].as_str().expect("a link")).expect("apps can read it");
+    generator
+        .generate(std::time::UNIX_EPOCH.elapsed().expect("it is past").as_secs() + 30 * steps)
+        .to_string()
 }
 
 /// Sets up a second factor. Returns the session's new client, and the key.
 pub async fn enrol(person: &Client) -> (Client, Value) {
     let key = person.post("/user/totp", &json!({"password": PASSWORD})).await.expect(200);
-    (as_person(person, &person.post("/user/totp/confirm", &json!({"code": totp_code(&key, 0)})).await.expect(200)), key)
+    (
+        as_person(
+            person,
+            &person
+                .post("/user/totp/confirm", &json!({"code": totp_code(&key, 0)}))
+                .await
+                .expect(200),
+        ),
+        key,
+    )
 }

@@ -1,5 +1,6 @@
 //! Child processes that are killed with the test run, and signals to them.
-#![allow(unsafe_code)] // prctl, kill and atexit are available only through libc; each use explains why it is sound.
+// prctl, kill and atexit are available only through libc; each use explains why it is sound.
+#![allow(unsafe_code)]
 
 use std::io;
 use std::os::unix::process::CommandExt;
@@ -31,7 +32,8 @@ pub fn signal(child: &Child, signal: Signal) {
         Signal::Resume => libc::SIGCONT,
     };
     let pid = i32::try_from(child.id()).expect("a process id fits");
-    // SAFETY: kill touches no memory. The child has not been waited for, so its id cannot belong to another process.
+    // SAFETY: kill touches no memory. The child has not been waited for, so its id cannot belong to
+    // another process.
     unsafe { libc::kill(pid, number) };
 }
 
@@ -39,7 +41,8 @@ type Job = (Command, mpsc::Sender<io::Result<Child>>);
 
 /// Starts a process that is killed when this one ends for any reason.
 pub fn spawn(command: Command) -> io::Result<Child> {
-    // The kernel kills the child when the thread that started it ends. So a single thread that never ends starts all of them.
+    // The kernel kills the child when the thread that started it ends. So a single thread that
+    // never ends starts all of them.
     static SPAWNER: OnceLock<Mutex<mpsc::Sender<Job>>> = OnceLock::new();
     let spawner = SPAWNER.get_or_init(|| {
         let (sender, jobs) = mpsc::channel::<Job>();
@@ -83,7 +86,8 @@ pub fn remove_at_exit(folder: PathBuf) {
 }
 
 extern "C" fn clean_up() {
-    let folders = std::mem::take(&mut *AT_EXIT.lock().unwrap_or_else(std::sync::PoisonError::into_inner));
+    let folders =
+        std::mem::take(&mut *AT_EXIT.lock().unwrap_or_else(std::sync::PoisonError::into_inner));
     for folder in folders {
         if FAILED.load(std::sync::atomic::Ordering::Relaxed) {
             eprintln!("something failed: the nodes' files are kept in {}", folder.display());

@@ -66,16 +66,25 @@ impl Provider {
 
     /// Simulates an outage for this time: every connection is closed.
     pub async fn start_outage(&self, how_long: Duration) {
-        let _ = self.client().post("/sandbox/down", &serde_json::json!({"seconds": how_long.as_secs_f64()})).await.expect(200);
+        let _ = self
+            .client()
+            .post("/sandbox/down", &serde_json::json!({"seconds": how_long.as_secs_f64()}))
+            .await
+            .expect(200);
     }
 
-    /// Posts a form to its API without an idempotency key, as staff do in a provider's dashboard. Returns the new object.
+    /// Posts a form to its API without an idempotency key, as staff do in a provider's dashboard.
+    /// Returns the new object.
     ///
     /// # Panics
     /// When the request is refused.
     pub async fn post_form(&self, path: &str, form: &str) -> Value {
         let client = self.client();
-        client.send(client.request("POST", path).body(form.to_owned())).await.expect("a response").expect(200)
+        client
+            .send(client.request("POST", path).body(form.to_owned()))
+            .await
+            .expect("a response")
+            .expect(200)
     }
 
     /// Its ledger: one line per attempt, oldest first.
@@ -88,14 +97,19 @@ impl Provider {
         reply.text.lines().map(|line| serde_json::from_str(line).expect("a line of JSON")).collect()
     }
 
-    /// Accepts or declines a payment as its buyer, on the provider's page. `url` comes from the payment's next action.
+    /// Accepts or declines a payment as its buyer, on the provider's page. `url` comes from the
+    /// payment's next action.
     ///
     /// # Panics
     /// When the page does not respond.
     pub async fn act(&self, url: &str, accepts: bool) -> Reply {
         // A browser would follow the redirect to the shop. Here its target is part of the result.
         boxoffice_tls::install();
-        let http = reqwest::Client::builder().redirect(reqwest::redirect::Policy::none()).tls_certs_only([]).build().expect("a client");
+        let http = reqwest::Client::builder()
+            .redirect(reqwest::redirect::Policy::none())
+            .tls_certs_only([])
+            .build()
+            .expect("a client");
         let body = if accepts { "decision=accept" } else { "decision=decline" };
         Client::at(url).send(http.post(url).body(body)).await.expect("the page responds")
     }

@@ -28,16 +28,37 @@ impl Queue {
     ///
     /// # Panics
     /// When a response is not as documented.
-    pub async fn with_beacon(staff: &Client, seats: u32, closes_at: impl Fn() -> String, beacon: Option<&str>) -> Self {
-        Self::for_event(staff, shop::put_on_sale(staff, &Terms::free(seats)).await, closes_at, beacon).await
+    pub async fn with_beacon(
+        staff: &Client,
+        seats: u32,
+        closes_at: impl Fn() -> String,
+        beacon: Option<&str>,
+    ) -> Self {
+        Self::for_event(
+            staff,
+            shop::put_on_sale(staff, &Terms::free(seats)).await,
+            closes_at,
+            beacon,
+        )
+        .await
     }
 
     /// Gives a queue to an event that is on sale.
     ///
     /// # Panics
     /// When a response is not as documented.
-    pub async fn for_event(staff: &Client, event: String, closes_at: impl Fn() -> String, beacon: Option<&str>) -> Self {
-        Self::with_terms(staff, event, json!({"closes_at": closes_at(), "active_max": 50, "beacon": beacon})).await
+    pub async fn for_event(
+        staff: &Client,
+        event: String,
+        closes_at: impl Fn() -> String,
+        beacon: Option<&str>,
+    ) -> Self {
+        Self::with_terms(
+            staff,
+            event,
+            json!({"closes_at": closes_at(), "active_max": 50, "beacon": beacon}),
+        )
+        .await
     }
 
     /// The same with `closes_at`, `active_max` and perhaps other terms.
@@ -73,14 +94,22 @@ impl Queue {
     /// # Panics
     /// When no code arrives, or the response is not a pass.
     pub async fn mailbox(&self, cluster: &Cluster, client: Client, email: &str) -> Fan {
-        let _ = client.post(&format!("{}/pass", self.path()), &json!({"email": email})).await.expect(202);
-        let message = cluster.email_with(email, "Your code for the queue").await.expect("an e-mail");
+        let _ = client
+            .post(&format!("{}/pass", self.path()), &json!({"email": email}))
+            .await
+            .expect(202);
+        let message =
+            cluster.email_with(email, "Your code for the queue").await.expect("an e-mail");
         self.fan(client, &json!({"email": email, "code": code_in(&message)})).await
     }
 
     async fn fan(&self, client: Client, proof: &Value) -> Fan {
         let pass = client.post(&format!("{}/pass", self.path()), proof).await.expect(200);
-        Fan { client, event: self.event.clone(), pass: pass["pass"].as_str().expect("a pass").to_owned() }
+        Fan {
+            client,
+            event: self.event.clone(),
+            pass: pass["pass"].as_str().expect("a pass").to_owned(),
+        }
     }
 }
 
@@ -121,12 +150,17 @@ impl Fan {
     /// # Panics
     /// When their turn does not come.
     pub async fn enter_in_turn(&self) -> Value {
-        shop::eventually("a person's turn", TIMEOUT, async || Some(self.enter().await).filter(|reply| reply.status == 200)).await.body
+        shop::eventually("a person's turn", TIMEOUT, async || {
+            Some(self.enter().await).filter(|reply| reply.status == 200)
+        })
+        .await
+        .body
     }
 
     /// Holds seats in this session.
     pub async fn hold(&self, session: &Value, seats: &[u32]) -> Reply {
-        self.post("hold", session["pass"].as_str().unwrap_or_default(), json!({"seats": seats})).await
+        self.post("hold", session["pass"].as_str().unwrap_or_default(), json!({"seats": seats}))
+            .await
     }
 
     /// Joins the waiting list with their pass.
@@ -135,8 +169,15 @@ impl Fan {
     }
 
     async fn post(&self, path: &str, pass: &str, body: Value) -> Reply {
-        let request = self.client.request("POST", &format!("/event/{}/{path}", self.event)).header("Boxoffice-Pass", pass);
-        let request = if body.is_null() { request } else { request.header("Idempotency-Key", new_key()).json(&body) };
+        let request = self
+            .client
+            .request("POST", &format!("/event/{}/{path}", self.event))
+            .header("Boxoffice-Pass", pass);
+        let request = if body.is_null() {
+            request
+        } else {
+            request.header("Idempotency-Key", new_key()).json(&body)
+        };
         self.client.send(request).await.unwrap_or_else(|error| panic!("POST {path}: {error:?}"))
     }
 }

@@ -1,4 +1,5 @@
-//! An HTTP server that records the webhooks it receives, and responds with a status that the test chooses.
+//! An HTTP server that records the webhooks it receives, and responds with a status that the test
+//! chooses.
 
 use std::sync::atomic::{AtomicU16, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -71,7 +72,8 @@ impl Receiver {
         self.inbox.messages.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// The accepted requests, in order. Of several with the same id in their body, only the first one.
+    /// The accepted requests, in order. Of several with the same id in their body, only the first
+    /// one.
     pub fn accepted(&self) -> Vec<Message> {
         let mut taken: Vec<Message> = Vec::new();
         for message in self.requests().into_iter().filter(|message| message.taken) {
@@ -85,7 +87,10 @@ impl Receiver {
 
 fn header<'a>(head: &'a str, name: &str) -> &'a str {
     let mut lines = head.lines().filter_map(|line| line.split_once(':'));
-    lines.find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, value)| value.trim()).unwrap_or_default()
+    lines
+        .find(|(known, _)| known.eq_ignore_ascii_case(name))
+        .map(|(_, value)| value.trim())
+        .unwrap_or_default()
 }
 
 /// Responds to the requests of a connection, one after the other.
@@ -108,7 +113,10 @@ async fn serve(mut stream: TcpStream, inbox: Arc<Inbox>) -> Option<()> {
         let status = inbox.status.load(Ordering::SeqCst);
         let message = Message { head, body, bytes: sent, taken: (200..300).contains(&status) };
         inbox.messages.lock().unwrap_or_else(PoisonError::into_inner).push(message);
-        stream.write_all(format!("HTTP/1.1 {status} Said\r\ncontent-length: 0\r\n\r\n").as_bytes()).await.ok()?;
+        stream
+            .write_all(format!("HTTP/1.1 {status} Said\r\ncontent-length: 0\r\n\r\n").as_bytes())
+            .await
+            .ok()?;
     }
 }
 

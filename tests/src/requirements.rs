@@ -1,12 +1,13 @@
-//! Requirements of some tests, such as root. Where one is missing, these tests are skipped with a visible message, or fail if it is
-//! required.
+//! Requirements of some tests, such as root. Where one is missing, these tests are skipped with a
+//! visible message, or fail if it is required.
 
 use std::io::Write;
 use std::path::Path;
 
 /// Whether tests of this kind must not be skipped: `BOXOFFICE_REQUIRE=root,node,chromium`.
 fn is_required(kind: &str) -> bool {
-    std::env::var("BOXOFFICE_REQUIRE").is_ok_and(|kinds| kinds.split(',').any(|required| required == kind))
+    std::env::var("BOXOFFICE_REQUIRE")
+        .is_ok_and(|kinds| kinds.split(',').any(|required| required == kind))
 }
 
 /// Prints that a test is skipped. `why` says what is missing, and how to get it.
@@ -23,5 +24,7 @@ pub fn skip(kind: &str, why: &str) {
 
 /// Whether a program is in one of the folders of `PATH`.
 pub fn has_program(name: &str) -> bool {
-    std::env::var_os("PATH").is_some_and(|path| std::env::split_paths(&path).any(|folder| Path::new(&folder).join(name).is_file()))
+    std::env::var_os("PATH").is_some_and(|path| {
+        std::env::split_paths(&path).any(|folder| Path::new(&folder).join(name).is_file())
+    })
 }

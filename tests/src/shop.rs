@@ -1,5 +1,5 @@
-//! Common operations over HTTP: put an event on sale, hold seats, pay, list tickets. The request bodies and response fields of these calls
-//! are known only here.
+//! Common operations over HTTP: put an event on sale, hold seats, pay, list tickets. The request
+//! bodies and response fields of these calls are known only here.
 
 use std::time::{Duration, Instant};
 
@@ -31,7 +31,14 @@ pub struct Terms {
 impl Terms {
     /// A free event with this number of seats.
     pub fn free(seats: u32) -> Self {
-        Self { name: "An Evening of Tests".into(), seats, price: 0, per_user_limit: 0, hold_ttl_s: 480, more: json!({}) }
+        Self {
+            name: "An Evening of Tests".into(),
+            seats,
+            price: 0,
+            per_user_limit: 0,
+            hold_ttl_s: 480,
+            more: json!({}),
+        }
     }
 
     /// The same event with a price.
@@ -42,7 +49,12 @@ impl Terms {
 
 /// Creates a venue with a seating plan. Returns its id.
 pub async fn build_venue(coordinator: &Client, seats: u32) -> String {
-    let venue = json!({"name": "Test Hall", "city": "Testville", "country": "DE", "time_zone": "Europe/Berlin"});
+    let venue = json!({
+        "name": "Test Hall",
+        "city": "Testville",
+        "country": "DE",
+        "time_zone": "Europe/Berlin",
+    });
     let venue = coordinator.post("/venue", &venue).await.expect(201);
     let venue = id(&venue);
     let plan = coordinator.post(&format!("/venue/{venue}/plan"), &seating_plan::plan(seats)).await;
@@ -58,9 +70,16 @@ pub fn in_an_hour() -> String {
 /// The body of a request that creates an event.
 pub fn event_body(venue: &str, terms: &Terms) -> Value {
     let mut body = json!({
-        "name": terms.name, "description": "Made by a test.", "category": "test", "venue": venue,
-        "starts_at": "2031-05-01T19:30:00Z", "currency": "EUR", "prices": [terms.price],
-        "per_user_limit": terms.per_user_limit, "abandoned_holds_max": 0, "hold_ttl_s": terms.hold_ttl_s,
+        "name": terms.name,
+        "description": "Made by a test.",
+        "category": "test",
+        "venue": venue,
+        "starts_at": "2031-05-01T19:30:00Z",
+        "currency": "EUR",
+        "prices": [terms.price],
+        "per_user_limit": terms.per_user_limit,
+        "abandoned_holds_max": 0,
+        "hold_ttl_s": terms.hold_ttl_s,
     });
     for (name, value) in terms.more.as_object().into_iter().flatten() {
         body[name] = value.clone();
@@ -71,7 +90,9 @@ pub fn event_body(venue: &str, terms: &Terms) -> Value {
 /// Creates a venue and an event. Returns the event's id once it is on sale.
 pub async fn put_on_sale(coordinator: &Client, terms: &Terms) -> String {
     let venue = build_venue(coordinator, terms.seats).await;
-    let event = post_until_done(coordinator, "/event", &new_key(), &event_body(&venue, terms)).await.expect(201);
+    let event = post_until_done(coordinator, "/event", &new_key(), &event_body(&venue, terms))
+        .await
+        .expect(201);
     id(&event)
 }
 
@@ -92,11 +113,13 @@ pub async fn pay(buyer: &Client, event: &str, hold: &str) -> Reply {
 
 /// Pays a hold, and waits until the payment is decided or the buyer has to go to their bank.
 pub async fn pay_with(buyer: &Client, path: &str, method: &str) -> Reply {
-    post_until_done(buyer, &format!("{path}/pay"), &new_key(), &json!({"payment_method": method})).await
+    post_until_done(buyer, &format!("{path}/pay"), &new_key(), &json!({"payment_method": method}))
+        .await
 }
 
-/// Sends a POST request, and repeats it with the same key while the response is 202: on a slow machine, a node may respond before the
-/// operation is complete. A response that sends the buyer to their bank also counts as complete.
+/// Sends a POST request, and repeats it with the same key while the response is 202: on a slow
+/// machine, a node may respond before the operation is complete. A response that sends the buyer to
+/// their bank also counts as complete.
 ///
 /// # Panics
 /// When the operation takes too long.
@@ -117,18 +140,27 @@ pub async fn buy(buyer: &Client, event: &str, seat: u32) -> Value {
     paid.body
 }
 
-/// Repeats a POST request with the same key, on one node after the other, until the outcome is definite.
+/// Repeats a POST request with the same key, on one node after the other, until the outcome is
+/// definite.
 ///
 /// # Panics
 /// When that takes too long.
-pub async fn post_until_definite(client: &Client, urls: &[String], path: &str, body: &Value) -> Reply {
+pub async fn post_until_definite(
+    client: &Client,
+    urls: &[String],
+    path: &str,
+    body: &Value,
+) -> Reply {
     let key = new_key();
     let since = Instant::now();
     for url in urls.iter().cycle() {
         match client.moved_to(url).try_post(path, &key, body).await {
             Ok(reply) if !reply.is_retryable() => return reply,
             other => {
-                assert!(since.elapsed() < TIMEOUT, "POST {path} has no definite outcome: {other:?}");
+                assert!(
+                    since.elapsed() < TIMEOUT,
+                    "POST {path} has no definite outcome: {other:?}"
+                );
                 tokio::time::sleep(Duration::from_millis(20)).await;
             }
         }
@@ -144,9 +176,11 @@ pub fn id(object: &Value) -> String {
     object["id"].as_str().unwrap_or_else(|| panic!("no id in {object}")).to_owned()
 }
 
-/// The states of an event's seats, from a linearizable read: 0 free, 1 held, 2 sold, 3 not for sale.
+/// The states of an event's seats, from a linearizable read: 0 free, 1 held, 2 sold, 3 not for
+/// sale.
 pub async fn seat_states(client: &Client, event: &str, seats: u32) -> Vec<u8> {
-    let map = client.get(&format!("/event/{event}/seat?consistency=linearizable")).await.expect(200);
+    let map =
+        client.get(&format!("/event/{event}/seat?consistency=linearizable")).await.expect(200);
     states_of(&map, seats)
 }
 
@@ -155,7 +189,8 @@ pub async fn seat_states(client: &Client, event: &str, seats: u32) -> Vec<u8> {
 /// # Panics
 /// When the event is unknown.
 pub async fn sale_round(client: &Client, event: &str) -> Value {
-    client.get(&format!("/event/{event}/seat?consistency=linearizable")).await.expect(200)["sale_round"].clone()
+    let seats = client.get(&format!("/event/{event}/seat?consistency=linearizable")).await;
+    seats.expect(200)["sale_round"].clone()
 }
 
 /// The states of the seats in a seat map.
@@ -166,7 +201,8 @@ pub fn states_of(map: &Value, seats: u32) -> Vec<u8> {
     verify::states(map, seats as usize).unwrap_or_else(|error| panic!("{error}: {map}"))
 }
 
-/// All tickets of a user, and whether the list is complete. Repeats the request for a while until it is.
+/// All tickets of a user, and whether the list is complete. Repeats the request for a while until
+/// it is.
 pub async fn tickets(buyer: &Client) -> (Vec<Value>, bool) {
     let since = Instant::now();
     loop {
@@ -199,7 +235,10 @@ async fn tickets_now(buyer: &Client) -> (Vec<Value>, bool) {
 /// When there is none.
 pub fn group(status: &Value, group: u32) -> &Value {
     let groups = status["groups"].as_array().unwrap_or_else(|| panic!("no groups in {status}"));
-    groups.iter().find(|line| line["group"] == group).unwrap_or_else(|| panic!("no group {group} in {status}"))
+    groups
+        .iter()
+        .find(|line| line["group"] == group)
+        .unwrap_or_else(|| panic!("no group {group} in {status}"))
 }
 
 /// Whether a node leads a group, according to its `/status`.
@@ -215,8 +254,9 @@ pub fn applied(status: &Value, number: u32) -> u64 {
     group(status, number)["applied"].as_u64().expect("an index")
 }
 
-/// Checks that an operation can complete within a time. Only the fastest of several attempts counts, because the machine may be slow in any
-/// of them. An operation that waits or is expensive is slow in all.
+/// Checks that an operation can complete within a time. Only the fastest of several attempts
+/// counts, because the machine may be slow in any of them. An operation that waits or is expensive
+/// is slow in all.
 ///
 /// # Panics
 /// When every attempt takes longer. `what` describes the operation.
@@ -239,7 +279,11 @@ pub async fn assert_quick(what: &str, within: Duration, mut attempt: impl AsyncF
 ///
 /// # Panics
 /// When there is none in time. `what` describes the expected event.
-pub async fn eventually<T>(what: &str, timeout: Duration, mut ask: impl AsyncFnMut() -> Option<T>) -> T {
+pub async fn eventually<T>(
+    what: &str,
+    timeout: Duration,
+    mut ask: impl AsyncFnMut() -> Option<T>,
+) -> T {
     let since = Instant::now();
     loop {
         if let Some(response) = ask().await {
@@ -255,8 +299,11 @@ pub async fn managed_events(staff: &Client, fits: impl Fn(&Value) -> bool) -> Ve
     let mut found = Vec::new();
     let mut cursor = String::new();
     loop {
-        let page = staff.get(&format!("/user/event?when=upcoming&limit=100{cursor}")).await.expect(200);
-        found.extend(page["data"].as_array().into_iter().flatten().filter(|event| fits(event)).cloned());
+        let page =
+            staff.get(&format!("/user/event?when=upcoming&limit=100{cursor}")).await.expect(200);
+        found.extend(
+            page["data"].as_array().into_iter().flatten().filter(|event| fits(event)).cloned(),
+        );
         let Some(next) = page["next_cursor"].as_str() else { return found };
         cursor = format!("&cursor={next}");
     }

@@ -2,20 +2,26 @@
 //!
 //! ```text
 //!  run         one seed: a phase with faults, one without, then all checks -> outcome
-//!   |  stage, client, history   events on sale; requests of clients, their responses, and immediate checks
-//!   |  guest                     a session that is opened, checked and ended through nodes of any shard
-//!   |  queue                     people who join the queue of an event and enter
-//!   |  past, races              a past event is archived and refunded, at random and then in the worst order; a node joins
+//!   |  stage, client, history   events on sale; requests of clients, their responses,
+//!   |                           and immediate checks
+//!   |  guest                    a session that is opened, checked and ended
+//!   |                           through nodes of any shard
+//!   |  queue                    people who join the queue of an event and enter
+//!   |  past, races              a past event is archived and refunded,
+//!   |                           at random and then in the worst order; a node joins
 //!   |  archive_files            the archive files on the disks: where they must be, and their loss
-//!   |  growth, members           three nodes grow to two shards; nodes join, and none is refused while it votes
-//!   |  skew                      a ticket is delivered to a shard whose time differs
-//!   |  nemesis, data_loss       crashes, partitions, disk faults, wrong clocks, a flipped bit; a node that loses acknowledged data
+//!   |  growth, members          three nodes grow to two shards;
+//!   |                           nodes join, and none is refused while it votes
+//!   |  skew                     a ticket is delivered to a shard whose time differs
+//!   |  nemesis, data_loss       crashes, partitions, disk faults, wrong clocks, a flipped bit;
+//!   |                           a node that loses acknowledged data
 //!   |  revert                   a running node goes back to an earlier state, with its memory
 //!   |  late_copy                a copy of a refused hold reaches a node that is behind
 //!   |  watch, verdict, cuts     checks during the run, at its end, and after a restore to any time
 //!  world       the nodes: `boxoffice_node::testing::sim::Node`, the real product
 //!   |  network, disk, clock, provider   the simulated environment
-//!  options, rng, trace          parameters and random numbers from the seed; the hash of all events
+//!  options, rng, trace          parameters and random numbers from the seed;
+//!                               the hash of all events
 //! ```
 //! The binary `simulate` makes the rest of the process deterministic, too.
 

@@ -27,7 +27,8 @@ impl Certificate {
     /// # Errors
     /// When the bytes are not a certificate.
     pub fn read(der: &[u8]) -> Result<Self, TlsError> {
-        let unreadable = |error: x509_cert::der::Error| TlsError::Unfit(format!("not a certificate: {error}"));
+        let unreadable =
+            |error: x509_cert::der::Error| TlsError::Unfit(format!("not a certificate: {error}"));
         let certificate = x509_cert::Certificate::from_der(der).map_err(unreadable)?;
         let body = certificate.tbs_certificate();
         let mut read = Self {
@@ -36,11 +37,15 @@ impl Certificate {
             not_before_s: body.validity().not_before.to_unix_duration().as_secs(),
             not_after_s: body.validity().not_after.to_unix_duration().as_secs(),
         };
-        if let Some((_, alternatives)) = body.get_extension::<SubjectAltName>().map_err(unreadable)? {
+        if let Some((_, alternatives)) =
+            body.get_extension::<SubjectAltName>().map_err(unreadable)?
+        {
             for name in alternatives.0 {
                 match name {
                     GeneralName::DnsName(name) => read.names.push(name.as_str().to_owned()),
-                    GeneralName::IpAddress(bytes) => read.addresses.extend(address(bytes.as_bytes())),
+                    GeneralName::IpAddress(bytes) => {
+                        read.addresses.extend(address(bytes.as_bytes()))
+                    }
                     _ => {}
                 }
             }
@@ -48,12 +53,14 @@ impl Certificate {
         Ok(read)
     }
 
-    /// Whether the certificate has exactly this DNS name. Wildcards do not match, because they cannot identify a node.
+    /// Whether the certificate has exactly this DNS name. Wildcards do not match, because they
+    /// cannot identify a node.
     pub fn has_name(&self, name: &str) -> bool {
         self.names.iter().any(|known| known == name)
     }
 
-    /// Whether the certificate is valid for a host by the rules of browsers: by its address, its name, or a wildcard.
+    /// Whether the certificate is valid for a host by the rules of browsers: by its address, its
+    /// name, or a wildcard.
     pub fn covers(&self, host: &str) -> bool {
         if let Ok(address) = host.trim_matches(['[', ']']).parse::<IpAddr>() {
             return self.addresses.contains(&address);
@@ -61,22 +68,32 @@ impl Certificate {
         let parent = host.split_once('.').map(|(_, parent)| parent);
         self.names.iter().any(|name| {
             name.eq_ignore_ascii_case(host)
-                || name.strip_prefix("*.").zip(parent).is_some_and(|(name, host)| name.eq_ignore_ascii_case(host))
+                || name
+                    .strip_prefix("*.")
+                    .zip(parent)
+                    .is_some_and(|(name, host)| name.eq_ignore_ascii_case(host))
         })
     }
 
-    /// Why the certificate is not valid at this time, in seconds since the Unix epoch; `None` if it is valid.
+    /// Why the certificate is not valid at this time, in seconds since the Unix epoch; `None` if it
+    /// is valid.
     pub fn why_invalid(&self, now_s: u64) -> Option<String> {
         if now_s > self.not_after_s {
             return Some(format!("it expired {} ago", format_duration(now_s - self.not_after_s)));
         }
-        (now_s < self.not_before_s)
-            .then(|| format!("it is not valid for another {}: check the clock", format_duration(self.not_before_s - now_s)))
+        (now_s < self.not_before_s).then(|| {
+            format!(
+                "it is not valid for another {}: check the clock",
+                format_duration(self.not_before_s - now_s)
+            )
+        })
     }
 
     /// The remaining validity at this time, in seconds; negative if the certificate has expired.
     pub fn seconds_left(&self, now_s: u64) -> i64 {
-        i64::try_from(self.not_after_s).unwrap_or(i64::MAX).saturating_sub(i64::try_from(now_s).unwrap_or(i64::MAX))
+        i64::try_from(self.not_after_s)
+            .unwrap_or(i64::MAX)
+            .saturating_sub(i64::try_from(now_s).unwrap_or(i64::MAX))
     }
 }
 
@@ -109,10 +126,15 @@ mod tests {
             not_before_s: 100,
             not_after_s: 200,
         };
-        for host in ["a.example.net", "A.Example.NET", "x.shop.example.net", "10.0.0.1", "[::1]", "::1"] {
+        for host in
+            ["a.example.net", "A.Example.NET", "x.shop.example.net", "10.0.0.1", "[::1]", "::1"]
+        {
             assert!(certificate.covers(host), "{host}");
         }
-        for host in ["b.example.net", "shop.example.net", "y.x.shop.example.net", "10.0.0.2", "", "net"] {
+
+        for host in
+            ["b.example.net", "shop.example.net", "y.x.shop.example.net", "10.0.0.2", "", "net"]
+        {
             assert!(!certificate.covers(host), "{host}");
         }
         assert!(!certificate.has_name("x.shop.example.net"), "a wildcard names nobody");
@@ -120,7 +142,12 @@ mod tests {
 
     #[test]
     fn a_certificate_expires() {
-        let certificate = Certificate { names: Vec::new(), addresses: Vec::new(), not_before_s: 1_000, not_after_s: 2_000 };
+        let certificate = Certificate {
+            names: Vec::new(),
+            addresses: Vec::new(),
+            not_before_s: 1_000,
+            not_after_s: 2_000,
+        };
         assert_eq!((certificate.why_invalid(1_000), certificate.why_invalid(2_000)), (None, None));
         assert!(certificate.why_invalid(2_000 + 3 * 86_400).unwrap().contains("3 days ago"));
         assert!(certificate.why_invalid(10).unwrap().contains("clock"));

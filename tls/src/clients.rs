@@ -31,8 +31,8 @@ impl Clients {
     /// Loads the certificate.
     ///
     /// # Errors
-    /// When files are missing, have the wrong content or do not belong together. An expired certificate is not an error:
-    /// [`Clients::certificate`] shows its validity.
+    /// When files are missing, have the wrong content or do not belong together. An expired
+    /// certificate is not an error: [`Clients::certificate`] shows its validity.
     pub fn open(files: KeyFiles) -> Result<Self, TlsError> {
         let paths = vec![files.certificate.clone(), files.key.clone()];
         Ok(Self { live: Live::open(paths, move || make(&files))? })
@@ -58,8 +58,12 @@ fn make(files: &KeyFiles) -> Result<Loaded, TlsError> {
     let chain = read_certificates(&files.certificate)?;
     let key = read_key(&files.key)?;
     let own = Certificate::read(&chain[0])?;
-    let unfit = |error: rustls::Error| TlsError::Unfit(format!("{}: {}", files.certificate.display(), explain(&error)));
-    let builder = ServerConfig::builder_with_provider(provider()).with_protocol_versions(&[&TLS13]).map_err(unfit)?;
+    let unfit = |error: rustls::Error| {
+        TlsError::Unfit(format!("{}: {}", files.certificate.display(), explain(&error)))
+    };
+    let builder = ServerConfig::builder_with_provider(provider())
+        .with_protocol_versions(&[&TLS13])
+        .map_err(unfit)?;
     let mut server = builder.with_no_client_auth().with_single_cert(chain, key).map_err(unfit)?;
     server.alpn_protocols = vec![HTTP.to_vec()];
     Ok(Loaded { server: Arc::new(server), own })
@@ -68,10 +72,12 @@ fn make(files: &KeyFiles) -> Result<Loaded, TlsError> {
 /// Describes an error of rustls.
 pub(crate) fn explain(error: &rustls::Error) -> String {
     match error {
-        rustls::Error::InconsistentKeys(_) => "the private key does not match the certificate".to_owned(),
-        rustls::Error::InvalidCertificate(rustls::CertificateError::UnknownIssuer | rustls::CertificateError::BadSignature) => {
-            "it is not signed by the CA".to_owned()
+        rustls::Error::InconsistentKeys(_) => {
+            "the private key does not match the certificate".to_owned()
         }
+        rustls::Error::InvalidCertificate(
+            rustls::CertificateError::UnknownIssuer | rustls::CertificateError::BadSignature,
+        ) => "it is not signed by the CA".to_owned(),
         other => other.to_string(),
     }
 }

@@ -1,5 +1,6 @@
-//! Creates a CA and certificates for nodes in a folder: `ca.pem`, `ca.key`, and `n1.pem`, `n1.key` for node 1. Certificates from any
-//! other CA work too: nothing else in this crate depends on this module.
+//! Creates a CA and certificates for nodes in a folder: `ca.pem`, `ca.key`, and `n1.pem`, `n1.key`
+//! for node 1. Certificates from any other CA work too: nothing else in this crate depends on this
+//! module.
 
 use std::fs::{self, OpenOptions};
 use std::io::Write;
@@ -8,8 +9,8 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 use rcgen::{
-    BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair, KeyUsagePurpose,
-    SanType,
+    BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa,
+    Issuer, KeyPair, KeyUsagePurpose, SanType,
 };
 use time::OffsetDateTime;
 
@@ -68,7 +69,10 @@ impl Folder {
 
     /// The files of a node.
     pub fn node(&self, node: u64) -> PeerFiles {
-        let own = KeyFiles { certificate: self.dir.join(format!("n{node}.pem")), key: self.dir.join(format!("n{node}.key")) };
+        let own = KeyFiles {
+            certificate: self.dir.join(format!("n{node}.pem")),
+            key: self.dir.join(format!("n{node}.key")),
+        };
         PeerFiles { ca: self.ca().certificate, own }
     }
 
@@ -77,7 +81,8 @@ impl Folder {
     /// # Errors
     /// When existing files have to be kept, or files cannot be written.
     pub fn make_ca(&self, validity: Validity, existing: Existing) -> Result<(), TlsError> {
-        fs::create_dir_all(&self.dir).map_err(|error| TlsError::Write { path: self.dir.clone(), error })?;
+        fs::create_dir_all(&self.dir)
+            .map_err(|error| TlsError::Write { path: self.dir.clone(), error })?;
         let key = KeyPair::generate().map_err(creation_error)?;
         let mut params = self.ca_params();
         params.not_before = moment(validity.from_s)?;
@@ -86,12 +91,20 @@ impl Folder {
         write(&self.ca(), &certificate.pem(), &key.serialize_pem(), existing)
     }
 
-    /// Creates a certificate with a new key for a node. The first name identifies the node to other nodes. Names that are IP addresses
-    /// are stored as such. The certificate never expires after the CA.
+    /// Creates a certificate with a new key for a node. The first name identifies the node to other
+    /// nodes. Names that are IP addresses are stored as such. The certificate never expires after
+    /// the CA.
     ///
     /// # Errors
-    /// When the folder has no CA of this cluster, a name is invalid, existing files have to be kept, or files cannot be written.
-    pub fn make_node(&self, node: u64, names: &[String], validity: Validity, existing: Existing) -> Result<(), TlsError> {
+    /// When the folder has no CA of this cluster, a name is invalid, existing files have to be
+    /// kept, or files cannot be written.
+    pub fn make_node(
+        &self,
+        node: u64,
+        names: &[String],
+        validity: Validity,
+        existing: Existing,
+    ) -> Result<(), TlsError> {
         let ca = self.ca();
         let own = read_certificates(&ca.certificate)?;
         let until_s = validity.until_s.min(Certificate::read(&own[0])?.not_after_s);
@@ -102,15 +115,22 @@ impl Folder {
         let key = KeyPair::generate().map_err(creation_error)?;
         let mut params = CertificateParams::default();
         params.distinguished_name = named(names.first().map_or("node", String::as_str));
-        params.subject_alt_names = names.iter().map(|name| alternative(name)).collect::<Result<_, _>>()?;
+        params.subject_alt_names =
+            names.iter().map(|name| alternative(name)).collect::<Result<_, _>>()?;
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
-        params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
+        params.extended_key_usages =
+            vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
         params.use_authority_key_identifier_extension = true;
         params.not_before = moment(validity.from_s)?;
         params.not_after = moment(until_s)?;
         let certificate = params.signed_by(&key, &issuer).map_err(creation_error)?;
-        // Verified before anything is written, because the folder may have the CA of another cluster.
-        crate::peers::verify(certificate.der().clone(), &own, names.first().map_or("", String::as_str))?;
+        // Verified before anything is written, because the folder may have the CA of another
+        // cluster.
+        crate::peers::verify(
+            certificate.der().clone(),
+            &own,
+            names.first().map_or("", String::as_str),
+        )?;
         write(&self.node(node).own, &certificate.pem(), &key.serialize_pem(), existing)
     }
 
@@ -149,26 +169,38 @@ fn alternative(name: &str) -> Result<SanType, TlsError> {
     if let Ok(address) = name.parse::<IpAddr>() {
         return Ok(SanType::IpAddress(address));
     }
-    let is_host = !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-._*".contains(&byte));
+    let is_host = !name.is_empty()
+        && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-._*".contains(&byte));
     match name.try_into() {
         Ok(name) if is_host => Ok(SanType::DnsName(name)),
-        _ => Err(TlsError::Unfit(format!("{name:?} is not a host name or IP address; write it without a port"))),
+        _ => Err(TlsError::Unfit(format!(
+            "{name:?} is not a host name or IP address; write it without a port"
+        ))),
     }
 }
 
 fn moment(seconds: u64) -> Result<OffsetDateTime, TlsError> {
     let seconds = i64::try_from(seconds).unwrap_or(i64::MAX);
-    OffsetDateTime::from_unix_timestamp(seconds).map_err(|error| TlsError::Unfit(format!("too many days: {error}")))
+    OffsetDateTime::from_unix_timestamp(seconds)
+        .map_err(|error| TlsError::Unfit(format!("too many days: {error}")))
 }
 
 fn creation_error(error: rcgen::Error) -> TlsError {
     TlsError::Unfit(format!("cannot create a certificate: {error}"))
 }
 
-/// Writes both files, the key first, so that a process that finds the new certificate also finds its key.
-fn write(files: &KeyFiles, certificate: &str, key: &str, existing: Existing) -> Result<(), TlsError> {
+/// Writes both files, the key first, so that a process that finds the new certificate also finds
+/// its key.
+fn write(
+    files: &KeyFiles,
+    certificate: &str,
+    key: &str,
+    existing: Existing,
+) -> Result<(), TlsError> {
     let all = [(&files.key, key, 0o600), (&files.certificate, certificate, 0o644)];
-    if let Some((path, ..)) = all.iter().find(|(path, ..)| existing == Existing::Keep && path.exists()) {
+    if let Some((path, ..)) =
+        all.iter().find(|(path, ..)| existing == Existing::Keep && path.exists())
+    {
         return Err(TlsError::Exists { path: path.to_path_buf() });
     }
     for (path, text, mode) in all {
@@ -179,7 +211,8 @@ fn write(files: &KeyFiles, certificate: &str, key: &str, existing: Existing) -> 
 
 /// Replaces a file atomically.
 fn replace(path: &Path, text: &str, mode: u32) -> std::io::Result<()> {
-    let temporary = path.with_extension(format!("{}.new", path.extension().unwrap_or_default().display()));
+    let temporary =
+        path.with_extension(format!("{}.new", path.extension().unwrap_or_default().display()));
     // A file that is left over from an interrupted attempt may have another mode.
     let _ = fs::remove_file(&temporary);
     let mut file = OpenOptions::new().write(true).create_new(true).mode(mode).open(&temporary)?;

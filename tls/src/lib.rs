@@ -1,8 +1,8 @@
 //! TLS between nodes, where both sides have a certificate of the cluster's CA, and TLS for clients.
 //!
 //! ```text
-//!  peers    accept, connect: certificates identify both sides                            clients   accept
-//!     \                                                                                    /
+//!  peers    accept, connect: certificates identify both sides        clients   accept
+//!     \                                                                /
 //!      live   values loaded from files, reloaded when the files change: rotation without a restart
 //!        |
 //!      files  certificates and keys as PEM          certificate  names and validity
@@ -50,10 +50,16 @@ pub enum TlsError {
         what: &'static str,
     },
     /// All users of the machine can access a private key.
-    #[error("{path} is readable by other users: run chmod 600 {path}, and consider replacing the key", path = path.display())]
+    #[error(
+        "{path} is readable by other users: run chmod 600 {path}, and consider replacing the key",
+        path = path.display()
+    )]
     Exposed { path: PathBuf },
     /// The file exists already.
-    #[error("{path} already exists: move it away, or replace it with --replace", path = path.display())]
+    #[error(
+        "{path} already exists: move it away, or replace it with --replace",
+        path = path.display()
+    )]
     Exists { path: PathBuf },
     /// Files do not belong together, or the certificate has another name. Contains the reason.
     #[error("{0}")]
@@ -65,7 +71,8 @@ fn provider() -> Arc<CryptoProvider> {
     Arc::new(rustls::crypto::ring::default_provider())
 }
 
-/// Makes it the default of the process, for libraries such as the HTTP client. Further calls have no effect.
+/// Makes it the default of the process, for libraries such as the HTTP client. Further calls have
+/// no effect.
 pub fn install() {
     let _ = CryptoProvider::install_default(rustls::crypto::ring::default_provider());
 }

@@ -35,16 +35,20 @@ impl<T> Live<T> {
     ///
     /// # Errors
     /// Those of `make`.
-    pub fn open(paths: Vec<PathBuf>, make: impl Fn() -> Result<T, TlsError> + Send + Sync + 'static) -> Result<Self, TlsError> {
+    pub fn open(
+        paths: Vec<PathBuf>,
+        make: impl Fn() -> Result<T, TlsError> + Send + Sync + 'static,
+    ) -> Result<Self, TlsError> {
         // Taken before the files are read, so that a change in between is noticed later.
         let stamps = stamps(&paths);
         let value = watch::Sender::new(Arc::new(make()?));
-        let seen = Mutex::new(LastCheck { stamps, looked: Instant::now(), complaint: String::new() });
+        let seen =
+            Mutex::new(LastCheck { stamps, looked: Instant::now(), complaint: String::new() });
         Ok(Self { paths, make: Box::new(make), value, seen })
     }
 
-    /// The value of the files as they are now, or were a second ago. If changed files are invalid, the previous value stays in use,
-    /// and the reason is logged.
+    /// The value of the files as they are now, or were a second ago. If changed files are invalid,
+    /// the previous value stays in use, and the reason is logged.
     pub fn get(&self) -> Arc<T> {
         self.reload_if_changed();
         self.value.borrow().clone()
@@ -66,6 +70,7 @@ impl<T> Live<T> {
         if stamps == seen.stamps {
             return;
         }
+
         let file = self.paths.first().map(|path| path.display().to_string()).unwrap_or_default();
         match (self.make)() {
             Ok(value) => {
@@ -78,7 +83,11 @@ impl<T> Live<T> {
             Err(error) => {
                 let complaint = error.to_string();
                 if complaint != seen.complaint {
-                    tracing::warn!(file, %error, "changed certificates are invalid, keeping the previous ones");
+                    tracing::warn!(
+                        file,
+                        %error,
+                        "changed certificates are invalid, keeping the previous ones"
+                    );
                     seen.complaint = complaint;
                 }
             }

@@ -1,4 +1,5 @@
-//! Mutual TLS between nodes. Both sides have a certificate of the cluster's CA, whose name identifies them.
+//! Mutual TLS between nodes. Both sides have a certificate of the cluster's CA, whose name
+//! identifies them.
 
 use std::fmt;
 use std::io;
@@ -55,8 +56,9 @@ impl Peers {
     /// Loads the files of the node with this name.
     ///
     /// # Errors
-    /// When files are missing, have the wrong content or do not belong together, or the certificate has another name or CA. An
-    /// expired certificate is not an error: [`Peers::certificate`] shows its validity.
+    /// When files are missing, have the wrong content or do not belong together, or the certificate
+    /// has another name or CA. An expired certificate is not an error: [`Peers::certificate`] shows
+    /// its validity.
     pub fn open(files: PeerFiles, name: &str) -> Result<Self, TlsError> {
         let paths = vec![files.own.certificate.clone(), files.own.key.clone(), files.ca.clone()];
         let name = name.to_owned();
@@ -68,12 +70,14 @@ impl Peers {
         self.live.get().own.clone()
     }
 
-    /// The CAs that are trusted now. Certificates are accepted even if the certificate of their CA has expired.
+    /// The CAs that are trusted now. Certificates are accepted even if the certificate of their CA
+    /// has expired.
     pub fn authorities(&self) -> Vec<Certificate> {
         self.live.get().authorities.clone()
     }
 
-    /// Performs the handshake on an incoming connection, and returns the other side's certificates. The caller has to set a timeout.
+    /// Performs the handshake on an incoming connection, and returns the other side's certificates.
+    /// The caller has to set a timeout.
     ///
     /// # Errors
     /// When the other side does not use TLS, has no valid certificate of the CA, or disconnects.
@@ -90,8 +94,8 @@ impl Peers {
     /// Performs the handshake with the node of this name. The caller has to set a timeout.
     ///
     /// # Errors
-    /// When the other side does not use TLS, or has no valid certificate of the CA with this name. If it refuses our certificate,
-    /// the first read fails.
+    /// When the other side does not use TLS, or has no valid certificate of the CA with this name.
+    /// If it refuses our certificate, the first read fails.
     pub async fn connect(&self, stream: TcpStream, name: &str) -> io::Result<Stream> {
         let client = self.live.get().client.clone();
         let server = ServerName::try_from(name.to_owned()).map_err(io::Error::other)?;
@@ -147,15 +151,23 @@ fn make(files: &PeerFiles, name: &str) -> Result<Loaded, TlsError> {
     let ca = files.ca.display();
     let own = Certificate::read(&chain[0])?;
     if !own.has_name(name) {
-        return Err(TlsError::Unfit(format!("{file} is not a certificate for {name}, but for {}", own.names.join(", "))));
+        return Err(TlsError::Unfit(format!(
+            "{file} is not a certificate for {name}, but for {}",
+            own.names.join(", ")
+        )));
     }
     let ca_chain = read_certificates(&files.ca)?;
-    let authorities = ca_chain.iter().map(|one| Certificate::read(one)).collect::<Result<_, _>>()?;
-    let refuse = |error: rustls::Error| TlsError::Unfit(format!("{file}, with the CA {ca}: {}", explain(&error)));
+    let authorities =
+        ca_chain.iter().map(|one| Certificate::read(one)).collect::<Result<_, _>>()?;
+    let refuse = |error: rustls::Error| {
+        TlsError::Unfit(format!("{file}, with the CA {ca}: {}", explain(&error)))
+    };
     let (roots, verifier) = trust(&ca_chain).map_err(refuse)?;
     check(&chain, &roots, verifier.as_ref(), name).map_err(refuse)?;
 
-    let builder = ServerConfig::builder_with_provider(provider()).with_protocol_versions(&[&TLS13]).map_err(refuse)?;
+    let builder = ServerConfig::builder_with_provider(provider())
+        .with_protocol_versions(&[&TLS13])
+        .map_err(refuse)?;
     let builder = builder.with_client_cert_verifier(verifier.clone());
     let mut server = builder.with_single_cert(chain.clone(), key.clone_key()).map_err(refuse)?;
     server.alpn_protocols = vec![HTTP2.to_vec()];
@@ -163,8 +175,11 @@ fn make(files: &PeerFiles, name: &str) -> Result<Loaded, TlsError> {
     server.send_tls13_tickets = 0;
     server.session_storage = Arc::new(NoServerSessionStorage {});
 
-    let builder = ClientConfig::builder_with_provider(provider()).with_protocol_versions(&[&TLS13]).map_err(refuse)?;
-    let mut client = builder.with_root_certificates(roots).with_client_auth_cert(chain, key).map_err(refuse)?;
+    let builder = ClientConfig::builder_with_provider(provider())
+        .with_protocol_versions(&[&TLS13])
+        .map_err(refuse)?;
+    let mut client =
+        builder.with_root_certificates(roots).with_client_auth_cert(chain, key).map_err(refuse)?;
     client.alpn_protocols = vec![HTTP2.to_vec()];
     client.resumption = Resumption::disabled();
     Ok(Loaded { server: Arc::new(server), client: Arc::new(client), verifier, own, authorities })
@@ -181,27 +196,44 @@ fn trust(authorities: &[CertificateDer<'static>]) -> Result<Trust, rustls::Error
     Ok((roots, verifier.map_err(|error| rustls::Error::General(error.to_string()))?))
 }
 
-/// Checks that a certificate has this name and is signed by one of these CAs. Ignores whether it has expired.
+/// Checks that a certificate has this name and is signed by one of these CAs. Ignores whether it
+/// has expired.
 ///
 /// # Errors
 /// [`TlsError::Unfit`] with the reason.
-pub(crate) fn verify(certificate: CertificateDer<'static>, authorities: &[CertificateDer<'static>], name: &str) -> Result<(), TlsError> {
-    let checked = trust(authorities).and_then(|(roots, verifier)| check(&[certificate], &roots, verifier.as_ref(), name));
-    checked.map_err(|error| TlsError::Unfit(format!("the certificate of {name} does not match the existing CA: {}", explain(&error))))
+pub(crate) fn verify(
+    certificate: CertificateDer<'static>,
+    authorities: &[CertificateDer<'static>],
+    name: &str,
+) -> Result<(), TlsError> {
+    let checked = trust(authorities)
+        .and_then(|(roots, verifier)| check(&[certificate], &roots, verifier.as_ref(), name));
+    checked.map_err(|error| {
+        TlsError::Unfit(format!(
+            "the certificate of {name} does not match the existing CA: {}",
+            explain(&error)
+        ))
+    })
 }
 
-/// Checks that nodes with the same CA accept this certificate from a server and from a client. Ignores whether it has expired.
+/// Checks that nodes with the same CA accept this certificate from a server and from a client.
+/// Ignores whether it has expired.
 fn check(
     chain: &[CertificateDer<'static>],
     roots: &Arc<RootCertStore>,
     clients: &dyn ClientCertVerifier,
     name: &str,
 ) -> Result<(), rustls::Error> {
-    let own = Certificate::read(&chain[0]).map_err(|error| rustls::Error::General(error.to_string()))?;
-    let then = UnixTime::since_unix_epoch(Duration::from_secs(now_s().clamp(own.not_before_s, own.not_after_s)));
-    let builder = rustls::client::WebPkiServerVerifier::builder_with_provider(roots.clone(), provider());
+    let own =
+        Certificate::read(&chain[0]).map_err(|error| rustls::Error::General(error.to_string()))?;
+    let then = UnixTime::since_unix_epoch(Duration::from_secs(
+        now_s().clamp(own.not_before_s, own.not_after_s),
+    ));
+    let builder =
+        rustls::client::WebPkiServerVerifier::builder_with_provider(roots.clone(), provider());
     let servers = builder.build().map_err(|error| rustls::Error::General(error.to_string()))?;
-    let server = ServerName::try_from(name).map_err(|error| rustls::Error::General(error.to_string()))?;
+    let server =
+        ServerName::try_from(name).map_err(|error| rustls::Error::General(error.to_string()))?;
     servers.verify_server_cert(&chain[0], &chain[1..], &server, &[], then)?;
     clients.verify_client_cert(&chain[0], &chain[1..], then).map(|_| ())
 }

@@ -8,8 +8,8 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsStream;
 
-/// Slices of up to this many bytes together are copied and sent with one `send`. That takes less time than `writev`, which goes through the
-/// kernel's file layer.
+/// Slices of up to this many bytes together are copied and sent with one `send`. That takes less
+/// time than `writev`, which goes through the kernel's file layer.
 const COPIED_BYTES_MAX: usize = 1024;
 
 #[derive(Debug)]
@@ -21,7 +21,11 @@ pub enum Stream {
 }
 
 impl AsyncRead for Stream {
-    fn poll_read(self: Pin<&mut Self>, cx: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
+    fn poll_read(
+        self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        buffer: &mut ReadBuf<'_>,
+    ) -> Poll<io::Result<()>> {
         match self.get_mut() {
             Self::Plain(stream) => Pin::new(stream).poll_read(cx, buffer),
             Self::Tls(stream) => Pin::new(stream.as_mut()).poll_read(cx, buffer),
@@ -30,7 +34,11 @@ impl AsyncRead for Stream {
 }
 
 impl AsyncWrite for Stream {
-    fn poll_write(self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
+    fn poll_write(
+        self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        bytes: &[u8],
+    ) -> Poll<io::Result<usize>> {
         match self.get_mut() {
             Self::Plain(stream) => Pin::new(stream).poll_write(cx, bytes),
             Self::Tls(stream) => Pin::new(stream.as_mut()).poll_write(cx, bytes),
@@ -51,9 +59,15 @@ impl AsyncWrite for Stream {
         }
     }
 
-    fn poll_write_vectored(self: Pin<&mut Self>, cx: &mut Context<'_>, slices: &[IoSlice<'_>]) -> Poll<io::Result<usize>> {
+    fn poll_write_vectored(
+        self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        slices: &[IoSlice<'_>],
+    ) -> Poll<io::Result<usize>> {
         match self.get_mut() {
-            Self::Plain(stream) if slices.iter().map(|slice| slice.len()).sum::<usize>() <= COPIED_BYTES_MAX => {
+            Self::Plain(stream)
+                if slices.iter().map(|slice| slice.len()).sum::<usize>() <= COPIED_BYTES_MAX =>
+            {
                 let mut copy = [0; COPIED_BYTES_MAX];
                 let length = (&mut copy[..]).write_vectored(slices)?;
                 Pin::new(stream).poll_write(cx, &copy[..length])

@@ -30,14 +30,24 @@ fn folder(dir: &Path) -> Folder {
     folder.make_ca(Validity::days(10), Existing::Keep).unwrap();
     for node in 1..=2 {
         folder
-            .make_node(node, &[name(node), "127.0.0.1".into(), "box.example.net".into()], Validity::days(NODE_DAYS), Existing::Keep)
+            .make_node(
+                node,
+                &[name(node), "127.0.0.1".into(), "box.example.net".into()],
+                Validity::days(NODE_DAYS),
+                Existing::Keep,
+            )
             .unwrap();
     }
     folder
 }
 
-/// Performs a handshake and sends one byte each way, because a client learns of a refusal only when it reads.
-async fn meet(server: &Peers, client: &Peers, expected: &str) -> (io::Result<Certificate>, io::Result<()>) {
+/// Performs a handshake and sends one byte each way, because a client learns of a refusal only when
+/// it reads.
+async fn meet(
+    server: &Peers,
+    client: &Peers,
+    expected: &str,
+) -> (io::Result<Certificate>, io::Result<()>) {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
     let serve = async {
@@ -50,7 +60,8 @@ async fn meet(server: &Peers, client: &Peers, expected: &str) -> (io::Result<Cer
         Ok(shown.certificate)
     };
     let call = async {
-        let mut stream = client.connect(TcpStream::connect(address).await.unwrap(), expected).await?;
+        let mut stream =
+            client.connect(TcpStream::connect(address).await.unwrap(), expected).await?;
         assert!(matches!(stream, Stream::Tls(_)));
         stream.write_all(b"x").await?;
         stream.read_exact(&mut [0]).await.map(|_| ())
@@ -70,7 +81,11 @@ async fn nodes_of_one_ca_accept_each_other() {
     connected.unwrap();
     assert!(shown.has_name(&name(2)) && !shown.has_name(&name(1)), "{shown:?}");
     assert!(shown.covers("127.0.0.1") && shown.covers("box.example.net"));
-    assert!(shown.not_after_s <= folder.read_ca().unwrap().not_after_s, "never good for longer than the CA");
+    assert!(
+        shown.not_after_s <= folder.read_ca().unwrap().not_after_s,
+        "never good for longer than the CA"
+    );
+
     let (_, connected) = meet(&one, &two, &name(3)).await;
     let refused = connected.unwrap_err().to_string();
     assert!(refused.contains("node-3.test"), "who is called is checked: {refused}");
@@ -108,20 +123,26 @@ fn errors_give_the_reason() {
     let dir = tempfile::tempdir().unwrap();
     let folder = folder(dir.path());
     let wrong = |files: PeerFiles, name: &str| Peers::open(files, name).unwrap_err().to_string();
-    assert!(wrong(folder.node(1), &name(2)).contains("is not a certificate for node-2.test, but for node-1.test, box.example.net"));
+    assert!(
+        wrong(folder.node(1), &name(2))
+            .contains("is not a certificate for node-2.test, but for node-1.test, box.example.net")
+    );
     assert!(wrong(folder.node(3), &name(3)).contains("read "));
+
     let mut mixed = folder.node(1);
     mixed.own.key = folder.node(2).own.key;
     assert!(wrong(mixed, &name(1)).contains("the private key does not match"));
     let mut swapped = folder.node(1);
     std::mem::swap(&mut swapped.own.key, &mut swapped.own.certificate);
     assert!(wrong(swapped, &name(1)).contains("does not hold a certificate"));
+
     let other = tempfile::tempdir().unwrap();
     let stranger = Folder::at(other.path(), "test");
     stranger.make_ca(Validity::days(10), Existing::Keep).unwrap();
     let mut foreign = folder.node(1);
     foreign.ca = stranger.ca().certificate;
     assert!(wrong(foreign, &name(1)).contains("it is not signed by the CA"));
+
     let key = folder.node(1).own.key;
     assert_eq!(fs::metadata(&key).unwrap().permissions().mode() & 0o777, 0o600);
     fs::set_permissions(&key, fs::Permissions::from_mode(0o644)).unwrap();
@@ -133,18 +154,37 @@ fn files_are_replaced_only_on_request() {
     let dir = tempfile::tempdir().unwrap();
     let folder = folder(dir.path());
     let before = fs::read(folder.node(1).own.certificate).unwrap();
-    assert!(folder.make_ca(Validity::days(1), Existing::Keep).unwrap_err().to_string().contains("already exists"));
+    assert!(
+        folder
+            .make_ca(Validity::days(1), Existing::Keep)
+            .unwrap_err()
+            .to_string()
+            .contains("already exists")
+    );
     assert!(folder.make_node(1, &[name(1)], Validity::days(1), Existing::Keep).is_err());
     assert_eq!(fs::read(folder.node(1).own.certificate).unwrap(), before);
     folder.make_node(1, &[name(1)], Validity::days(1), Existing::Replace).unwrap();
     assert_ne!(fs::read(folder.node(1).own.certificate).unwrap(), before);
+
     for bad in ["", "10.0.0.1:80", "a b", "ü.example"] {
-        assert!(folder.make_node(9, &[bad.to_owned()], Validity::days(1), Existing::Keep).is_err(), "{bad}");
+        assert!(
+            folder.make_node(9, &[bad.to_owned()], Validity::days(1), Existing::Keep).is_err(),
+            "{bad}"
+        );
     }
-    let other = Folder::at(dir.path(), "other").make_node(3, &[name(3)], Validity::days(1), Existing::Keep);
-    assert!(other.unwrap_err().to_string().contains("not signed by the CA"), "the folder is another cluster's");
+
+    let other =
+        Folder::at(dir.path(), "other").make_node(3, &[name(3)], Validity::days(1), Existing::Keep);
+    assert!(
+        other.unwrap_err().to_string().contains("not signed by the CA"),
+        "the folder is another cluster's"
+    );
     assert!(!folder.node(3).own.certificate.exists());
-    assert!(Folder::at(dir.path().join("nowhere"), "test").make_node(1, &[name(1)], Validity::days(1), Existing::Keep).is_err());
+    assert!(
+        Folder::at(dir.path().join("nowhere"), "test")
+            .make_node(1, &[name(1)], Validity::days(1), Existing::Keep)
+            .is_err()
+    );
 }
 
 #[tokio::test]
@@ -161,13 +201,22 @@ async fn changed_files_are_reloaded_unless_they_are_invalid() {
         assert_eq!(one.certificate(), first, "what is broken is not taken up");
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    folder.make_node(1, &[name(1), "new.example.net".into()], Validity::days(NODE_DAYS), Existing::Replace).unwrap();
+    folder
+        .make_node(
+            1,
+            &[name(1), "new.example.net".into()],
+            Validity::days(NODE_DAYS),
+            Existing::Replace,
+        )
+        .unwrap();
     let looking = async {
         while !one.certificate().has_name("new.example.net") {
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     };
-    tokio::time::timeout(SOON, async { tokio::join!(looking, renewals.next()) }).await.expect("the new one is taken up");
+    tokio::time::timeout(SOON, async { tokio::join!(looking, renewals.next()) })
+        .await
+        .expect("the new one is taken up");
     let (_, connected) = meet(&one, &two, &name(1)).await;
     connected.unwrap();
 }
@@ -178,6 +227,7 @@ async fn clients_need_no_certificate_and_plain_text_is_refused() {
     let folder = folder(dir.path());
     let clients = Clients::open(folder.node(1).own).unwrap();
     assert!(clients.certificate().covers("127.0.0.1"));
+
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
     let call = async {
@@ -191,6 +241,8 @@ async fn clients_need_no_certificate_and_plain_text_is_refused() {
         let (stream, _) = listener.accept().await.unwrap();
         clients.accept(stream).await
     };
-    let (served, got) = tokio::time::timeout(SOON, async { tokio::join!(serve, call) }).await.expect("it is closed");
+    let (served, got) = tokio::time::timeout(SOON, async { tokio::join!(serve, call) })
+        .await
+        .expect("it is closed");
     assert!(served.is_err() && !got.starts_with(b"HTTP"), "{served:?} {got:?}");
 }

@@ -18,7 +18,10 @@ scenario("a fan finds an event with the keyboard, and sees its price move", asyn
   const pricing = [{ type: "tiers", tiers: [{ places: 4, price: 8500 }, { price: 9900 }] }];
   const event = await createEvent({ name, description: "Four strings.", pricing });
   await createEvent();
-  await eventually("the suggestion", async () => (await call("GET", `/event/suggest?q=${name.slice(0, 6)}`)).data.length > 0);
+  await eventually(
+    "the suggestion",
+    async () => (await call("GET", `/event/suggest?q=${name.slice(0, 6)}`)).data.length > 0,
+  );
   const page = await device();
   await page.goto("/");
   await page.locator(".band h1").waitFor();

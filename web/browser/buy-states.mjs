@@ -3,7 +3,10 @@
 import { CARDS, CONTINUE, PAY, reportExpired, typeCard, typeGuest, useStripe } from "./buying.mjs";
 import { buy, createPerson } from "./cluster.mjs";
 
-/** Walks through the states on an event with free seats, and calls `shoot(name)` in each. Leaves no hold. */
+/**
+ * Walks through the states on an event with free seats, and calls `shoot(name)` in
+ * each. Leaves no hold.
+ */
 export async function buyStates(page, shoot, event) {
   const show = async (selector, name) => {
     await page.locator(selector).first().waitFor();
@@ -20,7 +23,12 @@ export async function buyStates(page, shoot, event) {
   await page.click(".offers .offer");
   await shoot("seats-chosen");
 
-  const { seats } = JSON.parse(await page.evaluate((key) => sessionStorage[key], `boxoffice.selection.${event.id}.${event.layout}`));
+  const { seats } = JSON.parse(
+    await page.evaluate(
+      (key) => sessionStorage[key],
+      `boxoffice.selection.${event.id}.${event.layout}`,
+    ),
+  );
   await buy(await createPerson({ isGuest: true }), event, seats);
   await show(".advice .link", "seats-taken");
   await page.click(".advice .link");

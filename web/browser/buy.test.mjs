@@ -3,8 +3,29 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 
-import { CARDS, CONTINUE, continueAsGuest, PAY, reportExpired, reportQueued, typeCard, typeGuest, useStripe } from "./buying.mjs";
-import { asStaff, buy, call, createEvent, createPerson, eventually, hall, mailedLink, newEmail, PASSWORD } from "./cluster.mjs";
+import {
+  CARDS,
+  CONTINUE,
+  continueAsGuest,
+  PAY,
+  reportExpired,
+  reportQueued,
+  typeCard,
+  typeGuest,
+  useStripe,
+} from "./buying.mjs";
+import {
+  asStaff,
+  buy,
+  call,
+  createEvent,
+  createPerson,
+  eventually,
+  hall,
+  mailedLink,
+  newEmail,
+  PASSWORD,
+} from "./cluster.mjs";
 import { logIn } from "./devices.mjs";
 import { assertAccessible, DESKTOP, PHONE, scenario } from "./harness.mjs";
 
@@ -14,7 +35,11 @@ const button = (page, name) => page.getByRole("button", { name });
 /** Presses Tab until an element has the focus, and then Enter. */
 async function enter(page, target) {
   await target.waitFor();
-  for (let presses = 0; !(await target.evaluate((node) => node === document.activeElement)); presses++) {
+  for (
+    let presses = 0;
+    !(await target.evaluate((node) => node === document.activeElement));
+    presses++
+  ) {
     assert.ok(presses < 40, `Tab does not reach ${target}`);
     await page.keyboard.press("Tab");
   }
@@ -22,111 +47,139 @@ async function enter(page, target) {
 }
 
 for (const [name, screen] of Object.entries({ desktop: DESKTOP, phone: PHONE })) {
-  scenario(`${name}: a guest finds an event, and pays in five taps and through the bank's page`, async (device) => {
-    const word = `Nocturne${randomUUID().slice(0, 6)}`;
-    const event = await createEvent({ name: word });
-    await eventually("the event in the search", async () => (await call("GET", `/event/search?q=${word}`)).data.length > 0);
-    const page = await device({ ...screen, colorScheme: name === "phone" ? "dark" : "light" });
-    const tap = (target) => (screen.hasTouch ? target.tap() : target.click());
-    await useStripe(page);
-    await page.goto(`/search?q=${word}`);
-    await tap(page.locator(`main a[href="/e/${event.id}"]`).first());
+  scenario(
+    `${name}: a guest finds an event, and pays in five taps and through the bank's page`,
+    async (device) => {
+      const word = `Nocturne${randomUUID().slice(0, 6)}`;
+      const event = await createEvent({ name: word });
+      await eventually(
+        "the event in the search",
+        async () => (await call("GET", `/event/search?q=${word}`)).data.length > 0,
+      );
+      const page = await device({ ...screen, colorScheme: name === "phone" ? "dark" : "light" });
+      const tap = (target) => (screen.hasTouch ? target.tap() : target.click());
+      await useStripe(page);
+      await page.goto(`/search?q=${word}`);
+      await tap(page.locator(`main a[href="/e/${event.id}"]`).first());
 
-    await tap(page.getByRole("link", { name: "Choose seats" }));
-    await tap(page.locator(".offers .offer").first());
-    await sees(page, "€170.00");
-    await assertAccessible(page);
-    await tap(page.locator(CONTINUE));
-    await typeGuest(page);
-    await tap(button(page, "Continue to payment"));
-    await typeCard(page, CARDS.asksBank);
-    await assertAccessible(page);
-    await tap(button(page, "Pay €170.00"));
+      await tap(page.getByRole("link", { name: "Choose seats" }));
+      await tap(page.locator(".offers .offer").first());
+      await sees(page, "€170.00");
+      await assertAccessible(page);
+      await tap(page.locator(CONTINUE));
+      await typeGuest(page);
+      await tap(button(page, "Continue to payment"));
+      await typeCard(page, CARDS.asksBank);
+      await assertAccessible(page);
+      await tap(button(page, "Pay €170.00"));
 
-    await button(page, /accept/i).click();
-    await sees(page, /You.re going!/);
-    await eventually("two sold seats", async () => (await call("GET", `/event/${event.id}/seat`)).counts[0].sold === 2);
-  });
+      await button(page, /accept/i).click();
+      await sees(page, /You.re going!/);
+      await eventually(
+        "two sold seats",
+        async () => (await call("GET", `/event/${event.id}/seat`)).counts[0].sold === 2,
+      );
+    },
+  );
 }
 
-scenario("a buyer whose payment waits for the provider is told so, and then goes to the bank", async (device) => {
-  const page = await device(PHONE);
-  await useStripe(page);
-  await page.goto(`/e/${(await createEvent()).id}/seats`);
-  await page.locator(".offers .offer").first().click();
-  await continueAsGuest(page);
-  await typeCard(page, CARDS.asksBank);
-  const endQueue = await reportQueued(page);
-  await page.click(PAY);
-  await sees(page, "Your tickets stay held");
-  await assertAccessible(page);
-  endQueue();
-  await button(page, /accept/i).click();
-  await sees(page, /You.re going!/);
-});
+scenario(
+  "a buyer whose payment waits for the provider is told so, and then goes to the bank",
+  async (device) => {
+    const page = await device(PHONE);
+    await useStripe(page);
+    await page.goto(`/e/${(await createEvent()).id}/seats`);
+    await page.locator(".offers .offer").first().click();
+    await continueAsGuest(page);
+    await typeCard(page, CARDS.asksBank);
+    const endQueue = await reportQueued(page);
+    await page.click(PAY);
+    await sees(page, "Your tickets stay held");
+    await assertAccessible(page);
+    endQueue();
+    await button(page, /accept/i).click();
+    await sees(page, /You.re going!/);
+  },
+);
 
-scenario("on a phone, a tap zooms in, two more select and deselect one seat, and the map never moves", async (device) => {
-  const event = await createEvent({ plan: hall(15, 21), orphan_rule: true });
-  const page = await device(PHONE);
-  await page.goto(`/e/${event.id}/seats`);
-  await sees(page, "No seats yet");
-  const box = await page.locator("canvas").boundingBox();
-  assert.ok(box.height >= 0.6 * PHONE.viewport.height, `the map is ${box.height} px high`);
-  for (const text of ["No seats yet", /^1 seat, row/, "No seats yet"]) {
-    await page.touchscreen.tap(box.width / 2, box.y + box.height / 2);
-    await sees(page, text);
-    assert.deepEqual(await page.locator("canvas").boundingBox(), box);
-  }
-});
-
-scenario("two people race for one seat: the keyboard user wins, and the other keeps a seat and gets an alternative", async (device) => {
-  const event = await createEvent({ orphan_rule: true });
-  const fast = await device(DESKTOP);
-  const slow = await device(PHONE);
-  await slow.routeWebSocket(/seat\/live/, () => {});
-  for (const page of [fast, slow]) {
+scenario(
+  "on a phone, a tap zooms in, two more select and deselect one seat, and the map never moves",
+  async (device) => {
+    const event = await createEvent({ plan: hall(15, 21), orphan_rule: true });
+    const page = await device(PHONE);
     await page.goto(`/e/${event.id}/seats`);
-    for (const name of ["Seat list", /^Stalls/, /^Row 2 12 free/, /^Seat 2,/]) await enter(page, button(page, name));
-    await sees(page, "This leaves seat 1 alone. Take it too?");
-  }
-  await assertAccessible(slow);
-  for (const name of [/^Seat 3,/, /^Seat 4,/, /^Seat 2,/]) await button(slow, name).click();
-  await button(fast, /^Seat 3,/).press("Enter");
-  for (const name of ["Take it", "Continue"]) await enter(fast, button(fast, name));
-  await typeGuest(fast);
-  await fast.keyboard.press("Enter");
-  await sees(fast, "Row 2, seats 1–3");
+    await sees(page, "No seats yet");
+    const box = await page.locator("canvas").boundingBox();
+    assert.ok(box.height >= 0.6 * PHONE.viewport.height, `the map is ${box.height} px high`);
+    for (const text of ["No seats yet", /^1 seat, row/, "No seats yet"]) {
+      await page.touchscreen.tap(box.width / 2, box.y + box.height / 2);
+      await sees(page, text);
+      assert.deepEqual(await page.locator("canvas").boundingBox(), box);
+    }
+  },
+);
 
-  await continueAsGuest(slow);
-  await sees(slow, "Row 2, seat 3 was just taken.");
-  await sees(slow, "1 seat, row 2");
-  await button(slow, "Take them").click();
-  await slow.click(CONTINUE);
-  await sees(slow, "Pay €170.00");
-});
+scenario(
+  "two people race for one seat: the keyboard user wins, " +
+    "and the other keeps a seat and gets an alternative",
+  async (device) => {
+    const event = await createEvent({ orphan_rule: true });
+    const fast = await device(DESKTOP);
+    const slow = await device(PHONE);
+    await slow.routeWebSocket(/seat\/live/, () => {});
+    for (const page of [fast, slow]) {
+      await page.goto(`/e/${event.id}/seats`);
+      for (const name of ["Seat list", /^Stalls/, /^Row 2 12 free/, /^Seat 2,/])
+        await enter(page, button(page, name));
+      await sees(page, "This leaves seat 1 alone. Take it too?");
+    }
+    await assertAccessible(slow);
+    for (const name of [/^Seat 3,/, /^Seat 4,/, /^Seat 2,/]) await button(slow, name).click();
+    await button(fast, /^Seat 3,/).press("Enter");
+    for (const name of ["Take it", "Continue"]) await enter(fast, button(fast, name));
+    await typeGuest(fast);
+    await fast.keyboard.press("Enter");
+    await sees(fast, "Row 2, seats 1–3");
 
-scenario("a guest whose seats are taken while they type gets no others unasked, and can use another address", async (device) => {
-  const event = await createEvent();
-  const page = await device(PHONE);
-  await page.goto(`/e/${event.id}/seats`);
-  await page.click(".offers .offer");
-  await page.click(CONTINUE);
-  await typeGuest(page);
-  const seats = await page.evaluate(() => JSON.parse(Object.entries(sessionStorage).find(([key]) => key.includes("selection"))[1]).seats);
-  await buy(await createPerson(), event, seats);
-  await page.getByText("were just taken").first().waitFor({ state: "attached" });
-  await page.click("dialog .button");
-  await page.locator("dialog").waitFor({ state: "detached" });
-  await button(page, "Take them").click();
-  await page.click(CONTINUE);
-  await button(page, "Use another address").click();
-  const email = newEmail();
-  await page.fill("dialog [name=email]", email);
-  await page.keyboard.press("Enter");
-  await page.locator(".mail-to").getByText(email).waitFor();
-  await button(page, "Pay €").click();
-  await sees(page, `on their way to ${email}`);
-});
+    await continueAsGuest(slow);
+    await sees(slow, "Row 2, seat 3 was just taken.");
+    await sees(slow, "1 seat, row 2");
+    await button(slow, "Take them").click();
+    await slow.click(CONTINUE);
+    await sees(slow, "Pay €170.00");
+  },
+);
+
+scenario(
+  "a guest whose seats are taken while they type gets no others unasked, " +
+    "and can use another address",
+  async (device) => {
+    const event = await createEvent();
+    const page = await device(PHONE);
+    await page.goto(`/e/${event.id}/seats`);
+    await page.click(".offers .offer");
+    await page.click(CONTINUE);
+    await typeGuest(page);
+    const seats = await page.evaluate(
+      () =>
+        JSON.parse(Object.entries(sessionStorage).find(([key]) => key.includes("selection"))[1])
+          .seats,
+    );
+    await buy(await createPerson(), event, seats);
+    await page.getByText("were just taken").first().waitFor({ state: "attached" });
+    await page.click("dialog .button");
+    await page.locator("dialog").waitFor({ state: "detached" });
+    await button(page, "Take them").click();
+    await page.click(CONTINUE);
+    await button(page, "Use another address").click();
+    const email = newEmail();
+    await page.fill("dialog [name=email]", email);
+    await page.keyboard.press("Enter");
+    await page.locator(".mail-to").getByText(email).waitFor();
+    await button(page, "Pay €").click();
+    await sees(page, `on their way to ${email}`);
+  },
+);
 
 scenario("no failure of a payment loses the hold or the card's details", async (device) => {
   const event = await createEvent();
@@ -148,12 +201,19 @@ scenario("no failure of a payment loses the hold or the card's details", async (
   await fails("Your card was declined.");
   await typeCard(page, CARDS.pays);
 
-  await page.route("**/pay", (route) => route.fulfill({ status: 503, headers: { "Retry-After": "0" }, json: { code: "no_quorum" } }));
+  await page.route("**/pay", (route) =>
+    route.fulfill({ status: 503, headers: { "Retry-After": "0" }, json: { code: "no_quorum" } }),
+  );
   await fails("nothing was booked or changed. Try again");
   await page.unroute("**/pay");
   // The payment arrives, and the network fails before its response does.
   const sent = [];
-  page.on("request", (request) => request.url().endsWith("/pay") && sent.push(request.headers()["idempotency-key"] + request.postData()));
+  page.on(
+    "request",
+    (request) =>
+      request.url().endsWith("/pay") &&
+      sent.push(request.headers()["idempotency-key"] + request.postData()),
+  );
   await page.route("**/pay", async (route) => {
     await route.fetch();
     await page.context().setOffline(true);
@@ -178,7 +238,9 @@ scenario("when the time is up, the same seats can be held again", async (device)
   await typeCard(page, CARDS.pays);
   const request = await asked;
   await request.response();
-  await call("DELETE", new URL(request.url()).pathname, { token: request.headers().authorization.replace("Bearer ", "") });
+  await call("DELETE", new URL(request.url()).pathname, {
+    token: request.headers().authorization.replace("Bearer ", ""),
+  });
   await reportExpired(page);
   await page.clock.setSystemTime(Date.now() + 3_600_000);
   await sees(page, /Deine Zeit ist um. Reihe 1, Plätze \d+ und \d+ sind noch frei/);
@@ -189,106 +251,140 @@ scenario("when the time is up, the same seats can be held again", async (device)
   await page.waitForURL(/\/tickets/);
 });
 
-scenario("an event without seats has steppers, and a code makes its tickets free", async (device) => {
-  const floor = {
-    label: "Floor",
-    capacity: 50,
-    categoryKey: 1,
-    points: [
-      { x: 0, y: 0 },
-      { x: 200, y: 100 },
-    ],
-  };
-  const plan = { name: "Club", categories: { list: [{ key: 1, label: "Floor" }] }, subChart: { generalAdmissionAreas: [floor] } };
-  const event = await createEvent({ plan, prices: { Floor: 2800 } });
-  await asStaff("POST", `/event/${event.id}/promo`, { code: "GUESTLIST", percent_bps: 10_000 });
-  const page = await device(PHONE);
-  await page.goto(`/e/${event.id}`);
-  await button(page, "More").click();
-  await button(page, "Add a code").click();
-  await typeGuest(page);
-  await page.fill("[name=promo]", "WRONG");
-  await button(page, "Continue to payment").click();
-  await sees(page, "This code is unknown");
-  await assertAccessible(page);
-  await page.fill("[name=promo]", "guestlist");
-  await button(page, "Continue to payment").click();
-  await button(page, "Get free tickets").click();
-  await sees(page, /You.re going!/);
-});
+scenario(
+  "an event without seats has steppers, and a code makes its tickets free",
+  async (device) => {
+    const floor = {
+      label: "Floor",
+      capacity: 50,
+      categoryKey: 1,
+      points: [
+        { x: 0, y: 0 },
+        { x: 200, y: 100 },
+      ],
+    };
+    const plan = {
+      name: "Club",
+      categories: { list: [{ key: 1, label: "Floor" }] },
+      subChart: { generalAdmissionAreas: [floor] },
+    };
+    const event = await createEvent({ plan, prices: { Floor: 2800 } });
+    await asStaff("POST", `/event/${event.id}/promo`, { code: "GUESTLIST", percent_bps: 10_000 });
+    const page = await device(PHONE);
+    await page.goto(`/e/${event.id}`);
+    await button(page, "More").click();
+    await button(page, "Add a code").click();
+    await typeGuest(page);
+    await page.fill("[name=promo]", "WRONG");
+    await button(page, "Continue to payment").click();
+    await sees(page, "This code is unknown");
+    await assertAccessible(page);
+    await page.fill("[name=promo]", "guestlist");
+    await button(page, "Continue to payment").click();
+    await button(page, "Get free tickets").click();
+    await sees(page, /You.re going!/);
+  },
+);
 
-scenario("when the last seats go, the waiting list takes the place of the offers", async (device) => {
-  const [event, fan, other] = await Promise.all([createEvent({ plan: hall(3, 2) }), createPerson(), createPerson({ isGuest: true })]);
-  const page = await device(DESKTOP);
-  await logIn(page, fan, `/e/${event.id}/seats`);
-  await page.click(".offers .offer");
-  const order = await buy(other, event, [0, 1, 2, 3, 4, 5]);
-  await sees(page, "Row 1, seats 1 and 2 were just taken.");
-  await button(page, "Join the waiting list").click();
-  await page.fill("dialog [name=password]", PASSWORD);
-  await assertAccessible(page);
-  await button(page, "Send link").click();
-  await sees(page, "You are not on the list yet.");
-  await page.goto(await mailedLink(fan.email, "email"));
-  await button(page, "Confirm").click();
-  await page.getByRole("link", { name: "Continue to the waiting list" }).click();
-  await button(page, "Join the waiting list").click();
-  await sees(page, "You are number 1 in line, for 2 tickets.");
-  await page.locator(".waitlist .stepper button").first().click();
-  await sees(page, "you go to the end of the list");
-  await assertAccessible(page);
+scenario(
+  "when the last seats go, the waiting list takes the place of the offers",
+  async (device) => {
+    const [event, fan, other] = await Promise.all([
+      createEvent({ plan: hall(3, 2) }),
+      createPerson(),
+      createPerson({ isGuest: true }),
+    ]);
+    const page = await device(DESKTOP);
+    await logIn(page, fan, `/e/${event.id}/seats`);
+    await page.click(".offers .offer");
+    const order = await buy(other, event, [0, 1, 2, 3, 4, 5]);
+    await sees(page, "Row 1, seats 1 and 2 were just taken.");
+    await button(page, "Join the waiting list").click();
+    await page.fill("dialog [name=password]", PASSWORD);
+    await assertAccessible(page);
+    await button(page, "Send link").click();
+    await sees(page, "You are not on the list yet.");
+    await page.goto(await mailedLink(fan.email, "email"));
+    await button(page, "Confirm").click();
+    await page.getByRole("link", { name: "Continue to the waiting list" }).click();
+    await button(page, "Join the waiting list").click();
+    await sees(page, "You are number 1 in line, for 2 tickets.");
+    await page.locator(".waitlist .stepper button").first().click();
+    await sees(page, "you go to the end of the list");
+    await assertAccessible(page);
 
-  // Offers are long only while most seats are sold.
-  await asStaff("POST", `/order/${order.id}/refund`, { tickets: order.tickets.slice(0, 2) });
-  const { offer } = await eventually("the offer", async () => {
-    const entry = await call("GET", `/event/${event.id}/waitlist`, fan);
-    return entry.offer && entry;
-  });
-  await page.goto(`/checkout/${event.id}/${offer.id}`);
-  await sees(page, /^2[34] h \d+ min left$/);
-});
+    // Offers are long only while most seats are sold.
+    await asStaff("POST", `/order/${order.id}/refund`, { tickets: order.tickets.slice(0, 2) });
+    const { offer } = await eventually("the offer", async () => {
+      const entry = await call("GET", `/event/${event.id}/waitlist`, fan);
+      return entry.offer && entry;
+    });
+    await page.goto(`/checkout/${event.id}/${offer.id}`);
+    await sees(page, /^2[34] h \d+ min left$/);
+  },
+);
 
-scenario("a parent chooses a child's ticket, after the organiser has corrected the price", async (device) => {
-  const ticket_types = [
-    { name: "Child", percent_bps: 5000, accompanied: true },
-    { name: "Guest", amount: 0 },
-  ];
-  const event = await createEvent({ prices: { Front: 850_000, Back: 5500 }, ticket_types, tax_ppm: 190_000 });
-  const page = await device(PHONE);
-  await useStripe(page);
-  await page.goto(`/e/${event.id}`);
-  await sees(page, "Reduced prices: Child (50% off) and Guest (Free).");
-  await sees(page, "€8,500");
-  await asStaff("PATCH", `/event/${event.id}/price`, { level: "Front", price: 8500, reason: "A typing error." });
-  await sees(page, "corrected the price from €8,500 to €85");
-  assert.equal(await page.getByText("Moves between").count(), 0);
-  await page.getByRole("link", { name: "Choose seats" }).click();
-  await page.click(".offers .offer");
-  await continueAsGuest(page);
-  await typeCard(page, CARDS.declined);
-  const choose = (at, type) => page.selectOption(`#type-${at}`, type);
-  for (const at of [0, 1]) await choose(at, "Guest");
-  await sees(page, "Get free tickets");
-  await choose(0, "");
-  await choose(1, "Child");
-  await sees(page, "Pay €127.50");
-  await choose(0, "Child");
-  await sees(page, "“Child” is only sold together with a regular ticket.");
-  await sees(page, "Includes €20.36 tax (19%)");
-  await assertAccessible(page);
-  await button(page, "Pay €127.50").click();
-  await sees(page, "Your card was declined.");
-  assert.ok(await page.isDisabled("#type-1"));
-  await typeCard(page, CARDS.pays);
-  await button(page, "Pay €127.50").click();
-  await sees(page, "Paid €127.50");
-  await page.locator(".stub li", { hasText: "Child" }).getByText("€42.50").waitFor();
+scenario(
+  "a parent chooses a child's ticket, after the organiser has corrected the price",
+  async (device) => {
+    const ticket_types = [
+      { name: "Child", percent_bps: 5000, accompanied: true },
+      { name: "Guest", amount: 0 },
+    ];
+    const event = await createEvent({
+      prices: { Front: 850_000, Back: 5500 },
+      ticket_types,
+      tax_ppm: 190_000,
+    });
+    const page = await device(PHONE);
+    await useStripe(page);
+    await page.goto(`/e/${event.id}`);
+    await sees(page, "Reduced prices: Child (50% off) and Guest (Free).");
+    await sees(page, "€8,500");
+    await asStaff("PATCH", `/event/${event.id}/price`, {
+      level: "Front",
+      price: 8500,
+      reason: "A typing error.",
+    });
+    await sees(page, "corrected the price from €8,500 to €85");
+    assert.equal(await page.getByText("Moves between").count(), 0);
+    await page.getByRole("link", { name: "Choose seats" }).click();
+    await page.click(".offers .offer");
+    await continueAsGuest(page);
+    await typeCard(page, CARDS.declined);
+    const choose = (at, type) => page.selectOption(`#type-${at}`, type);
+    for (const at of [0, 1]) await choose(at, "Guest");
+    await sees(page, "Get free tickets");
+    await choose(0, "");
+    await choose(1, "Child");
+    await sees(page, "Pay €127.50");
+    await choose(0, "Child");
+    await sees(page, "“Child” is only sold together with a regular ticket.");
+    await sees(page, "Includes €20.36 tax (19%)");
+    await assertAccessible(page);
+    await button(page, "Pay €127.50").click();
+    await sees(page, "Your card was declined.");
+    assert.ok(await page.isDisabled("#type-1"));
+    await typeCard(page, CARDS.pays);
+    await button(page, "Pay €127.50").click();
+    await sees(page, "Paid €127.50");
+    await page.locator(".stub li", { hasText: "Child" }).getByText("€42.50").waitFor();
 
-  await asStaff("POST", `/event/${event.id}/postpone`, {});
-  await eventually("the postponement", async () => (await call("GET", `/event/${event.id}`)).date_unknown);
-  for (const path of [await page.locator(".stub li a").last().getAttribute("href"), `/e/${event.id}`]) {
-    await page.goto(path);
-    await sees(page, "New date to be announced");
-    assert.doesNotMatch(await page.locator("main").innerText(), /\b(9000|8999)\b|doors|calendar/i);
-  }
-});
+    await asStaff("POST", `/event/${event.id}/postpone`, {});
+    await eventually(
+      "the postponement",
+      async () => (await call("GET", `/event/${event.id}`)).date_unknown,
+    );
+    for (const path of [
+      await page.locator(".stub li a").last().getAttribute("href"),
+      `/e/${event.id}`,
+    ]) {
+      await page.goto(path);
+      await sees(page, "New date to be announced");
+      assert.doesNotMatch(
+        await page.locator("main").innerText(),
+        /\b(9000|8999)\b|doors|calendar/i,
+      );
+    }
+  },
+);

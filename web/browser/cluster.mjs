@@ -1,4 +1,5 @@
-// The cluster under test: its API, its e-mails, and events and people made for one test. README.md lists the variables.
+// The cluster under test: its API, its e-mails, and events and people made for one test. README.md
+// lists the variables.
 
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
@@ -27,7 +28,11 @@ export function call(method, path, { body = undefined, token = undefined } = {})
     ...(token && { Authorization: `Bearer ${token}` }),
   };
   return eventually(`${method} ${path}`, async () => {
-    const response = await fetch(BASE_URL + path, { method, headers, body: body && JSON.stringify(body) });
+    const response = await fetch(BASE_URL + path, {
+      method,
+      headers,
+      body: body && JSON.stringify(body),
+    });
     const text = await response.text();
     const isUnderWay = response.status === 202 && /^\/event$|\/pay$/.test(path);
     if (isUnderWay || [429, 503, 504].includes(response.status)) return null;
@@ -40,11 +45,16 @@ let staffSession;
 
 /** Sends a request as an organiser. */
 export async function asStaff(method, path, body) {
-  staffSession ??= call("POST", "/session", { body: { email: STAFF_EMAIL, password: STAFF_PASSWORD } });
+  staffSession ??= call("POST", "/session", {
+    body: { email: STAFF_EMAIL, password: STAFF_PASSWORD },
+  });
   return call(method, path, { body, token: (await staffSession).access_token });
 }
 
-/** A plan with one section, `Stalls`. Rows and seats are numbered from 1. The front half is `Front`, the rest `Back`. */
+/**
+ * A plan with one section, `Stalls`. Rows and seats are numbered from 1. The front half is
+ * `Front`, the rest `Back`.
+ */
 export function hall(rows = 6, seats = 12) {
   const row = (_, y) => ({
     row_number: String(y + 1),
@@ -55,16 +65,34 @@ export function hall(rows = 6, seats = 12) {
       category: y < rows / 2 ? "Front" : "Back",
     })),
   });
-  const zones = [{ name: "Stalls", position: { x: 0, y: 0 }, rows: Array.from({ length: rows }, row), areas: [] }];
-  return { name: "Hall", categories: [{ name: "Front" }, { name: "Back" }], zones, size: { width: 1000, height: 1000 } };
+  const zones = [
+    {
+      name: "Stalls",
+      position: { x: 0, y: 0 },
+      rows: Array.from({ length: rows }, row),
+      areas: [],
+    },
+  ];
+  return {
+    name: "Hall",
+    categories: [{ name: "Front" }, { name: "Back" }],
+    zones,
+    size: { width: 1000, height: 1000 },
+  };
 }
 
 /**
- * Creates a venue and an event, and returns the event when lists show it. Other fields go into the body of `POST /event`.
+ * Creates a venue and an event, and returns the event when lists show it. Other fields go into the
+ * body of `POST /event`.
  * @param {Record<string, any>} options
  */
 export async function createEvent({ plan = hall(), city = "Berlin", ...fields } = {}) {
-  const venue = await asStaff("POST", "/venue", { name: "Arena North", city, country: "DE", time_zone: "Europe/Berlin" });
+  const venue = await asStaff("POST", "/venue", {
+    name: "Arena North",
+    city,
+    country: "DE",
+    time_zone: "Europe/Berlin",
+  });
   await asStaff("POST", `/venue/${venue.id}/plan`, plan);
   const starts_at = new Date(Date.now() + 30 * 86_400_000).toISOString();
   const usual = {
@@ -76,7 +104,10 @@ export async function createEvent({ plan = hall(), city = "Berlin", ...fields } 
     starts_at,
   };
   const event = await asStaff("POST", "/event", { ...usual, venue: venue.id, ...fields });
-  await eventually("the event in the list", async () => (await call("GET", `/event?venue=${venue.id}`)).data[0]?.sale);
+  await eventually(
+    "the event in the list",
+    async () => (await call("GET", `/event?venue=${venue.id}`)).data[0]?.sale,
+  );
   return event;
 }
 
@@ -92,11 +123,24 @@ export async function createPerson({ isGuest = false, name = "Ada Lovelace" } = 
   return { email: person.email, token: session.access_token };
 }
 
-/** Buys seats by their indexes, or what the body of a hold asks for, perhaps with a type for each. Returns the order. */
+/**
+ * Buys seats by their indexes, or what the body of a hold asks for, perhaps with a type for
+ * each. Returns the order.
+ */
 export async function buy({ token }, event, seats, types) {
-  const hold = await call("POST", `/event/${event.id}/hold`, { body: Array.isArray(seats) ? { seats } : seats, token });
-  if (types) await call("PATCH", `/event/${event.id}/hold/${hold.id}`, { body: { ticket_types: types }, token });
-  return call("POST", `/event/${event.id}/hold/${hold.id}/pay`, { body: { payment_method: "pm_test_ok" }, token });
+  const hold = await call("POST", `/event/${event.id}/hold`, {
+    body: Array.isArray(seats) ? { seats } : seats,
+    token,
+  });
+  if (types)
+    await call("PATCH", `/event/${event.id}/hold/${hold.id}`, {
+      body: { ticket_types: types },
+      token,
+    });
+  return call("POST", `/event/${event.id}/hold/${hold.id}/pay`, {
+    body: { payment_method: "pm_test_ok" },
+    token,
+  });
 }
 
 /** Waits for an e-mail to an address that matches a pattern, and returns the match. */
@@ -105,17 +149,23 @@ export function mailed(address, pattern) {
     const names = (await readdir(MAIL_DIR).catch(() => [])).filter((name) => name.endsWith(".eml"));
     for (const name of names.sort().reverse()) {
       const text = await readFile(join(MAIL_DIR, name), "utf8");
-      const found = text.includes(`To: ${address}\r\n`) && pattern.exec(text.replaceAll("=\r\n", "").replaceAll("=3D", "="));
+      const found =
+        text.includes(`To: ${address}\r\n`) &&
+        pattern.exec(text.replaceAll("=\r\n", "").replaceAll("=3D", "="));
       if (found) return found;
     }
   });
 }
 
 /** The path of a mailed link, such as `/#/reset/{token}`. */
-export const mailedLink = async (address, kind) => (await mailed(address, new RegExp(`/#/${kind}/[\\w.~-]+`)))[0];
+export const mailedLink = async (address, kind) =>
+  (await mailed(address, new RegExp(`/#/${kind}/[\\w.~-]+`)))[0];
 
 /** Confirms the address of an account from `createPerson`. */
 export async function confirmEmail({ email, token }) {
   await call("POST", "/user/email", { body: { email, password: PASSWORD }, token });
-  await call("POST", "/user/email/confirm", { body: { token: (await mailedLink(email, "email")).split("/").pop() }, token });
+  await call("POST", "/user/email/confirm", {
+    body: { token: (await mailedLink(email, "email")).split("/").pop() },
+    token,
+  });
 }

@@ -9,12 +9,16 @@ export async function consoleStates(page, shoot, admin, { seated, queue }) {
     await page.waitForLoadState("networkidle");
     await shoot(`console-${name}`);
   };
-  const visit = async (name, path, selector) => (await page.goto(`/console${path}`), settle(name, selector));
+  const visit = async (name, path, selector) => (
+    await page.goto(`/console${path}`),
+    settle(name, selector)
+  );
   const tab = (name, selector) => visit(name, `/e/${seated.id}/${name}`, selector);
   await logIn(page, admin, "/console");
   await settle("events", "tbody tr");
   await visit("new", "/new", "[name=venue]");
-  for (const [name, value] of Object.entries({ name: "The Tempest", start: "2031-05-01T19:30" })) await page.fill(`[name=${name}]`, value);
+  for (const [name, value] of Object.entries({ name: "The Tempest", start: "2031-05-01T19:30" }))
+    await page.fill(`[name=${name}]`, value);
   await page.locator(".choices input").nth(1).check();
   for (const [name, value] of Object.entries({ row: "A-H", last: "18", gaps: "4, 14" }))
     await page.fill(`[name="plan/lines/0/${name}"]`, value);

@@ -1,4 +1,5 @@
-// The console, from an empty cluster and the admin's link to the end of an evening. The tests build on each other.
+// The console, from an empty cluster and the admin's link to the end of an evening. The tests
+// build on each other.
 
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
@@ -11,17 +12,21 @@ import { startDev } from "./dev.mjs";
 const ADMIN = { email: "admin@example.com", password: "plum violin harbour" };
 const dev = await startDev(ADMIN);
 after(dev.stop);
-const { asStaff, buy, call, confirmEmail, createPerson, eventually, newEmail, PASSWORD } = await import("./cluster.mjs");
+const { asStaff, buy, call, confirmEmail, createPerson, eventually, newEmail, PASSWORD } =
+  await import("./cluster.mjs");
 const { logIn } = await import("./devices.mjs");
-const { assertAccessible, DESKTOP, heading, PHONE, press, scan, scenario } = await import("./harness.mjs");
+const { assertAccessible, DESKTOP, heading, PHONE, press, scan, scenario } =
+  await import("./harness.mjs");
 
 const DAY = new Date(Date.now() + 30 * 86_400_000).toISOString().slice(0, 10);
 const demoFile = (path) => fileURLToPath(new URL(`../../demo/${path}`, import.meta.url));
 const fill = (page, name, value) => page.fill(`[name="${name}"]`, value);
 const see = (page, text) => page.getByText(text).first().waitFor();
-const tab = (page, name) => page.getByRole("navigation").getByRole("link", { name, exact: true }).click();
+const tab = (page, name) =>
+  page.getByRole("navigation").getByRole("link", { name, exact: true }).click();
 const closed = (page) => page.locator("dialog").waitFor({ state: "detached" });
-const hasCurrency = (page, code) => page.locator("[name=currency] option:checked", { hasText: code }).waitFor({ state: "attached" });
+const hasCurrency = (page, code) =>
+  page.locator("[name=currency] option:checked", { hasText: code }).waitFor({ state: "attached" });
 const events = {};
 
 async function beginEvent(page, name, venue) {
@@ -47,13 +52,15 @@ async function open(device, path, options) {
 scenario("the first admin puts a club of 500 on sale with at most 10 inputs", async (device) => {
   const page = await device();
   await page.goto(dev.claim);
-  for (const [name, value] of Object.entries({ name: "Grace Hopper", ...ADMIN })) await fill(page, name, value);
+  for (const [name, value] of Object.entries({ name: "Grace Hopper", ...ADMIN }))
+    await fill(page, name, value);
   await page.keyboard.press("Enter");
   await heading(page, "Create your first event");
   await assertAccessible(page);
   await page.evaluate(() => {
     window.inputs = new Set();
-    for (const kind of ["click", "input"]) addEventListener(kind, ({ target }) => window.inputs.add(target), true);
+    for (const kind of ["click", "input"])
+      addEventListener(kind, ({ target }) => window.inputs.add(target), true);
   });
   await press(page, "New event");
   await beginEvent(page, "Night Shift", "Cellar");
@@ -62,117 +69,150 @@ scenario("the first admin puts a club of 500 on sale with at most 10 inputs", as
   events.club = await publish(page);
   assert.equal(await page.evaluate(() => window.inputs.size), 8);
   const { sale, prices, time_zone: zone, starts_local: start, entry, starts_at: at } = events.club;
-  assert.deepEqual([sale.available, prices[0].amount, prices[0].currency, zone], [500, 250_000, "EUR", "Europe/Berlin"]);
+  assert.deepEqual(
+    [sale.available, prices[0].amount, prices[0].currency, zone],
+    [500, 250_000, "EUR", "Europe/Berlin"],
+  );
   assert.ok(start.startsWith(`${DAY}T20:00`));
   assert.equal(Date.parse(at) - Date.parse(entry.doors_open_at), 3_600_000);
   await assertAccessible(page);
 });
 
-scenario("a theatre with typed rows and a child's price saves itself, in the venue's time", async (device) => {
-  const page = await open(device, "/console/new", { ...DESKTOP, timezoneId: "Asia/Tokyo" });
-  await press(page, "Publish and start selling");
-  await page.locator("[name=name][aria-invalid]:focus").waitFor();
-  await beginEvent(page, "The Tempest", "Old Theater");
-  await hasCurrency(page, "EUR");
-  await page.selectOption('[name="venue/time_zone"]', "Europe/Berlin");
-  await page.getByLabel("Rows", { exact: true }).check();
-  await fill(page, "plan/lines/0/level", "Premium");
-  await press(page, "Add a line");
-  for (const [column, value] of Object.entries({ row: "A-C", gaps: "6", level: "Front" }))
-    await fill(page, `plan/lines/1/${column}`, value);
-  await press(page, "Add a line");
-  await fill(page, "plan/lines/2/level", "Back");
-  // The prices stay with their levels when the first one is removed.
-  for (const [at, price] of ["90", "40", "24,50"].entries()) await fill(page, `prices/${at}`, price);
-  await page.getByRole("button", { name: "Remove line 1" }).click();
-  await page.getByRole("button", { name: "Stalls, Row D, Seat 1", exact: true }).click();
-  await page.getByText("Ticket types", { exact: true }).click();
-  await press(page, "Add a disabled visitor’s companion, free");
-  assert.equal(await page.inputValue('[name="types/0/note"]'), "Ask for proof of disability");
-  await press(page, "Remove");
-  await press(page, "Add Child, 50%");
-  await press(page, "Use this plan");
-  await see(page, "Draft saved.");
+scenario(
+  "a theatre with typed rows and a child's price saves itself, in the venue's time",
+  async (device) => {
+    const page = await open(device, "/console/new", { ...DESKTOP, timezoneId: "Asia/Tokyo" });
+    await press(page, "Publish and start selling");
+    await page.locator("[name=name][aria-invalid]:focus").waitFor();
+    await beginEvent(page, "The Tempest", "Old Theater");
+    await hasCurrency(page, "EUR");
+    await page.selectOption('[name="venue/time_zone"]', "Europe/Berlin");
+    await page.getByLabel("Rows", { exact: true }).check();
+    await fill(page, "plan/lines/0/level", "Premium");
+    await press(page, "Add a line");
+    for (const [column, value] of Object.entries({ row: "A-C", gaps: "6", level: "Front" }))
+      await fill(page, `plan/lines/1/${column}`, value);
+    await press(page, "Add a line");
+    await fill(page, "plan/lines/2/level", "Back");
+    // The prices stay with their levels when the first one is removed.
+    for (const [at, price] of ["90", "40", "24,50"].entries())
+      await fill(page, `prices/${at}`, price);
+    await page.getByRole("button", { name: "Remove line 1" }).click();
+    await page.getByRole("button", { name: "Stalls, Row D, Seat 1", exact: true }).click();
+    await page.getByText("Ticket types", { exact: true }).click();
+    await press(page, "Add a disabled visitor’s companion, free");
+    assert.equal(await page.inputValue('[name="types/0/note"]'), "Ask for proof of disability");
+    await press(page, "Remove");
+    await press(page, "Add Child, 50%");
+    await press(page, "Use this plan");
+    await see(page, "Draft saved.");
 
-  await page.reload();
-  await fill(page, "venue/name", "Old Theatre");
-  await page.getByText("Picture and text", { exact: true }).click();
-  await page.setInputFiles("input[accept^=image]", demoFile("photos/rocket.jpg"));
-  await page.locator(".buyers-view img").waitFor();
-  await page.getByText("Dynamic prices", { exact: true }).click();
-  await page.getByLabel("By demand").first().check();
-  await fill(page, "pricing/0/floor", "30");
-  await fill(page, "pricing/0/ceiling", "60");
-  await page.locator(".chart canvas").waitFor();
-  await assertAccessible(page);
-  const event = (events.theatre = await publish(page));
+    await page.reload();
+    await fill(page, "venue/name", "Old Theatre");
+    await page.getByText("Picture and text", { exact: true }).click();
+    await page.setInputFiles("input[accept^=image]", demoFile("photos/rocket.jpg"));
+    await page.locator(".buyers-view img").waitFor();
+    await page.getByText("Dynamic prices", { exact: true }).click();
+    await page.getByLabel("By demand").first().check();
+    await fill(page, "pricing/0/floor", "30");
+    await fill(page, "pricing/0/ceiling", "60");
+    await page.locator(".chart canvas").waitFor();
+    await assertAccessible(page);
+    const event = (events.theatre = await publish(page));
 
-  assert.ok(event.starts_local.startsWith(`${DAY}T20:00`));
-  assert.deepEqual([event.sale.seats, event.prices.map(({ amount }) => amount), event.images.length], [48, [4000, 2450], 1]);
-  assert.deepEqual(
-    event.ticket_types.map(({ name, percent_bps: share }) => [name, share]),
-    [["Child", 5000]],
-  );
-  const { rows } = (await call("GET", `/layout/${event.layout}`)).sections[0];
-  assert.deepEqual([rows[0].aisles, rows[3].seats[0][4]], [[6], "accessible"]);
-  const venues = await call("GET", "/venue?consistency=linearizable");
-  assert.deepEqual(venues.data.map(({ name }) => name).sort(), ["Cellar", "Old Theatre"], "a correction creates no second venue");
-});
+    assert.ok(event.starts_local.startsWith(`${DAY}T20:00`));
+    assert.deepEqual(
+      [event.sale.seats, event.prices.map(({ amount }) => amount), event.images.length],
+      [48, [4000, 2450], 1],
+    );
+    assert.deepEqual(
+      event.ticket_types.map(({ name, percent_bps: share }) => [name, share]),
+      [["Child", 5000]],
+    );
+    const { rows } = (await call("GET", `/layout/${event.layout}`)).sections[0];
+    assert.deepEqual([rows[0].aisles, rows[3].seats[0][4]], [[6], "accessible"]);
+    const venues = await call("GET", "/venue?consistency=linearizable");
+    assert.deepEqual(
+      venues.data.map(({ name }) => name).sort(),
+      ["Cellar", "Old Theatre"],
+      "a correction creates no second venue",
+    );
+  },
+);
 
-scenario("staff block seats, set some aside for a code, and sell a child's ticket", async (device) => {
-  const page = await open(device, `/console/e/${events.theatre.id}/seats`);
-  const area = await page.locator(".rectangle").boundingBox();
-  await page.mouse.move(area.x + 2, area.y + 2);
-  await page.mouse.down();
-  await page.mouse.move(area.x + area.width / 2, area.y + area.height - 2);
-  await page.mouse.up();
-  await page.getByRole("button", { name: /^Block \d+ seats/ }).click();
-  await fill(page, "reason", "Cameras");
-  await page.keyboard.press("Enter");
-  await heading(page, "No seats selected");
-  await page.getByText("Select by row and number").click();
-  await fill(page, "seats", "11-12");
-  await press(page, "Select");
-  await assertAccessible(page);
-  await press(page, "Set 2 seats aside");
-  await fill(page, "name", "Press");
-  await page.keyboard.press("Enter");
-  await closed(page);
+scenario(
+  "staff block seats, set some aside for a code, and sell a child's ticket",
+  async (device) => {
+    const page = await open(device, `/console/e/${events.theatre.id}/seats`);
+    const area = await page.locator(".rectangle").boundingBox();
+    await page.mouse.move(area.x + 2, area.y + 2);
+    await page.mouse.down();
+    await page.mouse.move(area.x + area.width / 2, area.y + area.height - 2);
+    await page.mouse.up();
+    await page.getByRole("button", { name: /^Block \d+ seats/ }).click();
+    await fill(page, "reason", "Cameras");
+    await page.keyboard.press("Enter");
+    await heading(page, "No seats selected");
+    await page.getByText("Select by row and number").click();
+    await fill(page, "seats", "11-12");
+    await press(page, "Select");
+    await assertAccessible(page);
+    await press(page, "Set 2 seats aside");
+    await fill(page, "name", "Press");
+    await page.keyboard.press("Enter");
+    await closed(page);
 
-  await tab(page, "Codes");
-  await page.getByRole("cell", { name: "Press" }).waitFor();
-  await press(page, "Create a code");
-  await fill(page, "code", "PRESS");
-  await fill(page, "percent_bps", "100");
-  await fill(page, "tickets_max", "2");
-  await page.selectOption("[name=allocation]", "Press");
-  await assertAccessible(page);
-  await press(page, "Create a code");
-  await see(page, "0 of 2");
+    await tab(page, "Codes");
+    await page.getByRole("cell", { name: "Press" }).waitFor();
+    await press(page, "Create a code");
+    await fill(page, "code", "PRESS");
+    await fill(page, "percent_bps", "100");
+    await fill(page, "tickets_max", "2");
+    await page.selectOption("[name=allocation]", "Press");
+    await assertAccessible(page);
+    await press(page, "Create a code");
+    await see(page, "0 of 2");
 
-  await tab(page, "Box office");
-  await page.getByRole("group", { name: "Best seats" }).getByRole("button").last().click();
-  await press(page, "Continue with 1 ticket");
-  await page.selectOption("[name=type]", "Child");
-  await page.getByRole("button", { name: /^Take €(20\.00|12\.25) in cash/ }).waitFor();
-  await page.reload();
-  assert.equal(await page.inputValue("[name=type]"), "Child", "the sale continues after a reload");
-  await page.getByRole("button", { name: /^Take €(20\.00|12\.25) in cash/ }).click();
-  await heading(page, "Sold for");
-});
+    await tab(page, "Box office");
+    await page.getByRole("group", { name: "Best seats" }).getByRole("button").last().click();
+    await press(page, "Continue with 1 ticket");
+    await page.selectOption("[name=type]", "Child");
+    await page.getByRole("button", { name: /^Take €(20\.00|12\.25) in cash/ }).waitFor();
+    await page.reload();
+    assert.equal(
+      await page.inputValue("[name=type]"),
+      "Child",
+      "the sale continues after a reload",
+    );
+    await page.getByRole("button", { name: /^Take €(20\.00|12\.25) in cash/ }).click();
+    await heading(page, "Sold for");
+  },
+);
 
 scenario("a stadium comes from a seats.io file, and is duplicated", async (device) => {
   const page = await open(device, "/console/new");
   await beginEvent(page, "Cup Final", "Arena North");
   await page.getByLabel("File", { exact: true }).check();
-  await page.setInputFiles("input[accept^='.json']", demoFile("seating/seatsio-sampleChartWithErrors.json"));
+  await page.setInputFiles(
+    "input[accept^='.json']",
+    demoFile("seating/seatsio-sampleChartWithErrors.json"),
+  );
   await page.locator(".problems.error li").first().waitFor();
-  const twice = { sections: [{ name: "A", rows: [{ name: "1", seats: [0, 50].map((x) => ["1", 0, x, 100]) }] }] };
-  const file = { name: "twice.json", mimeType: "application/json", buffer: Buffer.from(JSON.stringify(twice)) };
+  const twice = {
+    sections: [{ name: "A", rows: [{ name: "1", seats: [0, 50].map((x) => ["1", 0, x, 100]) }] }],
+  };
+  const file = {
+    name: "twice.json",
+    mimeType: "application/json",
+    buffer: Buffer.from(JSON.stringify(twice)),
+  };
   await page.setInputFiles("input[accept^='.json']", file);
   await press(page, "Renumber these seats for me");
   await see(page, /^2 places$/);
-  await page.setInputFiles("input[accept^='.json']", demoFile("seating/seatsio-sampleChartWithZones.json"));
+  await page.setInputFiles(
+    "input[accept^='.json']",
+    demoFile("seating/seatsio-sampleChartWithZones.json"),
+  );
   await see(page, /^\d+,\d+ places$/);
   for (const input of await page.locator("[name^='prices/']").all()) await input.fill("55");
   await page.selectOption("[name=currency]", "GBP");
@@ -188,7 +228,10 @@ scenario("a stadium comes from a seats.io file, and is duplicated", async (devic
   await page.locator("dialog .button").click();
   await heading(page, "Events");
   await press(page, "1 more date");
-  await eventually("one draft", async () => (await page.locator("tr", { hasText: "Draft" }).count()) === 1);
+  await eventually(
+    "one draft",
+    async () => (await page.locator("tr", { hasText: "Draft" }).count()) === 1,
+  );
   await assertAccessible(page);
 
   await press(page, "New event");
@@ -218,86 +261,97 @@ async function setCapacity(page, capacity) {
 
 const places = (quantity) => ({ areas: [{ area: 0, quantity }] });
 
-scenario("an evening: a wrong price is corrected, and added places go to the waiting list", async (device) => {
-  const { club } = events;
-  await buy(await createPerson({ isGuest: true }), club, places(1));
-  const page = await open(device, `/console/e/${club.id}/settings`);
-  await correctPrice(page, "20");
-  await correctPrice(page, "25", "Pause, correct and resume");
-  await page.getByText("Tax", { exact: true }).click();
-  await fill(page, "tax", "19");
-  await page.locator("summary").getByText("Sale", { exact: true }).click();
-  await fill(page, "sale/offer", "1");
-  await press(page, "Save changes");
-  await see(page, "Enter 2 to 10080 minutes");
-  await fill(page, "sale/offer", "4320");
-  await press(page, "Save changes");
-  await see(page, "Saved.");
-  await assertAccessible(page);
-  const offerTime = async () => (await call("GET", `/event/${club.id}?consistency=linearizable`)).offer_ttl_s;
-  assert.equal(await offerTime(), 3 * 86_400);
-  await fill(page, "sale/offer", "");
-  await press(page, "Save changes");
-  await eventually("the automatic time of offers", async () => (await offerTime()) === undefined);
-  const guest = await call("POST", "/user/guest", { body: { email: newEmail("jm"), name: "Jürgen Müller" } });
-  assert.equal((await buy({ token: guest.access_token }, club, places(3))).total.amount, 7500);
+scenario(
+  "an evening: a wrong price is corrected, and added places go to the waiting list",
+  async (device) => {
+    const { club } = events;
+    await buy(await createPerson({ isGuest: true }), club, places(1));
+    const page = await open(device, `/console/e/${club.id}/settings`);
+    await correctPrice(page, "20");
+    await correctPrice(page, "25", "Pause, correct and resume");
+    await page.getByText("Tax", { exact: true }).click();
+    await fill(page, "tax", "19");
+    await page.locator("summary").getByText("Sale", { exact: true }).click();
+    await fill(page, "sale/offer", "1");
+    await press(page, "Save changes");
+    await see(page, "Enter 2 to 10080 minutes");
+    await fill(page, "sale/offer", "4320");
+    await press(page, "Save changes");
+    await see(page, "Saved.");
+    await assertAccessible(page);
+    const offerTime = async () =>
+      (await call("GET", `/event/${club.id}?consistency=linearizable`)).offer_ttl_s;
+    assert.equal(await offerTime(), 3 * 86_400);
+    await fill(page, "sale/offer", "");
+    await press(page, "Save changes");
+    await eventually("the automatic time of offers", async () => (await offerTime()) === undefined);
+    const guest = await call("POST", "/user/guest", {
+      body: { email: newEmail("jm"), name: "Jürgen Müller" },
+    });
+    assert.equal((await buy({ token: guest.access_token }, club, places(3))).total.amount, 7500);
 
-  await tab(page, "Seats");
-  await setCapacity(page, "4");
-  const fan = await createPerson();
-  await confirmEmail(fan);
-  await call("POST", `/event/${club.id}/waitlist`, { ...fan, body: { quantity: 2 } });
-  await setCapacity(page, "54");
-  await see(page, "Offered until");
-  await assertAccessible(page);
-  assert.equal((await call("GET", `/event/${club.id}/waitlist`, fan)).offer.total.amount, 5000);
-  await press(page, "Remove");
-  await page.locator("dialog .button").click();
-  await see(page, "Nobody is waiting.");
-});
+    await tab(page, "Seats");
+    await setCapacity(page, "4");
+    const fan = await createPerson();
+    await confirmEmail(fan);
+    await call("POST", `/event/${club.id}/waitlist`, { ...fan, body: { quantity: 2 } });
+    await setCapacity(page, "54");
+    await see(page, "Offered until");
+    await assertAccessible(page);
+    assert.equal((await call("GET", `/event/${club.id}/waitlist`, fan)).offer.total.amount, 5000);
+    await press(page, "Remove");
+    await page.locator("dialog .button").click();
+    await see(page, "Nobody is waiting.");
+  },
+);
 
-scenario("an evening: a cash sale and a refund; report, CSV and the provider agree", async (device) => {
-  const page = await open(device, `/console/e/${events.club.id}/sell`, PHONE);
-  await page.locator(".stepper button").last().click({ clickCount: 2 });
-  await press(page, "Continue with 2 tickets");
-  await heading(page, "€50.00 to pay");
-  await assertAccessible(page);
-  await page.getByRole("button", { name: "Take €50.00 in cash" }).dblclick();
-  await page.evaluate(() => void (window.print = () => {}));
-  await press(page, "Print tickets");
-  await page.locator(".printout .qr").nth(1).waitFor({ state: "attached" });
+scenario(
+  "an evening: a cash sale and a refund; report, CSV and the provider agree",
+  async (device) => {
+    const page = await open(device, `/console/e/${events.club.id}/sell`, PHONE);
+    await page.locator(".stepper button").last().click({ clickCount: 2 });
+    await press(page, "Continue with 2 tickets");
+    await heading(page, "€50.00 to pay");
+    await assertAccessible(page);
+    await page.getByRole("button", { name: "Take €50.00 in cash" }).dblclick();
+    await page.evaluate(() => void (window.print = () => {}));
+    await press(page, "Print tickets");
+    await page.locator(".printout .qr").nth(1).waitFor({ state: "attached" });
 
-  await tab(page, "Orders");
-  await fill(page, "q", "muller");
-  await eventually("one match", async () => (await page.locator("tbody tr").count()) === 1);
-  await assertAccessible(page);
-  await press(page, "Jürgen Müller");
-  await page.getByRole("checkbox").first().check();
-  await press(page, "Refund 1 ticket");
-  await press(page, "Refund €25.00");
-  await see(page, "Refund made");
-  await assertAccessible(page);
+    await tab(page, "Orders");
+    await fill(page, "q", "muller");
+    await eventually("one match", async () => (await page.locator("tbody tr").count()) === 1);
+    await assertAccessible(page);
+    await press(page, "Jürgen Müller");
+    await page.getByRole("checkbox").first().check();
+    await press(page, "Refund 1 ticket");
+    await press(page, "Refund €25.00");
+    await see(page, "Refund made");
+    await assertAccessible(page);
 
-  await tab(page, "Orders");
-  const [file] = await Promise.all([page.waitForEvent("download"), press(page, "Orders as CSV")]);
-  const [head, ...rows] = (await readFile(await file.path(), "utf8"))
-    .trim()
-    .split(/\r?\n/)
-    .map((line) => line.split(","));
-  const net = (payment) =>
-    rows.filter((row) => row.includes(payment)).reduce((sum, row) => sum + Number(row[head.indexOf("net")].replace(".", "")), 0);
-  assert.deepEqual([net("online"), net("cash")], [255_000, 5000]);
-  await tab(page, "Overview");
-  await page.locator(".key-figures > div", { hasText: "Net" }).getByText("€2,600.00").waitFor();
-  await page.locator("tr", { hasText: "Online" }).getByText("€2,550.00").waitFor();
-  await page.locator("tr", { hasText: "Grace Hopper" }).getByText("€50.00").first().waitFor();
-  await page.locator(".chart canvas").waitFor();
-  await assertAccessible(page);
-  await eventually("the same sum at the provider", async () => {
-    const { captured, refunded } = await dev.providerSums();
-    return captured - refunded === net("online");
-  });
-});
+    await tab(page, "Orders");
+    const [file] = await Promise.all([page.waitForEvent("download"), press(page, "Orders as CSV")]);
+    const [head, ...rows] = (await readFile(await file.path(), "utf8"))
+      .trim()
+      .split(/\r?\n/)
+      .map((line) => line.split(","));
+    const net = (payment) =>
+      rows
+        .filter((row) => row.includes(payment))
+        .reduce((sum, row) => sum + Number(row[head.indexOf("net")].replace(".", "")), 0);
+    assert.deepEqual([net("online"), net("cash")], [255_000, 5000]);
+    await tab(page, "Overview");
+    await page.locator(".key-figures > div", { hasText: "Net" }).getByText("€2,600.00").waitFor();
+    await page.locator("tr", { hasText: "Online" }).getByText("€2,550.00").waitFor();
+    await page.locator("tr", { hasText: "Grace Hopper" }).getByText("€50.00").first().waitFor();
+    await page.locator(".chart canvas").waitFor();
+    await assertAccessible(page);
+    await eventually("the same sum at the provider", async () => {
+      const { captured, refunded } = await dev.providerSums();
+      return captured - refunded === net("online");
+    });
+  },
+);
 
 scenario("a gate gets its link, and the event is postponed and cancelled", async (device) => {
   const page = await open(device, `/console/e/${events.club.id}/door`);
@@ -314,7 +368,11 @@ scenario("a gate gets its link, and the event is postponed and cancelled", async
   await fill(page, "start", `${DAY}T21:00`);
   await press(page, "Save changes");
   await see(page, "This affects 3 orders");
-  const start = async () => (await call("GET", `/event/${events.club.id}?consistency=linearizable`)).starts_local.slice(11, 16);
+  const start = async () =>
+    (await call("GET", `/event/${events.club.id}?consistency=linearizable`)).starts_local.slice(
+      11,
+      16,
+    );
   assert.equal(await start(), "20:00", "nothing changes before the confirmation");
   await press(page, "Save and send the e-mails");
   await see(page, "Saved.");
@@ -342,10 +400,18 @@ scenario("a gate gets its link, and the event is postponed and cancelled", async
 /** Sells, refunds and scans. The console must ask for nothing that a seller may not have. */
 async function workAsSeller(page) {
   const refused = [];
-  page.on("response", (response) => [403, 404].includes(response.status()) && refused.push(response.url()));
+  page.on(
+    "response",
+    (response) => [403, 404].includes(response.status()) && refused.push(response.url()),
+  );
   await press(page, "The Tempest");
   await page.getByRole("group", { name: "Best seats" }).getByRole("button").last().click();
-  assert.deepEqual(await page.locator("nav a").allInnerTexts(), ["Events", "Box office", "Orders", "Door"]);
+  assert.deepEqual(await page.locator("nav a").allInnerTexts(), [
+    "Events",
+    "Box office",
+    "Orders",
+    "Door",
+  ]);
   await press(page, "Continue with 1 ticket");
   await page.getByRole("button", { name: /in cash/ }).click();
   await page.getByRole("link", { name: /^Order \w+-2$/ }).click();
@@ -361,47 +427,55 @@ async function workAsSeller(page) {
   assert.deepEqual(refused, []);
 }
 
-scenario("a colleague joins as a seller, and then manages all events as a coordinator", async (device) => {
-  const colleague = await createPerson();
-  const page = await open(device, "/console/team");
-  await page.selectOption("[name=role]", "seller");
-  await fill(page, "email", colleague.email);
-  await press(page, "Give access");
-  await see(page, "not confirmed yet");
-  await assertAccessible(page);
-  await confirmEmail(colleague);
-  await press(page, "Give access");
-  await page.getByRole("cell", { name: colleague.email }).waitFor();
+scenario(
+  "a colleague joins as a seller, and then manages all events as a coordinator",
+  async (device) => {
+    const colleague = await createPerson();
+    const page = await open(device, "/console/team");
+    await page.selectOption("[name=role]", "seller");
+    await fill(page, "email", colleague.email);
+    await press(page, "Give access");
+    await see(page, "not confirmed yet");
+    await assertAccessible(page);
+    await confirmEmail(colleague);
+    await press(page, "Give access");
+    await page.getByRole("cell", { name: colleague.email }).waitFor();
 
-  const other = await device();
-  await logIn(other, colleague, "/console");
-  await workAsSeller(other);
-  await press(page, "Change");
-  await page.selectOption("dialog [name=role]", "coordinator");
-  await press(page, "Save");
-  await closed(page);
-  await logIn(other, colleague, "/console");
-  await press(other, "Import a list");
-  const csv = [
-    "name;start;venue;city;time_zone;capacity;price;currency",
-    `Quartets;${DAY} 19:30;Old Hall;Berlin;Europe/Berlin;450;45,00;EUR`,
-    "No date;;Old Hall;Berlin;Europe/Berlin;450;45;EUR",
-  ].join("\n");
-  await other.setInputFiles("dialog [type=file]", { name: "season.csv", mimeType: "text/csv", buffer: Buffer.from(csv) });
-  await see(other, "1 draft created.");
-  await press(other, "Put these events on sale");
-  await see(other, "The events are published");
-  await other.locator(".problems.error", { hasText: "line 3" }).waitFor();
-  await press(other, "Close");
-  await other.getByRole("link", { name: "Quartets" }).waitFor();
-  await press(other, "The Tempest");
-  await see(other, "Gross");
-});
+    const other = await device();
+    await logIn(other, colleague, "/console");
+    await workAsSeller(other);
+    await press(page, "Change");
+    await page.selectOption("dialog [name=role]", "coordinator");
+    await press(page, "Save");
+    await closed(page);
+    await logIn(other, colleague, "/console");
+    await press(other, "Import a list");
+    const csv = [
+      "name;start;venue;city;time_zone;capacity;price;currency",
+      `Quartets;${DAY} 19:30;Old Hall;Berlin;Europe/Berlin;450;45,00;EUR`,
+      "No date;;Old Hall;Berlin;Europe/Berlin;450;45;EUR",
+    ].join("\n");
+    await other.setInputFiles("dialog [type=file]", {
+      name: "season.csv",
+      mimeType: "text/csv",
+      buffer: Buffer.from(csv),
+    });
+    await see(other, "1 draft created.");
+    await press(other, "Put these events on sale");
+    await see(other, "The events are published");
+    await other.locator(".problems.error", { hasText: "line 3" }).waitFor();
+    await press(other, "Close");
+    await other.getByRole("link", { name: "Quartets" }).waitFor();
+    await press(other, "The Tempest");
+    await see(other, "Gross");
+  },
+);
 
 /** Sends the login form, with a code if there is one, and does not wait for the outcome. */
 async function tryLogIn(page, { email }, code) {
   await page.goto("/login");
-  for (const [name, value] of Object.entries({ email, password: PASSWORD })) await fill(page, name, value);
+  for (const [name, value] of Object.entries({ email, password: PASSWORD }))
+    await fill(page, name, value);
   await press(page, "Log in");
   if (!code) return;
   await fill(page, "code", code);
@@ -419,7 +493,10 @@ async function useSecondFactor(device) {
   const key = new URL(await scan(page, ".qr")).searchParams.get("secret");
   assert.equal((await page.innerText(".factor-key code")).replaceAll(" ", ""), key);
   await assertAccessible(page);
-  const codeAt = (time) => execFileSync("oathtool", ["--totp", "--base32", "--now", time, key], { encoding: "utf8" }).trim();
+  const codeAt = (time) =>
+    execFileSync("oathtool", ["--totp", "--base32", "--now", time, key], {
+      encoding: "utf8",
+    }).trim();
   await fill(page, "code", codeAt("now"));
   await press(page, "Turn on");
   await see(page, "Your second factor is on.");
@@ -449,29 +526,34 @@ async function useSecondFactor(device) {
   await logIn(other, colleague, "/console");
 }
 
-scenario("a code from oathtool logs in once; an admin removes the factor and suspends the account", useSecondFactor, {
-  skip: spawnSync("oathtool", ["--version"]).error && "install oathtool",
-});
+scenario(
+  "a code from oathtool logs in once; an admin removes the factor and suspends the account",
+  useSecondFactor,
+  { skip: spawnSync("oathtool", ["--version"]).error && "install oathtool" },
+);
 
-scenario("with two of three nodes stopped, Cluster opens on the third and says so", async (device) => {
-  const page = await open(device, "/console/venues");
-  await page.getByRole("cell", { name: "Old Theatre" }).waitFor();
-  await assertAccessible(page);
-  await tab(page, "Cluster");
-  await heading(page, "Bookings work");
-  const signal = (name) => dev.nodes.slice(1).forEach(({ pid }) => process.kill(pid, name));
-  signal("SIGSTOP");
-  try {
-    const outsider = await device(PHONE);
-    await outsider.goto("/console");
-    await press(outsider, "Can’t log in? Check the cluster");
-    await fill(outsider, "token", dev.tokens.operator);
-    await press(outsider, "Show the cluster");
-    await heading(outsider, "No quorum: fans can browse, but not book");
-    await see(outsider, "2 of 3 nodes do not respond.");
-    await assertAccessible(outsider);
-    await heading(page, "No quorum");
-  } finally {
-    signal("SIGCONT");
-  }
-});
+scenario(
+  "with two of three nodes stopped, Cluster opens on the third and says so",
+  async (device) => {
+    const page = await open(device, "/console/venues");
+    await page.getByRole("cell", { name: "Old Theatre" }).waitFor();
+    await assertAccessible(page);
+    await tab(page, "Cluster");
+    await heading(page, "Bookings work");
+    const signal = (name) => dev.nodes.slice(1).forEach(({ pid }) => process.kill(pid, name));
+    signal("SIGSTOP");
+    try {
+      const outsider = await device(PHONE);
+      await outsider.goto("/console");
+      await press(outsider, "Can’t log in? Check the cluster");
+      await fill(outsider, "token", dev.tokens.operator);
+      await press(outsider, "Show the cluster");
+      await heading(outsider, "No quorum: fans can browse, but not book");
+      await see(outsider, "2 of 3 nodes do not respond.");
+      await assertAccessible(outsider);
+      await heading(page, "No quorum");
+    } finally {
+      signal("SIGCONT");
+    }
+  },
+);

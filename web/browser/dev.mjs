@@ -1,4 +1,5 @@
-// A new `boxoffice dev --empty`, for tests that begin where a new organiser does. It sets the variables that cluster.mjs reads.
+// A new `boxoffice dev --empty`, for tests that begin where a new organiser does. It sets the
+// variables that cluster.mjs reads.
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -11,9 +12,11 @@ import { createInterface } from "node:readline";
 export async function startDev(staff) {
   const folder = await mkdtemp(join(tmpdir(), "boxoffice-console-"));
   const data = join(folder, "data");
-  const child = spawn(process.env.BOXOFFICE, ["dev", "--empty", "--port", "0", "--data-dir", data], {
-    stdio: ["ignore", "pipe", "inherit"],
-  });
+  const child = spawn(
+    process.env.BOXOFFICE,
+    ["dev", "--empty", "--port", "0", "--data-dir", data],
+    { stdio: ["ignore", "pipe", "inherit"] },
+  );
   const exited = once(child, "exit");
   process.on("exit", () => child.kill("SIGINT"));
   const [line] = await Promise.race([once(createInterface(child.stdout), "line"), exited]);
@@ -37,7 +40,9 @@ export async function startDev(staff) {
 /** What the sandbox provider has captured and refunded in all, in minor units. */
 async function providerSums({ url, key_file: keyFile }) {
   const headers = { Authorization: `Bearer ${(await readFile(keyFile, "utf8")).trim()}` };
-  const lines = (await (await fetch(`${url}/sandbox/ledger`, { headers })).text()).trim().split("\n");
+  const lines = (await (await fetch(`${url}/sandbox/ledger`, { headers })).text())
+    .trim()
+    .split("\n");
   const sum = (name) => lines.reduce((total, line) => total + JSON.parse(line)[name], 0);
   return { captured: sum("captured"), refunded: sum("refunded") };
 }

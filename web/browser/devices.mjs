@@ -10,17 +10,28 @@ export const DESKTOP = { viewport: { width: 1280, height: 800 } };
 export const PHONE = { viewport: { width: 390, height: 664 }, isMobile: true, hasTouch: true };
 
 /** The headless shell draws no windows, and needs half the time. */
-const executablePath = process.env.CHROMIUM ?? ["/usr/bin/chromium-headless-shell", "/usr/bin/chromium"].find(existsSync);
+const executablePath =
+  process.env.CHROMIUM ??
+  ["/usr/bin/chromium-headless-shell", "/usr/bin/chromium"].find(existsSync);
 
 /** A test file may add to these before its first test. */
 export const browserArgs = ["--no-sandbox", "--disable-gpu"];
 
 export const launch = () => chromium.launch({ executablePath, args: browserArgs });
 
-/** A page in a new profile. `options` are those of Playwright's contexts. Paths are relative to the node. */
+/**
+ * A page in a new profile. `options` are those of Playwright's contexts. Paths are
+ * relative to the node.
+ */
 export async function openPage(browser, options = DESKTOP) {
   // A service worker downloads all files, and its requests cannot be intercepted.
-  const usual = { baseURL: BASE_URL, locale: "en-GB", timezoneId: "Europe/Berlin", reducedMotion: "reduce", serviceWorkers: "block" };
+  const usual = {
+    baseURL: BASE_URL,
+    locale: "en-GB",
+    timezoneId: "Europe/Berlin",
+    reducedMotion: "reduce",
+    serviceWorkers: "block",
+  };
   const context = await browser.newContext({ ...usual, ...options });
   context.setDefaultTimeout(TIMEOUT);
   return context.newPage();

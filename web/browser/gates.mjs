@@ -6,13 +6,19 @@ import { encodeQR } from "../src/vendor/qr.js";
 import { asStaff, buy, call, createEvent, createPerson, eventually } from "./cluster.mjs";
 
 /** The path that the QR code of a gate opens. */
-export const gateLink = async (event, name) => (await asStaff("POST", `/event/${event.id}/gate/${name}/token`)).page;
+export const gateLink = async (event, name) =>
+  (await asStaff("POST", `/event/${event.id}/gate/${name}/token`)).page;
 
-/** Types a code as a hand scanner does. In one call, so that a slow machine makes no pauses in it. */
+/**
+ * Types a code as a hand scanner does. In one call, so that a slow machine makes no pauses in it.
+ */
 export const typeCode = (page, code) =>
   page.evaluate(
     (keys) => {
-      for (const key of keys) document.activeElement.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }));
+      for (const key of keys)
+        document.activeElement.dispatchEvent(
+          new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }),
+        );
     },
     [...code, "Enter"],
   );
@@ -35,21 +41,41 @@ export function filmCode(file, code) {
   for (let at = 0; at < width * height; at++) {
     const x = (at % width) - width / 2;
     const y = Math.floor(at / width) - height / 2;
-    const [column, row] = [x + y * tilt, y - x * tilt].map((offset) => Math.floor(offset / module + rows.length / 2));
+    const [column, row] = [x + y * tilt, y - x * tilt].map((offset) =>
+      Math.floor(offset / module + rows.length / 2),
+    );
     const isDark = rows[row]?.[column];
     frame[at] = isDark === undefined ? 90 : isDark ? 40 : 210;
   }
-  return writeFile(file, Buffer.concat([Buffer.from(`YUV4MPEG2 W${width} H${height} F5:1 Ip A1:1 C420jpeg\nFRAME\n`), frame]));
+  return writeFile(
+    file,
+    Buffer.concat([
+      Buffer.from(`YUV4MPEG2 W${width} H${height} F5:1 Ip A1:1 C420jpeg\nFRAME\n`),
+      frame,
+    ]),
+  );
 }
 
-/** Walks through the states of a gate for the screenshot sheet. It creates an event, so it needs the staff account. */
+/**
+ * Walks through the states of a gate for the screenshot sheet. It creates an event, so it
+ * needs the staff account.
+ */
 export async function gateStates(page, shoot) {
   const ticket_types = [{ name: "Student", percent_bps: 5000, gate_note: "Check student card" }];
-  const event = await createEvent({ starts_at: new Date(Date.now() + 3_600_000).toISOString(), ticket_types });
+  const event = await createEvent({
+    starts_at: new Date(Date.now() + 3_600_000).toISOString(),
+    ticket_types,
+  });
   const fan = await createPerson();
   const { tickets } = await buy(fan, event, [30, 31], ["Student", null]);
-  const code = await eventually("a code", async () => (await call("GET", `/user/ticket/${tickets[0]}`, fan)).code);
-  const show = async (selector, name) => (await page.locator(selector).first().waitFor(), shoot(name));
+  const code = await eventually(
+    "a code",
+    async () => (await call("GET", `/user/ticket/${tickets[0]}`, fan)).code,
+  );
+  const show = async (selector, name) => (
+    await page.locator(selector).first().waitFor(),
+    shoot(name)
+  );
   await page.goto("/gate");
   await show("h1", "gate-no-link");
   await page.goto(await gateLink(event, "North"));

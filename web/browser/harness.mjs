@@ -18,8 +18,9 @@ let browser;
 after(async () => (await browser)?.close());
 
 /**
- * A test whose body gets `device(options)`, which opens a page in a new browser profile. The test fails on any error in a page or its
- * console, such as a missing text or something that the content security policy refuses.
+ * A test whose body gets `device(options)`, which opens a page in a new browser profile. The test
+ * fails on any error in a page or its console, such as a missing text or something that the content
+ * security policy refuses.
  */
 export function scenario(name, body, testOptions = {}) {
   test(name, testOptions, async () => {
@@ -30,7 +31,10 @@ export function scenario(name, body, testOptions = {}) {
       page.on("pageerror", (error) => complaints.push(error.stack));
       page.on(
         "console",
-        (line) => line.type() === "error" && !line.text().startsWith("Failed to load resource") && complaints.push(line.text()),
+        (line) =>
+          line.type() === "error" &&
+          !line.text().startsWith("Failed to load resource") &&
+          complaints.push(line.text()),
       );
       pages.push(page);
       return page;
@@ -39,7 +43,8 @@ export function scenario(name, body, testOptions = {}) {
       await body(device);
       assert.deepEqual(complaints, []);
     } catch (error) {
-      for (const [index, page] of pages.entries()) await describe(page, `${name} ${index}`).catch(() => {});
+      for (const [index, page] of pages.entries())
+        await describe(page, `${name} ${index}`).catch(() => {});
       console.log(complaints.join("\n"));
       throw error;
     } finally {
@@ -54,15 +59,22 @@ export function scenario(name, body, testOptions = {}) {
 /** Prints what a page shows, to explain a failure. */
 async function describe(page, name) {
   console.log(`${page.url()}\n${await page.locator("body").innerText({ timeout: 5000 })}`);
-  if (process.env.SCREENSHOT_DIR) await page.screenshot({ path: join(process.env.SCREENSHOT_DIR, `${name.replace(/\W+/g, "-")}.png`) });
+  if (process.env.SCREENSHOT_DIR)
+    await page.screenshot({
+      path: join(process.env.SCREENSHOT_DIR, `${name.replace(/\W+/g, "-")}.png`),
+    });
 }
 
 /** Fails if axe finds anything on the page as it is now, or if the page scrolls sideways. */
 export async function assertAccessible(page) {
   if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(AXE);
-  const { violations } = await page.evaluate(() => window.axe.run({ resultTypes: ["violations"], preload: false }));
+  const { violations } = await page.evaluate(() =>
+    window.axe.run({ resultTypes: ["violations"], preload: false }),
+  );
   assert.deepEqual(
-    violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html} ${node.failureSummary}`)),
+    violations.flatMap(({ id, nodes }) =>
+      nodes.map((node) => `${id}: ${node.html} ${node.failureSummary}`),
+    ),
     [],
   );
   const width = await page.evaluate(() => document.documentElement.scrollWidth);
@@ -74,7 +86,12 @@ export const heading = (page, name) => page.locator("h1, h2", { hasText: name })
 
 /** Clicks the button or link with exactly this text. */
 export const press = (page, name) =>
-  page.locator("main, dialog").getByText(name, { exact: true }).and(page.locator("a, button")).last().click();
+  page
+    .locator("main, dialog")
+    .getByText(name, { exact: true })
+    .and(page.locator("a, button"))
+    .last()
+    .click();
 
 /** What a scanner reads from the screen. */
 export async function scan(page, code = ".pass:not([aria-hidden=true]) .code svg") {

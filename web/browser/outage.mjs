@@ -1,4 +1,5 @@
-// The shop while two of three nodes are stopped. It runs after the other tests, because it disturbs the cluster.
+// The shop while two of three nodes are stopped. It runs after the other tests, because it
+// disturbs the cluster.
 
 import assert from "node:assert/strict";
 
@@ -6,7 +7,8 @@ import { buy, call, createEvent, createPerson, eventually } from "./cluster.mjs"
 import { logIn } from "./devices.mjs";
 import { heading, PHONE, press, scan, scenario } from "./harness.mjs";
 
-const signal = (name) => process.env.OTHER_NODES.split(" ").forEach((pid) => process.kill(Number(pid), name));
+const signal = (name) =>
+  process.env.OTHER_NODES.split(" ").forEach((pid) => process.kill(Number(pid), name));
 
 scenario("a ticket opens without a quorum", async (device) => {
   const event = await createEvent();
@@ -20,7 +22,10 @@ scenario("a ticket opens without a quorum", async (device) => {
   signal("SIGSTOP");
   try {
     const refreshes = [];
-    page.on("response", (response) => response.url().endsWith("/session/refresh") && refreshes.push(response));
+    page.on(
+      "response",
+      (response) => response.url().endsWith("/session/refresh") && refreshes.push(response),
+    );
     await page.reload();
     await press(page, "Show ticket");
     assert.equal(await scan(page), code);

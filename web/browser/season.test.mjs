@@ -1,4 +1,5 @@
-// A theatre's season, from an empty cluster to the month's takings. People use only the pages. The house writes its e-mails in German.
+// A theatre's season, from an empty cluster to the month's takings. People use only the pages. The
+// house writes its e-mails in German.
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
@@ -16,23 +17,38 @@ const { eventually, mailed, mailedLink } = await import("./cluster.mjs");
 const { logIn } = await import("./devices.mjs");
 const { assertAccessible, heading, PHONE, press, scenario } = await import("./harness.mjs");
 
-/** The lines of the plan's table: 348 seats and 40 standing places. A new line starts as a copy of the one above. */
+/**
+ * The lines of the plan's table: 348 seats and 40 standing places. A new line starts as a
+ * copy of the one above.
+ */
 const ROOM = [
   { numbering: "odd-left", row: "A-D", last: "24", gaps: "1", level: "Front" },
   { row: "E-N", level: "Back" },
-  { section: "Box left", side: "left", numbering: "all", row: "1-2", last: "3", gaps: "", level: "Front" },
+  {
+    section: "Box left",
+    side: "left",
+    numbering: "all",
+    row: "1-2",
+    last: "3",
+    gaps: "",
+    level: "Front",
+  },
   { section: "Box right", side: "right", row: "1-2" },
   { section: "Gallery", side: "centre", numbering: "standing", places: "40", level: "Standing" },
 ];
 
-const evening = (day) => `${new Date(Date.now() + (30 + day) * 86_400_000).toISOString().slice(0, 10)}T19:30`;
+const evening = (day) =>
+  `${new Date(Date.now() + (30 + day) * 86_400_000).toISOString().slice(0, 10)}T19:30`;
 const see = (page, text) => page.getByText(text).filter({ visible: true }).first().waitFor();
-const tab = (page, name) => page.getByRole("navigation").getByRole("link", { name, exact: true }).click();
+const tab = (page, name) =>
+  page.getByRole("navigation").getByRole("link", { name, exact: true }).click();
 
 async function fill(page, values, prefix = "") {
   for (const [name, value] of Object.entries(values)) {
     const field = page.locator(`[name="${prefix}${name}"]`).last();
-    await (["side", "numbering", "role"].includes(name) ? field.selectOption(value) : field.fill(value));
+    await (["side", "numbering", "role"].includes(name)
+      ? field.selectOption(value)
+      : field.fill(value));
   }
 }
 
@@ -49,7 +65,12 @@ async function openDate(page, index, name) {
 
 async function createRun(page) {
   await press(page, "New event");
-  await fill(page, { name: "Hamlte", start: evening(0), "venue/name": "Stadttheater", "venue/city": "Berlin" });
+  await fill(page, {
+    name: "Hamlte",
+    start: evening(0),
+    "venue/name": "Stadttheater",
+    "venue/city": "Berlin",
+  });
   await page.getByLabel("Rows", { exact: true }).check();
   for (const [at, line] of ROOM.entries()) {
     if (at > 0) await press(page, "Add a line");
@@ -79,7 +100,9 @@ async function correctTitle(page) {
   let failing;
   await page.route(/\/event\/evt_\w+$/, (route, request) => {
     if (request.method() !== "PATCH" || request.url().endsWith(first)) return route.fallback();
-    return (failing ??= request.url()) === request.url() ? route.fulfill({ status: 500, json: { code: "internal" } }) : route.fallback();
+    return (failing ??= request.url()) === request.url()
+      ? route.fulfill({ status: 500, json: { code: "internal" } })
+      : route.fallback();
   });
   await fill(page, { name: "Hamlet" });
   await press(page, "Save changes");
@@ -97,7 +120,11 @@ async function buy(page, index, email) {
   await useStripe(page);
   await page.goto("/");
   await see(page, "and 11 more dates");
-  assert.equal(await page.locator(".card").count(), 0, "the run leads the page, and has no second poster");
+  assert.equal(
+    await page.locator(".card").count(),
+    0,
+    "the run leads the page, and has no second poster",
+  );
   await assertAccessible(page);
   await page.goto("/search?q=hamlet");
   await page.locator(".card").first().waitFor();
@@ -143,7 +170,11 @@ async function hireSeller(admin, page) {
 
 async function reserveAndCollect(page) {
   await openDate(page, 2, "Box office");
-  await page.getByRole("group", { name: "Best seats" }).getByRole("button").last().click({ clickCount: 3 });
+  await page
+    .getByRole("group", { name: "Best seats" })
+    .getByRole("button")
+    .last()
+    .click({ clickCount: 3 });
   await press(page, "Continue with 3 tickets");
   await press(page, "Reserve under a name");
   await fill(page, { name: "Jörg Müller", note: "030 123456" });
@@ -191,7 +222,10 @@ async function announceAndCancel(page) {
   await mailed("third@example.com", /hat bei Hamlet \(Gala\) etwas/);
 }
 
-/** The lines of every month's CSV, as objects. There are two months only if one has ended during the test. */
+/**
+ * The lines of every month's CSV, as objects. There are two months only if one has
+ * ended during the test.
+ */
 async function exportTakings(page) {
   await page.goto("/console/takings");
   await page.locator("tbody").or(page.getByText("Nothing was sold")).waitFor();
@@ -211,35 +245,46 @@ async function exportTakings(page) {
   return lines;
 }
 
-scenario("a theatre runs twelve performances, and its takings match the provider's", async (device) => {
-  const admin = await device();
-  const seller = await device();
-  const fan = await device(PHONE);
-  await admin.goto(dev.claim);
-  await fill(admin, { name: "Grace Hopper", ...ADMIN });
-  await admin.keyboard.press("Enter");
-  await createRun(admin);
-  await correctTitle(admin);
-  await hireSeller(admin, seller);
-  const third = await buy(fan, 2, "third@example.com");
-  await buy(await device(PHONE), 4, "fifth@example.com");
-  await reserveAndCollect(seller);
-  await eventually("both payments", async () => (await dev.providerSums()).captured === 16_000);
-  await announceAndCancel(admin);
-  for (const path of [third, "/tickets"]) {
-    await fan.goto(path);
-    await see(fan, "Beginn eine Stunde nach Plan.");
-    await assertAccessible(fan);
-  }
+scenario(
+  "a theatre runs twelve performances, and its takings match the provider's",
+  async (device) => {
+    const admin = await device();
+    const seller = await device();
+    const fan = await device(PHONE);
+    await admin.goto(dev.claim);
+    await fill(admin, { name: "Grace Hopper", ...ADMIN });
+    await admin.keyboard.press("Enter");
+    await createRun(admin);
+    await correctTitle(admin);
+    await hireSeller(admin, seller);
+    const third = await buy(fan, 2, "third@example.com");
+    await buy(await device(PHONE), 4, "fifth@example.com");
+    await reserveAndCollect(seller);
+    await eventually("both payments", async () => (await dev.providerSums()).captured === 16_000);
+    await announceAndCancel(admin);
+    for (const path of [third, "/tickets"]) {
+      await fan.goto(path);
+      await see(fan, "Beginn eine Stunde nach Plan.");
+      await assertAccessible(fan);
+    }
 
-  const expected = { captured: 16_000, refunded: 8000 };
-  const sum = (lines, payment, column) =>
-    lines.filter((line) => line.payment === payment).reduce((total, line) => total + Number(line[column].replace(".", "")), 0);
-  const lines = await eventually("the refund in the takings", async () => {
-    const lines = await exportTakings(admin);
-    return sum(lines, "online", "refunded") === expected.refunded && lines;
-  });
-  assert.deepEqual([sum(lines, "online", "gross"), sum(lines, "online", "net"), sum(lines, "cash", "net")], [16_000, 8000, 8000]);
-  await eventually("the refund at the provider", async () => (await dev.providerSums()).refunded > 0);
-  assert.deepEqual(await dev.providerSums(), expected);
-});
+    const expected = { captured: 16_000, refunded: 8000 };
+    const sum = (lines, payment, column) =>
+      lines
+        .filter((line) => line.payment === payment)
+        .reduce((total, line) => total + Number(line[column].replace(".", "")), 0);
+    const lines = await eventually("the refund in the takings", async () => {
+      const lines = await exportTakings(admin);
+      return sum(lines, "online", "refunded") === expected.refunded && lines;
+    });
+    assert.deepEqual(
+      [sum(lines, "online", "gross"), sum(lines, "online", "net"), sum(lines, "cash", "net")],
+      [16_000, 8000, 8000],
+    );
+    await eventually(
+      "the refund at the provider",
+      async () => (await dev.providerSums()).refunded > 0,
+    );
+    assert.deepEqual(await dev.providerSums(), expected);
+  },
+);

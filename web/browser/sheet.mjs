@@ -1,6 +1,8 @@
-// Makes one sheet with screenshots of every page and state, and prints what each page weighs. It needs the demo of `boxoffice dev`.
+// Makes one sheet with screenshots of every page and state, and prints what each page weighs. It
+// needs the demo of `boxoffice dev`.
 //
-//   BASE_URL=http://127.0.0.1:7480 SANDBOX_URL=http://127.0.0.1:7486 npm run sheet -- FOLDER [VARIANT ...]
+//   BASE_URL=http://127.0.0.1:7480 SANDBOX_URL=http://127.0.0.1:7486 \
+//     npm run sheet -- FOLDER [VARIANT ...]
 
 import { mkdir, readdir, writeFile } from "node:fs/promises";
 import { resolve } from "node:path";
@@ -37,7 +39,11 @@ const kinds = {
 };
 const seated = events.find(
   (event) =>
-    isOpen(event) && !event.dynamic_pricing && event.sale.seats > 300 && event.sale.seats < 5000 && event.sale.from_price.amount > 0,
+    isOpen(event) &&
+    !event.dynamic_pricing &&
+    event.sale.seats > 300 &&
+    event.sale.seats < 5000 &&
+    event.sale.from_price.amount > 0,
 );
 const stadium = events.find((event) => isOpen(event) && event.sale.seats > 50_000);
 
@@ -51,7 +57,9 @@ async function walk(page, variant, fan) {
   let number = 0;
   const shoot = async (name) => {
     await page.evaluate(() => document.fonts.ready);
-    await page.screenshot({ path: `${folder}/${String(++number).padStart(2, "0")}.${name}.${variant}.png` });
+    await page.screenshot({
+      path: `${folder}/${String(++number).padStart(2, "0")}.${name}.${variant}.png`,
+    });
   };
   const visit = async (name, url, selector = "h1") => {
     await page.goto(url);
@@ -78,7 +86,8 @@ async function walk(page, variant, fan) {
     await visit(name, `/e/${event.id}`, ".event-buy > *");
     if (name === "event") await scroll("event-price", ".history");
   }
-  if (kinds["event-queue"]) await visit("waiting-page", `/event/${kinds["event-queue"].id}/wait`, "#facts");
+  if (kinds["event-queue"])
+    await visit("waiting-page", `/event/${kinds["event-queue"].id}/wait`, "#facts");
   await visit("logged-out", "/tickets");
   await visit("login", "/login");
   await visit("lost-tickets", "/account#forgot");
@@ -105,7 +114,9 @@ async function walk(page, variant, fan) {
   await visit("offline", "/tickets", ".wallet .notice");
 }
 
-/** The requests and compressed kilobytes of a first visit, without fonts, pictures and the layout. */
+/**
+ * The requests and compressed kilobytes of a first visit, without fonts, pictures and the layout.
+ */
 async function weigh(browser, name, url, fan) {
   const page = await openPage(browser, PHONE);
   if (fan) await logIn(page, fan);
@@ -118,14 +129,23 @@ async function weigh(browser, name, url, fan) {
       .map((entry) => entry.toJSON()),
   );
   await page.context().close();
-  const counted = entries.filter(({ name: path }) => !/\.(woff2|svg)$|\/media\/|\/layout\//.test(path));
-  return { page: name, requests: counted.length, kB: Math.round(counted.reduce((sum, entry) => sum + entry.encodedBodySize, 0) / 1000) };
+  const counted = entries.filter(
+    ({ name: path }) => !/\.(woff2|svg)$|\/media\/|\/layout\//.test(path),
+  );
+  return {
+    page: name,
+    requests: counted.length,
+    kB: Math.round(counted.reduce((sum, entry) => sum + entry.encodedBodySize, 0) / 1000),
+  };
 }
 
 async function compose(browser) {
   const files = (await readdir(folder)).filter((file) => /^\d+\./.test(file)).sort();
   const names = [...new Set(files.map((file) => file.split(".")[1]))];
-  const images = (name) => Object.keys(VARIANTS).flatMap((variant) => files.filter((file) => file.endsWith(`.${name}.${variant}.png`)));
+  const images = (name) =>
+    Object.keys(VARIANTS).flatMap((variant) =>
+      files.filter((file) => file.endsWith(`.${name}.${variant}.png`)),
+    );
   const figures = names.map(
     (name) =>
       `<div><p>${name}</p>${images(name)
@@ -133,8 +153,12 @@ async function compose(browser) {
         .join("")}</div>`,
   );
   const style =
-    "body{display:grid;grid-template-columns:1fr 1fr;gap:8px 32px;margin:24px;background:#cfcbc2;font:bold 18px sans-serif}img{height:330px;margin-right:8px}";
-  await writeFile(`${folder}/sheet.html`, `<!doctype html><style>${style}</style>${figures.join("")}`);
+    "body{display:grid;grid-template-columns:1fr 1fr;gap:8px 32px;margin:24px;" +
+    "background:#cfcbc2;font:bold 18px sans-serif}img{height:330px;margin-right:8px}";
+  await writeFile(
+    `${folder}/sheet.html`,
+    `<!doctype html><style>${style}</style>${figures.join("")}`,
+  );
   const page = await openPage(browser, { viewport: { width: 3060, height: 800 } });
   await page.goto(pathToFileURL(`${folder}/sheet.html`).href);
   await page.screenshot({ path: `${folder}/sheet.png`, fullPage: true, timeout: 0 });
@@ -150,8 +174,17 @@ try {
     await page.context().close();
   }
   await compose(browser);
-  const hold = await call("POST", `/event/${seated.id}/hold`, { ...fan, body: { best: { quantity: 2 } } });
-  const forAll = { home: "/", search: "/search?q=ma", event: `/e/${kinds.event.id}`, seats: `/e/${seated.id}/seats`, login: "/login" };
+  const hold = await call("POST", `/event/${seated.id}/hold`, {
+    ...fan,
+    body: { best: { quantity: 2 } },
+  });
+  const forAll = {
+    home: "/",
+    search: "/search?q=ma",
+    event: `/e/${kinds.event.id}`,
+    seats: `/e/${seated.id}/seats`,
+    login: "/login",
+  };
   const forFan = {
     checkout: `/checkout/${seated.id}/${hold.id}`,
     tickets: "/tickets",
@@ -159,10 +192,15 @@ try {
     account: "/account",
   };
   const weights = [];
-  for (const [name, url] of Object.entries({ ...forAll, ...forFan })) weights.push(await weigh(browser, name, url, name in forFan && fan));
+  for (const [name, url] of Object.entries({ ...forAll, ...forFan }))
+    weights.push(await weigh(browser, name, url, name in forFan && fan));
   console.table(weights);
-  const layout = await fetch(`${BASE_URL}/layout/${stadium.layout}/compact`, { headers: { "Accept-Encoding": "gzip" } });
-  console.log(`the stadium's layout: ${Math.round(Number(layout.headers.get("content-length")) / 1000)} kB`);
+  const layout = await fetch(`${BASE_URL}/layout/${stadium.layout}/compact`, {
+    headers: { "Accept-Encoding": "gzip" },
+  });
+  console.log(
+    `the stadium's layout: ${Math.round(Number(layout.headers.get("content-length")) / 1000)} kB`,
+  );
   console.log(`${folder}/sheet.png`);
 } finally {
   await browser.close();

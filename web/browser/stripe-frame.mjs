@@ -3,11 +3,14 @@
 const settings = new URLSearchParams(location.search);
 const form = document.querySelector("form");
 const digits = (name) => String(new FormData(form).get(name)).replace(/\D/g, "");
-const emit = (event, rest) => parent.postMessage({ event, height: form.offsetHeight, ...rest }, "*");
+const emit = (event, rest) =>
+  parent.postMessage({ event, height: form.offsetHeight, ...rest }, "*");
 for (const [name, value] of settings) document.body.style.setProperty(`--${name}`, value);
 
 function submit() {
-  const sum = [...digits("number")].reverse().reduce((sum, digit, at) => sum + (at % 2 ? (+digit * 2) % 9 || +digit : +digit), 0);
+  const sum = [...digits("number")]
+    .reverse()
+    .reduce((sum, digit, at) => sum + (at % 2 ? (+digit * 2) % 9 || +digit : +digit), 0);
   const [, code, message] =
     [
       [digits("number").length < 16, "incomplete_number", "Your card number is incomplete."],
@@ -16,22 +19,36 @@ function submit() {
       [digits("cvc").length < 3, "incomplete_cvc", "Your card's security code is incomplete."],
     ].find(([fails]) => fails) ?? [];
   form.querySelector("p").textContent = String(message ?? "");
-  return code ? { error: { type: "validation_error", code, message } } : { selectedPaymentMethod: "card" };
+  return code
+    ? { error: { type: "validation_error", code, message } }
+    : { selectedPaymentMethod: "card" };
 }
 
 async function token() {
-  const card = { "payment_method_data[type]": "card", "payment_method_data[card][number]": digits("number") };
+  const card = {
+    "payment_method_data[type]": "card",
+    "payment_method_data[card][number]": digits("number"),
+  };
   const body = new URLSearchParams({ key: settings.get("key"), ...card });
   try {
-    const answer = await (await fetch("https://api.stripe.com/v1/confirmation_tokens", { method: "POST", body })).json();
+    const answer = await (
+      await fetch("https://api.stripe.com/v1/confirmation_tokens", { method: "POST", body })
+    ).json();
     return answer.error ? answer : { confirmationToken: answer };
   } catch {
-    return { error: { type: "api_connection_error", message: "We are experiencing connection issues." } };
+    return {
+      error: { type: "api_connection_error", message: "We are experiencing connection issues." },
+    };
   }
 }
 
-addEventListener("message", async ({ data, ports }) => ports[0].postMessage(await { submit, token }[data]()));
+addEventListener("message", async ({ data, ports }) =>
+  ports[0].postMessage(await { submit, token }[data]()),
+);
 form.addEventListener("input", () => emit("change"));
 new ResizeObserver(() => emit("resize")).observe(form);
 if (settings.get("key").startsWith("pk_test_")) emit("ready");
-else emit("loaderror", { error: { type: "invalid_request_error", message: "Invalid API Key provided." } });
+else
+  emit("loaderror", {
+    error: { type: "invalid_request_error", message: "Invalid API Key provided." },
+  });

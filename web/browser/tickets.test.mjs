@@ -4,13 +4,26 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 
 import { PAY } from "./buying.mjs";
-import { buy, call, createEvent, createPerson, eventually, mailed, mailedLink, newEmail, PASSWORD } from "./cluster.mjs";
+import {
+  buy,
+  call,
+  createEvent,
+  createPerson,
+  eventually,
+  mailed,
+  mailedLink,
+  newEmail,
+  PASSWORD,
+} from "./cluster.mjs";
 import { logIn } from "./devices.mjs";
 import { assertAccessible, DESKTOP, heading, PHONE, press, scan, scenario } from "./harness.mjs";
 
 const codeOf = async (person, id) => (await call("GET", `/user/ticket/${id}`, person)).code;
 
-for (const [name, options] of Object.entries({ phone: PHONE, desktop: { ...DESKTOP, colorScheme: "dark" } })) {
+for (const [name, options] of Object.entries({
+  phone: PHONE,
+  desktop: { ...DESKTOP, colorScheme: "dark" },
+})) {
   scenario(`a guest's codes scan offline after a reload, on a ${name}`, async (device) => {
     const event = await createEvent();
     const guest = await createPerson({ isGuest: true });
@@ -48,7 +61,10 @@ for (const [name, options] of Object.entries({ phone: PHONE, desktop: { ...DESKT
     await page.context().setOffline(false);
     await press(page, "Log out and remove the tickets from this device");
     await page.getByText("Log in to see them").waitFor();
-    assert.equal(await page.evaluate(async () => (await fetch("/session/refresh", { method: "POST" })).status), 401);
+    assert.equal(
+      await page.evaluate(async () => (await fetch("/session/refresh", { method: "POST" })).status),
+      401,
+    );
     assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), []);
   });
 }
@@ -108,34 +124,42 @@ scenario("a fan replaces a code, transfers one ticket and returns another", asyn
   assert.equal(await phone.getByRole("button", { name: "Return ticket" }).count(), 0);
 });
 
-scenario("a guest without a name is asked for it, and transfers a ticket without a password", async (device) => {
-  const event = await createEvent();
-  const email = newEmail();
-  const friend = newEmail("ben");
-  const page = await device(PHONE);
-  await page.goto("/");
-  // As the waiting page of a queue does it.
-  const { user, access_token: token } = await (await page.request.post("/user/guest", { data: { email } })).json();
-  await page.evaluate((user) => localStorage.setItem("boxoffice.user", JSON.stringify(user)), user);
-  const hold = await call("POST", `/event/${event.id}/hold`, { token, body: { seats: [0] } });
-  await page.goto(`/checkout/${event.id}/${hold.id}`);
-  await page.fill("input[name=name]", "Gus Grissom");
-  await page.click(PAY);
-  await page.locator(".going .button").click();
-  await press(page, "Transfer");
-  await page.fill("input[name=to]", friend);
-  await press(page, "Send ticket");
-  await page.locator("dialog .notice", { hasText: "One more step" }).waitFor();
-  await page.goto(await mailedLink(email, "guest"));
-  await press(page, "Show my tickets");
-  await press(page, "Send ticket");
-  await mailed(friend, /Gus Grissom \(\S+\) wants to transfer/);
+scenario(
+  "a guest without a name is asked for it, and transfers a ticket without a password",
+  async (device) => {
+    const event = await createEvent();
+    const email = newEmail();
+    const friend = newEmail("ben");
+    const page = await device(PHONE);
+    await page.goto("/");
+    // As the waiting page of a queue does it.
+    const { user, access_token: token } = await (
+      await page.request.post("/user/guest", { data: { email } })
+    ).json();
+    await page.evaluate(
+      (user) => localStorage.setItem("boxoffice.user", JSON.stringify(user)),
+      user,
+    );
+    const hold = await call("POST", `/event/${event.id}/hold`, { token, body: { seats: [0] } });
+    await page.goto(`/checkout/${event.id}/${hold.id}`);
+    await page.fill("input[name=name]", "Gus Grissom");
+    await page.click(PAY);
+    await page.locator(".going .button").click();
+    await press(page, "Transfer");
+    await page.fill("input[name=to]", friend);
+    await press(page, "Send ticket");
+    await page.locator("dialog .notice", { hasText: "One more step" }).waitFor();
+    await page.goto(await mailedLink(email, "guest"));
+    await press(page, "Show my tickets");
+    await press(page, "Send ticket");
+    await mailed(friend, /Gus Grissom \(\S+\) wants to transfer/);
 
-  await page.goto(await mailedLink(email, "guest"));
-  await press(page, "Delete my data");
-  await press(page, "Delete it for good");
-  await page.getByText("You have tickets for a coming event").waitFor();
-});
+    await page.goto(await mailedLink(email, "guest"));
+    await press(page, "Delete my data");
+    await press(page, "Delete it for good");
+    await page.getByText("You have tickets for a coming event").waitFor();
+  },
+);
 
 scenario("a guest creates an account, and later resets its password", async (device) => {
   const guest = await createPerson({ isGuest: true });
@@ -171,32 +195,47 @@ scenario("a guest creates an account, and later resets its password", async (dev
   assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), []);
 });
 
-scenario("a fan changes their name, downloads their data, and deletes their account once they have no tickets", async (device) => {
-  const event = await createEvent({ refunds: { who: "buyer" } });
-  const ada = await createPerson();
-  const { tickets } = await buy(ada, event, [0]);
-  await eventually("the ticket in the account", async () => (await call("GET", "/user/ticket", ada)).data.some(({ pending }) => !pending));
-  const page = await device({ ...PHONE, locale: "de-DE" });
-  await logIn(page, ada, "/account");
-  await page.fill("input[name=name]", "Ada King");
-  await press(page, "Namen ändern");
-  await heading(page, "Ada King");
-  const [file] = await Promise.all([page.waitForEvent("download"), press(page, "Meine Daten herunterladen")]);
-  assert.equal(JSON.parse(await readFile(await file.path(), "utf8")).user.name, "Ada King");
+scenario(
+  "a fan changes their name, downloads their data, " +
+    "and deletes their account once they have no tickets",
+  async (device) => {
+    const event = await createEvent({ refunds: { who: "buyer" } });
+    const ada = await createPerson();
+    const { tickets } = await buy(ada, event, [0]);
+    await eventually("the ticket in the account", async () =>
+      (await call("GET", "/user/ticket", ada)).data.some(({ pending }) => !pending),
+    );
+    const page = await device({ ...PHONE, locale: "de-DE" });
+    await logIn(page, ada, "/account");
+    await page.fill("input[name=name]", "Ada King");
+    await press(page, "Namen ändern");
+    await heading(page, "Ada King");
+    const [file] = await Promise.all([
+      page.waitForEvent("download"),
+      press(page, "Meine Daten herunterladen"),
+    ]);
+    assert.equal(JSON.parse(await readFile(await file.path(), "utf8")).user.name, "Ada King");
 
-  await press(page, "Mein Konto löschen");
-  await page.fill("dialog input", PASSWORD);
-  await press(page, "Endgültig löschen");
-  await page.getByText("Du hast Tickets für eine kommende Veranstaltung.").waitFor();
-  await assertAccessible(page);
-  await call("POST", `/user/ticket/${tickets[0]}/refund`, { ...ada, body: {} });
-  await eventually("the refund", async () => (await call("GET", "/user/order", ada)).data[0].state === "refunded");
-  // The account is needed until the provider has confirmed the refund.
-  await eventually("the erasure", async () => {
-    await page.locator("dialog .button[aria-disabled=false]").waitFor();
-    const [response] = await Promise.all([page.waitForResponse("/user"), press(page, "Endgültig löschen")]);
-    return response.status() !== 409;
-  });
-  await heading(page, "Dein Konto ist gelöscht.");
-  assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), []);
-});
+    await press(page, "Mein Konto löschen");
+    await page.fill("dialog input", PASSWORD);
+    await press(page, "Endgültig löschen");
+    await page.getByText("Du hast Tickets für eine kommende Veranstaltung.").waitFor();
+    await assertAccessible(page);
+    await call("POST", `/user/ticket/${tickets[0]}/refund`, { ...ada, body: {} });
+    await eventually(
+      "the refund",
+      async () => (await call("GET", "/user/order", ada)).data[0].state === "refunded",
+    );
+    // The account is needed until the provider has confirmed the refund.
+    await eventually("the erasure", async () => {
+      await page.locator("dialog .button[aria-disabled=false]").waitFor();
+      const [response] = await Promise.all([
+        page.waitForResponse("/user"),
+        press(page, "Endgültig löschen"),
+      ]);
+      return response.status() !== 409;
+    });
+    await heading(page, "Dein Konto ist gelöscht.");
+    assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), []);
+  },
+);

@@ -30,19 +30,31 @@ async function show() {
     if (mine !== turn) return;
     const props = { params, query: new URLSearchParams(search), fragment: hash.slice(1) };
     const page = html`<${view.default} key=${pathname} ...${props} />`;
-    render(html`<${Shell} name=${name} query=${props.query} isBare=${view.isBare?.(props) ?? false}>${page}<//>`, root);
+    render(
+      html`
+        <${Shell} name=${name} query=${props.query} isBare=${view.isBare?.(props) ?? false}>
+          ${page}
+        <//>
+      `,
+      root,
+    );
     if (shownPath && shownPath !== pathname) arrive();
     shownPath = pathname;
   };
   const isFromPoster = name === "event" && root.querySelector(".card.is-opening");
-  if (isFromPoster && !prefersStillness() && "startViewTransition" in document) document.startViewTransition(draw).ready.catch(() => {});
+  if (isFromPoster && !prefersStillness() && "startViewTransition" in document)
+    document.startViewTransition(draw).ready.catch(() => {});
   else draw();
 }
 
-/** Does what a page load does: scrolls, and moves the focus to the new content unless a field has it. */
+/**
+ * Does what a page load does: scrolls, and moves the focus to the new content
+ * unless a field has it.
+ */
 function arrive() {
   scrollTo(0, history.state?.scroll ?? 0);
-  if (!(document.activeElement instanceof HTMLInputElement)) document.getElementById("main")?.focus({ preventScroll: true });
+  if (!(document.activeElement instanceof HTMLInputElement))
+    document.getElementById("main")?.focus({ preventScroll: true });
 }
 
 document.documentElement.lang = language;
@@ -50,6 +62,7 @@ addEventListener("click", followLink);
 addEventListener("navigated", show);
 addEventListener("popstate", show);
 for (const name of ["storage", "pageshow"]) addEventListener(name, () => session.follow());
-// No page waits for this: it is a write, which takes long or fails without a quorum. Its errors need the texts.
+// No page waits for this: it is a write, which takes long or fails without a quorum. Its
+// errors need the texts.
 loadAsset("site.ftl").then(() => session.restore());
 show();

@@ -1,7 +1,10 @@
-// The service worker: keeps the shop's files on the device, so that tickets and gates open without a network.
-// It never stores a response of the API. The node puts a line in front of this file that sets `self.BUILD`.
+// The service worker: keeps the shop's files on the device, so that tickets and gates open without
+// a network. It never stores a response of the API. The node puts a line in front of this file
+// that sets `self.BUILD`.
 
-const worker = /** @type {ServiceWorkerGlobalScope & {BUILD: {id: string, files: string[]}}} */ (/** @type {unknown} */ (self));
+const worker = /** @type {ServiceWorkerGlobalScope & {BUILD: {id: string, files: string[]}}} */ (
+  /** @type {unknown} */ (self)
+);
 const { id, files } = worker.BUILD;
 const CACHE = `boxoffice-${id}`;
 
@@ -35,12 +38,18 @@ worker.addEventListener("fetch", (event) => {
   if (origin !== location.origin || request.method !== "GET") return;
   const isPage = request.mode === "navigate";
   if (isPage && pathname === GATE) event.respondWith(page(request, GATE, true));
-  else if (isPage && PAGES.test(pathname)) event.respondWith(page(request, SHELL, pathname.startsWith(SHELL)));
+  else if (isPage && PAGES.test(pathname))
+    event.respondWith(page(request, SHELL, pathname.startsWith(SHELL)));
   else if (pathname.startsWith("/static/"))
-    event.respondWith(caches.match(pathname, { ignoreVary: true }).then((stored) => stored ?? fetch(request)));
+    event.respondWith(
+      caches.match(pathname, { ignoreVary: true }).then((stored) => stored ?? fetch(request)),
+    );
 });
 
-/** Stores all files or fails. After a failure, the previous worker stays, and the browser tries again at the next visit. */
+/**
+ * Stores all files or fails. After a failure, the previous worker stays, and the browser tries
+ * again at the next visit.
+ */
 async function install() {
   await storePage(
     SHELL,
@@ -58,15 +67,21 @@ async function storeGate() {
   );
 }
 
-/** Stores a page after all its files. @param {string} url @param {string[]} paths */
+/**
+ * Stores a page after all its files.
+ * @param {string} url
+ * @param {string[]} paths
+ */
 async function storePage(url, paths) {
   const shell = await fetch(url, { cache: "no-cache" });
   // During an upgrade, another node may respond with another build.
-  if (!shell.ok || !(await shell.clone().text()).includes(`/static/${id}/`)) throw new Error("the page is not of this build");
+  if (!shell.ok || !(await shell.clone().text()).includes(`/static/${id}/`))
+    throw new Error("the page is not of this build");
   const cache = await caches.open(CACHE);
   const store = async (/** @type {string} */ path) => {
     const response = await fetch(path);
-    if (!response.ok || response.headers.get("cache-control")?.includes("no-store")) throw new Error(`${path} is not of this build`);
+    if (!response.ok || response.headers.get("cache-control")?.includes("no-store"))
+      throw new Error(`${path} is not of this build`);
     await cache.put(path, response);
   };
   await Promise.all(paths.map(store));
@@ -78,7 +93,12 @@ async function activate() {
   await worker.clients.claim();
 }
 
-/** The node's page, or the stored one if no node responds. @param {Request} request @param {string} shell @param {boolean} isUrgent */
+/**
+ * The node's page, or the stored one if no node responds.
+ * @param {Request} request
+ * @param {string} shell
+ * @param {boolean} isUrgent
+ */
 async function page(request, shell, isUrgent) {
   const stored = await caches.match(shell, { cacheName: CACHE, ignoreVary: true });
   if (!stored) return fetch(request);

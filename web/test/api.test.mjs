@@ -14,7 +14,10 @@ function scripted(...answers) {
     const answer = answers.shift();
     if (answer instanceof Error) throw answer;
     const [status, body, headers] = answer;
-    return new Response(body === undefined ? null : typeof body === "string" ? body : JSON.stringify(body), { status, headers });
+    return new Response(
+      body === undefined ? null : typeof body === "string" ? body : JSON.stringify(body),
+      { status, headers },
+    );
   };
   let now = 0;
   const api = new Api({ fetch, sleep: async (ms) => (now += ms), clock: () => now, attempts: 4 });
@@ -38,11 +41,18 @@ test("a definite refusal is not retried", async () => {
   const { api, calls } = scripted([409, { code: "seat_unavailable", conflicts: [{ index: 3 }] }]);
   const error = await api.post("/x", {}).catch((caught) => caught);
   assert.ok(error instanceof ApiError);
-  assert.deepEqual([error.code, error.unknown, error.problem.conflicts[0].index, calls.length], ["seat_unavailable", false, 3, 1]);
+  assert.deepEqual(
+    [error.code, error.unknown, error.problem.conflicts[0].index, calls.length],
+    ["seat_unavailable", false, 3, 1],
+  );
 });
 
 test("neither a wrong code nor a payment after too many declines is sent again", async () => {
-  for (const [code, status] of Object.entries({ wrong_code: 401, second_factor_required: 401, too_many_declines: 429 })) {
+  for (const [code, status] of Object.entries({
+    wrong_code: 401,
+    second_factor_required: 401,
+    too_many_declines: 429,
+  })) {
     const { api, calls } = scripted([status, { code }, { "Retry-After": "1" }]);
     api.renew = async () => true;
     await assert.rejects(api.post("/x", {}), { code, unknown: false });
@@ -50,7 +60,7 @@ test("neither a wrong code nor a payment after too many declines is sent again",
   }
 });
 
-test("after the last attempt, the error says whether the request may have taken effect", async () => {
+test("the last attempt's error says whether the request may have taken effect", async () => {
   const lost = [...Array(4)].map(() => new TypeError("lost"));
   assert.equal(
     (
@@ -102,7 +112,9 @@ test("a busy server does not hide that an earlier attempt may take effect", asyn
 
 test("retries end before the user has waited long", async () => {
   const attempts = async (seconds) => {
-    const { api, calls } = scripted(...[...Array(4)].map(() => [503, { code: "no_quorum" }, { "retry-after": seconds }]));
+    const { api, calls } = scripted(
+      ...[...Array(4)].map(() => [503, { code: "no_quorum" }, { "retry-after": seconds }]),
+    );
     await assert.rejects(api.get("/x"), { code: "no_quorum" });
     return calls.length;
   };
@@ -114,7 +126,10 @@ test("an expired token is renewed once", async () => {
   api.token = "old";
   api.renew = async () => ((api.token = null), true);
   assert.equal((await api.get("/user")).ok, true);
-  assert.deepEqual([calls[0].headers.Authorization, calls[1].headers.Authorization], ["Bearer old", undefined]);
+  assert.deepEqual(
+    [calls[0].headers.Authorization, calls[1].headers.Authorization],
+    ["Bearer old", undefined],
+  );
   const refused = scripted([401, { code: "unauthenticated" }], [401, { code: "unauthenticated" }]);
   let asked = 0;
   refused.api.renew = async () => ++asked > 0;
@@ -122,7 +137,10 @@ test("an expired token is renewed once", async () => {
   assert.deepEqual([asked, refused.calls.length], [1, 2]);
   const wrong = scripted([401, { code: "bad_credentials" }]);
   wrong.api.renew = async () => assert.fail("a wrong password does not renew the token");
-  assert.equal((await wrong.api.post("/user/password", {}).catch((caught) => caught)).code, "bad_credentials");
+  assert.equal(
+    (await wrong.api.post("/user/password", {}).catch((caught) => caught)).code,
+    "bad_credentials",
+  );
 });
 
 test("problems become readable messages", () => {
@@ -132,8 +150,17 @@ test("problems become readable messages", () => {
     { pointer: "/seats/0", detail: "is sold." },
     { detail: "too short" },
   ];
-  assert.equal(explain(422, { code: "validation_failed", errors }), "Sales end: must be in the future. Seats: is sold. too short.");
-  assert.match(explain(422, { code: "validation_failed", errors: [{ pointer: "/password", code: "too_common" }] }), /too easy to guess/);
+  assert.equal(
+    explain(422, { code: "validation_failed", errors }),
+    "Sales end: must be in the future. Seats: is sold. too short.",
+  );
+  assert.match(
+    explain(422, {
+      code: "validation_failed",
+      errors: [{ pointer: "/password", code: "too_common" }],
+    }),
+    /too easy to guess/,
+  );
   assert.match(explain(409, { code: "limit_reached", limit: 6, current: 6 }), /6 tickets/);
   assert.equal(explain(418, { code: "new_code", detail: "Because." }), "Because.");
   assert.match(explain(502, {}), /try again/i);
@@ -152,6 +179,10 @@ test("the delay follows the server's Retry-After, or grows up to a bound", () =>
 test("only a refused write is said to have had no effect", async () => {
   const down = () => scripted([503, { code: "no_quorum" }]).api;
   await assert.rejects(down().post("/x", {}, { attempts: 1 }), { message: /nothing was booked/ });
-  await assert.rejects(down().get("/order/o", { attempts: 1 }), { message: /^The shop is not responding/ });
-  await assert.rejects(scripted(new TypeError("lost")).api.post("/x", {}, { attempts: 1 }), { message: /may or may not/ });
+  await assert.rejects(down().get("/order/o", { attempts: 1 }), {
+    message: /^The shop is not responding/,
+  });
+  await assert.rejects(scripted(new TypeError("lost")).api.post("/x", {}, { attempts: 1 }), {
+    message: /may or may not/,
+  });
 });

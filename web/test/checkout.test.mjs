@@ -30,7 +30,11 @@ const polled = () => new Promise((done) => setImmediate(done));
 
 test("hold, pay", async () => {
   const { checkout, kept } = await holding(PAID);
-  assert.deepEqual(JSON.parse(kept.get("boxoffice.hold.evt_1")), { hold: held(), intent: null, name: "Show" });
+  assert.deepEqual(JSON.parse(kept.get("boxoffice.hold.evt_1")), {
+    hold: held(),
+    intent: null,
+    name: "Show",
+  });
   await checkout.pay("pm_test_ok");
   assert.deepEqual([checkout.phase, checkout.order, kept.size], ["done", "ord_1", 0]);
 });
@@ -39,7 +43,10 @@ test("a hold of unknown outcome keeps its key while the cluster is down", async 
   const down = new ApiError("down", { status: 503, code: "no_quorum", isTemporary: true });
   const { checkout, calls } = begin(new ApiError("lost", { unknown: true }), down, held());
   for (const _ of [1, 2, 3]) await checkout.holdWith(SEATS);
-  assert.deepEqual([checkout.phase, calls.length, new Set(calls.map(({ key }) => key)).size], ["held", 3, 1]);
+  assert.deepEqual(
+    [checkout.phase, calls.length, new Set(calls.map(({ key }) => key)).size],
+    ["held", 3, 1],
+  );
 });
 
 test("holds carry the pass of the queue until it is over", async () => {
@@ -52,7 +59,10 @@ test("holds carry the pass of the queue until it is over", async () => {
   assert.deepEqual(JSON.parse(kept.get(QUEUE)), { pass: "ada" }, "a purchase uses up the place");
   kept.set(QUEUE, JSON.stringify(own));
   await reload().holdWith(SEATS);
-  assert.deepEqual([checkout.pass(), JSON.parse(kept.get(QUEUE)).place], [undefined, { number: 1 }]);
+  assert.deepEqual(
+    [checkout.pass(), JSON.parse(kept.get(QUEUE)).place],
+    [undefined, { number: 1 }],
+  );
 });
 
 test("a buyer joins the waiting list with the place in the queue, if it is theirs", async () => {
@@ -69,27 +79,42 @@ test("a buyer joins the waiting list with the place in the queue, if it is their
     calls.map(({ path, pass }) => [path, pass]),
     [undefined, "ada", "ada", ""].map((pass) => ["/event/evt_1/waitlist", pass]),
   );
-  assert.deepEqual([calls[0].body, new Set(calls.map(({ key }) => key)).size], [{ quantity: 2, max_price: 500 }, 4]);
+  assert.deepEqual(
+    [calls[0].body, new Set(calls.map(({ key }) => key)).size],
+    [{ quantity: 2, max_price: 500 }, 4],
+  );
 });
 
-test("when seats are on sale in a new round, the hold is sent again for that round, with a new key", async () => {
-  const { checkout, calls } = begin(problem(409, "sale_round_changed", { sale_round: "0.3" }), problem(409, "sold_out"));
+test("in a new sale round, the hold is sent again for that round, with a new key", async () => {
+  const { checkout, calls } = begin(
+    problem(409, "sale_round_changed", { sale_round: "0.3" }),
+    problem(409, "sold_out"),
+  );
   checkout.round = "0.1";
   const refusal = await checkout.holdWith(SEATS);
-  assert.deepEqual([refusal.code, ...calls.map(({ body }) => body.sale_round)], ["sold_out", "0.1", "0.3"]);
+  assert.deepEqual(
+    [refusal.code, ...calls.map(({ body }) => body.sale_round)],
+    ["sold_out", "0.1", "0.3"],
+  );
   assert.notEqual(calls[0].key, calls[1].key);
 });
 
 test("a declined card keeps the hold and can prolong it; the last one ends it", async () => {
   const declined = (hold) => problem(402, "payment_declined", { hold });
-  const { checkout, calls, kept } = await holding(declined({ ...held(), expires_at: "2030-01-01T00:08:00Z" }), declined(held("released")));
+  const { checkout, calls, kept } = await holding(
+    declined({ ...held(), expires_at: "2030-01-01T00:08:00Z" }),
+    declined(held("released")),
+  );
   await checkout.pay("pm_test_declined");
   assert.deepEqual(
     [checkout.phase, checkout.hold.expires_at, checkout.notice.error.code],
     ["held", "2030-01-01T00:08:00Z", "payment_declined"],
   );
   await checkout.pay("pm_test_declined");
-  assert.deepEqual([checkout.phase, checkout.notice.id, checkout.ended.id, kept.size], ["choosing", "pay-declined-last", "hld_1", 0]);
+  assert.deepEqual(
+    [checkout.phase, checkout.notice.id, checkout.ended.id, kept.size],
+    ["choosing", "pay-declined-last", "hld_1", 0],
+  );
   assert.notEqual(calls[0].key, calls[1].key);
 });
 
@@ -104,7 +129,11 @@ test("a retry after an unknown outcome has the same key, even after a reload", a
 
 test("a payment whose response was lost ends with its order", async () => {
   const converted = { ...held("converted"), order: "ord_1" };
-  const second = await holding(problem(0, "network"), problem(410, "hold_ended", { state: "converted" }), converted);
+  const second = await holding(
+    problem(0, "network"),
+    problem(410, "hold_ended", { state: "converted" }),
+    converted,
+  );
   await second.checkout.pay("ctoken_1");
   await second.checkout.pay("ctoken_2");
   await polled();
@@ -112,14 +141,21 @@ test("a payment whose response was lost ends with its order", async () => {
   const late = await holding(problem(0, "network"), problem(0, "network"), converted);
   await late.checkout.pay("ctoken_1");
   await late.checkout.expired();
-  assert.equal(late.checkout.phase, "held", "the time is not up while the payment may have succeeded");
+  assert.equal(
+    late.checkout.phase,
+    "held",
+    "the time is not up while the payment may have succeeded",
+  );
   await late.checkout.expired();
   assert.equal(late.checkout.order, "ord_1");
 });
 
 test("an expired hold can be held again, and a higher price needs another call", async () => {
   const dearer = problem(409, "price_changed", { total: euros(240) });
-  const { checkout, calls, kept } = await holding(problem(410, "hold_expired"), dearer, { ...held(), id: "hld_2" });
+  const { checkout, calls, kept } = await holding(problem(410, "hold_expired"), dearer, {
+    ...held(),
+    id: "hld_2",
+  });
   await checkout.expired();
   assert.deepEqual([checkout.phase, checkout.notice.id, kept.size], ["choosing", "hold-over", 0]);
   await checkout.holdAgain();
@@ -140,23 +176,32 @@ test("the page of an old hold leaves a newer one in the store", async () => {
   assert.equal(reload().hold.id, "hld_1");
 });
 
-test("the bank's page is available until the payment is decided, if it is a web address", async () => {
+test("the bank's page, if a web address, is offered until the payment is decided", async () => {
   for (const [url, shown] of [
     ["https://bank.example/1", true],
     ["javascript:alert(1)", false],
   ]) {
     const paying = { ...held("paying"), next_action: { url } };
-    const { checkout } = await holding({ ...paying, $status: 202 }, paying, { ...held(), decline_code: "authentication_failed" });
+    const { checkout } = await holding({ ...paying, $status: 202 }, paying, {
+      ...held(),
+      decline_code: "authentication_failed",
+    });
     const seen = [];
     checkout.changed = () => seen.push(checkout.bankPage());
     await checkout.pay("pm_test_3ds");
     await polled();
-    assert.deepEqual([seen.includes(url), checkout.phase, checkout.notice.id, checkout.bankPage()], [shown, "held", "pay-failed", null]);
+    assert.deepEqual(
+      [seen.includes(url), checkout.phase, checkout.notice.id, checkout.bankPage()],
+      [shown, "held", "pay-failed", null],
+    );
   }
 });
 
 test("nothing is paid while the total of a choice of types is unknown", async () => {
-  const { checkout, calls } = await holding(new ApiError("lost", { unknown: true }), held(), { ...held(), total: euros(1) });
+  const { checkout, calls } = await holding(new ApiError("lost", { unknown: true }), held(), {
+    ...held(),
+    total: euros(1),
+  });
   await checkout.setTypes([null, "Child"]);
   await checkout.pay("pm_test_ok");
   await checkout.setTypes(["Child", "Child"]);
@@ -164,7 +209,10 @@ test("nothing is paid while the total of a choice of types is unknown", async ()
     calls.map(({ body }) => body.ticket_types[0]),
     [null, null, "Child"],
   );
-  assert.deepEqual([calls[0].key, checkout.wanted, checkout.hold.total], [calls[1].key, null, euros(1)]);
+  assert.deepEqual(
+    [calls[0].key, checkout.wanted, checkout.hold.total],
+    [calls[1].key, null, euros(1)],
+  );
 });
 
 test("the user changes only after their hold is released", async () => {

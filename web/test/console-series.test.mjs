@@ -9,33 +9,82 @@ import { csvOf, linesOf, totalsOf } from "../src/console/month.js";
 import { applied, sharedChanges } from "../src/console/series/changes.js";
 import { nextWeek } from "../src/console/values.js";
 
-const first = { ...blankForm("Europe/Berlin"), name: "Hamlte", start: "2031-03-28T19:30", end: "2031-03-28T22:00", prices: ["25"] };
-const matinee = { ...first, start: "2031-04-06T15:00", end: "2031-04-06T17:30", prices: ["18"], description: "With a talk." };
-const carry = (edit, date = matinee, mustReplace = false) => applied(date, sharedChanges(first, { ...first, ...edit }), mustReplace);
+const first = {
+  ...blankForm("Europe/Berlin"),
+  name: "Hamlte",
+  start: "2031-03-28T19:30",
+  end: "2031-03-28T22:00",
+  prices: ["25"],
+};
+const matinee = {
+  ...first,
+  start: "2031-04-06T15:00",
+  end: "2031-04-06T17:30",
+  prices: ["18"],
+  description: "With a talk.",
+};
+const carry = (edit, date = matinee, mustReplace = false) =>
+  applied(date, sharedChanges(first, { ...first, ...edit }), mustReplace);
 
 test("the last week is repeated", () => {
-  assert.deepEqual(nextWeek(["2031-03-23T18:00", "2031-03-28T19:30", "2031-03-30T15:00"]), ["2031-04-04T19:30", "2031-04-06T15:00"]);
+  assert.deepEqual(nextWeek(["2031-03-23T18:00", "2031-03-28T19:30", "2031-03-30T15:00"]), [
+    "2031-04-04T19:30",
+    "2031-04-06T15:00",
+  ]);
 });
 
 test("a later date gets only what changed, once, and keeps its start and its own values", () => {
   assert.deepEqual(carry({ name: "Hamlet", start: "2031-03-28T20:00" }).body, { name: "Hamlet" });
   assert.deepEqual(carry({ name: "Hamlet " }, { ...matinee, name: "Hamlet" }).body, {});
-  assert.deepEqual(carry({ sale: { ...first.sale, ends: "2031-03-28T18:30" } }).body, { sales_end_at: "2031-04-06T12:00:00.000Z" });
-  assert.deepEqual(carry({ prices: ["30"], tax: "7" }), { body: { tax_ppm: 70_000 }, levels: [], hasOwn: true, problem: undefined });
+  assert.deepEqual(carry({ sale: { ...first.sale, ends: "2031-03-28T18:30" } }).body, {
+    sales_end_at: "2031-04-06T12:00:00.000Z",
+  });
+  assert.deepEqual(carry({ prices: ["30"], tax: "7" }), {
+    body: { tax_ppm: 70_000 },
+    levels: [],
+    hasOwn: true,
+    problem: undefined,
+  });
   assert.deepEqual(carry({ prices: ["30"] }, matinee, true).body.prices, [3000]);
 });
 
 test("a month has the money that moved in it, by payment and currency", () => {
-  const takings = (gross, refunded) => ({ tickets: gross / 1000, gross, refunded, charged_back: 0, net: gross - refunded, tax: 0 });
-  const by_day = Object.entries({ "2031-02-28": takings(5000, 0), "2031-03-01": takings(2000, 1005) }).map(([key, takings]) => ({
-    key,
-    takings,
-  }));
+  const takings = (gross, refunded) => ({
+    tickets: gross / 1000,
+    gross,
+    refunded,
+    charged_back: 0,
+    net: gross - refunded,
+    tax: 0,
+  });
+  const by_day = Object.entries({
+    "2031-02-28": takings(5000, 0),
+    "2031-03-01": takings(2000, 1005),
+  }).map(([key, takings]) => ({ key, takings }));
   const by_seller = [{ day: "2031-03-01", payment: "cash", takings: takings(2000, 0) }];
-  const date = { id: "evt", name: '=A1;+"B"', starts_at: "2031-05-01T17:30:00Z", time_zone: "Europe/Berlin", status: "cancelled" };
-  const lines = ["EUR", "EUR", "JPY"].flatMap((currency) => linesOf(date, { by_day, by_seller, currency }, "2031-03"));
+  const date = {
+    id: "evt",
+    name: '=A1;+"B"',
+    starts_at: "2031-05-01T17:30:00Z",
+    time_zone: "Europe/Berlin",
+    status: "cancelled",
+  };
+  const lines = ["EUR", "EUR", "JPY"].flatMap((currency) =>
+    linesOf(date, { by_day, by_seller, currency }, "2031-03"),
+  );
   const nets = totalsOf(lines).map(({ payment, figures }) => `${payment} ${figures[4]}`);
-  assert.deepEqual(nets, ["online -2010", "cash 4000", "all 1990", "online -1005", "cash 2000", "all 995"]);
+  assert.deepEqual(nets, [
+    "online -2010",
+    "cash 4000",
+    "all 1990",
+    "online -1005",
+    "cash 2000",
+    "all 995",
+  ]);
   const [, row] = csvOf(lines, "2031-03").split("\r\n");
-  assert.equal(row, `2031-03,evt,"'=A1;'+""B""",2031-05-01 19:30,cancelled,online,EUR,0,0.00,10.05,0.00,-10.05,0.00`);
+  assert.equal(
+    row,
+    `2031-03,evt,"'=A1;'+""B""",2031-05-01 19:30,cancelled,online,` +
+      "EUR,0,0.00,10.05,0.00,-10.05,0.00",
+  );
 });

@@ -15,7 +15,10 @@ test("references are followed, with escapes", () => {
 test("kinds are said in a few words", () => {
   assert.equal(kind(api, ref("Event")), "Event");
   assert.equal(kind(api, { type: "array", items: ref("Event") }), "list of Event");
-  assert.equal(kind(api, { type: ["string", "null"], enum: ["in", "out", null] }), "one of in, out");
+  assert.equal(
+    kind(api, { type: ["string", "null"], enum: ["in", "out", null] }),
+    "one of in, out",
+  );
   assert.equal(kind(api, { type: "integer", minimum: 1, maximum: 100 }), "integer from 1 to 100");
   assert.equal(kind(api, {}), "anything");
 });
@@ -36,10 +39,21 @@ test("every request has a command line, and every answer a sample", () => {
 
 test("a write says who calls and names its attempt", () => {
   const line = curl("http://node", "post", "/event/{id}/hold", api.paths["/event/{id}/hold"].post);
-  for (const word of ["-X POST", "'http://node/event/{id}/hold'", "Bearer $TOKEN", "Idempotency-Key", "application/json", "-d '{"]) {
+  for (const word of [
+    "-X POST",
+    "'http://node/event/{id}/hold'",
+    "Bearer $TOKEN",
+    "Idempotency-Key",
+    "application/json",
+    "-d '{",
+  ]) {
     assert.ok(line.includes(word), line);
   }
-  assert.ok(curl("", "post", "/", { requestBody: { content: { "application/json": { example: { a: "it's" } } } } }).includes("it'\\''s"));
+  assert.ok(
+    curl("", "post", "/", {
+      requestBody: { content: { "application/json": { example: { a: "it's" } } } },
+    }).includes("it'\\''s"),
+  );
 });
 
 test("a search finds by every word", () => {

@@ -38,26 +38,40 @@ const pathTo = (leaves, at) => {
   const half = 2 ** Math.ceil(Math.log2(leaves.length) - 1);
   const left = leaves.slice(0, half);
   const right = leaves.slice(half);
-  return at < half ? [...pathTo(left, at), hex(root(right))] : [...pathTo(right, at - half), hex(root(left))];
+  return at < half
+    ? [...pathTo(left, at), hex(root(right))]
+    : [...pathTo(right, at - half), hex(root(left))];
 };
 
 /** The draw among the people 0, 1, 2 ..., as in `docs/queue.md`. */
 function drawOf(early, beacon) {
-  const people = Array.from({ length: early }, (_, number) => number.toString(16).padStart(32, "0"));
+  const people = Array.from({ length: early }, (_, number) =>
+    number.toString(16).padStart(32, "0"),
+  );
   const leaves = people.map((person) => hash([0], Buffer.from(person, "hex")));
   const secret = Buffer.alloc(32, 7);
   const size = Buffer.alloc(8);
   size.writeBigUInt64BE(BigInt(early));
   const seed = hash(secret, root(leaves), size, beacon ?? "");
-  const terms = { closing: { early, root: hex(root(leaves)) }, draw: { secret: hex(secret), beacon_value: beacon, seed: hex(seed) } };
+  const terms = {
+    closing: { early, root: hex(root(leaves)) },
+    draw: { secret: hex(secret), beacon_value: beacon, seed: hex(seed) },
+  };
   return { people, leaves, terms, promised: hex(hash(secret)) };
 }
 
 test("a position is the one that everyone can recompute", () => {
   const { people, terms } = drawOf(5);
   assert.equal(positionOf({ number: 1, person: people[1] }, terms), "203bbf5cd8f94449");
-  assert.equal(positionOf({ number: 7, person: people[1] }, terms), "8000000000000002", "behind the draw, in order of arrival");
-  assert.equal(positionOf({ number: 1, person: people[1], position: "0000000000000000" }, terms), "0000000000000000");
+  assert.equal(
+    positionOf({ number: 7, person: people[1] }, terms),
+    "8000000000000002",
+    "behind the draw, in order of arrival",
+  );
+  assert.equal(
+    positionOf({ number: 1, person: people[1], position: "0000000000000000" }, terms),
+    "0000000000000000",
+  );
   assert.equal(positionOf({ number: 1, person: people[1] }, { closing: terms.closing }), undefined);
   assert.equal(positionOf({ number: 1, person: people[1] }, {}), undefined);
 });
@@ -69,9 +83,29 @@ test("a browser checks the draw for its person", () => {
       const proof = { path: pathTo(leaves, number) };
       assert.equal(fault({ number, person }, terms, proof, promised), "", `${number} of ${early}`);
       assert.match(fault({ number, person }, terms, proof, hex(hash("x"))), /secret/);
-      assert.match(fault({ number, person: people[number + 1] ?? hex(hash("x")).slice(32) }, terms, proof, promised), /not in the list/);
-      assert.match(fault({ number, person }, { ...terms, draw: { ...terms.draw, seed: hex(hash("x")) } }, proof, promised), /not computed/);
-      if (early > 1) assert.match(fault({ number, person }, terms, { path: proof.path.slice(1) }, promised), /not in the list/);
+      assert.match(
+        fault(
+          { number, person: people[number + 1] ?? hex(hash("x")).slice(32) },
+          terms,
+          proof,
+          promised,
+        ),
+        /not in the list/,
+      );
+      assert.match(
+        fault(
+          { number, person },
+          { ...terms, draw: { ...terms.draw, seed: hex(hash("x")) } },
+          proof,
+          promised,
+        ),
+        /not computed/,
+      );
+      if (early > 1)
+        assert.match(
+          fault({ number, person }, terms, { path: proof.path.slice(1) }, promised),
+          /not in the list/,
+        );
     }
   }
 });

@@ -21,7 +21,11 @@ import "./english.mjs";
 test("amounts have the decimals of their currency", () => {
   assert.equal(money({ amount: 12500, currency: "EUR", decimals: 2 }), "€125");
   assert.equal(money({ amount: 1250, currency: "EUR", decimals: 2 }), "€12.50");
-  assert.equal(money({ amount: 200000, currency: "MXN", decimals: 2 }), "MX$2,000", "a peso does not look like a dollar");
+  assert.equal(
+    money({ amount: 200000, currency: "MXN", decimals: 2 }),
+    "MX$2,000",
+    "a peso does not look like a dollar",
+  );
   assert.equal(money({ amount: 1250, currency: "JPY", decimals: 0 }), "¥1,250");
   assert.equal(money({ amount: 990000, currency: "HUF", decimals: 2 }), "HUF\u00a09,900");
   assert.equal(money({ amount: 1, currency: "USD", decimals: 2 }), "$0.01");
@@ -33,7 +37,10 @@ test("amounts have the decimals of their currency", () => {
 test("a moment is shown in the venue's time zone, and with its year only if it is far away", () => {
   const at = "2026-03-14T19:00:00Z";
   const now = Date.parse("2026-01-01");
-  assert.deepEqual([shortDate(at, "Europe/Berlin", now), longDate(at, "Asia/Tokyo", now)], ["Sat 14 Mar, 20:00", "Sunday 15 March, 04:00"]);
+  assert.deepEqual(
+    [shortDate(at, "Europe/Berlin", now), longDate(at, "Asia/Tokyo", now)],
+    ["Sat 14 Mar, 20:00", "Sunday 15 March, 04:00"],
+  );
   assert.equal(shortDate(at, "Europe/Berlin", Date.parse("2025-03-01")), "Sat 14 Mar 2026, 20:00");
   assert.equal(isoDay(at, "Asia/Tokyo"), "2026-03-15");
   assert.equal(timeOf(at, "Nowhere/Land"), "19:00");
@@ -57,7 +64,8 @@ test("the countdown never goes below zero and rounds up", () => {
 });
 
 test("a long offer has no ticking seconds", () => {
-  const textOf = (seconds) => holdCountdown({ expires_at: new Date(seconds * 1000).toISOString() }, 0).text;
+  const textOf = (seconds) =>
+    holdCountdown({ expires_at: new Date(seconds * 1000).toISOString() }, 0).text;
   const texts = [3599, 3600, 86_399, 183_600].map(textOf);
   assert.deepEqual(texts, ["59:59", "1 h 0 min", "23 h 59 min", "2 days 3 h"]);
 });
@@ -74,23 +82,45 @@ test("the countdown is announced once at each mark", () => {
 
 test("the state of a sale is described in a few words", () => {
   const note = (sale, more) =>
-    saleNote({ sale: sale && { state: "on_sale", capacity: 100, held: 0, ...sale }, time_zone: "UTC", ...more }, 0);
+    saleNote(
+      {
+        sale: sale && { state: "on_sale", capacity: 100, held: 0, ...sale },
+        time_zone: "UTC",
+        ...more,
+      },
+      0,
+    );
   assert.deepEqual(note({ available: 5 }), { text: "5 left", isUrgent: true });
   assert.equal(note({ available: 50 }), null);
   assert.equal(note({ available: 0 }).text, "Sold out");
   assert.equal(note({ available: 0, held: 2 }).text, "Last tickets on hold");
   assert.equal(note({ state: "paused" }).text, "Sales paused");
-  assert.equal(note({ state: "scheduled" }, { on_sale_at: "1970-01-02T10:00:00Z" }).text, "Opens Fri 2 Jan, 10:00");
+  assert.equal(
+    note({ state: "scheduled" }, { on_sale_at: "1970-01-02T10:00:00Z" }).text,
+    "Opens Fri 2 Jan, 10:00",
+  );
   assert.equal(note({ available: 50 }, { status: "cancelled" }).text, "Cancelled");
-  const closed = (doors_close_at) => note({ state: "closed" }, { starts_at: "1969-12-31T20:00:00Z", entry: { doors_close_at } }).text;
-  assert.deepEqual(["1970-01-01T01:00:00Z", "1969-12-31T23:00:00Z"].map(closed), ["Sales ended", "This event is over"]);
+  const closed = (doors_close_at) =>
+    note({ state: "closed" }, { starts_at: "1969-12-31T20:00:00Z", entry: { doors_close_at } })
+      .text;
+  assert.deepEqual(["1970-01-01T01:00:00Z", "1969-12-31T23:00:00Z"].map(closed), [
+    "Sales ended",
+    "This event is over",
+  ]);
   assert.equal(note(undefined).text, "Not on sale yet");
 });
 
 test("a sale opens and ends at its scheduled times", () => {
-  const event = { sale: { state: "scheduled" }, on_sale_at: "2031-05-01T10:00:00Z", sales_end_at: "2031-05-02T18:00:00Z" };
+  const event = {
+    sale: { state: "scheduled" },
+    on_sale_at: "2031-05-01T10:00:00Z",
+    sales_end_at: "2031-05-02T18:00:00Z",
+  };
   const at = (time) => saleState(event, Date.parse(time));
-  assert.deepEqual(["2031-05-01T09:59:59Z", "2031-05-01T10:00:00Z", "2031-05-02T18:00:00Z"].map(at), ["scheduled", "on_sale", "closed"]);
+  assert.deepEqual(
+    ["2031-05-01T09:59:59Z", "2031-05-01T10:00:00Z", "2031-05-02T18:00:00Z"].map(at),
+    ["scheduled", "on_sale", "closed"],
+  );
   assert.equal(saleState({ ...event, sale: { state: "paused" } }, 0), "paused");
   assert.equal(saleState({ ...event, sale: { state: "published" } }, 0), "published");
 });
@@ -101,7 +131,10 @@ test("buyers see the refund terms", () => {
   const text = (changes, now = 0) => refundText({ ...terms, ...changes }, "Europe/Berlin", now);
   assert.equal(text({}), "Full refund until Thu 1 May 2031, 21:30.");
   assert.match(text({ keep_bps: 1250 }), /We keep 12.5% of the price\.$/);
-  assert.match(text({ keep_bps: 1000, keep_fixed: { ...nothing, amount: 200 } }), /We keep 10% of the price and €2 per ticket\.$/);
+  assert.match(
+    text({ keep_bps: 1000, keep_fixed: { ...nothing, amount: 200 } }),
+    /We keep 10% of the price and €2 per ticket\.$/,
+  );
   assert.match(text({}, Date.parse(terms.until)), /^It is too late for refunds/);
   assert.match(text({ who: "staff" }), /^Ask the organiser .* you get your money back\.$/);
   assert.match(text({ who: "nobody" }), /^No refunds, /);

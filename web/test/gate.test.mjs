@@ -28,7 +28,14 @@ const TERMS = {
     [id("tkt", 9), 2],
   ],
 };
-const listed = (number, fields) => ({ id: id("tkt", number), epoch: 0, state: "issued", name: "", entries: 0, ...fields });
+const listed = (number, fields) => ({
+  id: id("tkt", number),
+  epoch: 0,
+  state: "issued",
+  name: "",
+  entries: 0,
+  ...fields,
+});
 
 /** The doors in this code closed in 1970. */
 function code(ticket, { event = 1, epoch = 0, key = 7 } = {}) {
@@ -38,11 +45,17 @@ function code(ticket, { event = 1, epoch = 0, key = 7 } = {}) {
   body[20] = event;
   body[36] = ticket;
   body[40] = epoch;
-  const bytes = Buffer.concat([body, sign(null, Buffer.concat([Buffer.from("boxoffice ticket code\0"), body]), privateKey)]);
+  const bytes = Buffer.concat([
+    body,
+    sign(null, Buffer.concat([Buffer.from("boxoffice ticket code\0"), body]), privateKey),
+  ]);
   let text = "";
   for (let at = 0; at < bytes.length; at += 2) {
-    const [value, digits] = at + 1 < bytes.length ? [bytes.readUInt16BE(at), [1, 45, 2025]] : [bytes[at], [1, 45]];
-    text += digits.map((unit) => "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ $%*+-./:"[Math.floor(value / unit) % 45]).join("");
+    const [value, digits] =
+      at + 1 < bytes.length ? [bytes.readUInt16BE(at), [1, 45, 2025]] : [bytes[at], [1, 45]];
+    text += digits
+      .map((unit) => "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ $%*+-./:"[Math.floor(value / unit) % 45])
+      .join("");
   }
   return text;
 }
@@ -51,7 +64,10 @@ function memoryStore() {
   const values = new Map();
   const lines = new Map();
   let last = 0;
-  const put = ({ number = ++last, ...line }) => (lines.set(number, structuredClone({ number, ...line })), number);
+  const put = ({ number = ++last, ...line }) => (
+    lines.set(number, structuredClone({ number, ...line })),
+    number
+  );
   return {
     get: async (name) => structuredClone(values.get(name)),
     set: async (name, value) => void values.set(name, structuredClone(value)),
@@ -61,14 +77,31 @@ function memoryStore() {
   };
 }
 
-/** A phone that has loaded the event, and then lost its network. `node.answer(path, body, token)` gives `[status, body]`, or nothing. */
+/**
+ * A phone that has loaded the event, and then lost its network. `node.answer(path, body, token)`
+ * gives `[status, body]`, or nothing.
+ */
 async function offlinePhone(terms = TERMS) {
   const store = memoryStore();
   const writes = [];
-  const node = { answer: (path) => [200, path.endsWith("/ticket") ? { data: [listed(1, { ticket_type: "Child" }), listed(2)] } : terms] };
+  const node = {
+    answer: (path) => [
+      200,
+      path.endsWith("/ticket") ? { data: [listed(1, { ticket_type: "Child" }), listed(2)] } : terms,
+    ],
+  };
   const send = async (path, { body, headers }) => {
-    if (body) writes.push({ path: path.split("/").at(-1), key: headers["Idempotency-Key"], ...JSON.parse(body) });
-    const [status, json] = await node.answer(path, body && JSON.parse(body), headers.Authorization.slice("Bearer ".length));
+    if (body)
+      writes.push({
+        path: path.split("/").at(-1),
+        key: headers["Idempotency-Key"],
+        ...JSON.parse(body),
+      });
+    const [status, json] = await node.answer(
+      path,
+      body && JSON.parse(body),
+      headers.Authorization.slice("Bearer ".length),
+    );
     return Response.json(json, { status });
   };
   const open = async (link) => {
@@ -83,21 +116,30 @@ async function offlinePhone(terms = TERMS) {
   return { scanner: await open(), open, node, store, writes };
 }
 
-const working = (conflict) => (path, body) => [200, path.endsWith("/offline") ? { scans: body.scans.map(() => ({ conflict })) } : TERMS];
+const working = (conflict) => (path, body) => [
+  200,
+  path.endsWith("/offline") ? { scans: body.scans.map(() => ({ conflict })) } : TERMS,
+];
 
 async function verdict(scanner, shown) {
-  const { reason = "admitted" } = await scanner.scan(typeof shown === "string" ? { code: shown } : shown, "in");
+  const { reason = "admitted" } = await scanner.scan(
+    typeof shown === "string" ? { code: shown } : shown,
+    "in",
+  );
   await scanner.syncing;
   return reason;
 }
 
 test("a code is read from a hand scanner's input", async () => {
-  const { event, ticket, epoch } = readCode(await findCode([`]Q3${code(31, { epoch: 3 }).toLowerCase()} \r\n`], []));
+  const { event, ticket, epoch } = readCode(
+    await findCode([`]Q3${code(31, { epoch: 3 }).toLowerCase()} \r\n`], []),
+  );
   assert.deepEqual([event, ticket, epoch], [LINK.event, id("tkt", "z"), 3]);
-  for (const text of ["", "HTTPS://EXAMPLE.COM", ":".repeat(176), "?".repeat(176)]) assert.equal(readCode(text), null);
+  for (const text of ["", "HTTPS://EXAMPLE.COM", ":".repeat(176), "?".repeat(176)])
+    assert.equal(readCode(text), null);
 });
 
-test("offline, the signature, the revoked codes, the door list and earlier scans decide", async () => {
+test("offline, signature, revoked codes, door list and earlier scans decide", async () => {
   const { scanner, open } = await offlinePhone();
   const cases = [
     [code(1).slice(0, 90) + code(2).slice(90), "bad_code"],
@@ -118,7 +160,8 @@ test("offline, the signature, the revoked codes, the door list and earlier scans
 });
 
 test("the door list refuses old codes and offered tickets, but not newer codes", () => {
-  const reason = (fields, epoch) => decide(TERMS, listed(1, fields), undefined, { epoch, direction: "in", at: Date.now() }).reason;
+  const reason = (fields, epoch) =>
+    decide(TERMS, listed(1, fields), undefined, { epoch, direction: "in", at: Date.now() }).reason;
   assert.deepEqual(
     [0, 1, 2, undefined].map((epoch) => reason({ epoch: 1 }, epoch)),
     ["transferred", undefined, undefined, undefined],
@@ -140,22 +183,32 @@ test("re-entry follows the ledger's rules", () => {
   for (const [entry, steps] of cases) {
     let used;
     for (const [direction, reason] of steps.split(" ").map((step) => step.split(":"))) {
-      const result = decide({ ...TERMS, entry: { ...DOORS, ...entry } }, listed(1), used, { direction, at: Date.now() });
+      const result = decide({ ...TERMS, entry: { ...DOORS, ...entry } }, listed(1), used, {
+        direction,
+        at: Date.now(),
+      });
       assert.equal(result.reason, reason, steps);
       if (!reason) used = result;
     }
   }
 });
 
-test("a new day begins at 5:00 at the venue, also when its clocks change, and the doors only bind those who enter", () => {
+test("a venue's day begins at 5:00, also when clocks change; doors only bind entries", () => {
   const used = { isInside: true, entries: 1, at: Date.parse("2031-03-29T20:00:00+01:00") };
   const terms = { ...TERMS, entry: { ...DOORS, reentry: "daily" } };
-  const reason = (time, direction = "in") => decide(terms, listed(1), used, { direction, at: Date.parse(time) }).reason;
-  assert.deepEqual([reason("2031-03-30T04:59:59+02:00"), reason("2031-03-30T05:00:00+02:00")], ["already_used", undefined]);
-  assert.deepEqual([reason(DOORS.doors_close_at), reason(DOORS.doors_close_at, "out")], ["outside_doors", undefined]);
+  const reason = (time, direction = "in") =>
+    decide(terms, listed(1), used, { direction, at: Date.parse(time) }).reason;
+  assert.deepEqual(
+    [reason("2031-03-30T04:59:59+02:00"), reason("2031-03-30T05:00:00+02:00")],
+    ["already_used", undefined],
+  );
+  assert.deepEqual(
+    [reason(DOORS.doors_close_at), reason(DOORS.doors_close_at, "out")],
+    ["outside_doors", undefined],
+  );
 });
 
-test("nobody is admitted offline if the scan cannot be stored or the signature cannot be checked", async () => {
+test("offline, nobody enters without a stored scan and a checked signature", async () => {
   const { scanner, store } = await offlinePhone();
   store.put = () => Promise.reject(new Error("full"));
   assert.equal(await verdict(scanner, code(1)), "not_stored");
@@ -163,7 +216,7 @@ test("nobody is admitted offline if the scan cannot be stored or the signature c
   assert.equal(await verdict(scanner, code(1)), "unverified");
 });
 
-test("a scan without an answer is uploaded with its nonce, and then undone with one key", async () => {
+test("an unanswered scan is uploaded with its nonce, and then undone with one key", async () => {
   const { scanner, open, node, writes } = await offlinePhone();
   node.answer = (path) => (path === "/scan" ? new Promise(() => {}) : undefined);
   await scanner.undo((await scanner.scan({ code: code(1) }, "in")).line);
@@ -178,7 +231,10 @@ test("a scan without an answer is uploaded with its nonce, and then undone with 
     writes.map(({ path }) => path),
     ["offline", "undo", "undo"],
   );
-  assert.deepEqual([writes[0].scans[0].nonce, writes[1].key, (await open()).log.unsent()], [nonce, writes[2].key, []]);
+  assert.deepEqual(
+    [writes[0].scans[0].nonce, writes[1].key, (await open()).log.unsent()],
+    [nonce, writes[2].key, []],
+  );
 });
 
 test("a scan that was a conflict is not undone", async () => {
@@ -193,7 +249,8 @@ test("a scan that was a conflict is not undone", async () => {
 test("an entry that a slow node records after the phone has refused it is undone", async () => {
   const { scanner, node, writes } = await offlinePhone();
   let respond;
-  node.answer = (path, body) => (path === "/scan" ? new Promise((done) => (respond = done)) : working()(path, body));
+  node.answer = (path, body) =>
+    path === "/scan" ? new Promise((done) => (respond = done)) : working()(path, body);
   assert.equal(await verdict(scanner, { ticket: id("tkt", 3) }), "unknown_ticket");
   await new Promise((done) => ((scanner.changed = done), respond([200, { entries: 1 }])));
   await scanner.sync();
@@ -206,12 +263,19 @@ test("an entry that a slow node records after the phone has refused it is undone
 test("scans outlast an expired link, the door list and another gate's link", async () => {
   const { scanner, open, node, store } = await offlinePhone();
   await verdict(scanner, code(1));
-  node.answer = (path, body, token) => (token === "north" ? [401, { code: "unauthenticated" }] : working()(path, body));
+  node.answer = (path, body, token) =>
+    token === "north" ? [401, { code: "unauthenticated" }] : working()(path, body);
   await scanner.sync(true);
-  assert.deepEqual([await verdict(await open(), code(2)), await store.get("list")], ["expired", undefined]);
+  assert.deepEqual(
+    [await verdict(await open(), code(2)), await store.get("list")],
+    ["expired", undefined],
+  );
   const other = await open({ event: id("evt", 2), gate: "South", token: "south" });
   await other.sync();
-  assert.deepEqual([other.log.unsent().length, other.stuck.map(({ gate }) => gate)], [1, ["North"]]);
+  assert.deepEqual(
+    [other.log.unsent().length, other.stuck.map(({ gate }) => gate)],
+    [1, ["North"]],
+  );
   const renewed = await open({ ...LINK, token: "new" });
   await renewed.sync();
   assert.deepEqual(renewed.log.unsent(), []);
@@ -219,8 +283,16 @@ test("scans outlast an expired link, the door list and another gate's link", asy
 
 test("a seller scans with their session, and stops when they log out, also offline", async () => {
   const { scanner, node } = await offlinePhone();
-  const session = { user: { id: "usr_1" }, api: { token: "old" }, renew: async () => Boolean((session.api.token = "new")) };
-  await Object.assign(scanner, { session }).load({ event: LINK.event, gate: LINK.gate, user: "usr_1" });
+  const session = {
+    user: { id: "usr_1" },
+    api: { token: "old" },
+    renew: async () => Boolean((session.api.token = "new")),
+  };
+  await Object.assign(scanner, { session }).load({
+    event: LINK.event,
+    gate: LINK.gate,
+    user: "usr_1",
+  });
   await verdict(scanner, code(1));
   node.answer = (path, body, token) => (token === "new" ? working()(path, body) : [401, {}]);
   await scanner.sync();
@@ -236,7 +308,10 @@ test("the door list is deleted when the doors close, also offline", async () => 
   await verdict(scanner, code(1));
   scanner.api.clockAhead = Date.parse(DOORS.doors_close_at) - Date.now();
   await scanner.sync();
-  assert.deepEqual([scanner.tickets.size, await store.get("list"), (await store.lines()).length], [0, undefined, 1]);
+  assert.deepEqual(
+    [scanner.tickets.size, await store.get("list"), (await store.lines()).length],
+    [0, undefined, 1],
+  );
 });
 
 test("the search ignores case and accents, and takes numbers as a whole", () => {
@@ -245,8 +320,15 @@ test("the search ignores case and accents, and takes numbers as a whole", () => 
     ["Søren Groß", "7", "12", 410],
     ["Rowan O’Neil", "1", "2", 5],
   ];
-  const tickets = people.map(([name, row, seat, receipt]) => ({ name, section: "Stalls", row, seat, receipt: `K5F9QZ-${receipt}` }));
-  const found = (query) => search(tickets, query, "row seat").map(({ receipt }) => Number(receipt.slice(7)));
+  const tickets = people.map(([name, row, seat, receipt]) => ({
+    name,
+    section: "Stalls",
+    row,
+    seat,
+    receipt: `K5F9QZ-${receipt}`,
+  }));
+  const found = (query) =>
+    search(tickets, query, "row seat").map(({ receipt }) => Number(receipt.slice(7)));
   const cases = {
     "MULL jo": [41],
     "soren gross": [410],
@@ -260,8 +342,15 @@ test("the search ignores case and accents, and takes numbers as a whole", () => 
     "Row 7, seat 12": [410, 41],
     " ": [],
   };
-  for (const [query, receipts] of Object.entries(cases)) assert.deepEqual(found(query), receipts, query);
-  const seats = ["1", "10"].map((seat) => ({ name: "", section: "Stalls", row: "A", seat, receipt: "K5F9QZ-7" }));
+  for (const [query, receipts] of Object.entries(cases))
+    assert.deepEqual(found(query), receipts, query);
+  const seats = ["1", "10"].map((seat) => ({
+    name: "",
+    section: "Stalls",
+    row: "A",
+    seat,
+    receipt: "K5F9QZ-7",
+  }));
   assert.deepEqual(search(seats, "A10", "row seat"), [seats[1]]);
 });
 
@@ -269,19 +358,39 @@ test("a door list from after a restore refuses the tickets that it has lost", ()
   // The time in this id is 2016-07-30T23:54:10.259Z.
   const ticket = "tkt_01arz3ndektsv4rrffq69g5fav";
   const reason = (restored_at, read, known) =>
-    decide({ ...TERMS, restored_at }, known, undefined, { ticket, epoch: 0, direction: "in", at: Date.now(), listedAt: Date.parse(read) })
-      .reason;
+    decide({ ...TERMS, restored_at }, known, undefined, {
+      ticket,
+      epoch: 0,
+      direction: "in",
+      at: Date.now(),
+      listedAt: Date.parse(read),
+    }).reason;
   assert.equal(reason("2016-07-30T23:54:11Z", "2016-08-01"), "unknown_ticket");
   assert.equal(reason("2016-07-30T23:54:11Z", "2016-08-01", listed(1)), undefined);
-  assert.equal(reason("2016-07-30T23:54:11Z", "2016-07-01"), undefined, "the list is too old to tell");
-  assert.equal(reason("2016-07-30T23:54:10Z", "2016-08-01"), undefined, "it was bought after the restore");
+  assert.equal(
+    reason("2016-07-30T23:54:11Z", "2016-07-01"),
+    undefined,
+    "the list is too old to tell",
+  );
+  assert.equal(
+    reason("2016-07-30T23:54:10Z", "2016-08-01"),
+    undefined,
+    "it was bought after the restore",
+  );
   assert.equal(reason(undefined, "2016-08-01"), undefined);
 });
 
 test("names are compared as in the search for events and orders", () => {
-  const lines = readFileSync(new URL("../../search/src/tests/names.txt", import.meta.url), "utf8").match(/^[^#\n].*/gm);
+  const lines = readFileSync(
+    new URL("../../search/src/tests/names.txt", import.meta.url),
+    "utf8",
+  ).match(/^[^#\n].*/gm);
   for (const [query, name, result] of lines.map((line) => line.split(" | "))) {
-    const found = search([{ name, section: "", row: "", seat: "", receipt: "K5F9QZ-1" }], query, "");
+    const found = search(
+      [{ name, section: "", row: "", seat: "", receipt: "K5F9QZ-1" }],
+      query,
+      "",
+    );
     assert.equal(found.length > 0, result !== "missed", `${query} | ${name}`);
   }
 });
@@ -299,7 +408,8 @@ test("a hand scanner with US keys works with any layout of the device", async ()
     ":": "Semicolon",
   };
   const devices = {
-    german: (one) => ({ Y: "Z", Z: "Y", "*": "(", "+": "Dead", "-": "ß", "/": "-", ":": "Ö" })[one] ?? one,
+    german: (one) =>
+      ({ Y: "Z", Z: "Y", "*": "(", "+": "Dead", "-": "ß", "/": "-", ":": "Ö" })[one] ?? one,
     onlyLettersDiffer: (one) => ({ Y: "Z", Z: "Y" })[one] ?? one,
     capsLock: (one) => one.toLowerCase(),
     inputMethod: () => "Process",
@@ -307,17 +417,29 @@ test("a hand scanner with US keys works with any layout of the device", async ()
   for (const [name, typed] of Object.entries(devices)) {
     const press = (one) => [
       { key: "Shift", code: "ShiftLeft" },
-      { key: typed(one), code: places[one] ?? (/\d/.test(one) ? `Digit${one}` : `Key${one}`), shiftKey: /[A-Z$%*+:]/.test(one) },
+      {
+        key: typed(one),
+        code: places[one] ?? (/\d/.test(one) ? `Digit${one}` : `Key${one}`),
+        shiftKey: /[A-Z$%*+:]/.test(one),
+      },
     ];
     for (const text of [code(1), code(2), code(3)]) {
-      assert.equal(await findCode(readings([...text].flatMap(press).filter(isCharacter)), TERMS.keys), text, name);
+      assert.equal(
+        await findCode(readings([...text].flatMap(press).filter(isCharacter)), TERMS.keys),
+        text,
+        name,
+      );
     }
   }
 });
 
 test("the camera scans a code again once it has left the picture", () => {
   // Ten pictures a second, with the codes a and b.
-  for (const [pictures, expected] of Object.entries({ "aaaaaaaaaaaa...aaa": "a", "aa........aa": "aa", abababababab: "ab" })) {
+  for (const [pictures, expected] of Object.entries({
+    "aaaaaaaaaaaa...aaa": "a",
+    "aa........aa": "aa",
+    abababababab: "ab",
+  })) {
     let scanned = "";
     const see = oncePerShowing((text) => Boolean((scanned += text)));
     [...pictures].forEach((picture, at) => see(picture.replace(".", ""), at * 100));
@@ -328,7 +450,8 @@ test("the camera scans a code again once it has left the picture", () => {
 test("a second use is refused offline, and uploaded as a refusal", async () => {
   const { scanner, node, writes } = await offlinePhone();
   assert.equal(await verdict(scanner, code(1)), "admitted");
-  for (const again of [code(1), { ticket: id("tkt", 1) }]) assert.equal(await verdict(scanner, again), "already_used");
+  for (const again of [code(1), { ticket: id("tkt", 1) }])
+    assert.equal(await verdict(scanner, again), "already_used");
   node.answer = working();
   await scanner.sync();
   assert.deepEqual(
@@ -337,13 +460,23 @@ test("a second use is refused offline, and uploaded as a refusal", async () => {
   );
 });
 
-test("after a postponement, neither the phone's scans nor those in its door list count", async () => {
+test("after a postponement, neither the phone's scans nor the door list's count", async () => {
   const { scanner } = await offlinePhone();
   await verdict(scanner, code(1));
-  scanner.tickets.set(id("tkt", 2), listed(2, { state: "checked_in", entries: 1, last_scan: { at: DOORS.doors_open_at, gate: "South" } }));
+  scanner.tickets.set(
+    id("tkt", 2),
+    listed(2, {
+      state: "checked_in",
+      entries: 1,
+      last_scan: { at: DOORS.doors_open_at, gate: "South" },
+    }),
+  );
   scanner.terms.scans_from = new Date(Date.now() + 60_000).toISOString();
   scanner.api.clockAhead = 30 * 86_400_000;
   for (const shown of [code(1), code(2)]) {
-    assert.deepEqual([await verdict(scanner, shown), await verdict(scanner, shown)], ["admitted", "already_used"]);
+    assert.deepEqual(
+      [await verdict(scanner, shown), await verdict(scanner, shown)],
+      ["admitted", "already_used"],
+    );
   }
 });

@@ -21,7 +21,10 @@ function connect(start = 0) {
   const state = { rev: start, sent: [], applied: [], waits: [], sockets: [] };
   const handlers = {
     rev: () => state.rev,
-    snapshot: (message) => ((state.rev = message.rev), state.applied.push(`snapshot ${message.rev}`)),
+    snapshot: (message) => (
+      (state.rev = message.rev),
+      state.applied.push(`snapshot ${message.rev}`)
+    ),
     delta: (message) => ((state.rev = message.rev), state.applied.push(`delta ${message.rev}`)),
   };
   const open = () => {
@@ -29,7 +32,10 @@ function connect(start = 0) {
     state.sockets.push(socket);
     return socket;
   };
-  state.live = new LiveSeats("evt_x", handlers, { open, later: (run, ms) => state.waits.push({ run, ms }) });
+  state.live = new LiveSeats("evt_x", handlers, {
+    open,
+    later: (run, ms) => state.waits.push({ run, ms }),
+  });
   state.give = (message) => state.sockets.at(-1).onmessage({ data: JSON.stringify(message) });
   return state;
 }
@@ -42,7 +48,11 @@ test("after a gap, the client requests a delta once, then a snapshot", () => {
   state.give({ type: "delta", prev: 104, rev: 105 });
   state.give({ type: "snapshot", rev: 105 });
   state.give({ type: "delta", prev: 105, rev: 106 });
-  assert.deepEqual(state.sent, [{ type: "subscribe", since: 100 }, { type: "subscribe", since: 101 }, { type: "subscribe" }]);
+  assert.deepEqual(state.sent, [
+    { type: "subscribe", since: 100 },
+    { type: "subscribe", since: 101 },
+    { type: "subscribe" },
+  ]);
   assert.deepEqual(state.applied, ["delta 101", "snapshot 105", "delta 106"]);
 });
 
@@ -83,7 +93,12 @@ test("a draining node sets the reconnect delay, and some close codes are final",
 
 test("delays double with jitter and are bounded", () => {
   assert.deepEqual(
-    [reconnectDelay(0, () => 0), reconnectDelay(0, () => 1), reconnectDelay(3, () => 0), reconnectDelay(30, () => 1)],
+    [
+      reconnectDelay(0, () => 0),
+      reconnectDelay(0, () => 1),
+      reconnectDelay(3, () => 0),
+      reconnectDelay(30, () => 1),
+    ],
     [250, 500, 2000, 10_000],
   );
 });

@@ -38,14 +38,16 @@ test("seats are numbered in layout order, and placed relative to each other", ()
 
 test("a hit test finds the nearest seat within reach", () => {
   const model = modelOf(layout());
-  for (let seat = 0; seat < model.count; seat++) assert.equal(model.seatAt(model.x[seat] + 4, model.y[seat] - 3, 8), seat);
+  for (let seat = 0; seat < model.count; seat++)
+    assert.equal(model.seatAt(model.x[seat] + 4, model.y[seat] - 3, 8), seat);
   assert.equal(model.seatAt(90, 110, 5), -1);
   assert.equal(model.seatAt(-5000, 9000, 8), -1);
 });
 
 test("outlines contain the seats of their section and no others", () => {
   const model = modelOf(layout());
-  for (let seat = 0; seat < model.count; seat++) assert.equal(model.sectionAt(model.x[seat], model.y[seat]), model.section[seat]);
+  for (let seat = 0; seat < model.count; seat++)
+    assert.equal(model.sectionAt(model.x[seat], model.y[seat]), model.section[seat]);
   assert.equal(model.sectionAt(300, 300), -1);
   assert.equal(model.areaAt(110, 410), 0);
 });
@@ -76,7 +78,10 @@ test("a finger hits a seat only when seats are far apart", () => {
 test("a label covers no seat, and is nearest to its own section", () => {
   const model = modelOf(layout());
   const at = (y) => ({ x0: 50, x1: 130, y0: y - 8, y1: y + 8 });
-  assert.deepEqual([model.isClearFor(0, at(145)), model.isClearFor(0, at(125)), model.isClearFor(1, at(145))], [true, false, false]);
+  assert.deepEqual(
+    [model.isClearFor(0, at(145)), model.isClearFor(0, at(125)), model.isClearFor(1, at(145))],
+    [true, false, false],
+  );
 });
 
 test("colours follow the order of prices, not of levels", () => {
@@ -145,7 +150,8 @@ test("an area never covers a seat", () => {
   const plan = layout();
   plan.areas.push({ name: "Front", capacity: 90_000, level: 0, x: 100, y: 160 });
   const model = modelOf(plan);
-  for (let seat = 0; seat < model.count; seat++) assert.equal(model.areaAt(model.x[seat], model.y[seat]), -1);
+  for (let seat = 0; seat < model.count; seat++)
+    assert.equal(model.areaAt(model.x[seat], model.y[seat]), -1);
 });
 
 test("outlines: hull, growth, containment", () => {
@@ -164,8 +170,16 @@ test("outlines: hull, growth, containment", () => {
 });
 
 test("large gaps between parts are reduced, and distances within the parts stay", () => {
-  const stand = (name, x, y) => ({ name, rows: [row("1", y, 30, 0, x), row("2", y + 20, 30, 0, x)] });
-  const model = modelOf({ ...layout(), sections: [stand("Start", 0, 0), stand("Finish", 40_000, 3_000)], areas: [], focal: [0, -100] });
+  const stand = (name, x, y) => ({
+    name,
+    rows: [row("1", y, 30, 0, x), row("2", y + 20, 30, 0, x)],
+  });
+  const model = modelOf({
+    ...layout(),
+    sections: [stand("Start", 0, 0), stand("Finish", 40_000, 3_000)],
+    areas: [],
+    focal: [0, -100],
+  });
   assert.ok(model.box.x1 - model.box.x0 < 2_000, `${model.box.x1 - model.box.x0}`);
   assert.equal(model.x[61] - model.x[60], 20);
   assert.ok(model.x[60] > model.x[29] + 200 && model.y[60] > model.y[30] + 200);

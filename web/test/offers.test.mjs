@@ -9,7 +9,12 @@ import { findOffers, keepPositions, orphans, withoutCompanion } from "../src/sha
 import { hall } from "./plans.mjs";
 
 const offered = ({ model, states }, wish) =>
-  findOffers(model, states, [100, 50], { quantity: 2, maxPrice: Infinity, accessible: false, ...wish }).map(({ seats }) => seats);
+  findOffers(model, states, [100, 50], {
+    quantity: 2,
+    maxPrice: Infinity,
+    accessible: false,
+    ...wish,
+  }).map(({ seats }) => seats);
 
 test("a single seat may be left only if every choice leaves one", () => {
   for (const [row, chosen, alone] of [
@@ -51,7 +56,9 @@ test("offers are near the stage, include the cheapest seats, and follow the wish
   assert.deepEqual(offered(hall(...rows), { accessible: true }), [[4, 5]]);
   assert.deepEqual(offered(hall(...rows), { accessible: true, quantity: 1 }), [[4]]);
   assert.deepEqual(offered(hall(...rows), { quantity: 7 }), []);
-  const firsts = new Set([1, 2, 3, 4, 5, 6, 7, 8].map((seed) => `${offered(hall(...rows), { seed })[0]}`));
+  const firsts = new Set(
+    [1, 2, 3, 4, 5, 6, 7, 8].map((seed) => `${offered(hall(...rows), { seed })[0]}`),
+  );
   assert.ok(firsts.size > 1, "a crowd gets different offers");
 });
 
@@ -61,7 +68,7 @@ test("no offer reaches across an aisle", () => {
   assert.deepEqual(offered(hall("W_C"), { accessible: true }), []);
 });
 
-test("in every row of eight seats, an offer exists if seats are adjacent, and breaks no rule", () => {
+test("in every row of eight seats, adjacent seats give an offer that breaks no rule", () => {
   for (let bits = 0; bits < 256; bits++) {
     const row = bits.toString(2).padStart(8, "0").replaceAll("0", ".").replaceAll("1", "x");
     const plan = hall(row);
@@ -99,6 +106,7 @@ test("when an offer is taken, the others keep their position", () => {
 
 test("a section with several prices is labelled with the lowest, and says so", () => {
   const prices = { of: (level) => ({ amount: [4800, 3600][level], currency: "EUR", decimals: 2 }) };
-  const label = (row) => labelsOf({ ...hall(row), prices, event: {}, cheapestInSection: () => 1 }).section(0).text;
+  const label = (row) =>
+    labelsOf({ ...hall(row), prices, event: {}, cheapestInSection: () => 1 }).section(0).text;
   assert.deepEqual([label("..11"), label("1111")], ["from €36", "€36"]);
 });

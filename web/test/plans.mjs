@@ -20,14 +20,21 @@ export function modelOf(layout) {
 }
 
 /**
- * A hall from one text per row: `.` is free, `x` sold, `W` a wheelchair space, `C` a companion seat, `R` a restricted view, and `1` a free
- * seat of the second price level. `_` is an aisle. The stage is in front of the middle of the first row.
+ * A hall from one text per row: `.` is free, `x` sold, `W` a wheelchair space, `C` a companion
+ * seat, `R` a restricted view, and `1` a free seat of the second price level. `_` is an aisle. The
+ * stage is in front of the middle of the first row.
  */
 export function hall(...rows) {
   const kinds = { W: "accessible", C: "companion", R: "restricted" };
   const row = (text, at) => ({
     name: `${at + 1}`,
-    seats: [...text.replaceAll("_", "")].map((sign, seat) => [`${seat + 1}`, +(sign === "1"), seat * 20, at * 20, kinds[sign]]),
+    seats: [...text.replaceAll("_", "")].map((sign, seat) => [
+      `${seat + 1}`,
+      +(sign === "1"),
+      seat * 20,
+      at * 20,
+      kinds[sign],
+    ]),
     aisles: [...text.matchAll(/_/g)].map(({ index }, before) => index - before),
   });
   const model = modelOf({
@@ -45,7 +52,12 @@ export function hall(...rows) {
 }
 
 export const problem = (status, code, extra = {}) =>
-  Object.assign(new ApiError(code), { status, code, problem: extra, unknown: status === 504 || status === 0 });
+  Object.assign(new ApiError(code), {
+    status,
+    code,
+    problem: extra,
+    unknown: status === 504 || status === 0,
+  });
 
 export const euros = (amount) => ({ amount, currency: "EUR" });
 

@@ -10,8 +10,16 @@ const line = (level, amount) => ({ level, name: `L${level}`, price: { amount, cu
 test("a snapshot has all prices, a delta the changes in order", () => {
   const prices = new Prices([line(0, 5000), line(1, 3000)]);
   assert.deepEqual(prices.take({ 0: 5000, 1: 3000 }), []);
-  const repriced = (amount, from, version) => ({ level: 0, amount, from, version, cause: "demand" });
-  assert.deepEqual(prices.take([repriced(5200, 5000, 1), repriced(5400, 5200, 2)]), [{ level: 0, from: 5000, amount: 5400 }]);
+  const repriced = (amount, from, version) => ({
+    level: 0,
+    amount,
+    from,
+    version,
+    cause: "demand",
+  });
+  assert.deepEqual(prices.take([repriced(5200, 5000, 1), repriced(5400, 5200, 2)]), [
+    { level: 0, from: 5000, amount: 5400 },
+  ]);
   assert.deepEqual(prices.of(0), { amount: 5400, currency: "EUR" });
   assert.deepEqual(prices.take({ 1: 2900, 9: 1 }), [{ level: 1, from: 3000, amount: 2900 }]);
   assert.deepEqual(prices.take(undefined), []);

@@ -22,7 +22,11 @@ test("the selection survives a reload, and ends with its hold", async () => {
   selection.setArea(0, 1);
   const again = reload();
   await again.holdChosen(euros(200));
-  assert.deepEqual(calls[0].body, { seats: [2, 3], areas: [{ area: 0, quantity: 1 }], expect_total: euros(200) });
+  assert.deepEqual(calls[0].body, {
+    seats: [2, 3],
+    areas: [{ area: 0, quantity: 1 }],
+    expect_total: euros(200),
+  });
   assert.equal(reload().quantity(), 0);
   again.toggle(5);
   assert.deepEqual([again.quantity(), again.advice.kind], [0, "held"]);
@@ -35,7 +39,10 @@ test("a promo code is sent until a hold succeeds", async () => {
   await selection.holdChosen(euros(100));
   assert.deepEqual([selection.promo, [...selection.chosen]], [" SUMMER ", [2]]);
   await selection.holdChosen(euros(100));
-  assert.deepEqual([calls[0].body.promo, calls[1].body.promo, selection.promo], ["SUMMER", "SUMMER", ""]);
+  assert.deepEqual(
+    [calls[0].body.promo, calls[1].body.promo, selection.promo],
+    ["SUMMER", "SUMMER", ""],
+  );
   assert.notEqual(calls[0].key, calls[1].key);
 });
 
@@ -59,7 +66,10 @@ test("the ticket limit counts seats and places", () => {
   selection.setArea(0, 1);
   selection.toggle(3);
   selection.setArea(0, 2);
-  assert.deepEqual([selection.quantity(), checkout.notice], [4, { id: "limit", args: { limit: 4 } }]);
+  assert.deepEqual(
+    [selection.quantity(), checkout.notice],
+    [4, { id: "limit", args: { limit: 4 } }],
+  );
 });
 
 test("a taken seat is deselected, the others stay, and seats together are offered instead", () => {
@@ -73,10 +83,13 @@ test("a taken seat is deselected, the others stay, and seats together are offere
     2,
   );
   selection.sawChanges();
-  assert.deepEqual([[...selection.chosen], selection.advice], [[2], { kind: "taken", seats: [3], instead: [1, 2] }]);
+  assert.deepEqual(
+    [[...selection.chosen], selection.advice],
+    [[2], { kind: "taken", seats: [3], instead: [1, 2] }],
+  );
 });
 
-test("a refused hold offers the server's alternative, and reduces places to what is left", async () => {
+test("a refused hold offers the server's alternative, and the places that are left", async () => {
   const refusal = {
     conflicts: [{ index: 3, state: "sold" }],
     alternatives: [{ seats: [{ index: 6 }, { index: 7 }] }],
@@ -85,10 +98,13 @@ test("a refused hold offers the server's alternative, and reduces places to what
   const { selection, seats } = begin(problem(409, "seat_unavailable", refusal));
   selection.take([2, 3], new Map([[0, 2]]));
   await selection.holdChosen(euros(200));
-  assert.deepEqual([[...selection.chosen], [...selection.areas], selection.advice.instead, seats.states[3]], [[2], [[0, 1]], [6, 7], 2]);
+  assert.deepEqual(
+    [[...selection.chosen], [...selection.areas], selection.advice.instead, seats.states[3]],
+    [[2], [[0, 1]], [6, 7], 2],
+  );
 });
 
-test("after a lost response, the user's own hold does not deselect the seats, and the retry has the same key", async () => {
+test("after a lost response, one's own hold deselects nothing, and the key stays", async () => {
   const { selection, reload, seats, calls } = begin(problem(0, "network"), held());
   selection.take([2, 3]);
   await selection.holdChosen(euros(200));

@@ -40,14 +40,20 @@ test("the user is known before the server responds, and the old token is not sen
 
 test("concurrent callers share one refresh", async () => {
   const { session, asked } = scripted(sessionOf(ADA));
-  assert.deepEqual(await Promise.all([session.renew(), session.renew(), session.renew()]), [true, true, true]);
+  assert.deepEqual(await Promise.all([session.renew(), session.renew(), session.renew()]), [
+    true,
+    true,
+    true,
+  ]);
   assert.equal(asked.length, 1);
 });
 
 test("sellers and higher roles can open the console", () => {
   const { session } = scripted();
   const roles = [null, "guest", "customer", "gate", "seller", "coordinator", "operator", "admin"];
-  const isStaff = roles.map((role) => (session.set(role && { id: "usr_1", role }), session.isStaff));
+  const isStaff = roles.map(
+    (role) => (session.set(role && { id: "usr_1", role }), session.isStaff),
+  );
   assert.deepEqual(isStaff, [false, false, false, false, true, true, true, true]);
 });
 
@@ -64,7 +70,8 @@ test("tickets and holds leave the device with their owner", async () => {
   await ended.session.restore();
   const left = scripted([200, {}]);
   await left.session.logOut();
-  for (const { store, session } of [ended, left]) assert.deepEqual([Object.keys(store), session.user], [["boxoffice.language"], null]);
+  for (const { store, session } of [ended, left])
+    assert.deepEqual([Object.keys(store), session.user], [["boxoffice.language"], null]);
   const other = scripted(sessionOf(BEN));
   await other.session.logIn("ben@example.com", "secret");
   assert.deepEqual(Object.keys(other.store).sort(), ["boxoffice.language", "boxoffice.user"]);

@@ -8,7 +8,10 @@ import { decodeStates, SeatStates, stateNumber } from "../src/shared/map/state.j
 test("seats have two bits each, lowest bits first", () => {
   const packed = Buffer.from([0b11_10_01_00, 0b00_00_00_10]).toString("base64");
   assert.deepEqual([...decodeStates(packed, 5)], [0, 1, 2, 3, 2]);
-  assert.deepEqual([...decodeStates(Buffer.from([0xff, 0xfe]).toString("base64url"), 5)], [3, 3, 3, 3, 2]);
+  assert.deepEqual(
+    [...decodeStates(Buffer.from([0xff, 0xfe]).toString("base64url"), 5)],
+    [3, 3, 3, 3, 2],
+  );
 });
 
 test("too few bytes are an error", () => {
@@ -74,7 +77,10 @@ test("a snapshot with all later deltas equals the later snapshot", () => {
     seats.apply(set, rev);
   }
   assert.deepEqual(seats.states, truth);
-  const free = Array.from({ length: 6 }, (_, section) => truth.filter((state, seat) => state === 0 && sections[seat] === section).length);
+  const free = Array.from(
+    { length: 6 },
+    (_, section) => truth.filter((state, seat) => state === 0 && sections[seat] === section).length,
+  );
   assert.deepEqual([...seats.free], free);
 });
 

@@ -11,7 +11,9 @@ const page = new URL("../src/", import.meta.url);
 const read = (path) => readFileSync(new URL(path, page), "utf8");
 // The node reads and tests mail.ftl.
 const files = readdirSync(new URL("texts/en", page)).filter((name) => name !== "mail.ftl");
-const english = files.flatMap((file) => new FluentResource(read(`texts/en/${file}`)).body.map(({ id }) => id));
+const english = files.flatMap((file) =>
+  new FluentResource(read(`texts/en/${file}`)).body.map(({ id }) => id),
+);
 const code = readdirSync(page, { recursive: true })
   .filter((path) => path.endsWith(".js") && !/^(vendor|docs|wait)/.test(path))
   .map(read)
@@ -21,8 +23,17 @@ const { schemas } = JSON.parse(read("../../docs/openapi.json")).components;
 /** The names of the arguments of each text in a file, by its id. */
 function outline(path) {
   const { body } = new FluentResource(read(path));
-  assert.equal(body.length, read(path).match(/^[a-z][\w-]* *=/gm).length, `${path} has a syntax error`);
-  return new Map(body.map(({ id, value }) => [id, JSON.stringify(value).match(/(?<="type":"var","name":")\w+/g) ?? []]));
+  assert.equal(
+    body.length,
+    read(path).match(/^[a-z][\w-]* *=/gm).length,
+    `${path} has a syntax error`,
+  );
+  return new Map(
+    body.map(({ id, value }) => [
+      id,
+      JSON.stringify(value).match(/(?<="type":"var","name":")\w+/g) ?? [],
+    ]),
+  );
 }
 
 test("all languages have the same texts, and need no arguments that English lacks", () => {
@@ -45,7 +56,7 @@ test("all languages have the same texts, and need no arguments that English lack
 });
 
 test("every text that the code names exists", () => {
-  const named = [...code.matchAll(/\bt\("([\w-]+)"/g)].map(([, id]) => id);
+  const named = [...code.matchAll(/\bt\(\s*"([\w-]+)"/g)].map(([, id]) => id);
   assert.deepEqual(
     named.filter((id) => !english.includes(id)),
     [],
@@ -56,7 +67,8 @@ test("every text is used", () => {
   const patterns = [...code.matchAll(/`((?:[\w-]|\$\{[^}`]*\})*)`/g)]
     .map(([, id]) => id.replace(/\$\{[^}]*\}/g, ".+"))
     .filter((id) => /\w/.test(id));
-  const isUsed = (id) => code.includes(`"${id}"`) || patterns.some((pattern) => new RegExp(`^${pattern}$`).test(id));
+  const isUsed = (id) =>
+    code.includes(`"${id}"`) || patterns.some((pattern) => new RegExp(`^${pattern}$`).test(id));
   assert.deepEqual(
     english.filter((id) => !isUsed(id)),
     [],
@@ -65,12 +77,15 @@ test("every text is used", () => {
 
 test("every problem that a fan can meet has a text", () => {
   // Only staff, other programs or a bug in the shop cause these.
-  const others = `amount_mismatch bad_signature changes_gone cross_site field_frozen idempotency_key_required idempotency_key_reused
-    malformed_request payload_too_large precondition_required revision_gone invalid_sale_transition ticket_refused unsupported_media_type
-    uri_too_long version_mismatch`;
-  // These are explained from their fields or by a page of their own, repeated without a message, or belong to the waiting page.
+  const others = `amount_mismatch bad_signature changes_gone cross_site field_frozen
+    idempotency_key_required idempotency_key_reused malformed_request payload_too_large
+    precondition_required revision_gone invalid_sale_transition ticket_refused
+    unsupported_media_type uri_too_long version_mismatch`;
+  // These are explained from their fields or by a page of their own, repeated without a message, or
+  // belong to the waiting page.
   const handled =
-    "ticket_type_refused validation_failed limit_reached hold_ended hold_expired sale_round_changed not_in_queue not_your_turn";
+    "ticket_type_refused validation_failed limit_reached hold_ended hold_expired " +
+    "sale_round_changed not_in_queue not_your_turn";
   const codes = Object.keys(schemas).flatMap((name) => name.match(/(?<=^problem\.)\w+/) ?? []);
   const exempt = `${others} ${handled}`.split(/\s+/);
   assert.deepEqual(

@@ -14,7 +14,13 @@ const eventOn = (day, more) => ({
   entry: { doors_close_at: `${day}T23:00:00Z`, transfer: true },
   ...more,
 });
-const ticket = (id, event = eventOn("2031-05-01"), more = {}) => ({ id, event, state: "issued", price: euros(999), ...more });
+const ticket = (id, event = eventOn("2031-05-01"), more = {}) => ({
+  id,
+  event,
+  state: "issued",
+  price: euros(999),
+  ...more,
+});
 const apiOf = (...pages) => ({
   paths: [],
   async get(path) {
@@ -26,7 +32,10 @@ const ids = (tickets) => tickets.map(({ id }) => id);
 test("stored tickets are only shown to their owner", () => {
   const store = new Store();
   assert.equal(storeTickets(store, "usr_1", [ticket("a")]), true);
-  assert.deepEqual([ids(storedTickets(store, "usr_1")), storedTickets(store, "usr_2")], [["a"], undefined]);
+  assert.deepEqual(
+    [ids(storedTickets(store, "usr_1")), storedTickets(store, "usr_2")],
+    [["a"], undefined],
+  );
   store.setItem = () => assert.fail("the device is full");
   assert.equal(storeTickets(store, "usr_1", []), false);
 });
@@ -38,28 +47,44 @@ test("a complete list replaces the stored one, page by page", async () => {
   assert.match(api.paths[1], /cursor=x$/);
 });
 
-test("without a quorum, the node's copy adds tickets, but replaces none that is newer", async () => {
+test("without a quorum, the node's copy adds tickets, but replaces no newer one", async () => {
   const version = (id, epoch) => ticket(id, undefined, { epoch });
   const get = async (path) => {
-    if (!path.includes("consistency=local")) throw new ApiError("", { status: 503, code: "no_quorum" });
+    if (!path.includes("consistency=local"))
+      throw new ApiError("", { status: 503, code: "no_quorum" });
     return { data: [version("a", 1), version("b", 1), version("c", 2)] };
   };
-  const { tickets, isStale } = await fetchTickets({ get }, [version("b", 2), version("c", 1), version("d", 1)]);
-  assert.deepEqual([tickets.map(({ id, epoch }) => id + epoch).sort(), isStale], [["a1", "b2", "c2", "d1"], true]);
+  const { tickets, isStale } = await fetchTickets({ get }, [
+    version("b", 2),
+    version("c", 1),
+    version("d", 1),
+  ]);
+  assert.deepEqual(
+    [tickets.map(({ id, epoch }) => id + epoch).sort(), isStale],
+    [["a1", "b2", "c2", "d1"], true],
+  );
 });
 
 test("a list with gaps removes no ticket from the device", async () => {
   const known = [ticket("a", undefined, { code: "old" }), ticket("b", undefined, { code: "kept" })];
   const fresh = ticket("a", undefined, { code: "new" });
-  for (const page of [{ data: [fresh], complete: false }, { data: [fresh, ticket("b", "evt_1")] }]) {
+  for (const page of [
+    { data: [fresh], complete: false },
+    { data: [fresh, ticket("b", "evt_1")] },
+  ]) {
     const { tickets, isComplete } = await fetchTickets(apiOf(page), known);
     assert.deepEqual([tickets.map(({ code }) => code), isComplete], [["new", "kept"], false]);
   }
 });
 
 test("the next event comes first, also after its start, and past events last", () => {
-  const tickets = ["2031-04-01", "2031-06-01", "2031-04-20", "2031-05-01"].map((day) => ticket(day, eventOn(day)));
-  const groups = byEvent([...tickets, ticket("0", undefined, { state: "void" })], Date.parse("2031-05-01T21:00:00Z"));
+  const tickets = ["2031-04-01", "2031-06-01", "2031-04-20", "2031-05-01"].map((day) =>
+    ticket(day, eventOn(day)),
+  );
+  const groups = byEvent(
+    [...tickets, ticket("0", undefined, { state: "void" })],
+    Date.parse("2031-05-01T21:00:00Z"),
+  );
   assert.deepEqual(
     groups.map(({ tickets, isPast }) => [...ids(tickets), isPast]),
     [

@@ -6,10 +6,20 @@ import type { components } from "openapi";
 export type Schema<Name extends keyof components["schemas"]> = components["schemas"][Name];
 
 /** An event with `?expand=venue,performers`. */
-export type FullEvent = Omit<Schema<"Event">, "venue" | "performers"> & { venue: Schema<"Venue">; performers: Schema<"Performer">[] };
+export type FullEvent = Omit<Schema<"Event">, "venue" | "performers"> & {
+  venue: Schema<"Venue">;
+  performers: Schema<"Performer">[];
+};
 
 /** One page of a list. */
 export type List<Item> = { data: Item[]; has_more: boolean; next_cursor?: string };
 
-/** What a view gets from the router: the named parts of its path, the query, and the fragment without `#`. */
-export type ViewProps = { params: Record<string, string>; query: URLSearchParams; fragment: string };
+/**
+ * What a view gets from the router: the named parts of its path, the query, and the
+ * fragment without `#`.
+ */
+export type ViewProps = {
+  params: Record<string, string>;
+  query: URLSearchParams;
+  fragment: string;
+};

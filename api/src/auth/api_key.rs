@@ -1,4 +1,5 @@
-//! API keys, recognised by their prefix. Every request asks the backend about its key, so a revoked key stops working on all nodes at once.
+//! API keys, recognised by their prefix. Every request asks the backend about its key, so a revoked
+//! key stops working on all nodes at once.
 
 use boxoffice_ledger::command::Scopes;
 
@@ -16,6 +17,10 @@ pub fn is_key(text: &str) -> bool {
 }
 
 /// The account that a key acts for, and the key's scopes. `None` if the key is not valid.
-pub async fn holder(backend: &dyn Backend, cx: Context, text: &str) -> BackendResult<Option<(Caller, Scopes)>> {
+pub async fn holder(
+    backend: &dyn Backend,
+    cx: Context,
+    text: &str,
+) -> BackendResult<Option<(Caller, Scopes)>> {
     if text.len() > KEY_BYTES_MAX { Ok(None) } else { backend.key_holder(cx, text).await }
 }

@@ -1,6 +1,7 @@
-//! Selects the denied requests to record in the audit trail. A client can send any number of them, and every record is an entry of a
-//! replicated log. So the first request of a kind is recorded at once, later ones are counted and reported with the next record, and the
-//! number of records per minute is limited.
+//! Selects the denied requests to record in the audit trail. A client can send any number of them,
+//! and every record is an entry of a replicated log. So the first request of a kind is recorded at
+//! once, later ones are counted and reported with the next record, and the number of records per
+//! minute is limited.
 
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
@@ -14,7 +15,8 @@ const RECORD_INTERVAL: Duration = Duration::from_secs(600);
 /// Most records of one node per minute.
 const PER_MINUTE: u32 = 20;
 
-/// Most kinds of denied requests that are tracked. Further kinds are not recorded until tracked ones expire.
+/// Most kinds of denied requests that are tracked. Further kinds are not recorded until tracked
+/// ones expire.
 const KINDS_MAX: usize = 4096;
 
 /// Method and path.
@@ -41,16 +43,20 @@ struct DenialCount {
 }
 
 impl Denials {
-    /// Counts a denied request. If a record is due, returns the number of requests since the last one.
+    /// Counts a denied request. If a record is due, returns the number of requests since the last
+    /// one.
     pub fn add(&self, user: UserId, endpoint: Endpoint, now: Instant) -> Option<u32> {
         let mut inner = self.inner.lock();
         let kind = (user, endpoint);
         if inner.kinds.len() >= KINDS_MAX && !inner.kinds.contains_key(&kind) {
-            inner.kinds.retain(|_, seen| seen.noted.is_some_and(|noted| now.duration_since(noted) < RECORD_INTERVAL));
+            inner.kinds.retain(|_, seen| {
+                seen.noted.is_some_and(|noted| now.duration_since(noted) < RECORD_INTERVAL)
+            });
             if inner.kinds.len() >= KINDS_MAX {
                 return None;
             }
         }
+
         let seen = inner.kinds.entry(kind).or_insert(DenialCount { noted: None, times: 0 });
         seen.times = seen.times.saturating_add(1);
         let times = seen.times;
@@ -66,7 +72,10 @@ impl Denials {
 impl Inner {
     /// Takes one of this minute's records. `false` if none is left.
     fn take_record(&mut self, now: Instant) -> bool {
-        let (since, used) = self.minute.filter(|(since, _)| now.duration_since(*since) < Duration::from_secs(60)).unwrap_or((now, 0));
+        let (since, used) = self
+            .minute
+            .filter(|(since, _)| now.duration_since(*since) < Duration::from_secs(60))
+            .unwrap_or((now, 0));
         self.minute = Some((since, used.saturating_add(1)));
         used < PER_MINUTE
     }
@@ -94,7 +103,9 @@ mod tests {
     fn a_flood_is_bounded() {
         let denials = Denials::default();
         let now = Instant::now();
-        let noted = |at: Instant| (0..10_000_u128).filter(|&user| denials.add(UserId(user), ONE, at).is_some()).count();
+        let noted = |at: Instant| {
+            (0..10_000_u128).filter(|&user| denials.add(UserId(user), ONE, at).is_some()).count()
+        };
         assert_eq!(noted(now), PER_MINUTE as usize);
         assert_eq!(noted(now + Duration::from_secs(59)), 0);
         assert_eq!(noted(now + Duration::from_secs(61)), PER_MINUTE as usize);

@@ -1,7 +1,8 @@
-//! The cryptography for tokens: Ed25519 from ring. TLS uses ring too, so the binary contains only one cryptographic library.
+//! The cryptography for tokens: Ed25519 from ring. TLS uses ring too, so the binary contains only
+//! one cryptographic library.
 //!
-//! The token library uses the provider that the process installs. This one supports only Ed25519 and returns an error for every other
-//! algorithm.
+//! The token library uses the provider that the process installs. This one supports only Ed25519
+//! and returns an error for every other algorithm.
 
 use jsonwebtoken::crypto::{CryptoProvider, JwtSigner, JwtVerifier, KeyUtils};
 use jsonwebtoken::errors::{ErrorKind, Result};
@@ -9,10 +10,14 @@ use jsonwebtoken::signature::{Error, Signer, Verifier};
 use jsonwebtoken::{Algorithm, DecodingKey, EncodingKey};
 use ring::signature::{ED25519, Ed25519KeyPair, KeyPair, UnparsedPublicKey};
 
-static PROVIDER: CryptoProvider =
-    CryptoProvider { signer_factory: signer, verifier_factory: verifier, key_utils: KeyUtils::new_unimplemented() };
+static PROVIDER: CryptoProvider = CryptoProvider {
+    signer_factory: signer,
+    verifier_factory: verifier,
+    key_utils: KeyUtils::new_unimplemented(),
+};
 
-/// Installs the provider for this process. Must be called before the token library signs or verifies. Further calls have no effect.
+/// Installs the provider for this process. Must be called before the token library signs or
+/// verifies. Further calls have no effect.
 pub fn install() {
     let _ = PROVIDER.install_default();
 }
@@ -30,7 +35,8 @@ pub fn public(seed: &[u8; 32]) -> Result<[u8; 32]> {
 fn signer(algorithm: &Algorithm, key: &EncodingKey) -> Result<Box<dyn JwtSigner>> {
     only_eddsa(*algorithm)?;
     // Keys are created from a seed alone, so there is no public key to compare with.
-    let pair = Ed25519KeyPair::from_pkcs8_maybe_unchecked(key.as_bytes()).map_err(|_| ErrorKind::InvalidEddsaKey)?;
+    let pair = Ed25519KeyPair::from_pkcs8_maybe_unchecked(key.as_bytes())
+        .map_err(|_| ErrorKind::InvalidEddsaKey)?;
     Ok(Box::new(Ed25519Signer(pair)))
 }
 

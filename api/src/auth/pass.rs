@@ -1,10 +1,13 @@
-//! Passes of queues: short texts that prove something to every node of the cluster, without a look-up. Nothing about them is stored.
+//! Passes of queues: short texts that prove something to every node of the cluster, without a
+//! look-up. Nothing about them is stored.
 //!
 //! ```text
-//!  identity pass   its holder is one person   } kind (1 byte), person or account (16), MAC that also covers the event (32):
-//!  session pass    an account has entered     } 66 characters in base64url
+//!  identity pass   its holder is one person   } kind (1 byte), person or account (16),
+//!  session pass    an account has entered     } MAC that also covers the event (32):
+//!                                             } 66 characters in base64url
 //! ```
-//! A person is a keyed hash of their proof of identity, so the join list does not reveal who they are. Every node derives the same one.
+//! A person is a keyed hash of their proof of identity, so the join list does not reveal who they
+//! are. Every node derives the same one.
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
@@ -15,7 +18,8 @@ use ring::hmac;
 
 use crate::http::check::mailbox;
 
-/// Bits that must be zero at the start of the hash of a proof of work. It takes about a million tries, and fewer in this crate's tests.
+/// Bits that must be zero at the start of the hash of a proof of work. It takes about a million
+/// tries, and fewer in this crate's tests.
 pub const WORK_BITS: u32 = if cfg!(test) { 16 } else { 20 };
 
 /// Letters and digits that people do not confuse.
@@ -27,7 +31,8 @@ const CODE_LETTERS: u32 = 10;
 /// What distinguishes a person from others.
 #[derive(Clone, Copy, Debug)]
 pub enum Subject<'a> {
-    /// A normalised e-mail address that belongs to them. All addresses of a mailbox are the same person.
+    /// A normalised e-mail address that belongs to them. All addresses of a mailbox are the same
+    /// person.
     Email(&'a str),
     /// A proof of work. One person can have several.
     Work(Work),
@@ -35,10 +40,12 @@ pub enum Subject<'a> {
     Partner(&'a str),
 }
 
-/// A solution of the proof of work: the SHA-256 hash of `<event>:<hour>:<nonce>` begins with [`WORK_BITS`] zeros.
+/// A solution of the proof of work: the SHA-256 hash of `<event>:<hour>:<nonce>` begins with
+/// [`WORK_BITS`] zeros.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Work {
-    /// Hours since the Unix epoch. Solutions are valid in the hour before and after, so they cannot be collected for a long time.
+    /// Hours since the Unix epoch. Solutions are valid in the hour before and after, so they cannot
+    /// be collected for a long time.
     pub hour: u64,
     pub nonce: u64,
 }
@@ -46,9 +53,11 @@ pub struct Work {
 /// The content of a pass.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Pass {
-    /// The person with a certain e-mail address. Only an account or a guest with this address can enter for them.
+    /// The person with a certain e-mail address. Only an account or a guest with this address can
+    /// enter for them.
     Email(PersonId),
-    /// The same, proved by a session. It needs an account that has confirmed the address, so a thief loses it with the session.
+    /// The same, proved by a session. It needs an account that has confirmed the address, so a
+    /// thief loses it with the session.
     Account(PersonId),
     /// Somebody who solved a proof of work.
     Work(PersonId),
@@ -91,7 +100,9 @@ impl Passes {
     pub fn person(&self, event: EventId, subject: Subject<'_>) -> PersonId {
         let hash = match subject {
             Subject::Email(email) => self.hash(b"email", event, mailbox(email).as_bytes()),
-            Subject::Work(Work { hour, nonce }) => self.hash(b"work", event, &[hour.to_be_bytes(), nonce.to_be_bytes()].concat()),
+            Subject::Work(Work { hour, nonce }) => {
+                self.hash(b"work", event, &[hour.to_be_bytes(), nonce.to_be_bytes()].concat())
+            }
             Subject::Partner(name) => self.hash(b"partner", event, name.as_bytes()),
         };
         let mut id = [0; 16];
@@ -121,21 +132,27 @@ impl Passes {
         let (bytes, pass) = decoded(text)?;
         let (content, seal) = bytes.split_at(17);
         // Comparing `blake3::Hash` values takes constant time.
-        let is_valid = self.hash(b"pass", event, content) == blake3::Hash::from_bytes(seal.try_into().ok()?);
+        let is_valid =
+            self.hash(b"pass", event, content) == blake3::Hash::from_bytes(seal.try_into().ok()?);
         is_valid.then_some(pass)
     }
 
-    /// The code that is mailed to an address, to prove that the mailbox is theirs. It is always the same for an event and a mailbox, so it
-    /// need not be stored, and it does not matter which of several e-mails arrives.
+    /// The code that is mailed to an address, to prove that the mailbox is theirs. It is always the
+    /// same for an event and a mailbox, so it need not be stored, and it does not matter which of
+    /// several e-mails arrives.
     pub fn code(&self, event: EventId, email: &str) -> String {
         let hash = self.hash(b"code", event, mailbox(email).as_bytes());
-        let bits = hash.as_bytes().iter().take(8).fold(0_u64, |bits, &byte| bits << 8 | u64::from(byte));
-        (0..CODE_LETTERS).map(|place| char::from(LETTERS[(bits >> (5 * place)) as usize % LETTERS.len()])).collect()
+        let bits =
+            hash.as_bytes().iter().take(8).fold(0_u64, |bits, &byte| bits << 8 | u64::from(byte));
+        (0..CODE_LETTERS)
+            .map(|place| char::from(LETTERS[(bits >> (5 * place)) as usize % LETTERS.len()]))
+            .collect()
     }
 
     /// Whether a text is the code for this address. Case, spaces and hyphens do not matter.
     pub fn is_code(&self, event: EventId, email: &str, text: &str) -> bool {
-        let typed: String = text.chars().filter(char::is_ascii_alphanumeric).map(correct_letter).collect();
+        let typed: String =
+            text.chars().filter(char::is_ascii_alphanumeric).map(correct_letter).collect();
         blake3::hash(typed.as_bytes()) == blake3::hash(self.code(event, email).as_bytes())
     }
 
@@ -152,7 +169,11 @@ impl Passes {
 
     fn hash(&self, purpose: &[u8], event: EventId, content: &[u8]) -> blake3::Hash {
         let mut hasher = blake3::Hasher::new_keyed(&self.key);
-        hasher.update(&[purpose.len() as u8]).update(purpose).update(&event.0.to_be_bytes()).update(content);
+        hasher
+            .update(&[purpose.len() as u8])
+            .update(purpose)
+            .update(&event.0.to_be_bytes())
+            .update(content);
         hasher.finalize()
     }
 }
@@ -219,7 +240,9 @@ mod tests {
         let node = Passes::new(&[1; 32]);
         let stranger = Passes::new(&[2; 32]);
         let kinds = [Pass::Email, Pass::Account, Pass::Work, Pass::Partner];
-        for pass in kinds.map(|kind| kind(PersonId(5))).into_iter().chain([Pass::Session(UserId(5))]) {
+        for pass in
+            kinds.map(|kind| kind(PersonId(5))).into_iter().chain([Pass::Session(UserId(5))])
+        {
             let text = one.issue(EVENT, pass);
             assert_eq!((text.len(), node.read(EVENT, &text)), (66, Some(pass)));
             assert_eq!(holder(&text), (!matches!(pass, Pass::Session(_))).then_some(PersonId(5)));
@@ -227,7 +250,11 @@ mod tests {
             for place in 0..text.len() {
                 let mut bytes = text.clone().into_bytes();
                 bytes[place] = if bytes[place] == b'A' { b'B' } else { b'A' };
-                assert_eq!(one.read(EVENT, &String::from_utf8(bytes).unwrap()), None, "letter {place}");
+                assert_eq!(
+                    one.read(EVENT, &String::from_utf8(bytes).unwrap()),
+                    None,
+                    "letter {place}"
+                );
             }
             for bad in [&text[1..], &format!("{text}A"), &format!("{text}="), "", "\u{e4}"] {
                 assert_eq!(one.read(EVENT, bad), None, "{bad}");
@@ -249,7 +276,11 @@ mod tests {
         ];
         assert_eq!(Passes::new(&[1; 32]).person(EVENT, Subject::Email("ada@example.com")), ids[0]);
         assert!((0..ids.len()).all(|one| !ids[..one].contains(&ids[one])), "{ids:?}");
-        assert_eq!(passes.person(EVENT, Subject::Email("ada+2@example.com")), ids[0], "a label is not another mailbox");
+        assert_eq!(
+            passes.person(EVENT, Subject::Email("ada+2@example.com")),
+            ids[0],
+            "a label is not another mailbox"
+        );
     }
 
     #[test]
@@ -257,21 +288,37 @@ mod tests {
         let passes = Passes::new(&[1; 32]);
         let code = passes.code(EVENT, "ada@example.com");
         assert_eq!((code.len(), passes.code(EVENT, "ada@example.com")), (10, code.clone()));
-        let typed = format!(" {}-{} ", code[..5].to_uppercase().replace('0', "O"), code[5..].replace('1', "l"));
+        let typed = format!(
+            " {}-{} ",
+            code[..5].to_uppercase().replace('0', "O"),
+            code[5..].replace('1', "l")
+        );
         assert!(passes.is_code(EVENT, "ada@example.com", &typed), "{typed}");
-        assert!(!passes.is_code(EVENT, "bob@example.com", &code) && !passes.is_code(OTHER, "ada@example.com", &code));
-        assert!(!passes.is_code(EVENT, "ada@example.com", &code[1..]) && !passes.is_code(EVENT, "ada@example.com", ""));
+        assert!(
+            !passes.is_code(EVENT, "bob@example.com", &code)
+                && !passes.is_code(OTHER, "ada@example.com", &code)
+        );
+        assert!(
+            !passes.is_code(EVENT, "ada@example.com", &code[1..])
+                && !passes.is_code(EVENT, "ada@example.com", "")
+        );
     }
 
     #[test]
     fn a_partner_signs_names_for_one_event() {
         let passes = Passes::new(&[1; 32]);
         let sign = |event, name: &str| {
-            let tag = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, &passes.partner_key(event).0), name.as_bytes());
+            let tag = hmac::sign(
+                &hmac::Key::new(hmac::HMAC_SHA256, &passes.partner_key(event).0),
+                name.as_bytes(),
+            );
             Hash(tag.as_ref().try_into().unwrap())
         };
         assert!(passes.is_signed(EVENT, "fan 1", &sign(EVENT, "fan 1")));
-        assert!(!passes.is_signed(EVENT, "fan 2", &sign(EVENT, "fan 1")) && !passes.is_signed(EVENT, "fan 1", &sign(OTHER, "fan 1")));
+        assert!(
+            !passes.is_signed(EVENT, "fan 2", &sign(EVENT, "fan 1"))
+                && !passes.is_signed(EVENT, "fan 1", &sign(OTHER, "fan 1"))
+        );
     }
 
     #[test]

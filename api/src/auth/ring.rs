@@ -1,4 +1,5 @@
-//! Signing keys. They are derived from the cluster's secret, so only the numbers of their epochs are stored.
+//! Signing keys. They are derived from the cluster's secret, so only the numbers of their epochs
+//! are stored.
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
@@ -39,7 +40,10 @@ impl SigningKey {
         let mut material = [0_u8; 36];
         material[..32].copy_from_slice(secret);
         material[32..].copy_from_slice(&number.to_le_bytes());
-        Self::of_seed(&blake3::derive_key("boxoffice 2026 access token ed25519 seed of an epoch", &material))
+        Self::of_seed(&blake3::derive_key(
+            "boxoffice 2026 access token ed25519 seed of an epoch",
+            &material,
+        ))
     }
 
     fn of_seed(seed: &[u8; 32]) -> Result<Self, KeyError> {
@@ -53,7 +57,14 @@ impl SigningKey {
 
     /// The public key as a JSON Web Key (RFC 8037).
     pub fn public(&self) -> Value {
-        json!({"kty": "OKP", "crv": "Ed25519", "use": "sig", "alg": "EdDSA", "kid": self.id, "x": self.public})
+        json!({
+            "kty": "OKP",
+            "crv": "Ed25519",
+            "use": "sig",
+            "alg": "EdDSA",
+            "kid": self.id,
+            "x": self.public,
+        })
     }
 }
 
@@ -68,7 +79,10 @@ pub struct Ring {
 impl Ring {
     pub fn new(secret: &[u8; 32], epochs: &[KeyEpoch]) -> Result<Self, KeyError> {
         let epochs = if epochs.is_empty() { vec![KeyEpoch::default()] } else { epochs.to_vec() };
-        let live = epochs.iter().map(|epoch| SigningKey::of_epoch(secret, epoch.number)).collect::<Result<_, _>>()?;
+        let live = epochs
+            .iter()
+            .map(|epoch| SigningKey::of_epoch(secret, epoch.number))
+            .collect::<Result<_, _>>()?;
         let next = SigningKey::of_epoch(secret, epochs[epochs.len() - 1].number.wrapping_add(1))?;
         Ok(Self { epochs, live, next })
     }
@@ -92,7 +106,8 @@ impl Ring {
         self.live.iter().chain([&self.next])
     }
 
-    /// The key with this id, and when it expires, in microseconds since the Unix epoch. `None` = no expiry is set.
+    /// The key with this id, and when it expires, in microseconds since the Unix epoch. `None` = no
+    /// expiry is set.
     pub fn find(&self, id: &str) -> Option<(&SigningKey, Option<u64>)> {
         if self.next.id == id {
             return Some((&self.next, None));
@@ -104,7 +119,10 @@ impl Ring {
 
 /// An Ed25519 seed of 32 bytes in PKCS#8 version 1 (RFC 8410): a fixed prefix and the seed.
 fn pkcs8(seed: &[u8; 32]) -> [u8; 48] {
-    const HEAD: [u8; 16] = [0x30, 0x2e, 0x02, 0x01, 0x00, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x04, 0x22, 0x04, 0x20];
+    const HEAD: [u8; 16] = [
+        0x30, 0x2e, 0x02, 0x01, 0x00, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x04, 0x22, 0x04,
+        0x20,
+    ];
     let mut der = [0_u8; 48];
     der[..16].copy_from_slice(&HEAD);
     der[16..].copy_from_slice(seed);

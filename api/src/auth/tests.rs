@@ -31,7 +31,10 @@ fn forged(header: &str, claims: &str, sign: impl Fn(&str) -> String) -> String {
 
 fn claims() -> String {
     format!(
-        r#"{{"iss":"test","aud":"test","sub":"{}","role":"operator","iat":1,"nbf":{},"jti":"x","exp":{}}}"#,
+        concat!(
+            r#"{{"iss":"test","aud":"test","sub":"{}","role":"operator","#,
+            r#""iat":1,"nbf":{},"jti":"x","exp":{}}}"#
+        ),
         caller().user,
         NOW_US / 1_000_000,
         NOW_US / 1_000_000 + 60
@@ -73,7 +76,8 @@ fn every_changed_byte_is_noticed() {
         let mut bytes = token.clone().into_bytes();
         bytes[at] = if bytes[at] == b'A' { b'B' } else { b'A' };
         let changed = String::from_utf8(bytes).unwrap();
-        // The last character of a base-64 part may hold unused bits; those do not change the token's meaning.
+        // The last character of a base-64 part may hold unused bits; those do not change the
+        // token's meaning.
         if changed != token && node.check(&changed, NOW_US).is_some() {
             assert!(at + 1 == token.len(), "byte {at}");
         }
@@ -86,13 +90,20 @@ fn the_algorithm_is_not_the_tokens_to_choose() {
     let public = node.standing.public()["x"].as_str().unwrap().to_owned();
     let none = forged(r#"{"alg":"none","typ":"JWT"}"#, &claims(), |_| String::new());
     assert_eq!(node.check(&none, NOW_US), None);
-    let unsigned = forged(&format!(r#"{{"alg":"EdDSA","kid":"{}"}}"#, node.standing.id), &claims(), |_| String::new());
+
+    let unsigned =
+        forged(&format!(r#"{{"alg":"EdDSA","kid":"{}"}}"#, node.standing.id), &claims(), |_| {
+            String::new()
+        });
     assert_eq!(node.check(&unsigned, NOW_US), None);
+
     for secret in [public.as_bytes().to_vec(), BASE64.decode(&public).unwrap()] {
         let key = ::ring::hmac::Key::new(::ring::hmac::HMAC_SHA256, &secret);
-        let hmac = forged(&format!(r#"{{"alg":"HS256","kid":"{}"}}"#, node.standing.id), &claims(), |message| {
-            BASE64.encode(::ring::hmac::sign(&key, message.as_bytes()))
-        });
+        let hmac = forged(
+            &format!(r#"{{"alg":"HS256","kid":"{}"}}"#, node.standing.id),
+            &claims(),
+            |message| BASE64.encode(::ring::hmac::sign(&key, message.as_bytes())),
+        );
         assert_eq!(node.check(&hmac, NOW_US), None);
     }
 }
@@ -113,8 +124,16 @@ fn a_session_token_contains_its_grant() {
     let grant = Grant { version: Some(7), session: Some(SessionId(5)), ..ada() };
     let token = tokens().grant(&grant, TTL, NOW_US).unwrap();
     assert_eq!(tokens().check(&token, NOW_US), Some(grant));
-    assert_ne!(tokens().grant(&grant, TTL, NOW_US).unwrap(), token, "each token has a name of its own");
-    assert_eq!(tokens().check(&token, NOW_US - 61_000_000), None, "not before it was made, but for the clocks' difference");
+    assert_ne!(
+        tokens().grant(&grant, TTL, NOW_US).unwrap(),
+        token,
+        "each token has a name of its own"
+    );
+    assert_eq!(
+        tokens().check(&token, NOW_US - 61_000_000),
+        None,
+        "not before it was made, but for the clocks' difference"
+    );
     assert!(token.len() < 600, "{}", token.len());
 }
 
@@ -124,8 +143,10 @@ fn a_rotated_key_is_valid_until_its_last_token_has_expired() {
     let late = tokens();
     let old = node.grant(&ada(), TTL, NOW_US).unwrap();
     let until = NOW_US + 900_000_000;
-    let epochs = [KeyEpoch { until: Some(Timestamp(until)), ..KeyEpoch::default() }, rotated(NOW_US)];
+    let epochs =
+        [KeyEpoch { until: Some(Timestamp(until)), ..KeyEpoch::default() }, rotated(NOW_US)];
     assert!(node.use_keys(&epochs).unwrap() && !node.use_keys(&epochs).unwrap());
+
     let new = node.grant(&ada(), TTL, NOW_US + 1).unwrap();
     assert_eq!((node.check(&old, until - 1_000_000), node.check(&old, until)), (Some(ada()), None));
     // A node that has not learned of the rotation already accepts the next key.
@@ -146,11 +167,15 @@ fn rotated(at_us: u64) -> KeyEpoch {
 fn tokens_of_the_command_line_end_with_a_rotation() {
     let node = tokens();
     let fresh = tokens();
-    let [before, after] = [NOW_US, NOW_US + 2000].map(|at| tokens().issue(caller(), TTL, at).unwrap());
+    let [before, after] =
+        [NOW_US, NOW_US + 2000].map(|at| tokens().issue(caller(), TTL, at).unwrap());
     assert_eq!(node.check(&before, NOW_US), Some(ada()), "now it is cached");
     for node in [node, fresh] {
         node.use_keys(&[rotated(NOW_US + 1000)]).unwrap();
-        assert_eq!([&before, &after].map(|token| node.check(token, NOW_US + 2000)), [None, Some(ada())]);
+        assert_eq!(
+            [&before, &after].map(|token| node.check(token, NOW_US + 2000)),
+            [None, Some(ada())]
+        );
     }
 }
 
@@ -163,10 +188,14 @@ fn a_rotation_by_clocks_that_were_ahead_does_not_lock_operators_out() {
 
 #[test]
 fn a_token_for_more_than_30_days_is_refused() {
-    let grant = |ttl, now_us| tokens().check(&tokens().issue(caller(), ttl, NOW_US).unwrap(), now_us);
+    let grant =
+        |ttl, now_us| tokens().check(&tokens().issue(caller(), ttl, NOW_US).unwrap(), now_us);
     assert_eq!(grant(TTL_MAX, NOW_US), Some(ada()));
     let longer = TTL_MAX + Duration::from_secs(1);
-    assert_eq!([grant(longer, NOW_US), grant(longer, NOW_US + 5_000_000), grant(Duration::MAX, NOW_US)], [None; 3]);
+    assert_eq!(
+        [grant(longer, NOW_US), grant(longer, NOW_US + 5_000_000), grant(Duration::MAX, NOW_US)],
+        [None; 3]
+    );
 }
 
 #[test]
@@ -185,11 +214,14 @@ fn memory_is_bounded() {
     for number in 0..2 * SHARD_TOKENS_MAX as u128 {
         let mut hash = [0_u8; 16];
         hash[8..].copy_from_slice(&(number as u64).to_le_bytes());
-        shard.lock().insert(hash, VerifiedToken { grant: ada(), expires_s: u64::MAX, issued_ms: None });
+        shard
+            .lock()
+            .insert(hash, VerifiedToken { grant: ada(), expires_s: u64::MAX, issued_ms: None });
         if shard.lock().len() >= SHARD_TOKENS_MAX {
             break;
         }
     }
+
     for number in 0..200 {
         let token = node.issue(caller(), Duration::from_secs(900 + number), NOW_US).unwrap();
         assert!(node.check(&token, NOW_US).is_some());

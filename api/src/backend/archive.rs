@@ -22,7 +22,8 @@ pub struct ArchiveStatus {
     pub archived: usize,
     /// The number of files. An event that came back and changed has several.
     pub files: usize,
-    /// Up to 100 events that are old enough. Each is archived when it is settled, and all nodes are running.
+    /// Up to 100 events that are old enough. Each is archived when it is settled, and all nodes are
+    /// running.
     pub due: Vec<Text<EventId>>,
     /// Up to 100 events that are on their way back into memory.
     pub recalling: Vec<Text<EventId>>,
@@ -39,7 +40,8 @@ pub struct ArchiveStatus {
 pub struct MissingFile {
     pub event: Text<EventId>,
     pub file: String,
-    /// Whether the event's orders are in this file. Otherwise it is an earlier version, which only the restore of an earlier time needs.
+    /// Whether the event's orders are in this file. Otherwise it is an earlier version, which only
+    /// the restore of an earlier time needs.
     pub needed: bool,
 }
 
@@ -76,10 +78,22 @@ pub trait ArchiveAdmin: Send + Sync + 'static {
     /// The events of all groups, and the files that this node lacks.
     async fn archive_status(&self, cx: Context) -> BackendResult<ArchiveStatus>;
     /// Archives an event that is over and settled, without waiting for `archive.after_days`.
-    async fn archive_now(&self, cx: Context, event: EventId) -> BackendResult<Written<ArchivedEvent>>;
+    async fn archive_now(
+        &self,
+        cx: Context,
+        event: EventId,
+    ) -> BackendResult<Written<ArchivedEvent>>;
     /// Brings an event back into memory.
-    async fn recall_now(&self, cx: Context, event: EventId) -> BackendResult<Written<ArchivedEvent>>;
-    /// Checks this node's files after a cursor against their hashes, for about a second. With `repair`, bad ones are fetched from other
-    /// nodes or from the backups.
-    async fn check_archive(&self, repair: bool, after: Option<EventId>) -> BackendResult<ArchiveCheck>;
+    async fn recall_now(
+        &self,
+        cx: Context,
+        event: EventId,
+    ) -> BackendResult<Written<ArchivedEvent>>;
+    /// Checks this node's files after a cursor against their hashes, for about a second. With
+    /// `repair`, bad ones are fetched from other nodes or from the backups.
+    async fn check_archive(
+        &self,
+        repair: bool,
+        after: Option<EventId>,
+    ) -> BackendResult<ArchiveCheck>;
 }

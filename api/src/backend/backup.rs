@@ -17,7 +17,8 @@ pub struct BackupView {
     pub id: Text<BackupId>,
     #[schemars(extend("enum" = ["requested", "running", "done", "failed"]))]
     pub state: &'static str,
-    /// While the backup is in progress, on the node that makes it: the number of groups whose state is stored.
+    /// While the backup is in progress, on the node that makes it: the number of groups whose state
+    /// is stored.
     pub groups_done: Option<u32>,
     pub groups: Option<u32>,
     /// Size of the stored backup. While the backup is in progress: bytes of state read so far.
@@ -43,12 +44,29 @@ impl BackupView {
         let bytes = None;
         let node = None;
         let failure = None;
-        Self { id: Text(backup), state: "requested", groups_done, groups, bytes, started_at, ended_at, node, until, failure }
+        Self {
+            id: Text(backup),
+            state: "requested",
+            groups_done,
+            groups,
+            bytes,
+            started_at,
+            ended_at,
+            node,
+            until,
+            failure,
+        }
     }
 
     /// A backup in progress on this node.
     pub fn running(backup: BackupId, groups_done: u32, groups: u32, bytes: u64) -> Self {
-        Self { state: "running", groups_done: Some(groups_done), groups: Some(groups), bytes: Some(bytes), ..Self::requested(backup) }
+        Self {
+            state: "running",
+            groups_done: Some(groups_done),
+            groups: Some(groups),
+            bytes: Some(bytes),
+            ..Self::requested(backup)
+        }
     }
 
     /// A backup that has finished, successfully or not.
@@ -75,7 +93,8 @@ pub struct BackupStatus {
     /// Whether scheduled backups are enabled.
     pub enabled: bool,
     pub target: String,
-    /// Whether the target is on the node's data disk or system disk, and would be lost with the node.
+    /// Whether the target is on the node's data disk or system disk, and would be lost with the
+    /// node.
     pub on_local_disk: bool,
     pub encrypted: bool,
     pub interval_hours: u32,
@@ -92,7 +111,8 @@ pub struct BackupStatus {
     pub next_at: Option<Rfc3339>,
     /// On the node that makes the backups: everything up to this time is stored.
     pub shipped_until: Option<Rfc3339>,
-    /// Why this node cannot write backups: its backup disk is missing or, if it makes them, recent changes could not be added.
+    /// Why this node cannot write backups: its backup disk is missing or, if it makes them, recent
+    /// changes could not be added.
     pub failure: Option<String>,
     pub recovery: Option<RecoveryView>,
 }
@@ -106,11 +126,13 @@ pub struct RecoveryView {
     pub incarnation: u64,
     /// Changes after this time were not restored.
     pub cut_at: Rfc3339,
-    /// On `standby`, the cluster has no effect on the outside world. It is `reconciling` from its activation until sales are `open`.
+    /// On `standby`, the cluster has no effect on the outside world. It is `reconciling` from its
+    /// activation until sales are `open`.
     pub state: Named<RecoveryState>,
     /// Number of payments that were checked with the provider.
     pub payments_checked: u64,
-    /// Number of payments that were refunded, because the restored state does not contain their orders.
+    /// Number of payments that were refunded, because the restored state does not contain their
+    /// orders.
     pub payments_refunded: u64,
 }
 
@@ -118,7 +140,14 @@ impl RecoveryView {
     pub fn new(recovery: Recovery) -> Self {
         let Recovery { backup, incarnation, cut_at, state, asked, returned, .. } = recovery;
         let state = Named(state);
-        Self { backup: Text(backup), incarnation, cut_at: Rfc3339(cut_at), state, payments_checked: asked, payments_refunded: returned }
+        Self {
+            backup: Text(backup),
+            incarnation,
+            cut_at: Rfc3339(cut_at),
+            state,
+            payments_checked: asked,
+            payments_refunded: returned,
+        }
     }
 }
 
@@ -150,8 +179,13 @@ pub struct LostPayment {
 /// A cluster that started from a restore, for operators.
 #[async_trait]
 pub trait Restores: Send + Sync + 'static {
-    /// The lost payments on one page of the provider's list. A page may be empty although more follow.
-    async fn lost_payments(&self, cx: Context, cursor: Option<&str>) -> BackendResult<Read<Page<LostPayment>>>;
+    /// The lost payments on one page of the provider's list. A page may be empty although more
+    /// follow.
+    async fn lost_payments(
+        &self,
+        cx: Context,
+        cursor: Option<&str>,
+    ) -> BackendResult<Read<Page<LostPayment>>>;
     /// Ends the standby. Refused unless the cluster started with the restore of this incarnation.
     async fn activate(&self, write: WriteContext, incarnation: u64) -> BackendResult<Written<()>>;
 }

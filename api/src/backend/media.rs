@@ -37,9 +37,20 @@ pub struct MediaFile {
 /// Images. They are stored outside the ledger, under the hash of their content.
 #[async_trait]
 pub trait MediaLibrary: Send + Sync + 'static {
-    /// Stores an image without its metadata, and returns when it is durable on a majority of nodes. Storing the same image again returns
-    /// the same result.
-    async fn put_media(&self, cx: Context, caller: Caller, upload: Bytes) -> BackendResult<StoredMedia>;
-    /// An image, in one of [`WIDTHS`] if that is requested and the image is wider. A node without the image gets it from another node.
-    async fn media(&self, cx: Context, hash: MediaHash, width: Option<u32>) -> BackendResult<MediaFile>;
+    /// Stores an image without its metadata, and returns when it is durable on a majority of nodes.
+    /// Storing the same image again returns the same result.
+    async fn put_media(
+        &self,
+        cx: Context,
+        caller: Caller,
+        upload: Bytes,
+    ) -> BackendResult<StoredMedia>;
+    /// An image, in one of [`WIDTHS`] if that is requested and the image is wider. A node without
+    /// the image gets it from another node.
+    async fn media(
+        &self,
+        cx: Context,
+        hash: MediaHash,
+        width: Option<u32>,
+    ) -> BackendResult<MediaFile>;
 }

@@ -18,7 +18,10 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use tokio::sync::oneshot;
 
-use super::{BackendResult, Caller, Context, Failure, Page, Read, SaleRound, SaleStage, WriteContext, Written};
+use super::{
+    BackendResult, Caller, Context, Failure, Page, Read, SaleRound, SaleStage, WriteContext,
+    Written,
+};
 use crate::wire::{Text, object};
 
 /// What everyone may know about a queue at this moment.
@@ -49,14 +52,16 @@ pub struct QueueView {
     pub round: Option<SaleRound>,
     /// The incarnation of the cluster in which people join now.
     pub incarnation: u64,
-    /// The joins that the last restore kept. People with later numbers of earlier incarnations must join again.
+    /// The joins that the last restore kept. People with later numbers of earlier incarnations must
+    /// join again.
     pub kept: u64,
     /// The root of the tree over the join list.
     pub root: Hash,
     pub as_of: Timestamp,
 }
 
-/// The fixed part of a queue, and its draw: everything from which positions follow, apart from the join list.
+/// The fixed part of a queue, and its draw: everything from which positions follow, apart from the
+/// join list.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DrawView {
     pub terms: QueueTerms,
@@ -85,7 +90,8 @@ pub struct QueuePlace {
 
 /// A join in progress. It is a future of the person's place.
 pub enum Joining<'a> {
-    /// The person waits for their batch, as nearly everyone does. A boxed future would cost each join an allocation and a cache miss.
+    /// The person waits for their batch, as nearly everyone does. A boxed future would cost each
+    /// join an allocation and a cache miss.
     InBatch(oneshot::Receiver<BackendResult<QueuePlace>>),
     /// All other cases.
     Other(BoxFuture<'a, BackendResult<QueuePlace>>),
@@ -97,7 +103,9 @@ impl Future for Joining<'_> {
     fn poll(self: Pin<&mut Self>, cx: &mut task::Context<'_>) -> Poll<Self::Output> {
         match self.get_mut() {
             // A batch that was dropped may have reached the log.
-            Self::InBatch(place) => place.poll_unpin(cx).map(|place| place.unwrap_or(Err(Failure::Unknown))),
+            Self::InBatch(place) => {
+                place.poll_unpin(cx).map(|place| place.unwrap_or(Err(Failure::Unknown)))
+            }
             Self::Other(place) => place.poll_unpin(cx),
         }
     }
@@ -142,38 +150,92 @@ pub struct QueueStatus {
 #[async_trait]
 pub trait Queues: Send + Sync + 'static {
     /// Gives an event a queue.
-    async fn create_queue(&self, write: WriteContext, event: EventId, terms: QueueTerms) -> BackendResult<Written<DrawView>>;
+    async fn create_queue(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        terms: QueueTerms,
+    ) -> BackendResult<Written<DrawView>>;
     /// Changes, pauses, resumes, drains or removes a queue, or lets a person bypass it.
-    async fn control_queue(&self, write: WriteContext, event: EventId, action: QueueAction, reason: String) -> BackendResult<Written<()>>;
+    async fn control_queue(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        action: QueueAction,
+        reason: String,
+    ) -> BackendResult<Written<()>>;
     /// Performs the draw, if this is the beacon's signature of the round that the close selects.
-    async fn draw_with_beacon(&self, cx: Context, caller: Caller, event: EventId, signature: Signature) -> BackendResult<Written<()>>;
-    async fn queue_status(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<QueueStatus>>;
-    /// The first `limit` people who have a session or hold seats, those of the most crowded networks first.
-    async fn queue_inside(&self, cx: Context, caller: Caller, event: EventId, limit: usize) -> BackendResult<Read<Vec<Inside>>>;
+    async fn draw_with_beacon(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        signature: Signature,
+    ) -> BackendResult<Written<()>>;
+    async fn queue_status(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+    ) -> BackendResult<Read<QueueStatus>>;
+    /// The first `limit` people who have a session or hold seats, those of the most crowded
+    /// networks first.
+    async fn queue_inside(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        limit: usize,
+    ) -> BackendResult<Read<Vec<Inside>>>;
     /// Voids the places of people who are in the join list.
-    async fn void_places(&self, write: WriteContext, event: EventId, people: Vec<PersonId>, reason: String) -> BackendResult<Written<()>>;
+    async fn void_places(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        people: Vec<PersonId>,
+        reason: String,
+    ) -> BackendResult<Written<()>>;
 
     /// The present state of a queue.
     async fn queue(&self, cx: Context, event: EventId) -> BackendResult<Read<QueueView>>;
     async fn queue_draw(&self, cx: Context, event: EventId) -> BackendResult<Read<DrawView>>;
     /// A tile of the join list.
     async fn queue_tile(&self, cx: Context, event: EventId, tile: u64) -> BackendResult<QueueTile>;
-    /// The proof for a number in the join list. Once the list of people who joined early is closed, their proofs are about that one.
-    async fn queue_proof(&self, cx: Context, event: EventId, number: u64) -> BackendResult<QueueProof>;
+    /// The proof for a number in the join list. Once the list of people who joined early is closed,
+    /// their proofs are about that one.
+    async fn queue_proof(
+        &self,
+        cx: Context,
+        event: EventId,
+        number: u64,
+    ) -> BackendResult<QueueProof>;
     /// Everyone who entered, in order.
-    async fn queue_entries(&self, cx: Context, event: EventId, limit: usize, cursor: Option<&str>)
-    -> BackendResult<Read<Page<QueueEntry>>>;
+    async fn queue_entries(
+        &self,
+        cx: Context,
+        event: EventId,
+        limit: usize,
+        cursor: Option<&str>,
+    ) -> BackendResult<Read<Page<QueueEntry>>>;
 
-    /// The e-mail address of the caller's account, if the account proves that they are one person: its address is confirmed, and it has had
-    /// this address since before this time.
-    async fn queue_email(&self, cx: Context, caller: Caller, opened_before: Option<Timestamp>) -> BackendResult<String>;
-    /// Fails with [`Failure::Overloaded`](super::Failure::Overloaded) while too many e-mails are waiting to be sent.
+    /// The e-mail address of the caller's account, if the account proves that they are one person:
+    /// its address is confirmed, and it has had this address since before this time.
+    async fn queue_email(
+        &self,
+        cx: Context,
+        caller: Caller,
+        opened_before: Option<Timestamp>,
+    ) -> BackendResult<String>;
+    /// Fails with [`Failure::Overloaded`](super::Failure::Overloaded) while too many e-mails are
+    /// waiting to be sent.
     fn check_mail_capacity(&self) -> BackendResult<()>;
     /// Mails the code that proves access to a mailbox. Returns before it is sent.
     fn mail_queue_code(&self, event: EventId, email: String, code: String) -> BackendResult<()>;
-    /// Adds a person to the join list, unless they have a place that is not used up. Either response needs a quorum.
+    /// Adds a person to the join list, unless they have a place that is not used up. Either
+    /// response needs a quorum.
     fn join_queue(&self, cx: Context, event: EventId, person: PersonId) -> Joining<'_>;
-    /// Lets a person in whose turn has come. The session may belong to another account of theirs, if that one holds seats.
+    /// Lets a person in whose turn has come. The session may belong to another account of theirs,
+    /// if that one holds seats.
     async fn enter_queue(
         &self,
         cx: Context,

@@ -1,4 +1,5 @@
-//! The parts of a queue's public record that the routes write, and that the client reads to verify the draw.
+//! The parts of a queue's public record that the routes write, and that the client reads to verify
+//! the draw.
 
 use boxoffice_ledger::ids::PersonId;
 use boxoffice_ledger::model::merkle::Hash;
@@ -76,7 +77,16 @@ pub struct QueueEntry {
 
 impl From<&seats::QueueEntry> for QueueEntry {
     fn from(entry: &seats::QueueEntry) -> Self {
-        let seats::QueueEntry { person, number, joined, threshold, is_bypass: bypass, is_moved: moved, is_void: void, .. } = *entry;
+        let seats::QueueEntry {
+            person,
+            number,
+            joined,
+            threshold,
+            is_bypass: bypass,
+            is_moved: moved,
+            is_void: void,
+            ..
+        } = *entry;
         Self { person, number, joined, threshold, bypass, moved, void }
     }
 }

@@ -43,13 +43,20 @@ pub struct ForwardedResponse {
 
 #[async_trait]
 pub trait Shards: Send + Sync + 'static {
-    /// Whether this node has the owner's group, or the cluster has no such group. If not, the calls behind a route with this owner fail
-    /// with [`Failure::Misrouted`](super::Failure). All other calls work on every node.
+    /// Whether this node has the owner's group, or the cluster has no such group. If not, the calls
+    /// behind a route with this owner fail with [`Failure::Misrouted`](super::Failure). All other
+    /// calls work on every node.
     fn holds(&self, owner: Owner) -> bool;
 
     /// Lets a holder of the owner's group respond to a request from the context's address.
     ///
     /// # Errors
-    /// `NoQuorum` if no holder has executed it, and `Unknown` if one may have executed a request that is not a GET.
-    async fn forward(&self, cx: Context, owner: Owner, request: ForwardedRequest) -> BackendResult<ForwardedResponse>;
+    /// `NoQuorum` if no holder has executed it, and `Unknown` if one may have executed a request
+    /// that is not a GET.
+    async fn forward(
+        &self,
+        cx: Context,
+        owner: Owner,
+        request: ForwardedRequest,
+    ) -> BackendResult<ForwardedResponse>;
 }

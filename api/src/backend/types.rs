@@ -7,7 +7,9 @@ use std::time::Instant;
 
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_ledger::command::{Event, Performer, Role, Venue};
-use boxoffice_ledger::ids::{EventId, HoldId, OrderId, PerformerId, Request, TicketId, UserId, VenueId};
+use boxoffice_ledger::ids::{
+    EventId, HoldId, OrderId, PerformerId, Request, TicketId, UserId, VenueId,
+};
 use boxoffice_ledger::model::orders::{Confirmation, Receipt, TaxRate, Tender};
 use boxoffice_ledger::model::tickets::{ScanReason, TicketRecord, TicketState};
 use boxoffice_ledger::money::Currency;
@@ -25,7 +27,8 @@ pub struct Caller {
     pub role: Role,
 }
 
-/// A position in a group's history. Its text form is `<group>:<index>`, or `<group>:<index>:<incarnation>` after a restore.
+/// A position in a group's history. Its text form is `<group>:<index>`, or
+/// `<group>:<index>:<incarnation>` after a restore.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Revision {
     /// The incarnation of the cluster. Every restore increases it.
@@ -50,7 +53,9 @@ impl TextForm for Revision {
 impl Revision {
     /// Parses the text form.
     pub fn parse(text: &str) -> Option<Self> {
-        let mut parts = text.split(':').map(|part| part.parse::<u64>().ok().filter(|_| part.as_bytes()[0].is_ascii_digit()));
+        let mut parts = text
+            .split(':')
+            .map(|part| part.parse::<u64>().ok().filter(|_| part.as_bytes()[0].is_ascii_digit()));
         let group = u32::try_from(parts.next()??).ok()?;
         let index = parts.next()??;
         let incarnation = parts.next().unwrap_or(Some(0))?;
@@ -94,7 +99,8 @@ pub struct Context {
     pub from: Option<IpAddr>,
     /// Identifies the request in the logs of other nodes.
     pub request: RequestTag,
-    /// The grant of the caller's access token; `None` for visitors, API keys and the node's own work.
+    /// The grant of the caller's access token; `None` for visitors, API keys and the node's own
+    /// work.
     pub grant: Option<super::Grant>,
 }
 
@@ -111,9 +117,11 @@ pub struct WriteContext {
 #[derive(Clone, Debug)]
 pub struct Read<T> {
     pub value: T,
-    /// The revision that the value reflects. A list of many objects can contain newer ones, but never older ones.
+    /// The revision that the value reflects. A list of many objects can contain newer ones, but
+    /// never older ones.
     pub revision: Revision,
-    /// Time since this node last knew that it was up to date, in milliseconds; 0 for linearizable reads.
+    /// Time since this node last knew that it was up to date, in milliseconds; 0 for linearizable
+    /// reads.
     pub age_ms: u64,
 }
 
@@ -177,11 +185,14 @@ pub enum Failure {
     Invalid(Vec<Problem>),
     /// No payment provider is configured. Only free tickets are available.
     NoProvider,
-    /// The payment provider did not respond, or refused because of our account. The buyer is not charged.
+    /// The payment provider did not respond, or refused because of our account. The buyer is not
+    /// charged.
     ProviderError,
-    /// The cluster was restored. Sales are paused until payments after the cut are settled with the provider.
+    /// The cluster was restored. Sales are paused until payments after the cut are settled with the
+    /// provider.
     Restoring,
-    /// Some nodes run a build that does not support this. All nodes need this version or a newer one.
+    /// Some nodes run a build that does not support this. All nodes need this version or a newer
+    /// one.
     Upgrading(&'static str),
     /// This node cannot do this yet, for the given reason. Try again, or at another node.
     NotReady(String),
@@ -198,7 +209,8 @@ pub enum Failure {
     BadSignature(&'static str),
     /// The requested revision belongs to an earlier incarnation of the cluster.
     Gone,
-    /// This node no longer has some of the requested changes. Contains the positions before the oldest ones that it has.
+    /// This node no longer has some of the requested changes. Contains the positions before the
+    /// oldest ones that it has.
     ChangesGone(Vec<boxoffice_ledger::model::change::ChangeId>),
     /// A bug: the call needs a group that this node does not have.
     Misrouted,
@@ -253,7 +265,8 @@ pub struct EventView {
 pub enum Bound {
     /// A point in time.
     Moment(Timestamp),
-    /// The start of a day in the local time of each event's city. The value is the midnight of that day in UTC.
+    /// The start of a day in the local time of each event's city. The value is the midnight of that
+    /// day in UTC.
     Day(Timestamp),
 }
 
@@ -266,7 +279,8 @@ pub struct EventFilter {
     pub category: Option<String>,
     /// Only at this venue.
     pub venue: Option<VenueId>,
-    /// Only events that start at this time or later. Without `from` and `to`, past events are left out.
+    /// Only events that start at this time or later. Without `from` and `to`, past events are left
+    /// out.
     pub from: Option<Bound>,
     /// Only events that start before this time.
     pub to: Option<Bound>,
@@ -276,7 +290,8 @@ pub struct EventFilter {
     pub series: Option<String>,
     /// Whether one of the matching dates of a series stands for all of them.
     pub collapse: bool,
-    /// Only if its prices are in this currency. It is set if one of the following is more than zero.
+    /// Only if its prices are in this currency. It is set if one of the following is more than
+    /// zero.
     pub currency: Option<Currency>,
     /// Only if the lowest price is at least this, in minor units.
     pub min_price: Option<u64>,
@@ -353,7 +368,8 @@ pub struct TicketView {
     pub ticket: TicketRecord,
     /// Its event with venue, if this node's catalog has it.
     pub event: Option<EventView>,
-    /// Whether the ticket is still on its way to the user's group. It was read from the event's group.
+    /// Whether the ticket is still on its way to the user's group. It was read from the event's
+    /// group.
     pub pending: bool,
     pub state: TicketState,
     /// Its code, if the ticket is valid for entry and its owner asked for it.
@@ -365,7 +381,8 @@ pub struct TicketView {
 pub struct TicketPage {
     /// Newest first. Pending tickets are at the start of the first page.
     pub page: Page<TicketView>,
-    /// Whether all event groups could be asked for undelivered tickets. If not, tickets may be missing, and the response must say so.
+    /// Whether all event groups could be asked for undelivered tickets. If not, tickets may be
+    /// missing, and the response must say so.
     pub complete: bool,
 }
 
@@ -405,7 +422,15 @@ pub enum SecondFactor {
 impl Account {
     /// A customer or a guest who has just been created.
     pub fn new(user: UserId, email: String, name: String, role: Role) -> Self {
-        Self { user, email, name, role, version: 0, second_factor: SecondFactor::None, is_suspended: false }
+        Self {
+            user,
+            email,
+            name,
+            role,
+            version: 0,
+            second_factor: SecondFactor::None,
+            is_suspended: false,
+        }
     }
 
     /// The role with which its sessions and API keys act.

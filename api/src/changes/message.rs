@@ -1,4 +1,5 @@
-//! The JSON message of a change, for `GET /changes` and webhooks. It depends on the change alone, so every node writes the same bytes.
+//! The JSON message of a change, for `GET /changes` and webhooks. It depends on the change alone,
+//! so every node writes the same bytes.
 
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, RefundId, TicketId, UserId};
 use boxoffice_ledger::model::change::{Change, ChangeId};
@@ -56,26 +57,40 @@ impl ChangeData {
     fn new(view: &ChangeView) -> Self {
         match &view.change {
             Change::Sale { state, .. } => Self { state: Some(state.into_str()), ..Self::default() },
-            Change::Price { level, change, .. } => {
-                Self { price: view.currency.map(|currency| PriceChangeOut::new(*level, change, currency)), ..Self::default() }
-            }
+            Change::Price { level, change, .. } => Self {
+                price: view.currency.map(|currency| PriceChangeOut::new(*level, change, currency)),
+                ..Self::default()
+            },
             Change::Seats { seats, state, .. } => {
                 let seats = seats.iter().map(|seat| seat.0).collect();
                 Self { seats: Some(seats), state: Some(seat_state(*state)), ..Self::default() }
             }
             Change::Area { area, available, held, sold, .. } => {
-                let places = Places { index: area.0, available: *available, held: *held, sold: *sold };
+                let places =
+                    Places { index: area.0, available: *available, held: *held, sold: *sold };
                 Self { area: Some(places), ..Self::default() }
             }
-            Change::Hold { hold, user, state, .. } => {
-                Self { hold: Some(Text(*hold)), state: Some(state.into_str()), user: Some(Text(*user)), ..Self::default() }
+            Change::Hold { hold, user, state, .. } => Self {
+                hold: Some(Text(*hold)),
+                state: Some(state.into_str()),
+                user: Some(Text(*user)),
+                ..Self::default()
+            },
+            Change::Order { order, user, state, .. } => Self {
+                order: Some(Text(*order)),
+                state: Some(state.into_str()),
+                user: Some(Text(*user)),
+                ..Self::default()
+            },
+            Change::Refund { order, refund, .. } => {
+                Self { order: Some(Text(*order)), refund: Some(Text(*refund)), ..Self::default() }
             }
-            Change::Order { order, user, state, .. } => {
-                Self { order: Some(Text(*order)), state: Some(state.into_str()), user: Some(Text(*user)), ..Self::default() }
+            Change::Dispute { order, state, .. } => {
+                Self { order: Some(Text(*order)), state: Some(state.into_str()), ..Self::default() }
             }
-            Change::Refund { order, refund, .. } => Self { order: Some(Text(*order)), refund: Some(Text(*refund)), ..Self::default() },
-            Change::Dispute { order, state, .. } => Self { order: Some(Text(*order)), state: Some(state.into_str()), ..Self::default() },
-            Change::Ticket { ticket, user, .. } => Self { ticket: Some(Text(*ticket)), user: Some(Text(*user)), ..Self::default() },
+            Change::Ticket { ticket, user, .. } => {
+                Self { ticket: Some(Text(*ticket)), user: Some(Text(*user)), ..Self::default() }
+            }
             _ => Self::default(),
         }
     }
@@ -102,14 +117,36 @@ pub fn message(view: &ChangeView) -> Vec<u8> {
 
 /// A message without data, to test a webhook.
 pub fn test_message(id: &str, at: boxoffice_ledger::time::Timestamp) -> Vec<u8> {
-    let message = serde_json::json!({"id": id, "type": TEST_KIND, "created_at": Rfc3339(at).to_string(), "event": null, "data": {}});
+    let message = serde_json::json!({
+        "id": id,
+        "type": TEST_KIND,
+        "created_at": Rfc3339(at).to_string(),
+        "event": null,
+        "data": {},
+    });
     message.to_string().into_bytes()
 }
 
-/// The message that some changes of a group are no longer available: clients must read its events again.
-pub fn gap_message(id: &str, after: ChangeId, next: ChangeId, at: boxoffice_ledger::time::Timestamp) -> Vec<u8> {
-    let data = serde_json::json!({"group": after.group, "after": after.to_string(), "resumed_after": next.to_string()});
-    let message = serde_json::json!({"id": id, "type": GAP_KIND, "created_at": Rfc3339(at).to_string(), "event": null, "data": data});
+/// The message that some changes of a group are no longer available: clients must read its events
+/// again.
+pub fn gap_message(
+    id: &str,
+    after: ChangeId,
+    next: ChangeId,
+    at: boxoffice_ledger::time::Timestamp,
+) -> Vec<u8> {
+    let data = serde_json::json!({
+        "group": after.group,
+        "after": after.to_string(),
+        "resumed_after": next.to_string(),
+    });
+    let message = serde_json::json!({
+        "id": id,
+        "type": GAP_KIND,
+        "created_at": Rfc3339(at).to_string(),
+        "event": null,
+        "data": data,
+    });
     message.to_string().into_bytes()
 }
 
@@ -129,28 +166,50 @@ mod tests {
 
     #[test]
     fn a_message_is_always_the_same_bytes() {
-        let change =
-            Change::Seats { event: EventId(1), seats: vec![SeatIndex(3), SeatIndex(4)], from: SeatState::Held, state: SeatState::Pinned };
+        let change = Change::Seats {
+            event: EventId(1),
+            seats: vec![SeatIndex(3), SeatIndex(4)],
+            from: SeatState::Held,
+            state: SeatState::Pinned,
+        };
         let id = ChangeId { group: 3, index: 81_263, number: 2 };
         let view = ChangeView { id, at: Timestamp(1_790_000_000_000_001), change, currency: None };
         assert_eq!(
             String::from_utf8(message(&view)).unwrap(),
-            "{\"id\":\"chg_3_81263_2\",\"type\":\"seat.held\",\"created_at\":\"2026-09-21T14:13:20.000001Z\",\
-             \"event\":\"evt_00000000000000000000000001\",\"revision\":\"3:81263\",\"data\":{\"seats\":[3,4],\"state\":\"held\"}}"
+            concat!(
+                r#"{"id":"chg_3_81263_2","type":"seat.held","#,
+                r#""created_at":"2026-09-21T14:13:20.000001Z","#,
+                r#""event":"evt_00000000000000000000000001","revision":"3:81263","#,
+                r#""data":{"seats":[3,4],"state":"held"}}"#
+            )
         );
-        let order = Change::Order { event: EventId(1), order: OrderId(5), user: UserId(6), state: OrderState::Confirmed };
-        let order: serde_json::Value = serde_json::from_slice(&message(&ChangeView { change: order, ..view })).unwrap();
+
+        let order = Change::Order {
+            event: EventId(1),
+            order: OrderId(5),
+            user: UserId(6),
+            state: OrderState::Confirmed,
+        };
+        let order: serde_json::Value =
+            serde_json::from_slice(&message(&ChangeView { change: order, ..view })).unwrap();
         assert_eq!(order["data"]["user"], UserId(6).to_string());
     }
 
     #[test]
     fn amounts_have_a_currency() {
+        let change = PriceChange {
+            version: 1,
+            at: Timestamp(5),
+            from: 900,
+            to: 950,
+            cause: PriceCause::TierExhausted { tier: 1, taken: 2 },
+        };
         let change =
-            PriceChange { version: 1, at: Timestamp(5), from: 900, to: 950, cause: PriceCause::TierExhausted { tier: 1, taken: 2 } };
-        let change = Change::Price { event: EventId(1), level: LevelIndex(0), change: change.into() };
+            Change::Price { event: EventId(1), level: LevelIndex(0), change: change.into() };
         let id = ChangeId { group: 3, index: 5, number: 0 };
         let view = ChangeView { id, at: Timestamp(5), change, currency: Currency::parse("JPY") };
-        let price = &serde_json::from_slice::<serde_json::Value>(&message(&view)).unwrap()["data"]["price"];
+        let price =
+            &serde_json::from_slice::<serde_json::Value>(&message(&view)).unwrap()["data"]["price"];
         assert_eq!((&price["to"], &price["currency"]), (&950.into(), &"JPY".into()));
     }
 }

@@ -17,16 +17,37 @@ impl Client {
     ///
     /// # Errors
     /// `email_taken` among others; see [`ClientError`].
-    pub async fn register(&self, email: &str, name: &str, password: &str, key: &str) -> Result<User, ClientError> {
-        typed(self.post("/user", &json!({"email": email, "name": name, "password": password}), key).await?)
+    pub async fn register(
+        &self,
+        email: &str,
+        name: &str,
+        password: &str,
+        key: &str,
+    ) -> Result<User, ClientError> {
+        typed(
+            self.post("/user", &json!({"email": email, "name": name, "password": password}), key)
+                .await?,
+        )
     }
 
     /// Logs in. The access token is for [`Client::with_token`].
     ///
     /// # Errors
     /// `bad_credentials` among others; see [`ClientError`].
-    pub async fn log_in(&self, email: &str, password: &str, code: Option<&str>) -> Result<Session, ClientError> {
-        typed(self.post("/session", &json!({"email": email, "password": password, "code": code}), "log in").await?)
+    pub async fn log_in(
+        &self,
+        email: &str,
+        password: &str,
+        code: Option<&str>,
+    ) -> Result<Session, ClientError> {
+        typed(
+            self.post(
+                "/session",
+                &json!({"email": email, "password": password, "code": code}),
+                "log in",
+            )
+            .await?,
+        )
     }
 
     /// Events, most popular first. `query` is a query such as `city=Berlin&limit=10`, or empty.
@@ -64,8 +85,20 @@ impl Client {
     ///
     /// # Errors
     /// `no_matching_seats` among others; see [`ClientError`].
-    pub async fn hold_best(&self, event: &str, quantity: u32, key: &str) -> Result<Hold, ClientError> {
-        typed(self.post(&format!("/event/{event}/hold"), &json!({"best": {"quantity": quantity}}), key).await?)
+    pub async fn hold_best(
+        &self,
+        event: &str,
+        quantity: u32,
+        key: &str,
+    ) -> Result<Hold, ClientError> {
+        typed(
+            self.post(
+                &format!("/event/{event}/hold"),
+                &json!({"best": {"quantity": quantity}}),
+                key,
+            )
+            .await?,
+        )
     }
 
     /// A hold.
@@ -97,15 +130,34 @@ impl Client {
     ///
     /// # Errors
     /// `payment_declined` among others; see [`ClientError`].
-    pub async fn pay(&self, event: &str, hold: &str, method: &str, key: &str) -> Result<Paid, ClientError> {
-        typed(self.post(&format!("/event/{event}/hold/{hold}/pay"), &json!({"payment_method": method}), key).await?)
+    pub async fn pay(
+        &self,
+        event: &str,
+        hold: &str,
+        method: &str,
+        key: &str,
+    ) -> Result<Paid, ClientError> {
+        typed(
+            self.post(
+                &format!("/event/{event}/hold/{hold}/pay"),
+                &json!({"payment_method": method}),
+                key,
+            )
+            .await?,
+        )
     }
 
     /// Joins the waiting list of an event, or changes the number of seats or their highest price.
     ///
     /// # Errors
     /// `wrong_state` if seats are on sale, among others; see [`ClientError`].
-    pub async fn join_waitlist(&self, event: &str, quantity: u32, max_price: Option<u64>, key: &str) -> Result<WaitlistEntry, ClientError> {
+    pub async fn join_waitlist(
+        &self,
+        event: &str,
+        quantity: u32,
+        max_price: Option<u64>,
+        key: &str,
+    ) -> Result<WaitlistEntry, ClientError> {
         let mut body = json!({"quantity": quantity});
         if let Some(price) = max_price {
             body["max_price"] = price.into();
@@ -126,7 +178,9 @@ impl Client {
     /// # Errors
     /// `not_found` among others; see [`ClientError`].
     pub async fn leave_waitlist(&self, event: &str, key: &str) -> Result<(), ClientError> {
-        self.call(reqwest::Method::DELETE, &format!("/event/{event}/waitlist"), None, Some(key)).await.map(drop)
+        self.call(reqwest::Method::DELETE, &format!("/event/{event}/waitlist"), None, Some(key))
+            .await
+            .map(drop)
     }
 
     /// An order.
@@ -158,20 +212,27 @@ impl Client {
         typed(self.post(&format!("/user/{user}/role"), &json!({"role": role}), key).await?)
     }
 
-    /// The digest of a node's replica of a group. For operators. The client should have only the endpoint of that node.
+    /// The digest of a node's replica of a group. For operators. The client should have only the
+    /// endpoint of that node.
     ///
     /// # Errors
-    /// `not_found` if the node no longer has the digest at that index, among others; see [`ClientError`].
+    /// `not_found` if the node no longer has the digest at that index, among others; see
+    /// [`ClientError`].
     pub async fn digest(&self, group: u32, index: Option<u64>) -> Result<Digest, ClientError> {
         let query = index.map(|index| format!("?index={index}")).unwrap_or_default();
         typed(self.get(&format!("/digest/{group}{query}")).await?)
     }
 
-    /// The state of a node. For operators. The client should have only the endpoint of that node. A node that hangs accepts connections but
-    /// does not respond. It counts as unavailable after 5 s.
+    /// The state of a node. For operators. The client should have only the endpoint of that node. A
+    /// node that hangs accepts connections but does not respond. It counts as unavailable after 5
+    /// s.
     pub async fn status(&self) -> Result<NodeView, ClientError> {
         let response = tokio::time::timeout(STATUS_MAX, self.get("/status")).await;
-        typed(response.unwrap_or_else(|_| Err(ClientError::Unavailable("no response within 5 s".into())))?)
+        typed(
+            response.unwrap_or_else(|_| {
+                Err(ClientError::Unavailable("no response within 5 s".into()))
+            })?,
+        )
     }
 }
 
@@ -183,7 +244,9 @@ pub(super) fn typed<T: DeserializeOwned>(response: Value) -> Result<T, ClientErr
 pub(super) fn percent(text: &str) -> String {
     text.bytes()
         .map(|byte| match byte {
-            b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' | b'-' | b'.' | b'_' | b'~' => char::from(byte).to_string(),
+            b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' | b'-' | b'.' | b'_' | b'~' => {
+                char::from(byte).to_string()
+            }
             other => format!("%{other:02X}"),
         })
         .collect()

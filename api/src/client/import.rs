@@ -20,8 +20,13 @@ impl Client {
     ///
     /// # Errors
     /// If the cluster refuses the request or cannot be reached.
-    pub async fn import_listings(&self, listings: &[&Listing], terms: &ImportTerms) -> Result<Value, ClientError> {
-        let events: Vec<Value> = listings.iter().map(|listing| listing.to_json(Some(terms.per_user))).collect();
+    pub async fn import_listings(
+        &self,
+        listings: &[&Listing],
+        terms: &ImportTerms,
+    ) -> Result<Value, ClientError> {
+        let events: Vec<Value> =
+            listings.iter().map(|listing| listing.to_json(Some(terms.per_user))).collect();
         let body = json!({"events": events});
         let key = format!("event-import-{}", blake3::hash(body.to_string().as_bytes()).to_hex());
         self.post(&format!("/event/import?publish={}", terms.publish), &body, &key).await

@@ -25,7 +25,12 @@ impl Client {
     }
 
     /// A page of a group's log, as the API returns it.
-    pub async fn log_page(&self, group: u32, from: u64, limit: usize) -> Result<Value, ClientError> {
+    pub async fn log_page(
+        &self,
+        group: u32,
+        from: u64,
+        limit: usize,
+    ) -> Result<Value, ClientError> {
         self.get(&format!("/log/{group}?from={from}&limit={limit}")).await
     }
 
@@ -39,7 +44,8 @@ impl Client {
         if let Some(token) = &self.token {
             request = request.bearer_auth(token);
         }
-        let response = request.send().await.map_err(|error| ClientError::Unavailable(error.to_string()))?;
+        let response =
+            request.send().await.map_err(|error| ClientError::Unavailable(error.to_string()))?;
         if !response.status().is_success() {
             return Err(match read(response).await {
                 Err(error) => error,

@@ -1,4 +1,5 @@
-//! Typed calls for prices that change. Each change has its inputs, so that clients can compute it again.
+//! Typed calls for prices that change. Each change has its inputs, so that clients can compute it
+//! again.
 
 use boxoffice_ledger::model::pricing::{Inputs, Policy, PriceCause, PriceChange, Trail};
 use serde::Deserialize;
@@ -63,8 +64,8 @@ struct Change {
 }
 
 impl Client {
-    /// Computes every price of an event again from the recorded inputs. Returns the number of changes that are correct, and a description
-    /// for each level with a wrong one.
+    /// Computes every price of an event again from the recorded inputs. Returns the number of
+    /// changes that are correct, and a description for each level with a wrong one.
     ///
     /// # Errors
     /// If the cluster cannot be reached or its responses are not understood.
@@ -101,8 +102,8 @@ impl LevelPrice {
         Ok(Trail { version: from.version, price: from.price, policy: policy(&from.policy)? })
     }
 
-    /// Computes every price of this level again from the recorded inputs. Changes that are newer than the prices are checked too. Returns
-    /// the number of checked changes.
+    /// Computes every price of this level again from the recorded inputs. Changes that are newer
+    /// than the prices are checked too. Returns the number of checked changes.
     ///
     /// # Errors
     /// A description of the first error.
@@ -115,7 +116,14 @@ impl LevelPrice {
             seen |= trail.version == self.version && trail.price == self.price.amount;
             count += 1;
         }
-        if seen { Ok(count) } else { Err(format!("the history does not lead to version {} at {}", self.version, self.price.amount)) }
+        if seen {
+            Ok(count)
+        } else {
+            Err(format!(
+                "the history does not lead to version {} at {}",
+                self.version, self.price.amount
+            ))
+        }
     }
 }
 
@@ -135,7 +143,11 @@ impl Client {
     }
 
     /// Like [`Client::price_changes`], but as the API returns them, for one level or for all.
-    pub async fn price_history(&self, event: &str, level: Option<u16>) -> Result<Vec<Value>, ClientError> {
+    pub async fn price_history(
+        &self,
+        event: &str,
+        level: Option<u16>,
+    ) -> Result<Vec<Value>, ClientError> {
         let mut path = format!("/event/{event}/price/history?limit={PAGE}");
         if let Some(level) = level {
             path.push_str(&format!("&level={level}"));
@@ -159,7 +171,10 @@ fn policy(body: &PricePolicyBody) -> Result<Policy, ClientError> {
     match check.found() {
         Ok(()) => Ok(policy),
         Err(problems) => {
-            let texts: Vec<String> = problems.iter().map(|problem| format!("{}: {}", problem.pointer, problem.detail)).collect();
+            let texts: Vec<String> = problems
+                .iter()
+                .map(|problem| format!("{}: {}", problem.pointer, problem.detail))
+                .collect();
             Err(ClientError::Response(format!("invalid price policy: {}", texts.join("; "))))
         }
     }
@@ -189,9 +204,17 @@ fn read_change(change: Change) -> Result<(u16, PriceChange), ClientError> {
             reason: change.reason.unwrap_or_default(),
             price: change.corrected_price,
         },
-        other => return Err(ClientError::Response(format!("unknown cause of a price change: {other}"))),
+        other => {
+            return Err(ClientError::Response(format!("unknown cause of a price change: {other}")));
+        }
     };
-    let noted = PriceChange { version: change.version, at: change.at.0, from: change.from, to: change.to, cause };
+    let noted = PriceChange {
+        version: change.version,
+        at: change.at.0,
+        from: change.from,
+        to: change.to,
+        cause,
+    };
     Ok((change.level, noted))
 }
 
@@ -220,16 +243,35 @@ mod tests {
         });
         let euro = Currency::parse("EUR").unwrap();
         let causes = [
-            PriceCause::Demand(Inputs { capacity: 20, sold: 12, sold_before: 9, since, held: 2, smoothed_held_before: 0 }),
+            PriceCause::Demand(Inputs {
+                capacity: 20,
+                sold: 12,
+                sold_before: 9,
+                since,
+                held: 2,
+                smoothed_held_before: 0,
+            }),
             PriceCause::TierExhausted { tier: 1, taken: 5 },
             PriceCause::TierReopened { tier: 0, taken: 4 },
             PriceCause::Policy { policy: tiers, taken: 3, reason: "slow".into(), price: None },
             PriceCause::Policy { policy: demand, taken: 3, reason: "fast".into(), price: None },
-            PriceCause::Policy { policy: Policy::Fixed, taken: 0, reason: "enough".into(), price: Some(25) },
+            PriceCause::Policy {
+                policy: Policy::Fixed,
+                taken: 0,
+                reason: "enough".into(),
+                price: Some(25),
+            },
         ];
         for cause in causes {
-            let change = PriceChange { version: 1, at: Timestamp(1_790_000_060_000_001), from: 12_000, to: 12_500, cause };
-            let json = serde_json::to_value(PriceChangeOut::new(LevelIndex(3), &change, euro)).unwrap();
+            let change = PriceChange {
+                version: 1,
+                at: Timestamp(1_790_000_060_000_001),
+                from: 12_000,
+                to: 12_500,
+                cause,
+            };
+            let json =
+                serde_json::to_value(PriceChangeOut::new(LevelIndex(3), &change, euro)).unwrap();
             assert_eq!(read_change(typed(json).unwrap()).unwrap(), (3, change));
         }
     }

@@ -1,5 +1,5 @@
-//! The public record of a queue: its state, its draw, everyone who entered, and the join list. With it, everyone can recompute the order in
-//! which people entered.
+//! The public record of a queue: its state, its draw, everyone who entered, and the join list. With
+//! it, everyone can recompute the order in which people entered.
 
 mod signed;
 mod verify;
@@ -40,7 +40,8 @@ const BEHIND_S: usize = 30;
 /// The state of a queue, as it was published at some time.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct PublishedQueue {
-    /// Whether the state says that the list of early joins is closed. A paused or drained queue does not say.
+    /// Whether the state says that the list of early joins is closed. A paused or drained queue
+    /// does not say.
     #[serde(rename = "state", deserialize_with = "is_closed")]
     pub is_closed: bool,
     /// When early joining ends.
@@ -83,7 +84,8 @@ pub struct QueueDraw {
     pub draw: Option<QueueDrawResult>,
 }
 
-/// The terms that never change. Staff can change `active_max` and `rate_max` at any time, so those are not among them.
+/// The terms that never change. Staff can change `active_max` and `rate_max` at any time, so those
+/// are not among them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 pub struct PromisedTerms {
     pub identities: Vec<String>,
@@ -110,7 +112,8 @@ pub struct QueueDrawResult {
     pub seed: Hash,
 }
 
-/// Everything that a queue publishes, to be checked with [`QueueRecord::verify`]. The signatures of its states and terms are checked.
+/// Everything that a queue publishes, to be checked with [`QueueRecord::verify`]. The signatures of
+/// its states and terms are checked.
 #[derive(Clone, Debug)]
 pub struct QueueRecord {
     /// The latest state.
@@ -132,9 +135,15 @@ impl PublishedQueue {
         let early = draw.closing.map_or(0, |closing| closing.early);
         let last = entries.last().map_or((0, 0), |last| (last.joined, last.threshold));
         // A restore from a backup can make the list shorter.
-        let saved = saved.iter().filter_map(Saved::state).filter(|saved| saved.incarnation == self.incarnation);
+        let saved = saved
+            .iter()
+            .filter_map(Saved::state)
+            .filter(|saved| saved.incarnation == self.incarnation);
         let saved = saved.map(|saved| (saved.count, saved.threshold));
-        self.count >= early && saved.chain([last]).all(|(count, threshold)| self.count >= count && self.threshold >= threshold)
+        self.count >= early
+            && saved
+                .chain([last])
+                .all(|(count, threshold)| self.count >= count && self.threshold >= threshold)
     }
 }
 
@@ -144,12 +153,14 @@ impl Client {
         read(&self.get_bytes("/.well-known/jwks.json").await?)
     }
 
-    /// Downloads the record of a queue: 16 bytes for each person who joined, and a request for every 100 people who entered. A failed
-    /// request is repeated for two minutes, so a failover or a short loss of the connection does not end the download. `progress` is called
-    /// with the number of people in the join list that have arrived, and of all.
+    /// Downloads the record of a queue: 16 bytes for each person who joined, and a request for
+    /// every 100 people who entered. A failed request is repeated for two minutes, so a failover or
+    /// a short loss of the connection does not end the download. `progress` is called with the
+    /// number of people in the join list that have arrived, and of all.
     ///
     /// # Errors
-    /// `not_found` if the event has no queue, and [`ClientError::Response`] for a wrong signature, among others; see [`ClientError`].
+    /// `not_found` if the event has no queue, and [`ClientError::Response`] for a wrong signature,
+    /// among others; see [`ClientError`].
     pub async fn queue_record(
         &self,
         event: &str,
@@ -158,8 +169,13 @@ impl Client {
         progress: impl Fn(u64, u64),
     ) -> Result<QueueRecord, ClientError> {
         let path = format!("/event/{}/queue", percent(event));
-        let unsigned = |error| ClientError::Response(format!("the published record of the queue {error}"));
-        let read_state = |text: Bytes| keys.read::<PublishedQueue>("queue", event, &text).map(|(state, _)| state).map_err(unsigned);
+        let unsigned =
+            |error| ClientError::Response(format!("the published record of the queue {error}"));
+        let read_state = |text: Bytes| {
+            keys.read::<PublishedQueue>("queue", event, &text)
+                .map(|(state, _)| state)
+                .map_err(unsigned)
+        };
         let mut state = read_state(self.get_bytes(&path).await?)?;
         let entries = self.queue_entries(&path).await?;
         let draw = self.part(&format!("{path}/draw?consistency=linearizable")).await?;
@@ -188,11 +204,21 @@ impl Client {
     }
 
     /// The first `count` people of the join list.
-    async fn join_list(&self, path: &str, count: u64, progress: impl Fn(u64, u64)) -> Result<Vec<PersonId>, ClientError> {
+    async fn join_list(
+        &self,
+        path: &str,
+        count: u64,
+        progress: impl Fn(u64, u64),
+    ) -> Result<Vec<PersonId>, ClientError> {
         let mut people: Vec<PersonId> = Vec::new();
-        let too_long = |_| ClientError::Response(format!("a join list with {count} people, which does not fit into memory"));
+        let too_long = |_| {
+            ClientError::Response(format!(
+                "a join list with {count} people, which does not fit into memory"
+            ))
+        };
         people.try_reserve_exact(count as usize).map_err(too_long)?;
-        let tiles = (0..count.div_ceil(TILE)).map(|tile| self.tile(path, tile, TILE.min(count - tile * TILE)));
+        let tiles = (0..count.div_ceil(TILE))
+            .map(|tile| self.tile(path, tile, TILE.min(count - tile * TILE)));
         let mut tiles = stream::iter(tiles).buffered(TILES);
         while let Some(tile) = tiles.next().await {
             people.append(&mut tile?);
@@ -212,7 +238,10 @@ impl Client {
                 return Ok(people);
             }
             if begun.elapsed() > TIMEOUT {
-                return Err(ClientError::Response(format!("tile {tile} has {} people instead of {count}", people.len())));
+                return Err(ClientError::Response(format!(
+                    "tile {tile} has {} people instead of {count}",
+                    people.len()
+                )));
             }
             // The node is behind the one that sent the state.
             sleep(PAUSE).await;
@@ -224,7 +253,9 @@ impl Client {
         let begun = Instant::now();
         loop {
             match self.get_bytes(path).await {
-                Err(error) if error.is_worth_another_try() && begun.elapsed() < TIMEOUT => sleep(PAUSE).await,
+                Err(error) if error.is_worth_another_try() && begun.elapsed() < TIMEOUT => {
+                    sleep(PAUSE).await
+                }
                 settled => return settled,
             }
         }

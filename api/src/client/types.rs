@@ -1,4 +1,5 @@
-//! The responses that the client reads. It ignores fields that it does not know, as the API requires.
+//! The responses that the client reads. It ignores fields that it does not know, as the API
+//! requires.
 
 use serde::Deserialize;
 
@@ -19,7 +20,8 @@ pub struct List<T> {
     pub data: Vec<T>,
     /// Cursor of the next page, if there is one.
     pub next_cursor: Option<String>,
-    /// Whether everything that belongs in the list could be read; `Some(false)` = there may be more.
+    /// Whether everything that belongs in the list could be read; `Some(false)` = there may be
+    /// more.
     pub complete: Option<bool>,
 }
 
@@ -84,10 +86,15 @@ pub struct SeatMap {
 }
 
 impl SeatMap {
-    /// The state of each seat: 0 free, 1 held, 2 sold, 3 not for sale. `None` if the text is not base 64.
+    /// The state of each seat: 0 free, 1 held, 2 sold, 3 not for sale. `None` if the text is not
+    /// base 64.
     pub fn unpack(&self) -> Option<Vec<u8>> {
-        let packed = base64::Engine::decode(&base64::engine::general_purpose::STANDARD, &self.states).ok()?;
-        (0..self.seats as usize).map(|seat| packed.get(seat / 4).map(|byte| byte >> (seat % 4 * 2) & 3)).collect()
+        let packed =
+            base64::Engine::decode(&base64::engine::general_purpose::STANDARD, &self.states)
+                .ok()?;
+        (0..self.seats as usize)
+            .map(|seat| packed.get(seat / 4).map(|byte| byte >> (seat % 4 * 2) & 3))
+            .collect()
     }
 }
 

@@ -1,5 +1,5 @@
-//! Identifies the caller of a request and checks its rights: access tokens, API keys, the page's cookie. A request can do only what its
-//! route allows.
+//! Identifies the caller of a request and checks its rights: access tokens, API keys, the page's
+//! cookie. A request can do only what its route allows.
 
 use std::time::Instant;
 
@@ -58,19 +58,31 @@ impl Who {
 ///
 /// # Errors
 /// 401 for invalid credentials, 403 for insufficient rights.
-pub async fn identify(app: &App, route: &Route, parts: &Parts, cx: &Context) -> Result<Who, HttpProblem> {
+pub async fn identify(
+    app: &App,
+    route: &Route,
+    parts: &Parts,
+    cx: &Context,
+) -> Result<Who, HttpProblem> {
     let who = find(app, route.method, &parts.headers, cx).await?;
     if let Err(problem) = allow(route, &who) {
         note_denied(app, route, &who, *cx);
         return Err(problem);
     }
-    // Where no account is required, a key without the route's scope counts as no key: the program does not act for the key's owner.
+    // Where no account is required, a key without the route's scope counts as no key: the program
+    // does not act for the key's owner.
     let Who::Program(caller, scopes) = who else { return Ok(who) };
-    let Some(scope) = route.scope.filter(|scope| scopes.contains(*scope)) else { return Ok(Who::Visitor) };
-    Ok(Who::Program(Caller { role: caller.role.min(highest_role(scope, scopes)), ..caller }, scopes))
+    let Some(scope) = route.scope.filter(|scope| scopes.contains(*scope)) else {
+        return Ok(Who::Visitor);
+    };
+    Ok(Who::Program(
+        Caller { role: caller.role.min(highest_role(scope, scopes)), ..caller },
+        scopes,
+    ))
 }
 
-/// The most that a handler sees of the role of a key's owner, on a route of this scope. Handlers let higher roles do more.
+/// The most that a handler sees of the role of a key's owner, on a route of this scope. Handlers
+/// let higher roles do more.
 fn highest_role(scope: Scope, all: Scopes) -> Role {
     match scope {
         Scope::Book | Scope::Tickets if !all.contains(Scope::Events) => Role::Customer,
@@ -79,13 +91,22 @@ fn highest_role(scope: Scope, all: Scopes) -> Role {
     }
 }
 
-async fn find(app: &AppState, method: Verb, headers: &HeaderMap, cx: &Context) -> Result<Who, HttpProblem> {
+async fn find(
+    app: &AppState,
+    method: Verb,
+    headers: &HeaderMap,
+    cx: &Context,
+) -> Result<Who, HttpProblem> {
     Ok(match bearer(headers)? {
         Some(text) if api_key::is_key(text) => {
-            let (caller, scopes) = Box::pin(api_key::holder(&*app.backend, *cx, text)).await?.ok_or_else(HttpProblem::unauthenticated)?;
+            let (caller, scopes) = Box::pin(api_key::holder(&*app.backend, *cx, text))
+                .await?
+                .ok_or_else(HttpProblem::unauthenticated)?;
             Who::Program(caller, scopes)
         }
-        Some(token) => Who::with_token(app.grant_of(token).ok_or_else(HttpProblem::unauthenticated)?),
+        Some(token) => {
+            Who::with_token(app.grant_of(token).ok_or_else(HttpProblem::unauthenticated)?)
+        }
         // An expired cookie makes the caller a visitor. It is not an error.
         None => match cookie(app, headers, SESSION_COOKIE).and_then(|token| app.grant_of(token)) {
             None => Who::Visitor,
@@ -95,17 +116,28 @@ async fn find(app: &AppState, method: Verb, headers: &HeaderMap, cx: &Context) -
     })
 }
 
-/// Whether the credentials of a stream's reader are still valid. A stream can stay open longer than its access token is valid.
-pub async fn is_still_valid(app: &AppState, caller: Caller, headers: &HeaderMap, cx: Context) -> bool {
+/// Whether the credentials of a stream's reader are still valid. A stream can stay open longer than
+/// its access token is valid.
+pub async fn is_still_valid(
+    app: &AppState,
+    caller: Caller,
+    headers: &HeaderMap,
+    cx: Context,
+) -> bool {
     let Ok(who) = find(app, Verb::Get, headers, &cx).await else { return false };
-    let has_role = who.caller().is_some_and(|now| now.user == caller.user && now.role >= caller.role);
+    let has_role =
+        who.caller().is_some_and(|now| now.user == caller.user && now.role >= caller.role);
     has_role && check_token_status(app, &who, &cx, Proof::OfReader).await.is_ok()
 }
 
 /// Records a denied request in the audit trail, in the background.
 fn note_denied(app: &App, route: &Route, who: &Who, cx: Context) {
     let Some(caller) = who.caller() else { return };
-    let Some(times) = app.denials.add(caller.user, (route.method.name(), route.path), Instant::now()) else { return };
+    let Some(times) =
+        app.denials.add(caller.user, (route.method.name(), route.path), Instant::now())
+    else {
+        return;
+    };
     let app = app.clone();
     let what = format!("{} {}", route.method.name(), route.path);
     tokio::spawn(async move { app.backend.note_denied(cx, caller, what, times).await });
@@ -114,8 +146,8 @@ fn note_denied(app: &App, route: &Route, who: &Who, cx: Context) {
 /// Which nodes must confirm that a token may still be used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Proof {
-    /// This node, or a quorum if this node does not know the session. If no quorum confirms in time, the token still works for reads: its
-    /// owner may be waiting at the entrance of an event.
+    /// This node, or a quorum if this node does not know the session. If no quorum confirms in
+    /// time, the token still works for reads: its owner may be waiting at the entrance of an event.
     OfReader,
     /// This node, or a quorum if this node does not know the session.
     Local,
@@ -123,52 +155,94 @@ pub enum Proof {
     ByQuorum,
 }
 
-/// Whether a quorum must confirm, for a change by this route, that the caller's access has not been revoked. Booking and scanning need no
-/// confirmation: they grant no rights that outlive the session.
+/// Whether a quorum must confirm, for a change by this route, that the caller's access has not been
+/// revoked. Booking and scanning need no confirmation: they grant no rights that outlive the
+/// session.
 pub fn needs_quorum(route: &Route) -> bool {
     route.method != Verb::Get && !matches!(route.scope, Some(Scope::Book | Scope::Scan))
 }
 
-/// The caller, if their token may still be used. Without it, they count as a visitor where no account is required: a client whose session
-/// has ended must be able to log in.
+/// The caller, if their token may still be used. Without it, they count as a visitor where no
+/// account is required: a client whose session has ended must be able to log in.
 ///
 /// # Errors
 /// 401 on all other routes.
-pub async fn with_access(app: &AppState, route: &Route, who: Who, cx: &Context, proof: Proof) -> Result<Who, HttpProblem> {
+pub async fn with_access(
+    app: &AppState,
+    route: &Route,
+    who: Who,
+    cx: &Context,
+    proof: Proof,
+) -> Result<Who, HttpProblem> {
     if route.access == Access::Public {
         return Ok(Who::Visitor);
     }
     let is_optional = route.access == Access::Optional;
     match (check_token_status(app, &who, cx, proof).await, who) {
-        (Ok(email_confirmed), Who::Person(grant)) => Ok(Who::Person(Grant { email_confirmed, ..grant })),
+        (Ok(email_confirmed), Who::Person(grant)) => {
+            Ok(Who::Person(Grant { email_confirmed, ..grant }))
+        }
         (Ok(_), who) => Ok(who),
         // Public pages also work while the shard of the account is down.
-        (Err(problem), _) if is_optional && (problem.code == Code::Unauthenticated || proof == Proof::OfReader) => Ok(Who::Visitor),
+        (Err(problem), _)
+            if is_optional
+                && (problem.code == Code::Unauthenticated || proof == Proof::OfReader) =>
+        {
+            Ok(Who::Visitor)
+        }
         (Err(problem), _) => Err(problem),
     }
 }
 
-/// Checks that this token may still be used: the account's password or role may have changed, and the session may have ended. Returns
-/// whether the account's address is confirmed, if that is known.
+/// Checks that this token may still be used: the account's password or role may have changed, and
+/// the session may have ended. Returns whether the account's address is confirmed, if that is
+/// known.
 ///
 /// # Errors
 /// 401 if it may not be used. 503 if no replica of the account responds.
-async fn check_token_status(app: &AppState, who: &Who, cx: &Context, proof: Proof) -> Result<Option<bool>, HttpProblem> {
+async fn check_token_status(
+    app: &AppState,
+    who: &Who,
+    cx: &Context,
+    proof: Proof,
+) -> Result<Option<bool>, HttpProblem> {
     let Who::Person(grant) = who else { return Ok(None) };
     let (mut standing, email_confirmed) = app.backend.token_status(*cx, grant).await?;
     // Tokens issued with the cluster's secret have no account version that a quorum could confirm.
     let is_proved = proof != Proof::ByQuorum || grant.version.is_none();
     if standing == TokenStatus::Unsure || (standing == TokenStatus::Good && !is_proved) {
-        let confirmed = app.backend.confirmed_token_status(Context { freshness: Freshness::Linearizable, ..*cx }, grant).await;
-        standing = if proof == Proof::OfReader { confirmed.unwrap_or(TokenStatus::Good) } else { confirmed? };
+        let confirmed = app
+            .backend
+            .confirmed_token_status(Context { freshness: Freshness::Linearizable, ..*cx }, grant)
+            .await;
+        standing = if proof == Proof::OfReader {
+            confirmed.unwrap_or(TokenStatus::Good)
+        } else {
+            confirmed?
+        };
     }
-    if standing == TokenStatus::Good { Ok(email_confirmed) } else { Err(HttpProblem::unauthenticated()) }
+    if standing == TokenStatus::Good {
+        Ok(email_confirmed)
+    } else {
+        Err(HttpProblem::unauthenticated())
+    }
 }
 
-/// Before the owner of a mailbox changes anything as a guest, whoever typed her address loses access. Reading ends nothing, because that is
-/// usually the same person on another device.
-pub async fn end_unproved_session(app: &AppState, who: &Who, cx: &Context) -> Result<(), HttpProblem> {
-    let Who::Person(Grant { caller: Caller { user, role: Role::Guest }, session: Some(session), .. }) = *who else { return Ok(()) };
+/// Before the owner of a mailbox changes anything as a guest, whoever typed her address loses
+/// access. Reading ends nothing, because that is usually the same person on another device.
+pub async fn end_unproved_session(
+    app: &AppState,
+    who: &Who,
+    cx: &Context,
+) -> Result<(), HttpProblem> {
+    let Who::Person(Grant {
+        caller: Caller { user, role: Role::Guest },
+        session: Some(session),
+        ..
+    }) = *who
+    else {
+        return Ok(());
+    };
     if session == unproved_session(user) {
         return Ok(());
     }
@@ -182,14 +256,28 @@ fn allow(route: &Route, who: &Who) -> Result<(), HttpProblem> {
     let Access::Role(least) = route.access else { return Ok(()) };
     let caller = who.caller().ok_or_else(HttpProblem::unauthenticated)?;
     if caller.role < least {
-        let hint = if caller.role == Role::Customer { " If you have it, set up your second factor." } else { "" };
-        return Err(HttpProblem::new(Code::Forbidden, format!("This requires the role {} or higher.{hint}", least.into_str())));
+        let hint = if caller.role == Role::Customer {
+            " If you have it, set up your second factor."
+        } else {
+            ""
+        };
+        return Err(HttpProblem::new(
+            Code::Forbidden,
+            format!("This requires the role {} or higher.{hint}", least.into_str()),
+        ));
     }
+
     let Who::Program(_, scopes) = who else { return Ok(()) };
     match route.scope {
         Some(scope) if scopes.contains(scope) => Ok(()),
-        Some(scope) => Err(HttpProblem::new(Code::Forbidden, format!("This requires an API key with the scope {}.", scope.into_str()))),
-        None => Err(HttpProblem::new(Code::Forbidden, "This does not work with an API key. Log in instead.")),
+        Some(scope) => Err(HttpProblem::new(
+            Code::Forbidden,
+            format!("This requires an API key with the scope {}.", scope.into_str()),
+        )),
+        None => Err(HttpProblem::new(
+            Code::Forbidden,
+            "This does not work with an API key. Log in instead.",
+        )),
     }
 }
 
@@ -207,7 +295,8 @@ fn bearer(headers: &HeaderMap) -> Result<Option<&str>, HttpProblem> {
     }
 }
 
-/// Over HTTPS, a prefix makes browsers refuse the cookie from plain HTTP, and `__Host-` also from other subdomains. It needs the path `/`.
+/// Over HTTPS, a prefix makes browsers refuse the cookie from plain HTTP, and `__Host-` also from
+/// other subdomains. It needs the path `/`.
 pub fn cookie_prefix(app: &AppState, name: &str) -> &'static str {
     match name {
         _ if !app.config.secure_cookies => "",
@@ -221,9 +310,19 @@ pub fn cookie<'a>(app: &AppState, headers: &'a HeaderMap, name: &str) -> Option<
     prefixed_cookie(headers, cookie_prefix(app, name), name)
 }
 
-pub(crate) fn prefixed_cookie<'a>(headers: &'a HeaderMap, prefix: &str, name: &str) -> Option<&'a str> {
-    let mut pairs = headers.get_all(header::COOKIE).iter().filter_map(|value| value.to_str().ok()).flat_map(|value| value.split(';'));
-    pairs.find_map(|pair| pair.trim().strip_prefix(prefix)?.strip_prefix(name)?.strip_prefix('=')).filter(|value| !value.is_empty())
+pub(crate) fn prefixed_cookie<'a>(
+    headers: &'a HeaderMap,
+    prefix: &str,
+    name: &str,
+) -> Option<&'a str> {
+    let mut pairs = headers
+        .get_all(header::COOKIE)
+        .iter()
+        .filter_map(|value| value.to_str().ok())
+        .flat_map(|value| value.split(';'));
+    pairs
+        .find_map(|pair| pair.trim().strip_prefix(prefix)?.strip_prefix(name)?.strip_prefix('='))
+        .filter(|value| !value.is_empty())
 }
 
 /// Whether a page of this site sent the request, by the headers that browsers set.
@@ -233,7 +332,9 @@ pub fn same_origin(headers: &HeaderMap) -> bool {
     }
     let text = |name| headers.get(name).and_then(|value: &HeaderValue| value.to_str().ok());
     match (text(header::ORIGIN), text(header::HOST)) {
-        (Some(origin), Some(host)) => origin.split_once("://").is_some_and(|(_, from)| from.eq_ignore_ascii_case(host)),
+        (Some(origin), Some(host)) => {
+            origin.split_once("://").is_some_and(|(_, from)| from.eq_ignore_ascii_case(host))
+        }
         _ => false,
     }
 }

@@ -1,13 +1,14 @@
-//! The extractors that handlers take. They work like axum's, but refuse with an [`HttpProblem`], and describe themselves in the OpenAPI
-//! document. The middleware has authenticated the request and read its body before they run.
+//! The extractors that handlers take. They work like axum's, but refuse with an [`HttpProblem`],
+//! and describe themselves in the OpenAPI document. The middleware has authenticated the request
+//! and read its body before they run.
 //!
-//! | extractor | provides |
-//! |---|---|
-//! | [`Path`], [`Query`], [`Json`], [`RawBody`] | the parts of the request |
-//! | [`Paging`], [`IfMatch`] | `limit` and `cursor`; the version that a write changes |
-//! | [`Context`], [`Linearizable`] | the context of a backend call, whose reads are local or linearizable by default |
-//! | [`WriteContext`], [`AnonymousWrite`] | the context of a write with an Idempotency-Key, with or without a caller |
-//! | [`Caller`], `Option<Caller>`, [`ClientAddress`] | who sent the request |
+//! - [`Path`], [`Query`], [`Json`], [`RawBody`]: the parts of the request
+//! - [`Paging`], [`IfMatch`]: `limit` and `cursor`; the version that a write changes
+//! - [`Context`], [`Linearizable`]: the context of a backend call, whose reads are local or
+//!   linearizable by default
+//! - [`WriteContext`], [`AnonymousWrite`]: the context of a write with an Idempotency-Key, with or
+//!   without a caller
+//! - [`Caller`], `Option<Caller>`, [`ClientAddress`]: who sent the request
 
 mod path;
 mod query;
@@ -57,7 +58,10 @@ impl Checked {
 }
 
 fn extension<T: Send + Sync + 'static>(parts: &Parts) -> Result<&T, HttpProblem> {
-    parts.extensions.get().ok_or_else(|| HttpProblem::new(Code::Internal, "The request did not pass the middleware."))
+    parts
+        .extensions
+        .get()
+        .ok_or_else(|| HttpProblem::new(Code::Internal, "The request did not pass the middleware."))
 }
 
 impl Describe for Context {}
@@ -136,10 +140,16 @@ pub struct AnonymousWrite {
 }
 
 impl AnonymousWrite {
-    /// Id and fingerprint of the write. `sender` takes the place of the caller, so that the keys of different clients never collide: it
-    /// is an e-mail address, or the token of a link.
+    /// Id and fingerprint of the write. `sender` takes the place of the caller, so that the keys of
+    /// different clients never collide: it is an e-mail address, or the token of a link.
     pub fn request(&self, sender: &str) -> Request {
-        self.app.requests.derive(sender.as_bytes(), &axum::http::Method::POST, self.uri.path(), self.key.as_deref(), &self.body)
+        self.app.requests.derive(
+            sender.as_bytes(),
+            &axum::http::Method::POST,
+            self.uri.path(),
+            self.key.as_deref(),
+            &self.body,
+        )
     }
 }
 
@@ -151,7 +161,13 @@ impl FromRequestParts<App> for AnonymousWrite {
     async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, HttpProblem> {
         let checked = Checked::of(parts)?;
         let key = idempotency::key_of(&parts.headers)?.map(str::to_owned);
-        Ok(Self { cx: checked.context(Freshness::Local), app: app.clone(), uri: parts.uri.clone(), key, body: checked.body.clone() })
+        Ok(Self {
+            cx: checked.context(Freshness::Local),
+            app: app.clone(),
+            uri: parts.uri.clone(),
+            key,
+            body: checked.body.clone(),
+        })
     }
 }
 
@@ -169,12 +185,16 @@ impl<S: Sync> FromRequestParts<S> for ClientAddress {
     }
 }
 
-/// A JSON body. An empty body counts as `{}`. Refuses with 400 if it is not JSON, and with 422 if it is not a `T`.
+/// A JSON body. An empty body counts as `{}`. Refuses with 400 if it is not JSON, and with 422 if
+/// it is not a `T`.
 pub struct Json<T>(pub T);
 
 impl<T: DeserializeOwned + JsonSchema> Describe for Json<T> {
     fn describe(route: &mut Route) {
-        route.operation.body = Some(JsonBody { schema: schemas::request::<T>, parses: |body| json::parse::<T>(body).is_ok() });
+        route.operation.body = Some(JsonBody {
+            schema: schemas::request::<T>,
+            parses: |body| json::parse::<T>(body).is_ok(),
+        });
     }
 }
 
@@ -199,7 +219,8 @@ impl FromRequestParts<App> for RawBody {
     }
 }
 
-/// The version in `If-Match`. Refuses with 428 without the header, and with 412 if it is not an ETag of ours.
+/// The version in `If-Match`. Refuses with 428 without the header, and with 412 if it is not an
+/// ETag of ours.
 pub struct IfMatch(pub u64);
 
 impl Describe for IfMatch {
@@ -213,12 +234,17 @@ impl FromRequestParts<App> for IfMatch {
 
     async fn from_request_parts(parts: &mut Parts, _: &App) -> Result<Self, HttpProblem> {
         let Some(value) = parts.headers.get(header::IF_MATCH) else {
-            return Err(HttpProblem::new(Code::PreconditionRequired, "Send the object's ETag in If-Match."));
+            return Err(HttpProblem::new(
+                Code::PreconditionRequired,
+                "Send the object's ETag in If-Match.",
+            ));
         };
         let tag = value.to_str().unwrap_or_default().trim().trim_start_matches("W/");
         let tag = tag.strip_prefix('"').and_then(|tag| tag.strip_suffix('"')).unwrap_or_default();
         let version = tag.split('-').next().and_then(|version| version.parse().ok());
-        version.map(Self).ok_or_else(|| HttpProblem::new(Code::VersionMismatch, "If-Match is not an ETag of this object."))
+        version.map(Self).ok_or_else(|| {
+            HttpProblem::new(Code::VersionMismatch, "If-Match is not an ETag of this object.")
+        })
     }
 }
 

@@ -1,4 +1,5 @@
-//! The description of a route in the OpenAPI document. The handler's signature provides the types, and a chain of calls adds the words.
+//! The description of a route in the OpenAPI document. The handler's signature provides the types,
+//! and a chain of calls adds the words.
 
 use schemars::JsonSchema;
 use serde_json::Value;
@@ -65,7 +66,8 @@ pub struct ResponseHeader {
 }
 
 impl Route {
-    /// Sets the summary, and the `operationId`, which names the method in generated clients and never changes.
+    /// Sets the summary, and the `operationId`, which names the method in generated clients and
+    /// never changes.
     pub fn summary(&mut self, id: &'static str, summary: &'static str) -> &mut Self {
         self.operation.id = id;
         self.operation.summary = summary;
@@ -91,12 +93,18 @@ impl Route {
     }
 
     /// Adds a request header.
-    pub fn request_header(&mut self, name: &'static str, required: bool, description: &'static str) -> &mut Self {
+    pub fn request_header(
+        &mut self,
+        name: &'static str,
+        required: bool,
+        description: &'static str,
+    ) -> &mut Self {
         self.operation.headers.push(RequestHeader { name, required, description });
         self
     }
 
-    /// Adds a successful response. Its body is the one that the handler returns; of a `OneOf`, the first and then the second.
+    /// Adds a successful response. Its body is the one that the handler returns; of a `OneOf`, the
+    /// first and then the second.
     pub fn response(&mut self, status: u16, description: &'static str) -> &mut Self {
         let Operation { returns, responses, .. } = &mut self.operation;
         let schema = returns.get(responses.len()).or(returns.last());
@@ -131,7 +139,8 @@ impl Route {
         self.header("Boxoffice-Revision", true).header("Boxoffice-Age-Ms", true)
     }
 
-    /// The last response is a write: it carries its revision, and whether it repeats the outcome of an earlier request with the same key.
+    /// The last response is a write: it carries its revision, and whether it repeats the outcome of
+    /// an earlier request with the same key.
     pub fn written(&mut self) -> &mut Self {
         self.header("Boxoffice-Revision", true).header("Idempotent-Replayed", false)
     }
@@ -151,7 +160,8 @@ impl Route {
         self.header("Link", false)
     }
 
-    /// The last response carries an ETag. A GET route also responds with 304 if the client has the current version.
+    /// The last response carries an ETag. A GET route also responds with 304 if the client has the
+    /// current version.
     pub fn etag(&mut self) -> &mut Self {
         if self.header("ETag", true).method == Verb::Get {
             let description = "The client has the current version, by If-None-Match.";

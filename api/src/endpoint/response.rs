@@ -18,7 +18,8 @@ use crate::http::error::HttpProblem;
 use crate::http::headers;
 use crate::http::json::{self, ListOut};
 
-/// The result of a handler. A plain `Response` is for files, streams and bodies that are already serialized.
+/// The result of a handler. A plain `Response` is for files, streams and bodies that are already
+/// serialized.
 pub type HttpResult<T = Response> = Result<T, HttpProblem>;
 
 /// The result of a handler that responds with a `T` in JSON.
@@ -26,7 +27,8 @@ pub type JsonResult<T> = HttpResult<JsonResponse<T>>;
 
 /// A response whose body is a `T` in JSON. Its status is 200 unless it is set.
 ///
-/// The body is serialized at once, so it can borrow from the handler's variables. The handler's return type names it with `'static`.
+/// The body is serialized at once, so it can borrow from the handler's variables. The handler's
+/// return type names it with `'static`.
 pub struct JsonResponse<T> {
     response: Response,
     /// Contravariant, so that the response of a `T<'a>` is also one of a `T<'static>`.
@@ -47,7 +49,10 @@ impl<T: Serialize> JsonResponse<T> {
         if let Err(error) = serde_json::to_writer(&mut buffer, &body) {
             tracing::error!(%error, "failed to serialize a response");
         }
-        Self { response: with_media_type("application/json", take_bytes(buffer)), body: PhantomData }
+        Self {
+            response: with_media_type("application/json", take_bytes(buffer)),
+            body: PhantomData,
+        }
     }
 
     /// The response to a read, with its revision and age.
@@ -84,9 +89,14 @@ impl<T: Serialize> JsonResponse<ListOut<T>> {
     }
 
     /// The response to a read of one page of a list, with the link to the next page.
-    pub fn page<'a, U>(read: &'a Read<Page<U>>, paging: &Paging, to_json: impl FnMut(&'a U) -> T) -> Self {
+    pub fn page<'a, U>(
+        read: &'a Read<Page<U>>,
+        paging: &Paging,
+        to_json: impl FnMut(&'a U) -> T,
+    ) -> Self {
         let Page { items, next } = &read.value;
-        Self::read(read, json::list(items.iter().map(to_json).collect(), next.clone())).next_page(paging, next.as_deref())
+        Self::read(read, json::list(items.iter().map(to_json).collect(), next.clone()))
+            .next_page(paging, next.as_deref())
     }
 }
 
@@ -109,7 +119,8 @@ impl<T> JsonResponse<T> {
 
     /// Sets `Link` to the next page, if there is one.
     pub fn next_page(mut self, paging: &Paging, cursor: Option<&str>) -> Self {
-        self.headers_mut().extend(cursor.and_then(|cursor| paging.link(cursor)).map(|link| (header::LINK, link)));
+        self.headers_mut()
+            .extend(cursor.and_then(|cursor| paging.link(cursor)).map(|link| (header::LINK, link)));
         self
     }
 
@@ -142,7 +153,8 @@ impl<T: JsonSchema> Describe for JsonResponse<T> {
     }
 }
 
-/// The content of a buffer. A short one is copied with a single allocation, and the buffer serves the thread's next response.
+/// The content of a buffer. A short one is copied with a single allocation, and the buffer serves
+/// the thread's next response.
 fn take_bytes(mut buffer: Vec<u8>) -> Bytes {
     if buffer.len() > COPIED_BYTES_MAX {
         return buffer.into();

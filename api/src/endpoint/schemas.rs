@@ -44,7 +44,9 @@ pub fn response<T: JsonSchema>(schemas: &mut Schemas) -> Value {
 
 /// The schemas of a struct's fields by name, without references and without `null`.
 pub fn fields<T: JsonSchema>() -> Value {
-    let generator = SchemaSettings::draft2020_12().with(|settings| settings.inline_subschemas = true).into_generator();
+    let generator = SchemaSettings::draft2020_12()
+        .with(|settings| settings.inline_subschemas = true)
+        .into_generator();
     let mut fields = tidy(generator.into_root_schema_for::<T>().to_value())["properties"].take();
     fields.as_object_mut().into_iter().flat_map(Map::values_mut).for_each(never_null);
     fields
@@ -70,7 +72,12 @@ impl Schemas {
     /// All schemas by name.
     pub fn finish(self) -> Map<String, Value> {
         let Self { mut requests, mut responses, mut more } = self;
-        more.extend(requests.take_definitions(true).into_iter().map(|(name, schema)| (short(&name), tidy(schema))));
+        more.extend(
+            requests
+                .take_definitions(true)
+                .into_iter()
+                .map(|(name, schema)| (short(&name), tidy(schema))),
+        );
         for (name, schema) in responses.take_definitions(true) {
             let mut schema = tidy(schema);
             without_absent_nulls(&mut schema);
@@ -108,7 +115,9 @@ fn tidy(mut schema: Value) -> Value {
 fn without_absent_nulls(schema: &mut Value) {
     each(schema, &|object| {
         let required = object.get("required").cloned().unwrap_or_default();
-        let is_required = |name: &str| required.as_array().is_some_and(|names| names.iter().any(|known| known == name));
+        let is_required = |name: &str| {
+            required.as_array().is_some_and(|names| names.iter().any(|known| known == name))
+        };
         let Some(Value::Object(members)) = object.get_mut("properties") else { return };
         for (_, member) in members.iter_mut().filter(|(name, _)| !is_required(name)) {
             never_null(member);

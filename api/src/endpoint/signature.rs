@@ -1,4 +1,5 @@
-//! Reads a route's parameters, request body and response bodies from the types of its handler, so that they are declared only once.
+//! Reads a route's parameters, request body and response bodies from the types of its handler, so
+//! that they are declared only once.
 
 use axum::extract::ws::WebSocketUpgrade;
 use axum::extract::{Request, State};
@@ -27,13 +28,15 @@ impl<T: Describe, E> Describe for Result<T, E> {
 
 /// A handler whose arguments and result all implement [`Describe`].
 #[diagnostic::on_unimplemented(
-    note = "take the extractors of api/src/endpoint/extract.rs, and return a type of api/src/endpoint/response.rs"
+    note = "take the extractors of api/src/endpoint/extract.rs, and return a type of \
+            api/src/endpoint/response.rs"
 )]
 pub trait Signature<Arguments> {
     fn describe(route: &mut Route);
 }
 
-/// Implements [`Describe`] for tuples and [`Signature`] for functions, with these arguments and with fewer.
+/// Implements [`Describe`] for tuples and [`Signature`] for functions, with these arguments and
+/// with fewer.
 macro_rules! signatures {
     ($($first:ident $($rest:ident)*)?) => {
         impl<$($first: Describe, $($rest: Describe),*)?> Describe for ($($first, $($rest),*)?) {
@@ -42,7 +45,8 @@ macro_rules! signatures {
             }
         }
 
-        impl<Handler, Returned, $($first: Describe, $($rest: Describe),*)?> Signature<($($first, $($rest),*)?)> for Handler
+        impl<Handler, Returned, $($first: Describe, $($rest: Describe),*)?>
+            Signature<($($first, $($rest),*)?)> for Handler
         where
             Handler: FnOnce($($first, $($rest),*)?) -> Returned,
             Returned: Future<Output: Describe>,

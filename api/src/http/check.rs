@@ -1,4 +1,5 @@
-//! Checks of fields that need no backend. They collect all problems of a request, not only the first.
+//! Checks of fields that need no backend. They collect all problems of a request, not only the
+//! first.
 
 use std::fmt::Display;
 use std::str::FromStr;
@@ -23,7 +24,12 @@ pub struct Check {
 
 impl Check {
     /// Adds a problem.
-    pub fn add_problem(&mut self, pointer: impl Into<String>, code: &'static str, detail: impl Into<String>) {
+    pub fn add_problem(
+        &mut self,
+        pointer: impl Into<String>,
+        code: &'static str,
+        detail: impl Into<String>,
+    ) {
         self.problems.push(Problem { pointer: pointer.into(), code, detail: detail.into() });
     }
 
@@ -48,13 +54,14 @@ impl Check {
         self.problems
     }
 
-    /// Whether a problem with this field was found. Checks that depend on the field are then left out.
+    /// Whether a problem with this field was found. Checks that depend on the field are then left
+    /// out.
     pub fn has_problem(&self, pointer: &str) -> bool {
         self.problems.iter().any(|problem| problem.pointer == pointer)
     }
 
-    /// Checks one line of text for display: not empty, no control characters, no overrides of the text direction. Returns it
-    /// trimmed.
+    /// Checks one line of text for display: not empty, no control characters, no overrides of the
+    /// text direction. Returns it trimmed.
     pub fn line(&mut self, pointer: &str, text: &str, chars_max: usize) -> String {
         if text.trim().is_empty() {
             self.add_problem(pointer, "empty", "must not be empty");
@@ -80,20 +87,30 @@ impl Check {
             self.add_problem(pointer, "control_character", "must not contain control characters");
         }
         if text.contains(['\u{202d}', '\u{202e}']) {
-            self.add_problem(pointer, "direction_character", "must not contain U+202D or U+202E, which override the text direction");
+            self.add_problem(
+                pointer,
+                "direction_character",
+                "must not contain U+202D or U+202E, which override the text direction",
+            );
         }
     }
 
     fn length(&mut self, pointer: &str, text: &str, chars_max: usize) -> String {
         if text.chars().count() > chars_max {
-            self.add_problem(pointer, "too_long", format!("must have at most {chars_max} characters"));
+            self.add_problem(
+                pointer,
+                "too_long",
+                format!("must have at most {chars_max} characters"),
+            );
         }
         text.into()
     }
 
     /// Parses an id. `None` if it is not valid.
     pub fn id<T: FromStr<Err: Display>>(&mut self, pointer: &str, text: &str) -> Option<T> {
-        text.parse().map_err(|error: T::Err| self.add_problem(pointer, "invalid_id", error.to_string())).ok()
+        text.parse()
+            .map_err(|error: T::Err| self.add_problem(pointer, "invalid_id", error.to_string()))
+            .ok()
     }
 
     /// Checks that a number is within a range.
@@ -125,7 +142,11 @@ impl Check {
         match timestamp(text) {
             Some(at) => at,
             None => {
-                self.add_problem(pointer, "invalid_time", "must be an RFC 3339 time with an offset, such as 2026-07-19T15:00:00-04:00");
+                self.add_problem(
+                    pointer,
+                    "invalid_time",
+                    "must be an RFC 3339 time with an offset, such as 2026-07-19T15:00:00-04:00",
+                );
                 Timestamp(0)
             }
         }
@@ -141,18 +162,28 @@ impl Check {
         at
     }
 
-    /// Parses a time without an offset, in a time zone. `None` if it is not valid, or if clocks skip or repeat it there.
+    /// Parses a time without an offset, in a time zone. `None` if it is not valid, or if clocks
+    /// skip or repeat it there.
     pub fn local_time(&mut self, pointer: &str, text: &str, zone: &TimeZone) -> Option<Timestamp> {
         if let Some(at) = timestamp(text) {
             return Some(at);
         }
-        let Some(local) = text.parse::<jiff::civil::DateTime>().ok().filter(|_| text.contains(':')) else {
-            self.add_problem(pointer, "invalid_time", "must be a date with a time, such as 2031-05-01T19:30");
+        let Some(local) = text.parse::<jiff::civil::DateTime>().ok().filter(|_| text.contains(':'))
+        else {
+            self.add_problem(
+                pointer,
+                "invalid_time",
+                "must be a date with a time, such as 2031-05-01T19:30",
+            );
             return None;
         };
         let at = zone.to_ambiguous_timestamp(local).unambiguous().ok();
         if at.is_none() {
-            self.add_problem(pointer, "ambiguous_time", "the clocks change at that time: add the offset from UTC, such as +02:00");
+            self.add_problem(
+                pointer,
+                "ambiguous_time",
+                "the clocks change at that time: add the offset from UTC, such as +02:00",
+            );
         }
         Some(Timestamp(u64::try_from(at?.as_microsecond()).unwrap_or(0)))
     }
@@ -180,8 +211,8 @@ pub fn timestamp_or_day(text: &str) -> Option<Bound> {
     timestamp(&format!("{}T00:00:00Z", text.parse::<jiff::civil::Date>().ok()?)).map(Bound::Day)
 }
 
-/// Parses a day as people write it: `2027-05-01`, `1.5.2027`, and with slashes if it is clear which number is the month. Returns its
-/// midnight in UTC.
+/// Parses a day as people write it: `2027-05-01`, `1.5.2027`, and with slashes if it is clear which
+/// number is the month. Returns its midnight in UTC.
 pub fn written_day(text: &str) -> Option<Timestamp> {
     if let Some(Bound::Day(midnight)) = timestamp_or_day(text) {
         return Some(midnight);
@@ -197,7 +228,8 @@ pub fn written_day(text: &str) -> Option<Timestamp> {
         '/' if two > 12 => (two, one),
         _ => return None,
     };
-    let date = jiff::civil::Date::new(year, i8::try_from(month).ok()?, i8::try_from(day).ok()?).ok()?;
+    let date =
+        jiff::civil::Date::new(year, i8::try_from(month).ok()?, i8::try_from(day).ok()?).ok()?;
     timestamp(&format!("{date}T00:00:00Z")).filter(|_| year >= 1000)
 }
 
@@ -205,7 +237,9 @@ pub fn written_day(text: &str) -> Option<Timestamp> {
 pub fn email(text: &str) -> Option<String> {
     let email = text.trim().to_lowercase();
     let (local, domain) = email.rsplit_once('@')?;
-    let odd = |letter: char| letter.is_whitespace() || letter.is_control() || "<>()[],;:\\\"".contains(letter);
+    let odd = |letter: char| {
+        letter.is_whitespace() || letter.is_control() || "<>()[],;:\\\"".contains(letter)
+    };
     let fits = !local.is_empty()
         && !local.contains('@')
         && !domain.is_empty()
@@ -215,12 +249,17 @@ pub fn email(text: &str) -> Option<String> {
     fits.then_some(email)
 }
 
-/// The mailbox behind a normalised e-mail address, as far as that is known: the text after a plus sign is a label that its owner chooses,
-/// Gmail ignores dots, and all spellings of an internationalised domain have one ASCII form. Other texts stay as they are.
+/// The mailbox behind a normalised e-mail address, as far as that is known: the text after a plus
+/// sign is a label that its owner chooses, Gmail ignores dots, and all spellings of an
+/// internationalised domain have one ASCII form. Other texts stay as they are.
 pub fn mailbox(email: &str) -> String {
     let Some((local, domain)) = email.rsplit_once('@') else { return email.to_owned() };
     // Phone numbers begin with a plus sign.
-    let name = local.split_once('+').map(|(name, _)| name).filter(|name| !name.is_empty()).unwrap_or(local);
+    let name = local
+        .split_once('+')
+        .map(|(name, _)| name)
+        .filter(|name| !name.is_empty())
+        .unwrap_or(local);
     let domain = idna::domain_to_ascii(domain).unwrap_or_else(|_| domain.to_owned());
     match domain.trim_end_matches('.') {
         "gmail.com" | "googlemail.com" => format!("{}@gmail.com", name.replace('.', "")),
@@ -235,7 +274,18 @@ mod tests {
     #[test]
     fn emails_have_one_form() {
         assert_eq!(email(" Ada@Example.ORG "), Some("ada@example.org".into()));
-        for bad in ["", "@", "a@", "@b", "a b@c", "a@b@c", "a@b.c.", "a\0@b", "x", &format!("{}@b", "a".repeat(253))] {
+        for bad in [
+            "",
+            "@",
+            "a@",
+            "@b",
+            "a b@c",
+            "a@b@c",
+            "a@b.c.",
+            "a\0@b",
+            "x",
+            &format!("{}@b", "a".repeat(253)),
+        ] {
             assert_eq!(email(bad), None, "{bad:?}");
         }
     }
@@ -264,7 +314,8 @@ mod tests {
         for text in ["2027-05-13", "13.5.2027", "13.05.2027", "13/5/2027", "05/13/2027"] {
             assert_eq!(written_day(text), day, "{text}");
         }
-        for text in ["", "13", "1/5/2027", "13.13.2027", "13.5.27", "13-5-2027", "a.b.c", "1.2.3.4"] {
+        for text in ["", "13", "1/5/2027", "13.13.2027", "13.5.27", "13-5-2027", "a.b.c", "1.2.3.4"]
+        {
             assert_eq!(written_day(text), None, "{text}");
         }
     }
@@ -274,10 +325,21 @@ mod tests {
         assert_eq!(timestamp("1970-01-01T00:00:01Z"), Some(Timestamp(1_000_000)));
         assert_eq!(timestamp("1970-01-01T02:00:00+02:00"), Some(Timestamp(0)));
         assert_eq!(timestamp_or_day("1970-01-02"), Some(Bound::Day(Timestamp(86_400_000_000))));
-        for bad in ["", "2026-07-19", "2026-07-19T15:00:00", "1969-01-01T00:00:00Z", "yesterday", "2026-13-01T00:00:00Z"] {
+        for bad in [
+            "",
+            "2026-07-19",
+            "2026-07-19T15:00:00",
+            "1969-01-01T00:00:00Z",
+            "yesterday",
+            "2026-13-01T00:00:00Z",
+        ] {
             assert_eq!(timestamp(bad), None, "{bad}");
         }
-        assert_eq!(timestamp_or_day("2026-07-19T15:00:00"), None, "a time without an offset is no day");
+        assert_eq!(
+            timestamp_or_day("2026-07-19T15:00:00"),
+            None,
+            "a time without an offset is no day"
+        );
     }
 
     #[test]
@@ -290,7 +352,8 @@ mod tests {
         check.line("/e", "\u{202e}abc", 20);
         check.range("/f", 0, 1, 2);
         assert_eq!(check.line("/g", " fine \u{1f3ad} ", 20), "fine \u{1f3ad}");
-        let pointers: Vec<String> = check.problems.iter().map(|problem| problem.pointer.clone()).collect();
+        let pointers: Vec<String> =
+            check.problems.iter().map(|problem| problem.pointer.clone()).collect();
         assert_eq!(pointers, ["/a", "/b", "/c", "/e", "/f"]);
         assert!(check.done().is_err());
     }

@@ -19,7 +19,8 @@ const ZSTD_LEVEL: i32 = 3;
 
 /// Smallest response that is compressed, in bytes. Shorter ones fit into one packet as they are.
 const RESPONSE_BYTES_MIN: u64 = 1_400;
-/// Number of compressed responses in the cache, and the smallest body that is cached, in bytes. Larger bodies take long to compress.
+/// Number of compressed responses in the cache, and the smallest body that is cached, in bytes.
+/// Larger bodies take long to compress.
 const KEPT_MAX: usize = 512;
 const KEPT_BYTES_MIN: usize = 32 * 1024;
 
@@ -33,35 +34,61 @@ impl Default for Packed {
 }
 
 impl Packed {
-    /// Compresses a text response with the client's coding. A response that is short, already compressed or not text stays as it is.
+    /// Compresses a text response with the client's coding. A response that is short, already
+    /// compressed or not text stays as it is.
     pub fn pack(&self, coding: Coding, uri: &Uri, response: Response<Body>) -> Response<Body> {
         let headers = response.headers();
-        let is_long = response.body().size_hint().exact().is_some_and(|bytes| bytes >= RESPONSE_BYTES_MIN);
-        let is_text = || headers.get(header::CONTENT_TYPE).and_then(|kind| kind.to_str().ok()).is_some_and(is_text);
+        let is_long =
+            response.body().size_hint().exact().is_some_and(|bytes| bytes >= RESPONSE_BYTES_MIN);
+        let is_text = || {
+            headers
+                .get(header::CONTENT_TYPE)
+                .and_then(|kind| kind.to_str().ok())
+                .is_some_and(is_text)
+        };
         if !is_long || !is_text() || headers.contains_key(header::CONTENT_ENCODING) {
             return response;
         }
+
         let (mut parts, body) = response.into_parts();
-        // Set on uncompressed responses too: a cache must not serve them to clients that accept compressed ones.
-        let names_coding = |value: &HeaderValue| value.to_str().is_ok_and(|names| names.contains("accept-encoding"));
+        // Set on uncompressed responses too: a cache must not serve them to clients that accept
+        // compressed ones.
+        let names_coding = |value: &HeaderValue| {
+            value.to_str().is_ok_and(|names| names.contains("accept-encoding"))
+        };
         if !parts.headers.get_all(header::VARY).iter().any(names_coding) {
             parts.headers.append(header::VARY, HeaderValue::from_static("accept-encoding"));
         }
+
         let Some(name) = coding.header() else { return Response::from_parts(parts, body) };
         // A body of known length is complete in memory.
         let Some(Ok(body)) = axum::body::to_bytes(body, usize::MAX).now_or_never() else {
             return Response::from_parts(parts, Body::empty());
         };
-        let is_static = parts.headers.get(header::CACHE_CONTROL).is_some_and(|value| value.as_bytes().ends_with(b"immutable"));
-        let tag = parts.headers.get(header::ETAG).cloned().filter(|_| is_static || body.len() >= KEPT_BYTES_MIN);
+        let is_static = parts
+            .headers
+            .get(header::CACHE_CONTROL)
+            .is_some_and(|value| value.as_bytes().ends_with(b"immutable"));
+        let tag = parts
+            .headers
+            .get(header::ETAG)
+            .cloned()
+            .filter(|_| is_static || body.len() >= KEPT_BYTES_MIN);
         let key = tag.map(|tag| (hash(&[uri.to_string().as_bytes(), tag.as_bytes()]), coding));
         let known = key.and_then(|key| self.0.get(&key));
-        let Some(packed) = known.clone().or_else(|| coding.pack(&body)) else { return Response::from_parts(parts, body.into()) };
+        let Some(packed) = known.clone().or_else(|| coding.pack(&body)) else {
+            return Response::from_parts(parts, body.into());
+        };
         if let Some(key) = key.filter(|_| known.is_none()) {
             self.0.put(key, packed.clone());
         }
         parts.headers.insert(header::CONTENT_ENCODING, name);
-        if let Some(tag) = parts.headers.get(header::ETAG).and_then(|tag| tag.to_str().ok()).and_then(|tag| coding.tag(tag)) {
+        if let Some(tag) = parts
+            .headers
+            .get(header::ETAG)
+            .and_then(|tag| tag.to_str().ok())
+            .and_then(|tag| coding.tag(tag))
+        {
             parts.headers.insert(header::ETAG, tag);
         }
         Response::from_parts(parts, packed.into())
@@ -70,7 +97,10 @@ impl Packed {
 
 fn is_text(kind: &str) -> bool {
     let kind = kind.split(';').next().unwrap_or_default().trim();
-    kind.starts_with("text/") || kind.ends_with("json") || kind.ends_with("+xml") || kind == "application/manifest+json"
+    kind.starts_with("text/")
+        || kind.ends_with("json")
+        || kind.ends_with("+xml")
+        || kind == "application/manifest+json"
 }
 
 fn hash(parts: &[&[u8]]) -> u64 {
@@ -86,7 +116,10 @@ fn hash(parts: &[&[u8]]) -> u64 {
 pub fn plain_tag(tag: &[u8]) -> &[u8] {
     let tag = tag.strip_prefix(b"W/").unwrap_or(tag);
     let inner = tag.strip_prefix(b"\"").and_then(|tag| tag.strip_suffix(b"\"")).unwrap_or(tag);
-    [&b"-zstd"[..], b"-gzip"].into_iter().find_map(|coding| inner.strip_suffix(coding)).unwrap_or(inner)
+    [&b"-zstd"[..], b"-gzip"]
+        .into_iter()
+        .find_map(|coding| inner.strip_suffix(coding))
+        .unwrap_or(inner)
 }
 
 /// A content coding.
@@ -118,9 +151,13 @@ impl Coding {
         HeaderValue::try_from(format!("{}-{name}\"", tag.strip_suffix('"')?)).ok()
     }
 
-    /// The coding that the client rates highest. Zstandard is preferred to gzip if both have the same rating.
+    /// The coding that the client rates highest. Zstandard is preferred to gzip if both have the
+    /// same rating.
     pub fn accepted(headers: &HeaderMap) -> Self {
-        let Some(text) = headers.get(header::ACCEPT_ENCODING).and_then(|value| value.to_str().ok()) else { return Self::Identity };
+        let Some(text) = headers.get(header::ACCEPT_ENCODING).and_then(|value| value.to_str().ok())
+        else {
+            return Self::Identity;
+        };
         let mut zstd = None;
         let mut gzip = None;
         let mut any = 0;
@@ -128,7 +165,11 @@ impl Coding {
             let (name, rating) = parse_rating(part);
             match name {
                 name if name.eq_ignore_ascii_case("zstd") => zstd = Some(rating),
-                name if name.eq_ignore_ascii_case("gzip") || name.eq_ignore_ascii_case("x-gzip") => gzip = Some(rating),
+                name if name.eq_ignore_ascii_case("gzip")
+                    || name.eq_ignore_ascii_case("x-gzip") =>
+                {
+                    gzip = Some(rating)
+                }
                 "*" => any = rating,
                 _ => {}
             }
@@ -156,16 +197,21 @@ impl Coding {
 
 thread_local! {
     /// Creating a context takes longer than compressing a page.
-    static ZSTD: RefCell<Option<zstd::bulk::Compressor<'static>>> = RefCell::new(zstd::bulk::Compressor::new(ZSTD_LEVEL).ok());
+    static ZSTD: RefCell<Option<zstd::bulk::Compressor<'static>>> =
+        RefCell::new(zstd::bulk::Compressor::new(ZSTD_LEVEL).ok());
 }
 
 fn gzip(body: &[u8]) -> Option<Vec<u8>> {
-    let mut writer = flate2::write::GzEncoder::new(Vec::with_capacity(body.len() / 2), flate2::Compression::new(GZIP_LEVEL));
+    let mut writer = flate2::write::GzEncoder::new(
+        Vec::with_capacity(body.len() / 2),
+        flate2::Compression::new(GZIP_LEVEL),
+    );
     writer.write_all(body).ok()?;
     writer.finish().ok()
 }
 
-/// The name and the rating of one coding in `Accept-Encoding`, in thousandths. Without a rating it is 1000.
+/// The name and the rating of one coding in `Accept-Encoding`, in thousandths. Without a rating it
+/// is 1000.
 fn parse_rating(part: &str) -> (&str, u32) {
     let mut pieces = part.split(';');
     let name = pieces.next().unwrap_or_default().trim();
@@ -177,7 +223,8 @@ fn parse_rating(part: &str) -> (&str, u32) {
 fn thousandths(text: &str) -> u32 {
     let (whole, rest) = text.trim().split_once('.').unwrap_or((text.trim(), ""));
     let digits = rest.bytes().chain(std::iter::repeat(b'0')).take(3);
-    let fraction = digits.fold(0, |sum, digit| sum * 10 + u32::from(digit.wrapping_sub(b'0').min(9)));
+    let fraction =
+        digits.fold(0, |sum, digit| sum * 10 + u32::from(digit.wrapping_sub(b'0').min(9)));
     if whole == "0" { fraction } else { 1000 }
 }
 
@@ -224,19 +271,35 @@ mod tests {
     fn long_texts_are_compressed_once_and_keep_their_version() {
         let packed = Packed::default();
         let response = |kind: &'static str, body: String| {
-            let response = Response::builder().header(header::CONTENT_TYPE, kind).header(header::ETAG, "\"v1\"");
-            packed.pack(Coding::Zstd, &Uri::from_static("/layout/x"), response.body(Body::from(body)).unwrap())
+            let response = Response::builder()
+                .header(header::CONTENT_TYPE, kind)
+                .header(header::ETAG, "\"v1\"");
+            packed.pack(
+                Coding::Zstd,
+                &Uri::from_static("/layout/x"),
+                response.body(Body::from(body)).unwrap(),
+            )
         };
         let long = "a seat, another seat, ".repeat(5_000);
         for _ in 0..2 {
             let response = response("application/json", long.clone());
             assert_eq!(response.headers()[header::CONTENT_ENCODING], "zstd");
             assert_eq!(response.headers()[header::ETAG], "\"v1-zstd\"");
-            let body = axum::body::to_bytes(response.into_body(), usize::MAX).now_or_never().unwrap().unwrap();
+            let body = axum::body::to_bytes(response.into_body(), usize::MAX)
+                .now_or_never()
+                .unwrap()
+                .unwrap();
             assert_eq!(zstd::bulk::decompress(&body, 1_000_000).unwrap(), long.as_bytes());
         }
         assert!(!response("image/png", long).headers().contains_key(header::CONTENT_ENCODING));
-        assert!(!response("application/json", "{}".into()).headers().contains_key(header::CONTENT_ENCODING));
-        assert_eq!([&b"W/\"v1-zstd\""[..], b"\"v1-gzip\"", b"\"v1\"", b"v1"].map(plain_tag), [b"v1"; 4]);
+        assert!(
+            !response("application/json", "{}".into())
+                .headers()
+                .contains_key(header::CONTENT_ENCODING)
+        );
+        assert_eq!(
+            [&b"W/\"v1-zstd\""[..], b"\"v1-gzip\"", b"\"v1\"", b"v1"].map(plain_tag),
+            [b"v1"; 4]
+        );
     }
 }

@@ -1,4 +1,5 @@
-//! Cursors of lists. They are opaque to clients and signed for their list, so that clients cannot construct them.
+//! Cursors of lists. They are opaque to clients and signed for their list, so that clients cannot
+//! construct them.
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;

@@ -1,5 +1,6 @@
-//! The problems that the API reports, in one table: code, status, title and advice. They are sent as `application/problem+json` (RFC 9457),
-//! and the help pages at `/problem/{code}` come from the same table.
+//! The problems that the API reports, in one table: code, status, title and advice. They are sent
+//! as `application/problem+json` (RFC 9457), and the help pages at `/problem/{code}` come from the
+//! same table.
 
 mod table;
 
@@ -65,10 +66,13 @@ impl HttpProblem {
         self
     }
 
-    /// Converts `retry_at` to a time to wait. `now_us` is the cluster's clock, in microseconds since the Unix epoch.
+    /// Converts `retry_at` to a time to wait. `now_us` is the cluster's clock, in microseconds
+    /// since the Unix epoch.
     pub fn at(self, now_us: u64) -> Self {
         match self.more.retry_at {
-            Some(Timestamp(retry_us)) => self.after_ms((retry_us.saturating_sub(now_us) / 1000).clamp(1, RETRY_AFTER_MAX_MS)),
+            Some(Timestamp(retry_us)) => {
+                self.after_ms((retry_us.saturating_sub(now_us) / 1000).clamp(1, RETRY_AFTER_MAX_MS))
+            }
             None => self,
         }
     }
@@ -81,7 +85,10 @@ impl HttpProblem {
 
     /// The problem for invalid fields, each with its pointer.
     pub fn invalid(problems: &[Problem]) -> Self {
-        let errors = problems.iter().map(|one| json!({"pointer": one.pointer, "code": one.code, "detail": one.detail})).collect();
+        let errors = problems
+            .iter()
+            .map(|one| json!({"pointer": one.pointer, "code": one.code, "detail": one.detail}))
+            .collect();
         let detail = match problems {
             [only] if only.pointer.is_empty() => format!("Request body: {}", only.detail),
             [only] => format!("{}: {}", only.pointer, only.detail),
@@ -91,18 +98,26 @@ impl HttpProblem {
     }
 
     /// The problem for one invalid field.
-    pub fn field(pointer: impl Into<String>, code: &'static str, detail: impl Into<String>) -> Self {
+    pub fn field(
+        pointer: impl Into<String>,
+        code: &'static str,
+        detail: impl Into<String>,
+    ) -> Self {
         Self::invalid(&[Problem { pointer: pointer.into(), code, detail: detail.into() }])
     }
 
     /// 404 for an object that does not exist or does not belong to the caller.
     pub fn not_found(what: &str) -> Self {
-        Self::new(Code::NotFound, format!("This {what} does not exist, or you have no access to it."))
+        Self::new(
+            Code::NotFound,
+            format!("This {what} does not exist, or you have no access to it."),
+        )
     }
 
     /// 401 with the challenge that HTTP requires.
     pub fn unauthenticated() -> Self {
-        Self::new(Code::Unauthenticated, "Send a valid access token.").header(header::WWW_AUTHENTICATE, headers::BEARER)
+        Self::new(Code::Unauthenticated, "Send a valid access token.")
+            .header(header::WWW_AUTHENTICATE, headers::BEARER)
     }
 
     /// The HTTP response. `instance` is the request's path.
@@ -112,8 +127,10 @@ impl HttpProblem {
         if let Err(error) = self.write(&mut bytes, instance, request_id) {
             tracing::error!(%error, "failed to serialize an error response");
         }
+
         let mut response = Response::new(Body::from(bytes));
-        *response.status_mut() = StatusCode::from_u16(entry.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
+        *response.status_mut() =
+            StatusCode::from_u16(entry.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
         let headers = response.headers_mut();
         headers.reserve(headers::HEADERS_USUAL);
         headers.insert(header::CONTENT_TYPE, HeaderValue::from_static("application/problem+json"));
@@ -126,14 +143,21 @@ impl HttpProblem {
         if self.more.replayed {
             headers.insert(headers::REPLAYED, HeaderValue::from_static("true"));
         }
+
         for (name, value) in self.more.headers {
             headers.append(name, value);
         }
         response
     }
 
-    /// Writes the JSON member by member: when an event sells out, refusals are as frequent as successful responses.
-    fn write(&self, bytes: &mut Vec<u8>, instance: &str, request_id: &str) -> serde_json::Result<()> {
+    /// Writes the JSON member by member: when an event sells out, refusals are as frequent as
+    /// successful responses.
+    fn write(
+        &self,
+        bytes: &mut Vec<u8>,
+        instance: &str,
+        request_id: &str,
+    ) -> serde_json::Result<()> {
         let entry = self.code.entry();
         let mut serializer = serde_json::Serializer::new(bytes);
         let mut body = serializer.serialize_map(None)?;
@@ -148,6 +172,7 @@ impl HttpProblem {
         if let Some(revision) = self.more.revision {
             body.serialize_entry("revision", &format_args!("{revision}"))?;
         }
+
         for (name, value) in &self.more.members {
             body.serialize_entry(name, value)?;
         }
@@ -155,7 +180,8 @@ impl HttpProblem {
     }
 }
 
-/// The body needs the request's path and id, so the problem travels to the middleware as an extension of an empty response.
+/// The body needs the request's path and id, so the problem travels to the middleware as an
+/// extension of an empty response.
 impl IntoResponse for HttpProblem {
     fn into_response(self) -> Response<Body> {
         let mut response = Response::default();
@@ -168,11 +194,15 @@ impl IntoResponse for HttpProblem {
 /// The help page of a code, in HTML.
 pub fn help_page(code: Code) -> String {
     let entry = code.entry();
-    let retry =
-        if entry.retryable { "Yes. Send the same request with the same Idempotency-Key." } else { "No. The same request fails again." };
+    let retry = if entry.retryable {
+        "Yes. Send the same request with the same Idempotency-Key."
+    } else {
+        "No. The same request fails again."
+    };
     format!(
-        "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>{name}</title>\
-         <h1>{title}</h1><p><code>{name}</code>, HTTP status {status}</p><p>{help}</p><h2>Try again?</h2><p>{retry}</p></html>\n",
+        "<!doctype html><html lang=\"en\"><meta \
+         charset=\"utf-8\"><title>{name}</title><h1>{title}</h1><p><code>{name}</code>, HTTP \
+         status {status}</p><p>{help}</p><h2>Try again?</h2><p>{retry}</p></html>\n",
         name = entry.name,
         title = entry.title,
         status = entry.status,

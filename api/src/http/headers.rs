@@ -1,4 +1,5 @@
-//! The headers that many routes share: revision and age, ETags, caching, and links to the next page.
+//! The headers that many routes share: revision and age, ETags, caching, and links to the next
+//! page.
 
 use std::fmt;
 use std::io::Write;
@@ -19,14 +20,17 @@ pub const MIN_REVISION: HeaderName = HeaderName::from_static("boxoffice-min-revi
 
 /// The `WWW-Authenticate` challenge of every 401.
 pub const BEARER: HeaderValue = HeaderValue::from_static("Bearer");
-/// Lets any client or cache reuse a response for a second. The middleware removes it if the client requested a certain freshness.
-pub const CACHE_BRIEFLY: HeaderValue = HeaderValue::from_static("public, max-age=1, stale-while-revalidate=5");
+/// Lets any client or cache reuse a response for a second. The middleware removes it if the client
+/// requested a certain freshness.
+pub const CACHE_BRIEFLY: HeaderValue =
+    HeaderValue::from_static("public, max-age=1, stale-while-revalidate=5");
 /// Clients may keep the response, but must ask whether it is current before each use.
 pub const REVALIDATE: HeaderValue = HeaderValue::from_static("no-cache");
 /// For every response whose handler says nothing else.
 pub const NO_STORE: HeaderValue = HeaderValue::from_static("private, no-store");
 /// For what never changes.
-pub const CACHE_FOREVER: HeaderValue = HeaderValue::from_static("public, max-age=31536000, immutable");
+pub const CACHE_FOREVER: HeaderValue =
+    HeaderValue::from_static("public, max-age=31536000, immutable");
 /// The `Vary` of a handler whose path has several representations. [`set_vary`] completes it.
 pub const VARY_ACCEPT: HeaderValue = HeaderValue::from_static("accept");
 /// Content security policy of an image that is opened as a page: it can load and run nothing.
@@ -38,8 +42,8 @@ pub const HEADERS_USUAL: usize = 12;
 /// Longest text of [`short_value`], in bytes. Two revisions have at most 105.
 const SHORT_BYTES_MAX: usize = 128;
 
-/// The value of a header with a short text, such as a revision. The text is written on the stack, so that only the value is allocated.
-/// `None` if it is too long or has control characters.
+/// The value of a header with a short text, such as a revision. The text is written on the stack,
+/// so that only the value is allocated. `None` if it is too long or has control characters.
 pub fn short_value(text: impl fmt::Display) -> Option<HeaderValue> {
     let mut bytes = [0_u8; SHORT_BYTES_MAX];
     let mut rest = &mut bytes[..];
@@ -76,17 +80,22 @@ pub fn set_revision(headers: &mut HeaderMap, revision: Revision) {
     }
 }
 
-/// Sets the ETag to this version, in quotes. The middleware responds to a GET with 304 if the client already has it.
+/// Sets the ETag to this version, in quotes. The middleware responds to a GET with 304 if the
+/// client already has it.
 pub fn set_etag(headers: &mut HeaderMap, version: impl fmt::Display) {
     headers.extend(short_value(format_args!("\"{version}\"")).map(|tag| (header::ETAG, tag)));
 }
 
-/// Sets `Vary` on a response that a cache may keep, or on its 304. It names every request header that can change the response of any route,
-/// also if this request lacks it: the cache must not serve the response to one that has it. Cookies are not among them, because they only
-/// change responses that no cache may keep. It is one line, because some caches read only the last.
+/// Sets `Vary` on a response that a cache may keep, or on its 304. It names every request header
+/// that can change the response of any route, also if this request lacks it: the cache must not
+/// serve the response to one that has it. Cookies are not among them, because they only change
+/// responses that no cache may keep. It is one line, because some caches read only the last.
 pub fn set_vary(headers: &mut HeaderMap) {
-    const USUAL: HeaderValue = HeaderValue::from_static("accept-encoding, origin, authorization, boxoffice-min-revision");
-    const WITH_ACCEPT: HeaderValue = HeaderValue::from_static("accept, accept-encoding, origin, authorization, boxoffice-min-revision");
+    const USUAL: HeaderValue =
+        HeaderValue::from_static("accept-encoding, origin, authorization, boxoffice-min-revision");
+    const WITH_ACCEPT: HeaderValue = HeaderValue::from_static(
+        "accept, accept-encoding, origin, authorization, boxoffice-min-revision",
+    );
     let names = if headers.get(header::VARY) == Some(&VARY_ACCEPT) { WITH_ACCEPT } else { USUAL };
     headers.insert(header::VARY, names);
 }
@@ -98,12 +107,20 @@ pub fn content_version(content: &[u8]) -> String {
 
 /// Whether `If-None-Match` lists this ETag, in any content coding.
 pub fn lists_tag(if_none_match: Option<&HeaderValue>, tag: &[u8]) -> bool {
-    if_none_match.is_some_and(|tags| tags.as_bytes().split(|&byte| byte == b',').any(|one| plain_tag(one.trim_ascii()) == plain_tag(tag)))
+    if_none_match.is_some_and(|tags| {
+        tags.as_bytes()
+            .split(|&byte| byte == b',')
+            .any(|one| plain_tag(one.trim_ascii()) == plain_tag(tag))
+    })
 }
 
-/// The `Link` header for the next page: `uri` with another value of one query parameter. `value` must be percent-encoded.
+/// The `Link` header for the next page: `uri` with another value of one query parameter. `value`
+/// must be percent-encoded.
 pub fn next_link(uri: &Uri, name: &str, value: &str) -> Option<HeaderValue> {
     let pairs = uri.query().unwrap_or_default().split('&');
-    let kept: String = pairs.filter(|pair| !pair.is_empty() && pair.split('=').next() != Some(name)).flat_map(|pair| [pair, "&"]).collect();
+    let kept: String = pairs
+        .filter(|pair| !pair.is_empty() && pair.split('=').next() != Some(name))
+        .flat_map(|pair| [pair, "&"])
+        .collect();
     HeaderValue::try_from(format!("<{}?{kept}{name}={value}>; rel=\"next\"", uri.path())).ok()
 }

@@ -1,4 +1,5 @@
-//! Identifies writes: one id for each caller, path and Idempotency-Key, and one fingerprint for each content.
+//! Identifies writes: one id for each caller, path and Idempotency-Key, and one fingerprint for
+//! each content.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -18,25 +19,41 @@ pub struct Requests {
 }
 
 impl Requests {
-    /// For a cluster with this secret. `process` is random and makes ids for requests without a key.
+    /// For a cluster with this secret. `process` is random and makes ids for requests without a
+    /// key.
     pub fn new(secret: &[u8; 32], process: [u8; 16]) -> Self {
-        Self { key: blake3::derive_key("boxoffice 2026 request id", secret), process, drawn: AtomicU64::new(0) }
+        Self {
+            key: blake3::derive_key("boxoffice 2026 request id", secret),
+            process,
+            drawn: AtomicU64::new(0),
+        }
     }
 
-    /// The id and fingerprint of a request. `scope` is the caller's id or a replacement for it (the e-mail of a registration), so that
-    /// equal keys of different callers do not collide.
-    pub fn derive(&self, scope: &[u8], method: &Method, target: &str, key: Option<&str>, body: &[u8]) -> Request {
+    /// The id and fingerprint of a request. `scope` is the caller's id or a replacement for it (the
+    /// e-mail of a registration), so that equal keys of different callers do not collide.
+    pub fn derive(
+        &self,
+        scope: &[u8],
+        method: &Method,
+        target: &str,
+        key: Option<&str>,
+        body: &[u8],
+    ) -> Request {
         let path = target.split('?').next().unwrap_or(target);
         let id = match key {
-            Some(key) => self.hash(&[scope, method.as_str().as_bytes(), path.as_bytes(), key.as_bytes()]),
-            None => self.hash(&[&self.process, &self.drawn.fetch_add(1, Ordering::Relaxed).to_le_bytes()]),
+            Some(key) => {
+                self.hash(&[scope, method.as_str().as_bytes(), path.as_bytes(), key.as_bytes()])
+            }
+            None => self
+                .hash(&[&self.process, &self.drawn.fetch_add(1, Ordering::Relaxed).to_le_bytes()]),
         };
         let print = self.hash(&[method.as_str().as_bytes(), target.as_bytes(), body]);
         #[allow(clippy::cast_possible_truncation)] // The fingerprint has half of the hash's bits.
         Request { id: RequestId(id), fingerprint: print as u64 }
     }
 
-    /// Hashes each part with its length in front, so that different lists of parts never have the same input.
+    /// Hashes each part with its length in front, so that different lists of parts never have the
+    /// same input.
     fn hash(&self, parts: &[&[u8]]) -> u128 {
         let mut hasher = blake3::Hasher::new_keyed(&self.key);
         for part in parts {
@@ -51,7 +68,10 @@ impl Requests {
 
 /// 400 for a write without an Idempotency-Key.
 pub fn key_required() -> HttpProblem {
-    HttpProblem::new(Code::IdempotencyKeyRequired, "Send an Idempotency-Key header, so that a retry cannot execute twice.")
+    HttpProblem::new(
+        Code::IdempotencyKeyRequired,
+        "Send an Idempotency-Key header, so that a retry cannot execute twice.",
+    )
 }
 
 /// The Idempotency-Key of a request, if it has one.
@@ -62,12 +82,14 @@ pub fn key_of(headers: &HeaderMap) -> Result<Option<&str>, HttpProblem> {
     let mut values = headers.get_all(KEY).iter();
     let Some(value) = values.next() else { return Ok(None) };
     let bytes = value.as_bytes();
-    let fits = (1..=255).contains(&bytes.len()) && bytes.iter().all(|byte| (0x20..0x7f).contains(byte));
+    let fits =
+        (1..=255).contains(&bytes.len()) && bytes.iter().all(|byte| (0x20..0x7f).contains(byte));
     match value.to_str() {
         Ok(key) if fits && values.next().is_none() => Ok(Some(key)),
-        _ => {
-            Err(HttpProblem::new(Code::IdempotencyKeyRequired, "Idempotency-Key must be one value of 1 to 255 printable ASCII characters."))
-        }
+        _ => Err(HttpProblem::new(
+            Code::IdempotencyKeyRequired,
+            "Idempotency-Key must be one value of 1 to 255 printable ASCII characters.",
+        )),
     }
 }
 
@@ -80,13 +102,15 @@ mod tests {
         let secret = [7; 32];
         let one = Requests::new(&secret, [1; 16]);
         let other = Requests::new(&secret, [2; 16]);
-        let derive =
-            |node: &Requests, user: &[u8], path: &str, key: Option<&str>, body: &[u8]| node.derive(user, &Method::POST, path, key, body);
+        let derive = |node: &Requests, user: &[u8], path: &str, key: Option<&str>, body: &[u8]| {
+            node.derive(user, &Method::POST, path, key, body)
+        };
         let first = derive(&one, b"u1", "/event/e/hold", Some("k"), b"{}");
         assert_eq!(derive(&other, b"u1", "/event/e/hold", Some("k"), b"{}"), first);
         assert_ne!(derive(&one, b"u2", "/event/e/hold", Some("k"), b"{}").id, first.id);
         assert_ne!(derive(&one, b"u1", "/event/f/hold", Some("k"), b"{}").id, first.id);
         assert_ne!(derive(&one, b"u1", "/event/e/hold", Some("l"), b"{}").id, first.id);
+
         let other_body = derive(&one, b"u1", "/event/e/hold", Some("k"), b"{ }");
         assert_eq!(other_body.id, first.id);
         assert_ne!(other_body.fingerprint, first.fingerprint);
@@ -94,11 +118,15 @@ mod tests {
         let other_query = derive(&one, b"u1", "/event/e/hold?fix=true", Some("k"), b"{}");
         assert_eq!(other_query.id, first.id);
         assert_ne!(other_query.fingerprint, first.fingerprint);
+
         // Without a key, every request is a new one on every node.
         let ids = [&one, &one, &other].map(|node| derive(node, b"u1", "/x", None, b"").id);
         assert!(ids[0] != ids[1] && ids[0] != ids[2] && ids[1] != ids[2]);
         // The boundaries between the parts count.
-        assert_ne!(derive(&one, b"u1", "/a", Some("bc"), b"").id, derive(&one, b"u1", "/ab", Some("c"), b"").id);
+        assert_ne!(
+            derive(&one, b"u1", "/a", Some("bc"), b"").id,
+            derive(&one, b"u1", "/ab", Some("c"), b"").id
+        );
     }
 
     #[test]

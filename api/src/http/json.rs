@@ -1,5 +1,5 @@
-//! The JSON that several resources share, and the parser of request bodies. The types of one resource are in its file in `route/`. The
-//! ledger's own types are never serialized.
+//! The JSON that several resources share, and the parser of request bodies. The types of one
+//! resource are in its file in `route/`. The ledger's own types are never serialized.
 
 mod price;
 mod request;
@@ -69,16 +69,27 @@ impl<T> ListOut<T> {
 pub fn seat_value(seat: SeatIndex, price_list: Option<&PriceList>) -> Value {
     match price_list.and_then(|price_list| price_list.layout.place(seat)) {
         Some(place) => json!({
-            "index": seat.0, "seat": place.label(), "section": place.section.name, "row": place.row.name, "name": place.seat.name,
+            "index": seat.0,
+            "seat": place.label(),
+            "section": place.section.name,
+            "row": place.row.name,
+            "name": place.seat.name,
         }),
         None => json!({"index": seat.0}),
     }
 }
 
 /// An area by index and name with a count, as a member of problems.
-pub fn area_value(area: AreaIndex, price_list: Option<&PriceList>, count_name: &str, count: u32) -> Value {
+pub fn area_value(
+    area: AreaIndex,
+    price_list: Option<&PriceList>,
+    count_name: &str,
+    count: u32,
+) -> Value {
     let mut value = json!({"index": area.0, count_name: count});
-    if let Some(found) = price_list.and_then(|price_list| price_list.layout.plan().areas.get(usize::from(area.0))) {
+    if let Some(found) =
+        price_list.and_then(|price_list| price_list.layout.plan().areas.get(usize::from(area.0)))
+    {
         value["area"] = found.name.as_str().into();
     }
     value

@@ -24,15 +24,16 @@ impl From<Failure> for HttpProblem {
     }
 }
 
-/// The problem for a failure. `price_list` provides the labels and prices of seats: a handler whose command names seats or areas must pass
-/// it.
+/// The problem for a failure. `price_list` provides the labels and prices of seats: a handler whose
+/// command names seats or areas must pass it.
 pub fn from_failure(failure: Failure, price_list: Option<&PriceList>) -> HttpProblem {
     match failure {
         Failure::Rejected(rejection, revision) => {
             let mut problem = match rejection {
                 Rejection::SaleRoundChanged { current } => {
                     let round = SaleRound { incarnation: revision.incarnation, number: current };
-                    HttpProblem::new(Code::SaleRoundChanged, "Seats are on sale again.").with("sale_round", round.to_string().into())
+                    HttpProblem::new(Code::SaleRoundChanged, "Seats are on sale again.")
+                        .with("sale_round", round.to_string().into())
                 }
                 other => from_rejection(other, price_list),
             };
@@ -44,18 +45,29 @@ pub fn from_failure(failure: Failure, price_list: Option<&PriceList>) -> HttpPro
             problem.more.replayed = true;
             problem
         }
-        Failure::Declined { code, .. } => {
-            HttpProblem::new(Code::PaymentDeclined, format!("The payment was not completed: {code}.")).with("decline_code", code.into())
-        }
+        Failure::Declined { code, .. } => HttpProblem::new(
+            Code::PaymentDeclined,
+            format!("The payment was not completed: {code}."),
+        )
+        .with("decline_code", code.into()),
         Failure::NotFound(what) => HttpProblem::not_found(what),
-        Failure::EmailUnconfirmed => HttpProblem::new(Code::EmailUnconfirmed, "Confirm your e-mail address first."),
+        Failure::EmailUnconfirmed => {
+            HttpProblem::new(Code::EmailUnconfirmed, "Confirm your e-mail address first.")
+        }
         Failure::Forbidden(why) => HttpProblem::new(Code::Forbidden, why),
         Failure::BadCredentials => bad_credentials(),
-        Failure::SecondFactorRequired => {
-            HttpProblem::new(Code::SecondFactorRequired, "Enter the code of your authenticator app.").header(WWW_AUTHENTICATE, BEARER)
+        Failure::SecondFactorRequired => HttpProblem::new(
+            Code::SecondFactorRequired,
+            "Enter the code of your authenticator app.",
+        )
+        .header(WWW_AUTHENTICATE, BEARER),
+        Failure::WrongCode => {
+            HttpProblem::new(Code::WrongCode, "Wrong or used code. Enter the next one.")
+                .header(WWW_AUTHENTICATE, BEARER)
         }
-        Failure::WrongCode => HttpProblem::new(Code::WrongCode, "Wrong or used code. Enter the next one.").header(WWW_AUTHENTICATE, BEARER),
-        Failure::Suspended => HttpProblem::new(Code::AccountSuspended, "This account is suspended."),
+        Failure::Suspended => {
+            HttpProblem::new(Code::AccountSuspended, "This account is suspended.")
+        }
         Failure::Guessed { retry_at } => {
             let detail = "Too many failed log-ins. Try again later.";
             let mut problem = HttpProblem::new(Code::RateLimited, detail);
@@ -63,86 +75,139 @@ pub fn from_failure(failure: Failure, price_list: Option<&PriceList>) -> HttpPro
             problem
         }
         Failure::LoggedOut => HttpProblem::unauthenticated(),
-        Failure::LinkExpired => HttpProblem::new(Code::LinkExpired, "The link is invalid, has expired, or was already used."),
+        Failure::LinkExpired => HttpProblem::new(
+            Code::LinkExpired,
+            "The link is invalid, has expired, or was already used.",
+        ),
         Failure::NotAdmitted(reason) => ticket_refused(reason, None),
         Failure::Invalid(problems) => HttpProblem::invalid(&problems),
-        Failure::NoProvider => {
-            HttpProblem::new(Code::PaymentsUnavailable, "Nothing happened. Without a payment provider, only free tickets are available.")
-        }
+        Failure::NoProvider => HttpProblem::new(
+            Code::PaymentsUnavailable,
+            "Nothing happened. Without a payment provider, only free tickets are available.",
+        ),
         Failure::ProviderError => HttpProblem::new(
             Code::PaymentsUnavailable,
-            "The payment provider failed, or refused our account. Nothing was charged. Try again later, with a new Idempotency-Key.",
+            "The payment provider failed, or refused our account. Nothing was charged. Try again \
+             later, with a new Idempotency-Key.",
         ),
-        Failure::Restoring => HttpProblem::new(Code::Restoring, "Nothing happened. The restored cluster is not open yet.").after_ms(5_000),
-        Failure::Upgrading(version) => {
-            HttpProblem::new(Code::Upgrading, format!("Available when all nodes run version {version} or newer.")).after_ms(10_000)
-        }
+        Failure::Restoring => HttpProblem::new(
+            Code::Restoring,
+            "Nothing happened. The restored cluster is not open yet.",
+        )
+        .after_ms(5_000),
+        Failure::Upgrading(version) => HttpProblem::new(
+            Code::Upgrading,
+            format!("Available when all nodes run version {version} or newer."),
+        )
+        .after_ms(10_000),
         Failure::NotReady(why) => HttpProblem::new(Code::NotReady, why).after_ms(1_000),
         Failure::ArchiveUnreadable { is_lost } => {
-            let detail = "Nothing happened. The records of this past event cannot be read at the moment.";
-            HttpProblem::new(Code::ArchiveUnavailable, detail).after_ms(if is_lost { 60_000 } else { 2_000 })
+            let detail =
+                "Nothing happened. The records of this past event cannot be read at the moment.";
+            HttpProblem::new(Code::ArchiveUnavailable, detail).after_ms(if is_lost {
+                60_000
+            } else {
+                2_000
+            })
         }
-        Failure::NoQuorum(ms) => HttpProblem::new(Code::NoQuorum, "Nothing happened. Please try again shortly.").after_ms(ms),
-        Failure::Overloaded(ms) => HttpProblem::new(Code::Overloaded, "Nothing happened. Please try again shortly.").after_ms(ms),
+        Failure::NoQuorum(ms) => {
+            HttpProblem::new(Code::NoQuorum, "Nothing happened. Please try again shortly.")
+                .after_ms(ms)
+        }
+        Failure::Overloaded(ms) => {
+            HttpProblem::new(Code::Overloaded, "Nothing happened. Please try again shortly.")
+                .after_ms(ms)
+        }
         Failure::BadSignature(why) => HttpProblem::new(Code::BadSignature, why),
-        Failure::Misrouted => HttpProblem::new(Code::Internal, "The request reached a node that does not have its data."),
-        Failure::Gone => HttpProblem::new(Code::RevisionGone, "The cluster was restored from a backup after this revision."),
+        Failure::Misrouted => HttpProblem::new(
+            Code::Internal,
+            "The request reached a node that does not have its data.",
+        ),
+        Failure::Gone => HttpProblem::new(
+            Code::RevisionGone,
+            "The cluster was restored from a backup after this revision.",
+        ),
         Failure::ChangesGone(oldest) => {
             let oldest: Vec<Value> = oldest.iter().map(|place| place.to_string().into()).collect();
-            HttpProblem::new(Code::ChangesGone, "This node no longer has all changes after this position.").with("oldest", oldest.into())
+            HttpProblem::new(
+                Code::ChangesGone,
+                "This node no longer has all changes after this position.",
+            )
+            .with("oldest", oldest.into())
         }
-        Failure::Unknown => {
-            HttpProblem::new(Code::OutcomeUnknown, "The result did not arrive in time. Retry with the same Idempotency-Key.").after_ms(500)
-        }
+        Failure::Unknown => HttpProblem::new(
+            Code::OutcomeUnknown,
+            "The result did not arrive in time. Retry with the same Idempotency-Key.",
+        )
+        .after_ms(500),
     }
 }
 
 /// 401 for a wrong e-mail or password. The response does not reveal which one is wrong.
 pub fn bad_credentials() -> HttpProblem {
-    HttpProblem::new(Code::BadCredentials, "There is no account with this e-mail and password.").header(WWW_AUTHENTICATE, BEARER)
+    HttpProblem::new(Code::BadCredentials, "There is no account with this e-mail and password.")
+        .header(WWW_AUTHENTICATE, BEARER)
 }
 
 fn from_rejection(rejection: Rejection, price_list: Option<&PriceList>) -> HttpProblem {
     match rejection {
-        Rejection::Malformed { pointer, detail } => HttpProblem::invalid(&[Problem { pointer, code: "invalid", detail }]),
-        Rejection::RequestReused => {
-            HttpProblem::new(Code::IdempotencyKeyReused, "This key was used for a different request. Use a new key.")
+        Rejection::Malformed { pointer, detail } => {
+            HttpProblem::invalid(&[Problem { pointer, code: "invalid", detail }])
         }
-        Rejection::RequestsFull => {
-            HttpProblem::new(Code::Overloaded, "Nothing happened. There were too many requests of this kind in the last ten minutes.")
-                .after_ms(10_000)
-        }
+        Rejection::RequestReused => HttpProblem::new(
+            Code::IdempotencyKeyReused,
+            "This key was used for a different request. Use a new key.",
+        ),
+        Rejection::RequestsFull => HttpProblem::new(
+            Code::Overloaded,
+            "Nothing happened. There were too many requests of this kind in the last ten minutes.",
+        )
+        .after_ms(10_000),
         Rejection::NotFound { what } => HttpProblem::not_found(&what),
-        Rejection::Archived => HttpProblem::new(Code::EventArchived, "The event is over, and has been archived."),
-        Rejection::VersionMismatch { current } => {
-            HttpProblem::new(Code::VersionMismatch, format!("The current version is {current}.")).with("current", current.into())
+        Rejection::Archived => {
+            HttpProblem::new(Code::EventArchived, "The event is over, and has been archived.")
         }
-        Rejection::Frozen { pointer, detail } => HttpProblem::new(Code::FieldFrozen, detail).with("pointer", pointer.into()),
+        Rejection::VersionMismatch { current } => {
+            HttpProblem::new(Code::VersionMismatch, format!("The current version is {current}."))
+                .with("current", current.into())
+        }
+        Rejection::Frozen { pointer, detail } => {
+            HttpProblem::new(Code::FieldFrozen, detail).with("pointer", pointer.into())
+        }
         Rejection::EmailTaken => HttpProblem::new(Code::EmailTaken, "Log in instead."),
         Rejection::SaleNotOpen { state, opens_at } => {
             // The coordinator has opened the sale, but its opening time has not come yet.
-            let stage = if state == SaleState::OnSale { SaleStage::Scheduled } else { state.into() };
-            let problem = HttpProblem::new(Code::SaleNotOpen, format!("The sale is {}.", stage.into_str()));
+            let stage =
+                if state == SaleState::OnSale { SaleStage::Scheduled } else { state.into() };
+            let problem =
+                HttpProblem::new(Code::SaleNotOpen, format!("The sale is {}.", stage.into_str()));
             let problem = problem.with("state", stage.into_str().into());
             match opens_at {
                 Some(at) => problem.with("opens_at", Rfc3339(at).to_string().into()),
                 None => problem,
             }
         }
-        Rejection::InvalidSaleTransition { state } => {
-            HttpProblem::new(Code::InvalidSaleTransition, format!("The sale is {}.", state.into_str()))
+        Rejection::InvalidSaleTransition { state } => HttpProblem::new(
+            Code::InvalidSaleTransition,
+            format!("The sale is {}.", state.into_str()),
+        )
+        .with("state", state.into_str().into()),
+        Rejection::HoldEnded { state } => {
+            let code =
+                if state == HoldState::Expired { Code::HoldExpired } else { Code::HoldEnded };
+            HttpProblem::new(code, format!("The hold is {}.", state.into_str()))
                 .with("state", state.into_str().into())
         }
-        Rejection::HoldEnded { state } => {
-            let code = if state == HoldState::Expired { Code::HoldExpired } else { Code::HoldEnded };
-            HttpProblem::new(code, format!("The hold is {}.", state.into_str())).with("state", state.into_str().into())
+        Rejection::AttemptLive => {
+            HttpProblem::new(Code::PaymentInProgress, "A payment for this order is in progress.")
+                .after_ms(1_000)
         }
-        Rejection::AttemptLive => HttpProblem::new(Code::PaymentInProgress, "A payment for this order is in progress.").after_ms(1_000),
         Rejection::TooSoon { retry_at } => too_soon(retry_at),
-        Rejection::AmountMismatch { expected } => {
-            HttpProblem::new(Code::AmountMismatch, "The authorized amount differs from the total of the order.")
-                .with("expected", expected.into())
-        }
+        Rejection::AmountMismatch { expected } => HttpProblem::new(
+            Code::AmountMismatch,
+            "The authorized amount differs from the total of the order.",
+        )
+        .with("expected", expected.into()),
         Rejection::TicketRefused { reason, used } => ticket_refused(reason, used),
         Rejection::PromoRefused { reason } => promo_refused(reason),
         Rejection::ErasureRefused { reason } => erasure_refused(reason),
@@ -156,38 +221,58 @@ fn from_rejection(rejection: Rejection, price_list: Option<&PriceList>) -> HttpP
 fn from_choice(rejection: Rejection, price_list: Option<&PriceList>) -> HttpProblem {
     match rejection {
         Rejection::SoldOut => HttpProblem::new(Code::SoldOut, "Nothing is left at the moment."),
-        Rejection::SeatsUnavailable { conflicts, areas, alternatives } => seats_unavailable(&conflicts, &areas, &alternatives, price_list),
-        Rejection::NoMatchingSeats => HttpProblem::new(Code::NoMatchingSeats, "No free seats fit the request."),
+        Rejection::SeatsUnavailable { conflicts, areas, alternatives } => {
+            seats_unavailable(&conflicts, &areas, &alternatives, price_list)
+        }
+        Rejection::NoMatchingSeats => {
+            HttpProblem::new(Code::NoMatchingSeats, "No free seats fit the request.")
+        }
         Rejection::Orphans { seats } => {
-            let seats: Vec<Value> = seats.iter().map(|&seat| json::seat_value(seat, price_list)).collect();
-            let detail = detail_of(seats.iter().map(|seat| format!("Seat {} would be left alone.", label(seat, "seat"))));
+            let seats: Vec<Value> =
+                seats.iter().map(|&seat| json::seat_value(seat, price_list)).collect();
+            let detail = detail_of(
+                seats
+                    .iter()
+                    .map(|seat| format!("Seat {} would be left alone.", label(seat, "seat"))),
+            );
             HttpProblem::new(Code::OrphanSeats, detail).with("seats", seats.into())
         }
-        Rejection::LimitReached { limit, have } => {
-            HttpProblem::new(Code::LimitReached, format!("You have {have} of {limit} tickets. This request would exceed the limit."))
-                .with("limit", limit.into())
-                .with("current", have.into())
-        }
+        Rejection::LimitReached { limit, have } => HttpProblem::new(
+            Code::LimitReached,
+            format!("You have {have} of {limit} tickets. This request would exceed the limit."),
+        )
+        .with("limit", limit.into())
+        .with("current", have.into()),
         Rejection::AddressLimit { limit } => {
             let detail = format!(
-                "Buyers in your network may have {limit} unpaid or free seats together, and have reached that. Use another \
-                 connection, such as mobile data, or wait until others have paid."
+                "Buyers in your network may have {limit} unpaid or free seats together, and have \
+                 reached that. Use another connection, such as mobile data, or wait until \
+                 others have paid."
             );
             HttpProblem::new(Code::AddressLimit, detail).with("limit", limit.into())
         }
-        Rejection::CardLimit { limit } => {
-            HttpProblem::new(Code::CardLimit, format!("One card can pay for at most {limit} tickets of this event."))
-                .with("limit", limit.into())
-        }
+        Rejection::CardLimit { limit } => HttpProblem::new(
+            Code::CardLimit,
+            format!("One card can pay for at most {limit} tickets of this event."),
+        )
+        .with("limit", limit.into()),
         Rejection::TypeRefused { reason, name } => {
             let detail = match reason {
-                TypeReason::TooMany => format!("The order has too many tickets of the type \"{name}\"."),
-                TypeReason::Unaccompanied => format!("\"{name}\" is only sold together with a regular ticket that is worth its reduction."),
+                TypeReason::TooMany => {
+                    format!("The order has too many tickets of the type \"{name}\".")
+                }
+                TypeReason::Unaccompanied => format!(
+                    "\"{name}\" is only sold together with a regular ticket that is worth \
+                     its reduction."
+                ),
             };
-            HttpProblem::new(Code::TicketTypeRefused, detail).with("reason", reason.into_str().into()).with("ticket_type", name.into())
+            HttpProblem::new(Code::TicketTypeRefused, detail)
+                .with("reason", reason.into_str().into())
+                .with("ticket_type", name.into())
         }
         Rejection::PriceChanged { total, currency } => {
-            HttpProblem::new(Code::PriceChanged, "The total is higher than expect_total.").with("total", json::money_value(total, currency))
+            HttpProblem::new(Code::PriceChanged, "The total is higher than expect_total.")
+                .with("total", json::money_value(total, currency))
         }
         other => HttpProblem::new(Code::WrongState, format!("{other:?}")),
     }
@@ -195,13 +280,23 @@ fn from_choice(rejection: Rejection, price_list: Option<&PriceList>) -> HttpProb
 
 fn erasure_refused(reason: Obstacle) -> HttpProblem {
     let detail = match reason {
-        Obstacle::Admin => "An admin's account cannot be erased. Ask another admin to change your role first.",
-        Obstacle::EmailChange => "The change of your e-mail address can still be undone. Try again a week after it.",
-        Obstacle::Tickets => "You have tickets for a coming event. Return or transfer them, or try again after the event.",
+        Obstacle::Admin => {
+            "An admin's account cannot be erased. Ask another admin to change your role first."
+        }
+        Obstacle::EmailChange => {
+            "The change of your e-mail address can still be undone. Try again a week after it."
+        }
+        Obstacle::Tickets => {
+            "You have tickets for a coming event. Return or transfer them, or try again \
+             after the event."
+        }
         Obstacle::Hold => "Seats are held for you. Release them, or wait until the hold has ended.",
         Obstacle::Refund => "A refund to you is not complete. Try again when you have the money.",
         Obstacle::Events => "You organise a coming event. Cancel it, or try again after the event.",
-        Obstacle::HandOver => "Tickets that you bought as a guest are not all in your account yet. Open the link in their e-mail again.",
+        Obstacle::HandOver => {
+            "Tickets that you bought as a guest are not all in your account yet. Open the link in \
+             their e-mail again."
+        }
         Obstacle::Changing => "An order or a ticket of yours is changing. Try again in a moment.",
     };
     HttpProblem::new(Code::ErasureRefused, detail).with("reason", reason.into_str().into())
@@ -213,13 +308,21 @@ pub fn promo_refused(reason: PromoReason) -> HttpProblem {
         PromoReason::Unknown => "This promo code does not exist or is not active.",
         PromoReason::Expired => "This promo code has expired.",
         PromoReason::UsedUp => "This promo code has reached its usage limit.",
-        PromoReason::NotForTheseSeats => "This promo code is for other seats, or all its places are taken.",
-        PromoReason::AlreadyUsed => "This buyer has used this promo code as often as one buyer may.",
+        PromoReason::NotForTheseSeats => {
+            "This promo code is for other seats, or all its places are taken."
+        }
+        PromoReason::AlreadyUsed => {
+            "This buyer has used this promo code as often as one buyer may."
+        }
         PromoReason::TooManyTickets => "This promo code covers fewer tickets. Choose fewer.",
-        PromoReason::OverBudget => "The budget of this promo code is too small for any of these tickets.",
+        PromoReason::OverBudget => {
+            "The budget of this promo code is too small for any of these tickets."
+        }
     };
     let errors = json!([{"pointer": "/promo", "code": reason.into_str(), "detail": detail}]);
-    HttpProblem::new(Code::PromoRefused, detail).with("reason", reason.into_str().into()).with("errors", errors)
+    HttpProblem::new(Code::PromoRefused, detail)
+        .with("reason", reason.into_str().into())
+        .with("errors", errors)
 }
 
 /// The problem for a person whom a queue does not let in.
@@ -228,13 +331,18 @@ pub fn queue_refused(reason: QueueReason) -> HttpProblem {
         QueueReason::AdmissionRequired => {
             return HttpProblem::new(
                 Code::AdmissionRequired,
-                "Buyers of this event enter from a queue, for a limited time. Join the queue or enter first.",
+                "Buyers of this event enter from a queue, for a limited time. Join the queue or \
+                 enter first.",
             );
         }
-        QueueReason::Paused => (Code::NotYourTurn, "The queue is paused. Nobody loses their place."),
-        QueueReason::NotInQueue => {
-            (Code::NotInQueue, "Join the queue again. Your time to buy is over, the organiser voided your place, or a restore lost it.")
+        QueueReason::Paused => {
+            (Code::NotYourTurn, "The queue is paused. Nobody loses their place.")
         }
+        QueueReason::NotInQueue => (
+            Code::NotInQueue,
+            "Join the queue again. Your time to buy is over, the organiser voided your place, or a \
+             restore lost it.",
+        ),
         QueueReason::NotYourTurn => (Code::NotYourTurn, "Other people are before you."),
     };
     HttpProblem::new(code, detail).with("reason", reason.into_str().into())
@@ -246,17 +354,27 @@ fn ticket_refused(reason: ScanReason, used: Option<LastScan>) -> HttpProblem {
         ScanReason::WrongEvent => "This ticket is for another event.",
         ScanReason::UnknownTicket => "This ticket does not exist.",
         ScanReason::Void => "This ticket was refunded or cancelled.",
-        ScanReason::Transferred => "This code is outdated: the ticket has a new code, was transferred, or is offered to someone.",
+        ScanReason::Transferred => {
+            "This code is outdated: the ticket has a new code, was transferred, or is offered \
+             to someone."
+        }
         ScanReason::OutsideDoors => "The doors are closed.",
         ScanReason::AlreadyUsed => "This ticket was already used.",
-        ScanReason::NoReentry => "The ticket holder has left, and this event does not allow re-entry.",
+        ScanReason::NoReentry => {
+            "The ticket holder has left, and this event does not allow re-entry."
+        }
         ScanReason::NotInside => "The ticket holder is not inside.",
-        ScanReason::GateRemoved => "The gate was closed, or the account was removed from it, before the scan was uploaded.",
+        ScanReason::GateRemoved => {
+            "The gate was closed, or the account was removed from it, before the scan was uploaded."
+        }
         ScanReason::FutureTime => "The scan is dated in the future.",
     };
-    let problem = HttpProblem::new(Code::TicketRefused, detail).with("reason", reason.into_str().into());
+    let problem =
+        HttpProblem::new(Code::TicketRefused, detail).with("reason", reason.into_str().into());
     match used {
-        Some(used) => problem.with("used_at", Rfc3339(used.at).to_string().into()).with("used_gate", used.gate.into()),
+        Some(used) => problem
+            .with("used_at", Rfc3339(used.at).to_string().into())
+            .with("used_gate", used.gate.into()),
         None => problem,
     }
 }
@@ -265,11 +383,15 @@ fn too_soon(retry_at: Option<boxoffice_ledger::time::Timestamp>) -> HttpProblem 
     match retry_at {
         Some(moment) => {
             let at = Rfc3339(moment).to_string();
-            let mut problem = HttpProblem::new(Code::TooSoon, format!("Try again at {at} or later.")).with("retry_at", at.into());
+            let mut problem =
+                HttpProblem::new(Code::TooSoon, format!("Try again at {at} or later."))
+                    .with("retry_at", at.into());
             problem.more.retry_at = Some(moment);
             problem
         }
-        None => HttpProblem::new(Code::QuotaExceeded, "This hold has reached its maximum duration."),
+        None => {
+            HttpProblem::new(Code::QuotaExceeded, "This hold has reached its maximum duration.")
+        }
     }
 }
 
@@ -287,22 +409,33 @@ fn seats_unavailable(
             value
         })
         .collect();
-    let areas: Vec<Value> = areas.iter().map(|&(area, free)| json::area_value(area, price_list, "available", free)).collect();
-    let taken = conflicts.iter().map(|seat| format!("Seat {} is {}.", label(seat, "seat"), seat["state"].as_str().unwrap_or("taken")));
-    let short = areas.iter().map(|area| format!("Area {} has only {} available.", label(area, "area"), area["available"]));
+    let areas: Vec<Value> = areas
+        .iter()
+        .map(|&(area, free)| json::area_value(area, price_list, "available", free))
+        .collect();
+    let taken = conflicts.iter().map(|seat| {
+        format!("Seat {} is {}.", label(seat, "seat"), seat["state"].as_str().unwrap_or("taken"))
+    });
+    let short = areas.iter().map(|area| {
+        format!("Area {} has only {} available.", label(area, "area"), area["available"])
+    });
     let detail = detail_of(taken.chain(short));
     let alternatives: Vec<Value> = alternatives
         .iter()
         .map(|seats| {
-            let labels: Vec<Value> = seats.iter().map(|&seat| json::seat_value(seat, price_list)).collect();
+            let labels: Vec<Value> =
+                seats.iter().map(|&seat| json::seat_value(seat, price_list)).collect();
             let mut value = json!({"seats": labels});
-            if let Some((price_list, total)) = price_list.and_then(|price_list| Some((price_list, price_list.total(seats)?))) {
+            if let Some((price_list, total)) =
+                price_list.and_then(|price_list| Some((price_list, price_list.total(seats)?)))
+            {
                 value["total"] = json::money_value(total, price_list.currency);
             }
             value
         })
         .collect();
-    let problem = HttpProblem::new(Code::SeatUnavailable, detail).with("conflicts", conflicts.into());
+    let problem =
+        HttpProblem::new(Code::SeatUnavailable, detail).with("conflicts", conflicts.into());
     let problem = if areas.is_empty() { problem } else { problem.with("areas", areas.into()) };
     problem.with("alternatives", alternatives.into())
 }

@@ -1,5 +1,5 @@
-//! Selects the requests to log: those that were slow or failed on the server's side. The number of lines is limited, so that an outage does
-//! not fill the disk.
+//! Selects the requests to log: those that were slow or failed on the server's side. The number of
+//! lines is limited, so that an outage does not fill the disk.
 
 use std::time::{Duration, Instant};
 
@@ -23,7 +23,8 @@ struct Period {
 }
 
 impl RequestLog {
-    /// Whether to log a response like this. If so, returns how many were left out since the last line.
+    /// Whether to log a response like this. If so, returns how many were left out since the last
+    /// line.
     pub fn sample(&self, status: u16, took: Duration, now: Instant) -> Option<u64> {
         if status < 500 && took < SLOW {
             return None;

@@ -6,19 +6,27 @@ use axum::http::{HeaderMap, HeaderValue};
 
 use crate::config::Network;
 
-/// The address of a client for which one of our proxies reports no readable address. All such clients share one limit, and none is trusted.
+/// The address of a client for which one of our proxies reports no readable address. All such
+/// clients share one limit, and none is trusted.
 pub const UNKNOWN: IpAddr = IpAddr::V4(Ipv4Addr::UNSPECIFIED);
 
-/// The client of a request on a connection from `peer`: the last address in `X-Forwarded-For` that is not one of our proxies. The client
-/// can forge everything before that address, in any bytes.
+/// The client of a request on a connection from `peer`: the last address in `X-Forwarded-For` that
+/// is not one of our proxies. The client can forge everything before that address, in any bytes.
 pub fn client(headers: &HeaderMap, peer: IpAddr, proxies: &[Network]) -> IpAddr {
     let is_proxy = |address: IpAddr| proxies.iter().any(|network| network.contains(address));
     if !is_proxy(peer) {
         return peer;
     }
-    let values: Vec<&[u8]> = headers.get_all("x-forwarded-for").iter().map(HeaderValue::as_bytes).collect();
-    let names = values.iter().rev().flat_map(|value| value.rsplit(|byte| *byte == b',')).map(<[u8]>::trim_ascii);
-    let addresses = names.filter(|name| !name.is_empty()).map(|name| address(name).unwrap_or(UNKNOWN));
+
+    let values: Vec<&[u8]> =
+        headers.get_all("x-forwarded-for").iter().map(HeaderValue::as_bytes).collect();
+    let names = values
+        .iter()
+        .rev()
+        .flat_map(|value| value.rsplit(|byte| *byte == b','))
+        .map(<[u8]>::trim_ascii);
+    let addresses =
+        names.filter(|name| !name.is_empty()).map(|name| address(name).unwrap_or(UNKNOWN));
     let mut nearest = peer;
     for address in addresses {
         nearest = address;
@@ -33,7 +41,10 @@ pub fn client(headers: &HeaderMap, peer: IpAddr, proxies: &[Network]) -> IpAddr 
 fn address(name: &[u8]) -> Option<IpAddr> {
     let text = std::str::from_utf8(name).ok()?;
     let plain = text.strip_prefix('[').and_then(|text| text.strip_suffix(']')).unwrap_or(text);
-    let address = plain.parse::<IpAddr>().ok().or_else(|| text.parse::<SocketAddr>().ok().map(|socket| socket.ip()));
+    let address = plain
+        .parse::<IpAddr>()
+        .ok()
+        .or_else(|| text.parse::<SocketAddr>().ok().map(|socket| socket.ip()));
     address.map(|address| address.to_canonical())
 }
 
@@ -60,9 +71,14 @@ mod tests {
         ] {
             let mut headers = HeaderMap::new();
             for value in forwarded {
-                headers.append("x-forwarded-for", HeaderValue::from_bytes(value.as_bytes()).unwrap());
+                headers
+                    .append("x-forwarded-for", HeaderValue::from_bytes(value.as_bytes()).unwrap());
             }
-            assert_eq!(client(&headers, peer.parse().unwrap(), &proxies).to_string(), expected, "{peer} {forwarded:?}");
+            assert_eq!(
+                client(&headers, peer.parse().unwrap(), &proxies).to_string(),
+                expected,
+                "{peer} {forwarded:?}"
+            );
         }
     }
 }

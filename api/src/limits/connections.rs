@@ -1,5 +1,6 @@
-//! Limits open connections, in total and for each client address. At a limit, an idle connection is closed to make room for a new one. An
-//! open connection costs a file descriptor, and an attacker must not be able to use up those of other clients.
+//! Limits open connections, in total and for each client address. At a limit, an idle connection is
+//! closed to make room for a new one. An open connection costs a file descriptor, and an attacker
+//! must not be able to use up those of other clients.
 
 use std::collections::HashMap;
 use std::net::{IpAddr, Ipv6Addr};
@@ -15,7 +16,8 @@ pub const ADDRESS_MAX: u32 = 256;
 const NETWORK_MAX: u32 = 2_048;
 /// Connections that are sampled to find one that has been idle for long, as caches do for eviction.
 const SAMPLES: usize = 16;
-/// A connection that has been idle for less than this is not closed to make room: its first request may be on its way.
+/// A connection that has been idle for less than this is not closed to make room: its first request
+/// may be on its way.
 pub const IDLE_MIN: Duration = Duration::from_millis(100);
 /// Longest time that a connection may be idle while at least half of all slots are in use.
 const IDLE_WHEN_BUSY: Duration = Duration::from_secs(5);
@@ -51,7 +53,8 @@ pub struct SlotGuard {
 const GONE: usize = usize::MAX;
 
 impl SlotGuard {
-    /// Serves the connection in a task of its own, which is aborted if the connection must make room.
+    /// Serves the connection in a task of its own, which is aborted if the connection must make
+    /// room.
     pub fn spawn<F: Future<Output = ()> + Send + 'static>(self, serve: impl FnOnce(Self) -> F) {
         let slot = Arc::clone(&self.slot);
         let _ = slot.task.set(tokio::spawn(serve(self)).abort_handle());
@@ -68,10 +71,17 @@ impl Connections {
     pub fn new(most: usize) -> Arc<Self> {
         let places = Mutex::default();
         let draws = AtomicUsize::new(0);
-        Arc::new(Self { places, most, draws, addresses: Shares::new(ADDRESS_MAX), networks: Shares::new(NETWORK_MAX) })
+        Arc::new(Self {
+            places,
+            most,
+            draws,
+            addresses: Shares::new(ADDRESS_MAX),
+            networks: Shares::new(NETWORK_MAX),
+        })
     }
 
-    /// Takes a slot for a new connection. If all are in use, a connection that has been idle for long is closed. `None` if all are busy.
+    /// Takes a slot for a new connection. If all are in use, a connection that has been idle for
+    /// long is closed. `None` if all are busy.
     pub fn take(self: &Arc<Self>) -> Option<SlotGuard> {
         let mut places = self.places.lock();
         if places.len() >= self.most {
@@ -83,37 +93,57 @@ impl Connections {
         Some(SlotGuard { connections: Arc::clone(self), slot })
     }
 
-    /// Counts a connection for its address and network. If one of them is at its limit, its connection that has been idle the longest is
-    /// closed to make room: thousands of phones share the addresses of their carrier. `None` if none of them is idle.
+    /// Counts a connection for its address and network. If one of them is at its limit, its
+    /// connection that has been idle the longest is closed to make room: thousands of phones share
+    /// the addresses of their carrier. `None` if none of them is idle.
     pub fn take_share(&self, place: &SlotGuard, address: IpAddr) -> Option<(Share, Share)> {
         let own = household(address);
         let around = network(address);
         let shares = match self.addresses.take(own) {
-            Some(share) => (share, self.networks.take(around).or_else(|| self.replace(&self.networks, around, network))?),
+            Some(share) => (
+                share,
+                self.networks
+                    .take(around)
+                    .or_else(|| self.replace(&self.networks, around, network))?,
+            ),
             // The closed connection counted for the network, too.
-            None => (self.replace(&self.addresses, own, household)?, self.networks.take_over(around)),
+            None => {
+                (self.replace(&self.addresses, own, household)?, self.networks.take_over(around))
+            }
         };
         let _ = place.slot.address.set(own);
         Some(shares)
     }
 
-    /// Closes the longest idle connection of an address or network, and counts a new one instead. `group` is the function that `shares`
-    /// counts by.
-    fn replace(&self, shares: &Arc<Shares>, key: IpAddr, group: fn(IpAddr) -> IpAddr) -> Option<Share> {
+    /// Closes the longest idle connection of an address or network, and counts a new one instead.
+    /// `group` is the function that `shares` counts by.
+    fn replace(
+        &self,
+        shares: &Arc<Shares>,
+        key: IpAddr,
+        group: fn(IpAddr) -> IpAddr,
+    ) -> Option<Share> {
         let mut places = self.places.lock();
-        let counted = places.iter().enumerate().filter(|(_, slot)| slot.address.get().is_some_and(|address| group(*address) == key));
+        let counted = places
+            .iter()
+            .enumerate()
+            .filter(|(_, slot)| slot.address.get().is_some_and(|address| group(*address) == key));
         let at = longest_idle(counted)?;
         make_room(&mut places, at);
         Some(shares.take_over(key))
     }
 
-    /// How long a connection may be idle now. `usual` is the limit while less than half of all slots are in use.
+    /// How long a connection may be idle now. `usual` is the limit while less than half of all
+    /// slots are in use.
     pub fn idle_timeout(&self, usual: Duration) -> Duration {
         if self.places.lock().len() * 2 >= self.most { usual.min(IDLE_WHEN_BUSY) } else { usual }
     }
 
     /// A sample of the connections.
-    fn samples<'a>(&'a self, places: &'a [Arc<Slot>]) -> impl Iterator<Item = (usize, &'a Arc<Slot>)> {
+    fn samples<'a>(
+        &'a self,
+        places: &'a [Arc<Slot>],
+    ) -> impl Iterator<Item = (usize, &'a Arc<Slot>)> {
         // Steps of a large prime reach every slot, whatever their number.
         let pick = |_| self.draws.fetch_add(2_654_435_761, Ordering::Relaxed) % places.len().max(1);
         (0..SAMPLES).map(pick).filter_map(|at| Some((at, places.get(at)?)))
@@ -123,7 +153,8 @@ impl Connections {
 /// The connection that has been idle the longest, if that is at least [`IDLE_MIN`].
 fn longest_idle<'a>(places: impl Iterator<Item = (usize, &'a Arc<Slot>)>) -> Option<usize> {
     // Compare points in time, not durations: durations grow while the connections are compared.
-    let (since, at) = places.filter_map(|(at, slot)| Some((slot.tracker.idle_since()?, at))).min()?;
+    let (since, at) =
+        places.filter_map(|(at, slot)| Some((slot.tracker.idle_since()?, at))).min()?;
     (since.elapsed() >= IDLE_MIN).then_some(at)
 }
 
@@ -155,8 +186,8 @@ impl Drop for SlotGuard {
     }
 }
 
-/// Tracks whether a connection is idle, and since when. With it, a connection needs one timer, not one for every request. A connection has
-/// one request at a time.
+/// Tracks whether a connection is idle, and since when. With it, a connection needs one timer, not
+/// one for every request. A connection has one request at a time.
 pub struct IdleTracker {
     opened: Instant,
     /// One of [`NO_REQUEST`], [`ARRIVING`] and [`BUSY`].
@@ -166,13 +197,18 @@ pub struct IdleTracker {
 }
 
 const NO_REQUEST: u8 = 0;
-/// The body of a request is incomplete. The connection counts as idle, so that slow senders are disconnected first.
+/// The body of a request is incomplete. The connection counts as idle, so that slow senders are
+/// disconnected first.
 const ARRIVING: u8 = 1;
 const BUSY: u8 = 2;
 
 impl Default for IdleTracker {
     fn default() -> Self {
-        Self { opened: Instant::now(), state: AtomicU8::new(NO_REQUEST), quiet_since_ms: AtomicU64::new(0) }
+        Self {
+            opened: Instant::now(),
+            state: AtomicU8::new(NO_REQUEST),
+            quiet_since_ms: AtomicU64::new(0),
+        }
     }
 }
 
@@ -189,23 +225,30 @@ impl IdleTracker {
         Work(Arc::clone(self))
     }
 
-    /// Marks the connection as busy, once the body of its request has arrived or is no longer needed.
+    /// Marks the connection as busy, once the body of its request has arrived or is no longer
+    /// needed.
     pub fn arrived(&self) {
         let _ = self.state.compare_exchange(ARRIVING, BUSY, Ordering::Relaxed, Ordering::Relaxed);
     }
 
     /// Records activity of the client.
     fn touch(&self) {
-        self.quiet_since_ms.store(u64::try_from(self.opened.elapsed().as_millis()).unwrap_or_default(), Ordering::Relaxed);
+        self.quiet_since_ms.store(
+            u64::try_from(self.opened.elapsed().as_millis()).unwrap_or_default(),
+            Ordering::Relaxed,
+        );
     }
 
     /// Since when the connection has been idle. `None` while a request is in progress.
     fn idle_since(&self) -> Option<Instant> {
         let is_idle = self.state.load(Ordering::Acquire) != BUSY;
-        is_idle.then(|| self.opened + Duration::from_millis(self.quiet_since_ms.load(Ordering::Relaxed)))
+        is_idle.then(|| {
+            self.opened + Duration::from_millis(self.quiet_since_ms.load(Ordering::Relaxed))
+        })
     }
 
-    /// Completes when the connection has been idle for `idle_timeout`, which is called again after each wait.
+    /// Completes when the connection has been idle for `idle_timeout`, which is called again after
+    /// each wait.
     pub async fn idle(&self, idle_timeout: impl Fn() -> Duration) {
         loop {
             let idle = self.idle_since().map_or(Duration::ZERO, |since| since.elapsed());
@@ -219,7 +262,8 @@ impl IdleTracker {
 }
 
 impl Work {
-    /// Keeps the connection busy while a long response is sent, even if the body of the request was not read.
+    /// Keeps the connection busy while a long response is sent, even if the body of the request was
+    /// not read.
     pub fn sending(self) -> Self {
         self.0.arrived();
         self
@@ -259,7 +303,8 @@ impl Shares {
         Some(Share(Arc::clone(self), address))
     }
 
-    /// Counts one more item for an address in exchange for one that is about to be dropped. Until then, the address can exceed the limit.
+    /// Counts one more item for an address in exchange for one that is about to be dropped. Until
+    /// then, the address can exceed the limit.
     fn take_over(self: &Arc<Self>, address: IpAddr) -> Share {
         *self.taken.lock().entry(address).or_default() += 1;
         Share(Arc::clone(self), address)
@@ -278,7 +323,8 @@ impl Drop for Share {
     }
 }
 
-/// The address, or for IPv6 its /56: a household usually has a whole /56, which counts as one client.
+/// The address, or for IPv6 its /56: a household usually has a whole /56, which counts as one
+/// client.
 pub fn household(address: IpAddr) -> IpAddr {
     cut(address, 0, 72)
 }
@@ -292,7 +338,9 @@ pub fn network(address: IpAddr) -> IpAddr {
 fn cut(address: IpAddr, bits_v4: u32, bits_v6: u32) -> IpAddr {
     match address.to_canonical() {
         IpAddr::V4(address) => IpAddr::V4((address.to_bits() >> bits_v4 << bits_v4).into()),
-        IpAddr::V6(address) => IpAddr::V6(Ipv6Addr::from_bits(address.to_bits() >> bits_v6 << bits_v6)),
+        IpAddr::V6(address) => {
+            IpAddr::V6(Ipv6Addr::from_bits(address.to_bits() >> bits_v6 << bits_v6))
+        }
     }
 }
 
@@ -313,8 +361,14 @@ mod tests {
     #[test]
     fn one_household_counts_once() {
         let address = |text: &str| text.parse::<IpAddr>().unwrap();
-        assert_eq!(household(address("2001:db8:0:1100::1")), household(address("2001:db8:0:11ff:1::2")));
-        assert_ne!(household(address("2001:db8:0:1100::1")), household(address("2001:db8:0:1200::1")));
+        assert_eq!(
+            household(address("2001:db8:0:1100::1")),
+            household(address("2001:db8:0:11ff:1::2"))
+        );
+        assert_ne!(
+            household(address("2001:db8:0:1100::1")),
+            household(address("2001:db8:0:1200::1"))
+        );
         assert_eq!(household(address("::ffff:192.0.2.1")), address("192.0.2.1"));
         assert_eq!(network(address("192.0.2.200")), network(address("192.0.2.1")));
     }
@@ -359,14 +413,19 @@ mod tests {
         };
         let mut open: Vec<_> = (0..ADDRESS_MAX).map(|_| connect(1).unwrap()).collect();
         assert!(connect(1).is_none(), "none of them is idle");
-        open.extend((2..9).flat_map(|last| (0..ADDRESS_MAX).map(move |_| last)).map(|last| connect(last).unwrap()));
+        open.extend(
+            (2..9)
+                .flat_map(|last| (0..ADDRESS_MAX).map(move |_| last))
+                .map(|last| connect(last).unwrap()),
+        );
         assert!(connect(10).is_none(), "their network has its share too");
         open.clear();
         assert!(connect(1).is_some());
         assert!(connections.addresses.taken.lock().is_empty(), "nothing is kept of who left");
     }
 
-    /// Phones of a carrier open as many connections as they can and do not use them. First they share one address, then a network.
+    /// Phones of a carrier open as many connections as they can and do not use them. First they
+    /// share one address, then a network.
     #[tokio::test]
     async fn an_idle_connection_makes_room_for_others_at_the_same_address_or_network() {
         for (most, newcomer) in [(ADDRESS_MAX, 1), (NETWORK_MAX, 9)] {
@@ -376,12 +435,21 @@ mod tests {
                 connections.take_share(&place, address.into()).map(|shares| (place, shares))
             };
             let stranger = connect([198, 51, 100, 1]).unwrap();
-            let idle: Vec<_> = (0..most).map(|number| connect([192, 0, 2, 1 + (number / ADDRESS_MAX) as u8]).unwrap()).collect();
+            let idle: Vec<_> = (0..most)
+                .map(|number| connect([192, 0, 2, 1 + (number / ADDRESS_MAX) as u8]).unwrap())
+                .collect();
             tokio::time::sleep(IDLE_MIN).await;
             let new = connect([192, 0, 2, newcomer]).unwrap();
-            assert_eq!(idle[0].0.slot.at.load(Ordering::Relaxed), GONE, "it was the first to become idle");
+            assert_eq!(
+                idle[0].0.slot.at.load(Ordering::Relaxed),
+                GONE,
+                "it was the first to become idle"
+            );
             drop((idle, new, stranger));
-            assert!(connections.addresses.taken.lock().is_empty() && connections.networks.taken.lock().is_empty());
+            assert!(
+                connections.addresses.taken.lock().is_empty()
+                    && connections.networks.taken.lock().is_empty()
+            );
         }
     }
 }

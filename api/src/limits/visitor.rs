@@ -1,5 +1,5 @@
-//! Tells the visitors of an event apart, for the list by demand. Only the network address counts, because a client chooses everything
-//! else in a request.
+//! Tells the visitors of an event apart, for the list by demand. Only the network address counts,
+//! because a client chooses everything else in a request.
 
 use std::net::IpAddr;
 
@@ -7,10 +7,12 @@ use boxoffice_ledger::ids::EventId;
 
 use super::connections::{household, network};
 
-/// The most visitors that one network counts for. One person can have a whole /24, or thousands of IPv6 households.
+/// The most visitors that one network counts for. One person can have a whole /24, or thousands of
+/// IPv6 households.
 const PER_NETWORK: u8 = 16;
 
-/// Derives the marks of visitors. They are the same on every node, differ between events, and do not reveal the address.
+/// Derives the marks of visitors. They are the same on every node, differ between events, and do
+/// not reveal the address.
 pub struct VisitorMarks {
     key: [u8; 32],
 }
@@ -48,9 +50,15 @@ mod tests {
     fn a_household_counts_once_and_a_network_for_a_few() {
         let marks = VisitorMarks::new(&[7; 32]);
         let count = |address: fn(u8) -> String| {
-            (0..=255).map(|number| marks.of(EventId(1), address(number).parse().unwrap())).collect::<BTreeSet<_>>().len()
+            (0..=255)
+                .map(|number| marks.of(EventId(1), address(number).parse().unwrap()))
+                .collect::<BTreeSet<_>>()
+                .len()
         };
-        assert_eq!(count(|number| format!("{}192.0.2.1", if number < 9 { "::ffff:" } else { "" })), 1);
+        assert_eq!(
+            count(|number| format!("{}192.0.2.1", if number < 9 { "::ffff:" } else { "" })),
+            1
+        );
         assert_eq!(count(|number| format!("2001:db8:0:11{number:02x}::{number}")), 1, "a /56");
         assert_eq!(count(|number| format!("192.0.2.{number}")), 16, "a /24");
         assert_eq!(count(|number| format!("2001:db8:0:{number:02x}00::1")), 16, "a /48");

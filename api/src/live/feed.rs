@@ -1,8 +1,10 @@
-//! One watched event: the queue that the apply path fills, the map that the ticker updates, and the ring of deltas for readers that resume.
+//! One watched event: the queue that the apply path fills, the map that the ticker updates, and the
+//! ring of deltas for readers that resume.
 //!
-//! There is no queue for each reader. A reader stores the revision that it has seen. When it is ready for more, it takes the newest delta
-//! if that starts at this revision. Otherwise it gets a delta from its revision to the newest, which all readers at the same revision
-//! share. A slow reader gets fewer and larger messages, and uses no memory in the meantime.
+//! There is no queue for each reader. A reader stores the revision that it has seen. When it is
+//! ready for more, it takes the newest delta if that starts at this revision. Otherwise it gets a
+//! delta from its revision to the newest, which all readers at the same revision share. A slow
+//! reader gets fewer and larger messages, and uses no memory in the meantime.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::future::Future;
@@ -54,9 +56,10 @@ impl Item {
     /// The event whose map a change affects, if there is one.
     pub fn event_of(change: &Change) -> Option<EventId> {
         match change {
-            Change::Seats { event, .. } | Change::Area { event, .. } | Change::Sale { event, .. } | Change::Price { event, .. } => {
-                Some(*event)
-            }
+            Change::Seats { event, .. }
+            | Change::Area { event, .. }
+            | Change::Sale { event, .. }
+            | Change::Price { event, .. } => Some(*event),
             _ => None,
         }
     }
@@ -64,8 +67,12 @@ impl Item {
     /// The part of a change that affects the map.
     pub fn of(change: &Change) -> Option<Self> {
         match change {
-            Change::Seats { seats, state, .. } => Some(Self::Seats(seats.clone(), state.two_bits())),
-            Change::Area { area, available, held, sold, .. } => Some(Self::Area(*area, [*available, *held, *sold])),
+            Change::Seats { seats, state, .. } => {
+                Some(Self::Seats(seats.clone(), state.two_bits()))
+            }
+            Change::Area { area, available, held, sold, .. } => {
+                Some(Self::Area(*area, [*available, *held, *sold]))
+            }
             Change::Sale { state, .. } => Some(Self::Sale(*state)),
             Change::Price { level, change, .. } => Some(Self::Price(Repriced {
                 level: level.0,
@@ -112,8 +119,9 @@ struct Queue {
 struct Delta {
     prev: u64,
     rev: u64,
-    /// The revision of the last loaded map. A comparison with it misses seats that changed and changed back, so the delta is wrong for a
-    /// reader that has seen a revision between `prev` and this one.
+    /// The revision of the last loaded map. A comparison with it misses seats that changed and
+    /// changed back, so the delta is wrong for a reader that has seen a revision between `prev` and
+    /// this one.
     loaded: u64,
     difference: Difference,
 }
@@ -130,8 +138,8 @@ struct State {
     map: Option<Map>,
     ring: VecDeque<Delta>,
     ring_seats: usize,
-    /// The latest revision that a waiting reader has seen elsewhere, and until when it waits. Until then, the revision of this node is sent
-    /// even if nothing has changed.
+    /// The latest revision that a waiting reader has seen elsewhere, and until when it waits. Until
+    /// then, the revision of this node is sent even if nothing has changed.
     wanted: Option<(u64, Instant)>,
     /// The encoded snapshot at `rev`, once a reader has needed it.
     snapshot: Option<Utf8Bytes>,
@@ -201,7 +209,10 @@ impl Feed {
     }
 
     /// Makes sure that there is a map. The first caller loads it for all.
-    pub async fn loaded<F: Future<Output = BackendResult<Loaded>>>(&self, load: impl FnOnce() -> F) -> BackendResult<()> {
+    pub async fn loaded<F: Future<Output = BackendResult<Loaded>>>(
+        &self,
+        load: impl FnOnce() -> F,
+    ) -> BackendResult<()> {
         if self.group().is_some() {
             return Ok(());
         }
@@ -225,14 +236,15 @@ impl Feed {
         self.newest.receiver_count()
     }
 
-    /// Updates the map to the applied index and sends the difference, unless the last one was sent less than `apart` ago. Returns whether
-    /// the map must be loaded again.
+    /// Updates the map to the applied index and sends the difference, unless the last one was sent
+    /// less than `apart` ago. Returns whether the map must be loaded again.
     pub fn advance(&self, applied: u64, apart: Duration) -> bool {
         if self.readers() > 0 {
             self.idle.store(0, Ordering::Relaxed);
         } else {
             self.idle.fetch_add(1, Ordering::Relaxed);
         }
+
         let mut state = self.state.lock();
         if state.map.is_none() || self.refreshing.load(Ordering::SeqCst) {
             return false; // Changes that are queued meanwhile are applied after the map is loaded.
@@ -240,6 +252,7 @@ impl Feed {
         if state.sent.is_some_and(|sent| sent.elapsed() < apart) && !state.waits_past(state.rev) {
             return false;
         }
+
         let items: Vec<(u64, Item)> = {
             let mut queue = self.queue.lock();
             if queue.stale {
@@ -249,7 +262,9 @@ impl Feed {
             queue.items.drain(..whole).collect()
         };
         let prev = state.rev;
-        let fresh = || items.iter().filter(|(index, _)| *index > prev); // The map contained the others when it was loaded.
+
+        // The map contained the others when it was loaded.
+        let fresh = || items.iter().filter(|(index, _)| *index > prev);
         let last = fresh().next_back().map_or(prev, |(index, _)| *index);
         let waiting = state.waits_past(last);
         let rev = if waiting { last.max(applied) } else { last };
@@ -258,11 +273,14 @@ impl Feed {
             fresh().for_each(|(_, item)| map.apply(item, &mut difference));
         }
         self.send(&mut state, rev, difference);
-        // Entries without changes are not published. Only the backend knows that this node has applied them.
+
+        // Entries without changes are not published. Only the backend knows that this node has
+        // applied them.
         waiting && state.waits_past(state.rev)
     }
 
-    /// The revision up to which a loaded map has no news. A reader that waits for a later revision than `rev` needs one in any case.
+    /// The revision up to which a loaded map has no news. A reader that waits for a later revision
+    /// than `rev` needs one in any case.
     pub fn known(&self) -> u64 {
         let state = self.state.lock();
         if state.waits_past(state.rev) { state.rev } else { state.loaded.max(state.rev) }
@@ -272,13 +290,15 @@ impl Feed {
     pub fn begin_refresh(&self) -> bool {
         let first = !self.refreshing.swap(true, Ordering::SeqCst);
         if first {
-            // Reset before the map is read, so that a later loss or replacement causes another refresh.
+            // Reset before the map is read, so that a later loss or replacement causes another
+            // refresh.
             self.queue.lock().stale = false;
         }
         first
     }
 
-    /// Replaces the map with a loaded one and sends the difference. If loading failed, requests another refresh.
+    /// Replaces the map with a loaded one and sends the difference. If loading failed, requests
+    /// another refresh.
     pub fn end_refresh(&self, loaded: BackendResult<Option<Loaded>>) {
         match loaded {
             Ok(Some((revision, map))) => self.refresh(revision, &map),
@@ -299,16 +319,19 @@ impl Feed {
         // An older state replaced the history, so readers must start over.
         let rev = revision.index;
         let history = state.history + 1;
-        *state = State { group: state.group, history, rev, map: state.map.take(), ..State::default() };
+        *state =
+            State { group: state.group, history, rev, map: state.map.take(), ..State::default() };
         self.newest.send_replace(Newest { history, prev: rev, rev, delta: Utf8Bytes::default() });
     }
 
-    /// Sends the changes up to `rev`, if there are any or a reader waits for a revision later than the last one.
+    /// Sends the changes up to `rev`, if there are any or a reader waits for a revision later than
+    /// the last one.
     fn send(&self, state: &mut State, rev: u64, difference: Difference) {
         let prev = state.rev;
         if rev == prev || (difference.is_empty() && !state.waits_past(prev)) {
             return;
         }
+
         let Some(map) = &state.map else { return };
         let delta: Utf8Bytes = map.delta(prev, rev, &difference).into();
         state.rev = rev;
@@ -329,7 +352,8 @@ impl Feed {
         self.idle.load(Ordering::Relaxed)
     }
 
-    /// Subscribes from `since` on, or from a snapshot if that revision is missing, unknown or too old.
+    /// Subscribes from `since` on, or from a snapshot if that revision is missing, unknown or too
+    /// old.
     pub async fn subscribe(self: &Arc<Self>, since: Option<u64>) -> Subscription {
         let deadline = Instant::now() + CATCH_UP;
         let mut newest = self.newest.subscribe();
@@ -338,7 +362,12 @@ impl Feed {
                 let mut state = self.state.lock();
                 if since.is_none_or(|since| since <= state.rev) || Instant::now() >= deadline {
                     let seen = since.filter(|&since| since <= state.rev);
-                    return Subscription { feed: Arc::clone(self), history: state.history, seen, newest };
+                    return Subscription {
+                        feed: Arc::clone(self),
+                        history: state.history,
+                        seen,
+                        newest,
+                    };
                 }
                 let wanted = state.wanted.map_or(0, |(wanted, _)| wanted).max(since.unwrap_or(0));
                 state.wanted = Some((wanted, deadline));
@@ -348,8 +377,8 @@ impl Feed {
         }
     }
 
-    /// The message for a reader that has seen this revision: a delta, or a snapshot if the ring lacks changes since then. `None` if
-    /// nothing is new, or if the reader must start over.
+    /// The message for a reader that has seen this revision: a delta, or a snapshot if the ring
+    /// lacks changes since then. `None` if nothing is new, or if the reader must start over.
     fn after(&self, history: u64, seen: Option<u64>) -> Option<Frame> {
         let mut guard = self.state.lock();
         let state = &mut *guard;
@@ -358,6 +387,7 @@ impl Feed {
         if state.history != history || seen == Some(rev) {
             return None;
         }
+
         let Some(seen) = seen.filter(|&seen| state.has_changes_after(seen)) else {
             let text = state.snapshot.get_or_insert_with(|| map.snapshot(rev).into()).clone();
             return Some(Frame { rev, kind: "snapshot", text });
@@ -365,8 +395,13 @@ impl Feed {
         if let Some(text) = state.older.get(&seen) {
             return Some(Frame { rev, kind: "delta", text: text.clone() });
         }
+
         let mut difference = Difference::default();
-        state.ring.iter().filter(|delta| delta.rev > seen).for_each(|delta| difference.extend(&delta.difference));
+        state
+            .ring
+            .iter()
+            .filter(|delta| delta.rev > seen)
+            .for_each(|delta| difference.extend(&delta.difference));
         let text: Utf8Bytes = map.delta(seen, rev, &difference).into();
         if state.older.len() < OLDER_MAX {
             state.older.insert(seen, text.clone());
@@ -392,7 +427,11 @@ impl Subscription {
             if newest.history != self.history {
                 self.history = newest.history;
                 self.seen = None;
-                return Frame { rev: newest.rev, kind: "resync", text: Utf8Bytes::from_static(RESYNC) };
+                return Frame {
+                    rev: newest.rev,
+                    kind: "resync",
+                    text: Utf8Bytes::from_static(RESYNC),
+                };
             }
             let frame = match self.seen {
                 Some(seen) if seen == newest.prev && seen < newest.rev => {

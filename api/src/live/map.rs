@@ -47,7 +47,8 @@ pub struct Difference {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Repriced {
     pub level: u16,
-    /// The new version of the price; 0 = unknown, because the change was found by comparing two maps.
+    /// The new version of the price; 0 = unknown, because the change was found by comparing two
+    /// maps.
     pub version: u32,
     pub from: u64,
     pub to: u64,
@@ -57,7 +58,10 @@ pub struct Repriced {
 
 impl Difference {
     pub fn is_empty(&self) -> bool {
-        self.seats.is_empty() && self.counts.is_empty() && self.sale.is_none() && self.prices.is_empty()
+        self.seats.is_empty()
+            && self.counts.is_empty()
+            && self.sale.is_none()
+            && self.prices.is_empty()
     }
 
     /// Adds the changes that followed.
@@ -75,7 +79,9 @@ impl Map {
         let layout = Layout::new(map.layout, &map.plan);
         let mut new = Self {
             states: unpack(&map.states, layout.seat_count()),
-            sections: (0..layout.seat_count()).map(|seat| layout.section_of(SeatIndex(seat)).map_or(0, |section| section.0)).collect(),
+            sections: (0..layout.seat_count())
+                .map(|seat| layout.section_of(SeatIndex(seat)).map_or(0, |section| section.0))
+                .collect(),
             counts: Vec::new(),
             prices: map.prices.clone(),
             currency: map.currency,
@@ -104,18 +110,30 @@ impl Map {
     /// Replaces the map with a later one from the backend. Returns the difference.
     pub fn replace(&mut self, map: &SeatMap) -> Difference {
         let states = unpack(&map.states, self.layout.seat_count());
-        let changed = (0..).zip(states.iter().zip(&self.states)).filter(|(_, (now, before))| now != before);
-        let mut difference = Difference { seats: changed.map(|(seat, (now, _))| (seat, *now)).collect(), ..Difference::default() };
+        let changed =
+            (0..).zip(states.iter().zip(&self.states)).filter(|(_, (now, before))| now != before);
+        let mut difference = Difference {
+            seats: changed.map(|(seat, (now, _))| (seat, *now)).collect(),
+            ..Difference::default()
+        };
         self.states = states;
         let counts = self.count(map);
         difference.counts = (0..counts.len()).filter(|&at| counts[at] != self.counts[at]).collect();
         self.counts = counts;
         difference.sale = Some(map.state).filter(|state| *state != self.sale);
         self.sale = map.state;
-        let moved = (0_u16..).zip(self.prices.iter().zip(&map.prices)).filter(|(_, (from, to))| from != to);
+        let moved =
+            (0_u16..).zip(self.prices.iter().zip(&map.prices)).filter(|(_, (from, to))| from != to);
         let version = |level: u16| map.price_versions.get(usize::from(level)).copied().unwrap_or(0);
-        difference.prices =
-            moved.map(|(level, (&from, &to))| Repriced { level, version: version(level), from, to, cause: "seen_later" }).collect();
+        difference.prices = moved
+            .map(|(level, (&from, &to))| Repriced {
+                level,
+                version: version(level),
+                from,
+                to,
+                cause: "seen_later",
+            })
+            .collect();
         self.prices.clone_from(&map.prices);
         difference
     }
@@ -123,7 +141,9 @@ impl Map {
     /// Applies a change and adds its effect to `difference`.
     pub fn apply(&mut self, item: &Item, difference: &mut Difference) {
         match item {
-            Item::Seats(seats, state) => seats.iter().for_each(|&seat| self.set(seat, *state, difference)),
+            Item::Seats(seats, state) => {
+                seats.iter().for_each(|&seat| self.set(seat, *state, difference))
+            }
             Item::Area(area, counts) => {
                 let at = self.layout.plan().sections.len() + usize::from(area.0);
                 if let Some(known) = self.counts.get_mut(at).filter(|known| *known != counts) {
@@ -186,8 +206,8 @@ impl Map {
     /// The snapshot message.
     pub fn snapshot(&self, rev: u64) -> String {
         let mut text = format!(
-            "{{\"type\":\"snapshot\",\"rev\":{rev},\"layout\":\"{}\",\"seats\":{},\"sale\":\"{}\",\"state\":\"{}\",\
-             \"currency\":\"{}\",\"prices\":{{",
+            "{{\"type\":\"snapshot\",\"rev\":{rev},\"layout\":\"{}\",\"seats\":{},\
+             \"sale\":\"{}\",\"state\":\"{}\",\"currency\":\"{}\",\"prices\":{{",
             self.layout.hash,
             self.states.len(),
             self.sale.into_str(),
@@ -225,17 +245,26 @@ fn write_prices(text: &mut String, currency: Currency, changes: &[Repriced]) {
     for (number, change) in changes.iter().enumerate() {
         let comma = if number == 0 { "" } else { "," };
         let Repriced { level, version, from, to, cause } = change;
-        let _ = write!(text, "{comma}{{\"level\":{level},\"amount\":{to},\"from\":{from},\"version\":{version},\"cause\":\"{cause}\"}}");
+        let _ = write!(
+            text,
+            "{comma}{{\"level\":{level},\"amount\":{to},\"from\":{from},\
+             \"version\":{version},\"cause\":\"{cause}\"}}"
+        );
     }
     text.push(']');
 }
 
 /// Unpacks two bits for each seat into one byte for each seat. Missing seats are not for sale.
 fn unpack(packed: &[u8], seats: u32) -> Vec<u8> {
-    (0..seats as usize).map(|seat| packed.get(seat / 4).map_or(3, |byte| byte >> (seat % 4 * 2) & 3)).collect()
+    (0..seats as usize)
+        .map(|seat| packed.get(seat / 4).map_or(3, |byte| byte >> (seat % 4 * 2) & 3))
+        .collect()
 }
 
 /// Packs one byte for each seat into two bits for each seat, lowest bits of each byte first.
 fn pack(states: &[u8]) -> Vec<u8> {
-    states.chunks(4).map(|four| four.iter().enumerate().fold(0, |byte, (at, state)| byte | state << (at * 2))).collect()
+    states
+        .chunks(4)
+        .map(|four| four.iter().enumerate().fold(0, |byte, (at, state)| byte | state << (at * 2)))
+        .collect()
 }

@@ -10,12 +10,25 @@ pub fn of(route: &Route) -> Vec<Value> {
     let mut found = Vec::new();
     for (name, describe) in path_names(route.path).zip(&operation.path) {
         let (description, schema) = describe();
-        found.push(json!({"name": name, "in": "path", "required": true, "description": description, "schema": schema}));
+        found.push(json!({
+            "name": name,
+            "in": "path",
+            "required": true,
+            "description": description,
+            "schema": schema,
+        }));
     }
-    for Parameter { name, description, schema } in operation.query.iter().flat_map(|parameters| parameters()) {
-        found.push(json!({"name": name, "in": "query", "description": description, "schema": schema}));
+
+    for Parameter { name, description, schema } in
+        operation.query.iter().flat_map(|parameters| parameters())
+    {
+        found.push(
+            json!({"name": name, "in": "query", "description": description, "schema": schema}),
+        );
     }
-    let mut refer = |name: &str| found.push(json!({"$ref": format!("#/components/parameters/{name}")}));
+
+    let mut refer =
+        |name: &str| found.push(json!({"$ref": format!("#/components/parameters/{name}")}));
     match route.key {
         Key::None => {}
         Key::Optional => refer("idempotency-key-optional"),
@@ -28,8 +41,15 @@ pub fn of(route: &Route) -> Vec<Value> {
     if operation.responses.iter().any(|response| response.status == 304) {
         refer("if-none-match");
     }
+
     for RequestHeader { name, required, description: text } in &operation.headers {
-        found.push(json!({"name": name, "in": "header", "required": required, "description": text, "schema": {"type": "string"}}));
+        found.push(json!({
+            "name": name,
+            "in": "header",
+            "required": required,
+            "description": text,
+            "schema": {"type": "string"},
+        }));
     }
     found
 }
@@ -38,10 +58,13 @@ pub fn of(route: &Route) -> Vec<Value> {
 pub fn shared() -> Value {
     let key = |required: bool| {
         json!({
-            "name": "Idempotency-Key", "in": "header", "required": required,
-            "description": "Identifies this attempt. A retry with the same key and body gets the result of the first request and never \
-                            executes twice. Keys are stored for 24 hours, those of refused requests for some minutes. After that, a \
-                            retry is a new request.",
+            "name": "Idempotency-Key",
+            "in": "header",
+            "required": required,
+            "description": "Identifies this attempt. A retry with the same key and body gets the \
+                            result of the first request and never executes twice. Keys are stored \
+                            for 24 hours, those of refused requests for some minutes. After that, \
+                            a retry is a new request.",
             "schema": {"type": "string", "minLength": 1, "maxLength": 255, "pattern": "^[ -~]+$"},
         })
     };
@@ -52,23 +75,32 @@ pub fn shared() -> Value {
     all.insert(
         "consistency".into(),
         json!({
-            "name": "consistency", "in": "query", "schema": {"type": "string", "enum": ["local", "linearizable"]},
-            "description": "How fresh the data must be: `local` is what this node knows, `linearizable` is confirmed by a majority.",
+            "name": "consistency",
+            "in": "query",
+            "schema": {"type": "string", "enum": ["local", "linearizable"]},
+            "description": "How fresh the data must be: `local` is what this node knows, \
+                            `linearizable` is confirmed by a majority.",
         }),
     );
     all.insert(
         "min-revision".into(),
         json!({
-            "name": "Boxoffice-Min-Revision", "in": "header", "schema": {"type": "string", "pattern": revision},
-            "description": "The Boxoffice-Revision of an earlier response. The new response reflects this state or a later one. The \
-                            query parameter `min_index` has the same effect.",
+            "name": "Boxoffice-Min-Revision",
+            "in": "header",
+            "schema": {"type": "string", "pattern": revision},
+            "description": "The Boxoffice-Revision of an earlier response. The new response \
+                            reflects this state or a later one. The query parameter `min_index` \
+                            has the same effect.",
         }),
     );
     all.insert(
         "if-none-match".into(),
         json!({
-            "name": "If-None-Match", "in": "header", "schema": {"type": "string"},
-            "description": "The ETag of the version that the client has. The response is 304 if that is current.",
+            "name": "If-None-Match",
+            "in": "header",
+            "schema": {"type": "string"},
+            "description": "The ETag of the version that the client has. The response is 304 if \
+                            that is current.",
         }),
     );
     all.into()

@@ -1,4 +1,5 @@
-//! Error responses in the document: a schema for each code in the table of problems, and the responses by status.
+//! Error responses in the document: a schema for each code in the table of problems, and the
+//! responses by status.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,7 +20,11 @@ use boxoffice_ledger::outcome::Obstacle;
 use boxoffice_ledger::states::{HoldState, SaleState};
 
 /// The responses for these problems, by status. Routes with the same problems share them.
-pub fn responses(schemas: &mut Schemas, shared: &mut BTreeMap<String, Value>, codes: &BTreeSet<Code>) -> Vec<(u16, Value)> {
+pub fn responses(
+    schemas: &mut Schemas,
+    shared: &mut BTreeMap<String, Value>,
+    codes: &BTreeSet<Code>,
+) -> Vec<(u16, Value)> {
     let mut by_status: BTreeMap<u16, Vec<Code>> = BTreeMap::new();
     for &code in codes {
         by_status.entry(code.entry().status).or_default().push(code);
@@ -38,7 +43,10 @@ pub fn responses(schemas: &mut Schemas, shared: &mut BTreeMap<String, Value>, co
 }
 
 fn response(schemas: &mut Schemas, status: u16, codes: &[Code]) -> Value {
-    let lines: Vec<String> = codes.iter().map(|code| format!("* `{}`: {}.", code.entry().name, code.entry().title)).collect();
+    let lines: Vec<String> = codes
+        .iter()
+        .map(|code| format!("* `{}`: {}.", code.entry().name, code.entry().title))
+        .collect();
     let mut choices: Vec<Value> = codes.iter().map(|&code| schema(schemas, code)).collect();
     let schema = if choices.len() == 1 { choices.remove(0) } else { json!({"anyOf": choices}) };
     let mut headers = Map::new();
@@ -52,11 +60,17 @@ fn response(schemas: &mut Schemas, status: u16, codes: &[Code]) -> Value {
             put("RateLimit", false);
             put("RateLimit-Policy", false);
         }
-        503 | 504 => drop(put("Retry-After", codes.iter().all(|&code| code != Code::PaymentsUnavailable))),
+        503 | 504 => {
+            drop(put("Retry-After", codes.iter().all(|&code| code != Code::PaymentsUnavailable)))
+        }
         409 => drop(put("Retry-After", false)),
         _ => {}
     }
-    json!({"description": lines.join("\n"), "headers": headers, "content": {"application/problem+json": {"schema": schema}}})
+    json!({
+        "description": lines.join("\n"),
+        "headers": headers,
+        "content": {"application/problem+json": {"schema": schema}},
+    })
 }
 
 /// A reference to the schema `problem.<code>`.
@@ -68,16 +82,32 @@ fn whole(schemas: &mut Schemas, code: Code) -> Value {
     let entry = code.entry();
     let text = json!({"type": "string"});
     let mut members = json!({
-        "type": {"const": format!("/problem/{}", entry.name)}, "title": {"const": entry.title}, "status": {"const": entry.status},
-        "detail": text, "instance": text, "code": {"const": entry.name}, "request_id": text, "retryable": {"const": entry.retryable},
-        "revision": {"type": "string", "description": "The state in which the request was refused."},
+        "type": {"const": format!("/problem/{}", entry.name)},
+        "title": {"const": entry.title},
+        "status": {"const": entry.status},
+        "detail": text,
+        "instance": text,
+        "code": {"const": entry.name},
+        "request_id": text,
+        "retryable": {"const": entry.retryable},
+        "revision": {
+            "type": "string",
+            "description": "The state in which the request was refused.",
+        },
     });
-    let mut required = vec!["type", "title", "status", "detail", "instance", "code", "request_id", "retryable"];
+    let mut required =
+        vec!["type", "title", "status", "detail", "instance", "code", "request_id", "retryable"];
     for (name, always, schema) in more(schemas, code) {
         members[name] = schema;
         required.extend(always.then_some(name));
     }
-    json!({"type": "object", "title": entry.title, "description": entry.help, "properties": members, "required": required})
+    json!({
+        "type": "object",
+        "title": entry.title,
+        "description": entry.help,
+        "properties": members,
+        "required": required,
+    })
 }
 
 /// The members that only problems with this code have, as (name, required, schema).
@@ -86,7 +116,11 @@ fn more(schemas: &mut Schemas, code: Code) -> Vec<(&'static str, bool, Value)> {
     let count = || json!({"type": "integer", "minimum": 0});
     match code {
         Code::ValidationFailed => {
-            vec![("errors", true, list::<ErrorSchema>(schemas)), ("errors_total", false, count()), ("fix", false, text())]
+            vec![
+                ("errors", true, list::<ErrorSchema>(schemas)),
+                ("errors_total", false, count()),
+                ("fix", false, text()),
+            ]
         }
         Code::SeatUnavailable => vec![
             ("conflicts", true, list::<ConflictSchema>(schemas)),
@@ -99,25 +133,46 @@ fn more(schemas: &mut Schemas, code: Code) -> Vec<(&'static str, bool, Value)> {
         Code::PriceChanged => vec![("total", true, schemas::response::<MoneyOut>(schemas))],
         Code::SaleNotOpen => {
             let opens_at = schemas::response::<Rfc3339>(schemas);
-            vec![("state", true, schemas::response::<Named<SaleStage>>(schemas)), ("opens_at", false, opens_at)]
+            vec![
+                ("state", true, schemas::response::<Named<SaleStage>>(schemas)),
+                ("opens_at", false, opens_at),
+            ]
         }
-        Code::NotYourTurn | Code::NotInQueue => vec![("reason", true, schemas::response::<Named<QueueReason>>(schemas))],
-        Code::ErasureRefused => vec![("reason", true, schemas::response::<Named<Obstacle>>(schemas))],
-        Code::InvalidSaleTransition => vec![("state", true, schemas::response::<Named<SaleState>>(schemas))],
-        Code::HoldExpired | Code::HoldEnded => vec![("state", true, schemas::response::<Named<HoldState>>(schemas))],
+        Code::NotYourTurn | Code::NotInQueue => {
+            vec![("reason", true, schemas::response::<Named<QueueReason>>(schemas))]
+        }
+        Code::ErasureRefused => {
+            vec![("reason", true, schemas::response::<Named<Obstacle>>(schemas))]
+        }
+        Code::InvalidSaleTransition => {
+            vec![("state", true, schemas::response::<Named<SaleState>>(schemas))]
+        }
+        Code::HoldExpired | Code::HoldEnded => {
+            vec![("state", true, schemas::response::<Named<HoldState>>(schemas))]
+        }
         Code::VersionMismatch => vec![("current", false, count())],
         Code::FieldFrozen => vec![("pointer", true, text())],
         Code::AmountMismatch => vec![("expected", true, count())],
         Code::TooSoon => vec![("retry_at", true, schemas::response::<Rfc3339>(schemas))],
-        Code::PaymentDeclined => vec![("decline_code", true, text()), ("hold", false, schemas::response::<HoldOut>(schemas))],
-        Code::TicketTypeRefused => vec![("reason", true, schemas::response::<Named<TypeReason>>(schemas)), ("ticket_type", true, text())],
+        Code::PaymentDeclined => vec![
+            ("decline_code", true, text()),
+            ("hold", false, schemas::response::<HoldOut>(schemas)),
+        ],
+        Code::TicketTypeRefused => vec![
+            ("reason", true, schemas::response::<Named<TypeReason>>(schemas)),
+            ("ticket_type", true, text()),
+        ],
         Code::PromoRefused => {
             let reason = schemas::response::<Named<PromoReason>>(schemas);
             vec![("reason", true, reason), ("errors", true, list::<ErrorSchema>(schemas))]
         }
         Code::TicketRefused => {
             let reason = schemas::response::<Named<ScanReason>>(schemas);
-            vec![("reason", true, reason), ("used_at", false, schemas::response::<Rfc3339>(schemas)), ("used_gate", false, text())]
+            vec![
+                ("reason", true, reason),
+                ("used_at", false, schemas::response::<Rfc3339>(schemas)),
+                ("used_gate", false, text()),
+            ]
         }
         _ => Vec::new(),
     }

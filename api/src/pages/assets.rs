@@ -1,7 +1,9 @@
-//! The files of the shop: scripts, styles, fonts and texts. They are embedded in the binary, and served under `/static/{build}/`.
+//! The files of the shop: scripts, styles, fonts and texts. They are embedded in the binary, and
+//! served under `/static/{build}/`.
 //!
-//! The build is a hash of all files, so browsers can cache them permanently. During an upgrade, a node may be asked for a file of another
-//! build. It sends its own, and forbids caching it. A debug build reads the files from disk, and follows changes within a second.
+//! The build is a hash of all files, so browsers can cache them permanently. During an upgrade, a
+//! node may be asked for a file of another build. It sends its own, and forbids caching it. A debug
+//! build reads the files from disk, and follows changes within a second.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,13 +20,15 @@ use serde_json::json;
 use crate::endpoint::response::with_media_type;
 use crate::http::headers;
 
-/// The service worker. It is served at the root, because it controls only the pages below its own path.
+/// The service worker. It is served at the root, because it controls only the pages below its own
+/// path.
 const WORKER: &str = "sw.js";
 /// How long a debug build keeps the files that it has read.
 const DEBUG_TTL: Duration = Duration::from_secs(1);
 
 /// Pages get the rules of time zones from 2025 to 2049.
-const ZONE_YEARS: [Timestamp; 2] = [Timestamp::constant(1_735_689_600, 0), Timestamp::constant(2_524_608_000, 0)];
+const ZONE_YEARS: [Timestamp; 2] =
+    [Timestamp::constant(1_735_689_600, 0), Timestamp::constant(2_524_608_000, 0)];
 static ZONES: LazyLock<String> = LazyLock::new(zones_module);
 
 #[derive(RustEmbed)]
@@ -34,7 +38,8 @@ struct Folder;
 /// The content of each file `texts/{language}/{name}`, by its language.
 pub fn translations(name: &str) -> BTreeMap<String, String> {
     let read = |path: Cow<'static, str>| {
-        let (language, _) = path.strip_prefix("texts/")?.split_once('/').filter(|(_, file)| *file == name)?;
+        let (language, _) =
+            path.strip_prefix("texts/")?.split_once('/').filter(|(_, file)| *file == name)?;
         Some((language.to_owned(), String::from_utf8_lossy(&Folder::get(&path)?.data).into_owned()))
     };
     Folder::iter().filter_map(read).collect()
@@ -70,13 +75,20 @@ impl Assets {
                 Cow::Borrowed(embedded) => embedded.into(),
                 Cow::Owned(from_disk) => from_disk.into(),
             };
-            let imports = if path.ends_with(".js") { imports(&path, &String::from_utf8_lossy(&bytes)) } else { Vec::new() };
+            let imports = if path.ends_with(".js") {
+                imports(&path, &String::from_utf8_lossy(&bytes))
+            } else {
+                Vec::new()
+            };
             Some((path.into_owned(), Asset { media_type, bytes, imports }))
         };
         let files: BTreeMap<String, Asset> = Folder::iter().filter_map(read).collect();
         let mut hasher = blake3::Hasher::new();
         for (path, file) in &files {
-            hasher.update(path.as_bytes()).update(&(file.bytes.len() as u64).to_le_bytes()).update(&file.bytes);
+            hasher
+                .update(path.as_bytes())
+                .update(&(file.bytes.len() as u64).to_le_bytes())
+                .update(&file.bytes);
         }
         Self { build: hasher.finalize().to_hex()[..12].to_owned(), files, read_at: Instant::now() }
     }
@@ -86,12 +98,18 @@ impl Assets {
         format!("/static/{}/{path}", self.build)
     }
 
-    /// The URLs of the fonts that every page needs. Those that end in `-ext` have rarer letters, and are loaded on demand.
+    /// The URLs of the fonts that every page needs. Those that end in `-ext` have rarer letters,
+    /// and are loaded on demand.
     pub fn fonts(&self) -> Vec<String> {
-        self.files.keys().filter(|path| path.ends_with(".woff2") && !path.ends_with("-ext.woff2")).map(|path| self.url(path)).collect()
+        self.files
+            .keys()
+            .filter(|path| path.ends_with(".woff2") && !path.ends_with("-ext.woff2"))
+            .map(|path| self.url(path))
+            .collect()
     }
 
-    /// The URLs of these modules, and of all that they import. Without this list, a browser needs a round trip for each level of imports.
+    /// The URLs of these modules, and of all that they import. Without this list, a browser needs a
+    /// round trip for each level of imports.
     pub fn modules(&self, roots: &[&str]) -> Vec<String> {
         let mut found = BTreeSet::new();
         let mut pending = roots.to_vec();
@@ -110,7 +128,11 @@ impl Assets {
         } else {
             let (build, path) = path.strip_prefix("/static/")?.split_once('/')?;
             let file = self.files.get(path)?;
-            let caching = if build == self.build { headers::CACHE_FOREVER } else { HeaderValue::from_static("no-store") };
+            let caching = if build == self.build {
+                headers::CACHE_FOREVER
+            } else {
+                HeaderValue::from_static("no-store")
+            };
             (with_media_type(file.media_type, file.bytes.clone()), caching)
         };
         response.headers_mut().insert(header::CACHE_CONTROL, caching);
@@ -118,26 +140,36 @@ impl Assets {
         Some(response)
     }
 
-    /// The service worker, after a line with the files that it caches. So it changes with every build, and browsers install it again.
+    /// The service worker, after a line with the files that it caches. So it changes with every
+    /// build, and browsers install it again.
     fn worker(&self) -> Option<Response> {
         let script = self.files.get(WORKER)?;
-        let files: Vec<String> = self.files.keys().filter(|path| *path != WORKER).map(|path| self.url(path)).collect();
+        let files: Vec<String> =
+            self.files.keys().filter(|path| *path != WORKER).map(|path| self.url(path)).collect();
         let line = format!("self.BUILD = {};\n", json!({"id": self.build, "files": files}));
         Some(with_media_type(script.media_type, [line.as_bytes(), &script.bytes].concat()))
     }
 }
 
-/// The script with this binary's time zones. It replaces `shared/zones.js`, which describes its form.
+/// The script with this binary's time zones. It replaces `shared/zones.js`, which describes its
+/// form.
 fn zones_module() -> String {
     let [first, last] = ZONE_YEARS;
     let mut names: BTreeMap<Vec<(i64, i32)>, Vec<String>> = BTreeMap::new();
     for zone in crate::zones::all() {
-        let ends = zone.following(first).map(|change| change.timestamp()).take_while(|at| *at < last);
+        let ends =
+            zone.following(first).map(|change| change.timestamp()).take_while(|at| *at < last);
         let bounds: Vec<Timestamp> = [first].into_iter().chain(ends).chain([last]).collect();
-        let periods = bounds.windows(2).map(|pair| (pair[1].duration_since(pair[0]).as_mins(), zone.to_offset(pair[0]).seconds() / 60));
+        let periods = bounds.windows(2).map(|pair| {
+            (pair[1].duration_since(pair[0]).as_mins(), zone.to_offset(pair[0]).seconds() / 60)
+        });
         names.entry(periods.collect()).or_default().extend(zone.iana_name().map(str::to_lowercase));
     }
-    format!("export const SINCE = {};\nexport const ZONES = {};\n", first.as_millisecond(), json!(Vec::from_iter(names)))
+    format!(
+        "export const SINCE = {};\nexport const ZONES = {};\n",
+        first.as_millisecond(),
+        json!(Vec::from_iter(names))
+    )
 }
 
 /// The media type of a file; `None` for those that are not served.
@@ -160,12 +192,18 @@ fn media_type(path: &str) -> Option<&'static str> {
     })
 }
 
-/// The paths of the modules that the script at `path` imports statically: relative paths in double quotes after `from` or `import`, outside
-/// of comments. An import that this misses is only loaded later.
+/// The paths of the modules that the script at `path` imports statically: relative paths in double
+/// quotes after `from` or `import`, outside of comments. An import that this misses is only loaded
+/// later.
 fn imports(path: &str, script: &str) -> Vec<String> {
-    let code = script.lines().map(str::trim_start).filter(|line| !["//", "/**", "*"].iter().any(|start| line.starts_with(start)));
+    let code = script
+        .lines()
+        .map(str::trim_start)
+        .filter(|line| !["//", "/**", "*"].iter().any(|start| line.starts_with(start)));
     let in_line = |line: &str| -> Vec<String> {
-        let follows_keyword = |at: &usize| ["from", "import"].iter().any(|keyword| line[..*at].trim_end().ends_with(keyword));
+        let follows_keyword = |at: &usize| {
+            ["from", "import"].iter().any(|keyword| line[..*at].trim_end().ends_with(keyword))
+        };
         let starts = line.match_indices("\".").map(|(at, _)| at).filter(follows_keyword);
         starts.filter_map(|at| Some(resolve(path, line[at + 1..].split_once('"')?.0))).collect()
     };
@@ -196,7 +234,8 @@ mod tests {
               a,
             } from "../api.js";
             /** @import { B } from "./types.js" */
-            import{c}from"./c.js";import"./d/e.js";const later = import("./later.js"), name = "./name.js";"#;
+            import{c}from"./c.js";import"./d/e.js";const later = import("./later.js"),
+                name = "./name.js";"#;
         assert_eq!(imports("views/home.js", script), ["api.js", "views/c.js", "views/d/e.js"]);
     }
 
@@ -204,7 +243,9 @@ mod tests {
     fn every_import_of_the_shop_is_served() {
         let assets = Assets::current();
         for (path, file) in &assets.files {
-            file.imports.iter().for_each(|import| assert!(assets.files.contains_key(import), "{path} imports {import}"));
+            file.imports.iter().for_each(|import| {
+                assert!(assets.files.contains_key(import), "{path} imports {import}")
+            });
         }
     }
 }

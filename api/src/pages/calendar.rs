@@ -1,5 +1,5 @@
-//! An event as an iCalendar entry (RFC 5545). Times are in UTC, which calendars convert to their owner's time zone, so no VTIMEZONE is
-//! needed.
+//! An event as an iCalendar entry (RFC 5545). Times are in UTC, which calendars convert to their
+//! owner's time zone, so no VTIMEZONE is needed.
 
 use boxoffice_ledger::command::EventStatus;
 use boxoffice_ledger::time::{Millis, Timestamp};
@@ -9,7 +9,8 @@ use crate::backend::EventView;
 /// Longest line in bytes, without its line break.
 const LINE_BYTES_MAX: usize = 75;
 
-/// The duration in calendars of an event whose end is unknown. Without one, its entry would be a moment that keeps no time free.
+/// The duration in calendars of an event whose end is unknown. Without one, its entry would be a
+/// moment that keeps no time free.
 const USUAL_DURATION: Millis = Millis::from_mins(3 * 60);
 
 /// The calendar of one event.
@@ -18,30 +19,51 @@ pub fn entry(view: &EventView) -> String {
     let mut out = String::with_capacity(1024);
     let venue = [view.venue.name.as_str(), &view.venue.city, &view.venue.country];
     let place = venue.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(", ");
-    // An entry needs a start, so one without a date keeps its old start. Many calendars do not show the status.
+
+    // An entry needs a start, so one without a date keeps its old start. Many calendars do not show
+    // the status.
     let (status, note) = match event.status {
         EventStatus::Cancelled => ("CANCELLED", ""),
         _ if event.is_undated => ("TENTATIVE", "Postponed: "),
         _ => ("CONFIRMED", ""),
     };
-    for line in
-        ["BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//boxoffice//events//EN", "CALSCALE:GREGORIAN", "METHOD:PUBLISH", "BEGIN:VEVENT"]
-    {
+    for line in [
+        "BEGIN:VCALENDAR",
+        "VERSION:2.0",
+        "PRODID:-//boxoffice//events//EN",
+        "CALSCALE:GREGORIAN",
+        "METHOD:PUBLISH",
+        "BEGIN:VEVENT",
+    ] {
         fold(&mut out, line);
     }
     fold(&mut out, &format!("UID:{}", event.id));
-    // The creation time, which is the same on every node. SEQUENCE rises when the event or its venue changes, so that calendars update.
-    fold(&mut out, &format!("DTSTAMP:{}", utc(Timestamp(event.id.made_at_ms().saturating_mul(1000)))));
+
+    // The creation time, which is the same on every node. SEQUENCE rises when the event or its
+    // venue changes, so that calendars update.
+    fold(
+        &mut out,
+        &format!("DTSTAMP:{}", utc(Timestamp(event.id.made_at_ms().saturating_mul(1000)))),
+    );
     fold(&mut out, &format!("SEQUENCE:{}", event.version.saturating_add(view.venue.version)));
     fold(&mut out, &format!("DTSTART:{}", utc(event.starts_at)));
-    fold(&mut out, &format!("DTEND:{}", utc(event.ends_at().unwrap_or_else(|| event.starts_at.plus(USUAL_DURATION)))));
+    fold(
+        &mut out,
+        &format!(
+            "DTEND:{}",
+            utc(event.ends_at().unwrap_or_else(|| event.starts_at.plus(USUAL_DURATION)))
+        ),
+    );
     fold(&mut out, &format!("STATUS:{status}"));
     fold(&mut out, &format!("SUMMARY:{note}{}", escape(&event.name)));
-    for (name, text) in [("DESCRIPTION", &event.description), ("LOCATION", &place), ("CATEGORIES", &event.category)] {
+    for (name, text) in
+        [("DESCRIPTION", &event.description), ("LOCATION", &place), ("CATEGORIES", &event.category)]
+    {
         if !text.is_empty() {
             fold(&mut out, &format!("{name}:{}", escape(text)));
         }
     }
+
     for line in ["END:VEVENT", "END:VCALENDAR"] {
         fold(&mut out, line);
     }
@@ -69,7 +91,8 @@ fn escape(text: &str) -> String {
     out
 }
 
-/// Adds a line, folded at 75 bytes but never within a character. Continuation lines begin with a space.
+/// Adds a line, folded at 75 bytes but never within a character. Continuation lines begin with a
+/// space.
 fn fold(out: &mut String, line: &str) {
     let mut width = 0;
     for letter in line.chars() {

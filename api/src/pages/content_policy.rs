@@ -1,10 +1,12 @@
-//! The content security policies of pages. Pages load their own files and sockets, and images from the hosts of media and the logo.
+//! The content security policies of pages. Pages load their own files and sockets, and images from
+//! the hosts of media and the logo.
 
 use axum::http::HeaderValue;
 
 /// The hosts that Stripe.js needs. Source: the integration security guide of Stripe.
 const STRIPE_SCRIPTS: &str = "https://js.stripe.com https://*.js.stripe.com";
-const STRIPE_FRAMES: &str = "https://js.stripe.com https://*.js.stripe.com https://hooks.stripe.com";
+const STRIPE_FRAMES: &str =
+    "https://js.stripe.com https://*.js.stripe.com https://hooks.stripe.com";
 const STRIPE_API: &str = "https://api.stripe.com";
 
 pub struct ContentPolicies {
@@ -18,16 +20,22 @@ impl ContentPolicies {
     /// `media_base` is the base URL of images, or empty.
     pub fn new(media_base: &str, logo_url: Option<&str>) -> Self {
         let origin = |url: &str| url.splitn(4, '/').take(3).collect::<Vec<_>>().join("/");
-        let media = logo_url.into_iter().chain([media_base]).map(origin).collect::<Vec<_>>().join(" ");
+        let media =
+            logo_url.into_iter().chain([media_base]).map(origin).collect::<Vec<_>>().join(" ");
         let policy = |scripts: &str, frames: &str, api: &str| {
             let text = format!(
-                "default-src 'none'; script-src 'self' {scripts}; style-src 'self'; img-src 'self' data: {media}; font-src 'self'; \
-                 connect-src 'self' {api}; frame-src {frames}; worker-src 'self'; manifest-src 'self'; base-uri 'none'; \
-                 form-action 'self'; frame-ancestors 'none'"
+                "default-src 'none'; script-src 'self' {scripts}; style-src 'self'; img-src 'self' \
+                 data: {media}; font-src 'self'; connect-src 'self' {api}; frame-src {frames}; \
+                 worker-src 'self'; manifest-src 'self'; base-uri 'none'; form-action 'self'; \
+                 frame-ancestors 'none'"
             );
             // The configuration refuses an address that is not valid in a header.
-            HeaderValue::try_from(text.replace(" ;", ";")).unwrap_or(HeaderValue::from_static("default-src 'none'"))
+            HeaderValue::try_from(text.replace(" ;", ";"))
+                .unwrap_or(HeaderValue::from_static("default-src 'none'"))
         };
-        Self { strict: policy("", "'none'", ""), checkout: policy(STRIPE_SCRIPTS, STRIPE_FRAMES, STRIPE_API) }
+        Self {
+            strict: policy("", "'none'", ""),
+            checkout: policy(STRIPE_SCRIPTS, STRIPE_FRAMES, STRIPE_API),
+        }
     }
 }

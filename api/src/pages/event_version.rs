@@ -1,4 +1,5 @@
-//! Detects whether an event has changed since one of its pages was rendered. Each viewed event has a counter, which the apply path raises.
+//! Detects whether an event has changed since one of its pages was rendered. Each viewed event has
+//! a counter, which the apply path raises.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -34,7 +35,8 @@ impl TrackedEvent {
 #[derive(Default)]
 pub struct EventVersions {
     events: RwLock<HashMap<EventId, Arc<TrackedEvent>>>,
-    /// Changes that affect every event: to a venue or a performer, or a group whose state was replaced by a snapshot.
+    /// Changes that affect every event: to a venue or a performer, or a group whose state was
+    /// replaced by a snapshot.
     common: AtomicU64,
 }
 
@@ -60,7 +62,10 @@ impl EventVersions {
 
     /// The current version of an event.
     pub fn current(&self, event: &TrackedEvent) -> Version {
-        Version { own: event.changes.load(Ordering::SeqCst), common: self.common.load(Ordering::SeqCst) }
+        Version {
+            own: event.changes.load(Ordering::SeqCst),
+            common: self.common.load(Ordering::SeqCst),
+        }
     }
 
     /// Records the changes of an entry, once its effects can be read. Called on the apply path.
@@ -93,8 +98,13 @@ impl EventVersions {
     /// The events with views since the last call, and their visitors.
     pub fn take_views(&self) -> Vec<EventViews> {
         let events = self.events.read();
-        let taken = events.iter().map(|(event, tracked)| (*event, std::mem::take(&mut *tracked.visitors.lock()).into_marks()));
-        taken.filter(|(_, visitors)| !visitors.is_empty()).map(|(event, visitors)| EventViews { event, visitors }).collect()
+        let taken = events.iter().map(|(event, tracked)| {
+            (*event, std::mem::take(&mut *tracked.visitors.lock()).into_marks())
+        });
+        taken
+            .filter(|(_, visitors)| !visitors.is_empty())
+            .map(|(event, visitors)| EventViews { event, visitors })
+            .collect()
     }
 
     /// Marks every event as changed.

@@ -1,5 +1,5 @@
-//! Popular pages of events: details, seat map and calendar entry. Each is rendered once for every version of the event and served from
-//! memory by `page_response`.
+//! Popular pages of events: details, seat map and calendar entry. Each is rendered once for every
+//! version of the event and served from memory by `page_response`.
 
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
@@ -52,13 +52,15 @@ impl PageKind {
 /// A page that was just rendered.
 pub struct Rendered {
     pub body: Vec<u8>,
-    /// The version of the object. It is the first part of the ETag if changes of the object need If-Match.
+    /// The version of the object. It is the first part of the ETag if changes of the object need
+    /// If-Match.
     pub version: Option<u64>,
     /// Whether everyone may see it. Other pages are not cached.
     pub public: bool,
     /// When the page becomes outdated without a change to the event; `None` = never.
     pub until: Option<Timestamp>,
-    /// The state that the page shows: log indexes of the catalog and of the event's group; 0 if it shows nothing from a group.
+    /// The state that the page shows: log indexes of the catalog and of the event's group; 0 if it
+    /// shows nothing from a group.
     pub shows: [u64; 2],
     /// The age of that state, in milliseconds.
     pub age_ms: u64,
@@ -78,7 +80,11 @@ impl Variant {
             Coding::Gzip => format!("\"{tag}-gzip\""),
             Coding::Zstd => format!("\"{tag}-zstd\""),
         };
-        Self { coding, bytes, tag: HeaderValue::try_from(tag).unwrap_or(HeaderValue::from_static("\"\"")) }
+        Self {
+            coding,
+            bytes,
+            tag: HeaderValue::try_from(tag).unwrap_or(HeaderValue::from_static("\"\"")),
+        }
     }
 }
 
@@ -110,7 +116,8 @@ impl Variants {
             Coding::Gzip => &self.gzip,
             Coding::Zstd => &self.zstd,
         };
-        let pack = || coding.pack(&self.plain.bytes).map(|bytes| Variant::new(coding, bytes, &self.tag));
+        let pack =
+            || coding.pack(&self.plain.bytes).map(|bytes| Variant::new(coding, bytes, &self.tag));
         packed.get_or_init(pack).as_ref().unwrap_or(&self.plain)
     }
 }
@@ -134,7 +141,15 @@ pub struct CachedPage {
 impl CachedPage {
     pub fn new(event: Arc<TrackedEvent>, rendered_at: Version, rendered: Rendered) -> Self {
         let Rendered { body, version, public, until, shows, age_ms } = rendered;
-        Self { event, rendered_at, body: Variants::new(body, version), public, until, shows, age: (Instant::now(), age_ms) }
+        Self {
+            event,
+            rendered_at,
+            body: Variants::new(body, version),
+            public,
+            until,
+            shows,
+            age: (Instant::now(), age_ms),
+        }
     }
 }
 
@@ -155,7 +170,11 @@ pub struct PageCache {
 
 impl Default for PageCache {
     fn default() -> Self {
-        Self { maps: Cache::new(MAPS_MAX), pages: Cache::new(PAGES_MAX), forwarded: Cache::new(FORWARDED_MAX) }
+        Self {
+            maps: Cache::new(MAPS_MAX),
+            pages: Cache::new(PAGES_MAX),
+            forwarded: Cache::new(FORWARDED_MAX),
+        }
     }
 }
 

@@ -1,4 +1,5 @@
-//! The colours of events. Shapes and large titles have a contrast of at least 3:1 to the background.
+//! The colours of events. Shapes and large titles have a contrast of at least 3:1 to the
+//! background.
 
 use std::fmt;
 
@@ -11,7 +12,10 @@ use crate::wire::Text;
 
 /// The palette of an event: the organiser's choice, or else one by the hash of its name.
 pub fn of(event: &Event) -> Palette {
-    let by_name = || Palette::VARIANTS[usize::from(blake3::hash(event.name.as_bytes()).as_bytes()[0]) % Palette::VARIANTS.len()];
+    let by_name = || {
+        Palette::VARIANTS[usize::from(blake3::hash(event.name.as_bytes()).as_bytes()[0])
+            % Palette::VARIANTS.len()]
+    };
     event.palette.unwrap_or_else(by_name)
 }
 
@@ -85,7 +89,10 @@ mod tests {
     fn text_and_shapes_stand_out_in_every_palette() {
         for &palette in Palette::VARIANTS {
             let Colors { background, shape, text } = Colors::of(palette);
-            assert!(contrast(background.0, text.0) >= 4.5 && contrast(background.0, shape.0) >= 3.0, "{palette:?}");
+            assert!(
+                contrast(background.0, text.0) >= 4.5 && contrast(background.0, shape.0) >= 3.0,
+                "{palette:?}"
+            );
         }
     }
 }

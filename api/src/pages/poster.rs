@@ -1,5 +1,6 @@
-//! Draws a poster for an event without an image: arcs of seats around a stage, in the event's colours. It has no text, so it needs no
-//! font. It depends only on the event's name and palette, so every node draws the same one.
+//! Draws a poster for an event without an image: arcs of seats around a stage, in the event's
+//! colours. It has no text, so it needs no font. It depends only on the event's name and palette,
+//! so every node draws the same one.
 
 use std::f32::consts::PI;
 use std::fmt::Write;
@@ -42,7 +43,10 @@ struct Disc {
 
 impl Poster {
     pub fn of(event: &Event) -> Self {
-        Self { palette: palette::of(event), stage: usize::from(blake3::hash(event.name.as_bytes()).as_bytes()[1]) % STAGES.len() }
+        Self {
+            palette: palette::of(event),
+            stage: usize::from(blake3::hash(event.name.as_bytes()).as_bytes()[1]) % STAGES.len(),
+        }
     }
 
     /// The poster as SVG, without scripts or references.
@@ -50,19 +54,25 @@ impl Poster {
         let (width, height) = PORTRAIT;
         let background = Colors::of(self.palette).background.0;
         let mut svg = format!(
-            "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" height=\"{height}\">\
-             <rect width=\"{width}\" height=\"{height}\" fill=\"{background}\"/>"
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" \
+             width=\"{width}\" height=\"{height}\"><rect width=\"{width}\" height=\"{height}\" \
+             fill=\"{background}\"/>"
         );
         for Disc { x, y, radius, color } in self.discs(PORTRAIT) {
-            let _ = write!(svg, "<circle cx=\"{x:.0}\" cy=\"{y:.0}\" r=\"{radius}\" fill=\"{color}\"/>");
+            let _ = write!(
+                svg,
+                "<circle cx=\"{x:.0}\" cy=\"{y:.0}\" r=\"{radius}\" fill=\"{color}\"/>"
+            );
         }
         svg + "</svg>"
     }
 
-    /// The poster as PNG, for link previews. There are few different ones, so each is drawn once. That first call is CPU-bound.
+    /// The poster as PNG, for link previews. There are few different ones, so each is drawn once.
+    /// That first call is CPU-bound.
     pub fn png(self) -> Bytes {
         const PALETTES: usize = Palette::VARIANTS.len();
-        static DRAWN: [[OnceLock<Bytes>; STAGES.len()]; PALETTES] = [const { [const { OnceLock::new() }; STAGES.len()] }; PALETTES];
+        static DRAWN: [[OnceLock<Bytes>; STAGES.len()]; PALETTES] =
+            [const { [const { OnceLock::new() }; STAGES.len()] }; PALETTES];
         DRAWN[self.palette as usize][self.stage].get_or_init(|| self.draw_png()).clone()
     }
 
@@ -72,17 +82,31 @@ impl Poster {
         let background = Colors::of(self.palette).background.0.channels();
         let mut pixels = background.repeat(width * height);
         for Disc { x, y, radius, color } in self.discs(PREVIEW) {
-            let span = |centre: f32, end: usize| (centre - radius - 1.0) as usize..((centre + radius + 2.0) as usize).min(end);
-            for (column, row) in span(y, height).flat_map(|row| span(x, width).map(move |column| (column, row))) {
+            let span = |centre: f32, end: usize| {
+                (centre - radius - 1.0) as usize..((centre + radius + 2.0) as usize).min(end)
+            };
+            for (column, row) in
+                span(y, height).flat_map(|row| span(x, width).map(move |column| (column, row)))
+            {
                 // The share of the pixel that the disc covers, for a smooth edge.
-                let cover = (radius + 0.5 - (column as f32 - x).hypot(row as f32 - y)).clamp(0.0, 1.0);
-                for (below, above) in pixels[(row * width + column) * 3..].iter_mut().zip(color.channels()) {
-                    *below = (f32::from(*below) * (1.0 - cover) + f32::from(above) * cover).round() as u8;
+                let cover =
+                    (radius + 0.5 - (column as f32 - x).hypot(row as f32 - y)).clamp(0.0, 1.0);
+                for (below, above) in
+                    pixels[(row * width + column) * 3..].iter_mut().zip(color.channels())
+                {
+                    *below = (f32::from(*below) * (1.0 - cover) + f32::from(above) * cover).round()
+                        as u8;
                 }
             }
         }
+
         let mut png = Vec::new();
-        let written = PngEncoder::new(&mut png).write_image(&pixels, PREVIEW.0.into(), PREVIEW.1.into(), ExtendedColorType::Rgb8);
+        let written = PngEncoder::new(&mut png).write_image(
+            &pixels,
+            PREVIEW.0.into(),
+            PREVIEW.1.into(),
+            ExtendedColorType::Rgb8,
+        );
         written.expect("the pixels have this size, and a Vec accepts every write");
         png.into()
     }
@@ -93,16 +117,24 @@ impl Poster {
         let width = f32::from(width);
         let bottom = f32::from(height);
         let centre = width * STAGES[self.stage];
-        let mut discs = vec![Disc { x: centre, y: bottom, radius: STAGE_RADIUS, color: colors.text.0 }];
+        let mut discs =
+            vec![Disc { x: centre, y: bottom, radius: STAGE_RADIUS, color: colors.text.0 }];
         for row in 1..=ROWS {
             let distance = STAGE_RADIUS + ROW_PITCH * f32::from(row);
             let seats = (PI * distance / SEAT_PITCH).round();
             discs.extend((0..=seats as u16).map(|seat| {
                 let (sin, cos) = (PI * f32::from(seat) / seats).sin_cos();
-                Disc { x: centre + distance * cos, y: bottom - distance * sin, radius: SEAT_RADIUS, color: colors.shape.0 }
+                Disc {
+                    x: centre + distance * cos,
+                    y: bottom - distance * sin,
+                    radius: SEAT_RADIUS,
+                    color: colors.shape.0,
+                }
             }));
         }
-        discs.retain(|disc| disc.x > -disc.radius && disc.x < width + disc.radius && disc.y > -disc.radius);
+        discs.retain(|disc| {
+            disc.x > -disc.radius && disc.x < width + disc.radius && disc.y > -disc.radius
+        });
         discs
     }
 }
@@ -114,7 +146,9 @@ mod tests {
     #[test]
     fn the_preview_shows_the_stage_and_seats_on_the_ground() {
         let Colors { background, shape, text } = Colors::of(Palette::Petrol);
-        let picture = image::load_from_memory(&Poster { palette: Palette::Petrol, stage: 0 }.png()).unwrap().into_rgb8();
+        let picture = image::load_from_memory(&Poster { palette: Palette::Petrol, stage: 0 }.png())
+            .unwrap()
+            .into_rgb8();
         assert_eq!(picture.dimensions(), (1200, 630));
         let seen = [(1199, 0), (240, 600), (456, 629)].map(|(x, y)| picture.get_pixel(x, y).0);
         assert_eq!(seen, [background, text, shape].map(|color| color.0.channels()));

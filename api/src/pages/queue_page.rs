@@ -1,5 +1,6 @@
-//! The public state of queues, which everyone who waits asks for again and again. Each node renders and signs it at most once per second,
-//! and serves it from memory. The terms and the draw change only a few times, so each version is signed once.
+//! The public state of queues, which everyone who waits asks for again and again. Each node renders
+//! and signs it at most once per second, and serves it from memory. The terms and the draw change
+//! only a few times, so each version is signed once.
 
 use std::sync::Arc;
 
@@ -20,7 +21,8 @@ const QUEUES_MAX: usize = 1024;
 const TTL_US: u64 = 1_000_000;
 
 /// A cache between a node and a million pages can serve almost all of them.
-const PUBLIC: HeaderValue = HeaderValue::from_static("public, max-age=2, stale-while-revalidate=10");
+const PUBLIC: HeaderValue =
+    HeaderValue::from_static("public, max-age=2, stale-while-revalidate=10");
 
 /// The rendered state of a queue.
 pub struct QueuePage {
@@ -49,7 +51,13 @@ impl QueuePages {
     }
 
     /// Renders a queue, signs it and keeps the page.
-    pub fn put(&self, event: EventId, queue: &impl Serialize, tokens: &Tokens, now_us: u64) -> Result<Arc<QueuePage>, KeyError> {
+    pub fn put(
+        &self,
+        event: EventId,
+        queue: &impl Serialize,
+        tokens: &Tokens,
+        now_us: u64,
+    ) -> Result<Arc<QueuePage>, KeyError> {
         let mut body = signed_part(queue);
         let signature = tokens.sign_queue_text(&body)?;
         body.extend_from_slice(format!(",\"signature\":\"{signature}\"}}").as_bytes());
@@ -77,7 +85,8 @@ impl QueuePage {
     /// The response to a request with these headers.
     pub fn response(&self, request: &HeaderMap) -> Response<Body> {
         let is_known = headers::lists_tag(request.get(header::IF_NONE_MATCH), self.tag.as_bytes());
-        let mut response = Response::new(if is_known { Body::empty() } else { Body::from(self.body.clone()) });
+        let mut response =
+            Response::new(if is_known { Body::empty() } else { Body::from(self.body.clone()) });
         let headers = response.headers_mut();
         headers.reserve(HEADERS_USUAL);
         headers.insert(header::ETAG, self.tag.clone());

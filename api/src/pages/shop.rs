@@ -1,5 +1,6 @@
-//! The URLs of the shop, the console and the gate. One template serves all of them: it names the page's scripts, and has its first
-//! data and its link preview. The scripts in `web/src` draw the rest. A page is the same for all visitors, so caches can serve it.
+//! The URLs of the shop, the console and the gate. One template serves all of them: it names the
+//! page's scripts, and has its first data and its link preview. The scripts in `web/src` draw the
+//! rest. A page is the same for all visitors, so caches can serve it.
 
 use askama::Template;
 use axum::http::{HeaderMap, StatusCode, header};
@@ -51,26 +52,40 @@ impl<'a> Page<'a> {
         Some(Self { view, event })
     }
 
-    /// If the event cannot be read, the response has the status of that problem, and is the page without the event. Its script says why.
+    /// If the event cannot be read, the response has the status of that problem, and is the page
+    /// without the event. Its script says why.
     pub async fn respond(self, app: &AppState, cx: Context, request: &HeaderMap) -> Response {
         let mut response = match self.event.map(str::parse) {
             None => self.without_event(app, StatusCode::OK),
             Some(Err(_)) => self.without_event(app, StatusCode::NOT_FOUND),
             Some(Ok(event)) => self.with_event(app, cx, event, Coding::accepted(request)).await,
         };
-        let policy = if self.view == "checkout" { &app.policies.checkout } else { &app.policies.strict };
+        let policy =
+            if self.view == "checkout" { &app.policies.checkout } else { &app.policies.strict };
         response.headers_mut().insert(header::CONTENT_SECURITY_POLICY, policy.clone());
         response
     }
 
-    async fn with_event(self, app: &AppState, cx: Context, event: EventId, coding: Coding) -> Response {
+    async fn with_event(
+        self,
+        app: &AppState,
+        cx: Context,
+        event: EventId,
+        coding: Coding,
+    ) -> Response {
         let render = async |cx| {
             let found = app.backend.event(cx, None, event).await?;
             Ok(rendered(&found, self.html(app, Some(&found.value)).into_bytes()))
         };
-        page_response::cached(app, cx, coding, event, PageKind::Shop(self.view), render).await.unwrap_or_else(|problem| {
-            self.without_event(app, StatusCode::from_u16(problem.code.entry().status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR))
-        })
+        page_response::cached(app, cx, coding, event, PageKind::Shop(self.view), render)
+            .await
+            .unwrap_or_else(|problem| {
+                self.without_event(
+                    app,
+                    StatusCode::from_u16(problem.code.entry().status)
+                        .unwrap_or(StatusCode::INTERNAL_SERVER_ERROR),
+                )
+            })
     }
 
     fn without_event(self, app: &AppState, status: StatusCode) -> Response {
@@ -94,7 +109,10 @@ impl<'a> Page<'a> {
             site: &config.site.name,
             assets: &assets,
             modules: assets.modules(&["app.js", &format!("{folder}/{}.js", self.view)]),
-            data: script_json(&FirstData { site: &config.site, event: event.map(|event| EventOut::new(event, expand)) }),
+            data: script_json(&FirstData {
+                site: &config.site,
+                event: event.map(|event| EventOut::new(event, expand)),
+            }),
             event: event.map(|event| Preview::new(event, &config.public_url)),
         };
         document.to_string()
@@ -132,8 +150,16 @@ impl<'a> Preview<'a> {
         let event = &view.event;
         let venue = &view.venue;
         let start = crate::zones::local(event.starts_at, &venue.time_zone);
-        let start = if event.is_undated { "Postponed".into() } else { start.strftime("%a %-d %b %Y, %H:%M").to_string() };
-        let place = if venue.city.is_empty() { venue.name.clone() } else { format!("{}, {}", venue.name, venue.city) };
+        let start = if event.is_undated {
+            "Postponed".into()
+        } else {
+            start.strftime("%a %-d %b %Y, %H:%M").to_string()
+        };
+        let place = if venue.city.is_empty() {
+            venue.name.clone()
+        } else {
+            format!("{}, {}", venue.name, venue.city)
+        };
         let mut description = event.description.split_whitespace().collect::<Vec<_>>().join(" ");
         if let Some((end, _)) = description.char_indices().nth(SUMMARY_CHARS_MAX) {
             description.replace_range(end.., "\u{2026}");

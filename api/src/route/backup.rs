@@ -20,7 +20,8 @@ pub fn routes(routes: &mut Routes) {
         .post("/backup", OPERATOR, OPERATE, create)
         .summary("requestBackup", "Request a full backup")
         .description(
-            "The node that leads the catalog makes the backup. If a requested backup is not complete yet, the response is that one.",
+            "The node that leads the catalog makes the backup. If a requested backup is not \
+             complete yet, the response is that one.",
         )
         .response(202, "The backup. Poll it until its state is `done` or `failed`.")
         .written()
@@ -29,22 +30,28 @@ pub fn routes(routes: &mut Routes) {
     routes
         .get("/backup", OPERATOR, OPERATE, status)
         .summary("getBackups", "Retrieve the status of backups")
-        .description("Target, schedule, the last successful backup and the next one. After a restore, also whether sales are open again.")
+        .description(
+            "Target, schedule, the last successful backup and the next one. After a restore, also \
+             whether sales are open again.",
+        )
         .response(200, "The status.")
         .read();
     routes
         .get("/backup/{id}", OPERATOR, OPERATE, show)
         .summary("getBackup", "Retrieve a backup")
         .description(
-            "Finds requested backups, the last successful one, and the last one if it failed. `boxoffice backup list` lists all backups \
-             at the target.",
+            "Finds requested backups, the last successful one, and the last one if it failed. \
+             `boxoffice backup list` lists all backups at the target.",
         )
         .response(200, "The backup.")
         .read();
     routes
         .get("/restore/payment", OPERATOR, OPERATE, lost_payments)
         .summary("listLostPayments", "List the payments whose orders a restore has lost")
-        .description("A page has those among 100 payments at the provider, whatever `limit` is. It may be empty although more follow.")
+        .description(
+            "A page has those among 100 payments at the provider, whatever `limit` is. It may be \
+             empty although more follow.",
+        )
         .response(200, "A page of payments, newest first.")
         .read()
         .paged()
@@ -53,8 +60,8 @@ pub fn routes(routes: &mut Routes) {
         .post("/restore/activate", OPERATOR, OPERATE, activate)
         .summary("activateRestore", "Activate a restored cluster")
         .description(
-            "Returns all lost payments, mails their buyers, and then opens sales. This cannot be undone. The original cluster must be \
-             stopped for good.",
+            "Returns all lost payments, mails their buyers, and then opens sales. This cannot be \
+             undone. The original cluster must be stopped for good.",
         )
         .request(json!({"incarnation": 1_790_000_000}))
         .response(204, "The standby is over. `GET /backup` shows when sales are open.")
@@ -62,18 +69,31 @@ pub fn routes(routes: &mut Routes) {
         .problems(&[WrongState]);
 }
 
-async fn lost_payments(State(app): State<App>, cx: Context, paging: Paging) -> JsonResult<ListOut<LostPayment>> {
-    Ok(JsonResponse::page(&app.backend.lost_payments(cx, paging.cursor()).await?, &paging, Clone::clone))
+async fn lost_payments(
+    State(app): State<App>,
+    cx: Context,
+    paging: Paging,
+) -> JsonResult<ListOut<LostPayment>> {
+    Ok(JsonResponse::page(
+        &app.backend.lost_payments(cx, paging.cursor()).await?,
+        &paging,
+        Clone::clone,
+    ))
 }
 
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct ActivateBody {
-    /// `recovery.incarnation` of `GET /backup`. It keeps a request that is meant for one restored cluster from activating another.
+    /// `recovery.incarnation` of `GET /backup`. It keeps a request that is meant for one restored
+    /// cluster from activating another.
     incarnation: u64,
 }
 
-async fn activate(State(app): State<App>, write: WriteContext, Json(body): Json<ActivateBody>) -> HttpResult<NoContent> {
+async fn activate(
+    State(app): State<App>,
+    write: WriteContext,
+    Json(body): Json<ActivateBody>,
+) -> HttpResult<NoContent> {
     Ok(NoContent::written(&app.backend.activate(write, body.incarnation).await?))
 }
 
@@ -87,6 +107,10 @@ async fn status(State(app): State<App>, cx: Context) -> JsonResult<BackupStatus>
     Ok(JsonResponse::from(app.backend.backups(cx).await?))
 }
 
-async fn show(State(app): State<App>, Linearizable(cx): Linearizable, Path(backup): Path<BackupId>) -> JsonResult<BackupView> {
+async fn show(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    Path(backup): Path<BackupId>,
+) -> JsonResult<BackupView> {
     Ok(JsonResponse::from(app.backend.backup(cx, backup).await?))
 }

@@ -32,11 +32,11 @@ pub fn routes(routes: &mut Routes) {
         .body_kind(BodyKind::Image)
         .summary("uploadMedia", "Upload an image")
         .description(
-            "The body is a JPEG, PNG or WebP file with at most 70 million pixels. The image is rotated upright, converted to sRGB, \
-             scaled down to at most 2,560 pixels in width and height, and stored as JPEG or PNG without metadata. \
-             The response is sent when the image is durable on a majority of nodes. Uploading the same image again returns the same \
-             result. To show the image, add its id to the \
-             `images` of an event.",
+            "The body is a JPEG, PNG or WebP file with at most 70 million pixels. The image is \
+             rotated upright, converted to sRGB, scaled down to at most 2,560 pixels in width and \
+             height, and stored as JPEG or PNG without metadata. The response is sent when the \
+             image is durable on a majority of nodes. Uploading the same image again returns the \
+             same result. To show the image, add its id to the `images` of an event.",
         )
         .response(201, "The stored image.")
         .location();
@@ -52,7 +52,10 @@ pub fn routes(routes: &mut Routes) {
     routes
         .get("/event/{id}/poster.svg", OPTIONAL, EVENTS, poster)
         .summary("getPoster", "Retrieve the poster of an event")
-        .description("A drawing in the event's colours, for events without an image. It has no text, and its sides are 4:5.")
+        .description(
+            "A drawing in the event's colours, for events without an image. It has no text, and \
+             its sides are 4:5.",
+        )
         .response(200, "The poster.")
         .media("image/svg+xml", drawing)
         .read()
@@ -66,9 +69,15 @@ pub fn routes(routes: &mut Routes) {
         .etag();
 }
 
-async fn upload(State(app): State<App>, cx: Context, caller: Caller, RawBody(body): RawBody) -> JsonResult<MediaOut> {
+async fn upload(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    RawBody(body): RawBody,
+) -> JsonResult<MediaOut> {
     let stored = app.backend.put_media(cx, caller, body).await?;
-    Ok(JsonResponse::new(MediaOut::new(&stored, &app.config.media_base)).created(format!("/media/{}", stored.hash)))
+    Ok(JsonResponse::new(MediaOut::new(&stored, &app.config.media_base))
+        .created(format!("/media/{}", stored.hash)))
 }
 
 #[derive(Deserialize, JsonSchema)]
@@ -95,8 +104,13 @@ async fn show(
         Some(_) => return Err(HttpProblem::field("?width", "invalid", "must be 320, 640 or 1280")),
     };
     let version = width.map_or_else(|| hash.to_string(), |width| format!("{hash}-{width}"));
-    // The content of a hash never changes, so a client that has it gets its 304 without a read of the file.
-    let mut response = if headers::lists_tag(request.get(header::IF_NONE_MATCH), format!("\"{version}\"").as_bytes()) {
+
+    // The content of a hash never changes, so a client that has it gets its 304 without a read of
+    // the file.
+    let mut response = if headers::lists_tag(
+        request.get(header::IF_NONE_MATCH),
+        format!("\"{version}\"").as_bytes(),
+    ) {
         Response::default()
     } else {
         let file = app.backend.media(cx, hash, width).await?;
@@ -107,16 +121,30 @@ async fn show(
     Ok(response)
 }
 
-async fn poster(State(app): State<App>, cx: Context, caller: Option<Caller>, Path(event): Path<EventId>) -> HttpResult {
+async fn poster(
+    State(app): State<App>,
+    cx: Context,
+    caller: Option<Caller>,
+    Path(event): Path<EventId>,
+) -> HttpResult {
     let found = app.backend.event(cx, caller, event).await?;
     Ok(poster_response(&found, "image/svg+xml", Poster::of(&found.value.event).svg().into()))
 }
 
-async fn poster_preview(State(app): State<App>, cx: Context, caller: Option<Caller>, Path(event): Path<EventId>) -> HttpResult {
+async fn poster_preview(
+    State(app): State<App>,
+    cx: Context,
+    caller: Option<Caller>,
+    Path(event): Path<EventId>,
+) -> HttpResult {
     let found = app.backend.event(cx, caller, event).await?;
     let poster = Poster::of(&found.value.event);
     let drawn = tokio::task::spawn_blocking(move || poster.png()).await;
-    Ok(poster_response(&found, "image/png", drawn.map_err(|_| HttpProblem::new(Code::Internal, "The poster could not be drawn."))?))
+    Ok(poster_response(
+        &found,
+        "image/png",
+        drawn.map_err(|_| HttpProblem::new(Code::Internal, "The poster could not be drawn."))?,
+    ))
 }
 
 fn poster_response(found: &Read<EventView>, media_type: &'static str, drawing: Bytes) -> Response {
@@ -130,11 +158,14 @@ fn poster_response(found: &Read<EventView>, media_type: &'static str, drawing: B
     response
 }
 
-/// An image that other sites can embed, and that can load and run nothing when it is opened as a page.
+/// An image that other sites can embed, and that can load and run nothing when it is opened as a
+/// page.
 fn embeddable(media_type: &'static str, body: impl Into<Body>) -> Response {
     let mut response = with_media_type(media_type, body);
     response.headers_mut().insert(header::CONTENT_SECURITY_POLICY, headers::SANDBOX);
-    response.headers_mut().insert("cross-origin-resource-policy", HeaderValue::from_static("cross-origin"));
+    response
+        .headers_mut()
+        .insert("cross-origin-resource-policy", HeaderValue::from_static("cross-origin"));
     response
 }
 

@@ -1,4 +1,5 @@
-//! Queues, for people who wait: the state of a queue, joining it and entering from it. `pass` issues their passes.
+//! Queues, for people who wait: the state of a queue, joining it and entering from it. `pass`
+//! issues their passes.
 
 pub mod control;
 pub mod crowd;
@@ -23,7 +24,9 @@ use crate::backend::{Caller, Context, Freshness, QueuePlace, QueueView, SaleRoun
 use crate::endpoint::extract::Path;
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{BOOK, GUEST, NO_SCOPE, PUBLIC, Routes};
-use crate::http::error::Code::{AdmissionRequired, NotInQueue, NotYourTurn, SaleNotOpen, WrongState};
+use crate::http::error::Code::{
+    AdmissionRequired, NotInQueue, NotYourTurn, SaleNotOpen, WrongState,
+};
 use crate::http::error::{Code, HttpProblem};
 use crate::http::json::{Named, Rfc3339, Text};
 use crate::state::App;
@@ -36,8 +39,8 @@ pub fn routes(routes: &mut Routes) {
         .get("/event/{id}/queue", PUBLIC, NO_SCOPE, show)
         .summary("getQueue", "Retrieve the state of a queue")
         .description(
-            "The response is the same for everyone, changes at most once per second, and is signed. Poll it, and enter when your \
-             position is below `threshold`.",
+            "The response is the same for everyone, changes at most once per second, and is \
+             signed. Poll it, and enter when your position is below `threshold`.",
         )
         .local()
         .response(200, "The queue.")
@@ -47,7 +50,9 @@ pub fn routes(routes: &mut Routes) {
         .post("/event/{id}/queue", PUBLIC, NO_SCOPE, join)
         .no_idempotency_key()
         .summary("joinQueue", "Join a queue")
-        .description("Anyone who is in the queue gets their place again, so the request can be repeated.")
+        .description(
+            "Anyone who is in the queue gets their place again, so the request can be repeated.",
+        )
         .request_header("Boxoffice-Pass", true, "The pass from POST /event/{id}/queue/pass.")
         .response(200, "The place in the queue.")
         .problems(&[SaleNotOpen, WrongState]);
@@ -56,23 +61,33 @@ pub fn routes(routes: &mut Routes) {
         .no_idempotency_key()
         .summary("enterQueue", "Enter from a queue")
         .description(
-            "Starts the time in which the caller can hold seats, and returns a pass for these holds. The request can be repeated, also \
-             from another device. With a pass for an e-mail address, the caller's account must have this address.",
+            "Starts the time in which the caller can hold seats, and returns a pass for these \
+             holds. The request can be repeated, also from another device. With a pass for an \
+             e-mail address, the caller's account must have this address.",
         )
         .request_header("Boxoffice-Pass", true, "The pass from POST /event/{id}/queue/pass.")
         .response(200, "The session.")
         .problems(&[NotYourTurn, NotInQueue, SaleNotOpen, WrongState, AdmissionRequired]);
 }
 
-async fn show(State(app): State<App>, cx: Context, Path(event): Path<EventId>, request: HeaderMap) -> HttpResult {
+async fn show(
+    State(app): State<App>,
+    cx: Context,
+    Path(event): Path<EventId>,
+    request: HeaderMap,
+) -> HttpResult {
     let now_us = app.config.now_us();
     // A request for a certain freshness does not get an older page.
     let is_any_recent = cx.freshness == Freshness::Local;
     if let Some(page) = app.queues.get(event, now_us).filter(|_| is_any_recent) {
         return Ok(page.response(&request));
     }
+
     let queue = app.backend.queue(cx, event).await?.value;
-    let page = app.queues.put(event, &QueueOut::new(event, &queue), &app.tokens, now_us).map_err(not_signed)?;
+    let page = app
+        .queues
+        .put(event, &QueueOut::new(event, &queue), &app.tokens, now_us)
+        .map_err(not_signed)?;
     let mut response = page.response(&request);
     if !is_any_recent {
         // It must reach this node, not a cache on the way.
@@ -87,7 +102,12 @@ pub fn not_signed(error: KeyError) -> HttpProblem {
     HttpProblem::new(Code::Internal, "The response could not be signed.")
 }
 
-async fn join(State(app): State<App>, cx: Context, Path(event): Path<EventId>, pass: PassHeader) -> JsonResult<QueuePlaceOut> {
+async fn join(
+    State(app): State<App>,
+    cx: Context,
+    Path(event): Path<EventId>,
+    pass: PassHeader,
+) -> JsonResult<QueuePlaceOut> {
     let person = pass.read(&app, event).and_then(Pass::person).ok_or_else(invalid_pass)?;
     Ok(joined(person, &app.backend.join_queue(cx, event, person).await?))
 }
@@ -105,9 +125,11 @@ async fn enter(
     pass: PassHeader,
 ) -> JsonResult<QueueSessionOut> {
     let (person, proof) = pass.identity(&app, cx, caller, event).await?;
-    let session = app.backend.enter_queue(buyer_context(&app, cx), caller.user, event, person, proof).await?;
+    let session =
+        app.backend.enter_queue(buyer_context(&app, cx), caller.user, event, person, proof).await?;
     if session.user != caller.user {
-        let detail = "You have entered with another account, which holds seats. Use that one, or release its seats.";
+        let detail = "You have entered with another account, which holds seats. Use that one, or \
+                      release its seats.";
         return Err(HttpProblem::new(Code::WrongState, detail));
     }
     let pass = app.passes.issue(event, Pass::Session(caller.user));
@@ -143,14 +165,16 @@ pub struct QueueOut {
     /// Send it with each hold.
     #[serde(skip_serializing_if = "Option::is_none")]
     sale_round: Option<Text<SaleRound>>,
-    /// Rises when the cluster is restored from a backup. Then, join again: a place that was kept stays the same.
+    /// Rises when the cluster is restored from a backup. Then, join again: a place that was kept
+    /// stays the same.
     incarnation: u64,
     /// Joins that the last restore kept.
     kept: u64,
     as_of: Rfc3339,
     /// Root of the Merkle tree over the join list.
     root: Text<Hash>,
-    /// `<kid>.<signature>`: signs the text of the response up to the comma before this member, with a key of `/.well-known/jwks.json`.
+    /// `<kid>.<signature>`: signs the text of the response up to the comma before this member, with
+    /// a key of `/.well-known/jwks.json`.
     #[serde(skip_serializing_if = "Option::is_none")]
     signature: Option<String>,
 }
@@ -182,7 +206,12 @@ impl QueueOut {
             beacon_late: queue.beacon_late,
             per_minute: queue.per_minute,
             free: queue.free,
-            price: RangeOut { min, max, currency: Text(CurrencyCode(queue.currency)), decimals: decimals(queue.currency) },
+            price: RangeOut {
+                min,
+                max,
+                currency: Text(CurrencyCode(queue.currency)),
+                decimals: decimals(queue.currency),
+            },
             sale_round: queue.round.map(Text),
             incarnation: queue.incarnation,
             kept: queue.kept,
@@ -205,7 +234,8 @@ pub struct QueuePlaceOut {
     early: bool,
     /// The `incarnation` of the queue in which the number was given.
     incarnation: u64,
-    /// Present once it is known. Everyone can compute it from the draw. Anyone who may bypass the queue has 0.
+    /// Present once it is known. Everyone can compute it from the draw. Anyone who may bypass the
+    /// queue has 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     position: Option<Text<Position>>,
 }

@@ -1,4 +1,5 @@
-//! The API documentation and the help pages of problems. The pages of the shop are no part of the API: see `shop.rs`.
+//! The API documentation and the help pages of problems. The pages of the shop are no part of the
+//! API: see `shop.rs`.
 
 use axum::extract::State;
 use axum::http::header;
@@ -16,7 +17,8 @@ use crate::state::{App, AppState};
 
 pub fn routes(routes: &mut Routes) {
     let html: SchemaOf = |_| json!({"type": "string", "contentMediaType": "text/html"});
-    let document: SchemaOf = |_| json!({"type": "object", "required": ["openapi", "info", "paths"]});
+    let document: SchemaOf =
+        |_| json!({"type": "object", "required": ["openapi", "info", "paths"]});
     routes
         .get("/docs", PUBLIC, NO_SCOPE, docs)
         .ignore_query()
@@ -43,7 +45,8 @@ pub fn routes(routes: &mut Routes) {
 }
 
 async fn docs(State(app): State<App>) -> Response {
-    // The document refers to its files by a build that does not exist, so that it also works as it is.
+    // The document refers to its files by a build that does not exist, so that it also works as it
+    // is.
     let template = include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/../web/templates/docs.html"));
     let html = template.replace("/static/latest/", &Assets::current().url(""));
     let version = headers::content_version(html.as_bytes());
@@ -68,7 +71,13 @@ impl PathParam for Code {
     }
 
     fn describe() -> (String, Value) {
-        ("The error code.".into(), json!({"type": "string", "enum": Self::all().map(|code| code.entry().name).collect::<Vec<_>>()}))
+        (
+            "The error code.".into(),
+            json!({
+                "type": "string",
+                "enum": Self::all().map(|code| code.entry().name).collect::<Vec<_>>(),
+            }),
+        )
     }
 }
 

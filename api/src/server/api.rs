@@ -56,11 +56,16 @@ pub enum SetupError {
 }
 
 impl Api {
-    /// Sets up the API. `hub` is the hub to which the node's state machines publish changes. It is bound to `backend` here.
+    /// Sets up the API. `hub` is the hub to which the node's state machines publish changes. It is
+    /// bound to `backend` here.
     ///
     /// # Errors
     /// If keys cannot be derived or the random source cannot be read.
-    pub fn new(backend: Arc<dyn Backend>, config: ApiConfig, hub: Arc<Hub>) -> Result<Self, SetupError> {
+    pub fn new(
+        backend: Arc<dyn Backend>,
+        config: ApiConfig,
+        hub: Arc<Hub>,
+    ) -> Result<Self, SetupError> {
         let mut process = [0_u8; 16];
         getrandom::fill(&mut process).map_err(SetupError::Random)?;
         hub.bind(Arc::clone(&backend));
@@ -85,29 +90,46 @@ impl Api {
             config,
             hub,
         });
-        let probes = router::new(&app, routes().all.iter().filter(|route| route.class == Class::Probe));
+        let probes =
+            router::new(&app, routes().all.iter().filter(|route| route.class == Class::Probe));
         Ok(Self { router: router::new(&app, routes().all.iter()), probes, app })
     }
 
-    /// Responds to a request that arrived on a connection from this address. Joins, polls and the holds that an overload sheds do not
-    /// reach the router.
-    pub fn respond(&self, request: Request, from: IpAddr) -> impl Future<Output = Response> + use<> {
+    /// Responds to a request that arrived on a connection from this address. Joins, polls and the
+    /// holds that an overload sheds do not reach the router.
+    pub fn respond(
+        &self,
+        request: Request,
+        from: IpAddr,
+    ) -> impl Future<Output = Response> + use<> {
         let from = client(request.headers(), from, &self.app.config.proxies);
         self.respond_to_client(request, from)
     }
 
-    /// Responds to a request that another node has forwarded for the client at this address. `None` if it is not valid HTTP.
-    pub fn respond_to_peer(&self, request: ForwardedRequest, from: IpAddr) -> BoxFuture<'_, Option<ForwardedResponse>> {
-        super::forward::serve(request, from, |request, from| self.respond_to_client(request, from)).boxed()
+    /// Responds to a request that another node has forwarded for the client at this address. `None`
+    /// if it is not valid HTTP.
+    pub fn respond_to_peer(
+        &self,
+        request: ForwardedRequest,
+        from: IpAddr,
+    ) -> BoxFuture<'_, Option<ForwardedResponse>> {
+        super::forward::serve(request, from, |request, from| self.respond_to_client(request, from))
+            .boxed()
     }
 
-    fn respond_to_client(&self, request: Request, from: IpAddr) -> impl Future<Output = Response> + use<> {
+    fn respond_to_client(
+        &self,
+        request: Request,
+        from: IpAddr,
+    ) -> impl Future<Output = Response> + use<> {
         if let Some(response) = fast_path::respond(&self.app, &request, from) {
             return response.left_future();
         }
         // Boxed, because every open connection reserves memory for the largest of these futures.
         match shedding::reason(&self.app, &request) {
-            Some(reason) => shedding::refuse(&self.app, request, from, reason).boxed().right_future(),
+            Some(reason) => {
+                shedding::refuse(&self.app, request, from, reason).boxed().right_future()
+            }
             None => route(&self.router, request, from).boxed().right_future(),
         }
     }
@@ -122,16 +144,22 @@ impl Api {
         &self.app
     }
 
-    /// Issues an access token for this caller that belongs to no session. A development cluster prints such tokens.
+    /// Issues an access token for this caller that belongs to no session. A development cluster
+    /// prints such tokens.
     pub fn issue_token(&self, caller: Caller, ttl: Duration) -> Result<String, KeyError> {
         self.app.tokens.issue(caller, ttl, self.app.config.now_us())
     }
 }
 
-fn route(router: &Router, mut request: Request, from: IpAddr) -> impl Future<Output = Response> + use<> {
+fn route(
+    router: &Router,
+    mut request: Request,
+    from: IpAddr,
+) -> impl Future<Output = Response> + use<> {
     request.extensions_mut().insert(ClientAddress(from));
     router.clone().call(request).map(|Ok(mut response)| {
-        // axum sets the length 0, but that of a 304 would have to be the length of the client's copy (RFC 9110, section 8.6).
+        // axum sets the length 0, but that of a 304 would have to be the length of the client's
+        // copy (RFC 9110, section 8.6).
         if response.status() == StatusCode::NOT_MODIFIED {
             response.headers_mut().remove(header::CONTENT_LENGTH);
         }

@@ -1,4 +1,5 @@
-//! An HTTP server without boxoffice: one fixed response at one path. `boxoffice-bench read` compares nodes with it.
+//! An HTTP server without boxoffice: one fixed response at one path. `boxoffice-bench read`
+//! compares nodes with it.
 
 use std::io;
 use std::sync::Arc;
@@ -25,8 +26,12 @@ pub struct FixedResponse {
 pub async fn serve(listener: TcpListener, fixed_response: FixedResponse) -> io::Result<()> {
     let mut headers = HeaderMap::new();
     for (name, value) in fixed_response.headers.iter().filter_map(|line| line.split_once(": ")) {
-        headers.append(HeaderName::try_from(name).map_err(io::Error::other)?, value.parse().map_err(io::Error::other)?);
+        headers.append(
+            HeaderName::try_from(name).map_err(io::Error::other)?,
+            value.parse().map_err(io::Error::other)?,
+        );
     }
+
     // axum clones the handler for each request.
     let fixed = Arc::new((headers, fixed_response.body));
     let fixed_response = move || {
@@ -34,6 +39,7 @@ pub async fn serve(listener: TcpListener, fixed_response: FixedResponse) -> io::
         *response.headers_mut() = fixed.0.clone();
         std::future::ready(response)
     };
+
     // Nodes set this option too. It fails only on connections that are already closed.
     let listener = listener.tap_io(|stream| drop(stream.set_nodelay(true)));
     axum::serve(listener, axum::Router::new().route("/", get(fixed_response))).await

@@ -1,5 +1,6 @@
-//! Cross-origin requests (CORS). A browser lets pages of other sites read our responses only if their origin is configured. Such pages use
-//! an access token. They must not use our cookies, so credentials are not allowed.
+//! Cross-origin requests (CORS). A browser lets pages of other sites read our responses only if
+//! their origin is configured. Such pages use an access token. They must not use our cookies, so
+//! credentials are not allowed.
 
 use axum::body::Body;
 use axum::extract::Request;
@@ -9,17 +10,22 @@ use crate::config::ApiConfig;
 
 const METHODS: HeaderValue = HeaderValue::from_static("GET, POST, PATCH, DELETE");
 const HEADERS: HeaderValue = HeaderValue::from_static(
-    "authorization, content-type, idempotency-key, if-match, if-none-match, boxoffice-min-revision, boxoffice-pass, x-request-id",
+    "authorization, content-type, idempotency-key, if-match, if-none-match, \
+     boxoffice-min-revision, boxoffice-pass, x-request-id",
 );
 const EXPOSED: HeaderValue = HeaderValue::from_static(
-    "boxoffice-revision, boxoffice-age-ms, etag, idempotent-replayed, link, location, ratelimit, ratelimit-policy, \
-     retry-after, x-request-id",
+    "boxoffice-revision, boxoffice-age-ms, etag, idempotent-replayed, link, location, ratelimit, \
+     ratelimit-policy, retry-after, x-request-id",
 );
 
 /// The origin of a request, if it is configured.
 pub fn allowed(config: &ApiConfig, headers: &HeaderMap) -> Option<HeaderValue> {
     let origin = headers.get(header::ORIGIN).filter(|_| !config.allowed_origins.is_empty())?;
-    config.allowed_origins.iter().any(|known| known.as_bytes() == origin.as_bytes()).then(|| origin.clone())
+    config
+        .allowed_origins
+        .iter()
+        .any(|known| known.as_bytes() == origin.as_bytes())
+        .then(|| origin.clone())
 }
 
 /// Lets pages of this origin read the response.
@@ -31,7 +37,9 @@ pub fn allow(headers: &mut HeaderMap, origin: Option<HeaderValue>) {
 
 /// The response to a preflight request of a configured origin. `None` for all other requests.
 pub fn preflight(config: &ApiConfig, request: &Request) -> Option<Response<Body>> {
-    if request.method() != Method::OPTIONS || !request.headers().contains_key(header::ACCESS_CONTROL_REQUEST_METHOD) {
+    if request.method() != Method::OPTIONS
+        || !request.headers().contains_key(header::ACCESS_CONTROL_REQUEST_METHOD)
+    {
         return None;
     }
     let origin = allowed(config, request.headers())?;

@@ -1,4 +1,5 @@
-//! The start and the end of every request to a route: its id and deadline, and the headers, metrics and log lines of its response.
+//! The start and the end of every request to a route: its id and deadline, and the headers, metrics
+//! and log lines of its response.
 
 use std::fmt::Display;
 use std::net::IpAddr;
@@ -35,7 +36,13 @@ pub struct Exchange {
 
 impl Exchange {
     pub fn begin(app: &AppState, method: Verb, class: Class, headers: &HeaderMap) -> Self {
-        Self { id: app.ids.take(headers), origin: cors::allowed(&app.config, headers), started: Instant::now(), method, class }
+        Self {
+            id: app.ids.take(headers),
+            origin: cors::allowed(&app.config, headers),
+            started: Instant::now(),
+            method,
+            class,
+        }
     }
 
     pub fn id(&self) -> &HeaderValue {
@@ -44,21 +51,41 @@ impl Exchange {
 
     /// The context of calls to the backend, before the caller is known.
     pub fn context(&self, app: &AppState, from: IpAddr) -> Context {
-        let deadline = self.started + if self.method == Verb::Get { app.config.read_deadline } else { app.config.write_deadline };
-        Context { deadline, freshness: Freshness::Local, from: Some(from), request: RequestTag::of(self.id.as_bytes()), grant: None }
+        let deadline = self.started
+            + if self.method == Verb::Get {
+                app.config.read_deadline
+            } else {
+                app.config.write_deadline
+            };
+        Context {
+            deadline,
+            freshness: Freshness::Local,
+            from: Some(from),
+            request: RequestTag::of(self.id.as_bytes()),
+            grant: None,
+        }
     }
 
-    /// The span of the request, which continues the caller's trace. It has the route and its ids, because a path may contain a token.
+    /// The span of the request, which continues the caller's trace. It has the route and its ids,
+    /// because a path may contain a token.
     pub fn span(&self, route: &str, path: &str, headers: &HeaderMap) -> Span {
         if self.class == Class::Probe {
             return Span::none();
         }
         let id = |prefix: &str| path.split('/').find(|part| part.starts_with(prefix));
         let span = tracing::debug_span!(
-            target: LOG_TARGET, parent: None, "request",
-            otel.name = format!("{} {route}", format!("{:?}", self.method).to_uppercase()), otel.kind = "server", otel.status_code = Empty,
-            http.route = route, http.response.status_code = Empty, request_id = self.id.to_str().unwrap_or_default(),
-            event = id("evt_"), hold = id("hld_"), order = id("ord_"),
+            target: LOG_TARGET,
+            parent: None,
+            "request",
+            otel.name = format!("{} {route}", format!("{:?}", self.method).to_uppercase()),
+            otel.kind = "server",
+            otel.status_code = Empty,
+            http.route = route,
+            http.response.status_code = Empty,
+            request_id = self.id.to_str().unwrap_or_default(),
+            event = id("evt_"),
+            hold = id("hld_"),
+            order = id("ord_")
         );
         if !span.is_disabled()
             && let Some(parent) = headers.get("traceparent").and_then(|value| value.to_str().ok())
@@ -69,7 +96,10 @@ impl Exchange {
     }
 
     /// Turns a panic of `work` into a 500.
-    pub fn catch_panic(&self, work: impl Future<Output = Outcome>) -> impl Future<Output = Outcome> {
+    pub fn catch_panic(
+        &self,
+        work: impl Future<Output = Outcome>,
+    ) -> impl Future<Output = Outcome> {
         AssertUnwindSafe(work).catch_unwind().map(move |caught| {
             caught.unwrap_or_else(|_| {
                 tracing::error!(request_id = ?self.id, "request handler panicked");
@@ -83,16 +113,34 @@ impl Exchange {
         let Self { id, origin, started, method, class } = self;
         let mut response = outcome.unwrap_or_else(|problem| {
             app.metrics.count_problem(problem.code);
-            problem.at(app.config.now_us()).response(&path.to_string(), id.to_str().unwrap_or_default())
+            problem
+                .at(app.config.now_us())
+                .response(&path.to_string(), id.to_str().unwrap_or_default())
         });
         let status = response.status().as_u16();
         let took = started.elapsed();
         app.metrics.count_response(method == Verb::Get, status, took);
-        tracing::debug!(target: LOG_TARGET, request_id = ?id, ?method, %path, status, us = took.as_micros(), "answered");
+        tracing::debug!(
+            target: LOG_TARGET,
+            request_id = ?id,
+            ?method,
+            %path,
+            status,
+            us = took.as_micros(),
+            "answered"
+        );
         if class != Class::Probe
             && let Some(left_out) = app.request_log.sample(status, took, started + took)
         {
-            tracing::info!(request_id = ?id, ?method, %path, status, us = took.as_micros(), left_out, "request failed or was slow");
+            tracing::info!(
+                request_id = ?id,
+                ?method,
+                %path,
+                status,
+                us = took.as_micros(),
+                left_out,
+                "request failed or was slow"
+            );
         }
         if response.body().size_hint().exact().is_none() {
             // A stream. Without this, nginx holds its messages back until a buffer is full.
@@ -107,7 +155,10 @@ impl Exchange {
 /// Sets the headers of every response.
 pub fn set_headers(app: &AppState, headers: &mut HeaderMap, id: HeaderValue) {
     if app.config.secure_cookies {
-        headers.insert(header::STRICT_TRANSPORT_SECURITY, HeaderValue::from_static("max-age=31536000"));
+        headers.insert(
+            header::STRICT_TRANSPORT_SECURITY,
+            HeaderValue::from_static("max-age=31536000"),
+        );
     }
     headers.insert(REQUEST_ID, id);
     headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));

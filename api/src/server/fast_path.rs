@@ -1,9 +1,10 @@
-//! Responds to the requests of people who wait, `GET` and `POST /event/{id}/queue`, without the router and the middleware. They are
-//! nearly all requests of a large on-sale.
+//! Responds to the requests of people who wait, `GET` and `POST /event/{id}/queue`, without the
+//! router and the middleware. They are nearly all requests of a large on-sale.
 //!
-//! It takes only the usual ones: a poll of a cached state, and a join with a valid pass. Both have the same limits per address, headers,
-//! metrics and logs as other requests. The session cookie is not read, because the responses do not depend on an account. Everything else
-//! goes to the routes of these paths.
+//! It takes only the usual ones: a poll of a cached state, and a join with a valid pass. Both have
+//! the same limits per address, headers, metrics and logs as other requests. The session cookie is
+//! not read, because the responses do not depend on an account. Everything else goes to the routes
+//! of these paths.
 
 use std::net::IpAddr;
 
@@ -23,13 +24,22 @@ use crate::route::queue;
 use crate::route::queue::pass::{PASS, PassHeader};
 use crate::state::App;
 
-/// The response to a request; `None` if it needs the router. The future does not keep the request, so the connection can reuse its buffer.
-pub fn respond(app: &App, request: &Request, from: IpAddr) -> Option<impl Future<Output = Response<Body>> + use<>> {
+/// The response to a request; `None` if it needs the router. The future does not keep the request,
+/// so the connection can reuse its buffer.
+pub fn respond(
+    app: &App,
+    request: &Request,
+    from: IpAddr,
+) -> Option<impl Future<Output = Response<Body>> + use<>> {
     let uri = request.uri();
     let headers = request.headers();
-    let event: EventId = uri.path().strip_suffix("/queue")?.strip_prefix("/event/")?.parse().ok()?;
+    let event: EventId =
+        uri.path().strip_suffix("/queue")?.strip_prefix("/event/")?.parse().ok()?;
     let is_unusual = |name| name == header::AUTHORIZATION || name == MIN_REVISION;
-    if uri.query().is_some() || !request.body().is_end_stream() || headers.keys().any(is_unusual) || !app.backend.holds(Owner::Event(event))
+    if uri.query().is_some()
+        || !request.body().is_end_stream()
+        || headers.keys().any(is_unusual)
+        || !app.backend.holds(Owner::Event(event))
     {
         return None;
     }
@@ -48,7 +58,8 @@ pub fn respond(app: &App, request: &Request, from: IpAddr) -> Option<impl Future
                 let joining = async {
                     app.limits.address(from)?;
                     let _permit = app.limits.request()?;
-                    let place = app.backend.join_queue(exchange.context(&app, from), event, person).await?;
+                    let place =
+                        app.backend.join_queue(exchange.context(&app, from), event, person).await?;
                     Ok(queue::joined(person, &place).into_response())
                 };
                 let outcome = exchange.catch_panic(joining).await;

@@ -1,6 +1,8 @@
-//! Forwards a request to a holder of its group, if this node is none. The holder runs the whole pipeline, so handlers know nothing of it.
+//! Forwards a request to a holder of its group, if this node is none. The holder runs the whole
+//! pipeline, so handlers know nothing of it.
 //!
-//! Public responses are kept for a moment, with one call in flight for each. So all nodes serve a popular event, not only its holders.
+//! Public responses are kept for a moment, with one call in flight for each. So all nodes serve a
+//! popular event, not only its holders.
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -26,37 +28,59 @@ use crate::http::headers::{self, AGE_MS};
 use crate::pages::page_cache::{KEPT_FOR, SharedResponse};
 use crate::state::{App, AppState, REQUEST_ID};
 
-/// How long after a request's deadline its holder may still respond: a payment records the provider's answer then.
+/// How long after a request's deadline its holder may still respond: a payment records the
+/// provider's answer then.
 const GRACE: Duration = Duration::from_secs(3);
 
-/// The owner of a request, if another shard has it. A path with an id that is not valid has none: every node can refuse it.
+/// The owner of a request, if another shard has it. A path with an id that is not valid has none:
+/// every node can refuse it.
 ///
 /// # Errors
 /// 401 or 403, if the caller is the owner, and may not use the route.
-pub async fn owner_elsewhere(app: &App, route: &Route, parts: &Parts, cx: &Context) -> HttpResult<Option<Owner>> {
+pub async fn owner_elsewhere(
+    app: &App,
+    route: &Route,
+    parts: &Parts,
+    cx: &Context,
+) -> HttpResult<Option<Owner>> {
     let owner = match route.path {
         "/user/ticket" | "/user/ticket/{id}" | "/user/order" | "/user/export" => {
-            authenticate::identify(app, route, parts, cx).await?.caller().map(|caller| Owner::User(caller.user))
+            authenticate::identify(app, route, parts, cx)
+                .await?
+                .caller()
+                .map(|caller| Owner::User(caller.user))
         }
         "/admin/audit" => {
-            let group = form_urlencoded::parse(parts.uri.query().unwrap_or_default().as_bytes()).find(|(name, _)| name == "group");
-            group.map_or(Some(Owner::User(UserId(0))), |(_, number)| extract::number(&number).map(Owner::Group))
+            let group = form_urlencoded::parse(parts.uri.query().unwrap_or_default().as_bytes())
+                .find(|(name, _)| name == "group");
+            group.map_or(Some(Owner::User(UserId(0))), |(_, number)| {
+                extract::number(&number).map(Owner::Group)
+            })
         }
         pattern => owner_in_path(pattern, parts.uri.path()),
     };
     Ok(owner.filter(|owner| !app.backend.holds(*owner)))
 }
 
-/// The owner that the first parameter of a path names. Routes that only need the catalog, and live maps, have none.
+/// The owner that the first parameter of a path names. Routes that only need the catalog, and live
+/// maps, have none.
 fn owner_in_path(pattern: &str, path: &str) -> Option<Owner> {
     let (start, rest) = pattern.split_once('{')?;
-    let id = percent_encoding::percent_decode_str(path.get(start.len()..)?.split('/').next()?).decode_utf8().ok()?;
+    let id = percent_encoding::percent_decode_str(path.get(start.len()..)?.split('/').next()?)
+        .decode_utf8()
+        .ok()?;
     let id = crate::http::text::normalize(&id);
     match (start, rest.split_once('}')?.1) {
-        ("/event/", "" | "/publish" | "/postpone" | "/recipients" | "/poster.svg" | "/poster.png" | "/seat/live" | "/seat/stream") => None,
+        (
+            "/event/",
+            "" | "/publish" | "/postpone" | "/recipients" | "/poster.svg" | "/poster.png"
+            | "/seat/live" | "/seat/stream",
+        ) => None,
         ("/event/", _) => id.parse::<EventId>().ok().map(Owner::Event),
         ("/order/", _) => id.parse::<OrderId>().ok().map(|order| Owner::EventSlot(order.slot())),
-        ("/user/ticket/" | "/user/transfer/", _) => id.parse::<TicketId>().ok().map(|ticket| Owner::EventSlot(ticket.slot())),
+        ("/user/ticket/" | "/user/transfer/", _) => {
+            id.parse::<TicketId>().ok().map(|ticket| Owner::EventSlot(ticket.slot()))
+        }
         _ if rest.starts_with("group}") => extract::number(&id).map(Owner::Group),
         _ => None,
     }
@@ -75,28 +99,49 @@ pub async fn respond(
     let _permit = app.limits.request()?;
     parts.headers.insert(REQUEST_ID, id);
     let parent = HeaderValue::try_from(trace::parent_for_peer(&tracing::Span::current()));
-    parts.headers.extend(parent.ok().filter(|parent| !parent.is_empty()).map(|parent| (HeaderName::from_static("traceparent"), parent)));
+    parts.headers.extend(
+        parent
+            .ok()
+            .filter(|parent| !parent.is_empty())
+            .map(|parent| (HeaderName::from_static("traceparent"), parent)),
+    );
     let cx = Context { deadline: cx.deadline + GRACE, ..cx };
     let target = parts.uri.path_and_query().map_or("", |target| target.as_str());
     let send = async |headers: &HeaderMap| {
         let method = route.method.name().to_owned();
         let target = target.to_owned();
         let body = body.to_vec();
-        Ok(from_wire(app.backend.forward(cx, owner, ForwardedRequest { method, target, headers: to_pairs(headers), body }).await?))
+        Ok(from_wire(
+            app.backend
+                .forward(
+                    cx,
+                    owner,
+                    ForwardedRequest { method, target, headers: to_pairs(headers), body },
+                )
+                .await?,
+        ))
     };
     let asks_for_more = parts.headers.contains_key(header::AUTHORIZATION)
         || !matches!(extract::requested_freshness(&parts.headers, parts.uri.query()), Ok(None));
     if route.method != Verb::Get || route.access != Access::Public || asks_for_more {
         return send(&parts.headers).await;
     }
+
     // The caller checks the ETag, and allows the origin.
     parts.headers.remove(header::IF_NONE_MATCH);
     parts.headers.remove(header::ORIGIN);
     let value = |name| parts.headers.get(name).map_or(&b""[..], HeaderValue::as_bytes);
-    let key = blake3::hash(&[target.as_bytes(), value(header::ACCEPT), value(header::ACCEPT_ENCODING)].join(&b'\n'));
-    let is_usable = |shared: &Arc<SharedResponse>| !shared.response.initialized() || shared.asked.elapsed() < KEPT_FOR;
+    let key = blake3::hash(
+        &[target.as_bytes(), value(header::ACCEPT), value(header::ACCEPT_ENCODING)].join(&b'\n'),
+    );
+    let is_usable = |shared: &Arc<SharedResponse>| {
+        !shared.response.initialized() || shared.asked.elapsed() < KEPT_FOR
+    };
     let shared = app.pages.forwarded.get(&key).filter(is_usable).unwrap_or_else(|| {
-        let shared = Arc::new(SharedResponse { asked: Instant::now(), response: tokio::sync::OnceCell::new() });
+        let shared = Arc::new(SharedResponse {
+            asked: Instant::now(),
+            response: tokio::sync::OnceCell::new(),
+        });
         app.pages.forwarded.put(key, Arc::clone(&shared));
         shared
     });
@@ -114,19 +159,27 @@ pub async fn respond(
         }
     };
     match (shared.response.get_or_init(|| fetch).await, own) {
-        (Some((headers, body)), _) => Ok(aged(headers.clone(), body.clone(), shared.asked.elapsed())),
+        (Some((headers, body)), _) => {
+            Ok(aged(headers.clone(), body.clone(), shared.asked.elapsed()))
+        }
         (None, Some(own)) => own,
         (None, None) => send(&parts.headers).await,
     }
 }
 
 fn is_public(response: &Response<Body>) -> bool {
-    let is_public = response.headers().get(header::CACHE_CONTROL).is_some_and(|value| value.as_bytes().starts_with(b"public"));
-    is_public && response.status() == StatusCode::OK && response.body().size_hint().exact().is_some()
+    let is_public = response
+        .headers()
+        .get(header::CACHE_CONTROL)
+        .is_some_and(|value| value.as_bytes().starts_with(b"public"));
+    is_public
+        && response.status() == StatusCode::OK
+        && response.body().size_hint().exact().is_some()
 }
 
 fn aged(mut headers: HeaderMap, body: Bytes, kept: Duration) -> Response<Body> {
-    if let Some(age_ms) = headers.get(AGE_MS).and_then(|age| age.to_str().ok()?.parse::<u64>().ok()) {
+    if let Some(age_ms) = headers.get(AGE_MS).and_then(|age| age.to_str().ok()?.parse::<u64>().ok())
+    {
         headers.insert(AGE_MS, age_ms.saturating_add(kept.as_millis() as u64).into());
     }
     let mut response = Response::new(body.into());
@@ -141,20 +194,31 @@ pub async fn serve<F: Future<Output = Response<Body>>>(
     respond: impl FnOnce(Request, IpAddr) -> F,
 ) -> Option<ForwardedResponse> {
     let ForwardedRequest { method, target, headers, body } = forwarded;
-    let mut request = Request::builder().method(&*method).uri(target).body(Body::from(body)).ok()?;
+    let mut request =
+        Request::builder().method(&*method).uri(target).body(Body::from(body)).ok()?;
     *request.headers_mut() = from_pairs(headers);
     let (head, body) = respond(request, from).await.into_parts();
     let (body, stream) = match body.size_hint().exact() {
         Some(_) => (body.collect().await.ok()?.to_bytes().into(), None),
-        None => (Vec::new(), Some(Box::pin(TryStreamExt::map_err(body.into_data_stream(), std::io::Error::other)) as _)),
+        None => (
+            Vec::new(),
+            Some(Box::pin(TryStreamExt::map_err(body.into_data_stream(), std::io::Error::other))
+                as _),
+        ),
     };
-    Some(ForwardedResponse { status: head.status.as_u16(), headers: to_pairs(&head.headers), body, stream })
+    Some(ForwardedResponse {
+        status: head.status.as_u16(),
+        headers: to_pairs(&head.headers),
+        body,
+        stream,
+    })
 }
 
 fn from_wire(forwarded: ForwardedResponse) -> Response<Body> {
     let ForwardedResponse { status, headers, body, stream } = forwarded;
     let mut response = Response::new(stream.map_or_else(|| body.into(), Body::from_stream));
-    *response.status_mut() = StatusCode::from_u16(status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
+    *response.status_mut() =
+        StatusCode::from_u16(status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
     *response.headers_mut() = from_pairs(headers);
     // This node completes the response like its own, which have no such header yet.
     if response.headers().get(header::CACHE_CONTROL) == Some(&headers::NO_STORE) {
@@ -165,13 +229,19 @@ fn from_wire(forwarded: ForwardedResponse) -> Response<Body> {
 
 /// The headers without those that concern one connection.
 fn to_pairs(headers: &HeaderMap) -> Headers {
-    let is_of_connection = [header::CONNECTION, header::CONTENT_LENGTH, header::EXPECT, header::TRANSFER_ENCODING];
+    let is_of_connection =
+        [header::CONNECTION, header::CONTENT_LENGTH, header::EXPECT, header::TRANSFER_ENCODING];
     let kept = headers.iter().filter(|(name, _)| !is_of_connection.contains(name));
     kept.map(|(name, value)| (name.as_str().to_owned(), value.as_bytes().to_vec())).collect()
 }
 
 fn from_pairs(pairs: Headers) -> HeaderMap {
-    pairs.into_iter().filter_map(|(name, value)| Some((HeaderName::try_from(name).ok()?, HeaderValue::try_from(value).ok()?))).collect()
+    pairs
+        .into_iter()
+        .filter_map(|(name, value)| {
+            Some((HeaderName::try_from(name).ok()?, HeaderValue::try_from(value).ok()?))
+        })
+        .collect()
 }
 
 #[cfg(test)]
@@ -184,11 +254,23 @@ mod tests {
         let ticket = TicketId(5 << 68);
         let escaped = event.to_string().replacen('e', "%65", 1);
         for (pattern, path, owner) in [
-            ("/event/{id}/hold/{hold}", format!("/event/{escaped}/hold/x"), Some(Owner::Event(event))),
+            (
+                "/event/{id}/hold/{hold}",
+                format!("/event/{escaped}/hold/x"),
+                Some(Owner::Event(event)),
+            ),
             ("/event/{id}/hold", "/event/nonsense/hold".to_owned(), None),
             ("/event/{id}/seat/live", format!("/event/{event}/seat/live"), None),
-            ("/user/transfer/{id}/accept", format!("/user/transfer/{ticket}/accept"), Some(Owner::EventSlot(ticket.slot()))),
-            ("/cluster/group/{group}/leader", "/cluster/group/7/leader".to_owned(), Some(Owner::Group(7))),
+            (
+                "/user/transfer/{id}/accept",
+                format!("/user/transfer/{ticket}/accept"),
+                Some(Owner::EventSlot(ticket.slot())),
+            ),
+            (
+                "/cluster/group/{group}/leader",
+                "/cluster/group/7/leader".to_owned(),
+                Some(Owner::Group(7)),
+            ),
             ("/venue/{id}", format!("/venue/{event}"), None),
         ] {
             assert_eq!(owner_in_path(pattern, &path), owner, "{path}");

@@ -1,8 +1,9 @@
-//! The one middleware, which runs around every handler. It is one function because the order of its checks is a security property:
-//! limit the rate, forward to another shard or else authenticate, check the role and the query, read the body, authenticate again,
-//! limit concurrency.
+//! The one middleware, which runs around every handler. It is one function because the order of its
+//! checks is a security property: limit the rate, forward to another shard or else authenticate,
+//! check the role and the query, read the body, authenticate again, limit concurrency.
 //!
-//! Afterwards it turns a problem or a panic into a response, handles `If-None-Match`, sets the common headers and compresses.
+//! Afterwards it turns a problem or a panic into a response, handles `If-None-Match`, sets the
+//! common headers and compresses.
 
 use std::net::IpAddr;
 use std::pin::pin;
@@ -36,7 +37,12 @@ const URI_BYTES_MAX: usize = 2048;
 const DRAINED_BYTES_MAX: usize = 4 * 1024 * 1024;
 
 /// Checks a request to `route`, runs its handler, and completes the response.
-pub async fn guard(app: App, route: &'static Route, from: ClientAddress, request: Request) -> Response {
+pub async fn guard(
+    app: App,
+    route: &'static Route,
+    from: ClientAddress,
+    request: Request,
+) -> Response {
     let (parts, mut body) = request.into_parts();
     let exchange = Exchange::begin(&app, route.method, route.class, &parts.headers);
     let uri = parts.uri.clone();
@@ -44,6 +50,7 @@ pub async fn guard(app: App, route: &'static Route, from: ClientAddress, request
     let expects_continue = expects_continue(&parts.headers);
     let cx = exchange.context(&app, from.0);
     let span = exchange.span(route.path, uri.path(), &parts.headers);
+
     // Pinned in place: a future that is moved takes its room twice in this one.
     let result = {
         let responding = pin!(async {
@@ -52,9 +59,23 @@ pub async fn guard(app: App, route: &'static Route, from: ClientAddress, request
                 return check_and_run(&app, route, &cx, from.0, parts, &mut body).await;
             };
             let is_read = route.method == Verb::Get;
-            let body = if is_read { Bytes::new() } else { read_body(&app, route, &parts.headers, &mut body).await? };
-            let if_none_match = parts.headers.get(header::IF_NONE_MATCH).filter(|_| is_read).cloned();
-            let response = Box::pin(forward::respond(&app, route, cx, owner, exchange.id().clone(), parts, body)).await?;
+            let body = if is_read {
+                Bytes::new()
+            } else {
+                read_body(&app, route, &parts.headers, &mut body).await?
+            };
+            let if_none_match =
+                parts.headers.get(header::IF_NONE_MATCH).filter(|_| is_read).cloned();
+            let response = Box::pin(forward::respond(
+                &app,
+                route,
+                cx,
+                owner,
+                exchange.id().clone(),
+                parts,
+                body,
+            ))
+            .await?;
             Ok(not_modified(response, if_none_match.as_ref()))
         });
         exchange.catch_panic(responding).instrument(span.clone()).await
@@ -68,27 +89,48 @@ pub async fn guard(app: App, route: &'static Route, from: ClientAddress, request
 
 fn check_rate(app: &App, route: &Route, from: IpAddr, parts: &Parts) -> HttpResult<()> {
     if parts.uri.path_and_query().is_some_and(|target| target.as_str().len() > URI_BYTES_MAX) {
-        return Err(HttpProblem::new(Code::UriTooLong, format!("Path and query can have at most {URI_BYTES_MAX} bytes.")));
+        return Err(HttpProblem::new(
+            Code::UriTooLong,
+            format!("Path and query can have at most {URI_BYTES_MAX} bytes."),
+        ));
     }
     match route.class {
         Class::Probe => app.limits.light(from)?,
         Class::Normal | Class::Login => app.limits.address(from)?,
     }
-    // The handler of a log-in counts it, because a device is known only for the account that the body names.
+
+    // The handler of a log-in counts it, because a device is known only for the account that the
+    // body names.
     if route.class == Class::Login && route.path != "/session" {
         app.limits.login(None, from)?;
     }
     Ok(())
 }
 
-async fn check_and_run(app: &App, route: &Route, cx: &Context, from: IpAddr, mut parts: Parts, body: &mut Body) -> HttpResult {
+async fn check_and_run(
+    app: &App,
+    route: &Route,
+    cx: &Context,
+    from: IpAddr,
+    mut parts: Parts,
+    body: &mut Body,
+) -> HttpResult {
     let target = parts.uri.path_and_query().map_or("", |target| target.as_str());
     let is_read = route.method == Verb::Get;
     let who = authenticate::identify(app, route, &parts, cx).await?;
     if let Some(caller) = who.caller() {
         app.limits.user(caller.user)?;
     }
-    let mut who = authenticate::with_access(app, route, who, cx, if is_read { Proof::OfReader } else { Proof::Local }).await?;
+
+    let mut who = authenticate::with_access(
+        app,
+        route,
+        who,
+        cx,
+        if is_read { Proof::OfReader } else { Proof::Local },
+    )
+    .await?;
+
     // Calendar programs add their own parameters to the address of a subscription.
     let known = route.query.as_ref().filter(|_| !parts.uri.path().ends_with(".ics"));
     known.map_or(Ok(()), |known| extract::check_query(&parts.uri, known))?;
@@ -96,12 +138,16 @@ async fn check_and_run(app: &App, route: &Route, cx: &Context, from: IpAddr, mut
     let key = match route.key {
         Key::None => None,
         Key::Optional => idempotency::key_of(&parts.headers)?,
-        Key::Required => Some(idempotency::key_of(&parts.headers)?.ok_or_else(idempotency::key_required)?),
+        Key::Required => {
+            Some(idempotency::key_of(&parts.headers)?.ok_or_else(idempotency::key_required)?)
+        }
     };
-    let body = if is_read { Bytes::new() } else { read_body(app, route, &parts.headers, body).await? };
+    let body =
+        if is_read { Bytes::new() } else { read_body(app, route, &parts.headers, body).await? };
     if !body.is_empty() {
         check_media_type(route.body_kind, &parts.headers)?;
     }
+
     // The body may have taken long to arrive, and access may have been revoked meanwhile.
     if authenticate::needs_quorum(route) {
         who = authenticate::with_access(app, route, who, cx, Proof::ByQuorum).await?;
@@ -112,19 +158,36 @@ async fn check_and_run(app: &App, route: &Route, cx: &Context, from: IpAddr, mut
     if !is_read && matches!(route.access, Access::Role(_)) {
         authenticate::end_unproved_session(app, &who, cx).await?;
     }
+
     let caller = who.caller();
     let request = (route.key != Key::None).then(|| {
         let scope = caller.map(|caller| caller.user.0.to_le_bytes());
-        app.requests.derive(scope.as_ref().map_or(&[], |scope| &scope[..]), &parts.method, target, key, &body)
+        app.requests.derive(
+            scope.as_ref().map_or(&[], |scope| &scope[..]),
+            &parts.method,
+            target,
+            key,
+            &body,
+        )
     });
     let if_none_match = parts.headers.get(header::IF_NONE_MATCH).filter(|_| is_read).cloned();
-    parts.extensions.insert(Checked { cx: Context { grant: who.grant(), ..*cx }, freshness, caller, request, body });
-    let mut response = (route.handler)(Request::from_parts(parts, Body::empty()), app.clone()).await;
+    parts.extensions.insert(Checked {
+        cx: Context { grant: who.grant(), ..*cx },
+        freshness,
+        caller,
+        request,
+        body,
+    });
+    let mut response =
+        (route.handler)(Request::from_parts(parts, Body::empty()), app.clone()).await;
     if let Some(problem) = response.extensions_mut().remove::<HttpProblem>() {
         return Err(problem);
     }
+
     // A request for a certain freshness must reach this node, not a cache on the way.
-    if freshness.is_some() && response.headers().get(header::CACHE_CONTROL) == Some(&headers::CACHE_BRIEFLY) {
+    if freshness.is_some()
+        && response.headers().get(header::CACHE_CONTROL) == Some(&headers::CACHE_BRIEFLY)
+    {
         response.headers_mut().remove(header::CACHE_CONTROL);
     }
     Ok(not_modified(response, if_none_match.as_ref()))
@@ -132,7 +195,11 @@ async fn check_and_run(app: &App, route: &Route, cx: &Context, from: IpAddr, mut
 
 /// Turns a response into a 304 if `If-None-Match` lists its ETag.
 pub fn not_modified(mut response: Response, if_none_match: Option<&HeaderValue>) -> Response {
-    if response.headers().get(header::ETAG).is_some_and(|tag| headers::lists_tag(if_none_match, tag.as_bytes())) {
+    if response
+        .headers()
+        .get(header::ETAG)
+        .is_some_and(|tag| headers::lists_tag(if_none_match, tag.as_bytes()))
+    {
         *response.status_mut() = StatusCode::NOT_MODIFIED;
         *response.body_mut() = Body::empty();
         response.headers_mut().remove(header::CONTENT_TYPE);
@@ -146,8 +213,9 @@ pub fn expects_continue(headers: &HeaderMap) -> bool {
     headers.contains_key(header::EXPECT)
 }
 
-/// Reads the rest of the body after a request was refused early. Otherwise the connection could not be reused, and a reset could destroy
-/// the response. If that is not possible, the response closes the connection.
+/// Reads the rest of the body after a request was refused early. Otherwise the connection could not
+/// be reused, and a reset could destroy the response. If that is not possible, the response closes
+/// the connection.
 pub async fn discard(app: &AppState, body: Body, expects_continue: bool, response: &mut Response) {
     if !body.is_end_stream() && (expects_continue || !drain(app, body).await) {
         response.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
@@ -164,12 +232,26 @@ async fn drain(app: &AppState, body: Body) -> bool {
     tokio::time::timeout(app.config.body_timeout, read).await.is_ok() && rest.is_end_stream()
 }
 
-async fn read_body(app: &AppState, route: &Route, headers: &HeaderMap, body: &mut Body) -> HttpResult<Bytes> {
-    let too_large = || HttpProblem::new(Code::PayloadTooLarge, format!("The body can have at most {} bytes.", route.body_max));
-    let length = headers.get(header::CONTENT_LENGTH).and_then(|value| value.to_str().ok()).and_then(|text| text.parse::<u64>().ok());
+async fn read_body(
+    app: &AppState,
+    route: &Route,
+    headers: &HeaderMap,
+    body: &mut Body,
+) -> HttpResult<Bytes> {
+    let too_large = || {
+        HttpProblem::new(
+            Code::PayloadTooLarge,
+            format!("The body can have at most {} bytes.", route.body_max),
+        )
+    };
+    let length = headers
+        .get(header::CONTENT_LENGTH)
+        .and_then(|value| value.to_str().ok())
+        .and_then(|text| text.parse::<u64>().ok());
     if length.is_some_and(|length| length > route.body_max as u64) {
         return Err(too_large());
     }
+
     let mut reading = pin!(Limited::new(body, route.body_max).collect());
     // Most bodies arrive together with the headers, and need no timer.
     let read = match reading.as_mut().now_or_never() {
@@ -185,13 +267,20 @@ async fn read_body(app: &AppState, route: &Route, headers: &HeaderMap, body: &mu
 }
 
 fn check_media_type(expected: BodyKind, headers: &HeaderMap) -> HttpResult<()> {
-    let kind = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    let kind =
+        headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
     let kind = kind.split(';').next().unwrap_or_default().trim();
-    let is_plain = headers.get(header::CONTENT_ENCODING).is_none_or(|encoding| encoding == "identity");
+    let is_plain =
+        headers.get(header::CONTENT_ENCODING).is_none_or(|encoding| encoding == "identity");
     let (is_expected, detail) = match expected {
-        BodyKind::Json => (kind.eq_ignore_ascii_case("application/json"), "Send Content-Type: application/json, without compression."),
+        BodyKind::Json => (
+            kind.eq_ignore_ascii_case("application/json"),
+            "Send Content-Type: application/json, without compression.",
+        ),
         BodyKind::JsonOrCsv => (
-            ["application/json", "text/csv", "text/tab-separated-values"].iter().any(|known| kind.eq_ignore_ascii_case(known)),
+            ["application/json", "text/csv", "text/tab-separated-values"]
+                .iter()
+                .any(|known| kind.eq_ignore_ascii_case(known)),
             "Send Content-Type: application/json or text/csv, without compression.",
         ),
         BodyKind::Form => (
@@ -204,5 +293,9 @@ fn check_media_type(expected: BodyKind, headers: &HeaderMap) -> HttpResult<()> {
             "Send the image file, with Content-Type: image/jpeg, image/png or image/webp.",
         ),
     };
-    if is_expected && is_plain { Ok(()) } else { Err(HttpProblem::new(Code::UnsupportedMediaType, detail)) }
+    if is_expected && is_plain {
+        Ok(())
+    } else {
+        Err(HttpProblem::new(Code::UnsupportedMediaType, detail))
+    }
 }

@@ -1,5 +1,5 @@
-//! Reads the client's address from the header that a TCP load balancer sends first on a connection: version 2 of the PROXY protocol
-//! (<https://www.haproxy.org/download/3.0/doc/proxy-protocol.txt>).
+//! Reads the client's address from the header that a TCP load balancer sends first on a connection:
+//! version 2 of the PROXY protocol (<https://www.haproxy.org/download/3.0/doc/proxy-protocol.txt>).
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
@@ -25,12 +25,16 @@ pub async fn read_client(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<Op
     if head[..SIGNATURE.len()] != SIGNATURE || command >> 4 != 2 || length > REST_BYTES_MAX {
         return Err(broken());
     }
+
     let mut rest = vec![0; length];
     stream.read_exact(&mut rest).await?;
     match (command & 0xf, family >> 4) {
         (0, _) => Ok(None),
         (1, 1) => Ok(Some(Ipv4Addr::from(*rest.first_chunk::<4>().ok_or_else(broken)?).into())),
-        (1, 2) => Ok(Some(IpAddr::from(Ipv6Addr::from(*rest.first_chunk::<16>().ok_or_else(broken)?)).to_canonical())),
+        (1, 2) => Ok(Some(
+            IpAddr::from(Ipv6Addr::from(*rest.first_chunk::<16>().ok_or_else(broken)?))
+                .to_canonical(),
+        )),
         _ => Err(broken()),
     }
 }
@@ -60,7 +64,13 @@ mod tests {
             assert_eq!(client.map(|client| client.to_string()).as_deref(), expected);
             assert_eq!(stream, b"GET /");
         }
-        for bytes in [b"GET / HTTP/1.1\r\nhost: x\r\n\r\n".to_vec(), head(0x11, 0x11, &four), head(0x21, 0x11, &[1, 2]), Vec::new()] {
+
+        for bytes in [
+            b"GET / HTTP/1.1\r\nhost: x\r\n\r\n".to_vec(),
+            head(0x11, 0x11, &four),
+            head(0x21, 0x11, &[1, 2]),
+            Vec::new(),
+        ] {
             assert!(read_client(&mut &bytes[..]).await.is_err());
         }
     }

@@ -28,9 +28,11 @@ pub fn new(app: &App, routes: impl Iterator<Item = &'static Route>) -> Router {
     let mut router = Router::new();
     for (path, routes) in paths {
         let allow = allow_header(&routes);
-        let mut methods = MethodRouter::new().fallback(move |app, from, request| method_not_allowed(app, from, allow, request));
+        let mut methods = MethodRouter::new()
+            .fallback(move |app, from, request| method_not_allowed(app, from, allow, request));
         for route in routes {
-            let guarded = move |State(app), from, request| middleware::guard(app, route, from, request);
+            let guarded =
+                move |State(app), from, request| middleware::guard(app, route, from, request);
             methods = match route.method {
                 Verb::Get => methods.get(guarded),
                 Verb::Post => methods.post(guarded),
@@ -46,7 +48,11 @@ pub fn new(app: &App, routes: impl Iterator<Item = &'static Route>) -> Router {
 fn allow_header(routes: &[&Route]) -> String {
     let mut methods: Vec<Verb> = routes.iter().map(|route| route.method).collect();
     methods.sort_unstable();
-    methods.iter().map(|&method| if method == Verb::Get { "GET, HEAD" } else { method.name() }).collect::<Vec<_>>().join(", ")
+    methods
+        .iter()
+        .map(|&method| if method == Verb::Get { "GET, HEAD" } else { method.name() })
+        .collect::<Vec<_>>()
+        .join(", ")
 }
 
 async fn not_found(State(app): State<App>, from: ClientAddress, request: Request) -> Response {
@@ -56,8 +62,15 @@ async fn not_found(State(app): State<App>, from: ClientAddress, request: Request
     unrouted(&app, from, &request, HttpProblem::new(Code::NotFound, "This path does not exist."))
 }
 
-/// Responds with a page of the shop. Links can carry parameters of other sites, so the query is ignored.
-async fn shop_page(app: &App, ClientAddress(from): ClientAddress, page: Page<'_>, uri: &Uri, headers: &HeaderMap) -> Response {
+/// Responds with a page of the shop. Links can carry parameters of other sites, so the query is
+/// ignored.
+async fn shop_page(
+    app: &App,
+    ClientAddress(from): ClientAddress,
+    page: Page<'_>,
+    uri: &Uri,
+    headers: &HeaderMap,
+) -> Response {
     let exchange = Exchange::begin(app, Verb::Get, Class::Normal, headers);
     let responding = async {
         app.limits.address(from)?;
@@ -73,13 +86,25 @@ fn is_read(request: &Request) -> bool {
     matches!(*request.method(), Method::GET | Method::HEAD)
 }
 
-async fn method_not_allowed(State(app): State<App>, from: ClientAddress, allow: String, request: Request) -> Response {
-    let problem = HttpProblem::new(Code::MethodNotAllowed, "The Allow header lists the supported methods.");
+async fn method_not_allowed(
+    State(app): State<App>,
+    from: ClientAddress,
+    allow: String,
+    request: Request,
+) -> Response {
+    let problem =
+        HttpProblem::new(Code::MethodNotAllowed, "The Allow header lists the supported methods.");
     ([(header::ALLOW, allow)], unrouted(&app, from, &request, problem)).into_response()
 }
 
-/// Responds to a request without a route: as to a CORS preflight, with a file of the shop, or else with `problem`.
-fn unrouted(app: &App, ClientAddress(from): ClientAddress, request: &Request, problem: HttpProblem) -> Response {
+/// Responds to a request without a route: as to a CORS preflight, with a file of the shop, or else
+/// with `problem`.
+fn unrouted(
+    app: &App,
+    ClientAddress(from): ClientAddress,
+    request: &Request,
+    problem: HttpProblem,
+) -> Response {
     let id = app.ids.take(request.headers());
     let path = request.uri().path();
     let file = || {
@@ -87,8 +112,12 @@ fn unrouted(app: &App, ClientAddress(from): ClientAddress, request: &Request, pr
         file.headers_mut().insert(header::CONTENT_SECURITY_POLICY, app.policies.strict.clone());
         Some(middleware::not_modified(file, request.headers().get(header::IF_NONE_MATCH)))
     };
-    let found = app.limits.light(from).and_then(|()| cors::preflight(&app.config, request).or_else(file).ok_or(problem));
-    let mut response = found.unwrap_or_else(|problem| problem.response(path, id.to_str().unwrap_or_default()));
+    let found = app
+        .limits
+        .light(from)
+        .and_then(|()| cors::preflight(&app.config, request).or_else(file).ok_or(problem));
+    let mut response =
+        found.unwrap_or_else(|problem| problem.response(path, id.to_str().unwrap_or_default()));
     set_headers(app, response.headers_mut(), id);
     app.packed.pack(Coding::accepted(request.headers()), request.uri(), response)
 }

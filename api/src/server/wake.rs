@@ -19,15 +19,20 @@ impl Wake for Flag {
     }
 }
 
-/// Polls `future` once, and then only after it was woken or has moved to another task. Other polls read one cache line. With
-/// `FuturesUnordered`, they would write to several.
-pub fn poll_when_woken<F: Future + Unpin>(mut future: F) -> impl Future<Output = F::Output> + Unpin {
+/// Polls `future` once, and then only after it was woken or has moved to another task. Other polls
+/// read one cache line. With `FuturesUnordered`, they would write to several.
+pub fn poll_when_woken<F: Future + Unpin>(
+    mut future: F,
+) -> impl Future<Output = F::Output> + Unpin {
     let mut last: Option<Arc<Flag>> = None;
     poll_fn(move |cx| {
-        if last.as_ref().is_some_and(|flag| !flag.is_woken.load(Ordering::Acquire) && flag.task.will_wake(cx.waker())) {
+        if last.as_ref().is_some_and(|flag| {
+            !flag.is_woken.load(Ordering::Acquire) && flag.task.will_wake(cx.waker())
+        }) {
             return Poll::Pending;
         }
-        let flag = last.insert(Arc::new(Flag { is_woken: AtomicBool::new(false), task: cx.waker().clone() }));
+        let flag = last
+            .insert(Arc::new(Flag { is_woken: AtomicBool::new(false), task: cx.waker().clone() }));
         Pin::new(&mut future).poll(&mut Context::from_waker(&Waker::from(Arc::clone(flag))))
     })
 }
@@ -62,7 +67,10 @@ mod tests {
         assert_eq!([poll_in(&first_waker), poll_in(&first_waker)], [1, 1]);
         waker.borrow().wake_by_ref();
         assert!(first.is_woken.load(Ordering::Acquire));
-        assert_eq!([poll_in(&first_waker), poll_in(&first_waker), poll_in(&second_waker)], [2, 2, 3]);
+        assert_eq!(
+            [poll_in(&first_waker), poll_in(&first_waker), poll_in(&second_waker)],
+            [2, 2, 3]
+        );
         waker.borrow().wake_by_ref();
         assert!(second.is_woken.load(Ordering::Acquire));
     }

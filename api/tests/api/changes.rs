@@ -24,12 +24,22 @@ fn lines(text: &str) -> Vec<Value> {
 async fn a_page_has_ids_to_resume_from() {
     let app = TestApp::new();
     let reply = changes(&app, Role::Coordinator, "").await;
-    assert_eq!((reply.status.as_u16(), reply.header("content-type")), (200, "application/x-ndjson"), "{}", reply.text);
+    assert_eq!(
+        (reply.status.as_u16(), reply.header("content-type")),
+        (200, "application/x-ndjson"),
+        "{}",
+        reply.text
+    );
+
     let all = lines(&reply.text);
     let kinds: Vec<&str> = all.iter().map(|line| line["type"].as_str().unwrap()).collect();
-    assert_eq!(kinds, ["event.published", "seat.sold", "order.confirmed", "ticket.issued", "sale.state_changed"]);
+    assert_eq!(
+        kinds,
+        ["event.published", "seat.sold", "order.confirmed", "ticket.issued", "sale.state_changed"]
+    );
     assert_eq!((&all[3]["id"], &all[3]["revision"]), (&json!("chg_3_7_3"), &json!("3:7")));
     assert!(lines(&changes(&app, Role::Operator, "").await.text)[2]["data"]["user"].is_string());
+
     let first = changes(&app, Role::Coordinator, "?limit=2").await;
     assert_eq!(first.header("link"), "</changes?limit=2&after=chg_0_5_0,chg_3_7_0>; rel=\"next\"");
     let rest = changes(&app, Role::Coordinator, "?limit=2&after=chg_0_5_0,chg_3_7_0").await;
@@ -52,13 +62,21 @@ async fn invalid_queries_are_refused_with_a_pointer() {
         ("?since=1", "?since"),
     ] {
         let reply = changes(&app, Role::Coordinator, query).await;
-        assert_eq!((reply.status.as_u16(), &reply.json["errors"][0]["pointer"]), (422, &json!(pointer)), "{query}");
+        assert_eq!(
+            (reply.status.as_u16(), &reply.json["errors"][0]["pointer"]),
+            (422, &json!(pointer)),
+            "{query}"
+        );
     }
     assert!(app.fake.writes().is_empty());
+
     let place = boxoffice_ledger::model::change::ChangeId { group: 3, index: 81, number: 0 };
     app.fake.fail(Some(Failure::ChangesGone(vec![place])));
     let gone = changes(&app, Role::Operator, "?after=chg_3_1_0").await;
-    assert_eq!((gone.status.as_u16(), gone.code(), &gone.json["oldest"]), (410, "changes_gone", &json!(["chg_3_81_0"])));
+    assert_eq!(
+        (gone.status.as_u16(), gone.code(), &gone.json["oldest"]),
+        (410, "changes_gone", &json!(["chg_3_81_0"]))
+    );
 }
 
 #[tokio::test]
@@ -66,20 +84,31 @@ async fn a_stream_resumes_from_the_last_event_id() {
     let app = TestApp::new();
     let token = app.token(Role::Operator, 1);
     let ask = |headers: &[(&str, &str)], path: &str| {
-        let mut request = Request::builder().uri(path).header("authorization", format!("Bearer {token}"));
+        let mut request =
+            Request::builder().uri(path).header("authorization", format!("Bearer {token}"));
         for (name, value) in headers {
             request = request.header(*name, *value);
         }
         request.body(Body::empty()).unwrap()
     };
-    let first = ask(&[("accept", "text/event-stream"), ("last-event-id", "chg_0_5_0,chg_3_7_1")], "/changes?after=now");
+    let first = ask(
+        &[("accept", "text/event-stream"), ("last-event-id", "chg_0_5_0,chg_3_7_1")],
+        "/changes?after=now",
+    );
     let response = app.api.respond(first, Ipv4Addr::LOCALHOST.into()).await;
     assert_eq!(response.headers()["content-type"], "text/event-stream");
+
     let mut body = response.into_body().into_data_stream();
     let text = String::from_utf8(body.next().await.unwrap().unwrap().to_vec()).unwrap();
     let events: Vec<&str> = text.split_terminator("\n\n").collect();
     assert_eq!(events.len(), 2, "{text}");
-    assert!(events[0].starts_with("id: chg_0_0_0,chg_3_7_3\nevent: ticket.issued\ndata: {\"id\":\"chg_3_7_3\""), "{text}");
+    assert!(
+        events[0].starts_with(
+            "id: chg_0_0_0,chg_3_7_3\nevent: ticket.issued\ndata: {\"id\":\"chg_3_7_3\""
+        ),
+        "{text}"
+    );
+
     let stays = app.api.respond(ask(&[], "/changes?follow=true"), Ipv4Addr::LOCALHOST.into()).await;
     let mut body = stays.into_body().into_data_stream();
     let text = String::from_utf8(body.next().await.unwrap().unwrap().to_vec()).unwrap();
@@ -88,9 +117,13 @@ async fn a_stream_resumes_from_the_last_event_id() {
 
 #[tokio::test]
 async fn a_delivery_without_a_response_has_no_status() {
-    let sent = TestApp::new().staff("GET", &format!("/webhook/{}/delivery", webhook_id()), "").await;
+    let sent =
+        TestApp::new().staff("GET", &format!("/webhook/{}/delivery", webhook_id()), "").await;
     let line = &sent.json["data"][0];
-    assert_eq!((&line["attempts"], &line["delivered"], line.get("status")), (&json!(3), &json!(false), None));
+    assert_eq!(
+        (&line["attempts"], &line["delivered"], line.get("status")),
+        (&json!(3), &json!(false), None)
+    );
 }
 
 #[tokio::test]
@@ -108,7 +141,11 @@ async fn invalid_webhooks_are_refused_with_a_pointer() {
         (replay.as_str(), json!({"change": "msg_1"}), "/change"),
     ] {
         let reply = app.as_role(Role::Coordinator, "POST", path, &body.to_string()).await;
-        assert_eq!((reply.status.as_u16(), &reply.json["errors"][0]["pointer"]), (422, &json!(pointer)), "{body}");
+        assert_eq!(
+            (reply.status.as_u16(), &reply.json["errors"][0]["pointer"]),
+            (422, &json!(pointer)),
+            "{body}"
+        );
     }
     assert!(app.fake.writes().is_empty(), "{:?}", app.fake.writes());
 }

@@ -1,4 +1,5 @@
-//! An in-memory backend with one venue and one event, whose seats can be held and paid. Tests can make its calls fail.
+//! An in-memory backend with one venue and one event, whose seats can be held and paid. Tests can
+//! make its calls fail.
 //!
 //! A real node in the process would need less code, but is slower. For eight tests of prices and
 //! promo codes, it saved a quarter of the code. They took ten times the CPU time on a shared node
@@ -137,9 +138,17 @@ fn plan() -> Plan {
     let section = |name: &str| Section { name: name.into(), rows: vec![row("1"), row("2")] };
     Plan {
         name: "Hall".into(),
-        levels: vec![Level { name: "Gold".into(), color: 0xffcc00 }, Level { name: "Silver".into(), color: 0xcccccc }],
+        levels: vec![
+            Level { name: "Gold".into(), color: 0xffcc00 },
+            Level { name: "Silver".into(), color: 0xcccccc },
+        ],
         sections: vec![section("A"), section("B")],
-        areas: vec![Area { name: "Floor".into(), capacity: 100, level: LevelIndex(1), at: Point::default() }],
+        areas: vec![Area {
+            name: "Floor".into(),
+            capacity: 100,
+            level: LevelIndex(1),
+            at: Point::default(),
+        }],
         focal: Point { x: 100, y: -100 },
     }
 }
@@ -169,7 +178,14 @@ impl Fake {
         let denied = Mutex::default();
         let log_ins = tokio::sync::RwLock::default();
         let applying = Mutex::new(());
-        Arc::new(Self { inner: Mutex::new(inner), hub: OnceLock::new(), denied, log_ins, applying, plan: Arc::new(plan()) })
+        Arc::new(Self {
+            inner: Mutex::new(inner),
+            hub: OnceLock::new(),
+            denied,
+            log_ins,
+            applying,
+            plan: Arc::new(plan()),
+        })
     }
 
     /// Makes every call fail; with `None`, calls succeed again.
@@ -179,8 +195,15 @@ impl Fake {
 
     /// The calls so far, except for common reads.
     pub fn writes(&self) -> Vec<String> {
-        let reads = ["seat_map", "layout", "venue", "event", "status", "ready", "reached", "availability"];
-        self.inner.lock().calls.iter().filter(|call| !reads.contains(&call.as_str())).cloned().collect()
+        let reads =
+            ["seat_map", "layout", "venue", "event", "status", "ready", "reached", "availability"];
+        self.inner
+            .lock()
+            .calls
+            .iter()
+            .filter(|call| !reads.contains(&call.as_str()))
+            .cloned()
+            .collect()
     }
 
     /// Changes the state of seats and publishes the change, as an applied entry does.
@@ -192,11 +215,15 @@ impl Fake {
             inner.index
         };
         let seats = seats.iter().copied().map(SeatIndex).collect();
-        self.publish(index, &[Change::Seats { event: event_id(), seats, from: SeatState::Available, state }]);
+        self.publish(
+            index,
+            &[Change::Seats { event: event_id(), seats, from: SeatState::Available, state }],
+        );
         index
     }
 
-    /// Like [`Fake::move_seats`], but one entry at a time when several tasks call it, as a group applies its log.
+    /// Like [`Fake::move_seats`], but one entry at a time when several tasks call it, as a group
+    /// applies its log.
     pub fn apply_seats(&self, seats: &[u32], state: SeatState) -> u64 {
         let _turn = self.applying.lock();
         self.move_seats(seats, state)
@@ -260,25 +287,51 @@ impl Fake {
     }
 
     fn the_performer(&self) -> Arc<Performer> {
-        Arc::new(Performer { id: performer_id(), name: "Midnight Radio".into(), genre: "band".into(), version: 1 })
+        Arc::new(Performer {
+            id: performer_id(),
+            name: "Midnight Radio".into(),
+            genre: "band".into(),
+            version: 1,
+        })
     }
 
     /// The view of an event that was saved, or of the usual one.
     fn view(&self, saved: Option<Event>) -> EventView {
-        let terms = SaleTerms { per_user_limit: 6, abandoned_holds_max: 0, ..SaleTerms::new(euro(), vec![12_500, 9_900]) };
+        let terms = SaleTerms {
+            per_user_limit: 6,
+            abandoned_holds_max: 0,
+            ..SaleTerms::new(euro(), vec![12_500, 9_900])
+        };
         let event = saved.unwrap_or_else(|| Event {
             name: "Midnight Radio, Arena North".into(),
             description: "One night.".into(),
             category: "concert".into(),
             performers: vec![performer_id()],
-            status: if self.inner.lock().draft { EventStatus::Draft } else { EventStatus::Published },
+            status: if self.inner.lock().draft {
+                EventStatus::Draft
+            } else {
+                EventStatus::Published
+            },
             provisioned: true,
             version: 4,
             images: vec![image_id()],
-            ..Event::new(event_id(), UserId(1), venue_id(), plan_hash(), Timestamp(1_900_000_000_000_000), terms)
+            ..Event::new(
+                event_id(),
+                UserId(1),
+                venue_id(),
+                plan_hash(),
+                Timestamp(1_900_000_000_000_000),
+                terms,
+            )
         });
         let performers = vec![self.the_performer()];
-        EventView { event: Arc::new(event), venue: self.the_venue(), performers, sale: Some(sale()), media_base: "".into() }
+        EventView {
+            event: Arc::new(event),
+            venue: self.the_venue(),
+            performers,
+            sale: Some(sale()),
+            media_base: "".into(),
+        }
     }
 
     fn page(&self) -> Page<EventView> {
@@ -310,7 +363,13 @@ impl Fake {
             offer: None,
             ticket_type: None,
         };
-        vec![TicketView { ticket: record, event: Some(self.view(None)), pending: true, state: TicketState::Issued, code: None }]
+        vec![TicketView {
+            ticket: record,
+            event: Some(self.view(None)),
+            pending: true,
+            state: TicketState::Issued,
+            code: None,
+        }]
     }
 
     fn the_hold(&self, caller: Caller, hold: HoldId) -> BackendResult<HoldInfo> {
@@ -343,7 +402,16 @@ fn captured() -> AttemptView {
 fn node_view() -> NodeView {
     let kind = "events".into();
     let role = "leader".into();
-    let group = GroupView { group: GROUP, kind, role, leader: Some(1), term: 2, applied: 100, last: 100, ahead_ms: 0 };
+    let group = GroupView {
+        group: GROUP,
+        kind,
+        role,
+        leader: Some(1),
+        term: 2,
+        applied: 100,
+        last: 100,
+        ahead_ms: 0,
+    };
     let log_fsyncs = 5;
     let log_bytes = 6;
     let cpu_us = 7;

@@ -90,18 +90,35 @@ impl TestApp {
         if !body.is_empty() && !headers.iter().any(|line| line.starts_with("content-type")) {
             request = request.header("content-type", "application/json");
         }
-        let response = self.api.respond(request.body(Body::from(body.to_owned())).unwrap(), Ipv4Addr::LOCALHOST.into()).await;
+
+        let response = self
+            .api
+            .respond(request.body(Body::from(body.to_owned())).unwrap(), Ipv4Addr::LOCALHOST.into())
+            .await;
         let (parts, body) = response.into_parts();
-        let endless = parts.headers.get("content-type").is_some_and(|kind| kind == "text/event-stream");
-        let bytes = if endless { bytes::Bytes::new() } else { axum::body::to_bytes(body, usize::MAX).await.unwrap() };
+        let endless =
+            parts.headers.get("content-type").is_some_and(|kind| kind == "text/event-stream");
+        let bytes = if endless {
+            bytes::Bytes::new()
+        } else {
+            axum::body::to_bytes(body, usize::MAX).await.unwrap()
+        };
         let json = serde_json::from_slice(&bytes).unwrap_or(Value::Null);
-        Reply { status: parts.status, headers: parts.headers, json, text: String::from_utf8_lossy(&bytes).into() }
+        Reply {
+            status: parts.status,
+            headers: parts.headers,
+            json,
+            text: String::from_utf8_lossy(&bytes).into(),
+        }
     }
 
     /// Sends a request as a user with this role, with a new idempotency key.
     pub async fn as_role(&self, role: Role, method: &str, path: &str, body: &str) -> Reply {
         let token = format!("authorization: Bearer {}", self.token(role, 1));
-        let key = format!("idempotency-key: {}", self.api.state().ids.take(&HeaderMap::new()).to_str().unwrap());
+        let key = format!(
+            "idempotency-key: {}",
+            self.api.state().ids.take(&HeaderMap::new()).to_str().unwrap()
+        );
         self.send(method, path, &[&token, &key], body).await
     }
 

@@ -1,4 +1,5 @@
-//! Hostile and invalid input gets 400, 404, 405, 412, 413, 414, 415, 422 or 428, and no write reaches the backend.
+//! Hostile and invalid input gets 400, 404, 405, 412, 413, 414, 415, 422 or 428, and no write
+//! reaches the backend.
 
 use boxoffice_ledger::command::Role;
 use serde_json::json;
@@ -6,12 +7,18 @@ use serde_json::json;
 use super::fake::{event_id, performer_id, venue_id};
 use super::harness::TestApp;
 
-/// Sends a request as a coordinator, who can do all that a customer can, and expects this status and this pointer or code.
+/// Sends a request as a coordinator, who can do all that a customer can, and expects this status
+/// and this pointer or code.
 async fn refused(app: &TestApp, method: &str, path: &str, body: &str, status: u16, says: &str) {
     let reply = app.staff(method, path, body).await;
     let shown: String = format!("{method} {path} {body}").chars().take(160).collect();
     assert_eq!(reply.status.as_u16(), status, "{shown}\n{}", reply.text);
-    let pointers: Vec<&str> = reply.json["errors"].as_array().into_iter().flatten().filter_map(|one| one["pointer"].as_str()).collect();
+    let pointers: Vec<&str> = reply.json["errors"]
+        .as_array()
+        .into_iter()
+        .flatten()
+        .filter_map(|one| one["pointer"].as_str())
+        .collect();
     assert!(reply.code() == says || pointers.contains(&says), "{shown}\n{}", reply.text);
     assert_eq!(reply.header("content-type"), "application/problem+json", "{shown}");
 }
@@ -51,11 +58,19 @@ async fn bad_holds_are_refused_at_the_edge() {
         (r#"{"best":{"quantity":2},"seats":[1]}"#, 422, "/best"),
         (r#"{"areas":[{"area":"Floor","quantity":0}]}"#, 422, "/areas/0/quantity"),
         (r#"{"areas":[{"area":"Roof","quantity":1}]}"#, 422, "/areas/0/area"),
-        (r#"{"areas":[{"area":0,"quantity":1},{"area":"Floor","quantity":1}]}"#, 422, "/areas/1/area"),
+        (
+            r#"{"areas":[{"area":0,"quantity":1},{"area":"Floor","quantity":1}]}"#,
+            422,
+            "/areas/1/area",
+        ),
         (r#"{"areas":[{"area":"Floor","quantity":4294967295}]}"#, 422, "/areas"),
         (r#"{"seats":[1],"price":0}"#, 422, "/price"),
         (r#"{"seats":[1],"user_id":"usr_x"}"#, 422, "/user_id"),
-        (r#"{"seats":[1],"expect_total":{"amount":5,"currency":"USD"}}"#, 422, "/expect_total/currency"),
+        (
+            r#"{"seats":[1],"expect_total":{"amount":5,"currency":"USD"}}"#,
+            422,
+            "/expect_total/currency",
+        ),
         (r#"{"seats":[1],"expect_total":1.5}"#, 422, "/expect_total"),
         (r#"{"seats":[1],"seats":[2]}"#, 422, "/seats"),
         (r#"{"seats":[1]"#, 400, "malformed_request"),
@@ -66,7 +81,8 @@ async fn bad_holds_are_refused_at_the_edge() {
     for (body, status, says) in rows {
         refused(&app, "POST", &path, body, *status, says).await;
     }
-    refused(&app, "POST", &path, &format!("[{}]", "1,".repeat(40_000)), 413, "payload_too_large").await;
+    refused(&app, "POST", &path, &format!("[{}]", "1,".repeat(40_000)), 413, "payload_too_large")
+        .await;
     assert_eq!(app.fake.writes(), Vec::<String>::new());
 }
 
@@ -125,8 +141,12 @@ async fn bad_paths_and_queries_are_refused_at_the_edge() {
 async fn bad_events_are_refused_at_the_edge() {
     let app = TestApp::new();
     let good = json!({
-        "name": "Final", "venue": venue_id().to_string(), "performers": [performer_id().to_string()], "currency": "EUR",
-        "starts_at": "2032-07-19T15:00:00-04:00", "prices": [100, 0],
+        "name": "Final",
+        "venue": venue_id().to_string(),
+        "performers": [performer_id().to_string()],
+        "currency": "EUR",
+        "starts_at": "2032-07-19T15:00:00-04:00",
+        "prices": [100, 0],
     });
     let rows = [
         ("name", json!(""), "/name"),
@@ -139,7 +159,11 @@ async fn bad_events_are_refused_at_the_edge() {
         ("venue", json!(performer_id().to_string()), "/venue"),
         ("performers", json!(["prf_x"]), "/performers/0"),
         ("performers", json!([venue_id().to_string()]), "/performers/0"),
-        ("performers", json!([performer_id().to_string(), performer_id().to_string()]), "/performers/1"),
+        (
+            "performers",
+            json!([performer_id().to_string(), performer_id().to_string()]),
+            "/performers/1",
+        ),
         ("performers", json!(vec!["x"; 33]), "/performers"),
         ("starts_at", json!("2032-07-19 15:00"), "/starts_at"),
         ("starts_at", json!(1_790_000_000), "/starts_at"),
@@ -164,6 +188,7 @@ async fn bad_events_are_refused_at_the_edge() {
         body[field] = value;
         refused(&app, "POST", "/event", &body.to_string(), 422, pointer).await;
     }
+
     let mut body = good.clone();
     body["venue"] = json!(boxoffice_ledger::ids::VenueId(9).to_string());
     refused(&app, "POST", "/event", &body.to_string(), 422, "/venue").await;
@@ -184,7 +209,11 @@ async fn bad_accounts_venues_and_blocks_are_refused_at_the_edge() {
         ("/user", r#"{"email":"a@b\u0000","name":"A","password":"long enough"}"#, "/email"),
         ("/user", r#"{"email":"a@b","name":"","password":"long enough"}"#, "/name"),
         ("/user", r#"{"email":"a@b","name":"A","password":"short"}"#, "/password"),
-        ("/user", r#"{"email":"a@b","name":"A","password":"long enough","role":"operator"}"#, "/role"),
+        (
+            "/user",
+            r#"{"email":"a@b","name":"A","password":"long enough","role":"operator"}"#,
+            "/role",
+        ),
         ("/user/guest/claim", r#"{"token":"link","password":"x"}"#, "/password"),
         ("/venue", r#"{"name":"X"}"#, "/city"),
         ("/venue", r#"{"name":"X","city":"Y","time_zone":"Mars/Base"}"#, "/time_zone"),
@@ -203,6 +232,7 @@ async fn bad_accounts_venues_and_blocks_are_refused_at_the_edge() {
     for (path, body, pointer) in rows {
         refused(&app, "POST", path, body, 422, pointer).await;
     }
+
     let reply = app.as_role(Role::Admin, "POST", &role, r#"{"role":"god"}"#).await;
     assert_eq!(reply.json["errors"][0]["pointer"], "/role");
     assert_eq!(app.fake.writes(), Vec::<String>::new());
@@ -220,9 +250,27 @@ async fn headers_are_checked() {
         ("POST", &hold, &[], 400, "idempotency_key_required"),
         ("POST", &hold, &["idempotency-key: "], 400, "idempotency_key_required"),
         ("POST", &hold, &[&long], 400, "idempotency_key_required"),
-        ("POST", &hold, &["idempotency-key: a", "idempotency-key: b"], 400, "idempotency_key_required"),
-        ("POST", &hold, &["idempotency-key: a", "content-type: text/plain"], 415, "unsupported_media_type"),
-        ("POST", &hold, &["idempotency-key: a", "content-type: application/json", "content-encoding: gzip"], 415, "unsupported_media_type"),
+        (
+            "POST",
+            &hold,
+            &["idempotency-key: a", "idempotency-key: b"],
+            400,
+            "idempotency_key_required",
+        ),
+        (
+            "POST",
+            &hold,
+            &["idempotency-key: a", "content-type: text/plain"],
+            415,
+            "unsupported_media_type",
+        ),
+        (
+            "POST",
+            &hold,
+            &["idempotency-key: a", "content-type: application/json", "content-encoding: gzip"],
+            415,
+            "unsupported_media_type",
+        ),
         ("PATCH", &event, &[], 428, "precondition_required"),
         ("PATCH", &event, &["if-match: *"], 412, "version_mismatch"),
         ("PATCH", &event, &["if-match: \"x\""], 412, "version_mismatch"),
@@ -230,9 +278,16 @@ async fn headers_are_checked() {
         ("GET", &event, &["boxoffice-min-revision: nonsense"], 422, "validation_failed"),
     ];
     for (method, path, headers, status, code) in rows {
-        let headers: Vec<&str> = [token.as_str()].into_iter().chain(headers.iter().copied()).collect();
-        let reply = app.send(method, path, &headers, if *method == "GET" { "" } else { seat }).await;
-        assert_eq!((reply.status.as_u16(), reply.code()), (*status, *code), "{method} {path} {headers:?} {}", reply.text);
+        let headers: Vec<&str> =
+            [token.as_str()].into_iter().chain(headers.iter().copied()).collect();
+        let reply =
+            app.send(method, path, &headers, if *method == "GET" { "" } else { seat }).await;
+        assert_eq!(
+            (reply.status.as_u16(), reply.code()),
+            (*status, *code),
+            "{method} {path} {headers:?} {}",
+            reply.text
+        );
     }
     let stale = app.send("PATCH", &event, &[&token, "if-match: \"3\""], r#"{"name":"x"}"#).await;
     assert_eq!((stale.status.as_u16(), &stale.json["current"]), (412, &json!(4)));

@@ -30,13 +30,18 @@ async fn slow_readers_share_one_message_with_all_missed_changes() {
     for seat in 0..4 {
         rev = app.fake.move_seats(&[seat], SeatState::Held);
         let frame = quick.next().await;
-        assert_eq!((said(&frame)["rev"].as_u64(), said(&frame)["set"].to_string()), (Some(rev), format!("[[{seat},1]]")));
+        assert_eq!(
+            (said(&frame)["rev"].as_u64(), said(&frame)["set"].to_string()),
+            (Some(rev), format!("[[{seat},1]]"))
+        );
     }
+
     let one = slow.next().await;
     let other = slower.next().await;
     assert_eq!(said(&one)["prev"], 100);
     assert_eq!((one.rev, said(&one)["set"].to_string()), (rev, "[[0,1],[1,1],[2,1],[3,1]]".into()));
     assert_eq!(one.text.as_str().as_ptr(), other.text.as_str().as_ptr(), "encoded once");
+
     // After that, all readers get the same deltas.
     app.fake.move_seats(&[0], SeatState::Sold);
     let one = quick.next().await;
@@ -58,6 +63,7 @@ async fn a_reader_from_between_two_compared_maps_gets_a_snapshot() {
     }
     hub.reset(GROUP);
     assert_eq!(first.next().await.rev, 200);
+
     let rev = app.fake.move_seats(&[0], SeatState::Held);
     assert_eq!(first.next().await.rev, rev);
     // At 150, another node may have shown a hold that has ended since.

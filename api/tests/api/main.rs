@@ -1,6 +1,8 @@
-//! Tests of the API against a backend in memory: every route, every problem, hostile input, roles, live maps.
+//! Tests of the API against a backend in memory: every route, every problem, hostile input, roles,
+//! live maps.
 //!
-//! They link the library. As unit tests, they would make the compiler generate all of its code a second time.
+//! They link the library. As unit tests, they would make the compiler generate all of its code a
+//! second time.
 #![allow(clippy::unwrap_used)]
 
 mod accounts;

@@ -1,4 +1,5 @@
-//! The OpenAPI document: every route is described, every reference resolves, and the copy in the repository is current.
+//! The OpenAPI document: every route is described, every reference resolves, and the copy in the
+//! repository is current.
 
 use std::collections::BTreeSet;
 
@@ -12,12 +13,27 @@ fn every_route_is_described() {
     for route in &routes().all {
         let operation = &route.operation;
         let name = format!("{} {}", route.method.name(), route.path);
-        assert!(!operation.summary.is_empty() && !operation.responses.is_empty(), "{name}: add .summary() and .response()");
+        assert!(
+            !operation.summary.is_empty() && !operation.responses.is_empty(),
+            "{name}: add .summary() and .response()"
+        );
         assert!(ids.insert(operation.id), "{name}: another route has the id {}", operation.id);
-        assert_eq!(operation.body.is_some(), !operation.example.is_null(), "{name}: a JSON body needs an example in .request()");
-        assert_eq!(operation.path.len(), route.path.matches('{').count(), "{name}: take each parameter with Path");
+        assert_eq!(
+            operation.body.is_some(),
+            !operation.example.is_null(),
+            "{name}: a JSON body needs an example in .request()"
+        );
+        assert_eq!(
+            operation.path.len(),
+            route.path.matches('{').count(),
+            "{name}: take each parameter with Path"
+        );
         for parameter in operation.query.iter().flat_map(|parameters| parameters()) {
-            assert!(!parameter.description.is_empty(), "{name}: give the field `{}` a doc comment", parameter.name);
+            assert!(
+                !parameter.description.is_empty(),
+                "{name}: give the field `{}` a doc comment",
+                parameter.name
+            );
         }
     }
 }
@@ -54,5 +70,9 @@ fn the_copy_in_the_repository_is_current() {
     }
     let copy = std::fs::read_to_string(path).unwrap_or_default();
     let changed = || now.lines().zip(copy.lines()).find(|(now, copy)| now != copy);
-    assert!(now == copy, "run UPDATE_OPENAPI=1 cargo test --workspace --test api openapi; first change: {:?}", changed());
+    assert!(
+        now == copy,
+        "run UPDATE_OPENAPI=1 cargo test --workspace --test api openapi; first change: {:?}",
+        changed()
+    );
 }

@@ -1,4 +1,5 @@
-//! Refunds, sales with pending refunds, payments that wait for the buyer, and the payment provider's webhook.
+//! Refunds, sales with pending refunds, payments that wait for the buyer, and the payment
+//! provider's webhook.
 
 use boxoffice_api::config::ApiConfig;
 use boxoffice_cluster_config::payment::ProviderKind;
@@ -11,9 +12,16 @@ use super::harness::{TestApp, config};
 
 #[tokio::test]
 async fn checkout_pages_see_who_the_provider_is() {
-    for (provider, name) in [(ProviderKind::None, "none"), (ProviderKind::Sandbox, "sandbox"), (ProviderKind::Stripe, "stripe")] {
+    for (provider, name) in [
+        (ProviderKind::None, "none"),
+        (ProviderKind::Sandbox, "sandbox"),
+        (ProviderKind::Stripe, "stripe"),
+    ] {
         let app = TestApp::with(ApiConfig { provider, ..config() });
-        assert_eq!(app.get("/payment/provider").await.json, json!({"object": "payment_provider", "name": name}));
+        assert_eq!(
+            app.get("/payment/provider").await.json,
+            json!({"object": "payment_provider", "name": name})
+        );
     }
 }
 
@@ -27,14 +35,31 @@ async fn orders_and_tickets_can_be_refunded() {
     let ticket = TicketId::of_order(order(), 1);
     let path = format!("/order/{}/refund", order());
     let whole = app.user("POST", &path, "").await;
-    assert_eq!((whole.status.as_u16(), &whole.json["object"], &whole.json["state"]), (201, &json!("refund"), &json!("requested")));
-    let part = app.user("POST", &path, &json!({"tickets": [ticket.to_string()], "reason": "ill"}).to_string()).await;
-    assert_eq!((&part.json["tickets"], &part.json["reason"]), (&json!([ticket.to_string()]), &json!("ill")));
+    assert_eq!(
+        (whole.status.as_u16(), &whole.json["object"], &whole.json["state"]),
+        (201, &json!("refund"), &json!("requested"))
+    );
+
+    let part = app
+        .user("POST", &path, &json!({"tickets": [ticket.to_string()], "reason": "ill"}).to_string())
+        .await;
+    assert_eq!(
+        (&part.json["tickets"], &part.json["reason"]),
+        (&json!([ticket.to_string()]), &json!("ill"))
+    );
+
     let one = app.user("POST", &format!("/user/ticket/{ticket}/refund"), "{}").await;
     assert_eq!((one.status.as_u16(), &one.json["tickets"]), (201, &json!([ticket.to_string()])));
     let free = app.as_role(Role::Coordinator, "POST", &path, r#"{"amount":300}"#).await;
     assert_eq!(free.json["amount"]["amount"], 300);
-    let all = app.as_role(Role::Coordinator, "POST", &format!("/order/{}/cancel", order()), r#"{"reason":"storm"}"#).await;
+    let all = app
+        .as_role(
+            Role::Coordinator,
+            "POST",
+            &format!("/order/{}/cancel", order()),
+            r#"{"reason":"storm"}"#,
+        )
+        .await;
     assert_eq!((all.status.as_u16(), &all.json["reason"]), (201, &json!("storm")));
 }
 
@@ -56,7 +81,11 @@ async fn invalid_refunds_are_refused_with_a_pointer() {
     ] {
         let reply = app.user("POST", &path, &body.to_string()).await;
         let error = &reply.json["errors"][0];
-        assert_eq!((reply.status.as_u16(), &error["pointer"], &error["code"]), (422, &json!(pointer), &json!(code)), "{body}");
+        assert_eq!(
+            (reply.status.as_u16(), &error["pointer"], &error["code"]),
+            (422, &json!(pointer), &json!(code)),
+            "{body}"
+        );
     }
     assert_eq!(app.user("POST", "/order/ord_x/refund", "").await.status, 404);
     assert!(app.fake.writes().is_empty(), "{:?}", app.fake.writes());
@@ -75,8 +104,12 @@ async fn a_payment_that_waits_says_where_to_go() {
 #[tokio::test]
 async fn a_coordinator_sees_how_far_refunds_have_come() {
     let app = TestApp::new();
-    let sale = app.as_role(Role::Coordinator, "GET", &format!("/event/{}/sale", event_id()), "").await;
-    assert_eq!((&sale.json["state"], &sale.json["refunds"]["pending"]), (&json!("cancelled"), &json!(1)));
+    let sale =
+        app.as_role(Role::Coordinator, "GET", &format!("/event/{}/sale", event_id()), "").await;
+    assert_eq!(
+        (&sale.json["state"], &sale.json["refunds"]["pending"]),
+        (&json!("cancelled"), &json!(1))
+    );
 }
 
 #[tokio::test]

@@ -17,7 +17,8 @@ use super::harness::TestApp;
 
 const AT: Revision = Revision { incarnation: 0, group: 3, index: 41 };
 
-/// The expected status and code of a rejection. A new variant does not compile until it is listed here.
+/// The expected status and code of a rejection. A new variant does not compile until it is listed
+/// here.
 fn row(rejection: Rejection) -> (Rejection, u16, &'static str) {
     let (status, code) = match &rejection {
         Rejection::Malformed { .. } => (422, "validation_failed"),
@@ -48,7 +49,9 @@ fn row(rejection: Rejection) -> (Rejection, u16, &'static str) {
         Rejection::TicketRefused { .. } => (409, "ticket_refused"),
         Rejection::TypeRefused { .. } => (409, "ticket_type_refused"),
         Rejection::PromoRefused { .. } => (422, "promo_refused"),
-        Rejection::QueueRefused { reason: QueueReason::AdmissionRequired } => (403, "admission_required"),
+        Rejection::QueueRefused { reason: QueueReason::AdmissionRequired } => {
+            (403, "admission_required")
+        }
         Rejection::QueueRefused { reason: QueueReason::NotInQueue } => (409, "not_in_queue"),
         Rejection::QueueRefused { .. } => (409, "not_your_turn"),
         Rejection::ErasureRefused { .. } => (409, "erasure_refused"),
@@ -76,7 +79,11 @@ fn rejections() -> Vec<Rejection> {
         Rejection::HoldEnded { state: HoldState::Expired },
         Rejection::HoldEnded { state: HoldState::Converted },
         Rejection::AttemptLive,
-        Rejection::SeatsUnavailable { conflicts: vec![(SeatIndex(1), SeatState::Sold)], areas: vec![], alternatives: vec![] },
+        Rejection::SeatsUnavailable {
+            conflicts: vec![(SeatIndex(1), SeatState::Sold)],
+            areas: vec![],
+            alternatives: vec![],
+        },
         Rejection::NoMatchingSeats,
         Rejection::Orphans { seats: vec![SeatIndex(2)] },
         Rejection::LimitReached { limit: 6, have: 5 },
@@ -111,11 +118,19 @@ async fn hold_with(failure: Failure) -> super::harness::Reply {
 async fn every_rejection_has_its_status_and_code() {
     for (rejection, status, code) in rejections().into_iter().map(row) {
         let reply = hold_with(Failure::Rejected(rejection.clone(), AT)).await;
-        assert_eq!((reply.status.as_u16(), reply.code()), (status, code), "{rejection:?}: {}", reply.text);
+        assert_eq!(
+            (reply.status.as_u16(), reply.code()),
+            (status, code),
+            "{rejection:?}: {}",
+            reply.text
+        );
         assert_eq!(reply.header("content-type"), "application/problem+json");
         assert_eq!(reply.json["type"], format!("/problem/{code}"));
         assert_eq!(reply.json["instance"], format!("/event/{}/hold", event_id()));
-        assert_eq!((&reply.json["revision"], reply.header("boxoffice-revision")), (&json!("3:41"), "3:41"));
+        assert_eq!(
+            (&reply.json["revision"], reply.header("boxoffice-revision")),
+            (&json!("3:41"), "3:41")
+        );
         assert_eq!(reply.json["request_id"], reply.header("x-request-id"));
         assert_eq!(reply.json["status"], status);
         if status == 503 || status == 429 {
@@ -156,14 +171,19 @@ async fn a_taken_seat_is_named_with_what_is_free_instead() {
     let lost = app.user("POST", &path, r#"{"seats":["A-1-4",4,5]}"#).await;
     assert_eq!((lost.status.as_u16(), lost.code()), (409, "seat_unavailable"));
     assert_eq!(lost.json["title"], "Seats already taken");
+
     let conflicts = json!([
         {"index": 3, "seat": "A-1-4", "section": "A", "row": "1", "name": "4", "state": "held"},
         {"index": 4, "seat": "A-1-5", "section": "A", "row": "1", "name": "5", "state": "blocked"},
     ]);
     assert_eq!(lost.json["conflicts"], conflicts);
+
     let alternative = &lost.json["alternatives"][0];
     assert_eq!(alternative["seats"][0]["seat"], "A-2-2");
-    assert_eq!(alternative["total"], json!({"amount": 12_500 + 9_900, "currency": "EUR", "decimals": 2}));
+    assert_eq!(
+        alternative["total"],
+        json!({"amount": 12_500 + 9_900, "currency": "EUR", "decimals": 2})
+    );
     assert_eq!(lost.json["revision"], "3:102");
 }
 
@@ -176,26 +196,53 @@ async fn staff_are_told_the_labels_of_refused_seats() {
         // The first request caches the layout, so that only the second command itself fails.
         app.fake.fail(None);
         app.staff("POST", &path, body).await;
-        let sold = Rejection::SeatsUnavailable { conflicts: vec![(SeatIndex(0), SeatState::Sold)], areas: vec![], alternatives: vec![] };
+        let sold = Rejection::SeatsUnavailable {
+            conflicts: vec![(SeatIndex(0), SeatState::Sold)],
+            areas: vec![],
+            alternatives: vec![],
+        };
         app.fake.fail(Some(Failure::Rejected(sold, AT)));
-        assert_eq!(app.staff("POST", &path, body).await.json["detail"], "Seat A-1-1 is sold.", "{path}");
+        assert_eq!(
+            app.staff("POST", &path, body).await.json["detail"],
+            "Seat A-1-1 is sold.",
+            "{path}"
+        );
     }
 }
 
 #[tokio::test]
 async fn areas_orphans_prices_and_limits_are_explained() {
     let areas = vec![(AreaIndex(0), 2)];
-    let lost = hold_with(Failure::Rejected(Rejection::SeatsUnavailable { conflicts: vec![], areas, alternatives: vec![] }, AT)).await;
+    let lost = hold_with(Failure::Rejected(
+        Rejection::SeatsUnavailable { conflicts: vec![], areas, alternatives: vec![] },
+        AT,
+    ))
+    .await;
     assert_eq!(lost.json["areas"], json!([{"index": 0, "area": "Floor", "available": 2}]));
     assert_eq!(lost.json["detail"], "Area Floor has only 2 available.");
-    let lonely = hold_with(Failure::Rejected(Rejection::Orphans { seats: vec![SeatIndex(2)] }, AT)).await;
+
+    let lonely =
+        hold_with(Failure::Rejected(Rejection::Orphans { seats: vec![SeatIndex(2)] }, AT)).await;
     assert_eq!(lonely.json["seats"][0]["seat"], "A-1-3");
     let dear = Rejection::PriceChanged { total: 700, currency: Currency::parse("EUR").unwrap() };
-    assert_eq!(hold_with(Failure::Rejected(dear, AT)).await.json["total"], json!({"amount": 700, "currency": "EUR", "decimals": 2}));
+    assert_eq!(
+        hold_with(Failure::Rejected(dear, AT)).await.json["total"],
+        json!({"amount": 700, "currency": "EUR", "decimals": 2})
+    );
+
     let opens_at = Some(Timestamp(1_790_000_000_000_000));
-    let early = hold_with(Failure::Rejected(Rejection::SaleNotOpen { state: SaleState::Published, opens_at }, AT)).await;
-    assert_eq!((&early.json["state"], &early.json["opens_at"]), (&json!("published"), &json!("2026-09-21T14:13:20Z")));
-    let full = hold_with(Failure::Rejected(Rejection::LimitReached { limit: 6, have: 5 }, AT)).await;
+    let early = hold_with(Failure::Rejected(
+        Rejection::SaleNotOpen { state: SaleState::Published, opens_at },
+        AT,
+    ))
+    .await;
+    assert_eq!(
+        (&early.json["state"], &early.json["opens_at"]),
+        (&json!("published"), &json!("2026-09-21T14:13:20Z"))
+    );
+
+    let full =
+        hold_with(Failure::Rejected(Rejection::LimitReached { limit: 6, have: 5 }, AT)).await;
     assert_eq!((&full.json["limit"], &full.json["current"]), (&json!(6), &json!(5)));
 }
 
@@ -203,31 +250,64 @@ async fn areas_orphans_prices_and_limits_are_explained() {
 async fn a_declined_card_keeps_the_hold() {
     let app = TestApp::new();
     let path = format!("/event/{}/hold", event_id());
-    let hold = app.user("POST", &path, r#"{"seats":[0]}"#).await.json["id"].as_str().unwrap().to_owned();
-    let paid = app.user("POST", &format!("{path}/{hold}/pay"), r#"{"payment_method":"declined"}"#).await;
+    let hold =
+        app.user("POST", &path, r#"{"seats":[0]}"#).await.json["id"].as_str().unwrap().to_owned();
+    let paid =
+        app.user("POST", &format!("{path}/{hold}/pay"), r#"{"payment_method":"declined"}"#).await;
     assert_eq!((paid.status.as_u16(), paid.code()), (402, "payment_declined"));
-    assert_eq!((&paid.json["decline_code"], &paid.json["hold"]["id"]), (&json!("card_declined"), &json!(hold)));
+    assert_eq!(
+        (&paid.json["decline_code"], &paid.json["hold"]["id"]),
+        (&json!("card_declined"), &json!(hold))
+    );
 }
 
 #[tokio::test]
 async fn a_plan_with_double_seats_is_refused_with_the_list_and_the_fix() {
     let app = TestApp::new();
-    let seat = |number: &str| json!({"seat_number": number, "seat_guid": number, "position": {"x": 1, "y": 1}, "category": "A"});
-    let row = json!({"row_number": "1", "position": {"x": 0, "y": 0}, "seats": [seat("1"), seat("1")]});
+    let seat = |number: &str| {
+        json!({
+            "seat_number": number,
+            "seat_guid": number,
+            "position": {"x": 1, "y": 1},
+            "category": "A",
+        })
+    };
+    let row =
+        json!({"row_number": "1", "position": {"x": 0, "y": 0}, "seats": [seat("1"), seat("1")]});
     let plan = json!({
-        "name": "Hall", "categories": [{"name": "A", "color": "#ff0000"}], "size": {"width": 10, "height": 10},
+        "name": "Hall",
+        "categories": [{"name": "A", "color": "#ff0000"}],
+        "size": {"width": 10, "height": 10},
         "zones": [{"name": "Z", "position": {"x": 0, "y": 0}, "rows": [row], "areas": []}],
     });
     let path = format!("/venue/{}/plan", super::fake::venue_id());
     let refused = app.staff("POST", &path, &plan.to_string()).await;
-    assert_eq!((refused.status.as_u16(), refused.code()), (422, "validation_failed"), "{}", refused.text);
-    assert!(refused.json["errors"].as_array().unwrap().iter().any(|one| one["code"] == "duplicate_seat"), "{}", refused.text);
+    assert_eq!(
+        (refused.status.as_u16(), refused.code()),
+        (422, "validation_failed"),
+        "{}",
+        refused.text
+    );
+    assert!(
+        refused.json["errors"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .any(|one| one["code"] == "duplicate_seat"),
+        "{}",
+        refused.text
+    );
     assert_eq!(refused.json["fix"], "?fix=renumber");
+
     let fixed = app.staff("POST", &format!("{path}?fix=renumber"), &plan.to_string()).await;
     assert_eq!(fixed.status.as_u16(), 201, "{}", fixed.text);
     assert!(fixed.json["warnings_total"].as_u64().unwrap() > 0);
     for (body, status) in [("[1,", 400), ("{}", 422), (r#"{"zones":[]}"#, 422)] {
         assert_eq!(app.staff("POST", &path, body).await.status.as_u16(), status, "{body}");
     }
-    assert_eq!(app.staff("POST", &format!("{path}?fix=magic"), &plan.to_string()).await.json["errors"][0]["pointer"], "?fix");
+    assert_eq!(
+        app.staff("POST", &format!("{path}?fix=magic"), &plan.to_string()).await.json["errors"][0]
+            ["pointer"],
+        "?fix"
+    );
 }

@@ -28,23 +28,34 @@ async fn prove(app: &TestApp, body: Value) -> super::harness::Reply {
 async fn the_state_is_signed_and_the_same_for_everyone() {
     let app = TestApp::with(ApiConfig { clock: Arc::new(|| EXPIRES.0), ..config() });
     let first = app.get(&path("")).await;
-    assert_eq!((first.status.as_u16(), &first.json["threshold"]), (200, &json!("00a1f3c25b7e9d04")), "{}", first.text);
+    assert_eq!(
+        (first.status.as_u16(), &first.json["threshold"]),
+        (200, &json!("00a1f3c25b7e9d04")),
+        "{}",
+        first.text
+    );
     assert_eq!(first.json["price"]["decimals"], 2);
     assert!(first.text.len() < 600, "{} bytes", first.text.len());
     assert_eq!(first.header("cache-control"), "public, max-age=2, stale-while-revalidate=10");
     app.fake.inner.lock().index += 1;
     assert_eq!(app.get(&path("")).await.text, first.text, "the next version comes a second later");
+
     let tag = format!("if-none-match: {}", first.header("etag"));
     assert_eq!(app.send("GET", &path(""), &[&tag], "").await.status, 304);
     let fresh = app.get(&path("?consistency=linearizable")).await;
     assert_eq!((fresh.status.as_u16(), fresh.header("cache-control")), (200, "private, no-store"));
     assert_ne!(fresh.text, first.text, "it is up to date");
+
     let (text, _) = first.text.rsplit_once(",\"signature\"").unwrap();
     let signature = first.json["signature"].as_str().unwrap();
     assert_eq!(app.api.state().tokens.sign_queue_text(text.as_bytes()).unwrap(), signature);
     let keys = app.get("/.well-known/jwks.json").await;
     let kid = signature.split('.').next().unwrap();
-    assert!(keys.json["keys"].as_array().unwrap().iter().any(|key| key["kid"] == kid), "{}", keys.text);
+    assert!(
+        keys.json["keys"].as_array().unwrap().iter().any(|key| key["kid"] == kid),
+        "{}",
+        keys.text
+    );
 }
 
 #[tokio::test]
@@ -52,12 +63,21 @@ async fn each_proof_gives_a_pass() {
     let app = TestApp::new();
     let passes = &app.api.state().passes;
     let asked = prove(&app, json!({"email": " Ada@Example.org "})).await;
-    assert_eq!((asked.status.as_u16(), &asked.json["object"]), (202, &json!("queue_code")), "{}", asked.text);
+    assert_eq!(
+        (asked.status.as_u16(), &asked.json["object"]),
+        (202, &json!("queue_code")),
+        "{}",
+        asked.text
+    );
     let code = passes.code(event_id(), "ada@example.org");
     assert_eq!(app.fake.writes().last(), Some(&format!("mail_queue_code ada@example.org {code}")));
     let wrong = prove(&app, json!({"email": "ada@example.org", "code": "0000000000"})).await;
-    assert_eq!((wrong.status.as_u16(), &wrong.json["errors"][0]["pointer"]), (422, &json!("/code")));
-    let by_mail = prove(&app, json!({"email": "ada@example.org", "code": code.to_uppercase()})).await;
+    assert_eq!(
+        (wrong.status.as_u16(), &wrong.json["errors"][0]["pointer"]),
+        (422, &json!("/code"))
+    );
+    let by_mail =
+        prove(&app, json!({"email": "ada@example.org", "code": code.to_uppercase()})).await;
     assert_eq!(by_mail.status, 200, "{}", by_mail.text);
     let by_account = app.user("POST", &path("/pass"), "").await;
     assert_eq!(by_account.json["person"], by_mail.json["person"], "one person has one place");
@@ -67,18 +87,34 @@ async fn each_proof_gives_a_pass() {
     let solved = prove(&app, json!({"work": {"hour": hour, "nonce": work.nonce}})).await;
     assert_eq!(solved.json["person"], passes.person(event_id(), Subject::Work(work)).to_string());
     let lazy = prove(&app, json!({"work": {"hour": hour, "nonce": work.nonce + 1}})).await;
-    assert_eq!((lazy.status.as_u16(), &lazy.json["errors"][0]["code"]), (422, &json!("not_solved")));
+    assert_eq!(
+        (lazy.status.as_u16(), &lazy.json["errors"][0]["code"]),
+        (422, &json!("not_solved"))
+    );
 
-    let key = app.staff("GET", &path("/status"), "").await.json["partner_key"].as_str().unwrap().parse::<Hash>().unwrap();
+    let key = app.staff("GET", &path("/status"), "").await.json["partner_key"]
+        .as_str()
+        .unwrap()
+        .parse::<Hash>()
+        .unwrap();
     let tag = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, &key.0), b"fan 17");
     let signature = Hash(tag.as_ref().try_into().unwrap()).to_string();
-    assert_eq!(prove(&app, json!({"partner": {"name": "fan 17", "signature": signature}})).await.status, 200);
+    assert_eq!(
+        prove(&app, json!({"partner": {"name": "fan 17", "signature": signature}})).await.status,
+        200
+    );
     let forged = prove(&app, json!({"partner": {"name": "fan 18", "signature": signature}})).await;
-    assert_eq!((forged.status.as_u16(), &forged.json["errors"][0]["code"]), (422, &json!("wrong_signature")));
+    assert_eq!(
+        (forged.status.as_u16(), &forged.json["errors"][0]["code"]),
+        (422, &json!("wrong_signature"))
+    );
     let both = prove(&app, json!({"email": "a@b", "work": {"hour": 1, "nonce": 1}})).await;
     assert_eq!(both.json["errors"][0]["code"], "conflict");
     let nobody = prove(&app, json!({"code": "x"})).await;
-    assert_eq!((&nobody.json["errors"][0]["pointer"], &nobody.json["errors"][0]["code"]), (&json!("/email"), &json!("missing")));
+    assert_eq!(
+        (&nobody.json["errors"][0]["pointer"], &nobody.json["errors"][0]["code"]),
+        (&json!("/email"), &json!("missing"))
+    );
 }
 
 #[tokio::test]
@@ -93,7 +129,8 @@ async fn many_strangers_cannot_flood_a_mailbox_with_codes() {
         let asked = app.send("POST", &path("/pass"), &[&from], &body).await;
         assert_eq!(asked.status, 202, "{}", asked.text);
     }
-    let emails = app.fake.writes().iter().filter(|call| call.starts_with("mail_queue_code")).count();
+    let emails =
+        app.fake.writes().iter().filter(|call| call.starts_with("mail_queue_code")).count();
     assert_eq!(emails, 2, "all e-mails have the same code");
 }
 
@@ -107,7 +144,10 @@ async fn retries_during_a_mail_backlog_do_not_use_up_the_limits() {
         let asked = app.send("POST", &path("/pass"), &[], r#"{"email":"ada@example.org"}"#).await;
         assert_eq!(asked.status, status, "{}", asked.text);
     }
-    assert_eq!(app.fake.writes().iter().filter(|call| call.starts_with("mail_queue_code")).count(), 1);
+    assert_eq!(
+        app.fake.writes().iter().filter(|call| call.starts_with("mail_queue_code")).count(),
+        1
+    );
 }
 
 #[tokio::test]
@@ -117,21 +157,39 @@ async fn a_person_joins_enters_and_holds() {
     let header = |pass| format!("boxoffice-pass: {}", passes.issue(event_id(), pass));
     let ada = passes.person(event_id(), Subject::Email("ada@example.org"));
     let joined = app.send("POST", &path(""), &[&header(Pass::Email(ada))], "").await;
-    assert_eq!((joined.status.as_u16(), &joined.json["number"], &joined.json["position"]), (200, &json!(7), &json!("0000000000000005")));
-    for bad in ["boxoffice-pass: x".to_owned(), header(Pass::Session(boxoffice_ledger::ids::UserId(1)))] {
+    assert_eq!(
+        (joined.status.as_u16(), &joined.json["number"], &joined.json["position"]),
+        (200, &json!(7), &json!("0000000000000005"))
+    );
+    for bad in
+        ["boxoffice-pass: x".to_owned(), header(Pass::Session(boxoffice_ledger::ids::UserId(1)))]
+    {
         let refused = app.send("POST", &path(""), &[&bad], "").await;
-        assert_eq!((refused.status.as_u16(), &refused.json["errors"][0]["pointer"]), (422, &json!("Boxoffice-Pass")), "{bad}");
+        assert_eq!(
+            (refused.status.as_u16(), &refused.json["errors"][0]["pointer"]),
+            (422, &json!("Boxoffice-Pass")),
+            "{bad}"
+        );
     }
 
     let token = format!("authorization: Bearer {}", app.token(Role::Customer, 1));
     let enter = async |pass| app.send("POST", &path("/enter"), &[&token, &header(pass)], "").await;
     let entered = enter(Pass::Partner(PersonId(2))).await;
-    assert_eq!((entered.status.as_u16(), &entered.json["object"]), (200, &json!("queue_session")), "{}", entered.text);
+    assert_eq!(
+        (entered.status.as_u16(), &entered.json["object"]),
+        (200, &json!("queue_session")),
+        "{}",
+        entered.text
+    );
     let early = enter(Pass::Partner(PersonId(3))).await;
-    assert_eq!((early.status.as_u16(), early.code(), &early.json["reason"]), (409, "not_your_turn", &json!("wait")));
+    assert_eq!(
+        (early.status.as_u16(), early.code(), &early.json["reason"]),
+        (409, "not_your_turn", &json!("wait"))
+    );
     let bob = passes.person(event_id(), Subject::Email("bob@example.org"));
     assert_eq!(enter(Pass::Email(bob)).await.json["errors"][0]["code"], "other_person");
-    // Anyone can open a guest with any address. A pass from a stolen session must not work that way.
+    // Anyone can open a guest with any address. A pass from a stolen session must not work that
+    // way.
     let guest = format!("authorization: Bearer {}", app.token(Role::Guest, 1));
     for (pass, is_refused) in [(Pass::Account(ada), true), (Pass::Email(ada), false)] {
         let reply = app.send("POST", &path("/enter"), &[&guest, &header(pass)], "").await;
@@ -140,7 +198,9 @@ async fn a_person_joins_enters_and_holds() {
 
     let hold = format!("/event/{}/hold", event_id());
     let pass = format!("boxoffice-pass: {}", entered.json["pass"].as_str().unwrap());
-    for (number, headers, proves) in [(1, vec![token.as_str(), &pass], true), (2, vec![token.as_str()], false)] {
+    for (number, headers, proves) in
+        [(1, vec![token.as_str(), &pass], true), (2, vec![token.as_str()], false)]
+    {
         let headers = [headers, vec!["idempotency-key: k"]].concat();
         let body = json!({"seats": [number]}).to_string();
         app.send("POST", &hold, &headers, &body).await;
@@ -151,11 +211,21 @@ async fn a_person_joins_enters_and_holds() {
 #[tokio::test]
 async fn staff_create_and_control_a_queue() {
     let app = TestApp::new();
-    let body =
-        json!({"closes_at": "2026-12-18T19:50:00Z", "active_max": 20_000, "rate_max": 1_000, "identities": ["partner", "mail", "mail"]});
+    let body = json!({
+        "closes_at": "2026-12-18T19:50:00Z",
+        "active_max": 20_000,
+        "rate_max": 1_000,
+        "identities": ["partner", "mail", "mail"],
+    });
     let made = app.staff("POST", &path("/create"), &body.to_string()).await;
-    assert_eq!((made.status.as_u16(), &made.json["identities"]), (201, &json!(["mail", "partner"])), "{}", made.text);
+    assert_eq!(
+        (made.status.as_u16(), &made.json["identities"]),
+        (201, &json!(["mail", "partner"])),
+        "{}",
+        made.text
+    );
     assert_eq!((&made.json["session_s"], &made.json["spread_s"]), (&json!(600), &json!(30)));
+
     for (change, pointer) in [
         (json!({"closes_at": "soon"}), "/closes_at"),
         (json!({"identities": ["face"]}), "/identities/0"),
@@ -168,17 +238,32 @@ async fn staff_create_and_control_a_queue() {
         let mut body = body.clone();
         change.as_object().unwrap().iter().for_each(|(name, value)| body[name] = value.clone());
         let reply = app.staff("POST", &path("/create"), &body.to_string()).await;
-        assert_eq!((reply.status.as_u16(), &reply.json["errors"][0]["pointer"]), (422, &json!(pointer)), "{change}");
+        assert_eq!(
+            (reply.status.as_u16(), &reply.json["errors"][0]["pointer"]),
+            (422, &json!(pointer)),
+            "{change}"
+        );
     }
+
     for (verb, action) in [("pause", "Pause"), ("resume", "Resume"), ("drain", "Drain")] {
-        assert_eq!(app.staff("POST", &path(&format!("/{verb}")), r#"{"reason":"test"}"#).await.status, 204);
+        assert_eq!(
+            app.staff("POST", &path(&format!("/{verb}")), r#"{"reason":"test"}"#).await.status,
+            204
+        );
         assert_eq!(app.fake.writes().last(), Some(&format!("control_queue {action} test")));
     }
-    let let_in = app.staff("POST", &path("/bypass"), r#"{"email":"ada@example.org","reason":"test"}"#).await;
+
+    let let_in =
+        app.staff("POST", &path("/bypass"), r#"{"email":"ada@example.org","reason":"test"}"#).await;
     assert_eq!(let_in.status, 204, "{}", let_in.text);
     assert!(app.fake.writes().last().unwrap().starts_with("mail_queue_code ada@example.org "));
     for (signature, status) in [("07ab".to_owned(), 422), ("07ab".repeat(24), 204)] {
-        assert_eq!(app.staff("POST", &path("/beacon"), &json!({"signature": signature}).to_string()).await.status, status);
+        assert_eq!(
+            app.staff("POST", &path("/beacon"), &json!({"signature": signature}).to_string())
+                .await
+                .status,
+            status
+        );
     }
 }
 
@@ -187,21 +272,37 @@ async fn the_waiting_page_is_one_small_document_from_memory() {
     let app = TestApp::new();
     let path = format!("/event/{}/wait", event_id());
     let page = app.get(&path).await;
-    assert_eq!((page.status.as_u16(), page.header("content-type")), (200, "text/html; charset=utf-8"));
+    assert_eq!(
+        (page.status.as_u16(), page.header("content-type")),
+        (200, "text/html; charset=utf-8")
+    );
     assert_eq!(page.header("cache-control"), "public, max-age=300, stale-while-revalidate=3600");
+
     let policy = page.header("content-security-policy");
-    for (start, end, rule) in [("<script type=\"module\">", "</script>", "script-src"), ("<style>", "</style>", "style-src")] {
-        let inside = page.text.split_once(start).and_then(|(_, rest)| rest.split_once(end)).unwrap().0;
+    for (start, end, rule) in [
+        ("<script type=\"module\">", "</script>", "script-src"),
+        ("<style>", "</style>", "style-src"),
+    ] {
+        let inside =
+            page.text.split_once(start).and_then(|(_, rest)| rest.split_once(end)).unwrap().0;
         let hash = BASE64.encode(sha256(&[inside.as_bytes()]).0);
-        assert!(inside.len() > 1000 && policy.contains(&format!("{rule} 'sha256-{hash}';")), "{policy}");
+        assert!(
+            inside.len() > 1000 && policy.contains(&format!("{rule} 'sha256-{hash}';")),
+            "{policy}"
+        );
     }
-    assert!(!page.text.contains(" src=") && !page.text.contains("\n//"), "it loads nothing, and has no comments");
+    assert!(
+        !page.text.contains(" src=") && !page.text.contains("\n//"),
+        "it loads nothing, and has no comments"
+    );
+
     for coding in ["gzip", "zstd"] {
         let head = app.send("HEAD", &path, &[&format!("accept-encoding: {coding}")], "").await;
         assert_eq!(head.header("content-encoding"), coding);
         let bytes: usize = head.header("content-length").parse().unwrap();
         assert!(bytes < 10_000, "{coding}: {bytes} bytes");
     }
+
     let tag = format!("if-none-match: {}", page.header("etag"));
     assert_eq!(app.send("GET", &path, &[&tag], "").await.status, 304);
     assert_eq!(app.get(&format!("{path}?source=newsletter")).await.status, 200);
@@ -214,24 +315,60 @@ async fn a_browser_without_scripts_has_its_place_in_a_cookie() {
     let app = TestApp::new();
     let path = format!("/event/{}/wait/plain", event_id());
     let first = app.get(&path).await;
-    assert!(first.text.contains("<h1>Midnight Radio, Arena North</h1>") && first.text.contains("name=\"email\""), "{}", first.text);
-    let send = async |body: &str| app.send("POST", &path, &["content-type: application/x-www-form-urlencoded"], body).await;
+    assert!(
+        first.text.contains("<h1>Midnight Radio, Arena North</h1>")
+            && first.text.contains("name=\"email\""),
+        "{}",
+        first.text
+    );
+
+    let send = async |body: &str| {
+        app.send("POST", &path, &["content-type: application/x-www-form-urlencoded"], body).await
+    };
     let mailed = send("email=ada%40example.org").await;
     let code = app.api.state().passes.code(event_id(), "ada@example.org");
     assert_eq!(app.fake.writes().last(), Some(&format!("mail_queue_code ada@example.org {code}")));
-    assert!(mailed.text.contains("value=\"ada@example.org\"") && mailed.text.contains("name=\"code\""), "{}", mailed.text);
+    assert!(
+        mailed.text.contains("value=\"ada@example.org\"") && mailed.text.contains("name=\"code\""),
+        "{}",
+        mailed.text
+    );
+
     let wrong = send("email=ada%40example.org&code=0000000000").await;
-    assert!(wrong.text.contains("must be the code from the e-mail") && wrong.header("set-cookie").is_empty(), "{}", wrong.text);
+    assert!(
+        wrong.text.contains("must be the code from the e-mail")
+            && wrong.header("set-cookie").is_empty(),
+        "{}",
+        wrong.text
+    );
+
     let joined = send(&format!("email=ada%40example.org&code={code}")).await;
-    assert!(joined.header("set-cookie").contains(&format!("; Path=/event/{}/wait; ", event_id())), "{}", joined.header("set-cookie"));
+    assert!(
+        joined.header("set-cookie").contains(&format!("; Path=/event/{}/wait; ", event_id())),
+        "{}",
+        joined.header("set-cookie")
+    );
+
     let cookie = format!("cookie: {}", joined.header("set-cookie").split(';').next().unwrap());
     let later = app.send("GET", &path, &[&cookie], "").await;
-    assert!(later.text.contains("You are in the queue") && later.text.contains("http-equiv=\"refresh\""), "{}", later.text);
+    assert!(
+        later.text.contains("You are in the queue")
+            && later.text.contains("http-equiv=\"refresh\""),
+        "{}",
+        later.text
+    );
     assert_eq!(app.send("POST", &path, &[], "{}").await.status, 415);
+
     let again = app.send("GET", &format!("{path}?join"), &[&cookie], "").await;
-    assert!(later.text.contains("href=\"?join\"") && again.text.contains("name=\"email\""), "{}", again.text);
+    assert!(
+        later.text.contains("href=\"?join\"") && again.text.contains("name=\"email\""),
+        "{}",
+        again.text
+    );
+
     let foreign = ["content-type: application/x-www-form-urlencoded", "sec-fetch-site: cross-site"];
-    let forged = app.send("POST", &path, &foreign, &format!("email=ada%40example.org&code={code}")).await;
+    let forged =
+        app.send("POST", &path, &foreign, &format!("email=ada%40example.org&code={code}")).await;
     assert_eq!((forged.status.as_u16(), forged.header("set-cookie")), (403, ""));
 }
 
@@ -241,12 +378,26 @@ async fn a_browser_without_scripts_finds_its_place_once_after_a_restore() {
     let path = format!("/event/{}/wait/plain", event_id());
     let pass = app.api.state().passes.issue(event_id(), Pass::Email(PersonId(2)));
     app.fake.inner.lock().queue_incarnation = 2;
-    let restored = app.send("GET", &path, &[&format!("cookie: boxoffice_queue={pass}.3.0")], "").await;
+    let restored =
+        app.send("GET", &path, &[&format!("cookie: boxoffice_queue={pass}.3.0")], "").await;
     let cookie = format!("boxoffice_queue={pass}.7.2");
-    assert_eq!(restored.header("set-cookie").split(';').next(), Some(cookie.as_str()), "{}", restored.text);
+    assert_eq!(
+        restored.header("set-cookie").split(';').next(),
+        Some(cookie.as_str()),
+        "{}",
+        restored.text
+    );
+
     let later = app.send("GET", &path, &[&format!("cookie: {cookie}")], "").await;
-    assert!(later.text.contains("You are in the queue") && later.header("set-cookie").is_empty(), "{}", later.text);
-    assert_eq!(app.fake.inner.lock().calls.iter().filter(|call| call.as_str() == "join_queue").count(), 1);
+    assert!(
+        later.text.contains("You are in the queue") && later.header("set-cookie").is_empty(),
+        "{}",
+        later.text
+    );
+    assert_eq!(
+        app.fake.inner.lock().calls.iter().filter(|call| call.as_str() == "join_queue").count(),
+        1
+    );
 }
 
 #[tokio::test]
@@ -254,26 +405,44 @@ async fn a_browser_without_scripts_remembers_a_bypass() {
     let app = TestApp::new();
     let path = format!("/event/{}/wait/plain", event_id());
     app.fake.inner.lock().has_bypass = true;
-    let body = format!("email=ada%40example.org&code={}", app.api.state().passes.code(event_id(), "ada@example.org"));
-    let joined = app.send("POST", &path, &["content-type: application/x-www-form-urlencoded"], &body).await;
+    let body = format!(
+        "email=ada%40example.org&code={}",
+        app.api.state().passes.code(event_id(), "ada@example.org")
+    );
+    let joined =
+        app.send("POST", &path, &["content-type: application/x-www-form-urlencoded"], &body).await;
     let cookie = format!("cookie: {}", joined.header("set-cookie").split(';').next().unwrap());
     let later = app.send("GET", &path, &[&cookie], "").await;
-    assert!(joined.text.contains("It is your turn") && later.text.contains("It is your turn"), "{}", later.text);
+    assert!(
+        joined.text.contains("It is your turn") && later.text.contains("It is your turn"),
+        "{}",
+        later.text
+    );
 }
 
 /// A query sends a request to its route instead of the fast path.
 #[tokio::test]
 async fn the_fast_path_responds_like_the_routes() {
-    let app = TestApp::with(ApiConfig { clock: Arc::new(|| EXPIRES.0), allowed_origins: vec!["https://shop.example".into()], ..config() });
+    let app = TestApp::with(ApiConfig {
+        clock: Arc::new(|| EXPIRES.0),
+        allowed_origins: vec!["https://shop.example".into()],
+        ..config()
+    });
     let passes = &app.api.state().passes;
-    let pass = passes.issue(event_id(), Pass::Partner(passes.person(event_id(), Subject::Partner("ada"))));
-    let headers = [&format!("boxoffice-pass: {pass}"), "x-request-id: same", "origin: https://shop.example"];
+    let pass =
+        passes.issue(event_id(), Pass::Partner(passes.person(event_id(), Subject::Partner("ada"))));
+    let headers =
+        [&format!("boxoffice-pass: {pass}"), "x-request-id: same", "origin: https://shop.example"];
     for method in ["GET", "POST"] {
         let mut routed = app.send(method, &path("?"), &headers, "").await;
         // The fast path leaves this header to hyper.
         routed.headers.remove("content-length");
         let fast = app.send(method, &path(""), &headers, "").await;
-        assert_eq!((fast.status.as_u16(), &fast.headers, &fast.text), (200, &routed.headers, &routed.text), "{method}");
+        assert_eq!(
+            (fast.status.as_u16(), &fast.headers, &fast.text),
+            (200, &routed.headers, &routed.text),
+            "{method}"
+        );
     }
 }
 
@@ -283,10 +452,15 @@ async fn the_fast_path_keeps_the_limit_of_an_address() {
     config.limits.address = Rate { per_minute: 1, burst: 1 };
     let app = TestApp::with(config);
     let passes = &app.api.state().passes;
-    let pass = passes.issue(event_id(), Pass::Partner(passes.person(event_id(), Subject::Partner("ada"))));
+    let pass =
+        passes.issue(event_id(), Pass::Partner(passes.person(event_id(), Subject::Partner("ada"))));
     assert_eq!(app.get(&path("")).await.status, 200);
     for method in ["GET", "POST"] {
         let refused = app.send(method, &path(""), &[&format!("boxoffice-pass: {pass}")], "").await;
-        assert_eq!((refused.code(), &refused.json["instance"]), ("rate_limited", &json!(path(""))), "{method}");
+        assert_eq!(
+            (refused.code(), &refused.json["instance"]),
+            ("rate_limited", &json!(path(""))),
+            "{method}"
+        );
     }
 }

@@ -7,7 +7,10 @@ use super::fake::{event_id, plan_hash};
 use super::harness::{Reply, TestApp, config};
 
 fn between<'a>(text: &'a str, start: &str, end: &str) -> &'a str {
-    text.split_once(start).and_then(|(_, rest)| rest.split_once(end)).unwrap_or_else(|| panic!("{start} is missing in {text}")).0
+    text.split_once(start)
+        .and_then(|(_, rest)| rest.split_once(end))
+        .unwrap_or_else(|| panic!("{start} is missing in {text}"))
+        .0
 }
 
 fn first_data(page: &Reply) -> Value {
@@ -21,24 +24,53 @@ async fn the_page_of_an_event_has_its_preview_and_its_data() {
     let app = TestApp::with(config);
     let id = event_id();
     let page = app.get(&format!("/e/{id}?utm_source=x")).await;
-    assert_eq!((page.status.as_u16(), page.header("cache-control")), (200, "public, max-age=1, stale-while-revalidate=5"));
-    assert!(between(&page.text, "<title>", "</title>").starts_with("Midnight Radio, Arena North | ") && !page.text.contains("<b>"));
-    assert!(between(&page.text, "og:image\" content=\"", "\"").starts_with("https://tickets.example/media/img_"), "{}", page.text);
-    let linked: Value = serde_json::from_str(between(&page.text, "ld+json\">", "</script>")).unwrap();
+    assert_eq!(
+        (page.status.as_u16(), page.header("cache-control")),
+        (200, "public, max-age=1, stale-while-revalidate=5")
+    );
+    assert!(
+        between(&page.text, "<title>", "</title>").starts_with("Midnight Radio, Arena North | ")
+            && !page.text.contains("<b>")
+    );
+    assert!(
+        between(&page.text, "og:image\" content=\"", "\"")
+            .starts_with("https://tickets.example/media/img_"),
+        "{}",
+        page.text
+    );
+
+    let linked: Value =
+        serde_json::from_str(between(&page.text, "ld+json\">", "</script>")).unwrap();
     assert_eq!(linked["url"], format!("https://tickets.example/e/{id}"));
     let event = app.get(&format!("/event/{id}?expand=venue,performers")).await.json;
-    assert_eq!(first_data(&page), json!({"site": {"name": "</script><b>Arena", "language": "en"}, "event": event}));
-    let browser = app.send("GET", &format!("/event/{id}"), &["accept: text/html,*/*;q=0.8"], "").await;
-    assert_eq!((browser.status.as_u16(), browser.header("location")), (303, format!("/e/{id}").as_str()));
+    assert_eq!(
+        first_data(&page),
+        json!({"site": {"name": "</script><b>Arena", "language": "en"}, "event": event})
+    );
+
+    let browser =
+        app.send("GET", &format!("/event/{id}"), &["accept: text/html,*/*;q=0.8"], "").await;
+    assert_eq!(
+        (browser.status.as_u16(), browser.header("location")),
+        (303, format!("/e/{id}").as_str())
+    );
 }
 
 #[tokio::test]
 async fn drafts_and_unknown_events_get_the_page_without_an_event() {
     let app = TestApp::new();
     app.fake.inner.lock().draft = true;
-    for path in [format!("/e/{}", event_id()), "/e/evt_00000000000000000000000000/seats".into(), "/e/nonsense/seats".into()] {
+    for path in [
+        format!("/e/{}", event_id()),
+        "/e/evt_00000000000000000000000000/seats".into(),
+        "/e/nonsense/seats".into(),
+    ] {
         let page = app.get(&path).await;
-        assert_eq!((page.status.as_u16(), page.header("cache-control")), (404, "private, no-store"), "{path}");
+        assert_eq!(
+            (page.status.as_u16(), page.header("cache-control")),
+            (404, "private, no-store"),
+            "{path}"
+        );
         assert_eq!(first_data(&page), json!({"site": {"name": "boxoffice", "language": "en"}}));
     }
 }
@@ -62,8 +94,16 @@ async fn each_page_preloads_its_view_and_only_the_checkout_allows_stripe() {
     ] {
         let page = app.get(&path.replace("ID", &id.to_string())).await;
         let folder = if matches!(view, "console" | "gate") { view } else { "shop" };
-        assert!(page.status == 200 && page.text.contains(&format!("/{folder}/{view}.js\">")), "{path}: {}", page.text);
-        assert_eq!(page.header("content-security-policy").contains("stripe.com"), view == "checkout", "{path}");
+        assert!(
+            page.status == 200 && page.text.contains(&format!("/{folder}/{view}.js\">")),
+            "{path}: {}",
+            page.text
+        );
+        assert_eq!(
+            page.header("content-security-policy").contains("stripe.com"),
+            view == "checkout",
+            "{path}"
+        );
     }
 }
 
@@ -73,11 +113,29 @@ async fn only_files_of_this_build_may_be_cached() {
     let url = between(&app.get("/").await.text, "<script type=\"module\" src=\"", "\"").to_owned();
     let own = app.get(&url).await;
     let other = app.get("/static/0123456789ab/app.js").await;
-    assert_eq!((own.header("cache-control"), other.header("cache-control")), ("public, max-age=31536000, immutable", "no-store"));
-    assert_eq!((own.header("content-type"), &own.text), ("text/javascript; charset=utf-8", &other.text));
+    assert_eq!(
+        (own.header("cache-control"), other.header("cache-control")),
+        ("public, max-age=31536000, immutable", "no-store")
+    );
+    assert_eq!(
+        (own.header("content-type"), &own.text),
+        ("text/javascript; charset=utf-8", &other.text)
+    );
+
     let worker = app.get("/sw.js").await;
-    assert!(worker.header("cache-control") == "no-cache" && between(&worker.text, "self.BUILD = ", "\n").contains(&url));
-    for missing in ["../package.json", "../browser/stripe.js", "wait/wait.js", "nothing.js", "..%2fsrc%2flib.rs", "../../Cargo.toml"] {
+    assert!(
+        worker.header("cache-control") == "no-cache"
+            && between(&worker.text, "self.BUILD = ", "\n").contains(&url)
+    );
+
+    for missing in [
+        "../package.json",
+        "../browser/stripe.js",
+        "wait/wait.js",
+        "nothing.js",
+        "..%2fsrc%2flib.rs",
+        "../../Cargo.toml",
+    ] {
         assert_eq!(app.get(&url.replace("app.js", missing)).await.status, 404, "{missing}");
     }
 }
@@ -89,8 +147,13 @@ async fn the_steps_of_the_compact_layout_add_up_to_the_plain_one() {
     let plain = app.get(&path).await.json;
     let mut compact = app.get(&format!("{path}/compact")).await.json;
     assert_ne!(compact["sections"], plain["sections"]);
+
     let mut at = [0, 0];
-    let rows = compact["sections"].as_array_mut().unwrap().iter_mut().flat_map(|section| section["rows"].as_array_mut().unwrap());
+    let rows = compact["sections"]
+        .as_array_mut()
+        .unwrap()
+        .iter_mut()
+        .flat_map(|section| section["rows"].as_array_mut().unwrap());
     for seat in rows.flat_map(|row| row["seats"].as_array_mut().unwrap()) {
         for (axis, at) in (2..).zip(&mut at) {
             *at += seat[axis].as_i64().unwrap();

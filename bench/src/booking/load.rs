@@ -1,9 +1,11 @@
-//! The load: clients that each hold one seat and pay for it. Some attempts ask for seats that are taken. In a closed loop, a client starts
-//! its next attempt when the last one is complete. In an open loop, attempts start on a schedule and latency counts from the scheduled
-//! time, so that a slow server cannot hide its delays.
+//! The load: clients that each hold one seat and pay for it. Some attempts ask for seats that are
+//! taken. In a closed loop, a client starts its next attempt when the last one is complete. In an
+//! open loop, attempts start on a schedule and latency counts from the scheduled time, so that a
+//! slow server cannot hide its delays.
 //!
-//! A request without a definite response is sent again with the same key, to the next node, until the outcome is definite. Holds name the
-//! sale round that the client knows. If seats are on sale in a newer one, the client sends another hold for that.
+//! A request without a definite response is sent again with the same key, to the next node, until
+//! the outcome is definite. Holds name the sale round that the client knows. If seats are on sale
+//! in a newer one, the client sends another hold for that.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -25,8 +27,9 @@ use crate::http::sender::Sender;
 const TIMEOUT: Duration = Duration::from_secs(60);
 /// The longest pause before a retry. It is short, so that interruptions are measured precisely.
 const BACK_OFF: Duration = Duration::from_millis(25);
-/// How long an idle thread sleeps when it generates an overload. It then reads many refusals at once. Otherwise nodes on the same machine
-/// would spend their time on waking it. Latencies include the pause.
+/// How long an idle thread sleeps when it generates an overload. It then reads many refusals at
+/// once. Otherwise nodes on the same machine would spend their time on waking it. Latencies include
+/// the pause.
 const IDLE_PAUSE: Duration = Duration::from_millis(1);
 
 /// A buyer.
@@ -91,7 +94,9 @@ impl Progress {
 
     /// The next seat that nobody has asked for, of an event with this many.
     fn take_seat(&self, seats: u32) -> Option<u32> {
-        u32::try_from(self.next_seat.fetch_add(1, Ordering::Relaxed)).ok().filter(|seat| *seat < seats)
+        u32::try_from(self.next_seat.fetch_add(1, Ordering::Relaxed))
+            .ok()
+            .filter(|seat| *seat < seats)
     }
 
     /// Whether somebody has asked for each seat of an event with this many.
@@ -183,34 +188,53 @@ pub fn run(workload: &Workload, progress: &Arc<Progress>) -> std::io::Result<Tal
     let threads = workload.threads.clamp(1, workload.buyers.len().max(1));
     let mut tally = Tally::new();
     std::thread::scope(|scope| {
-        let parts: Vec<_> = (0..threads).map(|part| scope.spawn(move || run_part(workload, progress, part, threads))).collect();
+        let parts: Vec<_> = (0..threads)
+            .map(|part| scope.spawn(move || run_part(workload, progress, part, threads)))
+            .collect();
         for part in parts {
-            tally.merge(part.join().map_err(|_| std::io::Error::other("a generator thread panicked"))??);
+            tally.merge(
+                part.join().map_err(|_| std::io::Error::other("a generator thread panicked"))??,
+            );
         }
         Ok(tally)
     })
 }
 
 /// Runs the clients of one thread.
-fn run_part(workload: &Workload, progress: &Arc<Progress>, part: usize, parts: usize) -> std::io::Result<Tally> {
+fn run_part(
+    workload: &Workload,
+    progress: &Arc<Progress>,
+    part: usize,
+    parts: usize,
+) -> std::io::Result<Tally> {
     let tally = Rc::new(RefCell::new(Tally::new()));
     let mut builder = tokio::runtime::Builder::new_current_thread();
     if let Arrivals::OpenWithoutRetry(_) = workload.arrivals {
         builder.on_thread_park(|| std::thread::sleep(IDLE_PAUSE));
     }
+
     let runtime = builder.enable_all().build()?;
     let clients = LocalSet::new();
     let numbers = (part..workload.buyers.len()).step_by(parts);
     let (idle, returning) = mpsc::unbounded_channel();
     if let Arrivals::Open(rate) | Arrivals::OpenWithoutRetry(rate) = workload.arrivals {
         let end = workload.at_most.map(|limit| progress.began + limit);
-        let schedule = Schedule { per_second: rate / parts as f64, end, clients: numbers.len(), nodes: workload.endpoints.len() };
+        let schedule = Schedule {
+            per_second: rate / parts as f64,
+            end,
+            clients: numbers.len(),
+            nodes: workload.endpoints.len(),
+        };
         let progress = Arc::clone(progress);
         let seats = workload.seats;
         clients.spawn_local(schedule.run(returning, move || progress.is_sold_out(seats)));
     }
+
     for number in numbers {
-        clients.spawn_local(Client::new(workload.clone(), Arc::clone(progress), Rc::clone(&tally), number).work(idle.clone()));
+        clients.spawn_local(
+            Client::new(workload.clone(), Arc::clone(progress), Rc::clone(&tally), number)
+                .work(idle.clone()),
+        );
     }
     drop(idle);
     runtime.block_on(clients);
@@ -247,10 +271,18 @@ struct Client {
 }
 
 impl Client {
-    fn new(workload: Workload, progress: Arc<Progress>, tally: Rc<RefCell<Tally>>, number: usize) -> Self {
+    fn new(
+        workload: Workload,
+        progress: Arc<Progress>,
+        tally: Rc<RefCell<Tally>>,
+        number: usize,
+    ) -> Self {
         let token = &workload.buyers[number].token;
         Self {
-            fixed: format!("Host: boxoffice\r\nAuthorization: Bearer {token}\r\nContent-Type: application/json\r\n"),
+            fixed: format!(
+                "Host: boxoffice\r\nAuthorization: Bearer {token}\r\n\
+                 Content-Type: application/json\r\n"
+            ),
             sender: Sender::new(&workload.endpoints, number, BACK_OFF),
             round: None,
             unsold: None,
@@ -273,7 +305,11 @@ impl Client {
                 self.try_taken(taken, begun).await;
                 continue;
             }
-            let Some(seat) = self.unsold.take().or_else(|| self.progress.take_seat(self.workload.seats)) else { return };
+            let Some(seat) =
+                self.unsold.take().or_else(|| self.progress.take_seat(self.workload.seats))
+            else {
+                return;
+            };
             self.buy(seat, begun).await;
         }
     }
@@ -288,23 +324,35 @@ impl Client {
                 due.await.ok()?
             }
         };
-        let over = self.workload.at_most.is_some_and(|limit| self.progress.began.elapsed() >= limit)
-            || self.progress.is_sold_out(self.workload.seats);
+        let over =
+            self.workload.at_most.is_some_and(|limit| self.progress.began.elapsed() >= limit)
+                || self.progress.is_sold_out(self.workload.seats);
         (!over).then_some(start)
     }
 
     /// The event's sale round. Without it, holds work, too.
     async fn read_round(&mut self) -> Option<String> {
-        let request = format!("GET /event/{} HTTP/1.1\r\n{}Content-Length: 0\r\n\r\n", self.workload.event, self.fixed);
-        self.sender.send(request.as_bytes(), TIMEOUT, |reply| text_field(reply.body, "sale_round").map(str::to_owned)).await?
+        let request = format!(
+            "GET /event/{} HTTP/1.1\r\n{}Content-Length: 0\r\n\r\n",
+            self.workload.event, self.fixed
+        );
+        self.sender
+            .send(request.as_bytes(), TIMEOUT, |reply| {
+                text_field(reply.body, "sale_round").map(str::to_owned)
+            })
+            .await?
     }
 
     async fn hold(&mut self, seat: u32) -> Option<Definite> {
         let path = format!("/event/{}/hold", self.workload.event);
         loop {
-            let round = self.round.as_ref().map_or_else(String::new, |round| format!(",\"sale_round\":\"{round}\""));
+            let round = self
+                .round
+                .as_ref()
+                .map_or_else(String::new, |round| format!(",\"sale_round\":\"{round}\""));
             let gives_up = matches!(self.workload.arrivals, Arrivals::OpenWithoutRetry(_));
-            let response = self.send(&path, &format!("{{\"seats\":[{seat}]{round}}}"), gives_up).await?;
+            let response =
+                self.send(&path, &format!("{{\"seats\":[{seat}]{round}}}"), gives_up).await?;
             if response.text != "sale_round_changed" {
                 return Some(response);
             }
@@ -325,6 +373,7 @@ impl Client {
             self.count_unexpected("hold", &held);
             return;
         }
+
         let hold_us = micros(begun.elapsed());
         let paying = Instant::now();
         let path = format!("/event/{}/hold/{}/pay", self.workload.event, held.text);
@@ -337,6 +386,7 @@ impl Client {
             self.count_unexpected("pay", &paid);
             return;
         }
+
         let mut tally = self.tally.borrow_mut();
         tally.hold.saturating_record(hold_us);
         tally.pay.saturating_record(micros(paying.elapsed()));
@@ -349,10 +399,14 @@ impl Client {
         });
     }
 
-    /// Tries to hold a sold seat. The request must be refused because of the seat, or because nothing is left.
+    /// Tries to hold a sold seat. The request must be refused because of the seat, or because
+    /// nothing is left.
     async fn try_taken(&mut self, seat: u32, begun: Instant) {
         match self.hold(seat).await {
-            Some(response) if response.status == 409 && matches!(response.text.as_str(), "seat_unavailable" | "sold_out") => {
+            Some(response)
+                if response.status == 409
+                    && matches!(response.text.as_str(), "seat_unavailable" | "sold_out") =>
+            {
                 let mut tally = self.tally.borrow_mut();
                 tally.refused += 1;
                 tally.refuse.saturating_record(micros(begun.elapsed()));
@@ -362,7 +416,8 @@ impl Client {
         }
     }
 
-    /// Sends a write, and repeats it with the same key until its outcome is definite. With `gives_up`, a 503 ends it, too.
+    /// Sends a write, and repeats it with the same key until its outcome is definite. With
+    /// `gives_up`, a 503 ends it, too.
     async fn send(&mut self, path: &str, body: &str, gives_up: bool) -> Option<Definite> {
         self.keys += 1;
         let Self { fixed, workload, number, keys, .. } = self;
@@ -370,13 +425,20 @@ impl Client {
         let run = workload.run;
         let length = body.len();
         self.request.extend_from_slice(
-            format!("POST {path} HTTP/1.1\r\n{fixed}Idempotency-Key: {run:x}-{number}-{keys}\r\nContent-Length: {length}\r\n\r\n{body}")
-                .as_bytes(),
+            format!(
+                "POST {path} HTTP/1.1\r\n{fixed}Idempotency-Key: {run:x}-{number}-{keys}\r\n\
+                 Content-Length: {length}\r\n\r\n{body}"
+            )
+            .as_bytes(),
         );
         let read = |reply: Reply<'_>| {
             let field = if reply.status < 300 { "id" } else { "code" };
             let text = text_field(reply.body, field).unwrap_or_default().to_owned();
-            let round = if text == "sale_round_changed" { text_field(reply.body, "sale_round") } else { None };
+            let round = if text == "sale_round_changed" {
+                text_field(reply.body, "sale_round")
+            } else {
+                None
+            };
             Definite { status: reply.status, text, round: round.map(str::to_owned) }
         };
         self.sender.gives_up = gives_up;

@@ -1,13 +1,15 @@
-//! `boxoffice-bench overload`: what buyers get when there are twice as many as the cluster can serve. Each round sells four free events,
-//! as `book` does:
+//! `boxoffice-bench overload`: what buyers get when there are twice as many as the cluster can
+//! serve. Each round sells four free events, as `book` does:
 //!
 //! 1. in a closed loop, which gives the best rate;
 //! 2. in an open loop at twice that rate. Buyers whose hold gets 503 give up;
-//! 3. in a closed loop again. The speed of a shared machine drifts, so the second sale is compared with the mean of both;
+//! 3. in a closed loop again. The speed of a shared machine drifts, so the second sale is compared
+//!    with the mean of both;
 //! 4. in an open loop at half of the best rate.
 //!
-//! In the open loops ([`schedule`](super::schedule)), latency counts from the scheduled time. The first seconds of each sale do not count,
-//! because nodes take a short overload for a burst, and refuse nothing. The time of refusals comes from the nodes' metrics.
+//! In the open loops ([`schedule`](super::schedule)), latency counts from the scheduled time. The
+//! first seconds of each sale do not count, because nodes take a short overload for a burst, and
+//! refuse nothing. The time of refusals comes from the nodes' metrics.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -39,7 +41,11 @@ pub struct OverloadArgs {
     #[arg(long, env = "BOXOFFICE_CONFIG")]
     config: PathBuf,
     /// Seats of each event. They must last for the whole sale.
-    #[arg(long, default_value_t = SEATS_MAX, value_parser = clap::value_parser!(u32).range(1..=i64::from(SEATS_MAX)))]
+    #[arg(
+        long,
+        default_value_t = SEATS_MAX,
+        value_parser = clap::value_parser!(u32).range(1..=i64::from(SEATS_MAX))
+    )]
     seats: u32,
     /// Concurrent clients in the closed loop. The open loops have eight times as many.
     #[arg(long, default_value_t = 256, value_parser = clap::value_parser!(u16).range(1..=5_000))]
@@ -54,7 +60,8 @@ pub struct OverloadArgs {
     #[arg(long, default_value_t = 5)]
     rounds: u32,
     /// Threads that generate load.
-    // On a machine that it shares with the nodes, a single one gets too little CPU time for twice the rate.
+    // On a machine that it shares with the nodes, a single one gets too little CPU time for twice
+    // the rate.
     #[arg(long, default_value_t = 3)]
     threads: usize,
     /// How to print the result.
@@ -68,7 +75,8 @@ struct Round {
     twice: Measured,
     best_again: Measured,
     half: Measured,
-    /// Half of the refusals at twice the rate took at most this long in a node; `None` = there were none.
+    /// Half of the refusals at twice the rate took at most this long in a node; `None` = there were
+    /// none.
     refusal_p50_ms: Option<f64>,
 }
 
@@ -111,7 +119,11 @@ pub fn run(args: &OverloadArgs) -> anyhow::Result<()> {
     }
     if let Output::Table = args.output {
         let median_of = |figure: fn(&Round) -> f64| median(rounds.iter().map(figure).collect());
-        println!("medians: {:.0} % accepted, p99 {:.1} times", median_of(Round::accepted_percent), median_of(Round::p99_ratio));
+        println!(
+            "medians: {:.0} % accepted, p99 {:.1} times",
+            median_of(Round::accepted_percent),
+            median_of(Round::p99_ratio)
+        );
     }
     Ok(())
 }
@@ -137,7 +149,11 @@ impl Bench<'_> {
             endpoints: cluster.endpoints.clone(),
             event: runtime.block_on(setup::put_on_sale(&nodes[0], args.seats, 0))?,
             seats: args.seats,
-            buyers: Arc::new((0..clients).map(|_| cluster.buyer(Role::Customer)).collect::<anyhow::Result<_>>()?),
+            buyers: Arc::new(
+                (0..clients)
+                    .map(|_| cluster.buyer(Role::Customer))
+                    .collect::<anyhow::Result<_>>()?,
+            ),
             payment_method: "pm_test_ok".into(),
             refused_percent: 0,
             arrivals,
@@ -147,17 +163,28 @@ impl Bench<'_> {
         };
         let tally = load::run(&workload, &Arc::new(Progress::default()))?;
         ensure!(tally.wrong.is_empty(), "unexpected responses: {:?}", tally.wrong);
-        ensure!(tally.took >= warm_up + length, "all seats were sold too early: use more --seats or fewer --seconds");
-        let violations = runtime.block_on(verify::check(nodes, &workload.event, args.seats as usize, &tally))?;
+        ensure!(
+            tally.took >= warm_up + length,
+            "all seats were sold too early: use more --seats or fewer --seconds"
+        );
+        let violations =
+            runtime.block_on(verify::check(nodes, &workload.event, args.seats as usize, &tally))?;
         ensure!(violations.is_empty(), "{}", violations.join("; "));
         let counted = warm_up..warm_up + length;
         let sales = tally.sales.iter().filter(|sale| counted.contains(&sale.held));
-        let mut times: Vec<Duration> = sales.map(|sale| sale.held.saturating_sub(sale.begun)).collect();
+        let mut times: Vec<Duration> =
+            sales.map(|sale| sale.held.saturating_sub(sale.begun)).collect();
         times.sort_unstable();
-        let at = |percent: usize| times.get(times.len() * percent / 100).map_or(f64::NAN, |time| time.as_secs_f64() * 1000.0);
+        let at = |percent: usize| {
+            times
+                .get(times.len() * percent / 100)
+                .map_or(f64::NAN, |time| time.as_secs_f64() * 1000.0)
+        };
         Ok(Measured {
             accepted_per_second: times.len() as f64 / length.as_secs_f64(),
-            refused_per_second: tally.gave_up.iter().filter(|at| counted.contains(*at)).count() as f64 / length.as_secs_f64(),
+            refused_per_second: tally.gave_up.iter().filter(|at| counted.contains(*at)).count()
+                as f64
+                / length.as_secs_f64(),
             p50_ms: at(50),
             p99_ms: at(99),
         })
@@ -178,7 +205,9 @@ type Buckets = BTreeMap<u64, u64>;
 
 fn buckets(metrics: &str) -> Buckets {
     let mut buckets = Buckets::new();
-    for (bound, count) in metrics.lines().filter_map(|line| line.strip_prefix(BUCKET)?.split_once("\"} ")) {
+    for (bound, count) in
+        metrics.lines().filter_map(|line| line.strip_prefix(BUCKET)?.split_once("\"} "))
+    {
         if let (Ok(bound), Ok(count)) = (bound.parse::<f64>(), count.parse::<u64>()) {
             *buckets.entry((bound * 1e6).round() as u64).or_default() += count;
         }
@@ -188,7 +217,9 @@ fn buckets(metrics: &str) -> Buckets {
 
 /// The upper bound of the bucket with the median of what was added.
 fn median_ms(before: &Buckets, after: &Buckets) -> Option<f64> {
-    let mut added = after.iter().map(|(bound, count)| (*bound, count.saturating_sub(before.get(bound).copied().unwrap_or(0))));
+    let mut added = after.iter().map(|(bound, count)| {
+        (*bound, count.saturating_sub(before.get(bound).copied().unwrap_or(0)))
+    });
     let all = added.clone().map(|(_, count)| count).max().filter(|all| *all > 0)?;
     added.find(|(_, count)| count * 2 >= all).map(|(bound, _)| bound as f64 / 1000.0)
 }
@@ -196,7 +227,8 @@ fn median_ms(before: &Buckets, after: &Buckets) -> Option<f64> {
 impl Round {
     /// What is accepted at twice the rate, compared with the best rates before and after.
     fn accepted_percent(&self) -> f64 {
-        100.0 * self.twice.accepted_per_second / self.best.accepted_per_second.midpoint(self.best_again.accepted_per_second)
+        100.0 * self.twice.accepted_per_second
+            / self.best.accepted_per_second.midpoint(self.best_again.accepted_per_second)
     }
 
     fn p99_ratio(&self) -> f64 {
@@ -204,16 +236,23 @@ impl Round {
     }
 
     fn table(&self) -> String {
-        let line = |Measured { accepted_per_second, refused_per_second, p50_ms, p99_ms }: &Measured| {
-            format!("{accepted_per_second:.0} accepted/s, {refused_per_second:.0} refused/s, p50 {p50_ms:.1} ms, p99 {p99_ms:.1} ms")
-        };
+        let line =
+            |Measured { accepted_per_second, refused_per_second, p50_ms, p99_ms }: &Measured| {
+                format!(
+                    "{accepted_per_second:.0} accepted/s, {refused_per_second:.0} refused/s, p50 \
+                     {p50_ms:.1} ms, p99 {p99_ms:.1} ms"
+                )
+            };
         format!(
-            "at {:.2} times the rate, after the warm-up: {:.0} % of the best rate accepted, p99 {:.1} times that at half the rate, {}\n  \
+            "at {:.2} times the rate, after the warm-up: {:.0} % of the best rate accepted, p99 \
+             {:.1} times that at half the rate, {}\n  \
              best   {}\n  twice  {}\n  best   {}\n  half   {}",
-            (self.twice.accepted_per_second + self.twice.refused_per_second) / self.best.accepted_per_second,
+            (self.twice.accepted_per_second + self.twice.refused_per_second)
+                / self.best.accepted_per_second,
             self.accepted_percent(),
             self.p99_ratio(),
-            self.refusal_p50_ms.map_or("no refusals".into(), |ms| format!("median refusal within {ms} ms")),
+            self.refusal_p50_ms
+                .map_or("no refusals".into(), |ms| format!("median refusal within {ms} ms")),
             line(&self.best),
             line(&self.twice),
             line(&self.best_again),
@@ -228,7 +267,9 @@ mod tests {
 
     #[test]
     fn the_median_is_that_of_the_new_refusals_of_all_nodes() {
-        let node = |fast, slow| format!("{BUCKET}0.001\"}} {fast}\n{BUCKET}0.02\"}} {slow}\n{BUCKET}+Inf\"}} {slow}\n");
+        let node = |fast, slow| {
+            format!("{BUCKET}0.001\"}} {fast}\n{BUCKET}0.02\"}} {slow}\n{BUCKET}+Inf\"}} {slow}\n")
+        };
         let before = buckets(&node(100, 100));
         assert_eq!(median_ms(&before, &before), None);
         assert_eq!(median_ms(&before, &buckets(&node(101, 110))), Some(20.0));

@@ -32,7 +32,9 @@ impl Cost {
         let mut cost = Self::default();
         for node in nodes {
             let status = node.get("/status").await?;
-            let number = |name: &str| status[name].as_u64().with_context(|| format!("/status has no {name}"));
+            let number = |name: &str| {
+                status[name].as_u64().with_context(|| format!("/status has no {name}"))
+            };
             cost.cpu_us += number("cpu_us")?;
             cost.fsyncs += number("log_fsyncs")?;
             cost.log_bytes += number("log_bytes")?;
@@ -50,14 +52,18 @@ impl Cost {
     }
 }
 
-/// Waits until the outbox of a group is empty. Deliveries belong to the cost of a sale, even if they take place after it.
-/// `operator` is a client of a holder of the group.
+/// Waits until the outbox of a group is empty. Deliveries belong to the cost of a sale, even if
+/// they take place after it. `operator` is a client of a holder of the group.
 pub async fn wait_for_deliveries(operator: &Client, group: GroupId) -> anyhow::Result<()> {
     let since = Instant::now();
     let metric = format!("boxoffice_outbox_waiting_records{{group=\"{}\"}}", group.0);
     let waits = |line: &str| line.starts_with(&metric) && !line.ends_with(" 0.0");
     while String::from_utf8_lossy(&operator.get_bytes("/metrics").await?).lines().any(waits) {
-        ensure!(since.elapsed() < DELIVERY_TIMEOUT, "the outbox is not empty after {} s", DELIVERY_TIMEOUT.as_secs());
+        ensure!(
+            since.elapsed() < DELIVERY_TIMEOUT,
+            "the outbox is not empty after {} s",
+            DELIVERY_TIMEOUT.as_secs()
+        );
         tokio::time::sleep(POLL_INTERVAL).await;
     }
     Ok(())
@@ -90,9 +96,16 @@ pub fn cpu_us_of_threads(name: &str) -> anyhow::Result<u64> {
 
 /// Reads a `stat` file of `/proc`.
 fn cpu_us(text: &str) -> anyhow::Result<u64> {
-    // The fields follow the command's closing parenthesis: user time is the 12th, system time the 13th, in ticks of 10 ms.
-    let fields: Vec<&str> = text.rsplit(')').next().unwrap_or_default().split_whitespace().collect();
-    let ticks = |place: usize| fields.get(place).and_then(|field| field.parse::<u64>().ok()).context("cannot read /proc/self/stat");
+    // The fields follow the command's closing parenthesis: user time is the 12th, system time the
+    // 13th, in ticks of 10 ms.
+    let fields: Vec<&str> =
+        text.rsplit(')').next().unwrap_or_default().split_whitespace().collect();
+    let ticks = |place: usize| {
+        fields
+            .get(place)
+            .and_then(|field| field.parse::<u64>().ok())
+            .context("cannot read /proc/self/stat")
+    };
     Ok((ticks(11)? + ticks(12)?) * 10_000)
 }
 
@@ -162,25 +175,60 @@ impl Run {
             let _ = writeln!(text, "  {name:<34}{value}");
         };
         line("clients, loop", format!("{}, {}", self.clients, self.mode()));
-        line("sold", format!("{sold} seats in {:.2} s = {:.0}/s", self.tally.took.as_secs_f64(), self.per_second(sold)));
-        line("refused (seat taken)", format!("{} = {:.0}/s", self.tally.refused, self.per_second(self.tally.refused)));
-        for (name, histogram) in
-            [("hold", &self.tally.hold), ("pay", &self.tally.pay), ("refusal", &self.tally.refuse), ("hold + pay", &self.tally.sale)]
-        {
+        line(
+            "sold",
+            format!(
+                "{sold} seats in {:.2} s = {:.0}/s",
+                self.tally.took.as_secs_f64(),
+                self.per_second(sold)
+            ),
+        );
+        line(
+            "refused (seat taken)",
+            format!("{} = {:.0}/s", self.tally.refused, self.per_second(self.tally.refused)),
+        );
+        for (name, histogram) in [
+            ("hold", &self.tally.hold),
+            ("pay", &self.tally.pay),
+            ("refusal", &self.tally.refuse),
+            ("hold + pay", &self.tally.sale),
+        ] {
             let at = |quantile: f64| histogram.value_at_quantile(quantile) as f64 / 1000.0;
-            line(&format!("{name} p50 / p99 / p99.9"), format!("{:.2} / {:.2} / {:.2} ms", at(0.5), at(0.99), at(0.999)));
+            line(
+                &format!("{name} p50 / p99 / p99.9"),
+                format!("{:.2} / {:.2} / {:.2} ms", at(0.5), at(0.99), at(0.999)),
+            );
         }
-        line("server CPU per 10,000 sold", format!("{:.2} s over all nodes", self.per_sold(self.cost.cpu_us) / 100.0));
-        line("generator CPU per 10,000 sold", format!("{:.2} s", self.per_sold(self.own_cpu_us) / 100.0));
-        line("log bytes per sold seat", format!("{:.0} over all nodes", self.per_sold(self.cost.log_bytes)));
-        line("fdatasync per sold seat", format!("{:.3} over all nodes", self.per_sold(self.cost.fsyncs)));
-        line("retries, unknown outcomes", format!("{}, {}", self.tally.retries, self.tally.unknown.len()));
+        line(
+            "server CPU per 10,000 sold",
+            format!("{:.2} s over all nodes", self.per_sold(self.cost.cpu_us) / 100.0),
+        );
+        line(
+            "generator CPU per 10,000 sold",
+            format!("{:.2} s", self.per_sold(self.own_cpu_us) / 100.0),
+        );
+        line(
+            "log bytes per sold seat",
+            format!("{:.0} over all nodes", self.per_sold(self.cost.log_bytes)),
+        );
+        line(
+            "fdatasync per sold seat",
+            format!("{:.3} over all nodes", self.per_sold(self.cost.fsyncs)),
+        );
+        line(
+            "retries, unknown outcomes",
+            format!("{}, {}", self.tally.retries, self.tally.unknown.len()),
+        );
         for (what, count) in &self.tally.wrong {
             line("UNEXPECTED", format!("{what}: {count} times"));
         }
         line(
             "seats checked",
-            if self.violations.is_empty() { "every node agrees with the acknowledged sales".into() } else { "NO".into() },
+            if self.violations.is_empty() {
+                "every node agrees with the acknowledged sales".into()
+            } else {
+                "NO".into()
+            },
         );
         for violation in &self.violations {
             line("VIOLATION", violation.clone());

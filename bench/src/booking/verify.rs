@@ -13,7 +13,12 @@ use super::load::Tally;
 const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// All differences, as text.
-pub async fn check(nodes: &[Client], event: &str, seats: usize, tally: &Tally) -> anyhow::Result<Vec<String>> {
+pub async fn check(
+    nodes: &[Client],
+    event: &str,
+    seats: usize,
+    tally: &Tally,
+) -> anyhow::Result<Vec<String>> {
     let mut violations = Vec::new();
     let mut sold = BTreeSet::new();
     for sale in &tally.sales {
@@ -21,6 +26,7 @@ pub async fn check(nodes: &[Client], event: &str, seats: usize, tally: &Tally) -
             violations.push(format!("seat number {} was sold twice", sale.seat));
         }
     }
+
     let unknown: BTreeSet<u32> = tally.unknown.iter().copied().collect();
     for (node, client) in nodes.iter().enumerate() {
         let since = Instant::now();
@@ -38,7 +44,8 @@ pub async fn check(nodes: &[Client], event: &str, seats: usize, tally: &Tally) -
     Ok(violations)
 }
 
-/// The state of each seat in a seat map: 0 free, 1 held, 2 sold, 3 not for sale. The map packs them into two bits per seat.
+/// The state of each seat in a seat map: 0 free, 1 held, 2 sold, 3 not for sale. The map packs them
+/// into two bits per seat.
 ///
 /// # Errors
 /// When the map has another format.
@@ -46,7 +53,12 @@ pub fn states(map: &Value, seats: usize) -> anyhow::Result<Vec<u8>> {
     let text = map["states"].as_str().context("the seat map has no states")?;
     let bytes = base64(text).context("the seat map's states are not base64")?;
     (0..seats)
-        .map(|seat| bytes.get(seat / 4).map(|byte| byte >> (seat % 4 * 2) & 3).context("the seat map's states are too short"))
+        .map(|seat| {
+            bytes
+                .get(seat / 4)
+                .map(|byte| byte >> (seat % 4 * 2) & 3)
+                .context("the seat map's states are too short")
+        })
         .collect()
 }
 
@@ -61,6 +73,7 @@ fn differences(states: &[u8], sold: &BTreeSet<u32>, unknown: &BTreeSet<u32>) -> 
             _ => {}
         }
     }
+
     let mut found = Vec::new();
     if missing > 0 {
         found.push(format!("{missing} seats with an acknowledged sale are not sold"));

@@ -1,5 +1,6 @@
-//! A keep-alive HTTP/1.1 connection with very little overhead, for measurements only. The caller builds the bytes of a request. Of a
-//! response, only the status line, `connection`, `content-length` and the body are parsed.
+//! A keep-alive HTTP/1.1 connection with very little overhead, for measurements only. The caller
+//! builds the bytes of a request. Of a response, only the status line, `connection`,
+//! `content-length` and the body are parsed.
 
 use std::io;
 use std::time::{Duration, Instant};
@@ -51,7 +52,11 @@ impl Connection {
     ///
     /// # Errors
     /// [`Lost`] says whether the request may have taken effect.
-    pub async fn exchange(&mut self, request: &[u8], time_limit: Duration) -> Result<Reply<'_>, Lost> {
+    pub async fn exchange(
+        &mut self,
+        request: &[u8],
+        time_limit: Duration,
+    ) -> Result<Reply<'_>, Lost> {
         if self.stream.is_none() {
             match timeout(CONNECT_TIMEOUT, TcpStream::connect(&self.address)).await {
                 Ok(Ok(stream)) => {
@@ -62,7 +67,10 @@ impl Connection {
             }
         }
         match timeout(time_limit, self.round_trip(request)).await {
-            Ok(Ok(head)) => Ok(Reply { status: head.status, body: &self.inbox[head.bytes..head.bytes + head.body] }),
+            Ok(Ok(head)) => Ok(Reply {
+                status: head.status,
+                body: &self.inbox[head.bytes..head.bytes + head.body],
+            }),
             _ => {
                 self.stream = None;
                 Err(Lost::NoResponse)
@@ -70,12 +78,19 @@ impl Connection {
         }
     }
 
-    /// Sends a request, and passes the body of the response to `read`. Repeats the request for up to `time_limit` while the cluster is
-    /// unavailable, as in an election, so it must be idempotent.
+    /// Sends a request, and passes the body of the response to `read`. Repeats the request for up
+    /// to `time_limit` while the cluster is unavailable, as in an election, so it must be
+    /// idempotent.
     ///
     /// # Errors
     /// If there is no response within `time_limit`, or it does not have this `status`.
-    pub async fn send<T>(&mut self, request: &[u8], status: u16, time_limit: Duration, read: impl FnOnce(&[u8]) -> T) -> anyhow::Result<T> {
+    pub async fn send<T>(
+        &mut self,
+        request: &[u8],
+        status: u16,
+        time_limit: Duration,
+        read: impl FnOnce(&[u8]) -> T,
+    ) -> anyhow::Result<T> {
         let mut failed_at = None;
         loop {
             let (other, text) = match self.exchange(request, time_limit).await {
@@ -84,8 +99,13 @@ impl Connection {
                 Err(_) => bail!("no response from {}", self.address),
             };
             match other {
-                503 | 504 if failed_at.get_or_insert_with(Instant::now).elapsed() < time_limit => sleep(RETRY_PAUSE).await,
-                429 => bail!("{} returned 429: {text}; check that this machine is in limits.exempt", self.address),
+                503 | 504 if failed_at.get_or_insert_with(Instant::now).elapsed() < time_limit => {
+                    sleep(RETRY_PAUSE).await
+                }
+                429 => bail!(
+                    "{} returned 429: {text}; check that this machine is in limits.exempt",
+                    self.address
+                ),
                 _ => bail!("{} returned {other}: {text}", self.address),
             }
         }
@@ -93,13 +113,18 @@ impl Connection {
 
     /// The header lines of the last response.
     pub fn headers(&self) -> Vec<String> {
-        String::from_utf8_lossy(&self.inbox[..find(&self.inbox, b"\r\n\r\n").unwrap_or(0)]).lines().skip(1).map(str::to_owned).collect()
+        String::from_utf8_lossy(&self.inbox[..find(&self.inbox, b"\r\n\r\n").unwrap_or(0)])
+            .lines()
+            .skip(1)
+            .map(str::to_owned)
+            .collect()
     }
 
     async fn round_trip(&mut self, request: &[u8]) -> io::Result<Head> {
         let stream = self.stream.as_mut().ok_or(io::ErrorKind::NotConnected)?;
         self.inbox.clear();
-        // A node refuses a body that is too large before it has read all of it. Then the write fails, but there is a response.
+        // A node refuses a body that is too large before it has read all of it. Then the write
+        // fails, but there is a response.
         let is_sent = stream.write_all(request).await.is_ok();
         loop {
             if let Some(head) = Head::parse(&self.inbox)?
@@ -131,7 +156,11 @@ impl Head {
     /// Parses the head at the start of `inbox`; `None` while it is incomplete.
     fn parse(inbox: &[u8]) -> io::Result<Option<Self>> {
         let Some(end) = find(inbox, b"\r\n\r\n") else {
-            return if inbox.len() > HEAD_BYTES_MAX { Err(io::ErrorKind::InvalidData.into()) } else { Ok(None) };
+            return if inbox.len() > HEAD_BYTES_MAX {
+                Err(io::ErrorKind::InvalidData.into())
+            } else {
+                Ok(None)
+            };
         };
         let head = &inbox[..end];
         let status = head.get(9..12).and_then(decimal).ok_or(io::ErrorKind::InvalidData)?;
@@ -144,6 +173,7 @@ impl Head {
                 close = value.eq_ignore_ascii_case(b"close");
             }
         }
+
         let empty = matches!(status, 204 | 304);
         let body = if empty { 0 } else { body.ok_or(io::ErrorKind::InvalidData)? };
         let status = u16::try_from(status).map_err(|_| io::ErrorKind::InvalidData)?;
@@ -213,7 +243,10 @@ mod tests {
         tokio::spawn(async move {
             let (mut stream, _) = listener.accept().await.unwrap();
             stream.read_u8().await.unwrap();
-            stream.write_all(b"HTTP/1.1 413 Payload Too Large\r\ncontent-length: 0\r\n\r\n").await.unwrap();
+            stream
+                .write_all(b"HTTP/1.1 413 Payload Too Large\r\ncontent-length: 0\r\n\r\n")
+                .await
+                .unwrap();
         });
         let reply = connection.exchange(&vec![0; 64 << 20], Duration::from_secs(60)).await;
         assert_eq!(reply.map(|reply| reply.status), Ok(413));
@@ -236,7 +269,13 @@ mod tests {
             let (mut stream, _) = listener.accept().await.unwrap();
             for status in [503, 504, 200, 404] {
                 stream.read_u8().await.unwrap();
-                stream.write_all(format!("HTTP/1.1 {status} X\r\ncontent-length: 3\r\n\r\n{status}").as_bytes()).await.unwrap();
+                stream
+                    .write_all(
+                        format!("HTTP/1.1 {status} X\r\ncontent-length: 3\r\n\r\n{status}")
+                            .as_bytes(),
+                    )
+                    .await
+                    .unwrap();
             }
         });
         let time_limit = Duration::from_secs(60);

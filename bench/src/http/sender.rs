@@ -1,5 +1,5 @@
-//! Sends requests until their outcome is definite. A request without a definite response is sent again, with the same bytes and so with the
-//! same idempotency key, to the next node.
+//! Sends requests until their outcome is definite. A request without a definite response is sent
+//! again, with the same bytes and so with the same idempotency key, to the next node.
 
 use std::time::{Duration, Instant};
 
@@ -17,31 +17,50 @@ pub struct Sender {
     connections: Vec<Connection>,
     current: usize,
     back_off_max: Duration,
-    /// Whether a 503 to the first try is returned instead of retried. After other tries, the request may still have taken effect.
+    /// Whether a 503 to the first try is returned instead of retried. After other tries, the
+    /// request may still have taken effect.
     pub gives_up: bool,
     /// How often a request was sent again.
     pub retries: u64,
 }
 
 impl Sender {
-    /// Connections to these nodes (`host:port`). `number` decides which is the first. Each pause before a retry is twice as long as the
-    /// one before, up to `back_off_max`.
+    /// Connections to these nodes (`host:port`). `number` decides which is the first. Each pause
+    /// before a retry is twice as long as the one before, up to `back_off_max`.
     pub fn new(endpoints: &[String], number: usize, back_off_max: Duration) -> Self {
         let connections: Vec<_> = endpoints.iter().cloned().map(Connection::new).collect();
-        Self { current: number % connections.len().max(1), connections, back_off_max, gives_up: false, retries: 0 }
+        Self {
+            current: number % connections.len().max(1),
+            connections,
+            back_off_max,
+            gives_up: false,
+            retries: 0,
+        }
     }
 
-    /// Sends a request. Returns what `read` makes of the definite response; `None` if there is none in time.
-    pub async fn send<T>(&mut self, request: &[u8], timeout: Duration, read: impl FnOnce(Reply<'_>) -> T) -> Option<T> {
+    /// Sends a request. Returns what `read` makes of the definite response; `None` if there is none
+    /// in time.
+    pub async fn send<T>(
+        &mut self,
+        request: &[u8],
+        timeout: Duration,
+        read: impl FnOnce(Reply<'_>) -> T,
+    ) -> Option<T> {
         let since = Instant::now();
         let mut back_off = BACK_OFF;
         let mut gives_up = self.gives_up;
         loop {
-            let is_unavailable = match self.connections[self.current].exchange(request, TRY_TIMEOUT).await {
-                Ok(reply) if !is_retryable(reply.status, reply.body) || (gives_up && reply.status == 503) => return Some(read(reply)),
-                Ok(reply) => reply.status == 503,
-                Err(Lost::NotSent | Lost::NoResponse) => true,
-            };
+            let is_unavailable =
+                match self.connections[self.current].exchange(request, TRY_TIMEOUT).await {
+                    Ok(reply)
+                        if !is_retryable(reply.status, reply.body)
+                            || (gives_up && reply.status == 503) =>
+                    {
+                        return Some(read(reply));
+                    }
+                    Ok(reply) => reply.status == 503,
+                    Err(Lost::NotSent | Lost::NoResponse) => true,
+                };
             if since.elapsed() > timeout {
                 return None;
             }
@@ -56,10 +75,12 @@ impl Sender {
     }
 }
 
-/// Whether the same request with the same key should be sent again: its outcome is not definite, or the refusal is temporary.
+/// Whether the same request with the same key should be sent again: its outcome is not definite, or
+/// the refusal is temporary.
 fn is_retryable(status: u16, body: &[u8]) -> bool {
     match status {
-        // The payment is in progress. The same request returns its result, unless the buyer must go to their bank first.
+        // The payment is in progress. The same request returns its result, unless the buyer must go
+        // to their bank first.
         202 => text_field(body, "url").is_none(),
         429 | 504 => true,
         // This payment has failed for good. Another one needs a new key.

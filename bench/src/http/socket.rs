@@ -1,5 +1,5 @@
-//! A WebSocket client with little overhead, for measurements only. It supports the handshake, incoming text frames without fragmentation,
-//! and short outgoing frames.
+//! A WebSocket client with little overhead, for measurements only. It supports the handshake,
+//! incoming text frames without fragmentation, and short outgoing frames.
 
 use std::io;
 
@@ -33,15 +33,19 @@ impl Socket {
         let mut stream = TcpStream::connect(address).await?;
         stream.set_nodelay(true)?;
         let handshake = format!(
-            "GET {path} HTTP/1.1\r\nHost: {address}\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n\
-             Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nSec-WebSocket-Protocol: boxoffice.seat.v1\r\n\r\n"
+            "GET {path} HTTP/1.1\r\nHost: {address}\r\nConnection: Upgrade\r\n\
+             Upgrade: websocket\r\nSec-WebSocket-Version: 13\r\n\
+             Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\
+             Sec-WebSocket-Protocol: boxoffice.seat.v1\r\n\r\n"
         );
         stream.write_all(handshake.as_bytes()).await?;
         let mut socket = Self { stream, inbox: Vec::with_capacity(IDLE_BYTES), used: 0 };
         loop {
             if let Some(end) = super::connection::find(&socket.inbox, b"\r\n\r\n") {
                 if socket.inbox.get(9..12) != Some(b"101") {
-                    return Err(io::Error::other(String::from_utf8_lossy(&socket.inbox[..end]).into_owned()));
+                    return Err(io::Error::other(
+                        String::from_utf8_lossy(&socket.inbox[..end]).into_owned(),
+                    ));
                 }
                 socket.used = end + 4;
                 return Ok(socket);
@@ -58,7 +62,8 @@ impl Socket {
         self.write(TEXT, text.as_bytes()).await
     }
 
-    /// The next text message. Pings get their pong meanwhile. `None` when the server closes the socket.
+    /// The next text message. Pings get their pong meanwhile. `None` when the server closes the
+    /// socket.
     ///
     /// # Errors
     /// When the connection is broken, or the data is not a valid frame.
@@ -100,7 +105,10 @@ impl Socket {
 
     /// Writes a short frame. Clients must mask frames; zeros are a valid mask.
     async fn write(&mut self, kind: u8, body: &[u8]) -> io::Result<()> {
-        let length = u8::try_from(body.len()).ok().filter(|length| *length < 126).ok_or(io::ErrorKind::InvalidInput)?;
+        let length = u8::try_from(body.len())
+            .ok()
+            .filter(|length| *length < 126)
+            .ok_or(io::ErrorKind::InvalidInput)?;
         let mut frame = vec![0x80 | kind, 0x80 | length, 0, 0, 0, 0];
         frame.extend_from_slice(body);
         self.stream.write_all(&frame).await
@@ -122,9 +130,12 @@ impl Frame {
         if first & 0xf0 != 0x80 || second & 0x80 != 0 {
             return Err(io::Error::other("a fragmented or masked frame"));
         }
+
         let (head, body) = match (second, rest) {
             (126, [a, b, ..]) => (4, usize::from(u16::from_be_bytes([*a, *b]))),
-            (127, [a, b, c, d, e, f, g, h, ..]) => (10, u64::from_be_bytes([*a, *b, *c, *d, *e, *f, *g, *h]) as usize),
+            (127, [a, b, c, d, e, f, g, h, ..]) => {
+                (10, u64::from_be_bytes([*a, *b, *c, *d, *e, *f, *g, *h]) as usize)
+            }
             (126 | 127, _) => return Ok(None),
             (length, _) => (2, usize::from(*length)),
         };
@@ -143,7 +154,10 @@ mod tests {
     fn a_frame_is_parsed_once_it_is_complete() {
         assert_eq!(Frame::parse(&[0x81]).unwrap(), None);
         assert_eq!(Frame::parse(&[0x81, 2, b'{']).unwrap(), None);
-        assert_eq!(Frame::parse(&[0x81, 2, b'{', b'}', 9]).unwrap(), Some(Frame { kind: TEXT, head: 2, body: 2 }));
+        assert_eq!(
+            Frame::parse(&[0x81, 2, b'{', b'}', 9]).unwrap(),
+            Some(Frame { kind: TEXT, head: 2, body: 2 })
+        );
         let long = [&[0x81, 126, 1, 0][..], &[b'x'; 256]].concat();
         assert_eq!(Frame::parse(&long).unwrap(), Some(Frame { kind: TEXT, head: 4, body: 256 }));
         assert_eq!(Frame::parse(&long[..3]).unwrap(), None);

@@ -103,14 +103,20 @@ mod tests {
     #[test]
     fn a_map_follows_its_messages() {
         let mut map = Watched::default();
-        let snapshot =
-            br#"{"type":"snapshot","rev":10,"layout":"lay_1","seats":5,"sale":"on_sale","state":"4wI=","prices":{"0":5},"agg":{}}"#;
+        let snapshot = b"{\"type\":\"snapshot\",\"rev\":10,\"layout\":\"lay_1\",\"seats\":5,\
+            \"sale\":\"on_sale\",\"state\":\"4wI=\",\"prices\":{\"0\":5},\"agg\":{}}";
         assert_eq!(map.take(snapshot), Ok(None));
         assert_eq!((map.rev, map.differences(&[3, 0, 2, 3, 2])), (10, 0));
-        let delta = br#"{"type":"delta","prev":10,"rev":12,"set":[[0,1],[4,2]],"agg":{"A":[1,2,3]}}"#;
+
+        let delta =
+            br#"{"type":"delta","prev":10,"rev":12,"set":[[0,1],[4,2]],"agg":{"A":[1,2,3]}}"#;
         assert_eq!(map.take(delta), Ok(Some(Delta { rev: 12, sold: vec![4] })));
         assert_eq!((map.rev, map.differences(&[1, 0, 2, 3, 2])), (12, 0));
-        assert_eq!(map.take(br#"{"type":"delta","prev":8,"rev":11,"set":[[0,0]]}"#), Ok(None), "it is older");
+        assert_eq!(
+            map.take(br#"{"type":"delta","prev":8,"rev":11,"set":[[0,0]]}"#),
+            Ok(None),
+            "it is older"
+        );
         assert_eq!(map.take(br#"{"type":"delta","prev":14,"rev":15,"set":[]}"#), Err(Gap));
         assert_eq!(map.take(br#"{"type":"delta","prev":12,"rev":14,"set":[[99,1]]}"#), Err(Gap));
         assert_eq!((map.take(br#"{"type":"resync"}"#), map.resyncs), (Ok(None), 1));
@@ -118,7 +124,9 @@ mod tests {
 
     #[test]
     fn malformed_lists_are_rejected() {
-        for text in [r#"{"set":[[1,2]"#, r#"{"set":[[1]]}"#, r#"{"set":[[a,1]]}"#, r#"{"nothing":1}"#] {
+        for text in
+            [r#"{"set":[[1,2]"#, r#"{"set":[[1]]}"#, r#"{"set":[[a,1]]}"#, r#"{"nothing":1}"#]
+        {
             assert_eq!(pairs(text.as_bytes()), None, "{text}");
         }
     }

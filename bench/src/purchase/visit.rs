@@ -1,4 +1,5 @@
-//! The requests of the shop for one purchase, in the order in which a browser sends them. Scripts, styles and images are left out.
+//! The requests of the shop for one purchase, in the order in which a browser sends them. Scripts,
+//! styles and images are left out.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -31,7 +32,15 @@ pub struct Browser<'a> {
 impl<'a> Browser<'a> {
     pub fn new(sale: &'a Sale, number: u32) -> Self {
         let node = number as usize % sale.nodes.len();
-        Self { sale, number, node, connection: None, cookies: BTreeMap::new(), authorization: String::new(), requests: 0 }
+        Self {
+            sale,
+            number,
+            node,
+            connection: None,
+            cookies: BTreeMap::new(),
+            authorization: String::new(),
+            requests: 0,
+        }
     }
 
     /// Buys two seats. Returns when the buyer pressed "Pay", and when they learnt of the sale.
@@ -43,9 +52,11 @@ impl<'a> Browser<'a> {
         let id = self.hold().await?;
         let hold = format!("/event/{event}/hold/{id}");
         self.open_page(&format!("/checkout/{event}/{id}")).await?;
-        for path in [&format!("/event/{event}?expand=venue,performers"), "/payment/provider", &hold] {
+        for path in [&format!("/event/{event}?expand=venue,performers"), "/payment/provider", &hold]
+        {
             self.get(path).await?;
         }
+
         let pressed_at = Instant::now();
         let token = self.sale.sandbox.token(card, asks_bank).await?;
         let paid = self.post(&format!("{hold}/pay"), &json!({"payment_method": token})).await?;
@@ -68,39 +79,65 @@ impl<'a> Browser<'a> {
     async fn hold(&mut self) -> anyhow::Result<String> {
         let event = format!("/event/{}", self.sale.event);
         let expanded = format!("{event}?expand=venue,performers");
-        for path in [&format!("/e/{}", self.sale.event), &expanded, &format!("{event}/price"), &expanded] {
+        for path in
+            [&format!("/e/{}", self.sale.event), &expanded, &format!("{event}/price"), &expanded]
+        {
             self.get(path).await?;
         }
+
         let map = self.get(&format!("{event}/seat")).await?;
-        let since = self.header("boxoffice-revision: ").first().and_then(|revision| revision.split(':').nth(1)?.parse::<u64>().ok());
+        let since = self
+            .header("boxoffice-revision: ")
+            .first()
+            .and_then(|revision| revision.split(':').nth(1)?.parse::<u64>().ok());
         self.get(&format!("/layout/{}/compact", field(&map, "layout")?)).await?;
+
         // The page works without its live map.
-        let mut live = Socket::open(&self.sale.nodes[self.node], &format!("{event}/seat/live")).await;
+        let mut live =
+            Socket::open(&self.sale.nodes[self.node], &format!("{event}/seat/live")).await;
         if let Ok(live) = &mut live {
             let _ = live.send(&json!({"type": "subscribe", "since": since}).to_string()).await;
         }
-        self.post("/user/guest", &json!({"email": self.sale.email(self.number), "name": "Ada Lovelace"})).await?;
+        self.post(
+            "/user/guest",
+            &json!({"email": self.sale.email(self.number), "name": "Ada Lovelace"}),
+        )
+        .await?;
         let seats = [2 * self.number, 2 * self.number + 1];
         let total = json!({"amount": 2 * PRICE, "currency": "EUR", "decimals": 2});
-        let body = json!({"seats": seats, "expect_total": total, "sale_round": field(&map, "sale_round")?});
+        let body = json!({
+            "seats": seats,
+            "expect_total": total,
+            "sale_round": field(&map, "sale_round")?,
+        });
         field(&self.post(&format!("{event}/hold"), &body).await?, "id")
     }
 
-    /// Reads the hold until its payment has succeeded, or has a page of the bank that the buyer `wants`.
-    async fn wait(&mut self, hold: &str, mut seen: Vec<u8>, wants: bool) -> anyhow::Result<Vec<u8>> {
+    /// Reads the hold until its payment has succeeded, or has a page of the bank that the buyer
+    /// `wants`.
+    async fn wait(
+        &mut self,
+        hold: &str,
+        mut seen: Vec<u8>,
+        wants: bool,
+    ) -> anyhow::Result<Vec<u8>> {
         while field(&seen, "state")? == "paying" && !(wants && field(&seen, "url").is_ok()) {
             sleep(POLL_INTERVAL).await;
             seen = self.get(hold).await?;
         }
-        field(&seen, "decline_code").or_else(|_| field(&seen, "error_code")).map_or(Ok(seen), |code| bail!(code))
+        field(&seen, "decline_code")
+            .or_else(|_| field(&seen, "error_code"))
+            .map_or(Ok(seen), |code| bail!(code))
     }
 
-    /// The page after a payment, to which the bank leads too. Returns whether the order is confirmed.
+    /// The page after a payment, to which the bank leads too. Returns whether the order is
+    /// confirmed.
     async fn show_order(&mut self, order: &str) -> anyhow::Result<bool> {
         const TICKETS: &str = "/user/ticket?limit=100&expand=event";
         self.open_page(&format!("/tickets?order={order}&event={}", self.sale.event)).await?;
         self.get(TICKETS).await?;
-        let is_confirmed = field(&self.get(&format!("/order/{order}")).await?, "state")? == "confirmed";
+        let is_confirmed =
+            field(&self.get(&format!("/order/{order}")).await?, "state")? == "confirmed";
         if is_confirmed {
             self.get(TICKETS).await?;
         }
@@ -122,20 +159,26 @@ impl<'a> Browser<'a> {
         self.send("POST", path, &body.to_string()).await
     }
 
-    /// Returns the body of a success. If a node fails, the request goes to the next one, as behind a load balancer.
+    /// Returns the body of a success. If a node fails, the request goes to the next one, as behind
+    /// a load balancer.
     async fn send(&mut self, method: &str, path: &str, body: &str) -> anyhow::Result<Vec<u8>> {
         self.requests += 1;
-        let cookies: String = self.cookies.iter().map(|(name, value)| format!("{name}={value}; ")).collect();
+        let cookies: String =
+            self.cookies.iter().map(|(name, value)| format!("{name}={value}; ")).collect();
         let Self { authorization, requests, .. } = &self;
         let request = format!(
-            "{method} {path} HTTP/1.1\r\nHost: shop\r\nAccept-Encoding: gzip, deflate, br, zstd\r\nSec-Fetch-Site: same-origin\r\n\
-             Cookie: {cookies}\r\n{authorization}Idempotency-Key: {requests}\r\nContent-Type: application/json\r\n\
+            "{method} {path} HTTP/1.1\r\nHost: shop\r\nAccept-Encoding: gzip, deflate, br, zstd\r\n\
+             Sec-Fetch-Site: same-origin\r\n\
+             Cookie: {cookies}\r\n{authorization}Idempotency-Key: {requests}\r\n\
+             Content-Type: application/json\r\n\
              Content-Length: {}\r\n\r\n{body}",
             body.len()
         );
         let since = Instant::now();
         let mut body = loop {
-            let connection = self.connection.get_or_insert_with(|| Connection::new(self.sale.nodes[self.node].clone()));
+            let connection = self
+                .connection
+                .get_or_insert_with(|| Connection::new(self.sale.nodes[self.node].clone()));
             if let Ok(reply) = connection.exchange(request.as_bytes(), RETRIES.0).await {
                 match (reply.status, text_field(reply.body, "code")) {
                     (..300, _) => break reply.body.to_vec(),
@@ -151,8 +194,15 @@ impl<'a> Browser<'a> {
         if !path.starts_with("/layout/") && self.header("content-encoding: ") == ["zstd"] {
             body = zstd::decode_all(&body[..])?;
         }
+
         for cookie in self.header("set-cookie: ") {
-            self.cookies.extend(cookie.split(';').next().and_then(|pair| pair.split_once('=')).map(|pair| (pair.0.into(), pair.1.into())));
+            self.cookies.extend(
+                cookie
+                    .split(';')
+                    .next()
+                    .and_then(|pair| pair.split_once('='))
+                    .map(|pair| (pair.0.into(), pair.1.into())),
+            );
         }
         if let Some(token) = text_field(&body, "access_token") {
             self.authorization = format!("Authorization: Bearer {token}\r\n");
@@ -162,7 +212,11 @@ impl<'a> Browser<'a> {
 
     /// The values of a header in the last response.
     fn header(&self, start: &str) -> Vec<String> {
-        self.connection.iter().flat_map(Connection::headers).filter_map(|line| line.strip_prefix(start).map(str::to_owned)).collect()
+        self.connection
+            .iter()
+            .flat_map(Connection::headers)
+            .filter_map(|line| line.strip_prefix(start).map(str::to_owned))
+            .collect()
     }
 }
 

@@ -1,5 +1,6 @@
-//! The sale: people enter when their turn comes, choose seats and pay. It is an open loop: latencies count from the moment at which
-//! somebody wanted to send a request. Times are those of real buyers, divided by the speed.
+//! The sale: people enter when their turn comes, choose seats and pay. It is an open loop:
+//! latencies count from the moment at which somebody wanted to send a request. Times are those of
+//! real buyers, divided by the speed.
 
 use std::rc::Rc;
 use std::time::{Duration, Instant};
@@ -30,15 +31,16 @@ const AT_BANK: u32 = 30;
 const PAYMENT_FAILURES_MAX: u32 = 2;
 /// The longest time until a page notices that its turn has come.
 const NOTICE: Duration = Duration::from_secs(5);
-/// The threshold rises once a second at any speed. With a shorter time, everyone of that second would come at once.
+/// The threshold rises once a second at any speed. With a shorter time, everyone of that second
+/// would come at once.
 const NOTICE_MIN: Duration = Duration::from_secs(1);
 /// The mean times to choose seats, and to pay or change one's mind.
 pub const CHOOSE: Duration = Duration::from_secs(45);
 pub const PAY: Duration = Duration::from_secs(100);
 /// Nobody takes longer than this many times the mean, so that no hold expires.
 const SLOWEST: f64 = 3.0;
-/// Until when people who find nothing try again, and the pause between two tries. These are not divided by the speed: seats come back when
-/// others change their minds.
+/// Until when people who find nothing try again, and the pause between two tries. These are not
+/// divided by the speed: seats come back when others change their minds.
 const TRY_AGAIN_FOR: Duration = Duration::from_secs(10);
 pub const TRY_AGAIN_AFTER: Duration = Duration::from_millis(500);
 /// The interval at which the threshold is compared with the positions of people who wait.
@@ -46,8 +48,8 @@ pub const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// The sale ends if nothing happens for this long.
 const STALLED: Duration = Duration::from_secs(180);
 
-/// Lets people enter and buy. `line` has the people whose turn comes first, with their positions, in order. Returns when every seat is
-/// sold, everyone had their turn, or nothing happens any more.
+/// Lets people enter and buy. `line` has the people whose turn comes first, with their positions,
+/// in order. Returns when every seat is sold, everyone had their turn, or nothing happens any more.
 ///
 /// # Errors
 /// When a buyer's token cannot be signed.
@@ -83,10 +85,15 @@ pub async fn sell(crowd: &Rc<Crowd>, line: Vec<(u64, u32)>) -> anyhow::Result<()
     Ok(())
 }
 
-/// How long nothing may happen at this threshold. Nobody's turn comes before everyone had the time to look once.
-/// Later, the slowest buyer may be the only one inside.
+/// How long nothing may happen at this threshold. Nobody's turn comes before everyone had the time
+/// to look once. Later, the slowest buyer may be the only one inside.
 fn timeout(threshold: u64, speed: f64) -> Duration {
-    STALLED + if threshold == 0 { Duration::from_secs_f64(SPREAD_S_MAX) } else { (CHOOSE + PAY).mul_f64(SLOWEST / speed) }
+    STALLED
+        + if threshold == 0 {
+            Duration::from_secs_f64(SPREAD_S_MAX)
+        } else {
+            (CHOOSE + PAY).mul_f64(SLOWEST / speed)
+        }
 }
 
 async fn visit(crowd: Rc<Crowd>, person: u32) -> anyhow::Result<()> {
@@ -152,17 +159,30 @@ impl Buyer {
     pub fn new(crowd: &Rc<Crowd>, person: u32) -> anyhow::Result<Self> {
         let account = crowd.cluster.buyer(Role::Customer)?;
         let headers = format!("Host: boxoffice\r\nAuthorization: Bearer {}\r\n", account.token);
-        Ok(Self { crowd: Rc::clone(crowd), user: account.user, person, headers, session: String::new(), requests: 0 })
+        Ok(Self {
+            crowd: Rc::clone(crowd),
+            user: account.user,
+            person,
+            headers,
+            session: String::new(),
+            requests: 0,
+        })
     }
 
-    /// Enters from the queue, with the person's first turn. `false` if the sale is over or the request failed.
+    /// Enters from the queue, with the person's first turn. `false` if the sale is over or the
+    /// request failed.
     pub async fn enter(&mut self) -> bool {
         let crowd = Rc::clone(&self.crowd);
         if crowd.is_over() {
             return false;
         }
+
         let place = crowd.visits.borrow().len();
-        crowd.visits.borrow_mut().push(Visit { person: self.person, begun: crowd.elapsed(), ended: None });
+        crowd.visits.borrow_mut().push(Visit {
+            person: self.person,
+            begun: crowd.elapsed(),
+            ended: None,
+        });
         loop {
             let read = |reply: Reply<'_>| match (reply.status, text_field(reply.body, "reason")) {
                 (200, _) => Ok(text_field(reply.body, "pass").map(str::to_owned)),
@@ -198,7 +218,8 @@ impl Buyer {
         self.think(PAY).await;
         if self.crowd.rng.borrow_mut().u64(..100) < ABANDONED {
             let path = format!("/event/{}/hold/{}", self.crowd.event, held.id);
-            let read = |reply: Reply<'_>| (reply.status != 204).then(|| summarize("release", &reply));
+            let read =
+                |reply: Reply<'_>| (reply.status != 204).then(|| summarize("release", &reply));
             if let Some(Some(what)) = self.send(None, "DELETE", &path, "", "", read).await {
                 self.crowd.tally.count_unexpected(what);
             }
@@ -212,8 +233,13 @@ impl Buyer {
     pub async fn pay(&mut self, held: &Held) -> bool {
         let mut failures = 0;
         let paid = loop {
-            match self.try_card(held).await.unwrap_or_else(|error| Some(Err((false, format!("pay: {error:#}"))))) {
-                // The provider took too long. The hold is still there, and the buyer is told to pay again.
+            match self
+                .try_card(held)
+                .await
+                .unwrap_or_else(|error| Some(Err((false, format!("pay: {error:#}")))))
+            {
+                // The provider took too long. The hold is still there, and the buyer is told to pay
+                // again.
                 Some(Err((true, _))) if failures < PAYMENT_FAILURES_MAX => failures += 1,
                 paid => break paid,
             }
@@ -236,24 +262,36 @@ impl Buyer {
         order.is_some()
     }
 
-    /// Pays with a new card, and visits the bank if that asks. An inner error says whether the provider has failed. `None` without a
-    /// definite response.
-    async fn try_card(&mut self, held: &Held) -> anyhow::Result<Option<Result<OrderId, (bool, String)>>> {
+    /// Pays with a new card, and visits the bank if that asks. An inner error says whether the
+    /// provider has failed. `None` without a definite response.
+    async fn try_card(
+        &mut self,
+        held: &Held,
+    ) -> anyhow::Result<Option<Result<OrderId, (bool, String)>>> {
         let sandbox = Sandbox::of(&self.crowd.cluster.config.payment)?;
         let card = self.crowd.rng.borrow_mut().u32(..);
-        let body = format!(r#"{{"payment_method":"{}"}}"#, sandbox.token(card, card % 100 < AT_BANK).await?);
+        let body = format!(
+            r#"{{"payment_method":"{}"}}"#,
+            sandbox.token(card, card % 100 < AT_BANK).await?
+        );
         let path = format!("/event/{}/hold/{}/pay", self.crowd.event, held.id);
         let mut has_accepted = false;
         loop {
             let mut bank = None;
             let read = |reply: Reply<'_>| {
-                bank = text_field(reply.body, "url").map(str::to_owned).zip(text_field(reply.body, "order").map(str::to_owned));
+                bank = text_field(reply.body, "url")
+                    .map(str::to_owned)
+                    .zip(text_field(reply.body, "order").map(str::to_owned));
                 let order = text_field(reply.body, "id").and_then(|id| id.parse::<OrderId>().ok());
                 let has_failed = text_field(reply.body, "code") == Some("payments_unavailable");
-                order.filter(|_| reply.status == 200).ok_or_else(|| (has_failed, summarize("pay", &reply)))
+                order
+                    .filter(|_| reply.status == 200)
+                    .ok_or_else(|| (has_failed, summarize("pay", &reply)))
             };
             let first = self.requests;
-            let paid = self.send((!has_accepted).then_some(Kind::Pay), "POST", &path, "", &body, read).await;
+            let paid = self
+                .send((!has_accepted).then_some(Kind::Pay), "POST", &path, "", &body, read)
+                .await;
             let Some((url, order)) = bank else { return Ok(paid) };
             match std::mem::replace(&mut has_accepted, true) {
                 false => sandbox.accept(&url).await?,
@@ -265,7 +303,8 @@ impl Buyer {
         }
     }
 
-    /// Holds the best seats. If fewer are left than the buyer wants, they take what they can get. `None` if there is nothing.
+    /// Holds the best seats. If fewer are left than the buyer wants, they take what they can get.
+    /// `None` if there is nothing.
     async fn hold(&mut self) -> Option<Held> {
         let crowd = Rc::clone(&self.crowd);
         let since = Instant::now();
@@ -275,7 +314,9 @@ impl Buyer {
                 HoldResult::Seats(held) => return Some(held),
                 HoldResult::Less if quantity > 1 => quantity -= 1,
                 HoldResult::Round(round) => crowd.situation.borrow_mut().round = round,
-                HoldResult::Less | HoldResult::Nothing if !crowd.is_over() && since.elapsed() < TRY_AGAIN_FOR => {
+                HoldResult::Less | HoldResult::Nothing
+                    if !crowd.is_over() && since.elapsed() < TRY_AGAIN_FOR =>
+                {
                     sleep(TRY_AGAIN_AFTER).await
                 }
                 HoldResult::Less | HoldResult::Nothing | HoldResult::TooLate => {
@@ -283,7 +324,9 @@ impl Buyer {
                     return None;
                 }
                 HoldResult::OverLimit => {
-                    crowd.tally.count_unexpected("hold: 409 limit_reached, for a buyer within the limit".into());
+                    crowd.tally.count_unexpected(
+                        "hold: 409 limit_reached, for a buyer within the limit".into(),
+                    );
                     return None;
                 }
                 HoldResult::Wrong(what) => {
@@ -296,7 +339,13 @@ impl Buyer {
 
     /// Asks once for this number of the best seats. `None` if there is no definite response.
     pub async fn ask_for(&mut self, quantity: usize) -> Option<HoldResult> {
-        let round = self.crowd.situation.borrow().round.as_ref().map_or_else(String::new, |round| format!(",\"sale_round\":\"{round}\""));
+        let round = self
+            .crowd
+            .situation
+            .borrow()
+            .round
+            .as_ref()
+            .map_or_else(String::new, |round| format!(",\"sale_round\":\"{round}\""));
         let body = format!("{{\"best\":{{\"quantity\":{quantity},\"split\":true}}{round}}}");
         let path = format!("/event/{}/hold", self.crowd.event);
         let session = self.session.clone();
@@ -304,7 +353,12 @@ impl Buyer {
     }
 
     /// Sends a request to the queue with the person's pass. `action` is the rest of its path.
-    pub async fn send_as_person<T>(&mut self, kind: Kind, action: &str, read: impl FnOnce(Reply<'_>) -> T) -> Option<T> {
+    pub async fn send_as_person<T>(
+        &mut self,
+        kind: Kind,
+        action: &str,
+        read: impl FnOnce(Reply<'_>) -> T,
+    ) -> Option<T> {
         let path = format!("/event/{}/queue{action}", self.crowd.event);
         let pass = format!("Boxoffice-Pass: {}\r\n", self.crowd.people.pass(self.person));
         self.send(Some(kind), "POST", &path, &pass, "", read).await
@@ -330,7 +384,8 @@ impl Buyer {
         let Self { crowd, person, headers: own, requests, .. } = self;
         let media = if body.is_empty() { "" } else { "Content-Type: application/json\r\n" };
         let request = format!(
-            "{method} {path} HTTP/1.1\r\n{own}{headers}{media}Idempotency-Key: rush-{person}-{requests}\r\n\
+            "{method} {path} HTTP/1.1\r\n\
+             {own}{headers}{media}Idempotency-Key: rush-{person}-{requests}\r\n\
              Content-Length: {}\r\n\r\n{body}",
             body.len()
         );
@@ -342,7 +397,10 @@ impl Buyer {
         }
         crowd.put_back(sender);
         if response.is_none() {
-            crowd.tally.count_unexpected(format!("{method} {}: no definite response", kind.map_or("hold or order", Into::into)));
+            crowd.tally.count_unexpected(format!(
+                "{method} {}: no definite response",
+                kind.map_or("hold or order", Into::into)
+            ));
         }
         response
     }
@@ -362,8 +420,11 @@ fn basket(percentile: u64) -> usize {
 
 fn found(reply: Reply<'_>) -> HoldResult {
     match (reply.status, text_field(reply.body, "code").unwrap_or_default()) {
-        (201, _) => serde_json::from_slice(reply.body).map_or_else(|error| HoldResult::Wrong(format!("hold: {error}")), HoldResult::Seats),
-        (409, "sale_round_changed") => HoldResult::Round(text_field(reply.body, "sale_round").map(str::to_owned)),
+        (201, _) => serde_json::from_slice(reply.body)
+            .map_or_else(|error| HoldResult::Wrong(format!("hold: {error}")), HoldResult::Seats),
+        (409, "sale_round_changed") => {
+            HoldResult::Round(text_field(reply.body, "sale_round").map(str::to_owned))
+        }
         (409, "no_matching_seats") => HoldResult::Less,
         (409, "limit_reached") => HoldResult::OverLimit,
         (409, "sold_out") => HoldResult::Nothing,
@@ -379,14 +440,28 @@ mod tests {
     #[test]
     fn baskets_have_their_shares() {
         let baskets: Vec<usize> = (0..100).map(basket).collect();
-        assert_eq!((1..=5).map(|size| baskets.iter().filter(|basket| **basket == size).count() as u64).collect::<Vec<_>>(), BASKETS);
+        assert_eq!(
+            (1..=5)
+                .map(|size| baskets.iter().filter(|basket| **basket == size).count() as u64)
+                .collect::<Vec<_>>(),
+            BASKETS
+        );
     }
 
     #[test]
     fn responses_to_holds_are_told_apart() {
         let found = |status, body: &str| found(Reply { status, body: body.as_bytes() });
-        let held = found(201, r#"{"object":"hold","id":"hld_1","seats":[{"index":5,"seat":"A-1-5"},{"index":6}],"areas":[]}"#);
-        assert!(matches!(held, HoldResult::Seats(held) if held.id == "hld_1" && held.seats[1].index == 6));
+        let held = found(
+            201,
+            concat!(
+                r#"{"object":"hold","id":"hld_1","#,
+                r#""seats":[{"index":5,"seat":"A-1-5"},{"index":6}],"areas":[]}"#
+            ),
+        );
+        assert!(matches!(
+            held,
+            HoldResult::Seats(held) if held.id == "hld_1" && held.seats[1].index == 6
+        ));
         let changed = found(409, r#"{"code":"sale_round_changed","sale_round":"0.7"}"#);
         assert!(matches!(changed, HoldResult::Round(Some(round)) if round == "0.7"));
         assert!(matches!(found(409, r#"{"code":"sold_out"}"#), HoldResult::Nothing));

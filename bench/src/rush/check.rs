@@ -1,5 +1,6 @@
-//! The checks after a simulated on-sale. They are pure functions of what people were told, what a quorum showed during the run, and the
-//! records that everyone can read afterwards. No node is believed: whatever can be computed is computed again.
+//! The checks after a simulated on-sale. They are pure functions of what people were told, what a
+//! quorum showed during the run, and the records that everyone can read afterwards. No node is
+//! believed: whatever can be computed is computed again.
 
 pub mod queue;
 pub mod sale;
@@ -61,7 +62,11 @@ impl Check {
 
     pub fn json(&self) -> Value {
         json!({
-            "name": self.name, "rule": self.rule, "checked": self.checked, "violated": self.violated, "violations": self.violations,
+            "name": self.name,
+            "rule": self.rule,
+            "checked": self.checked,
+            "violated": self.violated,
+            "violations": self.violations,
             "unchecked": self.unchecked,
         })
     }
@@ -83,7 +88,8 @@ impl Arrival {
     }
 }
 
-/// Somebody who tried to enter from the queue, with their first turn. Times count since the crowd gathered.
+/// Somebody who tried to enter from the queue, with their first turn. Times count since the crowd
+/// gathered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Visit {
     pub person: u32,

@@ -1,5 +1,5 @@
-//! The crowd of a simulated on-sale: what its tasks share, and the closed loops in which everyone joins the queue and asks for its state.
-//! All tasks run on one thread.
+//! The crowd of a simulated on-sale: what its tasks share, and the closed loops in which everyone
+//! joins the queue and asks for its state. All tasks run on one thread.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -24,7 +24,8 @@ use crate::setup::Cluster;
 
 /// How long somebody repeats a request without a definite response.
 pub const TIMEOUT: Duration = Duration::from_secs(60);
-/// The longest pause before a retry. A shorter one would flood the nodes while a group has no leader.
+/// The longest pause before a retry. A shorter one would flood the nodes while a group has no
+/// leader.
 const BACK_OFF_MAX: Duration = Duration::from_millis(400);
 /// The pause of people who wait before they ask for the state again.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
@@ -135,7 +136,10 @@ impl Turns {
 }
 
 /// Runs this number of clients until all have ended.
-async fn run_clients<Work: Future<Output = ()> + 'static>(clients: usize, work: impl Fn() -> Work) -> anyhow::Result<()> {
+async fn run_clients<Work: Future<Output = ()> + 'static>(
+    clients: usize,
+    work: impl Fn() -> Work,
+) -> anyhow::Result<()> {
     let clients: Vec<_> = (0..clients).map(|_| spawn_local(work())).collect();
     for client in clients {
         client.await.context("a client panicked")?;
@@ -143,8 +147,14 @@ async fn run_clients<Work: Future<Output = ()> + 'static>(clients: usize, work: 
     Ok(())
 }
 
-/// Lets people join the queue, each as soon as a connection is free. After `until`, nobody else joins.
-pub async fn join(crowd: &Rc<Crowd>, people: Range<u32>, connections: usize, until: Option<Instant>) -> anyhow::Result<()> {
+/// Lets people join the queue, each as soon as a connection is free. After `until`, nobody else
+/// joins.
+pub async fn join(
+    crowd: &Rc<Crowd>,
+    people: Range<u32>,
+    connections: usize,
+    until: Option<Instant>,
+) -> anyhow::Result<()> {
     let turns = Turns::new(people, until);
     run_clients(connections, || join_in_turn(Rc::clone(crowd), Rc::clone(&turns))).await
 }
@@ -157,8 +167,11 @@ async fn join_in_turn(crowd: Rc<Crowd>, turns: Rc<Turns>) {
         let event = crowd.event;
         let pass = crowd.people.pass(person);
         // Writing to memory cannot fail.
-        let _ =
-            write!(request, "POST /event/{event}/queue HTTP/1.1\r\nHost: boxoffice\r\nBoxoffice-Pass: {pass}\r\nContent-Length: 0\r\n\r\n");
+        let _ = write!(
+            request,
+            "POST /event/{event}/queue HTTP/1.1\r\nHost: boxoffice\r\n\
+             Boxoffice-Pass: {pass}\r\nContent-Length: 0\r\n\r\n"
+        );
         let begun = crowd.elapsed();
         let response = sender.send(&request, TIMEOUT, read_place).await;
         crowd.tally.note(Kind::Join, crowd.elapsed().saturating_sub(begun));
@@ -174,13 +187,15 @@ async fn join_in_turn(crowd: Rc<Crowd>, turns: Rc<Turns>) {
 fn read_place(reply: Reply<'_>) -> Result<QueuePlace, String> {
     let number = number_field(reply.body, "number").and_then(|number| u32::try_from(number).ok());
     match number.filter(|_| reply.status == 200) {
-        Some(number) => Ok(QueuePlace { number, is_early: find(reply.body, b"\"early\":true").is_some() }),
+        Some(number) => {
+            Ok(QueuePlace { number, is_early: find(reply.body, b"\"early\":true").is_some() })
+        }
         None => Err(summarize("join", &reply)),
     }
 }
 
-/// Lets everyone ask for the state of the queue once, each as soon as a connection is free. Then as many as there are connections ask again
-/// and again until the sale is over.
+/// Lets everyone ask for the state of the queue once, each as soon as a connection is free. Then as
+/// many as there are connections ask again and again until the sale is over.
 pub async fn poll(crowd: &Rc<Crowd>, connections: usize) -> anyhow::Result<()> {
     let turns = Turns::new(0..crowd.people.count(), None);
     run_clients(connections, || poll_in_turn(Rc::clone(crowd), Rc::clone(&turns))).await

@@ -1,5 +1,5 @@
-//! Reads what the checks need after a simulated on-sale: the join list, the people who entered, tickets, seat maps, the payment provider's
-//! ledger, and digests.
+//! Reads what the checks need after a simulated on-sale: the join list, the people who entered,
+//! tickets, seat maps, the payment provider's ledger, and digests.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -31,21 +31,37 @@ const POLL_INTERVAL: Duration = Duration::from_millis(200);
 ///
 /// # Errors
 /// When a part cannot be read.
-pub async fn read_list(nodes: &[Client], event: EventId, count: u64, list: &mut JoinList<'_>) -> anyhow::Result<()> {
+pub async fn read_list(
+    nodes: &[Client],
+    event: EventId,
+    count: u64,
+    list: &mut JoinList<'_>,
+) -> anyhow::Result<()> {
     for tile in 0..count.div_ceil(TILE) {
         let place = tile as usize % nodes.len();
-        let bytes = nodes[place].get_bytes(&format!("/event/{event}/queue/tile/{tile}?consistency=linearizable")).await?;
-        list.take(&unpack(&bytes).with_context(|| format!("part {tile} of the join list is damaged"))?);
+        let bytes = nodes[place]
+            .get_bytes(&format!("/event/{event}/queue/tile/{tile}?consistency=linearizable"))
+            .await?;
+        list.take(
+            &unpack(&bytes).with_context(|| format!("part {tile} of the join list is damaged"))?,
+        );
     }
     Ok(())
 }
 
 /// All items of a list.
-async fn pages(client: &Client, path: &str, mut each: impl FnMut(&Value) -> anyhow::Result<()>) -> anyhow::Result<()> {
+async fn pages(
+    client: &Client,
+    path: &str,
+    mut each: impl FnMut(&Value) -> anyhow::Result<()>,
+) -> anyhow::Result<()> {
     let mut cursor = String::new();
     loop {
-        let page = client.get(&format!("{path}?consistency=linearizable&limit=100{cursor}")).await?;
-        for item in page["data"].as_array().with_context(|| format!("{path} did not return a list"))? {
+        let page =
+            client.get(&format!("{path}?consistency=linearizable&limit=100{cursor}")).await?;
+        for item in
+            page["data"].as_array().with_context(|| format!("{path} did not return a list"))?
+        {
             each(item).with_context(|| format!("cannot read {item}"))?;
         }
         match page["next_cursor"].as_str() {
@@ -81,7 +97,11 @@ pub async fn tickets(staff: &Client, event: EventId) -> anyhow::Result<Vec<Ticke
         let owner: UserId = item["owner"].as_str().context("no owner")?.parse()?;
         if item["state"] != "void" {
             // The low 16 bits are the ticket's number in its order.
-            tickets.push(Ticket { order: OrderId(id.0 & !0xffff), seat: u32::try_from(seat)?, owner });
+            tickets.push(Ticket {
+                order: OrderId(id.0 & !0xffff),
+                seat: u32::try_from(seat)?,
+                owner,
+            });
         }
         anyhow::Ok(())
     };
@@ -90,12 +110,17 @@ pub async fn tickets(staff: &Client, event: EventId) -> anyhow::Result<Vec<Ticke
 }
 
 /// The sold seats that each node shows.
-pub async fn maps(nodes: &[Client], event: EventId, seats: u32) -> anyhow::Result<Vec<(String, BTreeSet<u32>)>> {
+pub async fn maps(
+    nodes: &[Client],
+    event: EventId,
+    seats: u32,
+) -> anyhow::Result<Vec<(String, BTreeSet<u32>)>> {
     let mut maps = Vec::new();
     for (number, node) in nodes.iter().enumerate() {
         let map = node.get(&format!("/event/{event}/seat?consistency=linearizable")).await?;
         let states = verify::states(&map, seats as usize)?;
-        let sold = (0..).zip(states).filter(|(_, state)| *state == 2).map(|(seat, _)| seat).collect();
+        let sold =
+            (0..).zip(states).filter(|(_, state)| *state == 2).map(|(seat, _)| seat).collect();
         maps.push((format!("node {}", number + 1), sold));
     }
     Ok(maps)
@@ -120,7 +145,9 @@ impl Books {
     /// # Errors
     /// When the provider's key cannot be read.
     pub fn open(payment: &Payment) -> anyhow::Result<Option<Self>> {
-        let (Some(url), Some(key_file)) = (&payment.base_url, &payment.key_file) else { return Ok(None) };
+        let (Some(url), Some(key_file)) = (&payment.base_url, &payment.key_file) else {
+            return Ok(None);
+        };
         // Only the sandbox provider runs without TLS.
         let Ok(address) = setup::host_and_port(url) else { return Ok(None) };
         Ok(Some(Self(setup::client(&address, Some(secret::read_text(key_file)?))?)))
@@ -135,7 +162,8 @@ impl Books {
         let event = event.to_string();
         let mut paid = BTreeMap::<OrderId, u64>::new();
         for line in lines.split(|byte| *byte == b'\n').filter(|line| !line.is_empty()) {
-            let intent: Intent = serde_json::from_slice(line).context("cannot read the provider's ledger")?;
+            let intent: Intent =
+                serde_json::from_slice(line).context("cannot read the provider's ledger")?;
             let amount = (intent.captured + intent.reserved).saturating_sub(intent.refunded);
             if intent.event.as_ref() == Some(&event) && amount > 0 {
                 let order = intent.order.context("a payment has no order")?.parse::<OrderId>()?;
@@ -153,10 +181,14 @@ pub async fn digests(nodes: &[Client], counts: GroupCounts) -> (Vec<Digests>, Ve
     let mut holders = BTreeMap::<u32, Vec<&Client>>::new();
     for node in nodes {
         match node.status().await {
-            Ok(status) => status.groups.iter().for_each(|group| holders.entry(group.group).or_default().push(node)),
+            Ok(status) => status
+                .groups
+                .iter()
+                .for_each(|group| holders.entry(group.group).or_default().push(node)),
             Err(error) => missing.push(error.to_string()),
         }
     }
+
     for GroupId(group) in counts.all() {
         match common_digest(&holders.remove(&group).unwrap_or_default(), group).await {
             Ok(digests) => all.push(digests),
@@ -166,7 +198,8 @@ pub async fn digests(nodes: &[Client], counts: GroupCounts) -> (Vec<Digests>, Ve
     (all, missing)
 }
 
-/// The digests of a group at the newest index that all its holders have. It includes everything that any of them had applied before.
+/// The digests of a group at the newest index that all its holders have. It includes everything
+/// that any of them had applied before.
 async fn common_digest(nodes: &[&Client], group: u32) -> anyhow::Result<Digests> {
     ensure!(!nodes.is_empty(), "no holder responds");
     let since = Instant::now();
@@ -191,11 +224,15 @@ async fn common_digest(nodes: &[&Client], group: u32) -> anyhow::Result<Digests>
     }
 }
 
-/// Repeats a comparison until it succeeds or the time is over: the payment provider settles some payments later.
+/// Repeats a comparison until it succeeds or the time is over: the payment provider settles some
+/// payments later.
 ///
 /// # Errors
 /// Those of `compare`.
-pub async fn retry_until_equal<T>(mut compare: impl AsyncFnMut() -> anyhow::Result<T>, is_right: impl Fn(&T) -> bool) -> anyhow::Result<T> {
+pub async fn retry_until_equal<T>(
+    mut compare: impl AsyncFnMut() -> anyhow::Result<T>,
+    is_right: impl Fn(&T) -> bool,
+) -> anyhow::Result<T> {
     let since = Instant::now();
     loop {
         let found = compare().await?;

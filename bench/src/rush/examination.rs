@@ -33,13 +33,22 @@ pub struct SaleObservations {
 ///
 /// # Errors
 /// When a response is missing, or not as documented.
-pub async fn examine(crowd: &Crowd, sale: &Sale, api: &Client, nodes: &Nodes, course: &SaleObservations) -> anyhow::Result<Vec<Check>> {
+pub async fn examine(
+    crowd: &Crowd,
+    sale: &Sale,
+    api: &Client,
+    nodes: &Nodes,
+    course: &SaleObservations,
+) -> anyhow::Result<Vec<Check>> {
     let event = crowd.event;
     let SaleObservations { draw, promised, joining, seen } = course;
     let clients = crowd.cluster.clients(Role::Operator)?;
     let queue = api.get(&format!("/event/{event}/queue?consistency=linearizable")).await?;
     let count = queue["count"].as_u64().context("the queue has no count")?;
-    let root = queue["root"].as_str().and_then(|text| text.parse::<Hash>().ok()).context("the queue has no root")?;
+    let root = queue["root"]
+        .as_str()
+        .and_then(|text| text.parse::<Hash>().ok())
+        .context("the queue has no root")?;
     let mut list = JoinList::new(&crowd.people, draw.early, count);
     evidence::read_list(&clients, event, count, &mut list).await?;
     let mut checks = Vec::from(list.finish(draw, *promised, root));
@@ -63,7 +72,10 @@ pub async fn examine(crowd: &Crowd, sale: &Sale, api: &Client, nodes: &Nodes, co
     checks.push(seats(&crowd.purchases.take(), &tickets, &maps));
     checks.push(match paid {
         Some(paid) => payments(&paid, &tickets, PRICE),
-        None => Check { unchecked: Some("the payment provider is not the sandbox".into()), ..payments(&BTreeMap::new(), &[], PRICE) },
+        None => Check {
+            unchecked: Some("the payment provider is not the sandbox".into()),
+            ..payments(&BTreeMap::new(), &[], PRICE)
+        },
     });
     checks.push(touts(&crowd.tout_accounts.take(), &tickets, LIMIT));
     let waiting = u64::from(sale.people).saturating_sub(visits.len() as u64);
@@ -71,7 +83,10 @@ pub async fn examine(crowd: &Crowd, sale: &Sale, api: &Client, nodes: &Nodes, co
     let (digests, missing) = evidence::digests(nodes.clients(), crowd.cluster.config.groups).await;
     checks.push(replicas(&digests, &missing));
     checks.push(costs(sale.early.into(), joining));
-    checks.push(responses(Kind::ALL.iter().map(|&kind| crowd.tally.count(kind)).sum(), &crowd.tally.all_unexpected()));
+    checks.push(responses(
+        Kind::ALL.iter().map(|&kind| crowd.tally.count(kind)).sum(),
+        &crowd.tally.all_unexpected(),
+    ));
     Ok(checks)
 }
 

@@ -1,4 +1,5 @@
-//! Faults during a simulated on-sale: the leader of the event's group is killed when a part of the work is done, and started again later.
+//! Faults during a simulated on-sale: the leader of the event's group is killed when a part of the
+//! work is done, and started again later.
 
 use std::path::PathBuf;
 use std::process::Command;
@@ -43,10 +44,10 @@ impl FromStr for Fault {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let (work, share) = text
-            .strip_prefix("kill-leader@")
-            .and_then(|rest| rest.split_once(':'))
-            .ok_or_else(|| "write kill-leader@join:PERCENT% or kill-leader@sold:PERCENT%".to_owned())?;
+        let (work, share) =
+            text.strip_prefix("kill-leader@").and_then(|rest| rest.split_once(':')).ok_or_else(
+                || "write kill-leader@join:PERCENT% or kill-leader@sold:PERCENT%".to_owned(),
+            )?;
         let during = match work {
             "join" => FaultPhase::Join,
             "sold" => FaultPhase::Sold,
@@ -61,8 +62,14 @@ impl FromStr for Fault {
 /// # Errors
 /// When it is not between 0 and 100 percent.
 pub fn percent(text: &str) -> Result<f64, String> {
-    let number = text.trim_end_matches('%').parse::<f64>().ok().filter(|number| (0.0..=100.0).contains(number));
-    number.map(|number| number / 100.0).ok_or_else(|| format!("{text}: expected a percentage from 0% to 100%"))
+    let number = text
+        .trim_end_matches('%')
+        .parse::<f64>()
+        .ok()
+        .filter(|number| (0.0..=100.0).contains(number));
+    number
+        .map(|number| number / 100.0)
+        .ok_or_else(|| format!("{text}: expected a percentage from 0% to 100%"))
 }
 
 /// Kills and starts nodes.
@@ -91,7 +98,8 @@ impl Machines for LocalCluster {
     }
 }
 
-/// A program that kills and starts nodes. It is called with `kill` or `start`, and the number of the node.
+/// A program that kills and starts nodes. It is called with `kill` or `start`, and the number of
+/// the node.
 pub struct Program(pub PathBuf);
 
 impl Program {
@@ -127,7 +135,8 @@ pub struct Plan {
 }
 
 impl Plan {
-    /// Causes each fault when it is due. Returns the number of faults for which the sale ended too early, once all nodes run again.
+    /// Causes each fault when it is due. Returns the number of faults for which the sale ended too
+    /// early, once all nodes run again.
     ///
     /// # Errors
     /// When the leader is unknown, or a node cannot be killed or started, or does not become ready.
@@ -153,7 +162,10 @@ impl Plan {
     }
 
     async fn kill_leader(&self) -> anyhow::Result<()> {
-        let node = self.nodes.leader(self.group).with_context(|| format!("the leader of group {} is unknown", self.group))?;
+        let node = self
+            .nodes
+            .leader(self.group)
+            .with_context(|| format!("the leader of group {} is unknown", self.group))?;
         let machines = Arc::clone(&self.machines);
         spawn_blocking(move || machines.kill(node)).await??;
         self.timeline.mark(format!("node {node} was killed, the leader of the event's group"));
@@ -168,8 +180,11 @@ impl Plan {
 
 /// An incomplete check if some faults did not happen, because the run says nothing about them.
 pub fn skipped(count: usize) -> Option<Check> {
-    let unchecked = Some(format!("the sale ended before {count} of the faults were due: use more people, or earlier faults"));
-    (count > 0).then(|| Check { unchecked, ..Check::new("faults", "every requested fault happened") })
+    let unchecked = Some(format!(
+        "the sale ended before {count} of the faults were due: use more people, or earlier faults"
+    ));
+    (count > 0)
+        .then(|| Check { unchecked, ..Check::new("faults", "every requested fault happened") })
 }
 
 #[cfg(test)]
@@ -178,16 +193,30 @@ mod tests {
 
     #[test]
     fn a_run_without_its_faults_is_incomplete() {
-        assert_eq!([0, 1].map(|count| skipped(count).map(|check| check.verdict())), [None, Some("incomplete")]);
+        assert_eq!(
+            [0, 1].map(|count| skipped(count).map(|check| check.verdict())),
+            [None, Some("incomplete")]
+        );
     }
 
     #[test]
     fn faults_have_a_text_form() {
-        assert_eq!("kill-leader@join:50%".parse(), Ok(Fault { during: FaultPhase::Join, share: 0.5 }));
-        assert_eq!("kill-leader@sold:40%".parse(), Ok(Fault { during: FaultPhase::Sold, share: 0.4 }));
-        for bad in
-            ["kill-leader", "kill-leader@sold", "kill-leader@poll:5%", "kill-leader@join:101%", "kill-leader@join:x", "pause@join:5%"]
-        {
+        assert_eq!(
+            "kill-leader@join:50%".parse(),
+            Ok(Fault { during: FaultPhase::Join, share: 0.5 })
+        );
+        assert_eq!(
+            "kill-leader@sold:40%".parse(),
+            Ok(Fault { during: FaultPhase::Sold, share: 0.4 })
+        );
+        for bad in [
+            "kill-leader",
+            "kill-leader@sold",
+            "kill-leader@poll:5%",
+            "kill-leader@join:101%",
+            "kill-leader@join:x",
+            "pause@join:5%",
+        ] {
             assert!(bad.parse::<Fault>().is_err(), "{bad}");
         }
     }

@@ -71,16 +71,27 @@ impl Observer {
 
     async fn read_situation(&self, crowd: &Crowd) -> anyhow::Result<SaleProgress> {
         let begun = crowd.elapsed();
-        let queue = self.staff.get(&format!("/event/{}/queue?consistency=linearizable", crowd.event)).await?;
+        let queue = self
+            .staff
+            .get(&format!("/event/{}/queue?consistency=linearizable", crowd.event))
+            .await?;
         let threshold = hexadecimal(&queue["threshold"]).context("the queue has no threshold")?;
         self.seen.borrow_mut().push(ObservedThreshold { begun, ended: crowd.elapsed(), threshold });
         let sale = self.staff.get(&format!("/event/{}/sale", crowd.event)).await?;
-        let number = |name: &str| sale[name].as_u64().with_context(|| format!("the sale has no {name}"));
+        let number =
+            |name: &str| sale[name].as_u64().with_context(|| format!("the sale has no {name}"));
         let available = number("available")?;
         let held = number("held")?;
         let sold = number("sold")?;
         let text = |name: &str| queue[name].as_str().map(str::to_owned);
-        Ok(SaleProgress { queue: text("state").unwrap_or_default(), threshold, round: text("sale_round"), available, held, sold })
+        Ok(SaleProgress {
+            queue: text("state").unwrap_or_default(),
+            threshold,
+            round: text("sale_round"),
+            available,
+            held,
+            sold,
+        })
     }
 }
 
@@ -94,7 +105,8 @@ pub fn position(text: &str) -> Option<u64> {
     u64::from_str_radix(text, 16).ok()
 }
 
-/// The resources that a node has used, including processes that were killed. What they used in their last second is missing.
+/// The resources that a node has used, including processes that were killed. What they used in
+/// their last second is missing.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Usage {
     pub cpu_us: u64,
@@ -141,8 +153,12 @@ impl Nodes {
     /// # Errors
     /// When a token cannot be signed.
     pub fn new(cluster: &Cluster) -> anyhow::Result<Rc<Self>> {
-        let client =
-            |endpoint: &String| anyhow::Ok(Client::new(vec![format!("http://{endpoint}")], Some(cluster.buyer(Role::Operator)?.token))?);
+        let client = |endpoint: &String| {
+            anyhow::Ok(Client::new(
+                vec![format!("http://{endpoint}")],
+                Some(cluster.buyer(Role::Operator)?.token),
+            )?)
+        };
         let clients = cluster.endpoints.iter().map(client).collect::<anyhow::Result<Vec<_>>>()?;
         let states = RefCell::new(vec![NodeState::default(); clients.len()]);
         Ok(Rc::new(Self { clients, states, readings: Cell::new(0) }))
@@ -163,7 +179,11 @@ impl Nodes {
                     state.is_up = false;
                     continue;
                 };
-                let usage = |node: &NodeView| Usage { cpu_us: node.cpu_us, log_bytes: node.log_bytes, memory_bytes: node.memory_bytes };
+                let usage = |node: &NodeView| Usage {
+                    cpu_us: node.cpu_us,
+                    log_bytes: node.log_bytes,
+                    memory_bytes: node.memory_bytes,
+                };
                 // What the nodes did before the first reading does not count.
                 let now = usage(&status);
                 state.used.add(state.status.as_ref().map_or(now, usage), now);
@@ -197,7 +217,11 @@ impl Nodes {
         let since = Instant::now();
         for client in &self.clients {
             while !client.is_ready().await {
-                ensure!(since.elapsed() < READY_MAX, "a node was not ready after {} s", READY_MAX.as_secs());
+                ensure!(
+                    since.elapsed() < READY_MAX,
+                    "a node was not ready after {} s",
+                    READY_MAX.as_secs()
+                );
                 sleep(INTERVAL / 10).await;
             }
         }
@@ -207,7 +231,8 @@ impl Nodes {
     /// The number of the node that leads a group, as the nodes knew last.
     pub fn leader(&self, group: u32) -> Option<u64> {
         let states = self.states.borrow();
-        let running = states.iter().filter(|state| state.is_up).filter_map(|state| state.status.as_ref());
+        let running =
+            states.iter().filter(|state| state.is_up).filter_map(|state| state.status.as_ref());
         let known = running.flat_map(|node| &node.groups).filter(|known| known.group == group);
         known.filter_map(|known| Some((known.term, known.leader?))).max().map(|(_, leader)| leader)
     }
@@ -228,8 +253,17 @@ mod tests {
 
     #[test]
     fn a_sale_is_over_when_nothing_is_held() {
-        let situation = |available, held, sold| SaleProgress { available, held, sold, ..SaleProgress::default() };
-        assert!(!situation(0, 0, 0).is_sold_out() && !situation(0, 1, 9).is_sold_out() && !situation(1, 0, 9).is_sold_out());
+        let situation = |available, held, sold| SaleProgress {
+            available,
+            held,
+            sold,
+            ..SaleProgress::default()
+        };
+        assert!(
+            !situation(0, 0, 0).is_sold_out()
+                && !situation(0, 1, 9).is_sold_out()
+                && !situation(1, 0, 9).is_sold_out()
+        );
         assert!(situation(0, 0, 9).is_sold_out());
     }
 }

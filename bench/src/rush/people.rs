@@ -1,4 +1,5 @@
-//! The people of a simulated on-sale. Each costs four bytes: ids and passes are computed when they are needed.
+//! The people of a simulated on-sale. Each costs four bytes: ids and passes are computed when they
+//! are needed.
 
 use std::cell::Cell;
 use std::collections::BinaryHeap;
@@ -13,7 +14,8 @@ use serde_json::Value;
 /// The value of a person who has no place.
 const NO_PLACE: u32 = u32::MAX;
 
-/// Set if a node told the person that they take part in the draw. Numbers are lower, because a queue has at most 2^30 people.
+/// Set if a node told the person that they take part in the draw. Numbers are lower, because a
+/// queue has at most 2^30 people.
 const EARLY: u32 = 1 << 31;
 
 /// One in this many people is a tout.
@@ -66,16 +68,21 @@ impl People {
     /// What a node told a person; `None` = they got no response.
     pub fn place(&self, person: u32) -> Option<QueuePlace> {
         let packed = self.places.get(person as usize)?.get();
-        (packed != NO_PLACE).then_some(QueuePlace { number: packed & !EARLY, is_early: packed & EARLY != 0 })
+        (packed != NO_PLACE)
+            .then_some(QueuePlace { number: packed & !EARLY, is_early: packed & EARLY != 0 })
     }
 
-    /// The people whose turn comes first, at most `most`, in the order of their positions. Takes some seconds for ten million people.
+    /// The people whose turn comes first, at most `most`, in the order of their positions. Takes
+    /// some seconds for ten million people.
     pub fn first_in_line(&self, draw: &Draw, most: usize) -> Vec<(u64, u32)> {
         let positions = draw.positions();
         let mut first = BinaryHeap::with_capacity(most.min(self.places.len()));
         for person in 0..self.count() {
             let Some(place) = self.place(person) else { continue };
-            let turn = (draw.position(positions.as_ref(), place.number.into(), || self.id(person)), person);
+            let turn = (
+                draw.position(positions.as_ref(), place.number.into(), || self.id(person)),
+                person,
+            );
             if first.len() < most {
                 first.push(turn);
             } else if first.peek().is_some_and(|last| turn < *last) {
@@ -100,7 +107,8 @@ pub struct Draw {
 }
 
 impl Draw {
-    /// Reads the response to `GET /event/{id}/queue/draw`. `None` while the draw has not taken place.
+    /// Reads the response to `GET /event/{id}/queue/draw`. `None` while the draw has not taken
+    /// place.
     ///
     /// # Errors
     /// When the response is not as documented.
@@ -121,11 +129,18 @@ impl Draw {
 
     /// Computes the positions of people who joined early. `None` = there are none.
     pub fn positions(&self) -> Option<Positions> {
-        self.result.as_ref().map(|(secret, _)| Positions::new(&seed(secret, &self.root, self.early, "")))
+        self.result
+            .as_ref()
+            .map(|(secret, _)| Positions::new(&seed(secret, &self.root, self.early, "")))
     }
 
     /// The position of the person with this number in the join list.
-    pub fn position(&self, positions: Option<&Positions>, number: u64, id: impl FnOnce() -> PersonId) -> u64 {
+    pub fn position(
+        &self,
+        positions: Option<&Positions>,
+        number: u64,
+        id: impl FnOnce() -> PersonId,
+    ) -> u64 {
         match positions {
             Some(positions) if number < self.early => positions.of(id()),
             _ => late_position(number, self.early),
@@ -147,11 +162,20 @@ mod tests {
             people.set_place(person, QueuePlace { number: 89 - person, is_early: person >= 10 });
         }
         assert_eq!(people.place(9), Some(QueuePlace { number: 80, is_early: false }));
-        let draw = Draw { commitment: Hash([0; 32]), early: 80, root: Hash([1; 32]), result: Some((Hash([2; 32]), 80)) };
+
+        let draw = Draw {
+            commitment: Hash([0; 32]),
+            early: 80,
+            root: Hash([1; 32]),
+            result: Some((Hash([2; 32]), 80)),
+        };
         let all = people.first_in_line(&draw, 1_000);
         assert_eq!((all.len(), all.is_sorted()), (90, true));
         assert!(all[..80].iter().all(|(position, person)| *position < FIRST_LATE && *person >= 10));
-        assert_eq!(all[80..], (0..10).map(|late| (FIRST_LATE + late, 9 - late as u32)).collect::<Vec<_>>());
+        assert_eq!(
+            all[80..],
+            (0..10).map(|late| (FIRST_LATE + late, 9 - late as u32)).collect::<Vec<_>>()
+        );
         assert_eq!(people.first_in_line(&draw, 7), all[..7]);
     }
 
@@ -161,11 +185,18 @@ mod tests {
         let mut response = json!({"commitment": hash});
         assert_eq!(Draw::read(&response).unwrap(), None);
         response["closing"] = json!({"early": 0, "root": hash});
-        assert_eq!(Draw::read(&response).unwrap().map(|draw| draw.result), Some(None), "nobody joined early");
+        assert_eq!(
+            Draw::read(&response).unwrap().map(|draw| draw.result),
+            Some(None),
+            "nobody joined early"
+        );
         response["closing"]["early"] = 5.into();
         assert_eq!(Draw::read(&response).unwrap(), None);
         response["draw"] = json!({"distinct": 4, "secret": hash});
-        assert_eq!(Draw::read(&response).unwrap().and_then(|draw| draw.result), Some((hash.parse().unwrap(), 4)));
+        assert_eq!(
+            Draw::read(&response).unwrap().and_then(|draw| draw.result),
+            Some((hash.parse().unwrap(), 4))
+        );
         assert!(Draw::read(&json!({"commitment": 5})).is_err());
     }
 }

@@ -1,4 +1,5 @@
-//! Prepares a simulated on-sale: measures how fast people join, puts the event on sale, and gives it a queue.
+//! Prepares a simulated on-sale: measures how fast people join, puts the event on sale, and gives
+//! it a queue.
 
 use std::rc::Rc;
 use std::time::{Duration, Instant};
@@ -19,7 +20,8 @@ pub const PRICE: u64 = 5_000;
 /// The most seats for one person. Honest buyers want fewer.
 pub const LIMIT: usize = 6;
 
-/// People join another queue first, for a second per million people, within these bounds. At most this many of them do.
+/// People join another queue first, for a second per million people, within these bounds. At most
+/// this many of them do.
 const REHEARSAL_S: (u32, u32) = (2, 15);
 const REHEARSAL_PEOPLE: u32 = 1_000_000;
 /// Early joining lasts this much longer than expected. Late joiners follow the draw.
@@ -28,7 +30,8 @@ const RESERVE: Duration = Duration::from_secs(2);
 /// The additional time for each leader that is killed while people join.
 const FAILOVER: Duration = Duration::from_secs(5);
 
-/// How long real buyers can hold seats and choose them, and the least that the API allows, in seconds.
+/// How long real buyers can hold seats and choose them, and the least that the API allows, in
+/// seconds.
 const HOLD_S: (f64, f64) = (480.0, 120.0);
 const SESSION_S: (f64, f64) = (600.0, 30.0);
 /// The nodes serve at least this many polls in the time of one join.
@@ -52,7 +55,9 @@ pub struct Sale {
 impl Sale {
     /// How long early joining lasts if this number of people can join per second.
     fn joining(&self, rate: f64) -> Duration {
-        Duration::from_secs_f64(f64::from(self.early) / rate * MARGIN) + RESERVE + FAILOVER * self.kills
+        Duration::from_secs_f64(f64::from(self.early) / rate * MARGIN)
+            + RESERVE
+            + FAILOVER * self.kills
     }
 
     /// The terms of the queue.
@@ -63,17 +68,26 @@ impl Sale {
             "closes_at": (jiff::Timestamp::now() + self.joining(rate)).to_string(),
             "identities": ["partner"],
             "active_max": active_max,
-            // While the system is slow, admission falls to a hundredth of this rate. A small machine must be able to serve that.
+            // While the system is slow, admission falls to a hundredth of this rate. A small
+            // machine must be able to serve that.
             "rate_max": (active_max * 10).min(5_000),
             "session_s": seconds(SESSION_S),
-            "spread_s": (f64::from(self.people) / (rate * POLLS_PER_JOIN)).min(SPREAD_S_MAX).ceil() as u64,
+            "spread_s": (f64::from(self.people) / (rate * POLLS_PER_JOIN))
+                .min(SPREAD_S_MAX)
+                .ceil() as u64,
         })
     }
 }
 
 /// Lets people join the queue of another event for a moment. Returns how many joined per second.
-pub async fn rehearse(cluster: &Rc<Cluster>, staff: &Client, sale: &Sale, connections: usize) -> anyhow::Result<f64> {
-    let length = Duration::from_secs((sale.people / 1_000_000).clamp(REHEARSAL_S.0, REHEARSAL_S.1).into());
+pub async fn rehearse(
+    cluster: &Rc<Cluster>,
+    staff: &Client,
+    sale: &Sale,
+    connections: usize,
+) -> anyhow::Result<f64> {
+    let length =
+        Duration::from_secs((sale.people / 1_000_000).clamp(REHEARSAL_S.0, REHEARSAL_S.1).into());
     let sale = Sale { seats: 1, people: sale.people.min(REHEARSAL_PEOPLE), ..*sale };
     let event = put_on_sale(staff, &sale).await?;
     // Slow enough that nobody is too late.
@@ -86,15 +100,26 @@ pub async fn rehearse(cluster: &Rc<Cluster>, staff: &Client, sale: &Sale, connec
 /// Puts an event on sale that costs money.
 pub async fn put_on_sale(staff: &Client, sale: &Sale) -> anyhow::Result<EventId> {
     let (real, least) = HOLD_S;
-    let more = json!({"hold_ttl_s": (real / sale.speed).max(least) as u64, "per_user_limit": LIMIT});
+    let more =
+        json!({"hold_ttl_s": (real / sale.speed).max(least) as u64, "per_user_limit": LIMIT});
     let event = setup::put_on_sale_with(staff, sale.seats, PRICE, more).await?;
     event.parse().context("the event's id is not valid")
 }
 
 /// Gives an event a queue. Returns the commitment to the secret of its draw.
-pub async fn open_queue(staff: &Client, event: EventId, sale: &Sale, rate: f64) -> anyhow::Result<Hash> {
-    let queue = staff.post(&format!("/event/{event}/queue/create"), &sale.terms(rate), &setup::new_key()).await?;
-    queue["commitment"].as_str().and_then(|text| text.parse::<Hash>().ok()).context("the queue has no commitment")
+pub async fn open_queue(
+    staff: &Client,
+    event: EventId,
+    sale: &Sale,
+    rate: f64,
+) -> anyhow::Result<Hash> {
+    let queue = staff
+        .post(&format!("/event/{event}/queue/create"), &sale.terms(rate), &setup::new_key())
+        .await?;
+    queue["commitment"]
+        .as_str()
+        .and_then(|text| text.parse::<Hash>().ok())
+        .context("the queue has no commitment")
 }
 
 #[cfg(test)]
@@ -103,10 +128,12 @@ mod tests {
 
     #[test]
     fn the_terms_follow_from_the_size_of_the_sale() {
-        let sale = Sale { people: 10_000_000, early: 9_900_000, seats: 94_000, speed: 60.0, kills: 1 };
+        let sale =
+            Sale { people: 10_000_000, early: 9_900_000, seats: 94_000, speed: 60.0, kills: 1 };
         assert_eq!(sale.joining(66_000.0), Duration::from_secs_f64(194.5));
         let terms = sale.terms(66_000.0);
-        let numbers = ["active_max", "rate_max", "session_s", "spread_s"].map(|name| terms[name].as_u64().unwrap());
+        let numbers = ["active_max", "rate_max", "session_s", "spread_s"]
+            .map(|name| terms[name].as_u64().unwrap());
         assert_eq!(numbers, [5_000, 5_000, 30, 102]);
         let real = Sale { people: 20_000, early: 0, seats: 900, speed: 1.0, kills: 0 }.terms(1.0);
         assert_eq!([&real["active_max"], &real["session_s"], &real["spread_s"]], [200, 600, 600]);

@@ -18,11 +18,14 @@ use boxoffice::exit;
 const STYLE: &str = "
 :root { color-scheme: light dark }
 body { font: 16px/1.5 system-ui, sans-serif; max-width: 60rem; margin: 2rem auto; padding: 0 1rem }
-table { border-collapse: collapse; margin: 1rem 0 } th, td { text-align: left; padding: .2rem 1rem .2rem 0; vertical-align: top }
-td.number { text-align: right; font-variant-numeric: tabular-nums } .bad { color: #d03b3b; font-weight: bold }
+table { border-collapse: collapse; margin: 1rem 0 } th, td { text-align: left; padding: .2rem 1rem \
+    .2rem 0; vertical-align: top }
+td.number { text-align: right; font-variant-numeric: tabular-nums } .bad { color: #d03b3b; \
+    font-weight: bold }
 figure { margin: 2rem 0 } figcaption { font-weight: bold } svg { width: 100%; height: auto }
 svg text { font-size: 12px; fill: currentColor } polyline { fill: none; stroke-width: 2 }
-.grid { stroke: currentColor; opacity: .15 } .mark { stroke: currentColor; stroke-dasharray: 4; opacity: .6 }
+.grid { stroke: currentColor; opacity: .15 } .mark { stroke: currentColor; stroke-dasharray: 4; \
+    opacity: .6 }
 ";
 
 /// The result of a run.
@@ -39,7 +42,8 @@ pub struct Outcome {
     paid_again: u32,
     retries: u64,
     touts: ToutTally,
-    /// For each person who joined early: CPU time of all nodes in microseconds, and bytes of log on the node that wrote most.
+    /// For each person who joined early: CPU time of all nodes in microseconds, and bytes of log on
+    /// the node that wrote most.
     join_cpu_us: f64,
     join_log_bytes: f64,
     /// The CPU time of this process, in microseconds.
@@ -85,7 +89,11 @@ impl Outcome {
         if self.checks.iter().all(Check::is_passed) {
             return ExitCode::SUCCESS;
         }
-        ExitCode::from(if self.checks.iter().any(|check| check.violated > 0) { exit::VIOLATION } else { exit::INCOMPLETE })
+        ExitCode::from(if self.checks.iter().any(|check| check.violated > 0) {
+            exit::VIOLATION
+        } else {
+            exit::INCOMPLETE
+        })
     }
 
     fn took(&self) -> f64 {
@@ -96,29 +104,65 @@ impl Outcome {
     fn facts(&self) -> Vec<(String, String)> {
         let number = |number: u32| grouped(number.into());
         let ToutTally { entered, further_turns, refused_holds, refused_moves } = &self.touts;
-        let [touts, turns, holds, moves] = [entered, further_turns, refused_holds, refused_moves].map(|count| number(count.get()));
+        let [touts, turns, holds, moves] =
+            [entered, further_turns, refused_holds, refused_moves].map(|count| number(count.get()));
         let mut facts = vec![
-            ("people, seats, nodes".to_owned(), format!("{}, {}, {}", number(self.sale.people), number(self.sale.seats), self.nodes)),
-            ("duration".to_owned(), format!("{} at {} times the speed of real buyers", clock(self.took()), self.sale.speed)),
-            ("sold".to_owned(), format!("{} seats; {} holds were released", number(self.sold), number(self.abandoned))),
+            (
+                "people, seats, nodes".to_owned(),
+                format!(
+                    "{}, {}, {}",
+                    number(self.sale.people),
+                    number(self.sale.seats),
+                    self.nodes
+                ),
+            ),
+            (
+                "duration".to_owned(),
+                format!(
+                    "{} at {} times the speed of real buyers",
+                    clock(self.took()),
+                    self.sale.speed
+                ),
+            ),
+            (
+                "sold".to_owned(),
+                format!(
+                    "{} seats; {} holds were released",
+                    number(self.sold),
+                    number(self.abandoned)
+                ),
+            ),
             ("entered and found nothing".to_owned(), number(self.found_no_seats)),
             ("paid again, provider too slow".to_owned(), number(self.paid_again)),
             ("touts".to_owned(), format!("{touts} entered, and got {turns} further turns")),
-            ("refused to touts".to_owned(), format!("{holds} holds above the limit, {moves} moves to another account")),
+            (
+                "refused to touts".to_owned(),
+                format!("{holds} holds above the limit, {moves} moves to another account"),
+            ),
         ];
         for (kind, figures) in Kind::ALL.into_iter().zip(self.figures) {
             let ms = |us: u64| us as f64 / 1000.0;
             let p50 = ms(figures.p50_us);
             let p99 = ms(figures.p99_us);
             let max = ms(figures.max_us);
-            let times = format!("{}, p50 {p50:.1} ms, p99 {p99:.1} ms, max {max:.0} ms", grouped(figures.count));
+            let times = format!(
+                "{}, p50 {p50:.1} ms, p99 {p99:.1} ms, max {max:.0} ms",
+                grouped(figures.count)
+            );
             facts.push((format!("requests to {}", kind.into_str()), times));
         }
-        let join = format!("{:.1} us of CPU on all nodes, {:.1} bytes of log on each", self.join_cpu_us, self.join_log_bytes);
+
+        let join = format!(
+            "{:.1} us of CPU on all nodes, {:.1} bytes of log on each",
+            self.join_cpu_us, self.join_log_bytes
+        );
         facts.extend([
             ("each early join".to_owned(), join),
             ("requests sent again".to_owned(), grouped(self.retries)),
-            ("CPU time of the generator".to_owned(), format!("{:.1} s", self.own_cpu_us as f64 / 1e6)),
+            (
+                "CPU time of the generator".to_owned(),
+                format!("{:.1} s", self.own_cpu_us as f64 / 1e6),
+            ),
         ]);
         facts
     }
@@ -130,7 +174,14 @@ impl Outcome {
         }
         text.push('\n');
         for check in &self.checks {
-            let _ = writeln!(text, "  {:<12}{:<18}{} ({} checked)", check.verdict(), check.name, check.rule, grouped(check.checked));
+            let _ = writeln!(
+                text,
+                "  {:<12}{:<18}{} ({} checked)",
+                check.verdict(),
+                check.name,
+                check.rule,
+                grouped(check.checked)
+            );
             for violation in &check.violations {
                 let _ = writeln!(text, "    {violation}");
             }
@@ -144,7 +195,10 @@ impl Outcome {
     pub fn json(&self) -> Value {
         let figures = Kind::ALL.into_iter().zip(self.figures).map(|(kind, figures)| {
             let Figures { count, p50_us, p99_us, max_us } = figures;
-            (kind.into_str().to_owned(), json!({"count": count, "p50_us": p50_us, "p99_us": p99_us, "max_us": max_us}))
+            (
+                kind.into_str().to_owned(),
+                json!({"count": count, "p50_us": p50_us, "p99_us": p99_us, "max_us": max_us}),
+            )
         });
         json!({
             "object": "rush",
@@ -170,7 +224,9 @@ impl Outcome {
             "join_cpu_us": self.join_cpu_us,
             "join_log_bytes": self.join_log_bytes,
             "generator_cpu_us": self.own_cpu_us,
-            "marks": self.marks.iter().map(|mark| json!({"at": mark.at, "text": mark.text})).collect::<Vec<_>>(),
+            "marks": self.marks.iter().map(
+                |mark| json!({"at": mark.at, "text": mark.text}),
+            ).collect::<Vec<_>>(),
             "checks": self.checks.iter().map(Check::json).collect::<Vec<_>>(),
         })
     }
@@ -178,22 +234,35 @@ impl Outcome {
     /// A page that needs no other file. `command` is the one that produced it.
     pub fn html(&self, command: &str) -> String {
         let is_right = self.checks.iter().all(Check::is_passed);
-        let title = format!("{} people, {} seats", grouped(self.sale.people.into()), grouped(self.sale.seats.into()));
+        let title = format!(
+            "{} people, {} seats",
+            grouped(self.sale.people.into()),
+            grouped(self.sale.seats.into())
+        );
         let verdict = if is_right { "Every check passed." } else { "Not every check passed." };
         let mut html = format!(
-            "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><title>{title}</title><style>{STYLE}</style></head>\n<body>\n\
+            "<!doctype html>\n<html lang=\"en\"><head><meta \
+             charset=\"utf-8\"><title>{title}</title><style>{STYLE}</style></head>\n<body>\n\
              <h1>{title}</h1>\n<p{}>{verdict}</p>\n<pre>{}</pre>\n<h2>Checks</h2>\n<table>\n",
             if is_right { "" } else { " class=\"bad\"" },
             escaped(command)
         );
         for check in &self.checks {
             let class = if check.is_passed() { "" } else { " class=\"bad\"" };
-            let more: String = check.violations.iter().chain(&check.unchecked).map(|text| format!("<br>{}", escaped(text))).collect();
+            let more: String = check
+                .violations
+                .iter()
+                .chain(&check.unchecked)
+                .map(|text| format!("<br>{}", escaped(text)))
+                .collect();
             let verdict = check.verdict();
             let name = check.name;
             let rule = check.rule;
             let checked = grouped(check.checked);
-            let _ = writeln!(html, "<tr><td{class}>{verdict}<td>{name}<td>{rule}{more}<td class=\"number\">{checked}");
+            let _ = writeln!(
+                html,
+                "<tr><td{class}>{verdict}<td>{name}<td>{rule}{more}<td class=\"number\">{checked}"
+            );
         }
         html.push_str("</table>\n<h2>Figures</h2>\n<table>\n");
         for (name, value) in self.facts() {
@@ -210,20 +279,34 @@ impl Outcome {
     }
 
     fn plots(&self) -> [Plot<'_>; 4] {
-        let over_time = |value: &dyn Fn(&Second) -> f64| self.seconds.iter().map(|second| (second.at, value(second))).collect::<Vec<_>>();
-        let per_second = |kind: Kind| over_time(&|second| second.figures[kind as usize].count as f64 / second.length);
-        let p99 = |kind: Kind| over_time(&|second| second.figures[kind as usize].p99_us as f64 / 1000.0);
+        let over_time = |value: &dyn Fn(&Second) -> f64| {
+            self.seconds.iter().map(|second| (second.at, value(second))).collect::<Vec<_>>()
+        };
+        let per_second = |kind: Kind| {
+            over_time(&|second| second.figures[kind as usize].count as f64 / second.length)
+        };
+        let p99 =
+            |kind: Kind| over_time(&|second| second.figures[kind as usize].p99_us as f64 / 1000.0);
         let plot = |title, lines: Vec<(&'static str, Vec<(f64, f64)>)>| {
             let lines = lines.into_iter().map(|(name, points)| Line { name, points }).collect();
             Plot { title, lines, marks: &self.marks }
         };
         [
-            plot("Requests per second", vec![("join", per_second(Kind::Join)), ("poll", per_second(Kind::Poll))]),
+            plot(
+                "Requests per second",
+                vec![("join", per_second(Kind::Join)), ("poll", per_second(Kind::Poll))],
+            ),
             plot(
                 "Seats and people",
-                vec![("seats sold", over_time(&|second| second.sold.into())), ("people inside", over_time(&|second| second.inside.into()))],
+                vec![
+                    ("seats sold", over_time(&|second| second.sold.into())),
+                    ("people inside", over_time(&|second| second.inside.into())),
+                ],
             ),
-            plot("Latency, p99 in each second, in ms", Kind::ALL.map(|kind| (kind.into_str(), p99(kind))).to_vec()),
+            plot(
+                "Latency, p99 in each second, in ms",
+                Kind::ALL.map(|kind| (kind.into_str(), p99(kind))).to_vec(),
+            ),
             plot("CPU cores used by all nodes", vec![("cores", over_time(&|second| second.cores))]),
         ]
     }
@@ -268,7 +351,9 @@ mod tests {
 
         let page = outcome(vec![check, wrong]).html("boxoffice-bench rush --people 20000");
         assert!(
-            page.contains("Not every check passed.") && page.contains("seat 5 &#38; 6") && page.contains("node 1 &#60;was&#62; killed")
+            page.contains("Not every check passed.")
+                && page.contains("seat 5 &#38; 6")
+                && page.contains("node 1 &#60;was&#62; killed")
         );
         assert_eq!(page.matches("<svg").count(), 4);
     }
@@ -276,6 +361,9 @@ mod tests {
     #[test]
     fn programs_get_the_same_figures() {
         let json = outcome(Vec::new()).json();
-        assert_eq!((&json["people"], &json["requests"]["poll"]["count"], &json["seconds"]), (&20_000.into(), &7.into(), &2.0.into()));
+        assert_eq!(
+            (&json["people"], &json["requests"]["poll"]["count"], &json["seconds"]),
+            (&20_000.into(), &7.into(), &2.0.into())
+        );
     }
 }

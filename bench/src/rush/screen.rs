@@ -1,4 +1,5 @@
-//! The live view of a simulated on-sale, on standard error. Without a terminal, only what happens is printed, one line each.
+//! The live view of a simulated on-sale, on standard error. Without a terminal, only what happens
+//! is printed, one line each.
 
 use std::cell::Cell;
 use std::io::{IsTerminal, Write};
@@ -51,7 +52,12 @@ impl Screen {
 
     fn lines_of(&self, crowd: &Crowd, second: &Second, marks: &[Mark]) -> Vec<String> {
         let people = crowd.people.count().into();
-        let mut lines = vec![format!("{}  {} people, {} seats", clock(second.at), grouped(people), grouped(self.seats.into()))];
+        let mut lines = vec![format!(
+            "{}  {} people, {} seats",
+            clock(second.at),
+            grouped(people),
+            grouped(self.seats.into())
+        )];
         for (kind, figures) in Kind::ALL.into_iter().zip(second.figures) {
             let count = grouped(crowd.tally.count(kind));
             let rate = grouped((figures.count as f64 / second.length) as u64);
@@ -63,10 +69,18 @@ impl Screen {
                 ms(figures.p99_us)
             ));
         }
+
         let sold = grouped(second.sold.into());
         let inside = grouped(second.inside.into());
-        lines.push(format!("  sold  {sold:>12} of {}   inside {inside}", grouped(self.seats.into())));
-        lines.push(format!("  nodes {:>12.1} cores   {} MiB in the largest", second.cores, second.memory_bytes >> 20));
+        lines.push(format!(
+            "  sold  {sold:>12} of {}   inside {inside}",
+            grouped(self.seats.into())
+        ));
+        lines.push(format!(
+            "  nodes {:>12.1} cores   {} MiB in the largest",
+            second.cores,
+            second.memory_bytes >> 20
+        ));
         lines.extend(marks.iter().rev().take(MARKS).rev().map(line_of));
         lines
     }

@@ -81,8 +81,13 @@ pub struct Tally {
 
 impl Default for Tally {
     fn default() -> Self {
-        let times = || RefCell::new(from_fn(|_| Histogram::new_with_max(120_000_000, 3).expect("the bounds are legal")));
-        let (inside, sold, abandoned, found_no_seats, paid_again, retries, touts) = Default::default();
+        let times = || {
+            RefCell::new(from_fn(|_| {
+                Histogram::new_with_max(120_000_000, 3).expect("the bounds are legal")
+            }))
+        };
+        let (inside, sold, abandoned, found_no_seats, paid_again, retries, touts) =
+            Default::default();
         Self {
             whole: times(),
             recent: times(),
@@ -101,7 +106,8 @@ impl Default for Tally {
 impl Tally {
     /// Counts a request that got a response.
     pub fn note(&self, kind: Kind, took: Duration) {
-        self.recent.borrow_mut()[kind as usize].saturating_record(u64::try_from(took.as_micros()).unwrap_or(u64::MAX));
+        self.recent.borrow_mut()[kind as usize]
+            .saturating_record(u64::try_from(took.as_micros()).unwrap_or(u64::MAX));
     }
 
     /// The number of requests that got a response.
@@ -155,7 +161,13 @@ mod tests {
         let first = tally.end_second();
         assert_eq!((first[0].count, first[4].count, first[1]), (99, 1, Figures::default()));
         tally.note(Kind::Join, Duration::from_millis(50));
-        assert_eq!((tally.count(Kind::Join), tally.end_second()[0].count, tally.figures()[0].count), (100, 1, 100));
-        assert!((990..1_010).contains(&tally.figures()[0].p50_us) && tally.figures()[0].max_us >= 49_900);
+        assert_eq!(
+            (tally.count(Kind::Join), tally.end_second()[0].count, tally.figures()[0].count),
+            (100, 1, 100)
+        );
+        assert!(
+            (990..1_010).contains(&tally.figures()[0].p50_us)
+                && tally.figures()[0].max_us >= 49_900
+        );
     }
 }

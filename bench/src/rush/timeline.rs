@@ -1,4 +1,5 @@
-//! The course of a simulated on-sale, second by second: for the live view and for the plots of the report.
+//! The course of a simulated on-sale, second by second: for the live view and for the plots of the
+//! report.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -49,7 +50,12 @@ pub struct Timeline {
 impl Timeline {
     /// Starts now.
     pub fn new(screen: Screen) -> Rc<Self> {
-        Rc::new(Self { began: Instant::now(), screen, seconds: RefCell::default(), marks: RefCell::default() })
+        Rc::new(Self {
+            began: Instant::now(),
+            screen,
+            seconds: RefCell::default(),
+            marks: RefCell::default(),
+        })
     }
 
     /// Notes that something happens now.

@@ -1,9 +1,12 @@
-//! The touts in the crowd. Each is one person in the queue, who tries to get more seats than the limit:
+//! The touts in the crowd. Each is one person in the queue, who tries to get more seats than the
+//! limit:
 //!
 //! ```text
-//! enter with a new account -> hold as many as possible -> the same with a second account -> pay -> join again -> wait -> from the start
+//! enter with a new account -> hold as many as possible -> the same with a second account
+//!                          -> pay -> join again -> wait -> from the start
 //! ```
-//! A tout who joins again is at the end of the queue, and gets another turn only if seats are left by then.
+//! A tout who joins again is at the end of the queue, and gets another turn only if seats are left
+//! by then.
 
 use std::rc::Rc;
 use std::time::{Duration, Instant};
@@ -31,13 +34,16 @@ pub async fn visit(crowd: Rc<Crowd>, person: u32) -> anyhow::Result<()> {
     let mut number = crowd.people.place(person).map_or(0, |place| place.number.into());
     for turn in 0..TURNS_MAX {
         let mut buyer = new_account(&crowd, person)?;
-        let has_entered = if turn == 0 { buyer.enter().await } else { enter_again(&mut buyer).await };
+        let has_entered =
+            if turn == 0 { buyer.enter().await } else { enter_again(&mut buyer).await };
         if !has_entered {
             break;
         }
         add(if turn == 0 { &crowd.tally.touts.entered } else { &crowd.tally.touts.further_turns });
-        // Every other tout begins with half of the limit, so that a later turn must give the rest and no more.
-        let wanted = if turn == 0 && (person / TOUT_EVERY).is_multiple_of(2) { LIMIT / 2 } else { LIMIT };
+        // Every other tout begins with half of the limit, so that a later turn must give the rest
+        // and no more.
+        let wanted =
+            if turn == 0 && (person / TOUT_EVERY).is_multiple_of(2) { LIMIT / 2 } else { LIMIT };
         add(&crowd.tally.inside);
         let has_bought = shop(&mut buyer, new_account(&crowd, person)?, wanted).await;
         crowd.tally.inside.set(crowd.tally.inside.get() - 1);
@@ -59,11 +65,13 @@ fn new_account(crowd: &Rc<Crowd>, person: u32) -> anyhow::Result<Buyer> {
     Ok(buyer)
 }
 
-/// Takes seats with the account that entered, and tries to move the session to a second one. Returns whether any seats were bought.
+/// Takes seats with the account that entered, and tries to move the session to a second one.
+/// Returns whether any seats were bought.
 async fn shop(first: &mut Buyer, mut second: Buyer, wanted: usize) -> bool {
     first.think(CHOOSE).await;
     let held = hold_most(first, wanted).await;
-    let also_held = if move_session(&mut second).await { hold_most(&mut second, LIMIT).await } else { None };
+    let also_held =
+        if move_session(&mut second).await { hold_most(&mut second, LIMIT).await } else { None };
     first.think(PAY).await;
     let mut has_bought = false;
     for (buyer, held) in [(first, held), (&mut second, also_held)] {
@@ -99,7 +107,8 @@ async fn hold_most(buyer: &mut Buyer, mut wanted: usize) -> Option<Held> {
 async fn move_session(buyer: &mut Buyer) -> bool {
     let read = |reply: Reply<'_>| match (reply.status, text_field(reply.body, "code")) {
         (200, _) => Ok(text_field(reply.body, "pass").map(str::to_owned)),
-        // The first account holds seats, or the session has ended, or this node does not know of it yet.
+        // The first account holds seats, or the session has ended, or this node does not know of it
+        // yet.
         (409, Some("wrong_state" | "not_in_queue" | "not_your_turn")) => Ok(None),
         _ => Err(summarize("move", &reply)),
     };
@@ -115,11 +124,14 @@ async fn move_session(buyer: &mut Buyer) -> bool {
     false
 }
 
-/// Joins after a purchase. Returns the new number and position. A node that is behind still names the place that is `used`.
+/// Joins after a purchase. Returns the new number and position. A node that is behind still names
+/// the place that is `used`.
 async fn join_again(buyer: &mut Buyer, used: u64) -> Option<(u64, u64)> {
     let read = |reply: Reply<'_>| match (reply.status, number_field(reply.body, "number")) {
         (200, Some(number)) if number <= used => Ok(None),
-        (200, Some(number)) => Ok(text_field(reply.body, "position").and_then(position).map(|position| (number, position))),
+        (200, Some(number)) => Ok(text_field(reply.body, "position")
+            .and_then(position)
+            .map(|position| (number, position))),
         _ => Err(summarize("join again", &reply)),
     };
     repeat(buyer, Kind::Join, "", read).await
@@ -137,8 +149,14 @@ async fn enter_again(buyer: &mut Buyer) -> bool {
     pass.map(|pass| buyer.use_session(&pass)).is_some()
 }
 
-/// Sends a request to the queue until `read` finds a value. `None` if the sale is over first, or the request failed.
-async fn repeat<T>(buyer: &mut Buyer, kind: Kind, action: &str, read: impl Fn(Reply<'_>) -> Result<Option<T>, String>) -> Option<T> {
+/// Sends a request to the queue until `read` finds a value. `None` if the sale is over first, or
+/// the request failed.
+async fn repeat<T>(
+    buyer: &mut Buyer,
+    kind: Kind,
+    action: &str,
+    read: impl Fn(Reply<'_>) -> Result<Option<T>, String>,
+) -> Option<T> {
     let since = Instant::now();
     while !buyer.crowd.is_over() {
         let what = match buyer.send_as_person(kind, action, &read).await? {

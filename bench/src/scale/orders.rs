@@ -1,4 +1,5 @@
-//! The sale that every cluster gets: one event in each event group, buyers with sessions, and requests that go to all nodes in turn.
+//! The sale that every cluster gets: one event in each event group, buyers with sessions, and
+//! requests that go to all nodes in turn.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -18,7 +19,8 @@ const TICKETS_PER_ORDER: u32 = 4;
 const BUYERS: usize = 240;
 /// The group of a new event is random. This many events reach every group.
 const EVENTS_MAX: usize = 300;
-/// The pause after the preparation, the time in which the idle CPU share is measured, and the pause in which followers catch up.
+/// The pause after the preparation, the time in which the idle CPU share is measured, and the pause
+/// in which followers catch up.
 const REST: Duration = Duration::from_secs(3);
 const IDLE: Duration = Duration::from_secs(5);
 const CATCH_UP: Duration = Duration::from_secs(1);
@@ -45,17 +47,23 @@ impl Sale {
         let operators = cluster.clients(Role::Operator)?;
         wait("all nodes to be active", async || is_settled(&operators).await).await?;
         let events = create_events(cluster, orders).await?;
-        let nodes = cluster.endpoints.iter().map(|node| setup::client(node, None)).collect::<anyhow::Result<Vec<_>>>()?;
+        let nodes = cluster
+            .endpoints
+            .iter()
+            .map(|node| setup::client(node, None))
+            .collect::<anyhow::Result<Vec<_>>>()?;
         let open_account = async |number: usize| {
             let body = json!({"email": format!("buyer{number}@example.com")});
-            let session = nodes[number % nodes.len()].post("/user/guest", &body, &setup::new_key()).await?;
+            let session =
+                nodes[number % nodes.len()].post("/user/guest", &body, &setup::new_key()).await?;
             Ok(session["access_token"].as_str().context("a guest has no token")?.to_owned())
         };
         let buyers = share_out(clients, BUYERS, open_account).await?;
         Ok(Self { orders, events, buyers, clients, nodes, operators })
     }
 
-    /// Books all orders, waits for their delivery and their e-mails, and checks that the buyers have all tickets.
+    /// Books all orders, waits for their delivery and their e-mails, and checks that the buyers
+    /// have all tickets.
     pub async fn run(self) -> anyhow::Result<Work> {
         let Self { orders, events, buyers, clients, nodes, operators } = self;
         let at = |turn: usize, token: &str| nodes[turn % nodes.len()].with_token(token);
@@ -75,7 +83,10 @@ impl Sale {
         };
         let begun = Instant::now();
         share_out(clients, orders as usize, book).await?;
-        wait("all tickets to be delivered", async || Ok(Sample::take(&operators).await?.is_delivered())).await?;
+        wait("all tickets to be delivered", async || {
+            Ok(Sample::take(&operators).await?.is_delivered())
+        })
+        .await?;
         let took = begun.elapsed();
         wait_for_emails(&operators).await?;
         sleep(CATCH_UP).await;
@@ -88,7 +99,8 @@ impl Sale {
     }
 }
 
-/// E-mails lag behind the sale. Without them, a cluster that sells faster would seem to need less CPU time. Only a standstill times out.
+/// E-mails lag behind the sale. Without them, a cluster that sells faster would seem to need less
+/// CPU time. Only a standstill times out.
 async fn wait_for_emails(operators: &[Client]) -> anyhow::Result<()> {
     loop {
         let unsent = Sample::take(operators).await?.unsent_emails();
@@ -96,7 +108,10 @@ async fn wait_for_emails(operators: &[Client]) -> anyhow::Result<()> {
             return Ok(());
         }
         sleep(POLL_INTERVAL).await;
-        wait("the next e-mail", async || Ok(Sample::take(operators).await?.unsent_emails() < unsent)).await?;
+        wait("the next e-mail", async || {
+            Ok(Sample::take(operators).await?.unsent_emails() < unsent)
+        })
+        .await?;
     }
 }
 
@@ -106,7 +121,12 @@ async fn is_settled(operators: &[Client]) -> anyhow::Result<bool> {
     for operator in operators {
         let status = operator.get("/status").await?;
         let members = operator.get("/cluster/member").await?;
-        let active = members["data"].as_array().into_iter().flatten().filter(|member| member["state"] == "active").count();
+        let active = members["data"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .filter(|member| member["state"] == "active")
+            .count();
         if active != nodes || status["feature_level"] != status["feature_level_supported"] {
             return Ok(false);
         }
@@ -124,7 +144,9 @@ async fn create_events(cluster: &Cluster, orders: u32) -> anyhow::Result<Vec<Str
     let mut events = BTreeMap::new();
     for _ in 0..EVENTS_MAX {
         let event = setup::create_event(&coordinator, &venue, seats, 0, Value::Null).await?;
-        events.entry(counts.of_event_slot(EventId::parse(&event)?.slot().number())).or_insert(event);
+        events
+            .entry(counts.of_event_slot(EventId::parse(&event)?.slot().number()))
+            .or_insert(event);
         if events.len() == counts.events as usize {
             return Ok(events.into_values().collect());
         }
@@ -137,18 +159,27 @@ async fn count_tickets(buyer: &Client) -> anyhow::Result<usize> {
     let mut path = "/user/ticket?limit=100".to_owned();
     loop {
         let page = buyer.get(&path).await?;
-        found.extend(page["data"].as_array().into_iter().flatten().map(|ticket| ticket["id"].to_string()));
+        found.extend(
+            page["data"].as_array().into_iter().flatten().map(|ticket| ticket["id"].to_string()),
+        );
         let Some(cursor) = page["next_cursor"].as_str() else { return Ok(found.len()) };
         path = format!("/user/ticket?limit=100&cursor={cursor}");
     }
 }
 
 /// Runs the jobs `0..count`, `clients` of them at a time. The results are in no particular order.
-async fn share_out<T>(clients: usize, count: usize, job: impl AsyncFn(usize) -> anyhow::Result<T>) -> anyhow::Result<Vec<T>> {
+async fn share_out<T>(
+    clients: usize,
+    count: usize,
+    job: impl AsyncFn(usize) -> anyhow::Result<T>,
+) -> anyhow::Result<Vec<T>> {
     stream::iter(0..count).map(|number| job(number)).buffer_unordered(clients).try_collect().await
 }
 
-async fn wait(what: &str, mut is_done: impl AsyncFnMut() -> anyhow::Result<bool>) -> anyhow::Result<()> {
+async fn wait(
+    what: &str,
+    mut is_done: impl AsyncFnMut() -> anyhow::Result<bool>,
+) -> anyhow::Result<()> {
     let since = Instant::now();
     while !is_done().await? {
         ensure!(since.elapsed() < TIMEOUT, "timed out waiting for {what}");

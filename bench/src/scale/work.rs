@@ -25,7 +25,9 @@ impl Sample {
         let at = Instant::now();
         let mut nodes = Vec::new();
         for operator in operators {
-            nodes.push(Metrics::parse(&String::from_utf8_lossy(&operator.get_bytes("/metrics").await?))?);
+            nodes.push(Metrics::parse(&String::from_utf8_lossy(
+                &operator.get_bytes("/metrics").await?,
+            ))?);
         }
         Ok(Self { at, nodes })
     }
@@ -37,7 +39,12 @@ impl Sample {
 
     /// The entries of all event and user groups, each counted once.
     pub fn entries(&self) -> f64 {
-        self.nodes.iter().flat_map(|node| &node.applied).collect::<BTreeMap<_, _>>().into_values().sum()
+        self.nodes
+            .iter()
+            .flat_map(|node| &node.applied)
+            .collect::<BTreeMap<_, _>>()
+            .into_values()
+            .sum()
     }
 
     /// Whether all outboxes are empty.
@@ -65,12 +72,29 @@ struct Metrics {
 
 impl Metrics {
     fn parse(text: &str) -> anyhow::Result<Self> {
-        let lines = text.lines().filter_map(|line| line.strip_prefix("boxoffice_")?.rsplit_once(' '));
-        let values: BTreeMap<&str, f64> = lines.filter_map(|(name, value)| Some((name, value.parse().ok()?))).collect();
-        let one = |name: &str| values.get(name).copied().with_context(|| format!("a node has no metric boxoffice_{name}"));
+        let lines =
+            text.lines().filter_map(|line| line.strip_prefix("boxoffice_")?.rsplit_once(' '));
+        let values: BTreeMap<&str, f64> =
+            lines.filter_map(|(name, value)| Some((name, value.parse().ok()?))).collect();
+        let one = |name: &str| {
+            values
+                .get(name)
+                .copied()
+                .with_context(|| format!("a node has no metric boxoffice_{name}"))
+        };
         let by_group = |name: &str| -> BTreeMap<u32, f64> {
-            let group = |full: &str| full.strip_prefix(name)?.strip_prefix("{group=\"")?.strip_suffix("\"}")?.parse().ok();
-            values.iter().filter_map(|(full, value)| Some((group(full)?, *value))).filter(|(group, _)| *group != CATALOG.0).collect()
+            let group = |full: &str| {
+                full.strip_prefix(name)?
+                    .strip_prefix("{group=\"")?
+                    .strip_suffix("\"}")?
+                    .parse()
+                    .ok()
+            };
+            values
+                .iter()
+                .filter_map(|(full, value)| Some((group(full)?, *value)))
+                .filter(|(group, _)| *group != CATALOG.0)
+                .collect()
         };
         Ok(Self {
             applied: by_group("group_applied_index"),
@@ -113,13 +137,25 @@ impl Work {
     ///
     /// # Errors
     /// When a group has fewer than [`COPIES`], which would make the nodes look less busy.
-    pub fn between(idle: &Sample, before: &Sample, after: &Sample, tickets: u32, took: Duration) -> anyhow::Result<Self> {
+    pub fn between(
+        idle: &Sample,
+        before: &Sample,
+        after: &Sample,
+        tickets: u32,
+        took: Duration,
+    ) -> anyhow::Result<Self> {
         let idle_seconds = (before.at - idle.at).as_secs_f64();
         let seconds = (after.at - before.at).as_secs_f64();
         let work = |((idle, before), after): ((&Metrics, &Metrics), &Metrics)| {
             let idle_share = (before.cpu_seconds - idle.cpu_seconds) / idle_seconds;
             NodeWork {
-                applied: after.applied.iter().map(|(group, index)| (*group, index - before.applied.get(group).unwrap_or(&0.0))).collect(),
+                applied: after
+                    .applied
+                    .iter()
+                    .map(|(group, index)| {
+                        (*group, index - before.applied.get(group).unwrap_or(&0.0))
+                    })
+                    .collect(),
                 tickets: after.tickets - before.tickets,
                 log_bytes: after.log_bytes - before.log_bytes,
                 cpu_seconds: after.cpu_seconds - before.cpu_seconds - idle_share * seconds,
@@ -128,16 +164,21 @@ impl Work {
                 memory_growth_bytes: after.memory_bytes - before.memory_bytes,
             }
         };
-        let nodes: Vec<NodeWork> = idle.nodes.iter().zip(&before.nodes).zip(&after.nodes).map(work).collect();
+        let nodes: Vec<NodeWork> =
+            idle.nodes.iter().zip(&before.nodes).zip(&after.nodes).map(work).collect();
         let mut groups = BTreeMap::<u32, Vec<f64>>::new();
         for (group, entries) in nodes.iter().flat_map(|node| &node.applied) {
             groups.entry(*group).or_default().push(*entries);
         }
+
         let mut entries = 0.0;
         for (group, applied) in groups {
             let all = greatest(applied.iter().copied());
             let copies = applied.iter().filter(|one| **one >= COPY_SHARE_MIN * all).count();
-            ensure!(copies >= COPIES.into(), "only {copies} nodes applied the entries of group {group}");
+            ensure!(
+                copies >= COPIES.into(),
+                "only {copies} nodes applied the entries of group {group}"
+            );
             entries += all;
         }
         ensure!(entries > 0.0, "the nodes report no applied entries");
@@ -166,13 +207,21 @@ impl Work {
     /// One line for each node.
     pub fn table(&self) -> String {
         let Self { nodes, entries, tickets, took } = self;
-        let mut text = format!("{} nodes: {tickets} tickets, {entries:.0} booking entries, {:.0} s\n", nodes.len(), took.as_secs_f64());
-        text.push_str("node groups  entries  share  tickets  log MB  CPU s  idle CPU %  RSS MB  RSS growth MB\n");
+        let mut text = format!(
+            "{} nodes: {tickets} tickets, {entries:.0} booking entries, {:.0} s\n",
+            nodes.len(),
+            took.as_secs_f64()
+        );
+        text.push_str(
+            "node groups  entries  share  tickets  log MB  CPU s  idle CPU %  RSS MB  RSS \
+             growth MB\n",
+        );
         for (number, node) in (1..).zip(nodes) {
             let applied: f64 = node.applied.values().sum();
             let _ = writeln!(
                 text,
-                "n{number:<3} {:6} {applied:8.0} {:6.2} {:8.0} {:7.2} {:6.2} {:11.1} {:7.0} {:14.0}",
+                "n{number:<3} {:6} {applied:8.0} {:6.2} {:8.0} {:7.2} {:6.2} {:11.1} \
+                 {:7.0} {:14.0}",
                 node.applied.len(),
                 applied / entries,
                 node.tickets,
@@ -183,8 +232,12 @@ impl Work {
                 node.memory_growth_bytes / 1e6,
             );
         }
+
         let all: f64 = nodes.iter().map(|node| node.cpu_seconds).sum();
-        text + &format!("CPU s, without the idle share: busiest node {:.2}, all nodes {all:.2}\n", self.cpu_seconds_max())
+        text + &format!(
+            "CPU s, without the idle share: busiest node {:.2}, all nodes {all:.2}\n",
+            self.cpu_seconds_max()
+        )
     }
 }
 
@@ -200,10 +253,22 @@ mod tests {
     fn work(groups: &[&[u32]]) -> anyhow::Result<Work> {
         let begun = Instant::now();
         let sample = |seconds: u64, index: f64| {
-            let node = |own: &&[u32]| Metrics { applied: own.iter().map(|group| (*group, index)).collect(), ..Metrics::default() };
-            Sample { at: begun + Duration::from_secs(seconds), nodes: groups.iter().map(node).collect() }
+            let node = |own: &&[u32]| Metrics {
+                applied: own.iter().map(|group| (*group, index)).collect(),
+                ..Metrics::default()
+            };
+            Sample {
+                at: begun + Duration::from_secs(seconds),
+                nodes: groups.iter().map(node).collect(),
+            }
         };
-        Work::between(&sample(0, 7.0), &sample(5, 7.0), &sample(9, 107.0), 400, Duration::from_secs(3))
+        Work::between(
+            &sample(0, 7.0),
+            &sample(5, 7.0),
+            &sample(9, 107.0),
+            400,
+            Duration::from_secs(3),
+        )
     }
 
     #[test]

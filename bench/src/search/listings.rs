@@ -1,5 +1,6 @@
-//! Hundreds of thousands of synthetic events, derived from the real listings: their words, venues and performers, in other cities and on
-//! other days. The same number gives the same event in every run.
+//! Hundreds of thousands of synthetic events, derived from the real listings: their words, venues
+//! and performers, in other cities and on other days. The same number gives the same event in every
+//! run.
 
 use boxoffice_import::listings::{self, Listing, ListingVenue, Options};
 use fastrand::Rng;
@@ -66,8 +67,12 @@ pub fn pick<'a, T>(rng: &mut Rng, list: &'a [T]) -> &'a T {
 /// # Errors
 /// When an embedded file cannot be read.
 pub fn real() -> anyhow::Result<Vec<Listing>> {
-    let options =
-        Options { time_zone: Some("America/New_York".into()), price: Some(0), currency: Some("USD".into()), ..Options::default() };
+    let options = Options {
+        time_zone: Some("America/New_York".into()),
+        price: Some(0),
+        currency: Some("USD".into()),
+        ..Options::default()
+    };
     let mut all = Vec::new();
     for file in FILES {
         all.extend(listings::read(file, &options)?.listings);
@@ -76,7 +81,11 @@ pub fn real() -> anyhow::Result<Vec<Listing>> {
 }
 
 /// This number of events derived from `real`, all after `from_us`.
-pub fn synthetic(real: &[Listing], count: usize, from_us: u64) -> impl Iterator<Item = Listing> + '_ {
+pub fn synthetic(
+    real: &[Listing],
+    count: usize,
+    from_us: u64,
+) -> impl Iterator<Item = Listing> + '_ {
     (0..count).map(move |number| {
         let mut rng = Rng::with_seed(number as u64 + 1);
         let base = &real[number % real.len()];
@@ -114,7 +123,13 @@ mod tests {
         assert_eq!(real.len(), 241 + 43 + 104);
         let some: Vec<Listing> = synthetic(&real, 1_000, 5).collect();
         assert_eq!(some, synthetic(&real, 1_000, 5).collect::<Vec<_>>());
-        let cities: std::collections::BTreeSet<&str> = some.iter().map(|listing| listing.place.city.as_str()).collect();
-        assert!(cities.len() == CITIES.len() && some.iter().all(|listing| listing.starts_at_us >= 5 && listing.name.len() <= 200));
+        let cities: std::collections::BTreeSet<&str> =
+            some.iter().map(|listing| listing.place.city.as_str()).collect();
+        assert!(
+            cities.len() == CITIES.len()
+                && some
+                    .iter()
+                    .all(|listing| listing.starts_at_us >= 5 && listing.name.len() <= 200)
+        );
     }
 }

@@ -15,7 +15,9 @@ use boxoffice_node::new_id;
 
 /// Arguments.
 #[derive(Args)]
-#[command(after_help = "Example:\n  boxoffice token --config node.toml --role coordinator --hours 12")]
+#[command(
+    after_help = "Example:\n  boxoffice token --config node.toml --role coordinator --hours 12"
+)]
 pub struct TokenArgs {
     /// A configuration file of the cluster.
     #[arg(long, env = "BOXOFFICE_CONFIG", value_name = "FILE")]
@@ -26,8 +28,13 @@ pub struct TokenArgs {
     /// The account to act as. Default: a fixed account for the role.
     #[arg(long)]
     user: Option<UserId>,
-    /// How long it is valid, in hours: at most 720, which is 30 days. A rotation of the signing key ends it earlier.
-    #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..=TTL_MAX.as_secs() / 3600))]
+    /// How long it is valid, in hours: at most 720, which is 30 days. A rotation of the signing key
+    /// ends it earlier.
+    #[arg(
+        long,
+        default_value_t = 1,
+        value_parser = clap::value_parser!(u64).range(1..=TTL_MAX.as_secs() / 3600)
+    )]
     hours: u64,
 }
 
@@ -63,13 +70,23 @@ pub fn run(args: &TokenArgs) -> anyhow::Result<ExitCode> {
 ///
 /// # Errors
 /// When the secret cannot be read.
-pub fn sign(config: &Config, role: Role, user: Option<UserId>, ttl: Duration) -> anyhow::Result<String> {
+pub fn sign(
+    config: &Config,
+    role: Role,
+    user: Option<UserId>,
+    ttl: Duration,
+) -> anyhow::Result<String> {
     let secret = boxoffice_node::process::secret::read(&config.secret_file)?;
     let user = user.unwrap_or_else(|| default_account(role));
-    Ok(Tokens::new(&config.cluster.0, &secret)?.issue(Caller { user, role }, ttl, new_id::now_ms() * 1000)?)
+    Ok(Tokens::new(&config.cluster.0, &secret)?.issue(
+        Caller { user, role },
+        ttl,
+        new_id::now_ms() * 1000,
+    )?)
 }
 
-/// The default account of a role. It is the same each time, so that it keeps access to what it has created.
+/// The default account of a role. It is the same each time, so that it keeps access to what it has
+/// created.
 fn default_account(role: Role) -> UserId {
     let name = format!("{role:?}@cluster");
     let hash = blake3::hash(name.as_bytes());

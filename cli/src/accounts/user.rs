@@ -1,4 +1,5 @@
-//! `boxoffice user`: manages accounts. Passwords come from files or standard input, never from the command line.
+//! `boxoffice user`: manages accounts. Passwords come from files or standard input, never from the
+//! command line.
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -16,10 +17,12 @@ use crate::terminal::write::{Attempt, definite_result};
 #[derive(Subcommand)]
 pub enum UserCommand {
     /// Create an account.
-    #[command(after_help = "Example:\n  boxoffice user create --email ada@example.org --name Ada --password-file - < password")]
+    #[command(after_help = "Example:\n  boxoffice user create --email ada@example.org --name Ada \
+                            --password-file - < password")]
     Create(CreateArgs),
     /// Log in, and print an access token.
-    #[command(after_help = "Example:\n  export BOXOFFICE_TOKEN=$(boxoffice user login --email ada@example.org --password-file password)")]
+    #[command(after_help = "Example:\n  export BOXOFFICE_TOKEN=$(boxoffice user login --email \
+                            ada@example.org --password-file password)")]
     Login(LoginArgs),
     /// Show the token's account.
     #[command(after_help = "Example:\n  boxoffice user get -o json")]
@@ -27,7 +30,8 @@ pub enum UserCommand {
     /// Change the role of an account. Needs an admin's token.
     #[command(after_help = "Example:\n  boxoffice user role usr_01k8... coordinator")]
     Role(RoleArgs),
-    /// Suspend an account: end its sessions and API keys, and refuse its log-ins. Needs an admin's token.
+    /// Suspend an account: end its sessions and API keys, and refuse its log-ins. Needs an admin's
+    /// token.
     #[command(after_help = "Example:\n  boxoffice user suspend ada@example.org")]
     Suspend(AccountArgs),
     /// Let a suspended account log in again. Needs an admin's token.
@@ -37,7 +41,9 @@ pub enum UserCommand {
     #[command(after_help = "Example:\n  boxoffice user remove-totp ada@example.org")]
     RemoveTotp(AccountArgs),
     /// Print the link that creates the first admin. It works only until the cluster has had one.
-    #[command(after_help = "Example:\n  boxoffice user admin-link --config /etc/boxoffice/node.toml")]
+    #[command(
+        after_help = "Example:\n  boxoffice user admin-link --config /etc/boxoffice/node.toml"
+    )]
     AdminLink(AdminLinkArgs),
 }
 
@@ -124,15 +130,28 @@ impl AccountArgs {
         if !self.user.contains('@') {
             return Ok(format!("/user/{}/{action}", percent(&self.user)));
         }
-        let found = self.common.connection.client()?.get(&format!("/staff?email={}", percent(&self.user))).await?;
-        let id = found["data"][0]["id"].as_str().ok_or_else(|| anyhow::anyhow!("no account has the address {}", self.user))?;
+        let found = self
+            .common
+            .connection
+            .client()?
+            .get(&format!("/staff?email={}", percent(&self.user)))
+            .await?;
+        let id = found["data"][0]["id"]
+            .as_str()
+            .ok_or_else(|| anyhow::anyhow!("no account has the address {}", self.user))?;
         Ok(format!("/user/{id}/{action}"))
     }
 
     async fn post(&self, action: &str) -> anyhow::Result<()> {
         let key = self.attempt.key();
         let path = self.path(action).await?;
-        print_object(self.common.output, &definite_result(&key, self.common.connection.client()?.post(&path, &json!({}), &key).await)?);
+        print_object(
+            self.common.output,
+            &definite_result(
+                &key,
+                self.common.connection.client()?.post(&path, &json!({}), &key).await,
+            )?,
+        );
         Ok(())
     }
 }
@@ -151,25 +170,53 @@ pub fn run(command: UserCommand) -> anyhow::Result<ExitCode> {
         match command {
             UserCommand::Create(args) => {
                 let password = crate::terminal::input::secret(&args.person.password_file)?;
-                let body = json!({"email": args.person.email, "name": args.name, "password": password});
+                let body =
+                    json!({"email": args.person.email, "name": args.name, "password": password});
                 let key = args.attempt.key();
-                let made = definite_result(&key, args.common.connection.client_without_token()?.post("/user", &body, &key).await)?;
+                let made = definite_result(
+                    &key,
+                    args.common.connection.client_without_token()?.post("/user", &body, &key).await,
+                )?;
                 print_object(args.common.output, &made);
-                eprintln!("next: boxoffice user login --email {} --password-file FILE", args.person.email);
+                eprintln!(
+                    "next: boxoffice user login --email {} --password-file FILE",
+                    args.person.email
+                );
             }
             UserCommand::Login(args) => {
                 let password = crate::terminal::input::secret(&args.person.password_file)?;
-                let session = args.connection.client_without_token()?.log_in(&args.person.email, &password, args.code.as_deref()).await?;
+                let session = args
+                    .connection
+                    .client_without_token()?
+                    .log_in(&args.person.email, &password, args.code.as_deref())
+                    .await?;
                 println!("{}", session.access_token);
-                eprintln!("valid for {} s, logged in as {} ({})", session.expires_in, session.user.id, session.user.role);
+                eprintln!(
+                    "valid for {} s, logged in as {} ({})",
+                    session.expires_in, session.user.id, session.user.role
+                );
             }
-            UserCommand::Get(args) => print_object(args.common.output, &args.common.connection.client()?.get("/user").await?),
+            UserCommand::Get(args) => print_object(
+                args.common.output,
+                &args.common.connection.client()?.get("/user").await?,
+            ),
             UserCommand::Role(args) => {
                 let key = args.attempt.key();
                 let path = format!("/user/{}/role", percent(&args.user));
-                let done = definite_result(&key, args.common.connection.client()?.post(&path, &json!({"role": args.role}), &key).await)?;
+                let done = definite_result(
+                    &key,
+                    args.common
+                        .connection
+                        .client()?
+                        .post(&path, &json!({"role": args.role}), &key)
+                        .await,
+                )?;
                 print_object(args.common.output, &done);
-                eprintln!("{} now has the role {}; access tokens issued earlier can no longer write", args.user, cell(&done["role"]));
+                eprintln!(
+                    "{} now has the role {}; access tokens issued earlier can no longer write",
+                    args.user,
+                    cell(&done["role"])
+                );
             }
             UserCommand::Suspend(args) => args.post("suspend").await?,
             UserCommand::Unsuspend(args) => args.post("unsuspend").await?,
@@ -177,9 +224,14 @@ pub fn run(command: UserCommand) -> anyhow::Result<ExitCode> {
                 let key = args.attempt.key();
                 let path = args.path("totp").await?;
                 definite_result(&key, args.common.connection.client()?.delete(&path, &key).await)?;
-                eprintln!("{} can log in with the password alone, and set up a new second factor", args.user);
+                eprintln!(
+                    "{} can log in with the password alone, and set up a new second factor",
+                    args.user
+                );
             }
-            UserCommand::AdminLink(args) => println!("{}", admin_link(&crate::serve::read_config_anywhere(&args.config)?)?),
+            UserCommand::AdminLink(args) => {
+                println!("{}", admin_link(&crate::serve::read_config_anywhere(&args.config)?)?)
+            }
         }
         Ok(ExitCode::SUCCESS)
     })
@@ -191,5 +243,9 @@ pub fn run(command: UserCommand) -> anyhow::Result<ExitCode> {
 /// When the cluster's secret cannot be read.
 pub fn admin_link(config: &Config) -> anyhow::Result<String> {
     let secret = boxoffice_node::process::secret::read(&config.secret_file)?;
-    Ok(format!("{}/#/claim/{}", config.public_url_base(), boxoffice_node::first_admin_token(&secret)))
+    Ok(format!(
+        "{}/#/claim/{}",
+        config.public_url_base(),
+        boxoffice_node::first_admin_token(&secret)
+    ))
 }

@@ -1,4 +1,5 @@
-//! `boxoffice backup activate`: shows what a restore has lost, and ends the standby of the restored cluster.
+//! `boxoffice backup activate`: shows what a restore has lost, and ends the standby of the restored
+//! cluster.
 
 use std::collections::BTreeMap;
 use std::process::ExitCode;
@@ -30,13 +31,26 @@ pub struct ActivateArgs {
 pub async fn run(args: ActivateArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
     let recovery = client.get("/backup?consistency=linearizable").await?["recovery"].take();
-    let incarnation = recovery["incarnation"].as_u64().context("this cluster was not restored from a backup: check --endpoint")?;
-    let lost = lost_payments(&client).await.context("the lost payments cannot be listed, so nothing was activated")?;
+    let incarnation = recovery["incarnation"]
+        .as_u64()
+        .context("this cluster was not restored from a backup: check --endpoint")?;
+    let lost = lost_payments(&client)
+        .await
+        .context("the lost payments cannot be listed, so nothing was activated")?;
     match args.output {
         Output::Table if lost.is_empty() => println!("No payment was lost."),
         Output::Table => {
             let head = ["ordered_at", "order", "event", "email", "total", "outstanding"];
-            print!("{}", table(&head, &lost.iter().map(|payment| head.map(|name| cell(&payment[name])).into()).collect::<Vec<_>>()));
+            print!(
+                "{}",
+                table(
+                    &head,
+                    &lost
+                        .iter()
+                        .map(|payment| head.map(|name| cell(&payment[name])).into())
+                        .collect::<Vec<_>>()
+                )
+            );
         }
         output => output.print_json(&lost.as_slice().into()),
     }
@@ -44,14 +58,41 @@ pub async fn run(args: ActivateArgs) -> anyhow::Result<ExitCode> {
         eprintln!("this cluster is active already");
         return Ok(ExitCode::SUCCESS);
     }
+
     // An incarnation is the Unix time of its restore.
-    let ordered_s = |payment: &Value| Some(payment["ordered_at"].as_str()?.parse::<jiff::Timestamp>().ok()?.as_second().unsigned_abs());
+    let ordered_s = |payment: &Value| {
+        Some(
+            payment["ordered_at"]
+                .as_str()?
+                .parse::<jiff::Timestamp>()
+                .ok()?
+                .as_second()
+                .unsigned_abs(),
+        )
+    };
     if lost.iter().any(|payment| ordered_s(payment) > Some(incarnation)) {
-        eprintln!("warning: another cluster has sold tickets since this restore. If it still runs, do not activate this one");
+        eprintln!(
+            "warning: another cluster has sold tickets since this restore. If it still runs, do \
+             not activate this one"
+        );
     }
-    if args.consent.confirm(&format!("activate the cluster as of {}, and {}", cell(&recovery["cut_at"]), refunds(&lost)))? {
-        client.post("/restore/activate", &json!({"incarnation": incarnation}), &format!("activate-{incarnation}")).await?;
-        eprintln!("activated. The cluster will {}, and then open its sales: see `boxoffice backup schedule`", refunds(&lost));
+    if args.consent.confirm(&format!(
+        "activate the cluster as of {}, and {}",
+        cell(&recovery["cut_at"]),
+        refunds(&lost)
+    ))? {
+        client
+            .post(
+                "/restore/activate",
+                &json!({"incarnation": incarnation}),
+                &format!("activate-{incarnation}"),
+            )
+            .await?;
+        eprintln!(
+            "activated. The cluster will {}, and then open its sales: see `boxoffice \
+             backup schedule`",
+            refunds(&lost)
+        );
     }
     Ok(ExitCode::SUCCESS)
 }
@@ -73,9 +114,11 @@ fn refunds(lost: &[Value]) -> String {
     let mut sums = BTreeMap::<&str, u64>::new();
     for due in lost.iter().map(|payment| &payment["outstanding"]).filter(|due| due["amount"] != 0) {
         count += 1;
-        *sums.entry(due["currency"].as_str().unwrap_or_default()).or_default() += due["amount"].as_u64().unwrap_or(0);
+        *sums.entry(due["currency"].as_str().unwrap_or_default()).or_default() +=
+            due["amount"].as_u64().unwrap_or(0);
     }
-    let sums = sums.iter().map(|(currency, sum)| money(*sum, currency)).collect::<Vec<_>>().join(" and ");
+    let sums =
+        sums.iter().map(|(currency, sum)| money(*sum, currency)).collect::<Vec<_>>().join(" and ");
     match count {
         0 => "refund nothing".into(),
         1 => format!("refund 1 payment of {sums}"),

@@ -1,4 +1,5 @@
-//! `boxoffice backup create`: lets a running cluster create a backup, or creates one from the data of stopped nodes.
+//! `boxoffice backup create`: lets a running cluster create a backup, or creates one from the data
+//! of stopped nodes.
 
 use std::collections::{BTreeMap, HashSet};
 use std::path::PathBuf;
@@ -45,8 +46,8 @@ use boxoffice_node::process::secret;
 const POLL_INTERVAL: Duration = Duration::from_millis(300);
 /// In effect no limit: nothing else uses the disk of a stopped node.
 const OFFLINE_MIB_PER_SECOND: u32 = 100_000;
-/// The cut is this long after the last wall time in the logs. Timestamps can be a few microseconds ahead of the wall time, because a new
-/// leader continues after those of the previous one.
+/// The cut is this long after the last wall time in the logs. Timestamps can be a few microseconds
+/// ahead of the wall time, because a new leader continues after those of the previous one.
 const AFTER_LAST_US: u64 = 1_000_000;
 
 /// Arguments.
@@ -57,8 +58,9 @@ pub struct CreateArgs {
     /// Return before the backup is complete.
     #[arg(long, conflicts_with = "offline")]
     no_wait: bool,
-    /// Read the data of stopped nodes: for when a majority of nodes is lost permanently, or the logs of a majority are damaged.
-    /// --config names that node, or at least one node of each shard. If there are several, comma separated, the backup combines their data.
+    /// Read the data of stopped nodes: for when a majority of nodes is lost permanently, or the
+    /// logs of a majority are damaged. --config names that node, or at least one node of each
+    /// shard. If there are several, comma separated, the backup combines their data.
     #[arg(long)]
     offline: bool,
     /// With --offline: the directory to write to, instead of the configured one.
@@ -78,15 +80,26 @@ pub struct CreateArgs {
 /// When the cluster refuses, or the backup fails.
 pub async fn run(args: CreateArgs) -> anyhow::Result<ExitCode> {
     let made = if args.offline {
-        let paths = args.connection.config_path().context("--offline needs --config, with the configurations of the stopped nodes")?;
+        let paths = args
+            .connection
+            .config_path()
+            .context("--offline needs --config, with the configurations of the stopped nodes")?;
         let read = |path: &str| crate::serve::read_config_anywhere(path.as_ref());
-        offline(&args, &paths.to_string_lossy().split(',').map(read).collect::<anyhow::Result<Vec<_>>>()?).await?
+        offline(
+            &args,
+            &paths.to_string_lossy().split(',').map(read).collect::<anyhow::Result<Vec<_>>>()?,
+        )
+        .await?
     } else {
         online(&args).await?
     };
     match args.output {
         Output::Table => {
-            println!("{} {}", made["id"].as_str().unwrap_or_default(), made["state"].as_str().unwrap_or_default());
+            println!(
+                "{} {}",
+                made["id"].as_str().unwrap_or_default(),
+                made["state"].as_str().unwrap_or_default()
+            );
             if let (Some(bytes), Some(until)) = (made["bytes"].as_u64(), made["until"].as_str()) {
                 println!("{bytes} bytes, complete up to {until}");
             }
@@ -98,7 +111,8 @@ pub async fn run(args: CreateArgs) -> anyhow::Result<ExitCode> {
 
 async fn online(args: &CreateArgs) -> anyhow::Result<Value> {
     let client = args.connection.client()?;
-    let asked = client.post("/backup", &json!({}), &format!("backup-{:032x}", new_id::entropy())).await?;
+    let asked =
+        client.post("/backup", &json!({}), &format!("backup-{:032x}", new_id::entropy())).await?;
     let id = asked["id"].as_str().context("the response has no backup id")?.to_owned();
     if args.no_wait { Ok(asked) } else { wait(&client, &id).await }
 }
@@ -109,8 +123,13 @@ async fn wait(client: &Client, id: &str) -> anyhow::Result<Value> {
         let backup = client.get(&format!("/backup/{id}")).await?;
         let line = match backup["state"].as_str() {
             Some("done") => return Ok(backup),
-            Some("failed") => bail!("{id} failed: {}", backup["failure"].as_str().unwrap_or_default()),
-            Some("running") => format!("{id}: {} of {} groups, {} bytes read", backup["groups_done"], backup["groups"], backup["bytes"]),
+            Some("failed") => {
+                bail!("{id} failed: {}", backup["failure"].as_str().unwrap_or_default())
+            }
+            Some("running") => format!(
+                "{id}: {} of {} groups, {} bytes read",
+                backup["groups_done"], backup["groups"], backup["bytes"]
+            ),
             _ => format!("{id}: waiting to start"),
         };
         if line != last_printed {
@@ -121,25 +140,43 @@ async fn wait(client: &Client, id: &str) -> anyhow::Result<Value> {
     }
 }
 
-/// The cluster's name and id, and the history of each group: from one node, as it would start, or combined from several. A directory has
-/// only the groups of its shard, so together they must cover all groups.
-fn read_histories(config: &Config, others: &[Config]) -> anyhow::Result<(ClusterName, Option<ClusterId>, BTreeMap<GroupId, History>)> {
+/// The cluster's name and id, and the history of each group: from one node, as it would start, or
+/// combined from several. A directory has only the groups of its shard, so together they must cover
+/// all groups.
+fn read_histories(
+    config: &Config,
+    others: &[Config],
+) -> anyhow::Result<(ClusterName, Option<ClusterId>, BTreeMap<GroupId, History>)> {
     let (cluster, cluster_id, mut groups) = if others.is_empty() {
         let shard = shard_of(&RealDisk, &config.data_dir).unwrap_or_default();
         let node = StoppedNode::open(&config.data_dir, config.groups.of_shard(shard))
-            .with_context(|| format!("cannot open the data of node {} in {}", config.node.0, config.data_dir.display()))?;
+            .with_context(|| {
+                format!(
+                    "cannot open the data of node {} in {}",
+                    config.node.0,
+                    config.data_dir.display()
+                )
+            })?;
         (node.cluster, node.cluster_id, node.groups)
     } else {
-        let dirs: Vec<PathBuf> = std::iter::once(config).chain(others).map(|config| config.data_dir.clone()).collect();
+        let dirs: Vec<PathBuf> =
+            std::iter::once(config).chain(others).map(|config| config.data_dir.clone()).collect();
         let found = Rescue::open(&dirs, config.groups.all())?;
         for (node, bad_frames) in &found.nodes {
             print_progress(format!("node {node}: {bad_frames} damaged frames in its log"));
         }
         (found.cluster, found.cluster_id, found.groups)
     };
-    // Every group gets an entry from its first leader. Without one, it is in another shard, or a new node has not copied it yet.
+
+    // Every group gets an entry from its first leader. Without one, it is in another shard, or a
+    // new node has not copied it yet.
     groups.retain(|_, history| history.last() > 0 || history.base().is_some());
-    let missing: Vec<u32> = config.groups.all().filter(|group| !groups.contains_key(group)).map(|group| group.0).collect();
+    let missing: Vec<u32> = config
+        .groups
+        .all()
+        .filter(|group| !groups.contains_key(group))
+        .map(|group| group.0)
+        .collect();
     ensure!(
         missing.is_empty() || cluster_id.is_none(),
         "none of the data directories has {}: name a node of every shard with --config",
@@ -151,21 +188,30 @@ fn read_histories(config: &Config, others: &[Config]) -> anyhow::Result<(Cluster
 /// Warns of groups for which the directories are no majority of the active holders.
 fn warn_of_minorities(configs: &[Config], counts: GroupCounts, members: &Members) {
     let is_minority = |group: &GroupId| {
-        let holders: Vec<u64> = members.active().filter(|one| Shard::from_pair(one.shard).holds(*group)).map(|one| one.node).collect();
+        let holders: Vec<u64> = members
+            .active()
+            .filter(|one| Shard::from_pair(one.shard).holds(*group))
+            .map(|one| one.node)
+            .collect();
         let read = configs.iter().filter(|config| holders.contains(&config.node.0)).count();
         !holders.is_empty() && read * 2 <= holders.len()
     };
     let groups: Vec<u32> = counts.all().filter(is_minority).map(|group| group.0).collect();
     if !groups.is_empty() {
         let groups = coverage::names(&groups);
-        print_progress(format!("warning: these nodes are not a majority of {groups}; the most recent writes may be missing"));
+        print_progress(format!(
+            "warning: these nodes are not a majority of {groups}; the most recent writes \
+             may be missing"
+        ));
     }
 }
 
 /// Reads an image from the first node that has it.
 async fn read_image(configs: &[Config], image: MediaHash) -> Option<Bytes> {
     for config in configs {
-        if let Ok(Some(found)) = boxoffice_node::media::read_offline(&config.media, &config.data_dir, image).await {
+        if let Ok(Some(found)) =
+            boxoffice_node::media::read_offline(&config.media, &config.data_dir, image).await
+        {
             return Some(found);
         }
     }
@@ -173,24 +219,45 @@ async fn read_image(configs: &[Config], image: MediaHash) -> Option<Bytes> {
 }
 
 /// Adds the files of archived events, each from the first node that has it intact.
-async fn add_archive_files(target: &Target, configs: &[Config], files: Vec<ListedFile>) -> anyhow::Result<()> {
-    let get = |listed: ListedFile| async move { configs.iter().find_map(|config| Files::of(&config.data_dir).read(listed.id)) }.boxed();
+async fn add_archive_files(
+    target: &Target,
+    configs: &[Config],
+    files: Vec<ListedFile>,
+) -> anyhow::Result<()> {
+    let get = |listed: ListedFile| {
+        async move { configs.iter().find_map(|config| Files::of(&config.data_dir).read(listed.id)) }
+            .boxed()
+    };
     let mut stored = StoredFiles::intact(target).await?;
-    for listed in stored.add(target, &mut files.into_iter(), &get).await?.iter().filter(|listed| listed.is_needed) {
-        print_progress(format!("warning: no node has the file of {}, so its orders are not in the backup", listed.event));
+    for listed in stored
+        .add(target, &mut files.into_iter(), &get)
+        .await?
+        .iter()
+        .filter(|listed| listed.is_needed)
+    {
+        print_progress(format!(
+            "warning: no node has the file of {}, so its orders are not in the backup",
+            listed.event
+        ));
     }
     Ok(())
 }
 
-/// Adds the join lists of queues, each from the first node that has it. The log has those who joined after its group's snapshot.
+/// Adds the join lists of queues, each from the first node that has it. The log has those who
+/// joined after its group's snapshot.
 async fn add_lists(target: &Target, backup: BackupId, configs: &[Config], queues: &[Queue<'_>]) {
     for queue in queues.iter().filter(|queue| queue.before() > 0) {
         let mut is_added = false;
         for config in configs {
-            is_added = is_added || lists::add_from_data_dir(target, backup, queue, &config.data_dir).await.is_ok();
+            is_added = is_added
+                || lists::add_from_data_dir(target, backup, queue, &config.data_dir).await.is_ok();
         }
         if !is_added {
-            print_progress(format!("warning: the join list of {} was not found or is damaged, and is not in the backup", queue.event));
+            print_progress(format!(
+                "warning: the join list of {} was not found or is damaged, and is not \
+                 in the backup",
+                queue.event
+            ));
         }
     }
 }
@@ -198,27 +265,55 @@ async fn add_lists(target: &Target, backup: BackupId, configs: &[Config], queues
 async fn offline(args: &CreateArgs, configs: &[Config]) -> anyhow::Result<Value> {
     let (config, others) = configs.split_first().context("--offline needs --config")?;
     let (cluster, cluster_id, histories) = read_histories(config, others)?;
-    ensure!(cluster == config.cluster, "the data belongs to cluster {cluster}, not to {}", config.cluster);
-    let cluster_id = cluster_id.with_context(|| format!("{} never belonged to a cluster, and has no data", config.data_dir.display()))?;
+    ensure!(
+        cluster == config.cluster,
+        "the data belongs to cluster {cluster}, not to {}",
+        config.cluster
+    );
+    let cluster_id = cluster_id.with_context(|| {
+        format!("{} never belonged to a cluster, and has no data", config.data_dir.display())
+    })?;
     let secret = secret::fingerprint(&secret::read(&config.secret_file)?).to_vec();
     let target = match &args.to {
         Some(dir) => Location::at(dir, args.key_file.as_deref())?.create(cluster_id)?,
         None => open_own(&config.backup, &config.data_dir, cluster_id)?,
     };
-    let incarnation = histories.values().filter_map(|history| history.base()).map(|base| base.incarnation).max().unwrap_or_default();
+    let incarnation = histories
+        .values()
+        .filter_map(|history| history.base())
+        .map(|base| base.incarnation)
+        .max()
+        .unwrap_or_default();
     let mut groups = BTreeMap::new();
     let mut last_us = 0;
     for (group, history) in histories {
-        last_us = last_us.max(history.last_stamp_us().with_context(|| format!("cannot read the log of group {group}"))?);
+        last_us = last_us.max(
+            history
+                .last_stamp_us()
+                .with_context(|| format!("cannot read the log of group {group}"))?,
+        );
         let end = history.last();
         print_progress(format!("group {group}: entries up to {end}"));
         groups.insert(group, GroupHistory { history: Arc::new(history), end, digest: None });
     }
+
     let until_us = last_us + AFTER_LAST_US;
     let cut = Cut { until_us, read_us: until_us, groups };
-    let about = ClusterInfo { cluster: config.cluster.clone(), cluster_id, secret, incarnation, counts: config.groups };
-    let reading = Reading { standing: Arc::new(SharedStatus::default()), mib_per_second: OFFLINE_MIB_PER_SECOND };
-    let chain = chain::make(&target, &about, target.next_id(new_id::now_ms()).await?, &cut, &reading).await?;
+    let about = ClusterInfo {
+        cluster: config.cluster.clone(),
+        cluster_id,
+        secret,
+        incarnation,
+        counts: config.groups,
+    };
+    let reading = Reading {
+        standing: Arc::new(SharedStatus::default()),
+        mib_per_second: OFFLINE_MIB_PER_SECOND,
+    };
+    let chain =
+        chain::make(&target, &about, target.next_id(new_id::now_ms()).await?, &cut, &reading)
+            .await?;
+
     // Replays the backup as a restore would, so that damage is found now.
     let stored = Stored::open(&target, chain.backup).await?;
     let state = Replayed::build(&target, &stored, u64::MAX, &mut print_progress).await?;
@@ -227,13 +322,19 @@ async fn offline(args: &CreateArgs, configs: &[Config]) -> anyhow::Result<Value>
     let get = |image| async move { read_image(configs, image).await }.boxed();
     let missing = media::add(&target, images, &mut HashSet::new(), &get).await?;
     if missing > 0 {
-        print_progress(format!("warning: {missing} images of events were not found and are not in the backup"));
+        print_progress(format!(
+            "warning: {missing} images of events were not found and are not in the backup"
+        ));
     }
     add_archive_files(&target, configs, state.archive_files.clone()).await?;
     add_lists(&target, chain.backup, configs, &state.queues(Timestamp(until_us))).await;
     Ok(json!({
-        "object": "backup", "id": chain.backup.to_string(), "state": "done", "bytes": chain.bytes(),
+        "object": "backup",
+        "id": chain.backup.to_string(),
+        "state": "done",
+        "bytes": chain.bytes(),
         "cluster_id": cluster_id.to_string(),
-        "nodes": configs.iter().map(|config| config.node.0).collect::<Vec<_>>(), "until": format_time(chain.until_us()),
+        "nodes": configs.iter().map(|config| config.node.0).collect::<Vec<_>>(),
+        "until": format_time(chain.until_us()),
     }))
 }

@@ -30,21 +30,29 @@ pub async fn run(args: ListArgs) -> anyhow::Result<ExitCode> {
     match args.output {
         Output::Table => print!("{}", table_of(&found)),
         output @ (Output::Json | Output::Jsonl) => {
-            let data: Vec<Value> = all(&found).map(|(cluster_id, listed)| value(cluster_id, listed)).collect();
+            let data: Vec<Value> =
+                all(&found).map(|(cluster_id, listed)| value(cluster_id, listed)).collect();
             output.print_json(&json!({"object": "list", "data": data}));
         }
     }
     Ok(ExitCode::SUCCESS)
 }
 
-/// The backups as a table. Its column `origin` tells a drill from the cluster that it was restored from.
+/// The backups as a table. Its column `origin` tells a drill from the cluster that it was restored
+/// from.
 pub(super) fn table_of(found: &[ClusterBackups]) -> String {
-    let rows: Vec<Vec<String>> = all(found).map(|(cluster_id, listed)| row(cluster_id, listed)).collect();
-    table(&["backup", "cluster id", "name", "origin", "started", "until", "rounds", "bytes", "state"], &rows)
+    let rows: Vec<Vec<String>> =
+        all(found).map(|(cluster_id, listed)| row(cluster_id, listed)).collect();
+    table(
+        &["backup", "cluster id", "name", "origin", "started", "until", "rounds", "bytes", "state"],
+        &rows,
+    )
 }
 
 fn all(found: &[ClusterBackups]) -> impl Iterator<Item = (ClusterId, &Listed)> {
-    found.iter().flat_map(|cluster| cluster.backups.iter().map(|listed| (cluster.target.cluster_id(), listed)))
+    found.iter().flat_map(|cluster| {
+        cluster.backups.iter().map(|listed| (cluster.target.cluster_id(), listed))
+    })
 }
 
 fn row(cluster_id: ClusterId, listed: &Listed) -> Vec<String> {
@@ -68,7 +76,9 @@ fn row(cluster_id: ClusterId, listed: &Listed) -> Vec<String> {
                 "ok".into(),
             ]);
         }
-        Err(error) => row.extend(std::iter::repeat_n("-".to_owned(), 6).chain([format!("{error:#}")])),
+        Err(error) => {
+            row.extend(std::iter::repeat_n("-".to_owned(), 6).chain([format!("{error:#}")]))
+        }
     }
     row
 }
@@ -78,11 +88,26 @@ fn value(cluster_id: ClusterId, listed: &Listed) -> Value {
     let cluster_id = cluster_id.to_string();
     match &listed.stored {
         Ok(Stored { manifest, head, .. }) => json!({
-            "object": "backup", "id": id, "cluster": manifest.cluster, "cluster_id": cluster_id, "incarnation": manifest.incarnation,
-            "started_at": format_time(manifest.began_us), "until": format_time(head.until_us), "rounds": head.round + 1,
-            "bytes": head.bytes, "groups": {"events": manifest.event_groups, "users": manifest.user_groups}, "version": manifest.program,
+            "object": "backup",
+            "id": id,
+            "cluster": manifest.cluster,
+            "cluster_id": cluster_id,
+            "incarnation": manifest.incarnation,
+            "started_at": format_time(manifest.began_us),
+            "until": format_time(head.until_us),
+            "rounds": head.round + 1,
+            "bytes": head.bytes,
+            "groups": {"events": manifest.event_groups, "users": manifest.user_groups},
+            "version": manifest.program,
             "failure": null,
         }),
-        Err(error) => json!({"object": "backup", "id": id, "cluster_id": cluster_id, "failure": format!("{error:#}")}),
+        Err(error) => {
+            json!({
+                "object": "backup",
+                "id": id,
+                "cluster_id": cluster_id,
+                "failure": format!("{error:#}"),
+            })
+        }
     }
 }

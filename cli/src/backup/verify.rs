@@ -50,12 +50,21 @@ pub async fn run(args: VerifyArgs) -> anyhow::Result<ExitCode> {
         Output::Table => {
             speed.print();
             print_groups(&state);
-            println!("{} is valid and complete up to {}", stored.backup, format_time(stored.head.until_us));
+            println!(
+                "{} is valid and complete up to {}",
+                stored.backup,
+                format_time(stored.head.until_us)
+            );
         }
         output @ (Output::Json | Output::Jsonl) => output.print_json(&json!({
-            "object": "verified_backup", "id": stored.backup.to_string(), "cluster_id": stored.cluster_id.to_string(),
+            "object": "verified_backup",
+            "id": stored.backup.to_string(),
+            "cluster_id": stored.cluster_id.to_string(),
             "until": format_time(stored.head.until_us),
-            "groups": value_of_groups(&state), "commands": speed.commands, "bytes": speed.bytes, "seconds": speed.seconds,
+            "groups": value_of_groups(&state),
+            "commands": speed.commands,
+            "bytes": speed.bytes,
+            "seconds": speed.seconds,
         })),
     }
     Ok(ExitCode::SUCCESS)
@@ -63,7 +72,8 @@ pub async fn run(args: VerifyArgs) -> anyhow::Result<ExitCode> {
 
 async fn check<'a>(target: &'a Target, stored: &'a Stored) -> anyhow::Result<Replayed<'a>> {
     let state = Replayed::build(target, stored, stored.head.until_us, &mut print_progress).await?;
-    boxoffice_node::backup::archive::check(target, &state.archive_files, &mut print_progress).await?;
+    boxoffice_node::backup::archive::check(target, &state.archive_files, &mut print_progress)
+        .await?;
     for image in state.images() {
         if media::read(target, image).await?.is_none() {
             print_progress(format!("image {image} is not in the backup"));

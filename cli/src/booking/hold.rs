@@ -16,7 +16,8 @@ use crate::terminal::write::{Attempt, definite_result};
 pub enum HoldCommand {
     /// Hold the best available seats, or specific ones. Exit code 4 if they are taken.
     #[command(after_help = "Examples:\n  boxoffice hold create evt_01k8... --best 2\n  \
-                      boxoffice hold create evt_01k8... --seat A-12-3 --seat A-12-4 --expect-total 18000")]
+                            boxoffice hold create evt_01k8... --seat A-12-3 --seat A-12-4 \
+                            --expect-total 18000")]
     Create(CreateArgs),
     /// Show a hold.
     #[command(after_help = "Example:\n  boxoffice hold get evt_01k8... hld_01k8... -o json")]
@@ -25,8 +26,9 @@ pub enum HoldCommand {
     #[command(after_help = "Example:\n  boxoffice hold release evt_01k8... hld_01k8...")]
     Release(ReleaseArgs),
     /// Pay a hold. Exit code 4 if the payment is declined or the hold has expired.
-    #[command(after_help = "Examples:\n  boxoffice hold pay evt_01k8... hld_01k8... --method pm_card_visa\n  \
-                      boxoffice hold pay evt_01k8... hld_01k8...   # costs nothing")]
+    #[command(after_help = "Examples:\n  boxoffice hold pay evt_01k8... hld_01k8... --method \
+                            pm_card_visa\n  \
+                            boxoffice hold pay evt_01k8... hld_01k8...   # costs nothing")]
     Pay(PayArgs),
 }
 
@@ -106,7 +108,10 @@ pub fn run(command: HoldCommand) -> anyhow::Result<ExitCode> {
         match command {
             HoldCommand::Create(args) => create(args).await?,
             HoldCommand::Get(args) => {
-                print_object(args.common.output, &args.common.connection.client()?.get(&path(&args)).await?);
+                print_object(
+                    args.common.output,
+                    &args.common.connection.client()?.get(&path(&args)).await?,
+                );
             }
             HoldCommand::Release(args) => {
                 let key = args.attempt.key();
@@ -126,8 +131,18 @@ fn path(args: &OneArgs) -> String {
 
 async fn create(args: CreateArgs) -> anyhow::Result<()> {
     let mut body = match args.best {
-        Some(quantity) => json!({"best": {"quantity": quantity, "section": args.section, "max_price": args.max_price}}),
-        None => json!({"seats": args.seat.iter().map(|seat| label_or_index(seat)).collect::<Vec<_>>()}),
+        Some(quantity) => {
+            json!({
+                "best": {
+                    "quantity": quantity,
+                    "section": args.section,
+                    "max_price": args.max_price,
+                },
+            })
+        }
+        None => {
+            json!({"seats": args.seat.iter().map(|seat| label_or_index(seat)).collect::<Vec<_>>()})
+        }
     };
     if let Some(total) = args.expect_total {
         body["expect_total"] = total.into();
@@ -135,14 +150,20 @@ async fn create(args: CreateArgs) -> anyhow::Result<()> {
     if let Some(promo) = args.promo {
         body["promo"] = promo.into();
     }
+
     let key = args.attempt.key();
     let client = args.common.connection.client()?;
     let held = client.post(&format!("/event/{}/hold", percent(&args.event)), &body, &key).await;
     if let Err(ClientError::Refused { problem, .. }) = &held {
         for other in problem["alternatives"].as_array().into_iter().flatten() {
-            eprintln!("hint: available instead: {} for {}", cell(&other["seats"]), cell(&other["total"]));
+            eprintln!(
+                "hint: available instead: {} for {}",
+                cell(&other["seats"]),
+                cell(&other["total"])
+            );
         }
     }
+
     let held = definite_result(&key, held)?;
     print_object(args.common.output, &held);
     eprintln!("next: boxoffice hold pay {} {}", args.event, cell(&held["id"]));
@@ -154,15 +175,20 @@ fn label_or_index(seat: &str) -> Value {
 }
 
 async fn pay(args: PayArgs) -> anyhow::Result<()> {
-    let body = args.method.as_ref().map_or_else(|| json!({}), |method| json!({"payment_method": method}));
+    let body =
+        args.method.as_ref().map_or_else(|| json!({}), |method| json!({"payment_method": method}));
     let key = args.attempt.key();
     let client = args.one.common.connection.client()?;
-    let paid = definite_result(&key, client.post(&format!("{}/pay", path(&args.one)), &body, &key).await)?;
+    let paid =
+        definite_result(&key, client.post(&format!("{}/pay", path(&args.one)), &body, &key).await)?;
     print_object(args.one.common.output, &paid);
     if paid["object"] == "hold" {
         match paid["next_action"]["url"].as_str() {
             Some(url) => eprintln!("next: the buyer confirms the payment at {url}"),
-            None => eprintln!("next: the payment is pending; repeat the command with --key {key} to see its result"),
+            None => eprintln!(
+                "next: the payment is pending; repeat the command with --key {key} to \
+                 see its result"
+            ),
         }
     }
     Ok(())

@@ -17,7 +17,10 @@ pub enum PriceCommand {
     #[command(after_help = "Example:\n  boxoffice price show evt_01k8...")]
     Show(EventArgs),
     /// List the price changes of an event, with the inputs of each.
-    #[command(after_help = "Examples:\n  boxoffice price history evt_01k8...\n  boxoffice price history --level 0 -o json evt_01k8...")]
+    #[command(
+        after_help = "Examples:\n  boxoffice price history evt_01k8...\n  boxoffice price history \
+                      --level 0 -o json evt_01k8..."
+    )]
     History(HistoryArgs),
     /// Recompute every price of an event from its recorded inputs. Exit code 8 if one differs.
     #[command(after_help = "Example:\n  boxoffice price verify evt_01k8...")]
@@ -74,16 +77,26 @@ async fn show(args: &EventArgs) -> anyhow::Result<ExitCode> {
     }
     let prices = client.prices(&args.event).await?;
     let rows = prices.levels.iter().map(row).collect::<anyhow::Result<Vec<_>>>()?;
-    print!("{}", table(&["level", "name", "price", "version", "floor", "ceiling", "policy", "taken", "free"], &rows));
+    print!(
+        "{}",
+        table(
+            &["level", "name", "price", "version", "floor", "ceiling", "policy", "taken", "free"],
+            &rows
+        )
+    );
     Ok(ExitCode::SUCCESS)
 }
 
 fn row(level: &LevelPrice) -> anyhow::Result<Vec<String>> {
     let policy = level.policy()?.into_str();
     let LevelPrice { level: number, name, price, version, floor, ceiling, taken, free, .. } = level;
-    let [price, floor, ceiling] = [price, floor, ceiling].map(|one| money(one.amount, &one.currency));
+    let [price, floor, ceiling] =
+        [price, floor, ceiling].map(|one| money(one.amount, &one.currency));
     let numbers = [number.to_string(), name.clone(), price, version.to_string(), floor, ceiling];
-    Ok(numbers.into_iter().chain([policy.to_string(), taken.to_string(), free.to_string()]).collect())
+    Ok(numbers
+        .into_iter()
+        .chain([policy.to_string(), taken.to_string(), free.to_string()])
+        .collect())
 }
 
 async fn history(args: &HistoryArgs) -> anyhow::Result<ExitCode> {
@@ -92,11 +105,24 @@ async fn history(args: &HistoryArgs) -> anyhow::Result<ExitCode> {
         args.of.output.print_json(&Value::from(lines));
         return Ok(ExitCode::SUCCESS);
     }
+
     let row = |change: &Value| {
         let number = |name: &str| change[name].to_string();
-        let price = |name: &str| money(change[name].as_u64().unwrap_or_default(), change["currency"].as_str().unwrap_or_default());
+        let price = |name: &str| {
+            money(
+                change[name].as_u64().unwrap_or_default(),
+                change["currency"].as_str().unwrap_or_default(),
+            )
+        };
         let at = change["at"].as_str().unwrap_or_default().to_owned();
-        vec![number("level"), number("version"), at, price("from"), price("to"), describe_cause(change)]
+        vec![
+            number("level"),
+            number("version"),
+            at,
+            price("from"),
+            price("to"),
+            describe_cause(change),
+        ]
     };
     let rows: Vec<_> = lines.iter().map(row).collect();
     print!("{}", table(&["level", "version", "at", "from", "to", "reason"], &rows));
@@ -111,10 +137,17 @@ fn describe_cause(change: &Value) -> String {
             let sold = &inputs["sold"];
             let capacity = &inputs["capacity"];
             let held = &inputs["held"];
-            format!("demand: {sold} of {capacity} sold, {} at the previous step, {held} held", inputs["sold_before"])
+            format!(
+                "demand: {sold} of {capacity} sold, {} at the previous step, {held} held",
+                inputs["sold_before"]
+            )
         }
         "policy" => {
-            format!("policy: {}: {}", change["policy"]["type"].as_str().unwrap_or_default(), change["reason"].as_str().unwrap_or_default())
+            format!(
+                "policy: {}: {}",
+                change["policy"]["type"].as_str().unwrap_or_default(),
+                change["reason"].as_str().unwrap_or_default()
+            )
         }
         cause => format!("{cause}: tier {}, {} places taken", change["tier"], change["taken"]),
     }
@@ -123,7 +156,9 @@ fn describe_cause(change: &Value) -> String {
 async fn verify(args: &EventArgs) -> anyhow::Result<ExitCode> {
     let (count, wrong) = args.client()?.verify_prices(&args.event).await?;
     match args.output {
-        output @ (Output::Json | Output::Jsonl) => output.print_json(&json!({"event": args.event, "changes": count, "violations": wrong})),
+        output @ (Output::Json | Output::Jsonl) => {
+            output.print_json(&json!({"event": args.event, "changes": count, "violations": wrong}))
+        }
         Output::Table => {
             println!("{count} price changes recomputed, {} differ", wrong.len());
             wrong.iter().for_each(|what| println!("  {what}"));

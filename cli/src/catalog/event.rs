@@ -1,7 +1,8 @@
 //! `boxoffice event import`: imports listings of events from files into a running cluster.
 //!
-//! Files are sent in batches of up to [`IMPORT_BATCH`] events. The cluster identifies an event by the key of its source, so an interrupted
-//! run can be repeated: existing events are counted and not changed.
+//! Files are sent in batches of up to [`IMPORT_BATCH`] events. The cluster identifies an event by
+//! the key of its source, so an interrupted run can be repeated: existing events are counted and
+//! not changed.
 
 mod commands;
 
@@ -27,12 +28,14 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 pub enum EventCommand {
     /// Import events from CSV files, as drafts.
     #[command(after_help = "Examples:\n  boxoffice event import season.csv\n  \
-                      boxoffice event import --publish season.csv\n  \
-                      boxoffice event import --price 5000 --currency USD --time-zone America/New_York concerts.csv")]
+                            boxoffice event import --publish season.csv\n  \
+                            boxoffice event import --price 5000 --currency USD --time-zone \
+                            America/New_York concerts.csv")]
     Import(ImportArgs),
     /// List events, the most popular first.
     #[command(
-        after_help = "Examples:\n  boxoffice event list --city Berlin\n  boxoffice event list --from 2026-12-01 --limit 100 -o jsonl"
+        after_help = "Examples:\n  boxoffice event list --city Berlin\n  boxoffice event list \
+                      --from 2026-12-01 --limit 100 -o jsonl"
     )]
     List(commands::ListArgs),
     /// Search events.
@@ -42,22 +45,28 @@ pub enum EventCommand {
     #[command(after_help = "Example:\n  boxoffice event get evt_01k8... -o json")]
     Get(commands::OneArgs),
     /// Create an event. Needs a coordinator's token.
-    #[command(
-        after_help = "Examples:\n  boxoffice event create --name Final --venue ven_01k8... --starts-at 2027-06-01T19:30:00Z \\\n    \
-                      --currency EUR --prices 9500,6500\n  \
-                      boxoffice event create --file event.json --draft"
-    )]
+    #[command(after_help = "Examples:\n  boxoffice event create --name Final --venue ven_01k8... \
+                            --starts-at 2027-06-01T19:30:00Z \\\n    \
+                            --currency EUR --prices 9500,6500\n  \
+                            boxoffice event create --file event.json --draft")]
     Create(commands::CreateArgs),
     /// Count or list the seats of an event.
     #[command(
-        after_help = "Examples:\n  boxoffice event seats evt_01k8...\n  boxoffice event seats evt_01k8... --section A --state available"
+        after_help = "Examples:\n  boxoffice event seats evt_01k8...\n  boxoffice event seats \
+                      evt_01k8... --section A --state available"
     )]
     Seats(commands::SeatsArgs),
     /// Follow the seats of an event as they are held and sold.
-    #[command(after_help = "Examples:\n  boxoffice event watch evt_01k8...\n  boxoffice event watch evt_01k8... --count 1 -o jsonl")]
+    #[command(
+        after_help = "Examples:\n  boxoffice event watch evt_01k8...\n  boxoffice event watch \
+                      evt_01k8... --count 1 -o jsonl"
+    )]
     Watch(commands::WatchArgs),
     /// Cancel an event permanently and refund every order. Needs its coordinator's token.
-    #[command(after_help = "Examples:\n  boxoffice event cancel --dry-run evt_01k8...\n  boxoffice event cancel --yes evt_01k8...")]
+    #[command(
+        after_help = "Examples:\n  boxoffice event cancel --dry-run evt_01k8...\n  boxoffice event \
+                      cancel --yes evt_01k8..."
+    )]
     Cancel(commands::CancelArgs),
 }
 
@@ -78,13 +87,18 @@ pub struct ImportArgs {
     /// The time zone (IANA) of venues, if a file has none.
     #[arg(long)]
     time_zone: Option<String>,
-    /// Whether the day (dmy) or the month (mdy) is first in dates such as 01/05/2027. Otherwise they are refused.
-    #[arg(long, value_parser = |text: &str| text.parse::<DateOrder>().map_err(|_| "must be dmy or mdy"))]
+    /// Whether the day (dmy) or the month (mdy) is first in dates such as 01/05/2027. Otherwise
+    /// they are refused.
+    #[arg(
+        long,
+        value_parser = |text: &str| text.parse::<DateOrder>().map_err(|_| "must be dmy or mdy")
+    )]
     date_order: Option<DateOrder>,
     /// Maximum number of tickets per user; 0 = no limit.
     #[arg(long, default_value_t = 8)]
     per_user: u32,
-    /// Move the dates of each file into the future, by whole weeks and close to whole years. Otherwise past events are skipped.
+    /// Move the dates of each file into the future, by whole weeks and close to whole years.
+    /// Otherwise past events are skipped.
     #[arg(long)]
     move_dates: bool,
     /// Put the events on sale, also the drafts of an earlier import.
@@ -101,7 +115,8 @@ pub struct ImportArgs {
 /// Runs a command.
 ///
 /// # Errors
-/// When a file cannot be read or the cluster refuses. What was imported before stays, and a second run continues from there.
+/// When a file cannot be read or the cluster refuses. What was imported before stays, and a second
+/// run continues from there.
 pub fn run(command: EventCommand) -> anyhow::Result<ExitCode> {
     crate::runtime(1)?.block_on(async {
         match command {
@@ -129,7 +144,12 @@ async fn import(args: ImportArgs) -> anyhow::Result<ExitCode> {
         let events: Vec<&Listing> = batch.iter().map(|(_, listing)| listing).collect();
         let response = client.import_listings(&events, &terms).await?;
         report.take(batch, &response);
-        response["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str).for_each(|text| eprintln!("warning: {text}"));
+        response["warnings"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .filter_map(Value::as_str)
+            .for_each(|text| eprintln!("warning: {text}"));
         done += batch.len();
         if printed_at.elapsed() >= PROGRESS_INTERVAL || done == wanted.len() {
             printed_at = Instant::now();
@@ -144,12 +164,20 @@ async fn import(args: ImportArgs) -> anyhow::Result<ExitCode> {
     if report.created > 0 && !args.publish {
         eprintln!("next: check the drafts, and run this command again with --publish");
     }
-    anyhow::ensure!(report.unusable.is_empty(), "no event could be read from {}", report.unusable.join(", "));
-    anyhow::ensure!(wanted.is_empty() || report.created + report.existing > 0, "the cluster refused every event");
+    anyhow::ensure!(
+        report.unusable.is_empty(),
+        "no event could be read from {}",
+        report.unusable.join(", ")
+    );
+    anyhow::ensure!(
+        wanted.is_empty() || report.created + report.existing > 0,
+        "the cluster refused every event"
+    );
     Ok(ExitCode::SUCCESS)
 }
 
-/// The events to send, each with the name of its file. All files are read first, so that one in an unknown format changes nothing.
+/// The events to send, each with the name of its file. All files are read first, so that one in an
+/// unknown format changes nothing.
 fn read_files(args: &ImportArgs, report: &mut Report) -> anyhow::Result<Vec<(String, Listing)>> {
     let options = Options {
         price: args.price,
@@ -162,7 +190,8 @@ fn read_files(args: &ImportArgs, report: &mut Report) -> anyhow::Result<Vec<(Str
     for path in &args.files {
         let name = path.display().to_string();
         let bytes = std::fs::read(path).with_context(|| format!("cannot read {name}"))?;
-        let mut found = listings::read(&bytes, &options).with_context(|| format!("cannot read {name}"))?;
+        let mut found =
+            listings::read(&bytes, &options).with_context(|| format!("cannot read {name}"))?;
         report.read += found.total;
         report.unusable.extend(found.listings.is_empty().then(|| name.clone()));
         found.warnings.iter().for_each(|warning| eprintln!("{name}: {warning}"));
@@ -171,13 +200,18 @@ fn read_files(args: &ImportArgs, report: &mut Report) -> anyhow::Result<Vec<(Str
         }
         let ahead = shift_or_drop_past(&mut found.listings, args.move_dates);
         if found.listings.is_empty() && !ahead.over.is_empty() {
-            eprintln!("{name}: all events are in the past; --move-dates moves them into the future");
+            eprintln!(
+                "{name}: all events are in the past; --move-dates moves them into the future"
+            );
         }
         for listing in ahead.over {
             report.skip(&name, &listing.pointer, SkipCode::Over.into_str(), &listing.name);
         }
         if ahead.shift.weeks > 0 {
-            eprintln!("{name}: dates moved by {} weeks, same weekday and local time", ahead.shift.weeks);
+            eprintln!(
+                "{name}: dates moved by {} weeks, same weekday and local time",
+                ahead.shift.weeks
+            );
         }
         wanted.extend(found.listings.into_iter().map(|listing| (name.clone(), listing)));
     }
@@ -196,13 +230,18 @@ fn shift_or_drop_past(listings: &mut Vec<Listing>, move_dates: bool) -> MovedDat
     let earliest = listings.iter().map(|listing| listing.starts_at_us).min();
     let mut ahead = MovedDates { shift: Shift::default(), over: Vec::new() };
     if move_dates {
-        ahead.shift = earliest.map_or_else(Shift::default, |earliest| Shift::into_future(earliest, now_us));
+        ahead.shift =
+            earliest.map_or_else(Shift::default, |earliest| Shift::into_future(earliest, now_us));
         for listing in listings {
-            listing.starts_at_us = ahead.shift.apply_in(listing.starts_at_us, &listing.place.time_zone);
-            listing.ends_at_us = listing.ends_at_us.map(|end| ahead.shift.apply_in(end, &listing.place.time_zone));
+            listing.starts_at_us =
+                ahead.shift.apply_in(listing.starts_at_us, &listing.place.time_zone);
+            listing.ends_at_us =
+                listing.ends_at_us.map(|end| ahead.shift.apply_in(end, &listing.place.time_zone));
         }
     } else {
-        let (over, next) = std::mem::take(listings).into_iter().partition(|listing| listing.starts_at_us <= now_us);
+        let (over, next) = std::mem::take(listings)
+            .into_iter()
+            .partition(|listing| listing.starts_at_us <= now_us);
         ahead.over = over;
         *listings = next;
     }
@@ -224,7 +263,8 @@ struct Report {
 
 impl Report {
     fn skip(&mut self, file: &str, pointer: &str, code: &str, detail: &str) {
-        self.skipped.push(json!({"file": file, "pointer": pointer, "code": code, "detail": detail}));
+        self.skipped
+            .push(json!({"file": file, "pointer": pointer, "code": code, "detail": detail}));
     }
 
     fn take(&mut self, batch: &[(String, Listing)], response: &Value) {
@@ -235,10 +275,18 @@ impl Report {
             counts[0] += number(&response[name]["created"]);
             counts[1] += number(&response[name]["reused"]);
         }
-        for ((file, listing), line) in batch.iter().zip(response["data"].as_array().into_iter().flatten()) {
+
+        for ((file, listing), line) in
+            batch.iter().zip(response["data"].as_array().into_iter().flatten())
+        {
             for error in line["errors"].as_array().into_iter().flatten() {
                 let text = |name: &str| error[name].as_str().unwrap_or_default().to_owned();
-                self.skip(file, &format!("{}#{}", listing.pointer, text("pointer")), &text("code"), &text("detail"));
+                self.skip(
+                    file,
+                    &format!("{}#{}", listing.pointer, text("pointer")),
+                    &text("code"),
+                    &text("detail"),
+                );
             }
         }
     }
@@ -265,7 +313,13 @@ impl Report {
         println!("skipped    {}", self.skipped.len());
         for skip in &self.skipped {
             let text = |name: &str| skip[name].as_str().unwrap_or_default();
-            println!("  {:<14}{} {}: {}", text("code"), text("file"), text("pointer"), text("detail"));
+            println!(
+                "  {:<14}{} {}: {}",
+                text("code"),
+                text("file"),
+                text("pointer"),
+                text("detail")
+            );
         }
     }
 }

@@ -12,7 +12,9 @@ use crate::connection::Connection;
 #[derive(Subcommand)]
 pub enum ImportCommand {
     /// Import a seating plan (layout, pretix plan or seats.io chart) for a venue.
-    #[command(after_help = "Example:\n  boxoffice import plan --venue ven_... --fix renumber stadium.json")]
+    #[command(
+        after_help = "Example:\n  boxoffice import plan --venue ven_... --fix renumber stadium.json"
+    )]
     Plan(PlanArgs),
 }
 
@@ -44,7 +46,8 @@ pub fn run(command: ImportCommand) -> anyhow::Result<ExitCode> {
 
 async fn plan(args: PlanArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
-    let bytes = std::fs::read(&args.file).with_context(|| format!("cannot read {}", args.file.display()))?;
+    let bytes = std::fs::read(&args.file)
+        .with_context(|| format!("cannot read {}", args.file.display()))?;
     let key = format!("import-plan-{}-{}", args.venue, blake3::hash(&bytes).to_hex());
     let plan = client.upload_plan(&args.venue, bytes, args.fix.as_deref(), &key).await?;
     plan.warnings.iter().for_each(|warning| eprintln!("warning: {warning}"));

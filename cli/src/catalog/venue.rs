@@ -10,19 +10,29 @@ use crate::terminal::list::{Columns, Page, percent, print_list, print_object, re
 use crate::terminal::output::{Output, cell};
 use crate::terminal::write::{Attempt, definite_result};
 
-const VENUES: Columns = &[("id", "/id"), ("name", "/name"), ("city", "/city"), ("country", "/country"), ("capacity", "/capacity")];
+const VENUES: Columns = &[
+    ("id", "/id"),
+    ("name", "/name"),
+    ("city", "/city"),
+    ("country", "/country"),
+    ("capacity", "/capacity"),
+];
 
 /// Works with venues.
 #[derive(Subcommand)]
 pub enum VenueCommand {
     /// List venues.
-    #[command(after_help = "Examples:\n  boxoffice venue list\n  boxoffice venue list --limit 100 -o jsonl")]
+    #[command(after_help = "Examples:\n  boxoffice venue list\n  boxoffice venue list --limit \
+                            100 -o jsonl")]
     List(ListArgs),
     /// Show a venue.
     #[command(after_help = "Example:\n  boxoffice venue get ven_01k8... -o json")]
     Get(GetArgs),
     /// Create a venue. Needs a coordinator's token.
-    #[command(after_help = "Example:\n  boxoffice venue create --name 'Arena North' --city Berlin --country DE --time-zone Europe/Berlin")]
+    #[command(
+        after_help = "Example:\n  boxoffice venue create --name 'Arena North' --city Berlin \
+                      --country DE --time-zone Europe/Berlin"
+    )]
     Create(CreateArgs),
 }
 
@@ -79,16 +89,33 @@ pub fn run(command: VenueCommand) -> anyhow::Result<ExitCode> {
     crate::runtime(1)?.block_on(async {
         match command {
             VenueCommand::List(args) => {
-                print_list(args.common.output, &read(&args.common.connection.client()?, "/venue", &args.page.query()).await?, VENUES);
+                print_list(
+                    args.common.output,
+                    &read(&args.common.connection.client()?, "/venue", &args.page.query()).await?,
+                    VENUES,
+                );
             }
             VenueCommand::Get(args) => {
-                let found = args.common.connection.client()?.get(&format!("/venue/{}", percent(&args.venue))).await?;
+                let found = args
+                    .common
+                    .connection
+                    .client()?
+                    .get(&format!("/venue/{}", percent(&args.venue)))
+                    .await?;
                 print_object(args.common.output, &found);
             }
             VenueCommand::Create(args) => {
-                let body = json!({"name": args.name, "city": args.city, "country": args.country, "time_zone": args.time_zone});
+                let body = json!({
+                    "name": args.name,
+                    "city": args.city,
+                    "country": args.country,
+                    "time_zone": args.time_zone,
+                });
                 let key = args.attempt.key();
-                let made = definite_result(&key, args.common.connection.client()?.post("/venue", &body, &key).await)?;
+                let made = definite_result(
+                    &key,
+                    args.common.connection.client()?.post("/venue", &body, &key).await,
+                )?;
                 print_object(args.common.output, &made);
                 eprintln!("next: boxoffice import plan --venue {} plan.json", cell(&made["id"]));
             }

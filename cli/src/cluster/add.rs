@@ -24,7 +24,8 @@ pub struct AddArgs {
     /// The URL where clients will reach it.
     #[arg(long, value_name = "URL")]
     http: String,
-    /// The part of the events and accounts that it will hold, such as 1/2: the first of two shards. It can never change.
+    /// The part of the events and accounts that it will hold, such as 1/2: the first of two shards.
+    /// It can never change.
     #[arg(long, value_name = "I/N", default_value_t = Shard::WHOLE)]
     shard: Shard,
     /// How long the token is valid, in hours.
@@ -46,19 +47,33 @@ pub async fn run(args: &AddArgs) -> anyhow::Result<ExitCode> {
     let status: NodeView = serde_json::from_value(client.get("/status").await?)?;
     super::check_shard_count(coverage::counts(&status), args.shard.count())?;
     if args.shard == Shard::WHOLE && coverage::has_shards([status.shard.as_str()]) {
-        eprintln!("warning: this cluster has shards, but the node will hold every group; to give it one shard, invite it with --shard");
+        eprintln!(
+            "warning: this cluster has shards, but the node will hold every group; to give it one \
+             shard, invite it with --shard"
+        );
     }
     if args.dry_run {
         let members = client.members().await?;
         let next = members.iter().map(|member| member.node).max().unwrap_or(0) + 1;
-        eprintln!("dry run: would invite node {next} at {} and {}, with shard {}", args.peer, args.http, args.shard);
+        eprintln!(
+            "dry run: would invite node {next} at {} and {}, with shard {}",
+            args.peer, args.http, args.shard
+        );
         return Ok(ExitCode::SUCCESS);
     }
+
     let cluster = status.cluster;
     let key = args.attempt.key();
-    let body = json!({"peer": args.peer, "http": args.http, "shard": args.shard, "ttl_s": args.hours * 3600});
+    let body = json!({
+        "peer": args.peer,
+        "http": args.http,
+        "shard": args.shard,
+        "ttl_s": args.hours * 3600,
+    });
     let invited = definite_result(&key, client.post("/cluster/member", &body, &key).await)?;
-    let number = invited["node"].as_u64().ok_or_else(|| ClientError::Response("it has no node number".into()))?;
+    let number = invited["node"]
+        .as_u64()
+        .ok_or_else(|| ClientError::Response("it has no node number".into()))?;
     match args.output {
         Output::Table => {
             println!("node   {number}");
@@ -67,11 +82,16 @@ pub async fn run(args: &AddArgs) -> anyhow::Result<ExitCode> {
         }
         output => output.print_json(&invited),
     }
+
     let host = args.peer.rsplit_once(':').map_or("", |(host, _)| host);
     eprintln!("\nnext, on the machine with the CA:");
-    eprintln!("  boxoffice cluster cert node --dir certificates --cluster {cluster} --node {number} --host {host}");
     eprintln!(
-        "then copy the configuration of another node to the new machine. Set node = {number}, check its addresses, and add its certificate;"
+        "  boxoffice cluster cert node --dir certificates --cluster {cluster} --node {number} \
+         --host {host}"
+    );
+    eprintln!(
+        "then copy the configuration of another node to the new machine. Set node = {number}, \
+         check its addresses, and add its certificate;"
     );
     eprintln!("do not change members. Save the token in a file that only you can read, and run:");
     eprintln!("  boxoffice cluster join --config node.toml --token-file token");

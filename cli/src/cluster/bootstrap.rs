@@ -1,4 +1,5 @@
-//! `boxoffice cluster bootstrap`: tells empty nodes that they are a new cluster. It only talks HTTP, so it runs on any machine.
+//! `boxoffice cluster bootstrap`: tells empty nodes that they are a new cluster. It only talks
+//! HTTP, so it runs on any machine.
 
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
@@ -24,7 +25,12 @@ pub struct BootstrapArgs {
     #[command(flatten)]
     connection: Connection,
     /// How long to wait for nodes that are still starting, in seconds.
-    #[arg(long, value_name = "SECONDS", default_value_t = 120, value_parser = clap::value_parser!(u64).range(..=WAIT_MAX_S))]
+    #[arg(
+        long,
+        value_name = "SECONDS",
+        default_value_t = 120,
+        value_parser = clap::value_parser!(u64).range(..=WAIT_MAX_S)
+    )]
     wait: u64,
     /// How to print the result.
     #[arg(short, long, value_enum, default_value_t = Output::Table)]
@@ -45,7 +51,11 @@ pub async fn run(args: &BootstrapArgs) -> anyhow::Result<ExitCode> {
         match try_bootstrap(&client).await {
             Ok(created) => break created,
             Err(error) if is_temporary(&error) && begun.elapsed() < wait => {
-                let why = if let ClientError::Refused { detail, .. } = error { detail } else { error.to_string() };
+                let why = if let ClientError::Refused { detail, .. } = error {
+                    detail
+                } else {
+                    error.to_string()
+                };
                 if why != last_printed {
                     eprintln!("waiting: {why}");
                     last_printed = why;
@@ -55,10 +65,14 @@ pub async fn run(args: &BootstrapArgs) -> anyhow::Result<ExitCode> {
         }
     };
     match args.output {
-        Output::Table => println!("created cluster {} with the id {}", created.cluster, created.cluster_id),
+        Output::Table => {
+            println!("created cluster {} with the id {}", created.cluster, created.cluster_id)
+        }
         output => output.print_json(&serde_json::to_value(&created)?),
     }
-    // The cluster exists now, so a node that stays behind is no reason to fail, and to be run again.
+
+    // The cluster exists now, so a node that stays behind is no reason to fail, and to be run
+    // again.
     let begun = Instant::now();
     for url in target.endpoints {
         let node = Client::new(vec![url.clone()], None)?;
@@ -80,5 +94,10 @@ async fn try_bootstrap(client: &Client) -> Result<Bootstrapped, ClientError> {
 
 /// Whether another try may succeed, because nodes may still be starting.
 fn is_temporary(error: &ClientError) -> bool {
-    matches!(error, ClientError::Unavailable(_) | ClientError::Unknown | ClientError::Refused { status: 429 | 503, .. })
+    matches!(
+        error,
+        ClientError::Unavailable(_)
+            | ClientError::Unknown
+            | ClientError::Refused { status: 429 | 503, .. }
+    )
 }

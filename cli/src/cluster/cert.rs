@@ -19,16 +19,24 @@ use crate::terminal::output::Output;
 #[derive(Subcommand)]
 pub enum CertCommand {
     /// Create a CA: ca.pem for every node, and ca.key, which stays off the nodes.
-    #[command(after_help = "Example:\n  boxoffice cluster cert ca --dir certificates --cluster arena")]
+    #[command(
+        after_help = "Example:\n  boxoffice cluster cert ca --dir certificates --cluster arena"
+    )]
     Ca(CaArgs),
     /// Create a node's certificate and key, signed by the CA in the same directory.
     #[command(
-        after_help = "Examples:\n  boxoffice cluster cert node --dir certificates --cluster arena --node 1 --host box1.example.net\n  \
-                      boxoffice cluster cert node --dir certificates --cluster arena --node 2 --host 10.0.0.2 --days 90 -o json"
+        after_help = "Examples:\n  boxoffice cluster cert node --dir certificates --cluster arena \
+                      --node 1 --host box1.example.net\n  \
+                      boxoffice cluster cert node --dir certificates --cluster arena --node 2 \
+                      --host 10.0.0.2 --days 90 -o json"
     )]
     Node(NodeArgs),
-    /// Renew a node's certificate with a new key, for the same names, also in the node's folder from `cluster init`.
-    #[command(after_help = "Example:\n  boxoffice cluster cert renew --dir arena/certificates --cluster arena --node 1")]
+    /// Renew a node's certificate with a new key, for the same names, also in the node's folder
+    /// from `cluster init`.
+    #[command(
+        after_help = "Example:\n  boxoffice cluster cert renew --dir arena/certificates --cluster \
+                      arena --node 1"
+    )]
     Renew(RenewArgs),
 }
 
@@ -51,7 +59,11 @@ pub struct CaArgs {
     #[command(flatten)]
     place: FolderArgs,
     /// How long it is valid, in days.
-    #[arg(long, default_value_t = CA_DAYS, value_parser = clap::value_parser!(u32).range(1..=36_500))]
+    #[arg(
+        long,
+        default_value_t = CA_DAYS,
+        value_parser = clap::value_parser!(u32).range(1..=36_500)
+    )]
     days: u32,
     /// Replace the existing CA. Certificates that it signed stop working.
     #[arg(long)]
@@ -70,7 +82,11 @@ pub struct NodeArgs {
     #[arg(long, value_name = "HOST")]
     host: Vec<String>,
     /// How long it is valid, in days; at most as long as the CA.
-    #[arg(long, default_value_t = NODE_DAYS, value_parser = clap::value_parser!(u32).range(1..=36_500))]
+    #[arg(
+        long,
+        default_value_t = NODE_DAYS,
+        value_parser = clap::value_parser!(u32).range(1..=36_500)
+    )]
     days: u32,
     /// Replace the existing certificate and key.
     #[arg(long)]
@@ -86,7 +102,11 @@ pub struct RenewArgs {
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..))]
     node: u64,
     /// How long it is valid, in days; at most as long as the CA.
-    #[arg(long, default_value_t = NODE_DAYS, value_parser = clap::value_parser!(u32).range(1..=36_500))]
+    #[arg(
+        long,
+        default_value_t = NODE_DAYS,
+        value_parser = clap::value_parser!(u32).range(1..=36_500)
+    )]
     days: u32,
 }
 
@@ -109,31 +129,56 @@ fn make_ca(args: &CaArgs) -> anyhow::Result<ExitCode> {
     let folder = folder(&args.place)?;
     folder.make_ca(Validity::days(args.days), existing(args.replace)).context(REPLACE_HINT)?;
     print(&args.place, None, &folder.ca(), &folder.read_ca()?);
-    eprintln!("next: boxoffice cluster cert node --dir {} --cluster {} --node 1", args.place.dir.display(), args.place.cluster);
-    eprintln!("keep {} off the nodes: anyone who has it can impersonate any node", folder.ca().key.display());
+    eprintln!(
+        "next: boxoffice cluster cert node --dir {} --cluster {} --node 1",
+        args.place.dir.display(),
+        args.place.cluster
+    );
+    eprintln!(
+        "keep {} off the nodes: anyone who has it can impersonate any node",
+        folder.ca().key.display()
+    );
     Ok(ExitCode::SUCCESS)
 }
 
-fn make_node(place: &FolderArgs, node: u64, names: &[String], days: u32, existing: Existing) -> anyhow::Result<ExitCode> {
+fn make_node(
+    place: &FolderArgs,
+    node: u64,
+    names: &[String],
+    days: u32,
+    existing: Existing,
+) -> anyhow::Result<ExitCode> {
     let folder = folder(place)?;
     folder.make_node(node, names, Validity::days(days), existing).context(REPLACE_HINT)?;
     print(place, Some(node), &folder.node(node).own, &folder.read_node(node)?);
     let files = folder.node(node);
-    // `cluster init` puts copies into a folder beside the CA's, and that folder is what gets installed.
+
+    // `cluster init` puts copies into a folder beside the CA's, and that folder is what gets
+    // installed.
     let ca = fs::read_to_string(&files.ca)?;
     let dir = fs::canonicalize(&place.dir)?;
     for dir in [dir.with_file_name(format!("n{node}")), dir.with_file_name("nodes")] {
         let copy = Folder::at(&dir, &place.cluster).node(node);
-        if copy.own.key.exists() && fs::read_to_string(&copy.ca).is_ok_and(|trusted| trusted.contains(&ca)) {
-            for (from, to) in [(&files.own.key, &copy.own.key), (&files.own.certificate, &copy.own.certificate)] {
-                fs::write(to, fs::read(from)?).with_context(|| format!("cannot write {}", to.display()))?;
+        if copy.own.key.exists()
+            && fs::read_to_string(&copy.ca).is_ok_and(|trusted| trusted.contains(&ca))
+        {
+            for (from, to) in
+                [(&files.own.key, &copy.own.key), (&files.own.certificate, &copy.own.certificate)]
+            {
+                fs::write(to, fs::read(from)?)
+                    .with_context(|| format!("cannot write {}", to.display()))?;
             }
-            eprintln!("next: {} has the new certificate and key; install it on node {node}, as ops/install does", dir.display());
+            eprintln!(
+                "next: {} has the new certificate and key; install it on node {node}, as \
+                 ops/install does",
+                dir.display()
+            );
             return Ok(ExitCode::SUCCESS);
         }
     }
     eprintln!(
-        "next: copy {}, {} and {} to node {node}, and set them as ca, certificate and key in [tls.peers] of its configuration",
+        "next: copy {}, {} and {} to node {node}, and set them as ca, certificate and key in \
+         [tls.peers] of its configuration",
         files.ca.display(),
         files.own.certificate.display(),
         files.own.key.display()
@@ -148,9 +193,15 @@ fn renew(args: &RenewArgs) -> anyhow::Result<ExitCode> {
         "{} does not exist: --dir must be the CA's folder, such as arena/certificates",
         folder.ca().key.display()
     );
-    let known = folder.read_node(args.node).context("no certificate to renew; create one with `boxoffice cluster cert node`")?;
+    let known = folder
+        .read_node(args.node)
+        .context("no certificate to renew; create one with `boxoffice cluster cert node`")?;
     let own = peer_name(&ClusterName(args.place.cluster.clone()), NodeId(args.node));
-    ensure!(known.has_name(&own), "the existing certificate is for {}, not for {own}", known.names.join(", "));
+    ensure!(
+        known.has_name(&own),
+        "the existing certificate is for {}, not for {own}",
+        known.names.join(", ")
+    );
     let addresses = known.addresses.iter().map(ToString::to_string);
     let names: Vec<String> = known.names.iter().cloned().chain(addresses).collect();
     make_node(&args.place, args.node, &names, args.days, Existing::Replace)
@@ -172,12 +223,17 @@ fn folder(place: &FolderArgs) -> anyhow::Result<Folder> {
 
 fn names(place: &FolderArgs, node: u64, hosts: &[String]) -> anyhow::Result<Vec<String>> {
     folder(place)?;
-    Ok([peer_name(&ClusterName(place.cluster.clone()), NodeId(node))].into_iter().chain(hosts.iter().cloned()).collect())
+    Ok([peer_name(&ClusterName(place.cluster.clone()), NodeId(node))]
+        .into_iter()
+        .chain(hosts.iter().cloned())
+        .collect())
 }
 
 fn print(place: &FolderArgs, node: Option<u64>, files: &KeyFiles, made: &Certificate) {
     match place.output {
-        output @ (Output::Json | Output::Jsonl) => output.print_json(&to_json(place, node, files, made)),
+        output @ (Output::Json | Output::Jsonl) => {
+            output.print_json(&to_json(place, node, files, made))
+        }
         Output::Table => {
             let addresses = made.addresses.iter().map(ToString::to_string);
             let names: Vec<String> = made.names.iter().cloned().chain(addresses).collect();
@@ -208,6 +264,7 @@ fn to_json(place: &FolderArgs, node: Option<u64>, files: &KeyFiles, made: &Certi
 
 /// Formats Unix time in seconds as RFC 3339.
 fn time(seconds: u64) -> String {
-    let stamp = i64::try_from(seconds).ok().and_then(|seconds| jiff::Timestamp::from_second(seconds).ok());
+    let stamp =
+        i64::try_from(seconds).ok().and_then(|seconds| jiff::Timestamp::from_second(seconds).ok());
     stamp.map_or_else(|| "the end of time".to_owned(), |stamp| stamp.to_string())
 }

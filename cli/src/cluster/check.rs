@@ -1,4 +1,5 @@
-//! `boxoffice check`. Its subcommand `ledger` checks the invariants of the ledgers, on a running cluster or in the files of a stopped node.
+//! `boxoffice check`. Its subcommand `ledger` checks the invariants of the ledgers, on a running
+//! cluster or in the files of a stopped node.
 
 mod payments;
 mod stripe;
@@ -24,7 +25,8 @@ use crate::terminal::output::{Output, table};
 use boxoffice_node::cluster::inspect::check::{self, Cut};
 use boxoffice_node::cluster::inspect::machines::{Machines, counts_of};
 
-/// Attempts to find an index of a group whose digest all nodes still have. They keep only recent ones.
+/// Attempts to find an index of a group whose digest all nodes still have. They keep only recent
+/// ones.
 const TRIES: usize = 5;
 /// The timeout for a node's response about one group.
 const GROUP_MAX: Duration = Duration::from_secs(60);
@@ -32,20 +34,23 @@ const GROUP_MAX: Duration = Duration::from_secs(60);
 /// Checks invariants.
 #[derive(Subcommand)]
 pub enum CheckCommand {
-    /// Check the ledgers of all groups, on all nodes or in a stopped node's data directory. Exits with 8 if an invariant is broken, with 9
-    /// if a node or a group could not be checked.
-    #[command(
-        after_help = "Examples:\n  boxoffice check ledger --endpoint http://10.0.0.1:7480,http://10.0.0.2:7480,http://10.0.0.3:7480\n  \
-                      boxoffice check ledger --data-dir /var/lib/boxoffice --config /etc/boxoffice/node.toml -o json"
-    )]
+    /// Check the ledgers of all groups, on all nodes or in a stopped node's data directory. Exits
+    /// with 8 if an invariant is broken, with 9 if a node or a group could not be checked.
+    #[command(after_help = "Examples:\n  boxoffice check ledger --endpoint \
+                            http://10.0.0.1:7480,http://10.0.0.2:7480,http://10.0.0.3:7480\n  \
+                            boxoffice check ledger --data-dir /var/lib/boxoffice --config \
+                            /etc/boxoffice/node.toml -o json")]
     Ledger(LedgerArgs),
-    /// Compare every payment in the ledger with the payment provider's records, to the cent. Exits with 8 if they differ, with 9 if they
-    /// differ only in payments that are in progress.
-    #[command(after_help = "Makes one request to the provider for every 100 payments in its account.\n\nExample:\n  \
-                            boxoffice check payments --endpoint http://10.0.0.1:7480")]
+    /// Compare every payment in the ledger with the payment provider's records, to the cent. Exits
+    /// with 8 if they differ, with 9 if they differ only in payments that are in progress.
+    #[command(
+        after_help = "Makes one request to the provider for every 100 payments in its account.\n\n\
+                      Example:\n  \
+                      boxoffice check payments --endpoint http://10.0.0.1:7480"
+    )]
     Payments(payments::PaymentsArgs),
-    /// Try a payment, a refund, a decline, 3-D Secure and a cancellation with a Stripe test key. Needs no cluster. Exits with 8 if Stripe
-    /// does not behave as boxoffice expects.
+    /// Try a payment, a refund, a decline, 3-D Secure and a cancellation with a Stripe test key.
+    /// Needs no cluster. Exits with 8 if Stripe does not behave as boxoffice expects.
     #[command(after_help = "Example:\n  boxoffice check stripe --key-file stripe-test-key")]
     Stripe(stripe::StripeArgs),
 }
@@ -55,7 +60,8 @@ pub enum CheckCommand {
 pub struct LedgerArgs {
     #[command(flatten)]
     connection: Connection,
-    /// Check this data directory of a stopped node. Read-only. Needs --config if the numbers of groups are not the defaults.
+    /// Check this data directory of a stopped node. Read-only. Needs --config if the numbers of
+    /// groups are not the defaults.
     #[arg(long, value_name = "DIR")]
     data_dir: Option<PathBuf>,
     /// How to print the report.
@@ -94,12 +100,21 @@ fn of_directory(dir: &std::path::Path, connection: &Connection) -> anyhow::Resul
     let counts = counts_of(&dir, config.map(|config| config.groups))?;
     let print_progress = |group| eprintln!("replaying group {group} of {}", counts.all().count());
     let machines = Machines::replay(&dir, counts, Until::Committed, print_progress)?;
-    eprintln!("note: groups are not compared with each other, because one node's files lack the records in transit between them");
+    eprintln!(
+        "note: groups are not compared with each other, because one node's files lack the records \
+         in transit between them"
+    );
     let mut report = Report { cluster: dir.cluster().0.clone(), ..Report::default() };
-    let elsewhere: Vec<u32> = counts.all().filter(|group| !dir.shard().holds(*group)).map(|group| group.0).collect();
+    let elsewhere: Vec<u32> =
+        counts.all().filter(|group| !dir.shard().holds(*group)).map(|group| group.0).collect();
     if !elsewhere.is_empty() {
-        report.unchecked.push(format!("{}: this directory has only shard {}", coverage::names(&elsewhere), dir.shard()));
+        report.unchecked.push(format!(
+            "{}: this directory has only shard {}",
+            coverage::names(&elsewhere),
+            dir.shard()
+        ));
     }
+
     for found in check::all(&machines, counts, dir.node().0, Cut::Ragged) {
         report.take(found);
     }
@@ -111,10 +126,13 @@ async fn of_cluster(connection: &Connection) -> anyhow::Result<Report> {
     let first = &survey.nodes.first().context("no node responds")?.status;
     let counts = coverage::counts(first);
     let mut report = Report { cluster: first.cluster.clone(), ..Report::default() };
-    report.unchecked.extend(survey.failed.iter().map(|(endpoint, error)| format!("the node at {endpoint}: {error}")));
+    report.unchecked.extend(
+        survey.failed.iter().map(|(endpoint, error)| format!("the node at {endpoint}: {error}")),
+    );
     let mut alone = Vec::new();
     for GroupId(group) in counts.all() {
-        let holders: Vec<&Reached> = survey.nodes.iter().filter(|node| coverage::holds(&node.status, group)).collect();
+        let holders: Vec<&Reached> =
+            survey.nodes.iter().filter(|node| coverage::holds(&node.status, group)).collect();
         alone.extend((holders.len() == 1).then_some(group));
         match compare_replicas(&holders, group).await {
             Ok(looked) => report.add(looked),
@@ -122,21 +140,31 @@ async fn of_cluster(connection: &Connection) -> anyhow::Result<Report> {
         }
     }
     if !alone.is_empty() {
-        eprintln!("note: only one replica of {} is checked, so none is compared; list all nodes with --endpoint", coverage::names(&alone));
+        eprintln!(
+            "note: only one replica of {} is checked, so none is compared; list all nodes \
+             with --endpoint",
+            coverage::names(&alone)
+        );
     }
+
     for Reached { client, status: node, .. } in &survey.nodes {
         for group in node.groups.iter().map(|group| group.group) {
             eprintln!("node {}: group {group} of {}", node.node, counts.all().count());
             match with_timeout(GROUP_MAX, client.check_group(group)).await {
                 Ok(found) => report.take(found),
                 Err(ClientError::Unavailable(why)) => {
-                    report.unchecked.push(format!("group {group} and later on node {}: {why}", node.node));
+                    report
+                        .unchecked
+                        .push(format!("group {group} and later on node {}: {why}", node.node));
                     break;
                 }
-                Err(error) => report.unchecked.push(format!("group {group} on node {}: {error}", node.node)),
+                Err(error) => {
+                    report.unchecked.push(format!("group {group} on node {}: {error}", node.node))
+                }
             }
         }
     }
+
     // Last, where it is seen: it is the cause of most other lines.
     report.unchecked.extend(coverage::describe_missing(&survey.missing()));
     report.groups.sort_unstable();
@@ -144,18 +172,31 @@ async fn of_cluster(connection: &Connection) -> anyhow::Result<Report> {
 }
 
 /// The result of a call. A node that takes longer than `max` counts as unavailable.
-async fn with_timeout<T>(max: Duration, call: impl Future<Output = Result<T, ClientError>>) -> Result<T, ClientError> {
-    timeout(max, call).await.unwrap_or_else(|_| Err(ClientError::Unavailable(format!("no response within {} s", max.as_secs()))))
+async fn with_timeout<T>(
+    max: Duration,
+    call: impl Future<Output = Result<T, ClientError>>,
+) -> Result<T, ClientError> {
+    timeout(max, call).await.unwrap_or_else(|_| {
+        Err(ClientError::Unavailable(format!("no response within {} s", max.as_secs())))
+    })
 }
 
-/// Compares the digests of a group on its holders, at the last index that all have applied. Returns the reason when that is not possible.
+/// Compares the digests of a group on its holders, at the last index that all have applied. Returns
+/// the reason when that is not possible.
 async fn compare_replicas(nodes: &[&Reached], group: u32) -> Result<Finding, String> {
-    let mut looked = Finding::new("replicas", "all replicas of a group have the same digest at the same index");
+    let mut looked =
+        Finding::new("replicas", "all replicas of a group have the same digest at the same index");
     for number in 1..=TRIES {
         let mut index = u64::MAX;
         for Reached { client, .. } in nodes {
             let status = client.status().await.map_err(|error| error.to_string())?;
-            index = index.min(status.groups.iter().find(|line| line.group == group).map_or(0, |line| line.applied));
+            index = index.min(
+                status
+                    .groups
+                    .iter()
+                    .find(|line| line.group == group)
+                    .map_or(0, |line| line.applied),
+            );
         }
         let mut digests = BTreeMap::new();
         for Reached { client, status: node, .. } in nodes {
@@ -171,7 +212,10 @@ async fn compare_replicas(nodes: &[&Reached], group: u32) -> Result<Finding, Str
         let mut others = digests.iter();
         let Some((first, expected)) = others.next() else { break };
         for (node, digest) in others {
-            let wrong = format!("group {group} at index {index}: node {first} has {expected}, node {node} has {digest}");
+            let wrong = format!(
+                "group {group} at index {index}: node {first} has {expected}, node {node} \
+                 has {digest}"
+            );
             looked.record((digest != expected).then_some(wrong));
         }
         break;
@@ -192,7 +236,11 @@ struct Report {
 
 impl Report {
     fn add(&mut self, found: Finding) {
-        let Some(line) = self.findings.iter_mut().find(|line| line.invariant == found.invariant && line.text == found.text) else {
+        let Some(line) = self
+            .findings
+            .iter_mut()
+            .find(|line| line.invariant == found.invariant && line.text == found.text)
+        else {
             return self.findings.push(found);
         };
         line.checked += found.checked;
@@ -208,7 +256,11 @@ impl Report {
             self.groups.push(group);
         }
         for finding in findings {
-            let violations = finding.violations.iter().map(|violation| format!("node {node}, group {group}: {violation}")).collect();
+            let violations = finding
+                .violations
+                .iter()
+                .map(|violation| format!("node {node}, group {group}: {violation}"))
+                .collect();
             self.add(Finding { violations, ..finding });
         }
     }
@@ -230,12 +282,20 @@ impl Report {
     }
 
     fn print(&self) {
-        let row = |line: &Finding| vec![line.invariant.clone(), line.checked.to_string(), line.violated.to_string(), line.text.clone()];
+        let row = |line: &Finding| {
+            vec![
+                line.invariant.clone(),
+                line.checked.to_string(),
+                line.violated.to_string(),
+                line.text.clone(),
+            ]
+        };
         let rows: Vec<Vec<String>> = self.findings.iter().map(row).collect();
         print!("{}", table(&["invariant", "checked", "violated", "rule"], &rows));
         for violation in self.findings.iter().flat_map(|line| &line.violations) {
             println!("violated: {violation}");
         }
+
         for unchecked in &self.unchecked {
             println!("not checked: {unchecked}");
         }
@@ -244,6 +304,11 @@ impl Report {
             (true, false) => "INCOMPLETE, no violation found so far",
             (true, true) => "clean",
         };
-        println!("{verdict}: {} groups on {} nodes of cluster {}", self.groups.len(), self.nodes.len(), self.cluster);
+        println!(
+            "{verdict}: {} groups on {} nodes of cluster {}",
+            self.groups.len(),
+            self.nodes.len(),
+            self.cluster
+        );
     }
 }

@@ -1,5 +1,5 @@
-//! Which groups the nodes hold. A node knows only its own shard, so every command that reports on the whole cluster compares what it has
-//! seen with the configured groups.
+//! Which groups the nodes hold. A node knows only its own shard, so every command that reports on
+//! the whole cluster compares what it has seen with the configured groups.
 
 use std::collections::BTreeSet;
 
@@ -23,7 +23,8 @@ pub struct Reached {
     pub status: NodeView,
 }
 
-/// The nodes that a command works on: those that its options name, or all members if those do not hold every group.
+/// The nodes that a command works on: those that its options name, or all members if those do not
+/// hold every group.
 #[derive(Default)]
 pub struct Survey {
     /// Each node once.
@@ -46,7 +47,8 @@ impl Survey {
         {
             return Err(error.into());
         }
-        let reached: Vec<(&Client, &NodeView)> = survey.nodes.iter().map(|node| (&node.client, &node.status)).collect();
+        let reached: Vec<(&Client, &NodeView)> =
+            survey.nodes.iter().map(|node| (&node.client, &node.status)).collect();
         let others = other_members(connection, &named, &reached).await?;
         survey.ask(others).await;
         Ok(survey)
@@ -69,26 +71,34 @@ impl Survey {
     }
 }
 
-/// The members to ask in addition to the `named` endpoints: none if the nodes that were `reached` hold every group.
+/// The members to ask in addition to the `named` endpoints: none if the nodes that were `reached`
+/// hold every group.
 ///
 /// # Errors
-/// When no client can be created. If the members cannot be read, there are none, and the caller reports the groups as missing.
+/// When no client can be created. If the members cannot be read, there are none, and the caller
+/// reports the groups as missing.
 pub async fn other_members(
     connection: &Connection,
     named: &[(String, Client)],
     reached: &[(&Client, &NodeView)],
 ) -> anyhow::Result<Vec<(String, Client)>> {
     let missing = missing(reached.iter().map(|(_, status)| *status));
-    let Some((client, _)) = reached.first().filter(|_| !missing.is_empty()) else { return Ok(Vec::new()) };
+    let Some((client, _)) = reached.first().filter(|_| !missing.is_empty()) else {
+        return Ok(Vec::new());
+    };
     let members = client.members().await.unwrap_or_else(|error| {
         eprintln!("warning: cannot look up the holders of {}: {error}", names(&missing));
         Vec::new()
     });
     let is_asked = |member: &MemberView| {
         reached.iter().any(|(_, status)| status.node == member.node)
-            || named.iter().any(|(url, _)| url.trim_end_matches('/') == member.http.trim_end_matches('/'))
+            || named
+                .iter()
+                .any(|(url, _)| url.trim_end_matches('/') == member.http.trim_end_matches('/'))
     };
-    let others = members.into_iter().filter(|member| matches!(member.state.0, MemberState::Active | MemberState::Draining));
+    let others = members
+        .into_iter()
+        .filter(|member| matches!(member.state.0, MemberState::Active | MemberState::Draining));
     let token = connection.target()?.token;
     others
         .filter(|member| !is_asked(member))
@@ -111,7 +121,8 @@ pub fn holds(status: &NodeView, group: u32) -> bool {
     status.groups.iter().any(|known| known.group == group)
 }
 
-/// The configured groups that none of these nodes holds. Without a node, the configured groups are unknown, and the result is empty.
+/// The configured groups that none of these nodes holds. Without a node, the configured groups are
+/// unknown, and the result is empty.
 pub fn missing<'a>(nodes: impl IntoIterator<Item = &'a NodeView>) -> Vec<u32> {
     let nodes: Vec<&NodeView> = nodes.into_iter().collect();
     let all = nodes.first().into_iter().flat_map(|first| counts(first).all());
@@ -124,26 +135,39 @@ pub fn describe_missing(groups: &[u32]) -> Option<String> {
 }
 
 /// The groups that fewer than [`HOLDERS_MIN`] active members hold.
-pub fn short_of_holders<'a>(groups: impl Iterator<Item = GroupId>, members: impl IntoIterator<Item = &'a MemberView>) -> Vec<u32> {
+pub fn short_of_holders<'a>(
+    groups: impl Iterator<Item = GroupId>,
+    members: impl IntoIterator<Item = &'a MemberView>,
+) -> Vec<u32> {
     let active = members.into_iter().filter(|member| member.state.0 == MemberState::Active);
     let shards: Vec<Shard> = active.filter_map(|member| member.shard.parse().ok()).collect();
-    groups.filter(|group| shards.iter().filter(|shard| shard.holds(*group)).count() < HOLDERS_MIN).map(|group| group.0).collect()
+    groups
+        .filter(|group| shards.iter().filter(|shard| shard.holds(*group)).count() < HOLDERS_MIN)
+        .map(|group| group.0)
+        .collect()
 }
 
-/// Whether any of these shards is less than the whole. Otherwise tables leave out their column of shards.
+/// Whether any of these shards is less than the whole. Otherwise tables leave out their column of
+/// shards.
 pub fn has_shards<'a>(shards: impl IntoIterator<Item = &'a str>) -> bool {
     shards.into_iter().any(|shard| shard.parse::<Shard>().is_ok_and(|shard| shard != Shard::WHOLE))
 }
 
-/// The cluster's total of a figure that each node has for its own event and user groups, such as the tickets sold. No group is counted
-/// twice; of several holders, the one with the highest figure counts.
+/// The cluster's total of a figure that each node has for its own event and user groups, such as
+/// the tickets sold. No group is counted twice; of several holders, the one with the highest figure
+/// counts.
 pub fn total<'a>(figures: impl IntoIterator<Item = (&'a NodeView, f64)>) -> f64 {
     let mut figures: Vec<(&NodeView, f64)> = figures.into_iter().collect();
     figures.sort_by(|left, right| right.1.total_cmp(&left.1));
     let mut counted = BTreeSet::new();
     let mut sum = 0.0;
     for (node, figure) in figures {
-        let own: BTreeSet<u32> = node.groups.iter().map(|group| group.group).filter(|group| *group != CATALOG.0).collect();
+        let own: BTreeSet<u32> = node
+            .groups
+            .iter()
+            .map(|group| group.group)
+            .filter(|group| *group != CATALOG.0)
+            .collect();
         if counted.is_disjoint(&own) {
             counted.extend(own);
             sum += figure;
@@ -166,17 +190,39 @@ pub mod tests {
 
     const COUNTS: GroupCounts = GroupCounts { events: 2, users: 2 };
 
-    /// The status of a node in a cluster with two event groups and two user groups. It leads all its groups.
+    /// The status of a node in a cluster with two event groups and two user groups. It leads all
+    /// its groups.
     pub fn status(node: u64, shard: &str) -> NodeView {
         let group = |group: GroupId| {
             let kind = COUNTS.kind(group).unwrap().into_str();
-            json!({"group": group.0, "kind": kind, "role": "leader", "leader": node, "term": 1, "applied": 1, "last": 1})
+            json!({
+                "group": group.0,
+                "kind": kind,
+                "role": "leader",
+                "leader": node,
+                "term": 1,
+                "applied": 1,
+                "last": 1,
+            })
         };
         let groups: Vec<_> = COUNTS.of_shard(shard.parse().unwrap()).map(group).collect();
         let status = json!({
-            "node": node, "cluster": "test", "shard": shard, "event_groups": COUNTS.events, "user_groups": COUNTS.users, "groups": groups,
-            "log_fsyncs": 0, "log_bytes": 0, "cpu_us": 0, "memory_bytes": 52_428_800, "search_index": 7, "version": "0.1.0",
-            "feature_level": 1, "feature_level_supported": 1, "live_sockets": 0, "writable": true,
+            "node": node,
+            "cluster": "test",
+            "shard": shard,
+            "event_groups": COUNTS.events,
+            "user_groups": COUNTS.users,
+            "groups": groups,
+            "log_fsyncs": 0,
+            "log_bytes": 0,
+            "cpu_us": 0,
+            "memory_bytes": 52_428_800,
+            "search_index": 7,
+            "version": "0.1.0",
+            "feature_level": 1,
+            "feature_level_supported": 1,
+            "live_sockets": 0,
+            "writable": true,
         });
         serde_json::from_value(status).unwrap()
     }
@@ -203,7 +249,8 @@ pub mod tests {
     #[test]
     fn a_total_counts_each_group_once() {
         let sum = |figures: &[(&str, f64)]| {
-            let nodes: Vec<(NodeView, f64)> = figures.iter().map(|(shard, figure)| (status(1, shard), *figure)).collect();
+            let nodes: Vec<(NodeView, f64)> =
+                figures.iter().map(|(shard, figure)| (status(1, shard), *figure)).collect();
             total(nodes.iter().map(|(node, figure)| (node, *figure)))
         };
         assert_eq!(sum(&[("1/1", 7.0), ("1/1", 9.0)]), 9.0);

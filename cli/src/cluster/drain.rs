@@ -47,16 +47,25 @@ pub async fn run(args: &DrainArgs) -> anyhow::Result<ExitCode> {
         if !args.undo {
             warn_about_holders(&client, &now).await?;
         }
-        let what = format!("{verb} n{node}, which leads {} groups and votes in {}", now.leader_groups, now.voter_groups);
+        let what = format!(
+            "{verb} n{node}, which leads {} groups and votes in {}",
+            now.leader_groups, now.voter_groups
+        );
         if !args.consent.confirm(&what)? {
             return Ok(ExitCode::SUCCESS);
         }
         let key = args.attempt.key();
-        definite_result(&key, client.post(&format!("/cluster/member/{node}/{verb}"), &json!({}), &key).await)?;
+        definite_result(
+            &key,
+            client.post(&format!("/cluster/member/{node}/{verb}"), &json!({}), &key).await,
+        )?;
     }
     if !args.undo {
         let timeout = Duration::from_secs(args.wait);
-        wait_for_member(&client, node, timeout, |member| member.leader_groups == 0 && member.voter_groups == 0).await?;
+        wait_for_member(&client, node, timeout, |member| {
+            member.leader_groups == 0 && member.voter_groups == 0
+        })
+        .await?;
     }
     match args.output {
         Output::Table => println!("n{node} is {wanted}"),

@@ -30,10 +30,12 @@ pub struct JoinArgs {
     /// The new node's configuration file.
     #[arg(long, env = "BOXOFFICE_CONFIG", value_name = "FILE")]
     config: PathBuf,
-    /// A file with the token from `cluster add`. Default: the environment variable BOXOFFICE_JOIN_TOKEN.
+    /// A file with the token from `cluster add`. Default: the environment variable
+    /// BOXOFFICE_JOIN_TOKEN.
     #[arg(long, value_name = "FILE")]
     token_file: Option<PathBuf>,
-    /// Base URLs of the cluster's nodes, comma separated. Default: the members in the configuration.
+    /// Base URLs of the cluster's nodes, comma separated. Default: the members in the
+    /// configuration.
     #[arg(long, value_delimiter = ',')]
     endpoint: Vec<String>,
     /// Print what would be done, but do nothing.
@@ -46,19 +48,26 @@ pub struct JoinArgs {
     output: Output,
 }
 
-/// Joins the cluster, and prepares the data directory. Does nothing if that is done already, so it can run before every start.
+/// Joins the cluster, and prepares the data directory. Does nothing if that is done already, so it
+/// can run before every start.
 ///
 /// # Errors
-/// When the configuration is not that of a node that can join, the token is not valid, or the data directory cannot be written.
+/// When the configuration is not that of a node that can join, the token is not valid, or the data
+/// directory cannot be written.
 pub async fn run(args: &JoinArgs) -> anyhow::Result<ExitCode> {
     let config = settings::read(&args.config)?;
-    ensure!(!config.is_founder(), "node {} is a founder of the cluster and needs no token: run `boxoffice serve`", config.node.0);
+    ensure!(
+        !config.is_founder(),
+        "node {} is a founder of the cluster and needs no token: run `boxoffice serve`",
+        config.node.0
+    );
     if bootstrap::is_of_member(&RealDisk, &config.data_dir, &config.cluster, config.node) {
         eprintln!("node {} has joined {} already", config.node.0, config.cluster);
         return Ok(ExitCode::SUCCESS);
     }
     secret::read(&config.secret_file)?;
     boxoffice_node::cluster::certificates::check(&config)?;
+
     // This check comes first, because the token can be used only once.
     ensure!(
         !address_book::is_taken(&RealDisk, &config.data_dir),
@@ -70,25 +79,42 @@ pub async fn run(args: &JoinArgs) -> anyhow::Result<ExitCode> {
         false => args.endpoint.clone(),
     };
     if args.dry_run {
-        eprintln!("dry run: would join through {} and write {}", endpoints.join(", "), config.data_dir.display());
+        eprintln!(
+            "dry run: would join through {} and write {}",
+            endpoints.join(", "),
+            config.data_dir.display()
+        );
         return Ok(ExitCode::SUCCESS);
     }
+
     let token = token(args)?;
     let key = args.attempt.key();
-    let joined = definite_result(&key, Client::new(endpoints, None)?.join(config.node.0, Level::newest().0, &token, &key).await)?;
+    let joined = definite_result(
+        &key,
+        Client::new(endpoints, None)?.join(config.node.0, Level::newest().0, &token, &key).await,
+    )?;
     prepare(&config, &joined)?;
     if args.output != Output::Table {
-        args.output.print_json(&json!({"object": "membership", "cluster": joined.cluster, "node": joined.node}));
+        args.output.print_json(
+            &json!({"object": "membership", "cluster": joined.cluster, "node": joined.node}),
+        );
     }
+
     let groups = config.groups;
     ensure!(
         (groups.events, groups.users) == (joined.event_groups, joined.user_groups),
-        "node {} has joined, but its configuration is wrong: set events = {} and users = {} in [groups] before you start it",
+        "node {} has joined, but its configuration is wrong: set events = {} and users = {} in \
+         [groups] before you start it",
         joined.node,
         joined.event_groups,
         joined.user_groups
     );
-    eprintln!("node {} has joined {}; next: boxoffice serve --config {}", joined.node, joined.cluster, args.config.display());
+    eprintln!(
+        "node {} has joined {}; next: boxoffice serve --config {}",
+        joined.node,
+        joined.cluster,
+        args.config.display()
+    );
     Ok(ExitCode::SUCCESS)
 }
 
@@ -100,7 +126,8 @@ fn token(args: &JoinArgs) -> anyhow::Result<String> {
     }
 }
 
-/// Writes the cluster id and the address book with all members and their shards into the data directory.
+/// Writes the cluster id and the address book with all members and their shards into the data
+/// directory.
 fn prepare(config: &Config, joined: &Joined) -> anyhow::Result<()> {
     let own = (&config.cluster, config.node.0);
     ensure!(
@@ -111,18 +138,36 @@ fn prepare(config: &Config, joined: &Joined) -> anyhow::Result<()> {
         config.node.0,
         config.cluster
     );
-    let shards = joined.members.iter().map(|member| Ok((NodeId(member.node), member.shard.parse().map_err(anyhow::Error::msg)?)));
+    let shards = joined
+        .members
+        .iter()
+        .map(|member| Ok((NodeId(member.node), member.shard.parse().map_err(anyhow::Error::msg)?)));
     let book = AddressBook {
         revision: joined.revision,
-        members: joined.members.iter().map(|member| (NodeId(member.node), member.peer.clone())).collect(),
+        members: joined
+            .members
+            .iter()
+            .map(|member| (NodeId(member.node), member.peer.clone()))
+            .collect(),
         shards: shards.collect::<anyhow::Result<_>>()?,
         removed: joined.removed.iter().copied().map(NodeId).collect(),
         level: joined.level,
     };
     let disk: Arc<dyn Disk> = Arc::new(RealDisk);
     let cluster_id = joined.cluster_id.parse::<ClusterId>().map_err(anyhow::Error::msg)?;
-    let made = bootstrap::prepare(&disk, &config.data_dir, &config.cluster, cluster_id, config.node, &book);
+    let made = bootstrap::prepare(
+        &disk,
+        &config.data_dir,
+        &config.cluster,
+        cluster_id,
+        config.node,
+        &book,
+    );
     made.with_context(|| {
-        format!("cannot write {}; the token is used up: invite the node again with `boxoffice cluster add`", config.data_dir.display())
+        format!(
+            "cannot write {}; the token is used up: invite the node again with `boxoffice \
+             cluster add`",
+            config.data_dir.display()
+        )
     })
 }

@@ -48,14 +48,23 @@ pub async fn transfer(args: &TransferArgs) -> anyhow::Result<ExitCode> {
     if args.dry_run {
         let status = client.get("/cluster/status").await?;
         let groups = status["groups"].as_array().context("the response has no groups")?;
-        let group =
-            groups.iter().find(|group| group["group"] == args.group).with_context(|| format!("there is no group {}", args.group))?;
-        let leader = group["leader"].as_u64().with_context(|| format!("g{} has no leader now", args.group))?;
-        eprintln!("dry run: would make n{} the leader of g{}, which n{leader} leads now", args.to, args.group);
+        let group = groups
+            .iter()
+            .find(|group| group["group"] == args.group)
+            .with_context(|| format!("there is no group {}", args.group))?;
+        let leader = group["leader"]
+            .as_u64()
+            .with_context(|| format!("g{} has no leader now", args.group))?;
+        eprintln!(
+            "dry run: would make n{} the leader of g{}, which n{leader} leads now",
+            args.to, args.group
+        );
         return Ok(ExitCode::SUCCESS);
     }
+
     let path = format!("/cluster/group/{}/leader", args.group);
-    let done = client.post(&path, &json!({"node": args.to}), &new_id::entropy().to_string()).await?;
+    let done =
+        client.post(&path, &json!({"node": args.to}), &new_id::entropy().to_string()).await?;
     print(args.output, &Value::from(vec![done]));
     Ok(ExitCode::SUCCESS)
 }
@@ -65,12 +74,17 @@ pub async fn rebalance(args: &RebalanceArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
     if args.dry_run {
         for member in client.members().await?.iter().filter(|member| member.voter_groups > 0) {
-            eprintln!("n{} leads {} of the {} groups in which it votes", member.node, member.leader_groups, member.voter_groups);
+            eprintln!(
+                "n{} leads {} of the {} groups in which it votes",
+                member.node, member.leader_groups, member.voter_groups
+            );
         }
         eprintln!("dry run: no leader was moved");
         return Ok(ExitCode::SUCCESS);
     }
-    let moved = client.post("/cluster/rebalance", &json!({}), &new_id::entropy().to_string()).await?;
+
+    let moved =
+        client.post("/cluster/rebalance", &json!({}), &new_id::entropy().to_string()).await?;
     print(args.output, &moved["data"]);
     eprintln!("{} leaders moved", moved["data"].as_array().map_or(0, Vec::len));
     Ok(ExitCode::SUCCESS)

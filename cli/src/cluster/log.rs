@@ -1,4 +1,5 @@
-//! `boxoffice log show`: prints the entries of a group's log as text, from a running node or from the files of a stopped one.
+//! `boxoffice log show`: prints the entries of a group's log as text, from a running node or from
+//! the files of a stopped one.
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -21,7 +22,8 @@ const PAGE: usize = 500;
 pub enum LogCommand {
     /// Show committed entries: time and command, without secrets and personal data.
     #[command(after_help = "Examples:\n  boxoffice log show --group 3 --from 1200 --to 1300\n  \
-                      boxoffice log show --group 0 --data-dir /var/lib/boxoffice -o jsonl | grep put_event")]
+                            boxoffice log show --group 0 --data-dir /var/lib/boxoffice -o jsonl | \
+                            grep put_event")]
     Show(ShowArgs),
 }
 
@@ -30,7 +32,8 @@ pub enum LogCommand {
 pub struct ShowArgs {
     #[command(flatten)]
     connection: Connection,
-    /// Read the data directory of a stopped node. Read-only. Needs --config if the numbers of groups are not the defaults.
+    /// Read the data directory of a stopped node. Read-only. Needs --config if the numbers of
+    /// groups are not the defaults.
     #[arg(long, value_name = "DIR")]
     data_dir: Option<PathBuf>,
     /// The group's number.
@@ -107,7 +110,8 @@ async fn of_node(args: &ShowArgs, lines: &mut Lines) -> anyhow::Result<()> {
     }
 }
 
-/// Prints entries as they arrive. Only `json` has to wait for the last one, because it is a single value.
+/// Prints entries as they arrive. Only `json` has to wait for the last one, because it is a single
+/// value.
 struct Lines {
     output: Output,
     all: Vec<Value>,
@@ -129,14 +133,17 @@ fn row(index: &str, term: &str, leader: &str, at: &str, what: &str) -> String {
 
 /// One row per command, or one for an entry without commands.
 fn rows(entry: &Value) -> String {
-    let number = |name: &str| entry[name].as_u64().map_or_else(String::new, |number| number.to_string());
+    let number =
+        |name: &str| entry[name].as_u64().map_or_else(String::new, |number| number.to_string());
     let index = number("index");
     let term = number("term");
     let leader = number("leader");
     let at = entry["at"].as_str().unwrap_or("-");
     let what: Vec<String> = match entry["commands"].as_array() {
         Some(commands) => commands.iter().map(what).collect(),
-        None if entry["voters"].is_array() => vec![format!("membership voters={} nodes={}", entry["voters"], entry["nodes"])],
+        None if entry["voters"].is_array() => {
+            vec![format!("membership voters={} nodes={}", entry["voters"], entry["nodes"])]
+        }
         None => vec![entry["kind"].as_str().unwrap_or("?").to_owned()],
     };
     what.iter().map(|what| format!("{}\n", row(&index, &term, &leader, at, what))).collect()
@@ -144,7 +151,9 @@ fn rows(entry: &Value) -> String {
 
 fn what(command: &Value) -> String {
     let about = command["about"].as_array().into_iter().flatten();
-    let about = about.map(|one| format!(" {}={}", one["name"].as_str().unwrap_or("?"), one["value"].as_str().unwrap_or("?")));
+    let about = about.map(|one| {
+        format!(" {}={}", one["name"].as_str().unwrap_or("?"), one["value"].as_str().unwrap_or("?"))
+    });
     format!("{}{}", command["name"].as_str().unwrap_or("?"), about.collect::<String>())
 }
 
@@ -158,12 +167,32 @@ mod tests {
         let about = json!([{"name": "event", "value": "evt_1"}]);
         let at = "2026-11-26T10:00:00.123456Z";
         let entry = json!({
-            "index": 12, "term": 3, "leader": 2, "kind": "batch", "at": at,
+            "index": 12,
+            "term": 3,
+            "leader": 2,
+            "kind": "batch",
+            "at": at,
             "commands": [{"name": "pulse", "about": []}, {"name": "hold", "about": about}],
         });
-        let expected = format!("        12      3       2  {at}  pulse\n        12      3       2  {at}  hold event=evt_1\n");
+        let expected = format!(
+            "        12      3       2  {at}  pulse\n        12      3       2  {at}  hold \
+             event=evt_1\n"
+        );
         assert_eq!(rows(&entry), expected);
-        let entry = json!({"index": 1, "term": 1, "leader": 1, "kind": "membership", "voters": [[1, 2]], "nodes": [1, 2]});
-        assert!(rows(&entry).ends_with("-                            membership voters=[[1,2]] nodes=[1,2]\n"), "{}", rows(&entry));
+
+        let entry = json!({
+            "index": 1,
+            "term": 1,
+            "leader": 1,
+            "kind": "membership",
+            "voters": [[1, 2]],
+            "nodes": [1, 2],
+        });
+        assert!(
+            rows(&entry)
+                .ends_with("-                            membership voters=[[1,2]] nodes=[1,2]\n"),
+            "{}",
+            rows(&entry)
+        );
     }
 }

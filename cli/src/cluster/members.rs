@@ -17,9 +17,13 @@ pub async fn run(args: &NodesArgs) -> anyhow::Result<ExitCode> {
         return Ok(ExitCode::SUCCESS);
     }
     let members = client.members().await?;
-    let hidden = (!has_shards(members.iter().map(|member| member.shard.as_str()))).then_some("shard");
+    let hidden =
+        (!has_shards(members.iter().map(|member| member.shard.as_str()))).then_some("shard");
     let rows: Vec<Vec<String>> = members.into_iter().map(row).collect();
-    print!("{}", table_without(hidden, &["node", "shard", "state", "peer", "http", "since"], &rows));
+    print!(
+        "{}",
+        table_without(hidden, &["node", "shard", "state", "peer", "http", "since"], &rows)
+    );
     Ok(ExitCode::SUCCESS)
 }
 

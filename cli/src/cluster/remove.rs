@@ -23,7 +23,8 @@ pub struct RemoveArgs {
     /// The node's number.
     #[arg(value_parser = clap::value_parser!(u64).range(1..))]
     node: u64,
-    /// Remove it even if it has the last copy of images, join lists, archive files, or changes that a webhook waits for.
+    /// Remove it even if it has the last copy of images, join lists, archive files, or changes that
+    /// a webhook waits for.
     #[arg(long)]
     force: bool,
     /// How long to wait until it is removed from all groups, in seconds.
@@ -38,7 +39,8 @@ pub struct RemoveArgs {
     output: Output,
 }
 
-/// Removes a node, and waits until it is gone: every one of its groups has confirmed that it goes on without the node.
+/// Removes a node, and waits until it is gone: every one of its groups has confirmed that it goes
+/// on without the node.
 ///
 /// # Errors
 /// When the cluster refuses or cannot be reached, or it takes too long.
@@ -50,13 +52,18 @@ pub async fn run(args: &RemoveArgs) -> anyhow::Result<ExitCode> {
         warn_about_holders(&client, &now).await?;
         let health = if now.reachable { "reachable" } else { "unreachable" };
         let unless = if args.force { "" } else { ", unless it has the last copy of some data" };
-        let what = format!("permanently remove n{node} ({}, {health}){unless}; its number and its data cannot be used again", now.peer);
+        let what = format!(
+            "permanently remove n{node} ({}, {health}){unless}; its number and its data cannot \
+             be used again",
+            now.peer
+        );
         if !args.consent.confirm(&what)? {
             return Ok(ExitCode::SUCCESS);
         }
         let key = args.attempt.key();
         definite_result(&key, client.remove_member(node, args.force, &key).await)?;
     }
+
     // The removed node no longer learns about changes of its groups, so the others are asked.
     let client = client_without(args, &client, &now).await?;
     wait_for_member(&client, node, Duration::from_secs(args.wait), |member| member.gone).await?;
@@ -68,13 +75,20 @@ pub async fn run(args: &RemoveArgs) -> anyhow::Result<ExitCode> {
 }
 
 /// A client for all nodes but the removed one.
-async fn client_without(args: &RemoveArgs, client: &Client, gone: &MemberView) -> anyhow::Result<Client> {
+async fn client_without(
+    args: &RemoveArgs,
+    client: &Client,
+    gone: &MemberView,
+) -> anyhow::Result<Client> {
     let members = client.members().await?;
-    let others =
-        members.iter().filter(|member| matches!(member.state.0, MemberState::Active | MemberState::Draining)).map(|member| &member.http);
+    let others = members
+        .iter()
+        .filter(|member| matches!(member.state.0, MemberState::Active | MemberState::Draining))
+        .map(|member| &member.http);
     let is_gone = |url: &String| url.trim_end_matches('/') == gone.http.trim_end_matches('/');
     let target = args.connection.target()?;
-    let mut urls: Vec<String> = target.endpoints.iter().chain(others).filter(|url| !is_gone(url)).cloned().collect();
+    let mut urls: Vec<String> =
+        target.endpoints.iter().chain(others).filter(|url| !is_gone(url)).cloned().collect();
     let mut known = BTreeSet::new();
     urls.retain(|url| known.insert(url.clone()));
     Ok(Client::new(urls, target.token)?)

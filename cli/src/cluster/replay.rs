@@ -1,4 +1,5 @@
-//! `boxoffice replay`: rebuilds the state of a group's ledger at a point in time, from the files of a stopped node.
+//! `boxoffice replay`: rebuilds the state of a group's ledger at a point in time, from the files of
+//! a stopped node.
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -24,10 +25,13 @@ use boxoffice_node::cluster::inspect::machines::{LedgerAt, kind_of, replay};
 /// Arguments.
 #[derive(Args)]
 #[command(after_help = "Examples:\n  boxoffice replay --data-dir /var/lib/boxoffice --group 3\n  \
-                  boxoffice replay --data-dir copy --group 3 --until 2026-11-26T09:59:00Z -o json\n  \
-                  boxoffice replay --data-dir copy --group 3 --until 81250 --compare --endpoint http://10.0.0.2:7480")]
+                        boxoffice replay --data-dir copy --group 3 --until \
+                        2026-11-26T09:59:00Z -o json\n  \
+                        boxoffice replay --data-dir copy --group 3 --until 81250 --compare \
+                        --endpoint http://10.0.0.2:7480")]
 pub struct ReplayArgs {
-    /// The data directory of a stopped node. Read-only. Needs --config if the numbers of groups are not the defaults.
+    /// The data directory of a stopped node. Read-only. Needs --config if the numbers of groups are
+    /// not the defaults.
     #[arg(long, value_name = "DIR")]
     data_dir: PathBuf,
     #[command(flatten)]
@@ -35,7 +39,8 @@ pub struct ReplayArgs {
     /// The group's number.
     #[arg(long)]
     group: u32,
-    /// Stop after this entry, or at this time (RFC 3339). Default: the newest entry known to be committed.
+    /// Stop after this entry, or at this time (RFC 3339). Default: the newest entry known to be
+    /// committed.
     #[arg(long, value_name = "INDEX|TIME", value_parser = until)]
     until: Option<Until>,
     /// Compare with the state of a running node at that entry. Exit code 8 if they differ.
@@ -50,14 +55,19 @@ fn until(text: &str) -> Result<Until, String> {
     if let Ok(index) = text.parse() {
         return Ok(Until::Index(index));
     }
-    let at: jiff::Timestamp = text.parse().map_err(|_| "expected an index, or a time such as 2026-11-26T09:59:00Z".to_owned())?;
-    u64::try_from(at.as_microsecond()).map(Until::Time).map_err(|_| "the time must be after 1970".to_owned())
+    let at: jiff::Timestamp = text
+        .parse()
+        .map_err(|_| "expected an index, or a time such as 2026-11-26T09:59:00Z".to_owned())?;
+    u64::try_from(at.as_microsecond())
+        .map(Until::Time)
+        .map_err(|_| "the time must be after 1970".to_owned())
 }
 
 /// Replays a group.
 ///
 /// # Errors
-/// When files cannot be read or do not reach back that far, or the node to compare with does not respond.
+/// When files cannot be read or do not reach back that far, or the node to compare with does not
+/// respond.
 pub fn run(args: &ReplayArgs) -> anyhow::Result<ExitCode> {
     let config = args.connection.config()?;
     let dir = DataDir::open(&args.data_dir)?;
@@ -65,15 +75,35 @@ pub fn run(args: &ReplayArgs) -> anyhow::Result<ExitCode> {
     let kind = kind_of(&dir, config.map(|config| config.groups), group)?;
     let until = args.until.unwrap_or(Until::Committed);
     let mut result = match kind {
-        GroupKind::Catalog => summarize(kind, group, &replay::<CatalogLedger>(&dir, group, until)?, CatalogLedger::at, of_catalog),
-        GroupKind::Events => summarize(kind, group, &replay::<SeatLedger>(&dir, group, until)?, SeatLedger::at, of_seats),
-        GroupKind::Users => summarize(kind, group, &replay::<AccountLedger>(&dir, group, until)?, AccountLedger::at, of_accounts),
+        GroupKind::Catalog => summarize(
+            kind,
+            group,
+            &replay::<CatalogLedger>(&dir, group, until)?,
+            CatalogLedger::at,
+            of_catalog,
+        ),
+        GroupKind::Events => summarize(
+            kind,
+            group,
+            &replay::<SeatLedger>(&dir, group, until)?,
+            SeatLedger::at,
+            of_seats,
+        ),
+        GroupKind::Users => summarize(
+            kind,
+            group,
+            &replay::<AccountLedger>(&dir, group, until)?,
+            AccountLedger::at,
+            of_accounts,
+        ),
     };
     if let Until::Index(index) = until {
         let reached = result["index"].as_u64().unwrap_or(0);
         ensure!(reached == index, "the data directory has committed entries only up to {reached}");
     }
-    let same = !args.compare || crate::runtime(1)?.block_on(compare(args.connection.target()?, &mut result))?;
+
+    let same = !args.compare
+        || crate::runtime(1)?.block_on(compare(args.connection.target()?, &mut result))?;
     match args.output {
         Output::Table => print_fields(&result),
         output @ (Output::Json | Output::Jsonl) => output.print_json(&result),
@@ -101,7 +131,11 @@ fn summarize<M: Machine>(
 }
 
 fn of_catalog(catalog: &CatalogLedger) -> Value {
-    json!({"events": catalog.events().count(), "venues": catalog.venues().count(), "performers": catalog.performers().count()})
+    json!({
+        "events": catalog.events().count(),
+        "venues": catalog.venues().count(),
+        "performers": catalog.performers().count(),
+    })
 }
 
 fn of_seats(seats: &SeatLedger) -> Value {
@@ -114,16 +148,28 @@ fn of_seats(seats: &SeatLedger) -> Value {
         held += u64::from(totals.held);
         sold += u64::from(totals.sold);
     }
+
     let archived = seats.stubs().all().filter(|stub| stub.is_archived).count();
-    json!({"events": seats.events().count(), "archived": archived, "available": available, "held": held, "sold": sold,
-        "outbox": seats.outbox().waiting()})
+    json!({
+        "events": seats.events().count(),
+        "archived": archived,
+        "available": available,
+        "held": held,
+        "sold": sold,
+        "outbox": seats.outbox().waiting(),
+    })
 }
 
 fn of_accounts(accounts: &AccountLedger) -> Value {
-    json!({"users": accounts.user_count(), "tickets": accounts.tickets().count(), "orders": accounts.orders().count()})
+    json!({
+        "users": accounts.user_count(),
+        "tickets": accounts.tickets().count(),
+        "orders": accounts.orders().count(),
+    })
 }
 
-/// Adds the digest that a running node has at the same index. Returns whether the digests are equal.
+/// Adds the digest that a running node has at the same index. Returns whether the digests are
+/// equal.
 async fn compare(target: Target, result: &mut Value) -> anyhow::Result<bool> {
     let url = target.endpoints.join(",");
     let client = Client::new(target.endpoints, target.token)?;

@@ -18,35 +18,60 @@ use crate::terminal::output::{Output, level, table_without};
 /// The timeout of each node. A slower one counts as not responding.
 const TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Queries all nodes, and prints their status. The exit code is that of a violation if a node does not respond or is expelled,
-/// or if no holder of a group responds.
+/// Queries all nodes, and prints their status. The exit code is that of a violation if a node does
+/// not respond or is expelled, or if no holder of a group responds.
 ///
 /// # Errors
 /// When no node of the cluster responds.
 pub async fn run(args: &NodesArgs) -> anyhow::Result<ExitCode> {
     let token = args.connection.target()?.token;
     let members = args.connection.client()?.members().await?;
-    let members: Vec<MemberView> =
-        members.into_iter().filter(|member| !matches!(member.state.0, MemberState::Removed | MemberState::Invited)).collect();
+    let members: Vec<MemberView> = members
+        .into_iter()
+        .filter(|member| !matches!(member.state.0, MemberState::Removed | MemberState::Invited))
+        .collect();
     let asked = members.iter().map(|member| ask(&member.http, token.clone()));
     let responses: Vec<Option<Value>> = futures::future::join_all(asked).await;
-    // Every node has the backup status, because it is replicated. The command works without it, too.
+
+    // Every node has the backup status, because it is replicated. The command works without it,
+    // too.
     let backup = args.connection.client()?.get("/backup").await.unwrap_or_default();
     let statuses = statuses(&responses);
     let lags = lags(&statuses);
     let missing = coverage::missing(&statuses);
-    let lines: Vec<Value> = members.iter().zip(&responses).map(|(member, response)| line(member, response.as_ref(), &lags)).collect();
-    let cluster = responses.iter().flatten().find_map(|response| response["cluster"].as_str()).unwrap_or_default();
-    let id = responses.iter().flatten().find_map(|response| response["cluster_id"].as_str()).unwrap_or_default();
+    let lines: Vec<Value> = members
+        .iter()
+        .zip(&responses)
+        .map(|(member, response)| line(member, response.as_ref(), &lags))
+        .collect();
+    let cluster = responses
+        .iter()
+        .flatten()
+        .find_map(|response| response["cluster"].as_str())
+        .unwrap_or_default();
+    let id = responses
+        .iter()
+        .flatten()
+        .find_map(|response| response["cluster_id"].as_str())
+        .unwrap_or_default();
     let problems = problems(&lines, &statuses);
     match args.output {
         Output::Table => {
-            println!("cluster {cluster} (id {id}), {} nodes, {} reachable", lines.len(), responses.iter().flatten().count());
+            println!(
+                "cluster {cluster} (id {id}), {} nodes, {} reachable",
+                lines.len(),
+                responses.iter().flatten().count()
+            );
             println!("{}", backup_line(&backup));
             print!("{}", table(&lines));
         }
         Output::Json => args.output.print_json(&json!({
-            "object": "cluster", "cluster": cluster, "cluster_id": id, "backup": backup, "nodes": lines, "missing_groups": missing,
+            "object": "cluster",
+            "cluster": cluster,
+            "cluster_id": id,
+            "backup": backup,
+            "nodes": lines,
+            "missing_groups": missing,
         })),
         Output::Jsonl => args.output.print_json(&Value::from(lines)),
     }
@@ -54,16 +79,25 @@ pub async fn run(args: &NodesArgs) -> anyhow::Result<ExitCode> {
     Ok(if problems.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(exit::VIOLATION) })
 }
 
-/// The nodes that take no part in the cluster, and the groups that this stops, each with what to do.
+/// The nodes that take no part in the cluster, and the groups that this stops, each with what to
+/// do.
 fn problems(lines: &[Value], statuses: &[NodeView]) -> Vec<String> {
-    let is_led = |group: &u32| statuses.iter().flat_map(|node| &node.groups).any(|view| view.group == *group && view.role == "leader");
+    let is_led = |group: &u32| {
+        statuses
+            .iter()
+            .flat_map(|node| &node.groups)
+            .any(|view| view.group == *group && view.role == "leader")
+    };
     let groups = statuses.first().into_iter().flat_map(|first| coverage::counts(first).all());
     let stopped: Vec<u32> = groups.map(|group| group.0).filter(|group| !is_led(group)).collect();
     let problem = |line: &Value| {
         let node = &line["node"];
         match (line["reachable"] == true, stopped.is_empty()) {
             (true, _) => line["expelled"].as_str().map(|reason| format!("n{node}: {reason}")),
-            (false, true) => Some(format!("n{node} does not respond: start it, or replace it with `boxoffice cluster remove {node}`")),
+            (false, true) => Some(format!(
+                "n{node} does not respond: start it, or replace it with `boxoffice cluster \
+                 remove {node}`"
+            )),
             // Without a quorum, no node can be removed.
             (false, false) => Some(format!("n{node} does not respond: start it")),
         }
@@ -71,8 +105,10 @@ fn problems(lines: &[Value], statuses: &[NodeView]) -> Vec<String> {
     let mut problems: Vec<String> = lines.iter().filter_map(problem).collect();
     if !problems.is_empty() && !stopped.is_empty() {
         let groups = coverage::names(&stopped);
-        problems
-            .push(format!("no leader for {groups}: a group needs a majority of its nodes. If their disks are lost, see docs/backup.md"));
+        problems.push(format!(
+            "no leader for {groups}: a group needs a majority of its nodes. If their disks are \
+             lost, see docs/backup.md"
+        ));
     }
     problems.extend(coverage::describe_missing(&coverage::missing(statuses)));
     problems
@@ -86,18 +122,39 @@ fn backup_line(backup: &Value) -> String {
     if let Some(failure) = backup["failure"].as_str() {
         return format!("backup: failing: {failure}");
     }
+
     let Some(until) = backup["last"]["until"].as_str() else {
         return "backup: none yet".to_owned();
     };
-    let age = until.parse::<jiff::Timestamp>().map(|at| jiff::Timestamp::now().duration_since(at).as_secs().max(0));
+    let age = until
+        .parse::<jiff::Timestamp>()
+        .map(|at| jiff::Timestamp::now().duration_since(at).as_secs().max(0));
     let age = age.map_or_else(|_| "?".to_owned(), |seconds| format!("{} min", seconds / 60));
-    let place = if backup["on_local_disk"] == true { "; it is on a node's own disk and would be lost with it" } else { "" };
+    let place = if backup["on_local_disk"] == true {
+        "; it is on a node's own disk and would be lost with it"
+    } else {
+        ""
+    };
     format!("backup: the last successful one is {age} old ({until}){place}")
 }
 
 fn table(lines: &[Value]) -> String {
-    let head = ["node", "shard", "state", "reachable", "leads", "votes", "follows", "lag", "disk", "version", "level", "http"];
-    let hidden = (!coverage::has_shards(lines.iter().filter_map(|line| line["shard"].as_str()))).then_some("shard");
+    let head = [
+        "node",
+        "shard",
+        "state",
+        "reachable",
+        "leads",
+        "votes",
+        "follows",
+        "lag",
+        "disk",
+        "version",
+        "level",
+        "http",
+    ];
+    let hidden = (!coverage::has_shards(lines.iter().filter_map(|line| line["shard"].as_str())))
+        .then_some("shard");
     table_without(hidden, &head, &lines.iter().map(row).collect::<Vec<_>>())
 }
 
@@ -107,13 +164,18 @@ async fn ask(url: &str, token: Option<String>) -> Option<Value> {
 }
 
 fn statuses(responses: &[Option<Value>]) -> Vec<NodeView> {
-    responses.iter().flatten().filter_map(|response| serde_json::from_value(response.clone()).ok()).collect()
+    responses
+        .iter()
+        .flatten()
+        .filter_map(|response| serde_json::from_value(response.clone()).ok())
+        .collect()
 }
 
 /// The largest lag of each node, in any of its groups.
 fn lags(nodes: &[NodeView]) -> BTreeMap<u64, u64> {
     let Some(counts) = nodes.first().map(coverage::counts) else { return BTreeMap::new() };
-    let groups = GroupHealth::of_nodes(counts, nodes.iter().map(|node| (node.node, node.groups.as_slice())));
+    let groups =
+        GroupHealth::of_nodes(counts, nodes.iter().map(|node| (node.node, node.groups.as_slice())));
     let mut lags = BTreeMap::new();
     for replica in groups.iter().flat_map(|group| &group.replicas) {
         let lag = lags.entry(replica.node).or_insert(0);
@@ -123,11 +185,20 @@ fn lags(nodes: &[NodeView]) -> BTreeMap<u64, u64> {
 }
 
 fn line(member: &MemberView, response: Option<&Value>, lags: &BTreeMap<u64, u64>) -> Value {
-    let mut line =
-        json!({"node": member.node, "state": member.state, "http": member.http, "peer": member.peer, "reachable": response.is_some()});
+    let mut line = json!({
+        "node": member.node,
+        "state": member.state,
+        "http": member.http,
+        "peer": member.peer,
+        "reachable": response.is_some(),
+    });
     line["shard"] = member.shard.clone().into();
     let Some(response) = response else { return line };
-    let roles = |role: &str| response["groups"].as_array().map_or(0, |groups| groups.iter().filter(|group| group["role"] == role).count());
+    let roles = |role: &str| {
+        response["groups"]
+            .as_array()
+            .map_or(0, |groups| groups.iter().filter(|group| group["role"] == role).count())
+    };
     line["leader_groups"] = roles("leader").into();
     line["voter_groups"] = (roles("leader") + roles("follower") + roles("candidate")).into();
     line["learner_groups"] = roles("learner").into();
@@ -176,16 +247,37 @@ mod tests {
         let group = |group: u32, role: &str, applied: u64| {
             let kind = "events".to_owned();
             let role = role.to_owned();
-            GroupView { group, kind, role, leader: None, term: 1, applied, last: applied, ahead_ms: 0 }
+            GroupView {
+                group,
+                kind,
+                role,
+                leader: None,
+                term: 1,
+                applied,
+                last: applied,
+                ahead_ms: 0,
+            }
         };
-        let status = |node: u64, groups: [GroupView; 2], writable: bool, version: &str, feature_level_supported: u32| {
-            json!(NodeView { groups: groups.into(), writable, version: version.into(), feature_level_supported, ..status(node, "1/1") })
+        let status = |node: u64,
+                      groups: [GroupView; 2],
+                      writable: bool,
+                      version: &str,
+                      feature_level_supported: u32| {
+            json!(NodeView {
+                groups: groups.into(),
+                writable,
+                version: version.into(),
+                feature_level_supported,
+                ..status(node, "1/1")
+            })
         };
         let good = status(1, [group(0, "leader", 40), group(1, "follower", 7)], true, "0.2.0", 2);
         let slow = status(3, [group(0, "follower", 10), group(1, "learner", 7)], false, "0.1.0", 1);
         let responses = [Some(good), None, Some(slow)];
         let lags = lags(&statuses(&responses));
-        let line = |(node, response): (u64, &Option<Value>)| line(&member(node, "1/1"), response.as_ref(), &lags);
+        let line = |(node, response): (u64, &Option<Value>)| {
+            line(&member(node, "1/1"), response.as_ref(), &lags)
+        };
         let lines: Vec<Value> = (1..=3).zip(&responses).map(line).collect();
         let expected = "\
 node  state   reachable  leads  votes  follows  lag  disk  version   level  http

@@ -1,8 +1,8 @@
-//! `boxoffice top`: a live view of a cluster: nodes, leaders, rates, latencies, seats, queues, lag. Without a terminal it prints one frame
-//! as JSON and exits.
+//! `boxoffice top`: a live view of a cluster: nodes, leaders, rates, latencies, seats, queues, lag.
+//! Without a terminal it prints one frame as JSON and exits.
 //!
-//! Its only sources are `/status` and `/metrics` of each node. [`sample`] reads them, [`frame`] computes a frame from two samples,
-//! [`screen`] draws it.
+//! Its only sources are `/status` and `/metrics` of each node. [`sample`] reads them, [`frame`]
+//! computes a frame from two samples, [`screen`] draws it.
 
 mod frame;
 pub mod sample;
@@ -28,8 +28,10 @@ use terminal::Terminal;
 
 /// Arguments.
 #[derive(Args)]
-#[command(after_help = "Examples:\n  boxoffice top --endpoint http://10.0.0.1:7480,http://10.0.0.2:7480,http://10.0.0.3:7480\n  \
-                  boxoffice top -o json | jq .sold_per_s\n\nKeys: q quits, ? shows help, / filters groups by number, kind or leader.")]
+#[command(after_help = "Examples:\n  boxoffice top --endpoint \
+                        http://10.0.0.1:7480,http://10.0.0.2:7480,http://10.0.0.3:7480\n  \
+                        boxoffice top -o json | jq .sold_per_s\n\n\
+                        Keys: q quits, ? shows help, / filters groups by number, kind or leader.")]
 pub struct TopArgs {
     #[command(flatten)]
     connection: Connection,
@@ -41,7 +43,8 @@ pub struct TopArgs {
     output: Option<Output>,
 }
 
-/// Shows the live view, or prints one frame. A frame that lacks a group has the exit code of an incomplete check.
+/// Shows the live view, or prints one frame. A frame that lacks a group has the exit code of an
+/// incomplete check.
 ///
 /// # Errors
 /// When no node responds, or the terminal cannot be used.
@@ -49,7 +52,10 @@ pub fn run(args: &TopArgs) -> anyhow::Result<ExitCode> {
     crate::runtime(1)?.block_on(async {
         let every = Duration::from_secs(args.interval);
         let (clients, before, silent) = first_samples(&args.connection).await?;
-        if args.output.is_none() && std::io::stdout().is_terminal() && std::io::stdin().is_terminal() {
+        if args.output.is_none()
+            && std::io::stdout().is_terminal()
+            && std::io::stdin().is_terminal()
+        {
             return draw(&clients, before, silent, every).await;
         }
         tokio::time::sleep(every).await;
@@ -59,18 +65,24 @@ pub fn run(args: &TopArgs) -> anyhow::Result<ExitCode> {
             Some(Output::Table) => frame.lines("").iter().for_each(|line| println!("{line}")),
             output => output.unwrap_or(Output::Json).print_json(&frame.json()),
         }
-        let Some(missing) = coverage::describe_missing(&frame.missing_groups) else { return Ok(ExitCode::SUCCESS) };
+        let Some(missing) = coverage::describe_missing(&frame.missing_groups) else {
+            return Ok(ExitCode::SUCCESS);
+        };
         eprintln!("the figures are incomplete: {missing}");
         Ok(ExitCode::from(exit::INCOMPLETE))
     })
 }
 
-/// The nodes to watch, with the result of [`sample_nodes`]: the named nodes, or all members if those do not hold every group.
-async fn first_samples(connection: &Connection) -> anyhow::Result<(Vec<(String, Client)>, Vec<Sample>, Vec<String>)> {
+/// The nodes to watch, with the result of [`sample_nodes`]: the named nodes, or all members if
+/// those do not hold every group.
+async fn first_samples(
+    connection: &Connection,
+) -> anyhow::Result<(Vec<(String, Client)>, Vec<Sample>, Vec<String>)> {
     let mut clients = connection.each().await?;
     let (samples, silent) = sample_nodes(&clients).await?;
     let responding = clients.iter().filter(|(endpoint, _)| !silent.contains(endpoint));
-    let reached: Vec<_> = responding.zip(&samples).map(|((_, client), sample)| (client, &sample.node)).collect();
+    let reached: Vec<_> =
+        responding.zip(&samples).map(|((_, client), sample)| (client, &sample.node)).collect();
     let others = coverage::other_members(connection, &clients, &reached).await?;
     if others.is_empty() {
         return Ok((clients, samples, silent));
@@ -102,7 +114,12 @@ async fn sample_nodes(clients: &[(String, Client)]) -> anyhow::Result<(Vec<Sampl
     }
 }
 
-async fn draw(clients: &[(String, Client)], mut before: Vec<Sample>, silent: Vec<String>, every: Duration) -> anyhow::Result<ExitCode> {
+async fn draw(
+    clients: &[(String, Client)],
+    mut before: Vec<Sample>,
+    silent: Vec<String>,
+    every: Duration,
+) -> anyhow::Result<ExitCode> {
     let mut terminal = Terminal::open()?;
     let mut view = View::default();
     let mut frame = Frame::between(&before, &before).without(silent);

@@ -42,9 +42,13 @@ impl Context {
     /// When the file cannot be read or is empty.
     pub fn token(&self) -> anyhow::Result<Option<String>> {
         let Some(path) = &self.token_file else { return Ok(None) };
-        let text = fs::read_to_string(path).with_context(|| format!("cannot read the context's token: {}", path.display()))?;
+        let text = fs::read_to_string(path)
+            .with_context(|| format!("cannot read the context's token: {}", path.display()))?;
         match text.trim() {
-            "" => bail!("{} is empty: write an access token to it, see `boxoffice token`", path.display()),
+            "" => bail!(
+                "{} is empty: write an access token to it, see `boxoffice token`",
+                path.display()
+            ),
             token => Ok(Some(token.to_owned())),
         }
     }
@@ -66,13 +70,17 @@ impl Contexts {
         let text = match fs::read_to_string(&path) {
             Ok(text) => text,
             Err(error) if error.kind() == ErrorKind::NotFound => String::new(),
-            Err(error) => return Err(error).with_context(|| format!("cannot read {}", path.display())),
+            Err(error) => {
+                return Err(error).with_context(|| format!("cannot read {}", path.display()));
+            }
         };
-        let contexts: Self = toml::from_str(&text).with_context(|| format!("{} is not a valid contexts file", path.display()))?;
+        let contexts: Self = toml::from_str(&text)
+            .with_context(|| format!("{} is not a valid contexts file", path.display()))?;
         Ok(Self { path, ..contexts })
     }
 
-    /// The context of this name or, without a name, the current one. `None` when there is no current one.
+    /// The context of this name or, without a name, the current one. `None` when there is no
+    /// current one.
     ///
     /// # Errors
     /// When there is no such context.
@@ -82,8 +90,15 @@ impl Contexts {
             return Ok(Some(found));
         }
         let known: Vec<&str> = self.context.keys().map(String::as_str).collect();
-        let known = if known.is_empty() { "none exists yet".to_owned() } else { format!("known contexts: {}", known.join(", ")) };
-        bail!("there is no context {name:?} ({known}); create it with `boxoffice context set {name} --endpoint URL`")
+        let known = if known.is_empty() {
+            "none exists yet".to_owned()
+        } else {
+            format!("known contexts: {}", known.join(", "))
+        };
+        bail!(
+            "there is no context {name:?} ({known}); create it with `boxoffice context set {name} \
+             --endpoint URL`"
+        )
     }
 
     /// Writes the contexts atomically: concurrent commands read either the old or the new ones.
@@ -92,9 +107,12 @@ impl Contexts {
     /// When there is no home directory, or the file cannot be written.
     pub fn save(&self) -> anyhow::Result<()> {
         if self.path.as_os_str().is_empty() {
-            bail!("there is no home directory: set {FILE_VARIABLE} to the path of the contexts file");
+            bail!(
+                "there is no home directory: set {FILE_VARIABLE} to the path of the contexts file"
+            );
         }
-        write(&self.path, &toml::to_string(self)?).with_context(|| format!("cannot write {}", self.path.display()))
+        write(&self.path, &toml::to_string(self)?)
+            .with_context(|| format!("cannot write {}", self.path.display()))
     }
 }
 
@@ -111,14 +129,17 @@ fn write(path: &Path, text: &str) -> std::io::Result<()> {
 
 /// The path of the file: from the environment variable, or in the user's configuration directory.
 fn usual_path() -> Option<PathBuf> {
-    let folder = |name: &str| std::env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from);
-    let usual = || folder("XDG_CONFIG_HOME").or_else(|| folder("HOME").map(|home| home.join(".config")));
+    let folder =
+        |name: &str| std::env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from);
+    let usual =
+        || folder("XDG_CONFIG_HOME").or_else(|| folder("HOME").map(|home| home.join(".config")));
     folder(FILE_VARIABLE).or_else(|| usual().map(|dir| dir.join("boxoffice/contexts.toml")))
 }
 
 /// Whether this is a valid name of a context.
 pub fn is_name(text: &str) -> bool {
-    (1..=64).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte))
+    (1..=64).contains(&text.len())
+        && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte))
 }
 
 #[cfg(test)]
@@ -126,7 +147,10 @@ mod tests {
     use super::*;
 
     fn place() -> PathBuf {
-        std::env::temp_dir().join(format!("boxoffice-contexts-{}/sub/contexts.toml", boxoffice_node::new_id::entropy()))
+        std::env::temp_dir().join(format!(
+            "boxoffice-contexts-{}/sub/contexts.toml",
+            boxoffice_node::new_id::entropy()
+        ))
     }
 
     #[test]
@@ -134,7 +158,8 @@ mod tests {
         let path = place();
         let mut contexts = Contexts::read(path.clone()).unwrap();
         assert!(contexts.chosen(None).unwrap().is_none());
-        let arena = Context { endpoint: vec!["http://a:1".into(), "http://b:2".into()], token_file: None };
+        let arena =
+            Context { endpoint: vec!["http://a:1".into(), "http://b:2".into()], token_file: None };
         contexts.context.insert("arena".into(), arena.clone());
         contexts.current = Some("arena".into());
         contexts.save().unwrap();

@@ -18,13 +18,16 @@ use crate::launcher::{LocalCluster, Plan};
 /// Starts the cluster, and waits until it is ready.
 ///
 /// # Errors
-/// When the data has another format or other shards, which leaves it untouched, or when a process does not start.
+/// When the data has another format or other shards, which leaves it untouched, or when a process
+/// does not start.
 pub fn start(args: &DevArgs) -> anyhow::Result<LocalCluster> {
     let dir = &args.data_dir;
     let program = std::env::current_exe().context("cannot find the path of this program")?;
     let plan = Plan::new(program, args.shards, args.port)?;
     check_data(dir, &plan)?;
-    let earlier = std::fs::read_to_string(dir.join("n1.toml")).ok().and_then(|text| Config::parse(&text).ok());
+    let earlier = std::fs::read_to_string(dir.join("n1.toml"))
+        .ok()
+        .and_then(|text| Config::parse(&text).ok());
     let language = language()?;
 
     stderr::print(&format!("starting {} nodes in {} ...", plan.shards.len(), dir.display()));
@@ -50,18 +53,27 @@ pub fn start(args: &DevArgs) -> anyhow::Result<LocalCluster> {
 fn check_data(dir: &Path, plan: &Plan) -> anyhow::Result<()> {
     for node in 1..=plan.shards.len() {
         let checked = boxoffice_node::start::check_data_format(&dir.join(format!("n{node}")));
-        checked.context("another version wrote this data; `boxoffice dev --fresh` deletes it and starts over")?;
+        checked.context(
+            "another version wrote this data; `boxoffice dev --fresh` deletes it and starts over",
+        )?;
     }
-    let before = boxoffice_raft::peers::bootstrap::shard_of(&RealDisk, &dir.join("n1")).map(|shard| shard.count());
+
+    let before = boxoffice_raft::peers::bootstrap::shard_of(&RealDisk, &dir.join("n1"))
+        .map(|shard| shard.count());
     if let Some(before) = before.filter(|before| *before != plan.shards[0].count()) {
-        bail!("the cluster in {} was created with --shards {before}: use that, or delete its data with --fresh", dir.display());
+        bail!(
+            "the cluster in {} was created with --shards {before}: use that, or delete its data \
+             with --fresh",
+            dir.display()
+        );
     }
     Ok(())
 }
 
 /// The shop's language, which is the only setting that comes from the environment.
 fn language() -> anyhow::Result<String> {
-    let chosen = std::env::var("BOXOFFICE_SITE__LANGUAGE").ok().filter(|language| !language.is_empty());
+    let chosen =
+        std::env::var("BOXOFFICE_SITE__LANGUAGE").ok().filter(|language| !language.is_empty());
     let language = chosen.unwrap_or(Site::default().language);
     boxoffice_node::Texts::of(&language)?;
     Ok(language)
@@ -80,11 +92,15 @@ pub async fn watch(cluster: &LocalCluster) -> anyhow::Result<()> {
             () = tokio::time::sleep(Duration::from_secs(1)) => {}
         }
         if let Some(status) = cluster.provider.process.reap() {
-            stderr::print(&format!("the sandbox provider exited ({status}); payments stay pending. See provider.log."));
+            stderr::print(&format!(
+                "the sandbox provider exited ({status}); payments stay pending. See provider.log."
+            ));
         }
         for node in 1..=cluster.size() {
             if let Some(status) = cluster.process(node).reap() {
-                stderr::print(&format!("node {node} exited ({status}); the other nodes keep running. See n{node}.log."));
+                stderr::print(&format!(
+                    "node {node} exited ({status}); the other nodes keep running. See n{node}.log."
+                ));
             }
         }
     }

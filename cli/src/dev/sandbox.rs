@@ -1,4 +1,5 @@
-//! `boxoffice sandbox-provider`: a payment provider for tests and development, with the API of Stripe. No money moves.
+//! `boxoffice sandbox-provider`: a payment provider for tests and development, with the API of
+//! Stripe. No money moves.
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -21,7 +22,8 @@ pub struct SandboxArgs {
     /// Its URL for clients and buyers, if it differs from the address.
     #[arg(long, value_name = "URL")]
     public_url: Option<String>,
-    /// A URL that receives its events. Can be given several times: each attempt goes to the next one.
+    /// A URL that receives its events. Can be given several times: each attempt goes to the next
+    /// one.
     #[arg(long, value_name = "URL")]
     webhook: Vec<String>,
     /// A file with the secret that its events are signed with.
@@ -30,16 +32,19 @@ pub struct SandboxArgs {
     /// A file with the key that callers authenticate with.
     #[arg(long, value_name = "FILE")]
     key_file: PathBuf,
-    /// Stop when standard input is closed, so that the provider does not outlive its parent process.
+    /// Stop when standard input is closed, so that the provider does not outlive its parent
+    /// process.
     #[arg(long, hide = true)]
     until_stdin_closes: bool,
 }
 
 fn after_help() -> String {
-    let methods: String = METHODS.iter().map(|method| format!("  {:<42}{}\n", method.token, method.note)).collect();
+    let methods: String =
+        METHODS.iter().map(|method| format!("  {:<42}{}\n", method.token, method.note)).collect();
     format!(
         "Payment methods:\n{methods}\n\
-         Example:\n  boxoffice sandbox-provider --data-dir provider --webhook http://127.0.0.1:7480/payment/webhook \\\n    \
+         Example:\n  boxoffice sandbox-provider --data-dir provider --webhook \
+         http://127.0.0.1:7480/payment/webhook \\\n    \
          --webhook-secret-file provider/webhook-secret --key-file provider/key"
     )
 }
@@ -61,6 +66,8 @@ pub fn run(args: SandboxArgs) -> anyhow::Result<ExitCode> {
     let until_stdin_closes = args.until_stdin_closes;
     let runtime = crate::runtime(2)?;
     crate::serve::ignore_hangups(&runtime)?;
-    runtime.block_on(async { boxoffice_sandbox::run(options, crate::serve::stop(until_stdin_closes)).await })?;
+    runtime.block_on(async {
+        boxoffice_sandbox::run(options, crate::serve::stop(until_stdin_closes)).await
+    })?;
     Ok(ExitCode::SUCCESS)
 }

@@ -1,4 +1,5 @@
-//! Checks of the cluster, from what its nodes report: readiness, versions, clocks, metrics, the age of the last good backup.
+//! Checks of the cluster, from what its nodes report: readiness, versions, clocks, metrics, the age
+//! of the last good backup.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -34,11 +35,15 @@ const BACKUP_FAIL_H: f64 = 24.0 * 7.0;
 const SEARCH_WARN_S: f64 = 5.0;
 const SEARCH_FAIL_S: f64 = 30.0;
 
-/// Checks all nodes. With a node's configuration, also checks the publishable key, and how long an on-sale takes.
+/// Checks all nodes. With a node's configuration, also checks the publishable key, and how long an
+/// on-sale takes.
 ///
 /// # Errors
 /// When no client can be created for the addresses.
-pub async fn check_cluster(target: Target, config: Option<&Config>) -> anyhow::Result<Vec<Finding>> {
+pub async fn check_cluster(
+    target: Target,
+    config: Option<&Config>,
+) -> anyhow::Result<Vec<Finding>> {
     let first = Client::new(target.endpoints.clone(), target.token.clone())?;
     let members = match timeout(TIMEOUT, first.members()).await {
         Ok(Ok(members)) => members,
@@ -49,7 +54,12 @@ pub async fn check_cluster(target: Target, config: Option<&Config>) -> anyhow::R
     let asked = active.map(async |member| {
         let name = format!("n{}", member.node);
         match Client::new(vec![member.http.clone()], target.token.clone()) {
-            Ok(client) => (name, timeout(TIMEOUT, ask(&client)).await.unwrap_or_else(|_| Err("no response in time".to_owned()))),
+            Ok(client) => (
+                name,
+                timeout(TIMEOUT, ask(&client))
+                    .await
+                    .unwrap_or_else(|_| Err("no response in time".to_owned())),
+            ),
             Err(error) => (name, Err(error.to_string())),
         }
     });
@@ -61,7 +71,9 @@ pub async fn check_cluster(target: Target, config: Option<&Config>) -> anyhow::R
             Err(why) => findings.push(unreachable(name, why)),
         }
     }
-    let responded: Vec<&NodeResponses> = responses.iter().filter_map(|(_, response)| response.as_ref().ok()).collect();
+
+    let responded: Vec<&NodeResponses> =
+        responses.iter().filter_map(|(_, response)| response.as_ref().ok()).collect();
     let statuses: Vec<&NodeView> = responded.iter().map(|response| &response.sample.node).collect();
     findings.extend(super::groups::check(&members, &statuses));
     findings.extend(check_all(&responded));
@@ -75,10 +87,17 @@ pub async fn check_cluster(target: Target, config: Option<&Config>) -> anyhow::R
     findings.extend(backup.as_ref().and_then(check_encryption));
     if let Some(config) = config {
         if let Ok(Ok(provider)) = timeout(TIMEOUT, first.get("/payment/provider")).await {
-            findings.extend(super::payments::check_served_key(&config.payment, provider["publishable_key"].as_str()));
+            findings.extend(super::payments::check_served_key(
+                &config.payment,
+                provider["publishable_key"].as_str(),
+            ));
         }
         let events = timeout(TIMEOUT, first.get("/event?available=true&limit=100")).await;
-        findings.extend(super::on_sale::check(config, responded.len() as u32, events.ok().and_then(Result::ok).as_ref()));
+        findings.extend(super::on_sale::check(
+            config,
+            responded.len() as u32,
+            events.ok().and_then(Result::ok).as_ref(),
+        ));
     }
     Ok(findings)
 }
@@ -102,8 +121,8 @@ async fn ask(client: &Client) -> Result<NodeResponses, String> {
 }
 
 fn unreachable(place: &str, why: &str) -> Finding {
-    let remedy =
-        "check that it is running, and that the address and the token are right; if it was removed, name the nodes with --endpoint";
+    let remedy = "check that it is running, and that the address and the token are right; if it \
+                  was removed, name the nodes with --endpoint";
     Finding::new(Verdict::Fail, "reachable", place, why, remedy)
 }
 
@@ -112,15 +131,33 @@ fn check_node(name: &str, response: &NodeResponses) -> Vec<Finding> {
     let mut findings = Vec::new();
     findings.push(match &response.unready {
         None => Finding::new(Verdict::Ok, "ready", name, "yes", ""),
-        Some(why) => Finding::new(Verdict::Fail, "ready", name, why, "see BoxofficeNotReady in docs/operations.md"),
+        Some(why) => Finding::new(
+            Verdict::Fail,
+            "ready",
+            name,
+            why,
+            "see BoxofficeNotReady in docs/operations.md",
+        ),
     });
     for (labels, _) in sample.with_labels("setting_mismatches").filter(|(_, nodes)| *nodes > 0.0) {
         let setting = labels.split('"').nth(1).unwrap_or_default();
         let detail = format!("`{setting}` differs between nodes");
-        findings.push(Finding::new(Verdict::Warn, "settings", name, detail, "correct the wrong configuration, and restart that node"));
+        findings.push(Finding::new(
+            Verdict::Warn,
+            "settings",
+            name,
+            detail,
+            "correct the wrong configuration, and restart that node",
+        ));
     }
     if let Some(why) = response.status["expelled"].as_str() {
-        findings.push(Finding::new(Verdict::Fail, "member", name, why, "see \"A dead node\" in docs/members.md"));
+        findings.push(Finding::new(
+            Verdict::Fail,
+            "member",
+            name,
+            why,
+            "see \"A dead node\" in docs/members.md",
+        ));
     }
     if response.status["writable"] == false {
         findings.push(Finding::new(
@@ -133,7 +170,13 @@ fn check_node(name: &str, response: &NodeResponses) -> Vec<Finding> {
     }
     if sample.sum("group_digest_mismatches_total") > 0.0 {
         let advice = "see \"Replicas that differ\" in docs/operations.md";
-        findings.push(Finding::new(Verdict::Fail, "replicas", name, "a replica differs from that of another node", advice));
+        findings.push(Finding::new(
+            Verdict::Fail,
+            "replicas",
+            name,
+            "a replica differs from that of another node",
+            advice,
+        ));
     }
     if let Some(slow) = percentile(&sample.steps("log_fsync_seconds"), 0.99) {
         let detail = match slow.is_finite() {
@@ -141,17 +184,41 @@ fn check_node(name: &str, response: &NodeResponses) -> Vec<Finding> {
             false => "p99 above the measured range".to_owned(),
         };
         let verdict = Verdict::above(slow, SYNC_WARN_S, SYNC_FAIL_S);
-        findings.push(Finding::new(verdict, "log sync", name, detail, "use a faster disk: every booking waits for a sync"));
+        findings.push(Finding::new(
+            verdict,
+            "log sync",
+            name,
+            detail,
+            "use a faster disk: every booking waits for a sync",
+        ));
     }
+
     let lag = sample.value("search_lag_seconds").unwrap_or(0.0);
     let verdict = Verdict::above(lag, SEARCH_WARN_S, SEARCH_FAIL_S);
-    findings.push(Finding::new(verdict, "search", name, format!("{lag:.0} s behind the catalog"), "see the node's log"));
+    findings.push(Finding::new(
+        verdict,
+        "search",
+        name,
+        format!("{lag:.0} s behind the catalog"),
+        "see the node's log",
+    ));
     if let Some(most) = sample.value("process_max_fds") {
         let verdict = Verdict::above(-most, -FILES_WARN, -FILES_FAIL);
-        findings.push(Finding::new(verdict, "open files", name, format!("limit {most:.0}"), FILES_ADVICE));
+        findings.push(Finding::new(
+            verdict,
+            "open files",
+            name,
+            format!("limit {most:.0}"),
+            FILES_ADVICE,
+        ));
     }
+
     for of in ["peers", "ca", "clients"] {
-        let Some(left) = sample.value(&format!("certificate_remaining_seconds{{listener=\"{of}\"}}")) else { continue };
+        let Some(left) =
+            sample.value(&format!("certificate_remaining_seconds{{listener=\"{of}\"}}"))
+        else {
+            continue;
+        };
         let days = left / 86_400.0;
         let verdict = Verdict::above(-days, -CERTIFICATE_WARN_DAYS, -CERTIFICATE_FAIL_DAYS);
         findings.push(Finding::new(
@@ -177,8 +244,13 @@ fn check_all(responses: &[&NodeResponses]) -> Vec<Finding> {
     if responses.is_empty() {
         return Vec::new();
     }
+
     let mut findings = vec![check_versions(responses)];
-    let clocks = responses.iter().filter_map(|response| response.sample.value("clock_offset_seconds")).map(f64::abs).fold(0.0, f64::max);
+    let clocks = responses
+        .iter()
+        .filter_map(|response| response.sample.value("clock_offset_seconds"))
+        .map(f64::abs)
+        .fold(0.0, f64::max);
     let verdict = Verdict::above(clocks, SKEW_WARN_S, SKEW_FAIL_S);
     findings.push(Finding::new(
         verdict,
@@ -194,19 +266,24 @@ fn check_all(responses: &[&NodeResponses]) -> Vec<Finding> {
 
 /// Reports queues whose draw waits for a public random value.
 fn check_draws(responses: &[&NodeResponses]) -> Option<Finding> {
-    let late = responses.iter().flat_map(|response| response.sample.with_labels("queue_beacon_is_late"));
+    let late =
+        responses.iter().flat_map(|response| response.sample.with_labels("queue_beacon_is_late"));
     let events: BTreeSet<&str> = late.filter_map(|(labels, _)| labels.split('"').nth(1)).collect();
     let names = events.into_iter().collect::<Vec<_>>().join(" ");
     let detail = format!("the draw for {names} waits for the value of its beacon, which is late");
-    let advice = "`boxoffice queue beacon EVENT` says which signature to enter; also check `beacon.endpoints`";
+    let advice = "`boxoffice queue beacon EVENT` says which signature to enter; also check \
+                  `beacon.endpoints`";
     (!names.is_empty()).then(|| Finding::new(Verdict::Fail, "draw", "the cluster", detail, advice))
 }
 
 /// Checks for groups whose entries were stamped while clocks were ahead.
 fn check_group_times(responses: &[&NodeResponses]) -> Finding {
-    let groups = responses.iter().flat_map(|response| response.status["groups"].as_array().into_iter().flatten());
-    let ahead: BTreeMap<u64, u64> =
-        groups.filter_map(|group| Some((group["group"].as_u64()?, group["ahead_ms"].as_u64()? / 1000))).collect();
+    let groups = responses
+        .iter()
+        .flat_map(|response| response.status["groups"].as_array().into_iter().flatten());
+    let ahead: BTreeMap<u64, u64> = groups
+        .filter_map(|group| Some((group["group"].as_u64()?, group["ahead_ms"].as_u64()? / 1000)))
+        .collect();
     let detail = match ahead.values().max() {
         None => "no group is ahead of the cluster's time".to_owned(),
         Some(most) => {
@@ -215,50 +292,75 @@ fn check_group_times(responses: &[&NodeResponses]) -> Finding {
         }
     };
     let verdict = if ahead.is_empty() { Verdict::Ok } else { Verdict::Fail };
-    Finding::new(verdict, "group time", "the cluster", detail, "correct the clocks, then run `boxoffice cluster reset-time`")
+    Finding::new(
+        verdict,
+        "group time",
+        "the cluster",
+        detail,
+        "correct the clocks, then run `boxoffice cluster reset-time`",
+    )
 }
 
 /// Checks that all nodes run the same version, and that the cluster uses its newest feature level.
 fn check_versions(responses: &[&NodeResponses]) -> Finding {
-    let versions: BTreeSet<&str> = responses.iter().filter_map(|response| response.status["version"].as_str()).collect();
-    let levels = |field: &str| responses.iter().filter_map(|response| response.status[field].as_u64()).max().unwrap_or(0);
+    let versions: BTreeSet<&str> =
+        responses.iter().filter_map(|response| response.status["version"].as_str()).collect();
+    let levels = |field: &str| {
+        responses.iter().filter_map(|response| response.status[field].as_u64()).max().unwrap_or(0)
+    };
     let level = levels("feature_level");
     let supported = levels("feature_level_supported");
     let mut detail = versions.iter().copied().collect::<Vec<_>>().join(" ");
     if level < supported {
-        detail += &format!(", at feature level {level} of {supported} until all nodes run the newest version");
+        detail += &format!(
+            ", at feature level {level} of {supported} until all nodes run the newest version"
+        );
     }
     let verdict = if versions.len() > 1 || level < supported { Verdict::Warn } else { Verdict::Ok };
     Finding::new(verdict, "version", "the cluster", detail, "upgrade the remaining nodes")
 }
 
-/// A backup has all groups, so one without a leader stops it. Only the catalog's leader knows of other failures.
+/// A backup has all groups, so one without a leader stops it. Only the catalog's leader knows of
+/// other failures.
 fn check_backups_go_on(samples: &[&Sample]) -> Option<Finding> {
-    let has_leader = |group| samples.iter().any(|sample| sample.value(&format!("group_has_leader{{group=\"{group}\"}}")) == Some(1.0));
-    let is_stopped = !coverage::counts(&samples.first()?.node).all().all(|group| has_leader(group.0));
+    let has_leader = |group| {
+        samples.iter().any(|sample| {
+            sample.value(&format!("group_has_leader{{group=\"{group}\"}}")) == Some(1.0)
+        })
+    };
+    let is_stopped =
+        !coverage::counts(&samples.first()?.node).all().all(|group| has_leader(group.0));
     let is_failing = samples.iter().any(|sample| sample.value("backup_is_failing") == Some(1.0));
     let advice = "see BoxofficeBackupStopped in docs/operations.md";
-    (is_stopped || is_failing).then(|| Finding::new(Verdict::Fail, "backup", "the cluster", "new sales have no backup", advice))
+    (is_stopped || is_failing).then(|| {
+        Finding::new(Verdict::Fail, "backup", "the cluster", "new sales have no backup", advice)
+    })
 }
 
 fn check_encryption(status: &Value) -> Option<Finding> {
     let detail = "backups are not encrypted, and contain personal data";
     let advice = "set backup.key_file, see docs/backup.md";
     let has_backups = status["enabled"] == true || status["last"].is_object();
-    (has_backups && status["encrypted"] == false).then(|| Finding::new(Verdict::Warn, "backup key", "the cluster", detail, advice))
+    (has_backups && status["encrypted"] == false)
+        .then(|| Finding::new(Verdict::Warn, "backup key", "the cluster", detail, advice))
 }
 
 fn check_backup(status: Option<&Value>) -> Finding {
     const ALL: &str = "the cluster";
     let advice = "see docs/backup.md";
-    let Some(status) = status else { return Finding::new(Verdict::Warn, "backup", ALL, "status unknown", advice) };
+    let Some(status) = status else {
+        return Finding::new(Verdict::Warn, "backup", ALL, "status unknown", advice);
+    };
     if let Some(what) = crate::backup::waits_for(status) {
         return Finding::new(Verdict::Warn, "restore", ALL, what, advice);
     }
     if let Some(failure) = status["failure"].as_str() {
         return Finding::new(Verdict::Fail, "backup", ALL, failure, advice);
     }
-    let Some(until) = status["last"]["until"].as_str().and_then(|until| until.parse::<jiff::Timestamp>().ok()) else {
+
+    let Some(until) =
+        status["last"]["until"].as_str().and_then(|until| until.parse::<jiff::Timestamp>().ok())
+    else {
         return Finding::new(Verdict::Fail, "backup", ALL, "no successful backup yet", advice);
     };
     let hours = jiff::Timestamp::now().duration_since(until).as_secs() as f64 / 3600.0;
@@ -269,10 +371,17 @@ fn check_backup(status: Option<&Value>) -> Finding {
             "backup",
             ALL,
             detail,
-            "store backups elsewhere, or mount their disk: they would be lost with the node, see docs/backup.md",
+            "store backups elsewhere, or mount their disk: they would be lost with the node, see \
+             docs/backup.md",
         );
     }
-    Finding::new(Verdict::above(hours, BACKUP_WARN_H, BACKUP_FAIL_H), "backup", ALL, format!("{hours:.0} h old"), advice)
+    Finding::new(
+        Verdict::above(hours, BACKUP_WARN_H, BACKUP_FAIL_H),
+        "backup",
+        ALL,
+        format!("{hours:.0} h old"),
+        advice,
+    )
 }
 
 #[cfg(test)]
@@ -282,22 +391,34 @@ mod tests {
     use serde_json::json;
 
     fn node_responses(unready: Option<&str>, status: Value, metrics: &str) -> NodeResponses {
-        NodeResponses { unready: unready.map(str::to_owned), status, sample: sample(1, json!([]), metrics) }
+        NodeResponses {
+            unready: unready.map(str::to_owned),
+            status,
+            sample: sample(1, json!([]), metrics),
+        }
     }
 
     fn words(findings: &[Finding]) -> Vec<String> {
-        findings.iter().map(|found| format!("{} {} {}", found.verdict.into_str(), found.check, found.detail)).collect()
+        findings
+            .iter()
+            .map(|found| format!("{} {} {}", found.verdict.into_str(), found.check, found.detail))
+            .collect()
     }
 
     #[test]
     fn metrics_of_a_node_become_findings() {
-        let metrics = "boxoffice_log_fsync_seconds_bucket{le=\"0.01\"} 10\nboxoffice_log_fsync_seconds_bucket{le=\"0.05\"} 100\n\
-                       boxoffice_log_fsync_seconds_bucket{le=\"+Inf\"} 100\nboxoffice_search_lag_seconds 45\n\
+        let metrics = "boxoffice_log_fsync_seconds_bucket{le=\"0.01\"} 10\n\
+                       boxoffice_log_fsync_seconds_bucket{le=\"0.05\"} 100\n\
+                       boxoffice_log_fsync_seconds_bucket{le=\"+Inf\"} 100\n\
+                       boxoffice_search_lag_seconds 45\n\
                        boxoffice_group_digest_mismatches_total{group=\"3\"} 2\n\
                        boxoffice_certificate_remaining_seconds{listener=\"peers\"} 864000\n\
                        boxoffice_setting_mismatches{setting=\"tickets\"} 2\n\
                        boxoffice_setting_mismatches{setting=\"groups\"} 0\n";
-        let found = check_node("n1", &node_responses(Some("the disk is full"), json!({"writable": false}), metrics));
+        let found = check_node(
+            "n1",
+            &node_responses(Some("the disk is full"), json!({"writable": false}), metrics),
+        );
         assert_eq!(
             words(&found),
             [
@@ -310,7 +431,9 @@ mod tests {
                 "warn certificate peers: 10 days left"
             ]
         );
-        assert!(found.iter().all(|found| (found.verdict == Verdict::Ok) == found.advice.is_empty()));
+        assert!(
+            found.iter().all(|found| (found.verdict == Verdict::Ok) == found.advice.is_empty())
+        );
     }
 
     #[test]
@@ -325,8 +448,17 @@ mod tests {
                 "ok group time no group is ahead of the cluster's time"
             ]
         );
-        let ahead = node_responses(None, json!({"groups": [{"group": 0}, {"group": 3, "ahead_ms": 28_800_500}]}), "");
-        assert_eq!(words(&check_all(&[&ahead]))[2], "fail group time g3 have timestamps from the future, up to 28800 s ahead");
+
+        let ahead = node_responses(
+            None,
+            json!({"groups": [{"group": 0}, {"group": 3, "ahead_ms": 28_800_500}]}),
+            "",
+        );
+        assert_eq!(
+            words(&check_all(&[&ahead]))[2],
+            "fail group time g3 have timestamps from the future, up to 28800 s ahead"
+        );
+
         let good = node_responses(None, status(), "");
         let mut newer = node_responses(None, status(), "");
         newer.status["feature_level"] = 1.into();
@@ -334,21 +466,44 @@ mod tests {
         let found = check_versions(&[&late, &newer]);
         assert_eq!(
             (found.verdict, found.detail.as_str()),
-            (Verdict::Warn, "0.1.0, at feature level 1 of 2 until all nodes run the newest version")
+            (
+                Verdict::Warn,
+                "0.1.0, at feature level 1 of 2 until all nodes run the newest version"
+            )
         );
-        let waits = node_responses(None, status(), "boxoffice_queue_beacon_is_late{event=\"evt_7\"} 1\n");
+
+        let waits =
+            node_responses(None, status(), "boxoffice_queue_beacon_is_late{event=\"evt_7\"} 1\n");
         let found = words(&check_all(&[&waits, &waits, &good]));
-        assert_eq!(found[3..], ["fail draw the draw for evt_7 waits for the value of its beacon, which is late"]);
+        assert_eq!(
+            found[3..],
+            ["fail draw the draw for evt_7 waits for the value of its beacon, which is late"]
+        );
     }
 
     #[test]
     fn a_good_backup_is_recent_and_not_on_a_nodes_own_disk() {
-        assert_eq!([false, true].map(|is_so| check_encryption(&json!({"enabled": true, "encrypted": is_so})).is_some()), [true, false]);
+        assert_eq!(
+            [false, true]
+                .map(|is_so| check_encryption(&json!({"enabled": true, "encrypted": is_so}))
+                    .is_some()),
+            [true, false]
+        );
         assert_eq!(check_backup(Some(&json!({"last": null}))).verdict, Verdict::Fail);
+
         let now = jiff::Timestamp::now().to_string();
         assert_eq!(check_backup(Some(&json!({"last": {"until": now}}))).verdict, Verdict::Ok);
-        assert_eq!(check_backup(Some(&json!({"last": {"until": now}, "on_local_disk": true}))).verdict, Verdict::Warn);
-        assert_eq!(check_backup(Some(&json!({"last": {"until": now}, "failure": "not mounted"}))).verdict, Verdict::Fail);
-        assert_eq!(check_backup(Some(&json!({"last": {"until": "2020-01-01T00:00:00Z"}}))).verdict, Verdict::Fail);
+        assert_eq!(
+            check_backup(Some(&json!({"last": {"until": now}, "on_local_disk": true}))).verdict,
+            Verdict::Warn
+        );
+        assert_eq!(
+            check_backup(Some(&json!({"last": {"until": now}, "failure": "not mounted"}))).verdict,
+            Verdict::Fail
+        );
+        assert_eq!(
+            check_backup(Some(&json!({"last": {"until": "2020-01-01T00:00:00Z"}}))).verdict,
+            Verdict::Fail
+        );
     }
 }

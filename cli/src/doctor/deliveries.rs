@@ -1,4 +1,5 @@
-//! Checks of what the cluster delivers to people outside: e-mails, and the calls of organisers' webhooks.
+//! Checks of what the cluster delivers to people outside: e-mails, and the calls of organisers'
+//! webhooks.
 
 use std::collections::BTreeMap;
 
@@ -16,18 +17,28 @@ const BULK_FACTOR: f64 = 18.0;
 
 /// Connects to the mail server as the node does.
 pub fn check_mail_server(config: &Config, place: &str) -> Finding {
-    let probe = || -> anyhow::Result<String> { Ok(crate::runtime(1)?.block_on(boxoffice_node::open_mailer(config)?.probe())?) };
+    let probe = || -> anyhow::Result<String> {
+        Ok(crate::runtime(1)?.block_on(boxoffice_node::open_mailer(config)?.probe())?)
+    };
     let (verdict, detail, advice) = match probe() {
         Ok(detail) if config.mail.smtp.is_some() => (Verdict::Ok, detail, ""),
-        Ok(detail) => (Verdict::Warn, detail, "set mail.smtp, unless another program sends these files"),
-        Err(error) => (Verdict::Fail, format!("{error:#}"), "check the section [mail], and the mail server"),
+        Ok(detail) => {
+            (Verdict::Warn, detail, "set mail.smtp, unless another program sends these files")
+        }
+        Err(error) => {
+            (Verdict::Fail, format!("{error:#}"), "check the section [mail], and the mail server")
+        }
     };
     Finding::new(verdict, "mail server", place, detail, advice)
 }
 
 /// Checks the metrics of the nodes that responded.
 pub fn check_deliveries(samples: &[&Sample]) -> Vec<Finding> {
-    if samples.is_empty() { Vec::new() } else { vec![check_emails(samples), check_webhooks(samples)] }
+    if samples.is_empty() {
+        Vec::new()
+    } else {
+        vec![check_emails(samples), check_webhooks(samples)]
+    }
 }
 
 fn check_emails(samples: &[&Sample]) -> Finding {
@@ -38,17 +49,39 @@ fn check_emails(samples: &[&Sample]) -> Finding {
     });
     let detail = match highest(samples, "emails_unsent").values().sum::<f64>() {
         0.0 => "none is waiting".to_owned(),
-        count => format!("{count} unsent, the oldest for {:.0} s", ages.values().copied().fold(0.0, f64::max)),
+        count => format!(
+            "{count} unsent, the oldest for {:.0} s",
+            ages.values().copied().fold(0.0, f64::max)
+        ),
     };
-    Finding::new(verdicts.max().unwrap_or(Verdict::Ok), "e-mails", ALL, detail, "see BoxofficeEmailUnsent in docs/operations.md")
+    Finding::new(
+        verdicts.max().unwrap_or(Verdict::Ok),
+        "e-mails",
+        ALL,
+        detail,
+        "see BoxofficeEmailUnsent in docs/operations.md",
+    )
 }
 
 /// A failing webhook is only a warning: its receiver belongs to an organiser.
 fn check_webhooks(samples: &[&Sample]) -> Finding {
     let failing = highest(samples, "webhook_failing_seconds");
-    let lines: Vec<String> = failing.iter().map(|(webhook, seconds)| format!("{webhook} has been failing for {seconds:.0} s")).collect();
-    let (verdict, detail) = if lines.is_empty() { (Verdict::Ok, "none is failing".to_owned()) } else { (Verdict::Warn, lines.join("; ")) };
-    Finding::new(verdict, "webhooks", ALL, detail, "see BoxofficeWebhookFailing in docs/operations.md")
+    let lines: Vec<String> = failing
+        .iter()
+        .map(|(webhook, seconds)| format!("{webhook} has been failing for {seconds:.0} s"))
+        .collect();
+    let (verdict, detail) = if lines.is_empty() {
+        (Verdict::Ok, "none is failing".to_owned())
+    } else {
+        (Verdict::Warn, lines.join("; "))
+    };
+    Finding::new(
+        verdict,
+        "webhooks",
+        ALL,
+        detail,
+        "see BoxofficeWebhookFailing in docs/operations.md",
+    )
 }
 
 /// The highest value that any node reports, for each value of a metric's label.
@@ -69,21 +102,30 @@ mod tests {
     use crate::cluster::top::sample::tests::sample;
 
     fn found(metrics: &str) -> Vec<String> {
-        let findings = check_deliveries(&[&sample(1, json!([]), ""), &sample(2, json!([]), metrics)]);
-        findings.iter().map(|found| format!("{} {}", found.verdict.into_str(), found.detail)).collect()
+        let findings =
+            check_deliveries(&[&sample(1, json!([]), ""), &sample(2, json!([]), metrics)]);
+        findings
+            .iter()
+            .map(|found| format!("{} {}", found.verdict.into_str(), found.detail))
+            .collect()
     }
 
     #[test]
     fn old_unsent_emails_and_failing_webhooks_are_reported() {
         assert_eq!(found(""), ["ok none is waiting", "ok none is failing"]);
         let unsent = |queue: &str, age_s: u32| {
-            let metrics =
-                format!("boxoffice_emails_unsent{{queue=\"{queue}\"}} 3\nboxoffice_email_unsent_age_seconds{{queue=\"{queue}\"}} {age_s}");
+            let metrics = format!(
+                "boxoffice_emails_unsent{{queue=\"{queue}\"}} 3\n\
+                 boxoffice_email_unsent_age_seconds{{queue=\"{queue}\"}} {age_s}"
+            );
             found(&metrics).remove(0)
         };
         assert_eq!(unsent("urgent", 90), "warn 3 unsent, the oldest for 90 s");
         assert_eq!(unsent("transactional", 900), "fail 3 unsent, the oldest for 900 s");
         assert_eq!(unsent("bulk", 900), "ok 3 unsent, the oldest for 900 s");
-        assert_eq!(found("boxoffice_webhook_failing_seconds{webhook=\"whk_7\"} 42")[1], "warn whk_7 has been failing for 42 s");
+        assert_eq!(
+            found("boxoffice_webhook_failing_seconds{webhook=\"whk_7\"} 42")[1],
+            "warn whk_7 has been failing for 42 s"
+        );
     }
 }

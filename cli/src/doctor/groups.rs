@@ -1,4 +1,5 @@
-//! Checks of every configured group: it has a leader, a holder that responds, and enough holders to survive the loss of one.
+//! Checks of every configured group: it has a leader, a holder that responds, and enough holders to
+//! survive the loss of one.
 
 use boxoffice_api::backend::{GroupHealth, MemberView, NodeView};
 
@@ -6,32 +7,58 @@ use super::{Finding, Verdict};
 use crate::cluster::coverage::{self, HOLDERS_MIN, names};
 
 const ALL: &str = "the cluster";
-const LEADERS_ADVICE: &str = "start more nodes, or repair the network: a majority of each group's nodes must be connected";
+const LEADERS_ADVICE: &str =
+    "start more nodes, or repair the network: a majority of each group's nodes must be connected";
 
 /// `nodes` are the members that responded.
 pub fn check(members: &[MemberView], nodes: &[&NodeView]) -> Vec<Finding> {
     let Some(counts) = nodes.first().map(|first| coverage::counts(first)) else {
-        return vec![Finding::new(Verdict::Fail, "leaders", ALL, "no node reports its groups", LEADERS_ADVICE)];
+        return vec![Finding::new(
+            Verdict::Fail,
+            "leaders",
+            ALL,
+            "no node reports its groups",
+            LEADERS_ADVICE,
+        )];
     };
-    let groups = GroupHealth::of_nodes(counts, nodes.iter().map(|node| (node.node, node.groups.as_slice())));
-    let without: Vec<u32> = groups.iter().filter(|group| group.leader.is_none()).map(|group| group.group).collect();
+    let groups =
+        GroupHealth::of_nodes(counts, nodes.iter().map(|node| (node.node, node.groups.as_slice())));
+    let without: Vec<u32> =
+        groups.iter().filter(|group| group.leader.is_none()).map(|group| group.group).collect();
     let (verdict, detail) = match without.is_empty() {
         true => (Verdict::Ok, format!("all {} groups have a leader", groups.len())),
         false => (Verdict::Fail, format!("no leader for {}", names(&without))),
     };
-    let holders = check_holders(&coverage::missing(nodes.iter().copied()), &coverage::short_of_holders(counts.all(), members));
+    let holders = check_holders(
+        &coverage::missing(nodes.iter().copied()),
+        &coverage::short_of_holders(counts.all(), members),
+    );
     vec![Finding::new(verdict, "leaders", ALL, detail, LEADERS_ADVICE), holders]
 }
 
 fn check_holders(missing: &[u32], short: &[u32]) -> Finding {
     if let Some(detail) = coverage::describe_missing(missing) {
-        return Finding::new(Verdict::Fail, "holders", ALL, detail, "start their nodes; the other checks do not cover these groups");
+        return Finding::new(
+            Verdict::Fail,
+            "holders",
+            ALL,
+            detail,
+            "start their nodes; the other checks do not cover these groups",
+        );
     }
     let (verdict, detail) = match short.is_empty() {
         true => (Verdict::Ok, format!("every group has at least {HOLDERS_MIN} active holders")),
-        false => (Verdict::Warn, format!("fewer than {HOLDERS_MIN} active nodes hold {}", names(short))),
+        false => {
+            (Verdict::Warn, format!("fewer than {HOLDERS_MIN} active nodes hold {}", names(short)))
+        }
     };
-    Finding::new(verdict, "holders", ALL, detail, "one failure stops these groups; add nodes, see docs/members.md")
+    Finding::new(
+        verdict,
+        "holders",
+        ALL,
+        detail,
+        "one failure stops these groups; add nodes, see docs/members.md",
+    )
 }
 
 #[cfg(test)]
@@ -42,24 +69,42 @@ mod tests {
     use crate::cluster::coverage::tests::{member, status};
 
     fn found(members: &[MemberView], nodes: &[&NodeView]) -> Vec<String> {
-        check(members, nodes).iter().map(|found| format!("{} {}", found.verdict.into_str(), found.detail)).collect()
+        check(members, nodes)
+            .iter()
+            .map(|found| format!("{} {}", found.verdict.into_str(), found.detail))
+            .collect()
     }
 
     #[test]
     fn every_configured_group_needs_a_leader_and_three_holders() {
-        let mut members: Vec<MemberView> = (1..=6).zip(["1/2", "2/2"].repeat(3)).map(|(node, shard)| member(node, shard)).collect();
+        let mut members: Vec<MemberView> = (1..=6)
+            .zip(["1/2", "2/2"].repeat(3))
+            .map(|(node, shard)| member(node, shard))
+            .collect();
         let first = status(1, "1/2");
         let second = status(2, "2/2");
-        assert_eq!(found(&members, &[&first, &second]), ["ok all 5 groups have a leader", "ok every group has at least 3 active holders"]);
-        assert_eq!(found(&members, &[&first]), ["fail no leader for g2 g4", "fail no holder of g2 g4 responds"]);
+        assert_eq!(
+            found(&members, &[&first, &second]),
+            ["ok all 5 groups have a leader", "ok every group has at least 3 active holders"]
+        );
+        assert_eq!(
+            found(&members, &[&first]),
+            ["fail no leader for g2 g4", "fail no holder of g2 g4 responds"]
+        );
         assert_eq!(found(&members, &[]), ["fail no node reports its groups"]);
 
         let mut cut_off = status(3, "1/2");
         cut_off.groups[2].leader = None;
         assert_eq!(found(&members, &[&cut_off, &second])[0], "fail no leader for g3");
-        assert_eq!(found(&members, &[&cut_off, &first, &second])[0], "ok all 5 groups have a leader");
+        assert_eq!(
+            found(&members, &[&cut_off, &first, &second])[0],
+            "ok all 5 groups have a leader"
+        );
 
         members[0].state.0 = MemberState::Draining;
-        assert_eq!(found(&members, &[&first, &second])[1], "warn fewer than 3 active nodes hold g1 g3");
+        assert_eq!(
+            found(&members, &[&first, &second])[1],
+            "warn fewer than 3 active nodes hold g1 g3"
+        );
     }
 }

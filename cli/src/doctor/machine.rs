@@ -23,15 +23,37 @@ const SYNCS: u32 = 20;
 
 /// Runs all checks.
 pub fn check_machine(path: &Path) -> Vec<Finding> {
-    let config = match settings::sources(path).and_then(|sources| settings::for_this_machine(&sources)) {
-        Ok(config) => config,
-        Err(error) => return vec![Finding::new(Verdict::Fail, "configuration", HERE, format!("{error:#}"), "correct it")],
-    };
-    let mut findings = vec![configuration(&config, path), permissions(&config), certificates(&config)];
+    let config =
+        match settings::sources(path).and_then(|sources| settings::for_this_machine(&sources)) {
+            Ok(config) => config,
+            Err(error) => {
+                return vec![Finding::new(
+                    Verdict::Fail,
+                    "configuration",
+                    HERE,
+                    format!("{error:#}"),
+                    "correct it",
+                )];
+            }
+        };
+    let mut findings =
+        vec![configuration(&config, path), permissions(&config), certificates(&config)];
     let advice = "see docs/load-balancers.md";
-    findings.extend(config.limits.warnings().into_iter().map(|detail| Finding::new(Verdict::Warn, "networks", HERE, detail, advice)));
+    findings.extend(
+        config
+            .limits
+            .warnings()
+            .into_iter()
+            .map(|detail| Finding::new(Verdict::Warn, "networks", HERE, detail, advice)),
+    );
     if let Err(error) = boxoffice_node::start::check_data_format(&config.data_dir) {
-        findings.push(Finding::new(Verdict::Fail, "data format", HERE, format!("{error:#}"), "see docs/formats.md"));
+        findings.push(Finding::new(
+            Verdict::Fail,
+            "data format",
+            HERE,
+            format!("{error:#}"),
+            "see docs/formats.md",
+        ));
     }
     findings.extend(disk(&config.data_dir));
     findings.push(folders(&config));
@@ -45,7 +67,13 @@ fn configuration(config: &Config, path: &Path) -> Finding {
         .and_then(|_| boxoffice_node::payments::open(config, Default::default()))
         .and_then(|_| boxoffice_node::Texts::of(&config.site.language).map(|_| ()))
     {
-        Ok(()) => Finding::new(Verdict::Ok, "configuration", HERE, format!("{} is valid, node {}", path.display(), config.node.0), ""),
+        Ok(()) => Finding::new(
+            Verdict::Ok,
+            "configuration",
+            HERE,
+            format!("{} is valid, node {}", path.display(), config.node.0),
+            "",
+        ),
         Err(error) => Finding::new(
             Verdict::Fail,
             "configuration",
@@ -58,16 +86,46 @@ fn configuration(config: &Config, path: &Path) -> Finding {
 
 fn permissions(config: &Config) -> Finding {
     match boxoffice_node::process::permissions::exposed(config) {
-        exposed if exposed.is_empty() => Finding::new(Verdict::Ok, "permissions", HERE, "only the owner can read keys and data", ""),
-        exposed => Finding::new(Verdict::Warn, "permissions", HERE, exposed.join("; "), "other users have access; run chmod go= on each"),
+        exposed if exposed.is_empty() => Finding::new(
+            Verdict::Ok,
+            "permissions",
+            HERE,
+            "only the owner can read keys and data",
+            "",
+        ),
+        exposed => Finding::new(
+            Verdict::Warn,
+            "permissions",
+            HERE,
+            exposed.join("; "),
+            "other users have access; run chmod go= on each",
+        ),
     }
 }
 
 fn certificates(config: &Config) -> Finding {
     match boxoffice_node::cluster::certificates::check(config) {
-        Ok(notes) if notes.is_empty() => Finding::new(Verdict::Ok, "certificates", HERE, "valid for at least 30 days, or not used", ""),
-        Ok(notes) => Finding::new(Verdict::Warn, "certificates", HERE, notes.join("; "), "run `boxoffice cluster cert renew`"),
-        Err(error) => Finding::new(Verdict::Fail, "certificates", HERE, format!("{error:#}"), "run `boxoffice cluster cert renew`"),
+        Ok(notes) if notes.is_empty() => Finding::new(
+            Verdict::Ok,
+            "certificates",
+            HERE,
+            "valid for at least 30 days, or not used",
+            "",
+        ),
+        Ok(notes) => Finding::new(
+            Verdict::Warn,
+            "certificates",
+            HERE,
+            notes.join("; "),
+            "run `boxoffice cluster cert renew`",
+        ),
+        Err(error) => Finding::new(
+            Verdict::Fail,
+            "certificates",
+            HERE,
+            format!("{error:#}"),
+            "run `boxoffice cluster cert renew`",
+        ),
     }
 }
 
@@ -81,6 +139,7 @@ fn disk(data: &Path) -> Vec<Finding> {
             "the node creates it at its first start",
         )];
     }
+
     let free = match RealDisk.free_bytes(data) {
         Ok(bytes) => {
             let gib = bytes as f64 / f64::from(1 << 30);
@@ -93,7 +152,13 @@ fn disk(data: &Path) -> Vec<Finding> {
                 "free some space: with a full disk, the node takes no bookings",
             )
         }
-        Err(error) => Finding::new(Verdict::Fail, "free space", HERE, error.to_string(), "check the permissions of the data directory"),
+        Err(error) => Finding::new(
+            Verdict::Fail,
+            "free space",
+            HERE,
+            error.to_string(),
+            "check the permissions of the data directory",
+        ),
     };
     let synced = match slowest_sync(data) {
         Ok(took) => {
@@ -107,24 +172,55 @@ fn disk(data: &Path) -> Vec<Finding> {
                 "use a faster disk: every booking waits for a sync",
             )
         }
-        Err(error) => Finding::new(Verdict::Fail, "disk sync", HERE, error.to_string(), "check the permissions of the data directory"),
+        Err(error) => Finding::new(
+            Verdict::Fail,
+            "disk sync",
+            HERE,
+            error.to_string(),
+            "check the permissions of the data directory",
+        ),
     };
     vec![free, synced]
 }
 
-/// Checks the folders outside the data directory. A node runs without them, but stores no images, e-mails or backups.
+/// Checks the folders outside the data directory. A node runs without them, but stores no images,
+/// e-mails or backups.
 fn folders(config: &Config) -> Finding {
-    if let Some(Err(error)) = config.backup.dir.as_ref().map(|dir| boxoffice_node::backup::disk::check(dir, &config.data_dir)) {
-        return Finding::new(Verdict::Fail, "folders", HERE, format!("backup.dir: {error:#}"), "see docs/backup.md");
+    if let Some(Err(error)) = config
+        .backup
+        .dir
+        .as_ref()
+        .map(|dir| boxoffice_node::backup::disk::check(dir, &config.data_dir))
+    {
+        return Finding::new(
+            Verdict::Fail,
+            "folders",
+            HERE,
+            format!("backup.dir: {error:#}"),
+            "see docs/backup.md",
+        );
     }
-    let named = [("media.dir", &config.media.dir), ("mail.dir", &config.mail.dir), ("backup.dir", &config.backup.dir)];
+
+    let named = [
+        ("media.dir", &config.media.dir),
+        ("mail.dir", &config.mail.dir),
+        ("backup.dir", &config.backup.dir),
+    ];
     let broken = named.into_iter().filter_map(|(name, dir)| {
         let error = try_write(dir.as_ref()?).err()?;
         Some(format!("{name}: {error}"))
     });
     match broken.collect::<Vec<_>>() {
-        broken if broken.is_empty() => Finding::new(Verdict::Ok, "folders", HERE, "writable, or not used", ""),
-        broken => Finding::new(Verdict::Warn, "folders", HERE, broken.join("; "), "give the node's user write permission"),
+        broken if broken.is_empty() => {
+            Finding::new(Verdict::Ok, "folders", HERE, "writable, or not used", "")
+        }
+        broken => Finding::new(
+            Verdict::Warn,
+            "folders",
+            HERE,
+            broken.join("; "),
+            "give the node's user write permission",
+        ),
     }
 }
 
@@ -157,7 +253,8 @@ fn write_and_sync(path: &Path) -> io::Result<Duration> {
 fn files() -> Finding {
     // A node raises its own limit to this maximum.
     let most = getrlimit(Resource::Nofile).maximum;
-    let verdict = most.map_or(Verdict::Ok, |most| Verdict::above(-(most as f64), -FILES_WARN, -FILES_FAIL));
+    let verdict =
+        most.map_or(Verdict::Ok, |most| Verdict::above(-(most as f64), -FILES_WARN, -FILES_FAIL));
     let detail = most.map_or_else(|| "no limit".to_owned(), |most| format!("limit {most}"));
     Finding::new(verdict, "open files", HERE, detail, FILES_ADVICE)
 }

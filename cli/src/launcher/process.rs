@@ -1,4 +1,5 @@
-//! The processes of a local cluster. Each stops when its standard input closes, so none outlives this one, however it ends.
+//! The processes of a local cluster. Each stops when its standard input closes, so none outlives
+//! this one, however it ends.
 
 use std::fs::{self, File};
 use std::io;
@@ -10,7 +11,8 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, bail};
 use boxoffice_cluster_config::sources::is_setting;
 
-/// The timeout of each step of a start. On a slow disk, writing the first log segments takes most of it.
+/// The timeout of each step of a start. On a slow disk, writing the first log segments takes most
+/// of it.
 pub(super) const START_MAX: Duration = Duration::from_secs(180);
 
 /// Starts a process. Tests have their own way, which also ends paused processes with the test run.
@@ -28,10 +30,12 @@ impl Program {
         Self { path, spawn: |mut command| command.spawn() }
     }
 
-    /// A command without the settings of this process's environment. They may be those of a real node, such as its data directory.
+    /// A command without the settings of this process's environment. They may be those of a real
+    /// node, such as its data directory.
     pub fn command(&self) -> Command {
         let mut command = Command::new(&self.path);
-        for (name, _) in std::env::vars_os().filter(|(name, _)| is_setting(&name.to_string_lossy())) {
+        for (name, _) in std::env::vars_os().filter(|(name, _)| is_setting(&name.to_string_lossy()))
+        {
             command.env_remove(name);
         }
         command
@@ -55,17 +59,26 @@ impl Process {
         let log = File::options().create(true).append(true).open(&self.log);
         let log = log.with_context(|| format!("cannot open {}", self.log.display()))?;
         command.arg("--until-stdin-closes").stdin(Stdio::piped()).stdout(Stdio::null()).stderr(log);
-        *self.child() = Some(spawn(command).with_context(|| format!("cannot start {}", self.name))?);
+        *self.child() =
+            Some(spawn(command).with_context(|| format!("cannot start {}", self.name))?);
         Ok(())
     }
 
     /// Waits until the process is ready, if it was started.
-    pub(super) fn wait_until(&self, is_ready: impl Fn() -> anyhow::Result<bool>) -> anyhow::Result<()> {
+    pub(super) fn wait_until(
+        &self,
+        is_ready: impl Fn() -> anyhow::Result<bool>,
+    ) -> anyhow::Result<()> {
         let begun = Instant::now();
         while self.pid().is_some() && !is_ready()? {
             self.check_alive()?;
             if begun.elapsed() > START_MAX {
-                bail!("{} is not ready after {} s; {}", self.name, START_MAX.as_secs(), self.end_of_log());
+                bail!(
+                    "{} is not ready after {} s; {}",
+                    self.name,
+                    START_MAX.as_secs(),
+                    self.end_of_log()
+                );
             }
             std::thread::sleep(Duration::from_millis(25));
         }
@@ -80,7 +93,8 @@ impl Process {
         }
     }
 
-    /// Returns the status, once, if the process has exited by itself. It no longer counts as running then.
+    /// Returns the status, once, if the process has exited by itself. It no longer counts as
+    /// running then.
     pub fn reap(&self) -> Option<ExitStatus> {
         let mut child = self.child();
         let status = child.as_mut()?.try_wait().ok()??;
@@ -114,7 +128,11 @@ impl Process {
     pub fn end_of_log(&self) -> String {
         let log = self.log();
         let lines: Vec<&str> = log.lines().collect();
-        format!("{} ends with:\n{}", self.log.display(), lines[lines.len().saturating_sub(30)..].join("\n"))
+        format!(
+            "{} ends with:\n{}",
+            self.log.display(),
+            lines[lines.len().saturating_sub(30)..].join("\n")
+        )
     }
 }
 

@@ -1,4 +1,5 @@
-//! The sandbox provider of a local cluster: its files, its process, and the settings with which nodes use it.
+//! The sandbox provider of a local cluster: its files, its process, and the settings with which
+//! nodes use it.
 
 use std::net::TcpStream;
 use std::path::{Path, PathBuf};
@@ -19,10 +20,17 @@ pub struct Provider {
 }
 
 impl Provider {
-    /// Creates its folder in `dir`, but starts no process. It will listen on this port, and send events to these URLs.
-    pub fn prepare(program: Program, dir: &Path, port: u16, webhooks: Vec<String>) -> anyhow::Result<Self> {
+    /// Creates its folder in `dir`, but starts no process. It will listen on this port, and send
+    /// events to these URLs.
+    pub fn prepare(
+        program: Program,
+        dir: &Path,
+        port: u16,
+        webhooks: Vec<String>,
+    ) -> anyhow::Result<Self> {
         let folder = dir.join("provider");
-        std::fs::create_dir_all(&folder).with_context(|| format!("cannot create {}", folder.display()))?;
+        std::fs::create_dir_all(&folder)
+            .with_context(|| format!("cannot create {}", folder.display()))?;
         let process = Process::new("the sandbox provider".into(), dir.join("provider.log"));
         let provider = Self { folder, process, program, address: super::address(port), webhooks };
         secret::create(&provider.key_file())?;

@@ -13,24 +13,44 @@ use boxoffice_tls::issue::{CA_DAYS, Existing, Validity};
 
 use super::{LocalCluster, address};
 
-/// The groups of tests, and of `dev` in a debug build. Every group has its own heartbeats and workers, and with production's 13 groups,
-/// three unoptimised nodes take most of a core while they are idle.
+/// The groups of tests, and of `dev` in a debug build. Every group has its own heartbeats and
+/// workers, and with production's 13 groups, three unoptimised nodes take most of a core while they
+/// are idle.
 pub const FEW_GROUPS: GroupCounts = GroupCounts { events: 2, users: 2 };
 
-/// Slower timers for the same nodes, which may share two cores with a compiler, and small segments for a quick start.
+/// Slower timers for the same nodes, which may share two cores with a compiler, and small segments
+/// for a quick start.
 pub fn relaxed_raft() -> RaftTuning {
-    RaftTuning { segment_mib: 8, heartbeat_ms: 150, election_min_ms: 600, election_max_ms: 1200, ..RaftTuning::default() }
+    RaftTuning {
+        segment_mib: 8,
+        heartbeat_ms: 150,
+        election_min_ms: 600,
+        election_max_ms: 1200,
+        ..RaftTuning::default()
+    }
 }
 
-/// All clients are on this machine, even load generators: no limit per address, and one per account that benchmarks stay below.
+/// All clients are on this machine, even load generators: no limit per address, and one per account
+/// that benchmarks stay below.
 pub fn limits() -> Limits {
     let local = vec!["127.0.0.0/8".to_owned()];
-    Limits { exempt: local.clone(), metrics_readers: local, user_per_minute: 120_000, ..Limits::default() }
+    Limits {
+        exempt: local.clone(),
+        metrics_readers: local,
+        user_per_minute: 120_000,
+        ..Limits::default()
+    }
 }
 
 impl LocalCluster {
-    /// The configuration of the next node, with production's groups and timers. Creates its certificate.
-    pub fn next_config(&self, founders: Vec<Member>, http_port: u16, peer_port: u16) -> anyhow::Result<Config> {
+    /// The configuration of the next node, with production's groups and timers. Creates its
+    /// certificate.
+    pub fn next_config(
+        &self,
+        founders: Vec<Member>,
+        http_port: u16,
+        peer_port: u16,
+    ) -> anyhow::Result<Config> {
         let node = self.size() + 1;
         let cores = boxoffice_node::process::scheduling::cores() / founders.len();
         Ok(Config {
@@ -73,13 +93,23 @@ impl LocalCluster {
         if !files.ca.exists() {
             folder.make_ca(Validity::days(CA_DAYS), Existing::Replace)?;
         }
+
         let own = files.own;
         if !own.certificate.exists() {
-            let names = [peer_name(&self.name, NodeId(node)), "127.0.0.1".to_owned(), "localhost".to_owned()];
+            let names = [
+                peer_name(&self.name, NodeId(node)),
+                "127.0.0.1".to_owned(),
+                "localhost".to_owned(),
+            ];
             folder.make_node(node, &names, Validity::days(CA_DAYS), Existing::Replace)?;
         }
-        let clients = self.https.then(|| ClientCertificate { certificate: own.certificate.clone(), key: own.key.clone() });
-        let peers = Some(PeerCertificates { ca: files.ca, certificate: own.certificate, key: own.key });
+
+        let clients = self.https.then(|| ClientCertificate {
+            certificate: own.certificate.clone(),
+            key: own.key.clone(),
+        });
+        let peers =
+            Some(PeerCertificates { ca: files.ca, certificate: own.certificate, key: own.key });
         Ok(Tls { insecure_peers: false, peers, clients })
     }
 }

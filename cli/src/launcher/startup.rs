@@ -1,4 +1,5 @@
-//! The start of a local cluster. Everything here blocks, and works both within a runtime and outside.
+//! The start of a local cluster. Everything here blocks, and works both within a runtime and
+//! outside.
 
 use std::process::Command;
 use std::time::{Duration, Instant};
@@ -18,13 +19,17 @@ impl LocalCluster {
         self.wait_ready()
     }
 
-    /// Creates the cluster from its running nodes as an operator does, unless it exists. `command` has no arguments yet.
+    /// Creates the cluster from its running nodes as an operator does, unless it exists. `command`
+    /// has no arguments yet.
     pub fn bootstrap_with(&self, mut command: Command) -> anyhow::Result<()> {
         // The command does not wait for long, so that a node that exits is noticed.
-        command.args(["cluster", "bootstrap", "--wait", "0", "--endpoint", &self.url(1), "--config"]).arg(self.config(1));
+        command
+            .args(["cluster", "bootstrap", "--wait", "0", "--endpoint", &self.url(1), "--config"])
+            .arg(self.config(1));
         if self.https {
             command.env("SSL_CERT_FILE", self.certificates().ca().certificate);
         }
+
         let begun = Instant::now();
         loop {
             let output = command.output().context("cannot bootstrap the cluster")?;
@@ -32,7 +37,11 @@ impl LocalCluster {
             match output.status.code().map(|code| code as u8) {
                 Some(0 | CONFLICT) => return Ok(()),
                 Some(UNAVAILABLE | OUTCOME_UNKNOWN) if begun.elapsed() < START_MAX => {}
-                _ => bail!("`cluster bootstrap` failed ({}): {}", output.status, String::from_utf8_lossy(&output.stderr)),
+                _ => bail!(
+                    "`cluster bootstrap` failed ({}): {}",
+                    output.status,
+                    String::from_utf8_lossy(&output.stderr)
+                ),
             }
         }
     }
@@ -52,10 +61,18 @@ impl LocalCluster {
     /// Whether a node reports that it is ready.
     pub fn is_ready(&self, node: u64) -> bool {
         let ask = || {
-            let ca = reqwest::Certificate::from_pem(&std::fs::read(self.certificates().ca().certificate)?)?;
-            let client = boxoffice_api::client::http().no_proxy().tls_certs_only([ca]).timeout(Duration::from_secs(2)).build()?;
+            let ca = reqwest::Certificate::from_pem(&std::fs::read(
+                self.certificates().ca().certificate,
+            )?)?;
+            let client = boxoffice_api::client::http()
+                .no_proxy()
+                .tls_certs_only([ca])
+                .timeout(Duration::from_secs(2))
+                .build()?;
             let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-            let response = runtime.block_on(async { client.get(format!("{}/readyz", self.url(node))).send().await })?;
+            let response = runtime.block_on(async {
+                client.get(format!("{}/readyz", self.url(node))).send().await
+            })?;
             anyhow::Ok(response.status().is_success())
         };
         // On another thread, because runtimes cannot be nested.

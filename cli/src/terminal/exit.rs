@@ -31,12 +31,16 @@ pub const VIOLATION: u8 = 8;
 /// A check found no violation, but could not check everything.
 pub const INCOMPLETE: u8 = 9;
 
-/// Ends the process with exit code 1 when standard output cannot be written, as in `boxoffice openapi | head`. `println!` would panic. The
-/// default action of SIGPIPE is no alternative, because a closed socket would end the process, too.
+/// Ends the process with exit code 1 when standard output cannot be written, as in
+/// `boxoffice openapi | head`. `println!` would panic. The default action of SIGPIPE is no
+/// alternative, because a closed socket would end the process, too.
 pub fn on_failed_output() {
     let usual = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |panic| {
-        let Some(error) = panic.payload_as_str().and_then(|text| text.strip_prefix("failed printing to stdout: ")) else {
+        let Some(error) = panic
+            .payload_as_str()
+            .and_then(|text| text.strip_prefix("failed printing to stdout: "))
+        else {
             return usual(panic);
         };
         if !error.starts_with("Broken pipe") {
@@ -46,9 +50,12 @@ pub fn on_failed_output() {
     }));
 }
 
-/// Prints the error of a command, if there is one, and returns the exit code. A server does not wait long for its last lines to be read.
+/// Prints the error of a command, if there is one, and returns the exit code. A server does not
+/// wait long for its last lines to be read.
 pub fn report(result: anyhow::Result<ExitCode>, is_server: bool) -> ExitCode {
-    let text = result.as_ref().err().map(|error| error.chain().map(ToString::to_string).collect::<Vec<_>>().join("\n  caused by: "));
+    let text = result.as_ref().err().map(|error| {
+        error.chain().map(ToString::to_string).collect::<Vec<_>>().join("\n  caused by: ")
+    });
     match text {
         Some(text) if is_server => stderr::print(&format!("error: {text}")),
         Some(text) => eprintln!("error: {text}"),
@@ -62,7 +69,9 @@ pub fn report(result: anyhow::Result<ExitCode>, is_server: bool) -> ExitCode {
 
 /// The exit code of a failed command.
 fn of(error: &anyhow::Error) -> ExitCode {
-    let Some(error) = error.chain().find_map(|cause| cause.downcast_ref::<ClientError>()) else { return ExitCode::FAILURE };
+    let Some(error) = error.chain().find_map(|cause| cause.downcast_ref::<ClientError>()) else {
+        return ExitCode::FAILURE;
+    };
     ExitCode::from(match error {
         ClientError::Refused { status, .. } => of_status(*status),
         ClientError::Unavailable(_) => UNAVAILABLE,

@@ -31,6 +31,9 @@ pub fn secret(file: &str) -> anyhow::Result<String> {
     let text = text(file)?;
     let mut lines = text.lines();
     let secret = lines.next().unwrap_or_default().to_owned();
-    anyhow::ensure!(!secret.is_empty() && lines.next().is_none(), "{file} must contain exactly one line");
+    anyhow::ensure!(
+        !secret.is_empty() && lines.next().is_none(),
+        "{file} must contain exactly one line"
+    );
     Ok(secret)
 }

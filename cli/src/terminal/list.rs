@@ -32,8 +32,18 @@ pub type Columns = &'static [(&'static str, &'static str)];
 pub fn print_list(output: Output, value: &Value, columns: Columns) {
     if output == Output::Table {
         let head: Vec<&str> = columns.iter().map(|(head, _)| *head).collect();
-        let row = |item: &Value| columns.iter().map(|(_, pointer)| item.pointer(pointer).map_or_else(|| "-".to_owned(), cell)).collect();
-        let rows: Vec<Vec<String>> = without_unknown_dates(value)["data"].as_array().into_iter().flatten().map(row).collect();
+        let row = |item: &Value| {
+            columns
+                .iter()
+                .map(|(_, pointer)| item.pointer(pointer).map_or_else(|| "-".to_owned(), cell))
+                .collect()
+        };
+        let rows: Vec<Vec<String>> = without_unknown_dates(value)["data"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .map(row)
+            .collect();
         print!("{}", table(&head, &rows));
     } else {
         output.print_json(value);
@@ -50,7 +60,8 @@ pub fn print_object(output: Output, value: &Value) {
     }
 }
 
-/// An event that is postponed without a date has its old start, and deadlines around the year 9000. People must see neither.
+/// An event that is postponed without a date has its old start, and deadlines around the year 9000.
+/// People must see neither.
 fn without_unknown_dates(value: &Value) -> Value {
     let mut shown = value.clone();
     replace_unknown_dates(&mut shown, "", false);
@@ -60,11 +71,15 @@ fn without_unknown_dates(value: &Value) -> Value {
 fn replace_unknown_dates(value: &mut Value, name: &str, is_undated: bool) {
     let is_undated = is_undated || value.get("date_unknown") == Some(&Value::Bool(true));
     match value {
-        Value::Object(members) => members.iter_mut().for_each(|(name, member)| replace_unknown_dates(member, name, is_undated)),
-        Value::Array(items) => items.iter_mut().for_each(|item| replace_unknown_dates(item, name, is_undated)),
+        Value::Object(members) => members
+            .iter_mut()
+            .for_each(|(name, member)| replace_unknown_dates(member, name, is_undated)),
+        Value::Array(items) => {
+            items.iter_mut().for_each(|item| replace_unknown_dates(item, name, is_undated))
+        }
         Value::String(text) => {
-            let is_unknown =
-                matches!(name, "starts_at" | "starts_local" | "ends_at") || matches!(text.get(..5), Some("8998-" | "8999-" | "9000-"));
+            let is_unknown = matches!(name, "starts_at" | "starts_local" | "ends_at")
+                || matches!(text.get(..5), Some("8998-" | "8999-" | "9000-"));
             if is_undated && is_unknown {
                 *text = "to be announced".to_owned();
             }
@@ -74,13 +89,20 @@ fn replace_unknown_dates(value: &mut Value, name: &str, is_undated: bool) {
 }
 
 /// Gets a path with a query string.
-pub async fn read(client: &Client, path: &str, query: &[(&str, String)]) -> Result<Value, ClientError> {
-    let query: Vec<String> = query.iter().map(|(name, value)| format!("{name}={}", percent(value))).collect();
+pub async fn read(
+    client: &Client,
+    path: &str,
+    query: &[(&str, String)],
+) -> Result<Value, ClientError> {
+    let query: Vec<String> =
+        query.iter().map(|(name, value)| format!("{name}={}", percent(value))).collect();
     client.get(&format!("{path}?{}", query.join("&"))).await
 }
 
 /// Percent-encodes a part of a URL.
 pub fn percent(text: &str) -> String {
     let plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-._~".contains(&byte);
-    text.bytes().map(|byte| if plain(byte) { char::from(byte).to_string() } else { format!("%{byte:02X}") }).collect()
+    text.bytes()
+        .map(|byte| if plain(byte) { char::from(byte).to_string() } else { format!("%{byte:02X}") })
+        .collect()
 }

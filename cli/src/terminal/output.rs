@@ -1,4 +1,5 @@
-//! Output formats: tables for people, JSON for programs. Data goes to stdout, everything else to stderr.
+//! Output formats: tables for people, JSON for programs. Data goes to stdout, everything else to
+//! stderr.
 
 use boxoffice_ledger::money::{Currency, Money};
 use boxoffice_ledger::time::Timestamp;
@@ -17,9 +18,12 @@ pub enum Output {
 }
 
 impl Output {
-    /// Prints a value as JSON. With `jsonl`, each item of a list (`{"object":"list","data":[..]}` or an array) is one line.
+    /// Prints a value as JSON. With `jsonl`, each item of a list (`{"object":"list","data":[..]}`
+    /// or an array) is one line.
     pub fn print_json(self, value: &Value) {
-        let rows = value.as_array().or_else(|| value["data"].as_array().filter(|_| value["object"] == "list"));
+        let rows = value
+            .as_array()
+            .or_else(|| value["data"].as_array().filter(|_| value["object"] == "list"));
         match (self, rows) {
             (Self::Jsonl, Some(rows)) => rows.iter().for_each(|row| println!("{row}")),
             _ => println!("{value}"),
@@ -27,15 +31,24 @@ impl Output {
     }
 }
 
-/// Formats rows in columns, each as wide as its widest cell. The last column is not padded. A column is right-aligned if all its cells
-/// start with a digit or are empty.
+/// Formats rows in columns, each as wide as its widest cell. The last column is not padded. A
+/// column is right-aligned if all its cells start with a digit or are empty.
 pub fn table(head: &[&str], rows: &[Vec<String>]) -> String {
     let cell = |row: &Vec<String>, column: usize| row.get(column).cloned().unwrap_or_default();
     let columns: Vec<(usize, bool)> = (0..head.len())
         .map(|column| {
             let cells = rows.iter().map(|row| cell(row, column));
-            let width = cells.clone().map(|text| text.chars().count()).max().unwrap_or(0).max(head[column].chars().count());
-            let is_number = |text: String| text.is_empty() || text == "-" || text.starts_with(|letter: char| letter.is_ascii_digit());
+            let width = cells
+                .clone()
+                .map(|text| text.chars().count())
+                .max()
+                .unwrap_or(0)
+                .max(head[column].chars().count());
+            let is_number = |text: String| {
+                text.is_empty()
+                    || text == "-"
+                    || text.starts_with(|letter: char| letter.is_ascii_digit())
+            };
             (width, !rows.is_empty() && cells.clone().all(is_number))
         })
         .collect();
@@ -47,14 +60,20 @@ pub fn table(head: &[&str], rows: &[Vec<String>]) -> String {
         format!("{}\n", cells.collect::<Vec<_>>().join("  ").trim_end())
     };
     let head: Vec<String> = head.iter().map(|name| (*name).to_owned()).collect();
-    let rows = rows.iter().map(|row| line(&(0..columns.len()).map(|column| cell(row, column)).collect::<Vec<_>>()));
+    let rows = rows
+        .iter()
+        .map(|row| line(&(0..columns.len()).map(|column| cell(row, column)).collect::<Vec<_>>()));
     std::iter::once(line(&head)).chain(rows).collect()
 }
 
 /// Like [`table`], but without the column that is named `hidden`.
 pub fn table_without(hidden: Option<&str>, head: &[&str], rows: &[Vec<String>]) -> String {
-    let shown: Vec<usize> = (0..head.len()).filter(|column| Some(head[*column]) != hidden).collect();
-    let rows: Vec<Vec<String>> = rows.iter().map(|row| shown.iter().filter_map(|column| row.get(*column).cloned()).collect()).collect();
+    let shown: Vec<usize> =
+        (0..head.len()).filter(|column| Some(head[*column]) != hidden).collect();
+    let rows: Vec<Vec<String>> = rows
+        .iter()
+        .map(|row| shown.iter().filter_map(|column| row.get(*column).cloned()).collect())
+        .collect();
     table(&shown.iter().map(|column| head[*column]).collect::<Vec<_>>(), &rows)
 }
 
@@ -64,10 +83,13 @@ pub fn print_fields(value: &Value) {
     flatten("", value, &mut fields);
     fields.retain(|(name, _)| name != "object");
     let width = fields.iter().map(|(name, _)| name.chars().count()).max().unwrap_or(0);
-    fields.iter().for_each(|(name, text)| println!("{}", format!("{name:<width$}  {text}").trim_end()));
+    fields
+        .iter()
+        .for_each(|(name, text)| println!("{}", format!("{name:<width$}  {text}").trim_end()));
 }
 
-/// Collects the fields of a value that are not objects, with their paths. An amount with its currency is one field.
+/// Collects the fields of a value that are not objects, with their paths. An amount with its
+/// currency is one field.
 pub fn flatten(path: &str, value: &Value, fields: &mut Vec<(String, String)>) {
     match value.as_object() {
         Some(_) if is_money(value) => fields.push((path.to_owned(), amount(value))),
@@ -81,7 +103,8 @@ pub fn flatten(path: &str, value: &Value, fields: &mut Vec<(String, String)>) {
     }
 }
 
-/// Formats a value for one cell: text unchanged, amounts with their currency, lists separated by spaces, null as a dash.
+/// Formats a value for one cell: text unchanged, amounts with their currency, lists separated by
+/// spaces, null as a dash.
 pub fn cell(value: &Value) -> String {
     match value {
         Value::Null => "-".to_owned(),
@@ -89,7 +112,11 @@ pub fn cell(value: &Value) -> String {
         Value::Array(items) => items.iter().map(cell).collect::<Vec<_>>().join(" "),
         Value::Object(_) if is_money(value) => amount(value),
         // An object in a list is shown as its seat, id or area.
-        Value::Object(members) => members.get("seat").or(members.get("id")).or(members.get("area")).map_or_else(|| value.to_string(), cell),
+        Value::Object(members) => members
+            .get("seat")
+            .or(members.get("id"))
+            .or(members.get("area"))
+            .map_or_else(|| value.to_string(), cell),
         other => other.to_string(),
     }
 }
@@ -99,12 +126,17 @@ fn is_money(value: &Value) -> bool {
 }
 
 fn amount(value: &Value) -> String {
-    money(value["amount"].as_u64().unwrap_or_default(), value["currency"].as_str().unwrap_or_default())
+    money(
+        value["amount"].as_u64().unwrap_or_default(),
+        value["currency"].as_str().unwrap_or_default(),
+    )
 }
 
-/// An amount in minor units with its currency, such as `48.00 EUR`. Empty if the currency is unknown.
+/// An amount in minor units with its currency, such as `48.00 EUR`. Empty if the currency is
+/// unknown.
 pub fn money(amount: u64, currency: &str) -> String {
-    Currency::parse(currency).map_or_else(String::new, |currency| Money { amount, currency }.to_string())
+    Currency::parse(currency)
+        .map_or_else(String::new, |currency| Money { amount, currency }.to_string())
 }
 
 /// A time in the format of the API (RFC 3339).
@@ -124,18 +156,27 @@ mod tests {
 
     #[test]
     fn numbers_are_right_aligned_and_words_left_aligned() {
-        let rows = [vec!["1".to_owned(), "leader".to_owned()], vec!["12".to_owned(), "follower".to_owned()]];
+        let rows = [
+            vec!["1".to_owned(), "leader".to_owned()],
+            vec!["12".to_owned(), "follower".to_owned()],
+        ];
         assert_eq!(table(&["node", "role"], &rows), "node  role\n   1  leader\n  12  follower\n");
     }
 
     #[test]
     fn nested_fields_are_named_by_their_path() {
-        let value =
-            serde_json::json!({"id": "x", "at": {"day": 3}, "total": {"amount": 5, "currency": "EUR"}, "of": [{"id": "y"}, 2], "no": null});
+        let value = serde_json::json!({
+            "id": "x",
+            "at": {"day": 3},
+            "total": {"amount": 5, "currency": "EUR"},
+            "of": [{"id": "y"}, 2],
+            "no": null,
+        });
         let mut fields = Vec::new();
         flatten("", &value, &mut fields);
         fields.sort();
-        let lines: Vec<String> = fields.iter().map(|(name, text)| format!("{name}={text}")).collect();
+        let lines: Vec<String> =
+            fields.iter().map(|(name, text)| format!("{name}={text}")).collect();
         assert_eq!(lines, ["at.day=3", "id=x", "no=-", "of=y 2", "total=0.05 EUR"]);
     }
 }

@@ -1,4 +1,5 @@
-//! Common to commands that write: the key that makes a retry safe, and the confirmation before something is destroyed.
+//! Common to commands that write: the key that makes a retry safe, and the confirmation before
+//! something is destroyed.
 
 use std::io::{IsTerminal as _, Write as _};
 
@@ -11,7 +12,8 @@ use boxoffice_node::new_id;
 /// The idempotency key of a write.
 #[derive(Args, Clone, Debug)]
 pub struct Attempt {
-    /// Idempotency key: a command that is repeated with the same key takes effect only once. Default: a new key.
+    /// Idempotency key: a command that is repeated with the same key takes effect only once.
+    /// Default: a new key.
     #[arg(long, value_name = "KEY")]
     key: Option<String>,
 }
@@ -46,7 +48,8 @@ pub struct Consent {
 }
 
 impl Consent {
-    /// Whether to do what `what` describes, such as "cancel evt_1". Asks for confirmation unless the options decide.
+    /// Whether to do what `what` describes, such as "cancel evt_1". Asks for confirmation unless
+    /// the options decide.
     ///
     /// # Errors
     /// When confirmation is needed, but standard input is not a terminal.

@@ -1,5 +1,6 @@
-//! Exports spans by OTLP over HTTP. The standard `OTEL_*` variables set collector, headers and sampling. Spans wait in a bounded queue, and
-//! are dropped when it is full, so a slow or dead collector delays no request.
+//! Exports spans by OTLP over HTTP. The standard `OTEL_*` variables set collector, headers and
+//! sampling. Spans wait in a bounded queue, and are dropped when it is full, so a slow or dead
+//! collector delays no request.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -44,7 +45,8 @@ impl Drop for Export {
 /// # Errors
 /// When a variable `OTEL_EXPORTER_OTLP_*` is not valid.
 pub fn start(config: &Config) -> anyhow::Result<Export> {
-    let http = boxoffice_api::client::http().timeout(EXPORT_MAX).pool_max_idle_per_host(0).build()?;
+    let http =
+        boxoffice_api::client::http().timeout(EXPORT_MAX).pool_max_idle_per_host(0).build()?;
     let client = Blocking { http, runtime: Builder::new_current_thread().enable_all().build()? };
     let exporter = SpanExporter::builder().with_http().with_http_client(client).build();
     let exporter = exporter.context("cannot export traces: check OTEL_EXPORTER_OTLP_*")?;
@@ -54,11 +56,20 @@ pub fn start(config: &Config) -> anyhow::Result<Export> {
         KeyValue::new("service.instance.id", config.node.to_string()),
         KeyValue::new("service.version", crate::VERSION),
     ]);
-    let provider = SdkTracerProvider::builder().with_resource(resource.build()).with_batch_exporter(exporter).build();
+    let provider = SdkTracerProvider::builder()
+        .with_resource(resource.build())
+        .with_batch_exporter(exporter)
+        .build();
     let layer = tracing_opentelemetry::layer().with_tracer(provider.tracer("boxoffice"));
-    let layer = layer.with_location(false).with_threads(false).with_target(false).with_tracked_inactivity(false);
+    let layer = layer
+        .with_location(false)
+        .with_threads(false)
+        .with_target(false)
+        .with_tracked_inactivity(false);
+
     // Log lines stay in the log: they may name people.
-    let ours = filter_fn(|metadata| metadata.is_span() && metadata.target() == LOG_TARGET).with_max_level_hint(tracing::Level::DEBUG);
+    let ours = filter_fn(|metadata| metadata.is_span() && metadata.target() == LOG_TARGET)
+        .with_max_level_hint(tracing::Level::DEBUG);
     telemetry::start(Some(layer.with_filter(ours).boxed()));
     trace::enable(Propagator { inject, extract });
     Ok(Export(provider))
@@ -72,7 +83,10 @@ fn inject(span: &Span) -> String {
 
 fn extract(span: &Span, parent: &str) {
     let headers = HashMap::from([(TRACE_PARENT.to_owned(), parent.to_owned())]);
-    let _ = span.set_parent(TraceContextPropagator::new().extract_with_context(&opentelemetry::Context::new(), &headers));
+    let _ = span.set_parent(
+        TraceContextPropagator::new()
+            .extract_with_context(&opentelemetry::Context::new(), &headers),
+    );
 }
 
 /// Lends a runtime to an HTTP client. The library exports from a thread of its own, which has none.

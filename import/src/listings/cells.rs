@@ -1,4 +1,5 @@
-//! Reads dates, times and amounts as spreadsheets write them in different countries. A text with two meanings is refused.
+//! Reads dates, times and amounts as spreadsheets write them in different countries. A text with
+//! two meanings is refused.
 //!
 //! Each error completes a sentence that starts with the text of the cell.
 
@@ -9,7 +10,8 @@ use jiff::tz::{Offset, TimeZone};
 use super::DateOrder;
 
 /// Signs that stand for one currency only.
-const SIGNS: [(&str, &str); 5] = [("€", "EUR"), ("£", "GBP"), ("zł", "PLN"), ("Kč", "CZK"), ("₹", "INR")];
+const SIGNS: [(&str, &str); 5] =
+    [("€", "EUR"), ("£", "GBP"), ("zł", "PLN"), ("Kč", "CZK"), ("₹", "INR")];
 /// Signs that do not decide the currency.
 const SHARED_SIGNS: [&str; 7] = ["", "$", "¥", "￥", "kr", "Fr", "R$"];
 
@@ -17,13 +19,20 @@ const SHARED_SIGNS: [&str; 7] = ["", "$", "¥", "￥", "kr", "Fr", "R$"];
 pub type Clock = (Time, Option<Offset>);
 
 /// A date, a time of day, or both.
-pub fn date_and_time(text: &str, order: Option<DateOrder>) -> Result<(Option<Date>, Option<Clock>), &'static str> {
+pub fn date_and_time(
+    text: &str,
+    order: Option<DateOrder>,
+) -> Result<(Option<Date>, Option<Clock>), &'static str> {
     if let Some(clock) = clock(text) {
         return Ok((None, Some(clock)));
     }
     let (day, rest) = date(text, order)?;
     let rest = rest.trim_start_matches(['.', ',', ' ', 'T']);
-    let clock = if rest.is_empty() { None } else { Some(clock(rest).ok_or("has no valid time of day, such as 19:30")?) };
+    let clock = if rest.is_empty() {
+        None
+    } else {
+        Some(clock(rest).ok_or("has no valid time of day, such as 19:30")?)
+    };
     Ok((Some(day), clock))
 }
 
@@ -34,7 +43,9 @@ fn date(text: &str, order: Option<DateOrder>) -> Result<(Date, &str), &'static s
     let mark = rest.chars().next().filter(|mark| "./-".contains(*mark)).ok_or(INVALID)?;
     let (second, rest) = digits(rest[1..].trim_start());
     let (third, rest) = digits(rest.strip_prefix(mark).ok_or(INVALID)?.trim_start());
-    let [Ok(one), Ok(two), Ok(three)] = [first, second, third].map(str::parse::<i16>) else { return Err(INVALID) };
+    let [Ok(one), Ok(two), Ok(three)] = [first, second, third].map(str::parse::<i16>) else {
+        return Err(INVALID);
+    };
     let (year, month, day) = match (first.len(), third.len()) {
         (4, 1..=2) => (one, two, three),
         (1..=2, 2 | 4) => {
@@ -46,12 +57,19 @@ fn date(text: &str, order: Option<DateOrder>) -> Result<(Date, &str), &'static s
                 // With a short year, even the place of the year is open.
                 None if third.len() == 4 && (one > 12 || one == two) => (year, two, one),
                 None if third.len() == 4 && two > 12 => (year, one, two),
-                None => return Err("is ambiguous: write it as 2027-05-01, or set the date order to dmy or mdy"),
+                None => {
+                    return Err(
+                        "is ambiguous: write it as 2027-05-01, or set the date order to dmy or mdy",
+                    );
+                }
             }
         }
         _ => return Err(INVALID),
     };
-    let date = i8::try_from(month).ok().zip(i8::try_from(day).ok()).and_then(|(month, day)| Date::new(year, month, day).ok());
+    let date = i8::try_from(month)
+        .ok()
+        .zip(i8::try_from(day).ok())
+        .and_then(|(month, day)| Date::new(year, month, day).ok());
     Ok((date.ok_or("is not a day of the calendar")?, rest))
 }
 
@@ -62,10 +80,14 @@ fn clock(text: &str) -> Option<Clock> {
     let (minute, rest) = rest.strip_prefix([':', '.', 'h']).map_or(("", rest), digits);
     let (second, rest) = rest.strip_prefix(':').map_or(("0", rest), digits);
     let rest = rest.strip_prefix(".000").unwrap_or(rest).trim();
+
     // A bare number may be anything.
-    if !matches!(minute.len(), 0 | 2) || (minute.is_empty() && rest.is_empty() && !text.ends_with('h')) {
+    if !matches!(minute.len(), 0 | 2)
+        || (minute.is_empty() && rest.is_empty() && !text.ends_with('h'))
+    {
         return None;
     }
+
     let hour: i8 = hour.parse().ok()?;
     let (hour, offset) = match rest {
         "" | "h" | "uhr" => (hour, None),
@@ -76,44 +98,72 @@ fn clock(text: &str) -> Option<Clock> {
         _ if rest.starts_with('+') || second.len() == 2 => (hour, Some(offset(rest)?)),
         _ => return None,
     };
-    Some((Time::new(hour, if minute.is_empty() { 0 } else { minute.parse().ok()? }, second.parse().ok()?, 0).ok()?, offset))
+    Some((
+        Time::new(
+            hour,
+            if minute.is_empty() { 0 } else { minute.parse().ok()? },
+            second.parse().ok()?,
+            0,
+        )
+        .ok()?,
+        offset,
+    ))
 }
 
 /// Parses "+02:00" and "-0500".
 fn offset(text: &str) -> Option<Offset> {
     let number = text.strip_prefix(['+', '-'])?.replace(':', "");
-    let number = i32::from(number.parse::<u16>().ok().filter(|&value| number.len() == 4 && value <= 1400 && value % 100 < 60)?);
-    Offset::from_seconds((number / 100 * 3600 + number % 100 * 60) * if text.starts_with('-') { -1 } else { 1 }).ok()
+    let number = i32::from(
+        number
+            .parse::<u16>()
+            .ok()
+            .filter(|&value| number.len() == 4 && value <= 1400 && value % 100 < 60)?,
+    );
+    Offset::from_seconds(
+        (number / 100 * 3600 + number % 100 * 60) * if text.starts_with('-') { -1 } else { 1 },
+    )
+    .ok()
 }
 
 /// The moment of a local time, in microseconds since the Unix epoch.
 pub fn moment(day: Date, (time, offset): Clock, zone: &TimeZone) -> Result<u64, &'static str> {
     let zone = offset.map_or_else(|| zone.clone(), TimeZone::fixed);
     let at = zone.to_ambiguous_timestamp(day.to_datetime(time)).unambiguous();
-    let at = at.map_err(|_| "is skipped or repeated when the clocks change: add its offset from UTC, as in 02:30:00+02:00")?;
+    let at = at.map_err(|_| {
+        "is skipped or repeated when the clocks change: add its offset from UTC, as in \
+         02:30:00+02:00"
+    })?;
     u64::try_from(at.as_microsecond()).map_err(|_| "is before 1970")
 }
 
-/// Separates the number in a price from its currency. The currency is `None` if there is no sign, or one that several share.
+/// Separates the number in a price from its currency. The currency is `None` if there is no sign,
+/// or one that several share.
 pub fn split_price(text: &str) -> Result<(&str, Option<Currency>), &'static str> {
     const INVALID: &str = "is not a price, such as 25.00 or 25,00";
     let is_digit = |letter: char| letter.is_ascii_digit();
     let begin = text.find(is_digit).ok_or(INVALID)?;
     let end = text.rfind(is_digit).ok_or(INVALID)? + 1;
+
     // "25,-" and "25.--" are whole amounts.
-    let after = text[end..].strip_prefix([',', '.']).map_or(&text[end..], |rest| rest.trim_start_matches(['-', '–']));
+    let after = text[end..]
+        .strip_prefix([',', '.'])
+        .map_or(&text[end..], |rest| rest.trim_start_matches(['-', '–']));
     let sign = format!("{}{}", text[..begin].trim(), after.trim());
+
     // The dot of "kr." ends an abbreviation. That of "$.50" does not.
-    let name = sign.strip_suffix('.').filter(|name| name.ends_with(char::is_alphabetic)).unwrap_or(&sign);
+    let name =
+        sign.strip_suffix('.').filter(|name| name.ends_with(char::is_alphabetic)).unwrap_or(&sign);
     if SHARED_SIGNS.contains(&name) {
         return Ok((&text[begin..end], None));
     }
     Ok((&text[begin..end], Some(currency(name).ok_or(INVALID)?)))
 }
 
-/// Whether a price has one of the shared signs, although its currency has a sign of its own: "$25" is not in euros.
+/// Whether a price has one of the shared signs, although its currency has a sign of its own: "$25"
+/// is not in euros.
 pub fn has_foreign_sign(price: &str, currency: Currency) -> bool {
-    SIGNS.iter().any(|(_, code)| *code == currency.code()) && SHARED_SIGNS.iter().any(|sign| !sign.is_empty() && price.contains(sign))
+    SIGNS.iter().any(|(_, code)| *code == currency.code())
+        && SHARED_SIGNS.iter().any(|sign| !sign.is_empty() && price.contains(sign))
 }
 
 /// A currency by its code or sign.
@@ -122,23 +172,28 @@ pub fn currency(text: &str) -> Option<Currency> {
     Currency::parse(&code.to_ascii_uppercase()).filter(|currency| currency.decimals().is_some())
 }
 
-/// A number in units of its last decimal place: 123450 for "1.234,50", "1,234.50", "1 234,5" and "1'234.50", with two decimals.
+/// A number in units of its last decimal place: 123450 for "1.234,50", "1,234.50", "1 234,5" and
+/// "1'234.50", with two decimals.
 ///
-/// The last dot or comma is the decimal mark, unless exactly three digits follow and nothing else separates thousands in another way.
-/// With three decimals, both readings of "1,250" are possible, so it is refused. "1.250" is how those currencies are written.
+/// The last dot or comma is the decimal mark, unless exactly three digits follow and nothing else
+/// separates thousands in another way. With three decimals, both readings of "1,250" are possible,
+/// so it is refused. "1.250" is how those currencies are written.
 pub fn amount(text: &str, decimals: u32) -> Result<u64, &'static str> {
     const INVALID: &str = "is not a number with a valid count of decimals";
     let is_mark = |letter: char| ".,'’".contains(letter) || letter.is_whitespace();
-    let (whole, fraction) = match text.rfind(['.', ',']).map(|at| (&text[..at], &text[at..=at], &text[at + 1..])) {
-        Some((before, mark, _)) if before.contains(mark) => (text, ""),
-        Some((before, mark, after)) if after.len() == 3 && !before.contains(is_mark) => match (decimals, mark) {
-            (3, ".") => (before, after),
-            (3, _) => return Err("is ambiguous: write it with a dot as its decimal mark"),
-            _ => (text, ""),
-        },
-        Some((before, _, after)) => (before, after),
-        None => (text, ""),
-    };
+    let (whole, fraction) =
+        match text.rfind(['.', ',']).map(|at| (&text[..at], &text[at..=at], &text[at + 1..])) {
+            Some((before, mark, _)) if before.contains(mark) => (text, ""),
+            Some((before, mark, after)) if after.len() == 3 && !before.contains(is_mark) => {
+                match (decimals, mark) {
+                    (3, ".") => (before, after),
+                    (3, _) => return Err("is ambiguous: write it with a dot as its decimal mark"),
+                    _ => (text, ""),
+                }
+            }
+            Some((before, _, after)) => (before, after),
+            None => (text, ""),
+        };
     let groups: Vec<&str> = whole.split(is_mark).collect();
     let is_grouped = match groups[..] {
         // Indian numbers have groups of two digits.

@@ -2,8 +2,8 @@
 
 const WEEK_US: u64 = 7 * 24 * 3_600 * 1_000_000;
 
-/// How far dates are moved: a number of whole weeks that is as close as possible to whole years. Weekday, local time and season stay the
-/// same, and so does the offset from UTC.
+/// How far dates are moved: a number of whole weeks that is as close as possible to whole years.
+/// Weekday, local time and season stay the same, and so does the offset from UTC.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Shift {
     /// Approximate number of years, for people.
@@ -13,7 +13,8 @@ pub struct Shift {
 }
 
 impl Shift {
-    /// The smallest shift that moves `earliest_us` past `now_us` (both in microseconds since the Unix epoch).
+    /// The smallest shift that moves `earliest_us` past `now_us` (both in microseconds since the
+    /// Unix epoch).
     pub fn into_future(earliest_us: u64, now_us: u64) -> Shift {
         let mut shift = Shift::default();
         while shift.apply(earliest_us) <= now_us && shift.years < 10_000 {
@@ -29,10 +30,12 @@ impl Shift {
         at_us.saturating_add(u64::from(self.weeks) * WEEK_US)
     }
 
-    /// Keeps the local time in this zone, also if the clocks change in another week of the new year.
+    /// Keeps the local time in this zone, also if the clocks change in another week of the new
+    /// year.
     pub fn apply_in(self, at_us: u64, zone: &str) -> u64 {
         let local = crate::zones::local(boxoffice_ledger::time::Timestamp(at_us), zone);
-        let moved = jiff::Span::new().try_weeks(self.weeks).and_then(|weeks| local.checked_add(weeks));
+        let moved =
+            jiff::Span::new().try_weeks(self.weeks).and_then(|weeks| local.checked_add(weeks));
         moved.map_or(u64::MAX, |moved| moved.timestamp().as_microsecond().unsigned_abs())
     }
 }
@@ -50,13 +53,23 @@ mod tests {
     #[test]
     fn the_shift_keeps_weekday_local_time_and_season() {
         let start = us("2026-06-11T19:00:00Z");
-        assert_eq!(Shift::into_future(start, us("2026-11-22T12:00:00Z")), Shift { years: 1, weeks: 52 });
+        assert_eq!(
+            Shift::into_future(start, us("2026-11-22T12:00:00Z")),
+            Shift { years: 1, weeks: 52 }
+        );
         assert_eq!(Shift::into_future(start, us("2026-06-11T00:00:00Z")), Shift::default());
-        assert_eq!(Shift { years: 1, weeks: 52 }.apply_in(us("2026-03-10T20:00-04"), "America/New_York"), us("2027-03-09T20:00-05"));
+        assert_eq!(
+            Shift { years: 1, weeks: 52 }.apply_in(us("2026-03-10T20:00-04"), "America/New_York"),
+            us("2027-03-09T20:00-05")
+        );
+
         // After half a century it is still summer.
         let far = Shift::into_future(start, us("2076-01-01T00:00:00Z"));
         let landed = far.apply(start);
-        assert!(landed >= us("2076-06-07T00:00:00Z") && landed <= us("2076-06-16T00:00:00Z"), "{far:?}");
+        assert!(
+            landed >= us("2076-06-07T00:00:00Z") && landed <= us("2076-06-16T00:00:00Z"),
+            "{far:?}"
+        );
         assert_eq!(Shift::into_future(0, u64::MAX).years, 10_000);
     }
 }

@@ -1,5 +1,5 @@
-//! The cluster's own checks: `boxoffice check ledger` verifies the invariants of the ledger on every replica, and
-//! `boxoffice check payments` compares the ledger with the provider.
+//! The cluster's own checks: `boxoffice check ledger` verifies the invariants of the ledger on
+//! every replica, and `boxoffice check payments` compares the ledger with the provider.
 
 use serde_json::Value;
 
@@ -17,7 +17,9 @@ pub async fn check(cluster: &Cluster, nodes: &[u64]) -> Verdict {
             let report = serde_json::from_slice(&output.stdout).unwrap_or(Value::Null);
             verdict_of(output.status.code(), &report, &String::from_utf8_lossy(&output.stderr))
         }
-        Err(error) => Verdict { unknown: vec![format!("check ledger: {error:#}")], ..Verdict::default() },
+        Err(error) => {
+            Verdict { unknown: vec![format!("check ledger: {error:#}")], ..Verdict::default() }
+        }
     }
 }
 
@@ -26,11 +28,17 @@ pub async fn check_payments(cluster: &Cluster) -> Verdict {
     let mut verdict = Verdict::default();
     match cluster.command(&["check", "payments"]).await {
         Ok(output) => {
-            let said = crate::cluster::tail(&String::from_utf8_lossy(&[output.stdout, output.stderr].concat()));
+            let said = crate::cluster::tail(&String::from_utf8_lossy(
+                &[output.stdout, output.stderr].concat(),
+            ));
             match output.status.code() {
                 Some(0) => {}
-                Some(VIOLATION) => verdict.anomalies.push(Anomaly::new("check_payments", said, Vec::new())),
-                code => verdict.unknown.push(format!("check payments has no verdict: exit code {code:?}: {said}")),
+                Some(VIOLATION) => {
+                    verdict.anomalies.push(Anomaly::new("check_payments", said, Vec::new()))
+                }
+                code => verdict
+                    .unknown
+                    .push(format!("check payments has no verdict: exit code {code:?}: {said}")),
             }
         }
         Err(error) => verdict.unknown.push(format!("check payments: {error:#}")),
@@ -44,17 +52,30 @@ fn verdict_of(code: Option<i32>, report: &Value, said: &str) -> Verdict {
     let checked: u64 = lines.iter().filter_map(|line| line["checked"].as_u64()).sum();
     verdict.counts.insert("objects checked by check ledger".into(), checked);
     for line in lines.iter().filter(|line| line["violated"].as_u64() != Some(0)) {
-        let detail = format!("{}: {} of {}: {}", line["invariant"], line["violated"], line["checked"], line["violations"]);
+        let detail = format!(
+            "{}: {} of {}: {}",
+            line["invariant"], line["violated"], line["checked"], line["violations"]
+        );
         verdict.anomalies.push(Anomaly::new("ledger_invariant", detail, Vec::new()));
     }
-    let is_checked = |group: &u64| report["groups"].as_array().is_some_and(|groups| groups.contains(&Value::from(*group)));
+
+    let is_checked = |group: &u64| {
+        report["groups"].as_array().is_some_and(|groups| groups.contains(&Value::from(*group)))
+    };
     let missing: Vec<u64> = crate::shard::groups().filter(|group| !is_checked(group)).collect();
     match code {
-        Some(0) if !missing.is_empty() => verdict.unknown.push(format!("check ledger passes without the groups {missing:?}")),
+        Some(0) if !missing.is_empty() => {
+            verdict.unknown.push(format!("check ledger passes without the groups {missing:?}"))
+        }
         Some(0) if checked > 0 => {}
         Some(VIOLATION) if !verdict.anomalies.is_empty() => {}
-        Some(VIOLATION) => verdict.anomalies.push(Anomaly::new("ledger_invariant", said.to_owned(), Vec::new())),
-        _ => verdict.unknown.push(format!("check ledger has no verdict: exit code {code:?}: {}", crate::cluster::tail(said))),
+        Some(VIOLATION) => {
+            verdict.anomalies.push(Anomaly::new("ledger_invariant", said.to_owned(), Vec::new()))
+        }
+        _ => verdict.unknown.push(format!(
+            "check ledger has no verdict: exit code {code:?}: {}",
+            crate::cluster::tail(said)
+        )),
     }
     verdict
 }
@@ -67,9 +88,21 @@ mod tests {
 
     #[test]
     fn only_a_complete_check_without_findings_is_good() {
-        let findings = |violated: u64| json!([{"invariant": "seats", "checked": 9, "violated": violated, "violations": []}]);
-        let report = |violated: u64| json!({"groups": [0, 1, 2, 3, 4], "findings": findings(violated)});
-        assert!(!verdict_of(Some(0), &json!({"groups": [0, 1, 3], "findings": findings(0)}), "").is_valid(), "a shard is missing");
+        let findings = |violated: u64| {
+            json!([{
+                "invariant": "seats",
+                "checked": 9,
+                "violated": violated,
+                "violations": [],
+            }])
+        };
+        let report =
+            |violated: u64| json!({"groups": [0, 1, 2, 3, 4], "findings": findings(violated)});
+        assert!(
+            !verdict_of(Some(0), &json!({"groups": [0, 1, 3], "findings": findings(0)}), "")
+                .is_valid(),
+            "a shard is missing"
+        );
         assert!(verdict_of(Some(0), &report(0), "").is_valid());
         assert!(!verdict_of(Some(0), &json!({}), "").is_valid(), "nothing was checked");
         assert_eq!(verdict_of(Some(8), &report(1), "").anomalies.len(), 1);

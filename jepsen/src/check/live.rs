@@ -1,5 +1,5 @@
-//! Checks live seat maps: messages follow each other without gaps, no watcher's map goes back, all maps at the same revision are equal, and
-//! they match the ledger.
+//! Checks live seat maps: messages follow each other without gaps, no watcher's map goes back, all
+//! maps at the same revision are equal, and they match the ledger.
 
 use std::collections::BTreeMap;
 
@@ -12,18 +12,22 @@ use crate::history::{Kind, Record};
 pub fn check(records: &[Record]) -> Verdict {
     let mut seen = MapObservations::default();
     let mut asked = BTreeMap::new();
-    for record in records.iter().filter(|record| ["frame", "caught", "as_of"].contains(&record.f.as_str())) {
+    for record in
+        records.iter().filter(|record| ["frame", "caught", "as_of"].contains(&record.f.as_str()))
+    {
         if record.kind == Kind::Invoke {
             asked.insert(record.process, record.index);
         } else {
             seen.take(record, asked.get(&record.process).copied().unwrap_or(record.index));
         }
     }
+
     let MapObservations { mut verdict, frames, behind, resyncs, caught, compared, .. } = seen;
     verdict.anomalies.truncate(20);
     if caught == 0 || frames == 0 {
         verdict.unknown.push("no map was followed to the end".into());
     }
+
     let counts = [
         ("messages of maps", frames),
         ("maps that were followed to the end", caught),
@@ -61,7 +65,11 @@ impl<'a> MapObservations<'a> {
                 self.frames += 1;
                 let last = self.own.insert((record.process, event), rev).unwrap_or(0);
                 if rev < last {
-                    self.add_anomaly("map_goes_back", format!("{at}: after revision {last}"), vec![op]);
+                    self.add_anomaly(
+                        "map_goes_back",
+                        format!("{at}: after revision {last}"),
+                        vec![op],
+                    );
                 }
             }
             ("frame", _, Some("behind")) => self.behind += 1,
@@ -89,8 +97,13 @@ impl<'a> MapObservations<'a> {
         if record.kind == Kind::Ok && rev > 0 {
             let (known, other) = *self.maps.entry((event, rev)).or_insert((states, op));
             if known != states {
-                let name = if record.f == "as_of" { "map_is_not_the_ledgers" } else { "maps_differ" };
-                self.add_anomaly(name, format!("{at}: {states}, but {known} elsewhere"), vec![other, op]);
+                let name =
+                    if record.f == "as_of" { "map_is_not_the_ledgers" } else { "maps_differ" };
+                self.add_anomaly(
+                    name,
+                    format!("{at}: {states}, but {known} elsewhere"),
+                    vec![other, op],
+                );
             }
         }
     }
@@ -117,17 +130,35 @@ mod tests {
                 let time = index;
                 let node = Some(1);
                 let position = None;
-                self.0.push(Record { index, time, process, kind, f: f.into(), value, position, node, error });
+                self.0.push(Record {
+                    index,
+                    time,
+                    process,
+                    kind,
+                    f: f.into(),
+                    value,
+                    position,
+                    node,
+                    error,
+                });
             }
             self
         }
 
         fn frame(self, process: u64, rev: u64, states: Value) -> Self {
-            self.note(process, "frame", (Kind::Ok, json!({"event": 0, "rev": rev, "states": states}), None))
+            self.note(
+                process,
+                "frame",
+                (Kind::Ok, json!({"event": 0, "rev": rev, "states": states}), None),
+            )
         }
 
         fn was(self, rev: u64, states: Value) -> Self {
-            self.note(9, "as_of", (Kind::Ok, json!({"event": 0, "rev": rev, "states": states}), None))
+            self.note(
+                9,
+                "as_of",
+                (Kind::Ok, json!({"event": 0, "rev": rev, "states": states}), None),
+            )
         }
 
         fn failed(self, why: &str) -> Self {
@@ -147,7 +178,11 @@ mod tests {
 
     #[test]
     fn maps_that_follow_the_ledger_are_good() {
-        let tale = begun().frame(1, 7, json!([1, 0])).failed("behind").was(5, json!([0, 0])).was(7, json!([1, 0]));
+        let tale = begun()
+            .frame(1, 7, json!([1, 0]))
+            .failed("behind")
+            .was(5, json!([0, 0]))
+            .was(7, json!([1, 0]));
         assert_eq!(tale.caught(7, json!([1, 0]), json!([1, 0])), Vec::<String>::new());
     }
 

@@ -1,5 +1,5 @@
-//! Checks the registry at the end: every configured group has holders, all expected nodes have the groups of their shard and no others,
-//! and removed nodes are gone.
+//! Checks the registry at the end: every configured group has holders, all expected nodes have the
+//! groups of their shard and no others, and removed nodes are gone.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,11 +19,19 @@ pub fn check(ops: &[Op]) -> Verdict {
     if views.is_empty() {
         verdict.unknown.push("the members were not read at the end".into());
     }
+
     for op in views {
-        let active = || list(&op.got["views"][0]["members"]).iter().filter(|member| member["state"] == "active");
+        let active = || {
+            list(&op.got["views"][0]["members"]).iter().filter(|member| member["state"] == "active")
+        };
         verdict.count("nodes in the registry", active().count());
-        verdict.count("shards in the registry", active().filter_map(|member| member["shard"].as_str()).collect::<BTreeSet<_>>().len());
-        let wrong = violations(&op.got).into_iter().map(|detail| Anomaly::new("wrong_members", detail, vec![op.index]));
+        verdict.count(
+            "shards in the registry",
+            active().filter_map(|member| member["shard"].as_str()).collect::<BTreeSet<_>>().len(),
+        );
+        let wrong = violations(&op.got)
+            .into_iter()
+            .map(|detail| Anomaly::new("wrong_members", detail, vec![op.index]));
         verdict.anomalies.extend(wrong);
     }
     verdict
@@ -31,14 +39,17 @@ pub fn check(ops: &[Op]) -> Verdict {
 
 /// All errors in what the nodes report, as text.
 pub fn violations(seen: &Value) -> Vec<String> {
-    let with_shard = |line: &Value| line["node"].as_u64().zip(line["shard"].as_str().and_then(Shard::parse));
-    let expected: BTreeMap<u64, Shard> = list(&seen["expected"]).iter().filter_map(with_shard).collect();
+    let with_shard =
+        |line: &Value| line["node"].as_u64().zip(line["shard"].as_str().and_then(Shard::parse));
+    let expected: BTreeMap<u64, Shard> =
+        list(&seen["expected"]).iter().filter_map(with_shard).collect();
     let views = list(&seen["views"]);
     let mut found = Vec::new();
     let mut votes = 0;
     if views.len() < expected.len() {
         found.push(format!("only {} of {} nodes list the members", views.len(), expected.len()));
     }
+
     for group in shard::groups() {
         match expected.values().filter(|shard| shard.holds(group)).count() {
             0 => found.push(format!("no node holds group {group}")),
@@ -46,6 +57,7 @@ pub fn violations(seen: &Value) -> Vec<String> {
             holders => votes += (holders - 1 + holders % 2).min(VOTERS_MAX),
         }
     }
+
     for view in views {
         let wrong = violation(list(&view["members"]), &expected, votes as u64);
         found.extend(wrong.map(|what| format!("node {} reports {what}", view["by"])));
@@ -55,17 +67,24 @@ pub fn violations(seen: &Value) -> Vec<String> {
 
 /// The first error in one node's list of members. `votes` is the expected sum over all groups.
 fn violation(members: &[Value], expected: &BTreeMap<u64, Shard>, votes: u64) -> Option<String> {
-    if let Some(node) = expected.keys().find(|node| members.iter().all(|member| member["node"] != **node)) {
+    if let Some(node) =
+        expected.keys().find(|node| members.iter().all(|member| member["node"] != **node))
+    {
         return Some(format!("no node {node}"));
     }
+
     let number = |member: &Value, name: &str| member[name].as_u64().unwrap_or(0);
     for member in members {
         let replicas = number(member, "voter_groups") + number(member, "learner_groups");
         match expected.get(&number(member, "node")) {
             Some(shard)
-                if member["state"] != "active" || member["shard"] != shard.to_string() || replicas != shard.groups().count() as u64 =>
+                if member["state"] != "active"
+                    || member["shard"] != shard.to_string()
+                    || replicas != shard.groups().count() as u64 =>
             {
-                return Some(format!("{member}, which should be active in all groups of shard {shard}"));
+                return Some(format!(
+                    "{member}, which should be active in all groups of shard {shard}"
+                ));
             }
             None if member["state"] != "removed" || member["gone"] != true || replicas > 0 => {
                 return Some(format!("{member}, which should be gone"));
@@ -92,10 +111,27 @@ mod tests {
         let member = |node: u64| {
             let shard = format!("{}/2", node % 2 + 1);
             let learns = u64::from(node == 7);
-            json!({"node": node, "shard": shard, "state": "active", "voter_groups": 3 - learns, "learner_groups": learns, "gone": false})
+            json!({
+                "node": node,
+                "shard": shard,
+                "state": "active",
+                "voter_groups": 3 - learns,
+                "learner_groups": learns,
+                "gone": false,
+            })
         };
-        let removed = json!({"node": 1, "shard": "1/1", "state": "removed", "voter_groups": 0, "learner_groups": 0, "gone": true});
-        let views = json!({"by": 2, "members": std::iter::once(removed).chain((2..=7).map(member)).collect::<Vec<_>>()});
+        let removed = json!({
+            "node": 1,
+            "shard": "1/1",
+            "state": "removed",
+            "voter_groups": 0,
+            "learner_groups": 0,
+            "gone": true,
+        });
+        let views = json!({
+            "by": 2,
+            "members": std::iter::once(removed).chain((2..=7).map(member)).collect::<Vec<_>>(),
+        });
         json!({"expected": (2..=7).map(member).collect::<Vec<_>>(), "views": vec![views; 6]})
     }
 
@@ -117,7 +153,10 @@ mod tests {
             (2, json!({"node": 9})),
         ] {
             let mut seen = grown();
-            seen["views"][3]["members"][node - 1].as_object_mut().unwrap().extend(change.as_object().unwrap().clone());
+            seen["views"][3]["members"][node - 1]
+                .as_object_mut()
+                .unwrap()
+                .extend(change.as_object().unwrap().clone());
             assert_eq!(violations(&seen).len(), 1, "node {node} with {change}");
         }
         assert_ne!(check(&[]).unknown, Vec::<String>::new());

@@ -1,5 +1,6 @@
-//! Each order against the provider's ledger: the amounts, refunds and disputes match to the cent, the result of a payment holds, and no
-//! payment pins its seats for too long. What the refunds mean for tickets and buyers is checked in `model`.
+//! Each order against the provider's ledger: the amounts, refunds and disputes match to the cent,
+//! the result of a payment holds, and no payment pins its seats for too long. What the refunds mean
+//! for tickets and buyers is checked in `model`.
 
 mod model;
 
@@ -22,7 +23,8 @@ pub const PRICE: u64 = 2_500;
 /// The payment method whose buyer has to go to the bank (3-D Secure).
 pub const CARD_WITH_BANK: &str = "pm_test_3ds";
 
-/// The longest time that a payment may pin its seats, without the buyer's time at the bank: 30 s, and as much again without a leader.
+/// The longest time that a payment may pin its seats, without the buyer's time at the bank: 30 s,
+/// and as much again without a leader.
 const PIN_MAX_MS: u64 = 60_000;
 
 /// Both sides at the end of a run.
@@ -69,13 +71,18 @@ struct Amounts {
     charged_back: u64,
 }
 
-/// Compares the orders and their tickets with the provider's ledger, and with what the clients asked for and were told.
+/// Compares the orders and their tickets with the provider's ledger, and with what the clients
+/// asked for and were told.
 pub fn check_money(books: &Books, ops: &[Op]) -> Verdict {
     let mut verdict = Verdict::default();
-    let mut wrong = |(name, detail): Finding, ops: Vec<u64>| verdict.anomalies.push(Anomaly::new(name, detail, ops));
+    let mut wrong = |(name, detail): Finding, ops: Vec<u64>| {
+        verdict.anomalies.push(Anomaly::new(name, detail, ops))
+    };
     for order in &books.orders {
         let id = text(&order["id"]);
-        let is_about_it = |op: &&Op| op.asked["order"] == id || (op.f == "confirm" && op.asked["hold"] == order["hold"]);
+        let is_about_it = |op: &&Op| {
+            op.asked["order"] == id || (op.f == "confirm" && op.asked["hold"] == order["hold"])
+        };
         let case = Case {
             order,
             tickets: books.tickets.iter().filter(|ticket| ticket.order == id).collect(),
@@ -86,23 +93,51 @@ pub fn check_money(books: &Books, ops: &[Op]) -> Verdict {
             wrong((name, format!("{id}: {detail}")), case.ops.iter().map(|op| op.index).collect());
         }
     }
+
     let known: BTreeSet<&str> = books.orders.iter().map(|order| text(&order["id"])).collect();
     for intent in &books.intents {
         if !known.contains(intent.order.as_str()) && intent.captured > 0 {
-            wrong(("money_without_order", format!("the provider has {} for {}", intent.captured, intent.order)), Vec::new());
+            wrong(
+                (
+                    "money_without_order",
+                    format!("the provider has {} for {}", intent.captured, intent.order),
+                ),
+                Vec::new(),
+            );
         }
         if !matches!(intent.status.as_str(), "succeeded" | "canceled") {
-            wrong(("intent_left_open", format!("{}: {} is {}", intent.order, intent.id, intent.status)), Vec::new());
+            wrong(
+                (
+                    "intent_left_open",
+                    format!("{}: {} is {}", intent.order, intent.id, intent.status),
+                ),
+                Vec::new(),
+            );
         }
     }
-    let sold: BTreeSet<&str> = books.orders.iter().filter(|order| is_sold(order)).map(|order| text(&order["id"])).collect();
-    for op in ops.iter().filter(|op| op.f == "confirm" && op.got["order"].as_str().is_some_and(|order| !sold.contains(order))) {
-        wrong(("lost_purchase", format!("{} was acknowledged, but is not sold", op.got["order"])), vec![op.index]);
+
+    let sold: BTreeSet<&str> = books
+        .orders
+        .iter()
+        .filter(|order| is_sold(order))
+        .map(|order| text(&order["id"]))
+        .collect();
+    for op in ops.iter().filter(|op| {
+        op.f == "confirm" && op.got["order"].as_str().is_some_and(|order| !sold.contains(order))
+    }) {
+        wrong(
+            ("lost_purchase", format!("{} was acknowledged, but is not sold", op.got["order"])),
+            vec![op.index],
+        );
     }
+
     let refunds = || ops.iter().filter(|op| op.f == "refund" && op.end == Kind::Ok);
     verdict.count("orders compared with the provider's ledger", books.orders.len());
     verdict.count("refunds by buyers and staff", refunds().count());
-    verdict.count("failed refunds that staff tried again", refunds().filter(|op| op.asked["retry"].is_u64()).count());
+    verdict.count(
+        "failed refunds that staff tried again",
+        refunds().filter(|op| op.asked["retry"].is_u64()).count(),
+    );
     verdict
 }
 
@@ -112,7 +147,10 @@ impl Case<'_> {
         if is_sold(self.order) {
             let payments = || self.ops.iter().filter(|op| op.f == "confirm");
             if payments().all(|op| op.got["payment"] == "failed") && payments().next().is_some() {
-                found.push(("failed_payment_was_charged", "the buyer was told that each payment failed, but the order is sold".into()));
+                found.push((
+                    "failed_payment_was_charged",
+                    "the buyer was told that each payment failed, but the order is sold".into(),
+                ));
             }
             found.extend(self.compare_refunds());
             found.extend(self.compare_disputes());
@@ -132,20 +170,32 @@ impl Case<'_> {
         let state = text(&self.order["state"]);
         let payment = text(&self.order["payment"]);
         let expected = match (state, payment) {
-            ("confirmed" | "partially_refunded" | "refunded" | "charged_back", "captured") => Amounts {
-                reserved: 0,
-                captured: cents(&self.order["total"]),
-                refunded: cents(&self.order["refunded"]).saturating_sub(self.postponed()),
-                charged_back: cents(&self.order["charged_back"]),
-            },
+            ("confirmed" | "partially_refunded" | "refunded" | "charged_back", "captured") => {
+                Amounts {
+                    reserved: 0,
+                    captured: cents(&self.order["total"]),
+                    refunded: cents(&self.order["refunded"]).saturating_sub(self.postponed()),
+                    charged_back: cents(&self.order["charged_back"]),
+                }
+            }
             ("refunded", "voided") | ("cancelled", "capture_failed") => Amounts::default(),
             // Money that was captured for a failed order must have been refunded.
             ("failed" | "awaiting_payment", "failed") => {
                 Amounts { captured: found.refunded, refunded: found.refunded, ..Amounts::default() }
             }
-            _ => return Some(("order_is_not_settled", format!("it is {state}, but its payment is {payment}"))),
+            _ => {
+                return Some((
+                    "order_is_not_settled",
+                    format!("it is {state}, but its payment is {payment}"),
+                ));
+            }
         };
-        (expected != found).then(|| ("money_is_not_the_order", format!("it has {expected:?}, but the provider has {found:?}")))
+        (expected != found).then(|| {
+            (
+                "money_is_not_the_order",
+                format!("it has {expected:?}, but the provider has {found:?}"),
+            )
+        })
     }
 
     /// Both sides have the same refunds, with the same amounts and states.
@@ -155,10 +205,16 @@ impl Case<'_> {
             "succeeded" => "done",
             _ => "failed",
         };
-        let mut theirs: Vec<_> = self.refunds().map(|refund| (refund.id.as_str(), refund.amount, state(refund))).collect();
+        let mut theirs: Vec<_> = self
+            .refunds()
+            .map(|refund| (refund.id.as_str(), refund.amount, state(refund)))
+            .collect();
         let mut ours = Vec::new();
-        // The provider has no record of a refund that it refused. It has a reason only if the money has moved in another way.
-        let may_refuse = self.intents.iter().any(|intent| intent.dispute.is_some()) || self.refunds().any(|refund| refund.refund.is_none());
+
+        // The provider has no record of a refund that it refused. It has a reason only if the money
+        // has moved in another way.
+        let may_refuse = self.intents.iter().any(|intent| intent.dispute.is_some())
+            || self.refunds().any(|refund| refund.refund.is_none());
         for refund in items(&self.order["refunds"]) {
             let id = text(&refund["provider_id"]);
             let amount = cents(&refund["amount"]);
@@ -172,16 +228,25 @@ impl Case<'_> {
         }
         ours.sort_unstable();
         theirs.sort_unstable();
-        (ours != theirs).then(|| ("refunds_differ", format!("it has {ours:?}, but the provider has {theirs:?}")))
+        (ours != theirs).then(|| {
+            ("refunds_differ", format!("it has {ours:?}, but the provider has {theirs:?}"))
+        })
     }
 
     fn compare_disputes(&self) -> Option<Finding> {
-        let ours: Vec<&str> = items(&self.order["disputes"]).map(|dispute| text(&dispute["state"])).collect();
+        let ours: Vec<&str> =
+            items(&self.order["disputes"]).map(|dispute| text(&dispute["state"])).collect();
         let theirs = self.intents.iter().filter_map(|intent| intent.dispute.as_deref());
-        let theirs: Vec<&str> = theirs.map(|status| if status == "needs_response" { "open" } else { status }).collect();
+        let theirs: Vec<&str> =
+            theirs.map(|status| if status == "needs_response" { "open" } else { status }).collect();
         let state = text(&self.order["state"]);
         let is_same = ours == theirs && (state == "charged_back") == theirs.contains(&"lost");
-        (!is_same).then(|| ("disputes_differ", format!("it is {state} and has {ours:?}, but the provider has {theirs:?}")))
+        (!is_same).then(|| {
+            (
+                "disputes_differ",
+                format!("it is {state} and has {ours:?}, but the provider has {theirs:?}"),
+            )
+        })
     }
 
     /// The refunds at the provider.
@@ -189,10 +254,16 @@ impl Case<'_> {
         self.intents.iter().flat_map(|intent| &intent.refunds)
     }
 
-    /// The total of the refunds that wait for the end of a dispute, because the provider would refuse them.
+    /// The total of the refunds that wait for the end of a dispute, because the provider would
+    /// refuse them.
     fn postponed(&self) -> u64 {
-        let is_unsent = |refund: &&Value| refund["state"] == "requested" && refund["provider_id"].is_null();
-        items(&self.order["refunds"]).filter(|_| self.has_open_dispute()).filter(is_unsent).map(|refund| cents(&refund["amount"])).sum()
+        let is_unsent =
+            |refund: &&Value| refund["state"] == "requested" && refund["provider_id"].is_null();
+        items(&self.order["refunds"])
+            .filter(|_| self.has_open_dispute())
+            .filter(is_unsent)
+            .map(|refund| cents(&refund["amount"]))
+            .sum()
     }
 
     fn has_open_dispute(&self) -> bool {
@@ -204,7 +275,8 @@ impl Case<'_> {
     }
 }
 
-/// Checks how long each payment attempt pinned its seats, from the log entry that pinned them to the one that sold or released them.
+/// Checks how long each payment attempt pinned its seats, from the log entry that pinned them to
+/// the one that sold or released them.
 pub fn check_pins(books: &Books) -> Verdict {
     let at_bank = books.intents.iter().filter(|intent| intent.method == CARD_WITH_BANK);
     let at_bank: BTreeSet<&str> = at_bank.map(|intent| intent.attempt.as_str()).collect();
@@ -212,12 +284,15 @@ pub fn check_pins(books: &Books) -> Verdict {
     let mut longest = 0;
     for attempt in books.orders.iter().flat_map(|order| items(&order["attempts"])) {
         let id = text(&attempt["id"]);
-        let allowed = PIN_MAX_MS + if at_bank.contains(id) { AUTHENTICATION_TIMEOUT_S * 1000 } else { 0 };
+        let allowed =
+            PIN_MAX_MS + if at_bank.contains(id) { AUTHENTICATION_TIMEOUT_S * 1000 } else { 0 };
         let pinned = attempt["pinned_ms"].as_u64();
         longest = longest.max(pinned.unwrap_or(0));
         let detail = match pinned {
             Some(pinned) if pinned <= allowed => continue,
-            Some(pinned) => format!("{id} pinned its seats for {pinned} ms, at most {allowed} are allowed"),
+            Some(pinned) => {
+                format!("{id} pinned its seats for {pinned} ms, at most {allowed} are allowed")
+            }
             None => format!("{id} is {}, and its seats are still pinned", attempt["state"]),
         };
         verdict.anomalies.push(Anomaly::new("pinned_too_long", detail, Vec::new()));

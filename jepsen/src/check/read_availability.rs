@@ -1,5 +1,6 @@
-//! The availability of reads during faults. Clients that read go to another node when one does not respond, so faults should be invisible
-//! to them. That is measured. What is demanded is what the nodes of other shards respond while a whole shard is down.
+//! The availability of reads during faults. Clients that read go to another node when one does not
+//! respond, so faults should be invisible to them. That is measured. What is demanded is what the
+//! nodes of other shards respond while a whole shard is down.
 
 use serde_json::{Value, json};
 
@@ -32,7 +33,8 @@ impl Page {
         }
     }
 
-    /// Only the seat maps of the shard's own events fail. The other pages come from the catalog, which needs no quorum for them.
+    /// Only the seat maps of the shard's own events fail. The other pages come from the catalog,
+    /// which needs no quorum for them.
     pub fn promised_status(self, is_event_down: bool) -> u16 {
         if self == Self::SeatMap && is_event_down { 503 } else { 200 }
     }
@@ -46,8 +48,15 @@ pub fn check(ops: &[Op]) -> Verdict {
         let asked = &op.asked;
         let response = &op.got["response"];
         if op.got["status"] != asked["promised"] {
-            let detail = format!("node {} responds to {} with {response}, expected {}", asked["node"], asked["path"], asked["promised"]);
-            verdict.anomalies.push(Anomaly::new("wrong_status_without_shard", detail, vec![op.index]));
+            let detail = format!(
+                "node {} responds to {} with {response}, expected {}",
+                asked["node"], asked["path"], asked["promised"]
+            );
+            verdict.anomalies.push(Anomaly::new(
+                "wrong_status_without_shard",
+                detail,
+                vec![op.index],
+            ));
         }
     }
     verdict
@@ -68,15 +77,24 @@ pub struct ReadStats {
 
 impl ReadStats {
     pub fn json(&self) -> Value {
-        json!({"all": self.all, "failed": self.failed, "slow": self.slow, "longest_s": self.longest_ns as f64 / 1e9})
+        json!({
+            "all": self.all,
+            "failed": self.failed,
+            "slow": self.slow,
+            "longest_s": self.longest_ns as f64 / 1e9,
+        })
     }
 }
 
-/// Searches and reads of events that started in this period. Linearizable reads are excluded, because they wait for a leader.
+/// Searches and reads of events that started in this period. Linearizable reads are excluded,
+/// because they wait for a leader.
 pub fn within(records: &[Record], from: u64, to: u64) -> ReadStats {
     let mut reads = ReadStats::default();
     let is_one = |f: &str| READ_OPERATIONS.contains(&f) && ["search", "show"].contains(&f);
-    for op in operations(records).iter().filter(|op| is_one(&op.f) && (from..to).contains(&op.from) && op.end != Kind::Info) {
+    for op in operations(records)
+        .iter()
+        .filter(|op| is_one(&op.f) && (from..to).contains(&op.from) && op.end != Kind::Info)
+    {
         let took = op.to - op.from;
         reads.all += 1;
         reads.failed += u64::from(op.end == Kind::Fail);

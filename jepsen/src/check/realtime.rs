@@ -1,4 +1,5 @@
-//! The order of the log against real time: an operation that completed before another one was requested must precede it in the log.
+//! The order of the log against real time: an operation that completed before another one was
+//! requested must precede it in the log.
 
 use super::{Anomaly, Verdict};
 use crate::history::{Kind, Op, Position, READ_OPERATIONS};
@@ -7,7 +8,12 @@ use crate::history::{Kind, Op, Position, READ_OPERATIONS};
 pub fn check(ops: &[Op]) -> Verdict {
     let mut verdict = Verdict::default();
     let is_dated = |op: &Op| op.f == "read" || !READ_OPERATIONS.contains(&op.f.as_str());
-    let placed = |op: &&Op| op.end == Kind::Ok && is_dated(op) && op.position.is_some() && op.got["replayed"].as_bool() != Some(true);
+    let placed = |op: &&Op| {
+        op.end == Kind::Ok
+            && is_dated(op)
+            && op.position.is_some()
+            && op.got["replayed"].as_bool() != Some(true)
+    };
     let mut asked: Vec<&Op> = ops.iter().filter(placed).collect();
     asked.sort_by_key(|op| op.from);
     let mut completed = asked.clone();
@@ -28,7 +34,10 @@ pub fn check(ops: &[Op]) -> Verdict {
         let is_read = op.f == "read";
         if index < *least || (index == *least && !is_read && before.f != "read") {
             let name = if is_read { "stale_read" } else { "order_against_time" };
-            let detail = format!("{} at index {index} started after {} at index {least} was complete", op.f, before.f);
+            let detail = format!(
+                "{} at index {index} started after {} at index {least} was complete",
+                op.f, before.f
+            );
             verdict.anomalies.push(Anomaly::new(name, detail, vec![before.index, op.index]));
         }
     }

@@ -9,7 +9,8 @@ use crate::history::Op;
 pub fn check(ops: &[Op]) -> Verdict {
     let mut found: BTreeMap<&str, Vec<u64>> = BTreeMap::new();
     for op in ops {
-        if let Some(what) = op.error.as_deref().and_then(|error| error.strip_prefix("unexpected ")) {
+        if let Some(what) = op.error.as_deref().and_then(|error| error.strip_prefix("unexpected "))
+        {
             found.entry(what).or_default().push(op.index);
         }
     }

@@ -21,7 +21,8 @@ pub struct SeatOp {
     pub op: u64,
 }
 
-/// How much earlier than its TTL a hold may expire, as clients measure it: cluster time is derived from several clocks.
+/// How much earlier than its TTL a hold may expire, as clients measure it: cluster time is derived
+/// from several clocks.
 const EARLY_NS: u64 = 1_000_000_000;
 
 /// An upper limit for the seats of an event. The seats of event n are numbered from n times this.
@@ -30,7 +31,8 @@ pub const SEATS_MAX: u64 = 1000;
 /// The operations on each seat, in the order of their requests.
 pub type Rows = BTreeMap<u64, Vec<SeatOp>>;
 
-/// Sorts operations by seat. Holds expire after `hold_ttl_ns`, counted from the request, or slightly earlier.
+/// Sorts operations by seat. Holds expire after `hold_ttl_ns`, counted from the request, or
+/// slightly earlier.
 pub fn rows(ops: &[Op], hold_ttl_ns: u64) -> Rows {
     let mut names = Names::default();
     let mut rows = Rows::new();
@@ -55,13 +57,25 @@ pub fn rows(ops: &[Op], hold_ttl_ns: u64) -> Rows {
                 for seat in numbers(&op.asked["seats"]) {
                     add(seat, touch(Act::Hold(number)));
                     let from = op.from.saturating_add(hold_ttl_ns.saturating_sub(EARLY_NS));
-                    add(seat, SeatOp { act: Act::Expire(number), from, to: None, position: None, op: op.index });
+                    add(
+                        seat,
+                        SeatOp {
+                            act: Act::Expire(number),
+                            from,
+                            to: None,
+                            position: None,
+                            op: op.index,
+                        },
+                    );
                 }
             }
-            ("hold", Kind::Fail) => numbers(&op.got["conflicts"]).for_each(|seat| add(seat, touch(Act::HoldRefused))),
+            ("hold", Kind::Fail) => {
+                numbers(&op.got["conflicts"]).for_each(|seat| add(seat, touch(Act::HoldRefused)))
+            }
             ("read", Kind::Ok) => {
                 for (seat, state) in numbers(&op.got["states"]).enumerate() {
-                    let shown = [MapState::Free, MapState::Held, MapState::Sold].get(state as usize);
+                    let shown =
+                        [MapState::Free, MapState::Held, MapState::Sold].get(state as usize);
                     shown.into_iter().for_each(|shown| add(seat as u64, touch(Act::Read(*shown))));
                 }
             }

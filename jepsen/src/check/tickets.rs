@@ -1,5 +1,5 @@
-//! Checks tickets: each one is linearizable (by search, as for seats) and admits once. In the end, every sold seat has exactly one ticket
-//! with one owner.
+//! Checks tickets: each one is linearizable (by search, as for seats) and admits once. In the end,
+//! every sold seat has exactly one ticket with one owner.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,21 +24,40 @@ pub fn check(ops: &[Op]) -> Verdict {
             rows.entry(ticket).or_default().push((op, act));
         }
     }
+
     for (ticket, row) in &rows {
         let Some(model) = issued.get(ticket) else { continue };
         verdict.count("operations on tickets searched", row.len());
-        let calls: Vec<Call<Act>> =
-            row.iter().map(|(op, act)| Call { act: *act, from: op.from, to: (op.end != Kind::Info).then_some(op.to) }).collect();
+        let calls: Vec<Call<Act>> = row
+            .iter()
+            .map(|(op, act)| Call {
+                act: *act,
+                from: op.from,
+                to: (op.end != Kind::Info).then_some(op.to),
+            })
+            .collect();
         if let Err(stuck) = search(model, &calls) {
             let (op, act) = row[stuck.at];
             let last = stuck.order.iter().rev().take(3).rev().map(|place| row[*place].0.index);
             let detail = format!("ticket {ticket}: no valid order has {act:?}");
-            verdict.anomalies.push(Anomaly::new("ticket_not_linearizable", detail, last.chain([op.index]).collect()));
+            verdict.anomalies.push(Anomaly::new(
+                "ticket_not_linearizable",
+                detail,
+                last.chain([op.index]).collect(),
+            ));
         }
-        let admitted: Vec<u64> = row.iter().filter(|(op, _)| op.f == "scan" && op.end == Kind::Ok).map(|(op, _)| op.index).collect();
+        let admitted: Vec<u64> = row
+            .iter()
+            .filter(|(op, _)| op.f == "scan" && op.end == Kind::Ok)
+            .map(|(op, _)| op.index)
+            .collect();
         verdict.count("admissions", admitted.len());
         if admitted.len() > 1 {
-            verdict.anomalies.push(Anomaly::new("admitted_twice", format!("ticket {ticket}"), admitted));
+            verdict.anomalies.push(Anomaly::new(
+                "admitted_twice",
+                format!("ticket {ticket}"),
+                admitted,
+            ));
         }
     }
     verdict.add(super::realtime::check(ops));
@@ -56,7 +75,9 @@ fn act(op: &Op) -> Option<Act> {
         "wrong_state" => Some(Refusal::State),
         _ => None,
     };
-    // An operation with an unknown outcome is treated as successful. The search also tries histories without it.
+
+    // An operation with an unknown outcome is treated as successful. The search also tries
+    // histories without it.
     match (op.f.as_str(), op.end) {
         ("offer", Kind::Ok | Kind::Info) => Some(Act::Offer(by?, number(&op.asked, "to")?)),
         ("offer", Kind::Fail) => Some(Act::OfferRefused(by?, why?)),
@@ -91,11 +112,14 @@ fn check_owners(ops: &[Op], issued: BTreeSet<&str>) -> Verdict {
     };
     let wrong = violations(&op.got, &issued);
     verdict.count("tickets at the end", op.got["tickets"].as_array().map_or(0, Vec::len));
-    verdict.anomalies.extend(wrong.into_iter().map(|(name, detail)| Anomaly::new(name, detail, vec![op.index])));
+    verdict
+        .anomalies
+        .extend(wrong.into_iter().map(|(name, detail)| Anomaly::new(name, detail, vec![op.index])));
     verdict
 }
 
-/// All errors in the final state: `tickets` is a list of (person, ticket, seat), `sold` a list of seats.
+/// All errors in the final state: `tickets` is a list of (person, ticket, seat), `sold` a list of
+/// seats.
 pub fn violations(seen: &Value, issued: &BTreeSet<&str>) -> Vec<(&'static str, String)> {
     let mut found = Vec::new();
     let list = |name: &str| seen[name].as_array().map(Vec::as_slice).unwrap_or_default();
@@ -109,16 +133,34 @@ pub fn violations(seen: &Value, issued: &BTreeSet<&str>) -> Vec<(&'static str, S
             of_seat.push(ticket);
         }
     }
-    found
-        .extend(owners.iter().filter(|(_, by)| by.len() > 1).map(|(ticket, by)| ("ticket_doubled", format!("{ticket} belongs to {by:?}"))));
-    found.extend(issued.iter().filter(|ticket| !owners.contains_key(**ticket)).map(|ticket| ("ticket_lost", (*ticket).to_owned())));
-    found.extend(seats.iter().filter(|(_, of)| of.len() > 1).map(|(seat, of)| ("double_sale", format!("seat {seat} has tickets {of:?}"))));
+    found.extend(
+        owners
+            .iter()
+            .filter(|(_, by)| by.len() > 1)
+            .map(|(ticket, by)| ("ticket_doubled", format!("{ticket} belongs to {by:?}"))),
+    );
+    found.extend(
+        issued
+            .iter()
+            .filter(|ticket| !owners.contains_key(**ticket))
+            .map(|ticket| ("ticket_lost", (*ticket).to_owned())),
+    );
+    found.extend(
+        seats
+            .iter()
+            .filter(|(_, of)| of.len() > 1)
+            .map(|(seat, of)| ("double_sale", format!("seat {seat} has tickets {of:?}"))),
+    );
     let sold: BTreeSet<u64> = list("sold").iter().filter_map(Value::as_u64).collect();
     let with: BTreeSet<u64> = seats.keys().copied().collect();
     for seat in sold.symmetric_difference(&with) {
         found.push((
             "tickets_are_not_the_seats",
-            format!("seat {seat}: sold = {}, has a ticket = {}", sold.contains(seat), with.contains(seat)),
+            format!(
+                "seat {seat}: sold = {}, has a ticket = {}",
+                sold.contains(seat),
+                with.contains(seat)
+            ),
         ));
     }
     found
@@ -136,7 +178,12 @@ mod tests {
 
     impl HistoryBuilder {
         fn begun() -> Self {
-            Self::default().op("issued", json!({"ticket": "t", "buyer": 1, "epoch": 1}), Kind::Ok, json!({}))
+            Self::default().op(
+                "issued",
+                json!({"ticket": "t", "buyer": 1, "epoch": 1}),
+                Kind::Ok,
+                json!({}),
+            )
         }
 
         fn op(mut self, f: &str, asked: Value, end: Kind, got: Value) -> Self {
@@ -145,7 +192,18 @@ mod tests {
             let to = if end == Kind::Info { u64::MAX } else { index * 10 + 5 };
             let f = f.to_owned();
             let position = None;
-            self.0.push(Op { index, process: 0, f, asked, from: index * 10, to, end, got, position, error });
+            self.0.push(Op {
+                index,
+                process: 0,
+                f,
+                asked,
+                from: index * 10,
+                to,
+                end,
+                got,
+                position,
+                error,
+            });
             self
         }
 
@@ -167,7 +225,8 @@ mod tests {
         }
 
         fn names(self) -> Vec<String> {
-            let mut names: Vec<String> = check(&self.0).anomalies.into_iter().map(|anomaly| anomaly.name).collect();
+            let mut names: Vec<String> =
+                check(&self.0).anomalies.into_iter().map(|anomaly| anomaly.name).collect();
             names.dedup();
             names
         }
@@ -184,7 +243,10 @@ mod tests {
     }
 
     fn given() -> HistoryBuilder {
-        HistoryBuilder::begun().seen(1, 1, false, false).ok("offer", json!({"by": 1, "to": 2})).ok("accept", json!({"by": 2}))
+        HistoryBuilder::begun()
+            .seen(1, 1, false, false)
+            .ok("offer", json!({"by": 1, "to": 2}))
+            .ok("accept", json!({"by": 2}))
     }
 
     #[test]
@@ -201,53 +263,96 @@ mod tests {
 
     #[test]
     fn two_admissions_are_found() {
-        let tale = HistoryBuilder::begun().ok("scan", json!({"epoch": 1})).ok("scan", json!({"epoch": 1}));
+        let tale =
+            HistoryBuilder::begun().ok("scan", json!({"epoch": 1})).ok("scan", json!({"epoch": 1}));
         assert_eq!(tale.end_correctly(), ["ticket_not_linearizable", "admitted_twice"]);
     }
 
     #[test]
     fn an_old_code_that_admits_is_found() {
-        assert_eq!(given().ok("scan", json!({"epoch": 1})).end_correctly(), ["ticket_not_linearizable"]);
-        let offered = HistoryBuilder::begun().ok("offer", json!({"by": 1, "to": 2})).ok("scan", json!({"epoch": 1}));
+        assert_eq!(
+            given().ok("scan", json!({"epoch": 1})).end_correctly(),
+            ["ticket_not_linearizable"]
+        );
+        let offered = HistoryBuilder::begun()
+            .ok("offer", json!({"by": 1, "to": 2}))
+            .ok("scan", json!({"epoch": 1}));
         assert_eq!(offered.end_correctly(), ["ticket_not_linearizable"]);
     }
 
     #[test]
     fn a_good_code_that_is_refused_is_found() {
-        assert_eq!(HistoryBuilder::begun().no("scan", json!({"epoch": 1}), "transferred").end_correctly(), ["ticket_not_linearizable"]);
-        assert_eq!(HistoryBuilder::begun().no("scan", json!({"epoch": 1}), "already_used").end_correctly(), ["ticket_not_linearizable"]);
+        assert_eq!(
+            HistoryBuilder::begun().no("scan", json!({"epoch": 1}), "transferred").end_correctly(),
+            ["ticket_not_linearizable"]
+        );
+        assert_eq!(
+            HistoryBuilder::begun().no("scan", json!({"epoch": 1}), "already_used").end_correctly(),
+            ["ticket_not_linearizable"]
+        );
     }
 
     #[test]
     fn a_ticket_with_two_owners_is_found() {
-        let two =
-            HistoryBuilder::begun().ok("offer", json!({"by": 1, "to": 2})).ok("accept", json!({"by": 2})).ok("accept", json!({"by": 2}));
+        let two = HistoryBuilder::begun()
+            .ok("offer", json!({"by": 1, "to": 2}))
+            .ok("accept", json!({"by": 2}))
+            .ok("accept", json!({"by": 2}));
         assert_eq!(two.end_correctly(), ["ticket_not_linearizable"]);
         assert_eq!(given().seen(1, 1, false, false).end_correctly(), ["ticket_not_linearizable"]);
-        assert_eq!(given().owned(json!([[1, "t", 0], [2, "t", 0]]), json!([0])).names(), ["ticket_doubled"]);
+        assert_eq!(
+            given().owned(json!([[1, "t", 0], [2, "t", 0]]), json!([0])).names(),
+            ["ticket_doubled"]
+        );
     }
 
     #[test]
     fn a_stale_read_of_a_ticket_is_found() {
         assert_eq!(
-            HistoryBuilder::begun().ok("scan", json!({"epoch": 1})).seen(1, 1, false, false).end_correctly(),
+            HistoryBuilder::begun()
+                .ok("scan", json!({"epoch": 1}))
+                .seen(1, 1, false, false)
+                .end_correctly(),
             ["ticket_not_linearizable"]
         );
     }
 
     #[test]
     fn an_unknown_outcome_explains_later_operations() {
-        let open = HistoryBuilder::begun().op("offer", of_ticket(json!({"by": 1, "to": 2})), Kind::Info, json!({}));
+        let open = HistoryBuilder::begun().op(
+            "offer",
+            of_ticket(json!({"by": 1, "to": 2})),
+            Kind::Info,
+            json!({}),
+        );
         assert_eq!(open.seen(1, 2, true, false).end_correctly(), Vec::<String>::new());
-        let not_both = HistoryBuilder::begun().op("offer", of_ticket(json!({"by": 1, "to": 2})), Kind::Info, json!({}));
-        assert_eq!(not_both.seen(1, 2, true, false).seen(1, 1, false, false).end_correctly(), ["ticket_not_linearizable"]);
+
+        let not_both = HistoryBuilder::begun().op(
+            "offer",
+            of_ticket(json!({"by": 1, "to": 2})),
+            Kind::Info,
+            json!({}),
+        );
+        assert_eq!(
+            not_both.seen(1, 2, true, false).seen(1, 1, false, false).end_correctly(),
+            ["ticket_not_linearizable"]
+        );
     }
 
     #[test]
     fn a_lost_ticket_and_a_seat_without_one_are_found() {
-        assert_eq!(HistoryBuilder::begun().owned(json!([]), json!([0])).names(), ["ticket_lost", "tickets_are_not_the_seats"]);
-        assert_eq!(HistoryBuilder::begun().owned(json!([[1, "t", 0], [1, "u", 0]]), json!([0])).names(), ["double_sale"]);
-        assert_eq!(HistoryBuilder::begun().owned(json!([[1, "t", 0]]), json!([])).names(), ["tickets_are_not_the_seats"]);
+        assert_eq!(
+            HistoryBuilder::begun().owned(json!([]), json!([0])).names(),
+            ["ticket_lost", "tickets_are_not_the_seats"]
+        );
+        assert_eq!(
+            HistoryBuilder::begun().owned(json!([[1, "t", 0], [1, "u", 0]]), json!([0])).names(),
+            ["double_sale"]
+        );
+        assert_eq!(
+            HistoryBuilder::begun().owned(json!([[1, "t", 0]]), json!([])).names(),
+            ["tickets_are_not_the_seats"]
+        );
         assert_ne!(check(&HistoryBuilder::begun().0).unknown, Vec::<String>::new());
     }
 }

@@ -1,4 +1,5 @@
-//! Faults of the archive: an operator archives past events during the whole run, and their files are deleted or damaged.
+//! Faults of the archive: an operator archives past events during the whole run, and their files
+//! are deleted or damaged.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -40,7 +41,12 @@ pub struct Archiver {
 
 impl Archiver {
     pub fn new(shared: &Arc<Shared>, plan: &Plan, events: Vec<String>) -> Self {
-        Self { operator: Buyer::new(shared, Draw::of(plan.seed, "archiver", 0), 1), events, from: 0, files: Default::default() }
+        Self {
+            operator: Buyer::new(shared, Draw::of(plan.seed, "archiver", 0), 1),
+            events,
+            from: 0,
+            files: Default::default(),
+        }
     }
 
     /// Archives until the future is dropped.
@@ -57,7 +63,14 @@ impl Archiver {
     pub fn report(&self) -> InjectedFault {
         let to = self.operator.shared.recorder.now();
         let note = format!("{} files of {} events", self.files.len(), self.events.len());
-        InjectedFault { fault: Fault::ArchiveNow, from: self.from, to, is_real: !self.files.is_empty(), note, without_writes: None }
+        InjectedFault {
+            fault: Fault::ArchiveNow,
+            from: self.from,
+            to,
+            is_real: !self.files.is_empty(),
+            note,
+            without_writes: None,
+        }
     }
 }
 
@@ -77,8 +90,12 @@ pub async fn archive(operator: &mut Buyer, event: &str) -> Option<String> {
     };
     let value = |_: &Write, reply: &Reply| match (reply.status, reply.code()) {
         (200, _) => Ok(json!({"file": reply.body["file"]})),
-        (409, "wrong_state") => Err(("wrong_state".to_owned(), json!({"detail": reply.body["detail"]}))),
-        (status, code) => Err((format!("unexpected response to archive: {status} {code}"), Value::Null)),
+        (409, "wrong_state") => {
+            Err(("wrong_state".to_owned(), json!({"detail": reply.body["detail"]})))
+        }
+        (status, code) => {
+            Err((format!("unexpected response to archive: {status} {code}"), Value::Null))
+        }
     };
     let node = *operator.draw.pick(&cluster.nodes());
     match operator.write_once(node, &write, Some(ARCHIVE_MAX), value).await {
@@ -98,15 +115,26 @@ pub async fn repair(cluster: &Cluster, node: u64) -> anyhow::Result<u64> {
     let mut path = "/archive/repair".to_owned();
     let mut repaired = 0;
     loop {
-        let request = Request { method: Method::POST, base: &base, path: &path, token: Some(cluster.operator()), ..Request::default() };
+        let request = Request {
+            method: Method::POST,
+            base: &base,
+            path: &path,
+            token: Some(cluster.operator()),
+            ..Request::default()
+        };
         match http.send(&request).await {
-            CallResult::Definite(reply) if reply.status == 200 && reply.body["missing"] == json!([]) => {
+            CallResult::Definite(reply)
+                if reply.status == 200 && reply.body["missing"] == json!([]) =>
+            {
                 repaired += reply.body["repaired"].as_u64().unwrap_or(0);
                 let Some(cursor) = reply.body["next_cursor"].as_str() else { return Ok(repaired) };
                 path = format!("/archive/repair?cursor={cursor}");
             }
             other => {
-                anyhow::ensure!(since.elapsed() < REPAIR_MAX, "node {node} cannot repair its archive files: {other:?}");
+                anyhow::ensure!(
+                    since.elapsed() < REPAIR_MAX,
+                    "node {node} cannot repair its archive files: {other:?}"
+                );
                 tokio::time::sleep(Duration::from_millis(200)).await;
             }
         }
@@ -114,13 +142,23 @@ pub async fn repair(cluster: &Cluster, node: u64) -> anyhow::Result<u64> {
 }
 
 impl Nemesis<'_> {
-    /// Deletes or damages the archive files of all running nodes but one of each shard. Afterwards the operator repairs what the nodes
-    /// have not fetched by themselves, because the next fault may hit a spared node.
-    pub(super) async fn damage_archive(&mut self, fault: Fault, spared: u64) -> anyhow::Result<Effect> {
+    /// Deletes or damages the archive files of all running nodes but one of each shard. Afterwards
+    /// the operator repairs what the nodes have not fetched by themselves, because the next fault
+    /// may hit a spared node.
+    pub(super) async fn damage_archive(
+        &mut self,
+        fault: Fault,
+        spared: u64,
+    ) -> anyhow::Result<Effect> {
         let folder = |node: u64| self.cluster.data(node).join("archive");
         let members = self.surviving_members();
-        let by_shard: BTreeMap<Shard, u64> = members.iter().chain([&spared]).map(|node| (self.cluster.shard(*node), *node)).collect();
-        let (spared, victims): (Vec<u64>, Vec<u64>) = members.into_iter().partition(|node| by_shard.values().any(|spared| spared == node));
+        let by_shard: BTreeMap<Shard, u64> = members
+            .iter()
+            .chain([&spared])
+            .map(|node| (self.cluster.shard(*node), *node))
+            .collect();
+        let (spared, victims): (Vec<u64>, Vec<u64>) =
+            members.into_iter().partition(|node| by_shard.values().any(|spared| spared == node));
         let since = Instant::now();
         let mut count = 0;
         while count == 0 && since.elapsed() < FILE_MAX {
@@ -128,11 +166,16 @@ impl Nemesis<'_> {
             for (name, mut bytes) in spared.iter().flat_map(|node| files(&folder(*node))) {
                 // Equal copies are intact, so the last intact one is never taken.
                 let is_copy = |path: &PathBuf| fs::read(path).is_ok_and(|copy| copy == bytes);
-                let copies: Vec<PathBuf> = victims.iter().map(|node| folder(*node).join(&name)).filter(is_copy).collect();
+                let copies: Vec<PathBuf> =
+                    victims.iter().map(|node| folder(*node).join(&name)).filter(is_copy).collect();
                 let place = self.draw.below(bytes.len() as u64) as usize;
                 bytes[place] ^= 1 << self.draw.below(8);
                 for path in copies {
-                    let done = if fault == Fault::LoseArchive { fs::remove_file(&path) } else { fs::write(&path, &bytes) };
+                    let done = if fault == Fault::LoseArchive {
+                        fs::remove_file(&path)
+                    } else {
+                        fs::write(&path, &bytes)
+                    };
                     done.with_context(|| format!("cannot damage {}", path.display()))?;
                     count += 1;
                 }
@@ -143,7 +186,10 @@ impl Nemesis<'_> {
         for node in &victims {
             repaired += repair(self.cluster, *node).await?;
         }
-        Ok(Effect { is_real: count > 0, note: format!("{count} files on nodes {victims:?}; the operator repaired {repaired}") })
+        Ok(Effect {
+            is_real: count > 0,
+            note: format!("{count} files on nodes {victims:?}; the operator repaired {repaired}"),
+        })
     }
 }
 
@@ -154,8 +200,19 @@ pub fn has_file(cluster: &Cluster, node: u64, name: &str) -> bool {
 
 /// The complete files in a node's archive, by their paths inside it.
 fn files(archive: &Path) -> Vec<(PathBuf, Vec<u8>)> {
-    let inside = |folder: &Path| fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()).collect::<Vec<_>>();
-    let paths = inside(archive).into_iter().flat_map(|slot| inside(&slot)).filter(|path| !path.ends_with("incomplete"));
-    let read = |path: PathBuf| Some((path.strip_prefix(archive).ok()?.to_owned(), fs::read(&path).ok()?));
+    let inside = |folder: &Path| {
+        fs::read_dir(folder)
+            .into_iter()
+            .flatten()
+            .flatten()
+            .map(|entry| entry.path())
+            .collect::<Vec<_>>()
+    };
+    let paths = inside(archive)
+        .into_iter()
+        .flat_map(|slot| inside(&slot))
+        .filter(|path| !path.ends_with("incomplete"));
+    let read =
+        |path: PathBuf| Some((path.strip_prefix(archive).ok()?.to_owned(), fs::read(&path).ok()?));
     paths.filter_map(read).filter(|(_, bytes)| !bytes.is_empty()).collect()
 }

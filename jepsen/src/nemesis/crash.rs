@@ -5,7 +5,8 @@ use std::time::Duration;
 use super::{Effect, Nemesis};
 
 /// Crash points that frequent writes reach.
-const FREQUENT_POINTS: [&str; 4] = ["log.before_write", "log.after_write", "log.after_sync", "snapshot.before_rename"];
+const FREQUENT_POINTS: [&str; 4] =
+    ["log.before_write", "log.after_write", "log.after_sync", "snapshot.before_rename"];
 /// Crash points that only payments reach.
 const PAYING: [&str; 9] = [
     "payment.after_pay_begin",
@@ -23,8 +24,13 @@ const TIMEOUT: Duration = Duration::from_secs(6);
 
 impl Nemesis<'_> {
     pub(super) async fn crash(&mut self, victim: u64) -> anyhow::Result<Effect> {
-        let wanted = if self.draw.chance(50) { *self.draw.pick(&PAYING) } else { *self.draw.pick(&FREQUENT_POINTS) };
+        let wanted = if self.draw.chance(50) {
+            *self.draw.pick(&PAYING)
+        } else {
+            *self.draw.pick(&FREQUENT_POINTS)
+        };
         let mut died_at = None;
+
         // If the node does not reach the point, a common one is used instead.
         for point in [wanted, "log.after_write"] {
             if died_at.is_none() && self.dies_at(victim, point).await? {

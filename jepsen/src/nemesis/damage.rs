@@ -14,7 +14,8 @@ use crate::logs;
 const REFUSE_TIMEOUT: Duration = Duration::from_secs(20);
 /// The unit that a disk writes atomically.
 const SECTOR: usize = 512;
-/// Sectors are damaged only this many bytes before the end of a log. At the end, damage cannot be distinguished from a torn write.
+/// Sectors are damaged only this many bytes before the end of a log. At the end, damage cannot be
+/// distinguished from a torn write.
 const END: usize = 8 * 1024;
 /// The number of damaged frames per node when all nodes are damaged.
 const FRAMES: usize = 20;
@@ -23,18 +24,31 @@ impl Nemesis<'_> {
     /// Damages a file of a stopped node, and starts the node.
     pub(super) async fn damage(&mut self, fault: Fault, victim: u64) -> anyhow::Result<Effect> {
         self.cluster.kill(victim);
-        let folder = self.cluster.data(victim).join(if fault == Fault::FlipSnapshot { "snapshots" } else { "log" });
+        let folder = self.cluster.data(victim).join(if fault == Fault::FlipSnapshot {
+            "snapshots"
+        } else {
+            "log"
+        });
         let damaged = self.damage_in(fault, &folder)?;
         self.rest().await;
         self.cluster.spawn(victim)?;
         let Some(what) = damaged else {
-            return Ok(Effect { is_real: false, note: format!("node {victim}: not enough data in {}", folder.display()) });
+            return Ok(Effect {
+                is_real: false,
+                note: format!("node {victim}: not enough data in {}", folder.display()),
+            });
         };
         let refused = self.exits_soon(victim).await;
         if refused {
             self.lost.push(victim);
         }
-        Ok(Effect { is_real: true, note: format!("node {victim}: {what}; it {}", if refused { "refused to start" } else { "continued" }) })
+        Ok(Effect {
+            is_real: true,
+            note: format!(
+                "node {victim}: {what}; it {}",
+                if refused { "refused to start" } else { "continued" }
+            ),
+        })
     }
 
     /// Damages one file and returns a description. `None` when no file is long enough.
@@ -46,6 +60,7 @@ impl Nemesis<'_> {
         if files.is_empty() {
             return Ok(None);
         }
+
         let (path, used) = self.draw.pick(&files).clone();
         let bytes = fs::read(&path)?;
         let (at, new, what) = if is_of_sectors {
@@ -53,7 +68,16 @@ impl Nemesis<'_> {
             let at = sector * SECTOR;
             let older = &bytes[at - SECTOR..at];
             let new = if fault == Fault::TearLog { vec![0; SECTOR] } else { older.to_vec() };
-            (at, new, if fault == Fault::TearLog { "a sector of zeros" } else { "a copy of the previous sector" }.to_owned())
+            (
+                at,
+                new,
+                if fault == Fault::TearLog {
+                    "a sector of zeros"
+                } else {
+                    "a copy of the previous sector"
+                }
+                .to_owned(),
+            )
         } else {
             let at = self.draw.below(used as u64) as usize;
             let bit = self.draw.below(8);
@@ -70,7 +94,9 @@ impl Nemesis<'_> {
     /// Whether a node exits soon after its start.
     async fn exits_soon(&self, node: u64) -> bool {
         let since = tokio::time::Instant::now();
-        while since.elapsed() < REFUSE_TIMEOUT && self.cluster.get_as_operator(node, "/readyz").await.is_none() {
+        while since.elapsed() < REFUSE_TIMEOUT
+            && self.cluster.get_as_operator(node, "/readyz").await.is_none()
+        {
             if !self.cluster.is_running(node) {
                 return true;
             }
@@ -79,27 +105,32 @@ impl Nemesis<'_> {
         false
     }
 
-    /// Damages the logs of all nodes, each in different entries, and follows the manual: creates a backup from the combined data and
-    /// restores a new cluster from it.
+    /// Damages the logs of all nodes, each in different entries, and follows the manual: creates a
+    /// backup from the combined data and restores a new cluster from it.
     pub(super) async fn damage_all(&mut self) -> anyhow::Result<Effect> {
         let nodes = self.surviving_members();
         nodes.iter().for_each(|node| self.cluster.kill(*node));
-        let folders: Vec<PathBuf> = nodes.iter().map(|node| self.cluster.data(*node).join("log")).collect();
+        let folders: Vec<PathBuf> =
+            nodes.iter().map(|node| self.cluster.data(*node).join("log")).collect();
         let damaged = logs::flip_apart(&folders, FRAMES, &mut self.draw)?;
         self.rest().await;
         let mut refused = 0;
         for node in &nodes {
             self.cluster.spawn(*node)?;
         }
+
         for node in &nodes {
             refused += usize::from(self.exits_soon(*node).await);
             self.cluster.kill(*node);
         }
         let number = self.cluster.next_rescue();
-        self.cluster.rescue(&nodes, &format!("rescue-{number}")).context("cannot restore the data of all nodes")?;
+        self.cluster
+            .rescue(&nodes, &format!("rescue-{number}"))
+            .context("cannot restore the data of all nodes")?;
         for node in &nodes {
             self.cluster.spawn(*node)?;
         }
+
         for node in &nodes {
             self.wait_for(*node).await?;
         }
@@ -107,12 +138,16 @@ impl Nemesis<'_> {
         let is_real = damaged.iter().all(|count| *count > 0) && refused == nodes.len();
         Ok(Effect {
             is_real,
-            note: format!("frames damaged on each node: {damaged:?}; {refused} refused to start; restored from the data of all nodes"),
+            note: format!(
+                "frames damaged on each node: {damaged:?}; {refused} refused to start; restored \
+                 from the data of all nodes"
+            ),
         })
     }
 }
 
-/// Files that are not empty, with the number of used bytes. Segments of the log are filled with zeros up to their end.
+/// Files that are not empty, with the number of used bytes. Segments of the log are filled with
+/// zeros up to their end.
 fn used_files(folder: &Path) -> anyhow::Result<Vec<(PathBuf, usize)>> {
     let mut files = Vec::new();
     for entry in fs::read_dir(folder).into_iter().flatten() {

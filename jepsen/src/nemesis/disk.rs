@@ -1,5 +1,5 @@
-//! Disk faults: full, hanging and without power (each node has its own file system), failing and slow syncs (strace), and lost or old
-//! files.
+//! Disk faults: full, hanging and without power (each node has its own file system), failing and
+//! slow syncs (strace), and lost or old files.
 #![allow(unsafe_code)] // Signals can be sent only through libc.
 
 use std::fs::{self, File};
@@ -18,7 +18,12 @@ const STARTS: u32 = 5;
 
 /// Whether strace is available, which makes syncs fail.
 pub fn has_strace() -> bool {
-    Command::new("strace").arg("-V").stdout(Stdio::null()).stderr(Stdio::null()).status().is_ok_and(|status| status.success())
+    Command::new("strace")
+        .arg("-V")
+        .stdout(Stdio::null())
+        .stderr(Stdio::null())
+        .status()
+        .is_ok_and(|status| status.success())
 }
 
 impl Nemesis<'_> {
@@ -50,25 +55,42 @@ impl Nemesis<'_> {
         // The script thaws the disk itself: a process that waits for a frozen disk could not.
         let seconds = self.lasts.as_secs_f64();
         let script = format!("fsfreeze -f \"$0\" && sleep {seconds:.3}; fsfreeze -u \"$0\"");
-        let mut frozen = Command::new("sh").arg("-c").arg(script).arg(mount).stdin(Stdio::null()).spawn()?;
+        let mut frozen =
+            Command::new("sh").arg("-c").arg(script).arg(mount).stdin(Stdio::null()).spawn()?;
         let status = tokio::task::spawn_blocking(move || frozen.wait()).await??;
         Ok(Effect { is_real: status.success(), note: format!("node {victim}, {seconds:.1} s") })
     }
 
     pub(super) async fn trace(&self, fault: Fault, victim: u64) -> anyhow::Result<Effect> {
         let pid = self.cluster.pid(victim).context("the node is not running")?;
-        let inject = if fault == Fault::SlowSync { "delay_enter=200000" } else { "error=EIO:when=1+" };
+        let inject =
+            if fault == Fault::SlowSync { "delay_enter=200000" } else { "error=EIO:when=1+" };
         let mut command = Command::new("strace");
-        command.args(["-f", "-q", "-o", "/dev/null", "-e", "trace=fdatasync,fsync", "-e", &format!("inject=fdatasync,fsync:{inject}")]);
-        let mut strace = command.args(["-p", &pid.to_string()]).stdin(Stdio::null()).stderr(Stdio::null()).spawn()?;
+        command.args([
+            "-f",
+            "-q",
+            "-o",
+            "/dev/null",
+            "-e",
+            "trace=fdatasync,fsync",
+            "-e",
+            &format!("inject=fdatasync,fsync:{inject}"),
+        ]);
+        let mut strace = command
+            .args(["-p", &pid.to_string()])
+            .stdin(Stdio::null())
+            .stderr(Stdio::null())
+            .spawn()?;
         self.rest().await;
         let runs = self.cluster.is_running(victim);
+
         // Detaches strace. SAFETY: kill touches no memory, and the child has not been waited for.
         unsafe { libc::kill(strace.id() as i32, libc::SIGINT) };
         tokio::task::spawn_blocking(move || strace.wait()).await??;
         if fault == Fault::SlowSync {
             return Ok(Effect { is_real: runs, note: format!("node {victim}") });
         }
+
         // A failed sync ends the process, because it cannot know what is durable.
         let ended = !self.cluster.is_running(victim);
         self.cluster.kill(victim);
@@ -76,16 +98,19 @@ impl Nemesis<'_> {
         Ok(Effect { is_real: ended, note: format!("node {victim} exited: {ended}") })
     }
 
-    /// A node is started repeatedly without data that it has acknowledged, while other nodes restart, too. At the end, the only other
-    /// running nodes are those that were down when it acknowledged the data. Together with it they would be a majority of its shard that
-    /// could decide a second time.
+    /// A node is started repeatedly without data that it has acknowledged, while other nodes
+    /// restart, too. At the end, the only other running nodes are those that were down when it
+    /// acknowledged the data. Together with it they would be a majority of its shard that could
+    /// decide a second time.
     pub(super) async fn lose_data(&mut self, fault: Fault, victim: u64) -> anyhow::Result<Effect> {
         let data = self.cluster.data(victim).to_owned();
         let old = data.with_extension("old");
         self.copy_data(fault, victim, &old).await?;
         self.rest().await;
         let others = || self.surviving_members().into_iter().filter(|node| *node != victim);
-        let mut away: Vec<u64> = others().filter(|node| self.cluster.shard(*node) == self.cluster.shard(victim)).collect();
+        let mut away: Vec<u64> = others()
+            .filter(|node| self.cluster.shard(*node) == self.cluster.shard(victim))
+            .collect();
         away.truncate(away.len() / 2);
         let knowing: Vec<u64> = others().filter(|node| !away.contains(node)).collect();
         away.iter().for_each(|node| self.cluster.kill(*node));
@@ -95,6 +120,7 @@ impl Nemesis<'_> {
         if fault != Fault::Wipe {
             fs::rename(&old, &data)?;
         }
+
         let mut is_kept_out = true;
         for start in 0..STARTS {
             self.cluster.spawn(victim)?;
@@ -117,7 +143,10 @@ impl Nemesis<'_> {
         for node in self.surviving_members() {
             self.wait_for(node).await?;
         }
-        Ok(Effect { is_real: true, note: format!("node {victim} was refused at each of {} starts", STARTS + 1) })
+        Ok(Effect {
+            is_real: true,
+            note: format!("node {victim} was refused at each of {} starts", STARTS + 1),
+        })
     }
 
     /// Copies the current data of a node.

@@ -1,5 +1,6 @@
-//! The fault `grow`: an operator replaces nodes that hold everything by two shards, and goes back if time remains. Other faults take
-//! their turns meanwhile, so every step is repeated until it succeeds.
+//! The fault `grow`: an operator replaces nodes that hold everything by two shards, and goes back
+//! if time remains. Other faults take their turns meanwhile, so every step is repeated until it
+//! succeeds.
 
 use anyhow::Context;
 use tokio::time::Instant;
@@ -13,7 +14,8 @@ use crate::shard::Shard;
 /// The number of shards that the cluster grows to.
 pub const SHARDS: u64 = 2;
 
-/// Grows the cluster. Goes back if the time until `end` is longer than the growth took. A change that has begun is always completed.
+/// Grows the cluster. Goes back if the time until `end` is longer than the growth took. A change
+/// that has begun is always completed.
 ///
 /// # Errors
 /// When a node cannot be added or removed in time.
@@ -34,18 +36,32 @@ pub async fn grow(probes: &Probes, end: Instant) -> anyhow::Result<InjectedFault
     };
     let (note, gap) = probes.during(change).await;
     let note = format!("{}; group {} was without a write for the longest", note?, gap.group);
-    Ok(InjectedFault { fault: Fault::Grow, from, to: shared.recorder.now(), is_real: true, note, without_writes: Some(gap.lasted) })
+    Ok(InjectedFault {
+        fault: Fault::Grow,
+        from,
+        to: shared.recorder.now(),
+        is_real: true,
+        note,
+        without_writes: Some(gap.lasted),
+    })
 }
 
-/// Adds one node of each new shard, then removes one of each old shard, until all are replaced. So no group ever has fewer copies.
+/// Adds one node of each new shard, then removes one of each old shard, until all are replaced. So
+/// no group ever has fewer copies.
 async fn reshard(cluster: &Cluster, from: u64, to: u64) -> anyhow::Result<()> {
     for _ in 0..cluster.copies() {
         for shard in Shard::all(to) {
-            let node = cluster.join(shard).await.with_context(|| format!("cannot add a node to shard {shard}"))?;
+            let node = cluster
+                .join(shard)
+                .await
+                .with_context(|| format!("cannot add a node to shard {shard}"))?;
             wait_for_member(cluster, node, "active", |member| member["state"] == "active").await?;
         }
         for shard in Shard::all(from) {
-            let node = *cluster.nodes_of(shard).first().with_context(|| format!("shard {shard} has no node"))?;
+            let node = *cluster
+                .nodes_of(shard)
+                .first()
+                .with_context(|| format!("shard {shard} has no node"))?;
             cluster.remove(node).await.with_context(|| format!("cannot remove node {node}"))?;
         }
     }

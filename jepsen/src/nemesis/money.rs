@@ -1,8 +1,8 @@
-//! Faults of money: what Stripe, its dashboard and the buyers' banks can do to a payment. They last for the whole run, so they overlap with
-//! each other and with all other faults.
+//! Faults of money: what Stripe, its dashboard and the buyers' banks can do to a payment. They last
+//! for the whole run, so they overlap with each other and with all other faults.
 //!
-//! Days are scaled to seconds, in Stripe's order: a late request is executed long before its key is forgotten, and a refund can stay
-//! pending, or fail, after that.
+//! Days are scaled to seconds, in Stripe's order: a late request is executed long before its key is
+//! forgotten, and a refund can stay pending, or fail, after that.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -40,12 +40,32 @@ pub struct MoneyFaults<'a> {
 
 impl<'a> MoneyFaults<'a> {
     /// Enables the faults.
-    pub async fn start(cluster: &Cluster, recorder: &'a Recorder, faults: Vec<Fault>, mut draw: Draw) -> anyhow::Result<Self> {
+    pub async fn start(
+        cluster: &Cluster,
+        recorder: &'a Recorder,
+        faults: Vec<Fault>,
+        mut draw: Draw,
+    ) -> anyhow::Result<Self> {
         let provider = Provider::of(cluster)?;
-        let settings = faults.iter().fold(json!({"seed": draw.below(1 << 32)}), |all, fault| merged(all, &settings(*fault)));
-        provider.control("faults", &settings).await.context("cannot enable the provider's faults")?;
-        faults.iter().for_each(|fault| recorder.fault(&format!("enable {}", fault.name()), Value::Null));
-        Ok(Self { faults, provider, recorder, draw, settings, from: recorder.now(), counts: BTreeMap::new() })
+        let settings = faults.iter().fold(json!({"seed": draw.below(1 << 32)}), |all, fault| {
+            merged(all, &settings(*fault))
+        });
+        provider
+            .control("faults", &settings)
+            .await
+            .context("cannot enable the provider's faults")?;
+        faults
+            .iter()
+            .for_each(|fault| recorder.fault(&format!("enable {}", fault.name()), Value::Null));
+        Ok(Self {
+            faults,
+            provider,
+            recorder,
+            draw,
+            settings,
+            from: recorder.now(),
+            counts: BTreeMap::new(),
+        })
     }
 
     /// Refunds and disputes payments until the future is dropped.
@@ -54,27 +74,44 @@ impl<'a> MoneyFaults<'a> {
             return std::future::pending().await;
         }
         loop {
-            // Other faults kill the provider and lose its responses. What has happened is read from its ledger at the end.
+            // Other faults kill the provider and lose its responses. What has happened is read from
+            // its ledger at the end.
             let _ = self.step().await;
             tokio::time::sleep(PAUSE).await;
         }
     }
 
-    /// Disables the faults, and reports what each has done. Keys are still forgotten early: a refund waits for that after a stored 500.
+    /// Disables the faults, and reports what each has done. Keys are still forgotten early: a
+    /// refund waits for that after a stored 500.
     pub async fn stop(mut self) -> anyhow::Result<Vec<InjectedFault>> {
         if self.faults.is_empty() {
             return Ok(Vec::new());
         }
-        let calm = self.settings.get("key_ttl_ms").map_or(json!({}), |ttl| json!({"key_ttl_ms": ttl}));
-        self.provider.control("faults", &calm).await.context("cannot disable the provider's faults")?;
+        let calm =
+            self.settings.get("key_ttl_ms").map_or(json!({}), |ttl| json!({"key_ttl_ms": ttl}));
+        self.provider
+            .control("faults", &calm)
+            .await
+            .context("cannot disable the provider's faults")?;
         self.read_counts().await?;
         let intents = self.provider.ledger().await?;
         let report = |&fault: &Fault| {
             self.recorder.fault(&format!("disable {}", fault.name()), Value::Null);
             let (required, further) = self.effects(fault, &intents);
-            let note: Vec<String> = required.iter().chain(&further).map(|(what, count)| format!("{what}: {count}")).collect();
+            let note: Vec<String> = required
+                .iter()
+                .chain(&further)
+                .map(|(what, count)| format!("{what}: {count}"))
+                .collect();
             let is_real = required.iter().all(|(_, count)| *count > 0);
-            InjectedFault { fault, from: self.from, to: self.recorder.now(), is_real, note: note.join(", "), without_writes: None }
+            InjectedFault {
+                fault,
+                from: self.from,
+                to: self.recorder.now(),
+                is_real,
+                note: note.join(", "),
+                without_writes: None,
+            }
         };
         Ok(self.faults.iter().map(report).collect())
     }
@@ -89,13 +126,16 @@ impl<'a> MoneyFaults<'a> {
         }
         if self.faults.contains(&Fault::Disputes) {
             // Some disputes stay open until the end.
-            let open: Vec<&Intent> = captured.iter().filter(|intent| intent.has_open_dispute()).collect();
+            let open: Vec<&Intent> =
+                captured.iter().filter(|intent| intent.has_open_dispute()).collect();
             let (intent, status) = match open.len() > 2 {
                 true => (*self.draw.pick(&open), *self.draw.pick(&["won", "lost"])),
                 false => (self.draw.pick(hot), "needs_response"),
             };
             if intent.dispute.is_none() || intent.has_open_dispute() {
-                self.provider.control("dispute", &json!({"payment_intent": intent.id, "status": status})).await?;
+                self.provider
+                    .control("dispute", &json!({"payment_intent": intent.id, "status": status}))
+                    .await?;
             }
         }
         if self.faults.contains(&Fault::ProviderRefunds) && self.draw.chance(70) {
@@ -115,15 +155,26 @@ impl<'a> MoneyFaults<'a> {
         Ok(())
     }
 
-    /// How often each effect of a fault has happened: those without which it is void, and those that depend on how the nodes retry.
+    /// How often each effect of a fault has happened: those without which it is void, and those
+    /// that depend on how the nodes retry.
     fn effects(&self, fault: Fault, intents: &[Intent]) -> (Effects, Effects) {
         let counted = |name: &str| self.counts.get(name).copied().unwrap_or(0);
-        let payments = |is_meant: &dyn Fn(&Intent) -> bool| intents.iter().filter(|intent| is_meant(intent)).count() as u64;
-        let refunds = |is_meant: &dyn Fn(&Intent, &Refund) -> bool| {
-            intents.iter().map(|intent| intent.refunds.iter().filter(|refund| is_meant(intent, refund)).count() as u64).sum::<u64>()
+        let payments = |is_meant: &dyn Fn(&Intent) -> bool| {
+            intents.iter().filter(|intent| is_meant(intent)).count() as u64
         };
-        let is_foreign = |intent: &Intent| intent.refunds.iter().any(|refund| refund.refund.is_none() && !refund.has_failed());
-        let now_ms = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis() as u64;
+        let refunds = |is_meant: &dyn Fn(&Intent, &Refund) -> bool| {
+            intents
+                .iter()
+                .map(|intent| {
+                    intent.refunds.iter().filter(|refund| is_meant(intent, refund)).count() as u64
+                })
+                .sum::<u64>()
+        };
+        let is_foreign = |intent: &Intent| {
+            intent.refunds.iter().any(|refund| refund.refund.is_none() && !refund.has_failed())
+        };
+        let now_ms =
+            SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis() as u64;
         let outlasts_key = |intent: &Intent, refund: &Refund| {
             let was_pending = intent.has_fault("refund_pending") && !refund.has_failed_at_once();
             was_pending && refund.refund.is_some() && refund.created_ms + KEY_TTL_MS < now_ms
@@ -134,27 +185,48 @@ impl<'a> MoneyFaults<'a> {
                 ("500 after the effect", counted("error_after")),
                 ("500 with a late effect", counted("error_late")),
             ],
-            Fault::ForgottenKeys => vec![("refunds pending for longer than their key", refunds(&outlasts_key))],
+            Fault::ForgottenKeys => {
+                vec![("refunds pending for longer than their key", refunds(&outlasts_key))]
+            }
             Fault::FailedRefunds => vec![
                 ("failed at once", refunds(&|_, refund| refund.has_failed_at_once())),
-                ("failed after their success", refunds(&|_, refund| refund.has_failed() && !refund.has_failed_at_once())),
+                (
+                    "failed after their success",
+                    refunds(&|_, refund| refund.has_failed() && !refund.has_failed_at_once()),
+                ),
             ],
             Fault::ProviderRefunds => vec![
-                ("partly refunded", payments(&|intent| is_foreign(intent) && intent.refunded() < intent.captured)),
-                ("fully refunded", payments(&|intent| is_foreign(intent) && intent.refunded() == intent.captured)),
-                ("without webhooks", payments(&|intent| is_foreign(intent) && intent.has_fault("lost_webhook"))),
+                (
+                    "partly refunded",
+                    payments(&|intent| is_foreign(intent) && intent.refunded() < intent.captured),
+                ),
+                (
+                    "fully refunded",
+                    payments(&|intent| is_foreign(intent) && intent.refunded() == intent.captured),
+                ),
+                (
+                    "without webhooks",
+                    payments(&|intent| is_foreign(intent) && intent.has_fault("lost_webhook")),
+                ),
             ],
             Fault::Disputes => vec![
                 ("open", payments(&Intent::has_open_dispute)),
                 ("won", payments(&|intent| intent.dispute.as_deref() == Some("won"))),
                 ("lost", payments(&|intent| intent.charged_back > 0)),
-                ("without webhooks", payments(&|intent| intent.dispute.is_some() && intent.has_fault("lost_webhook"))),
+                (
+                    "without webhooks",
+                    payments(&|intent| {
+                        intent.dispute.is_some() && intent.has_fault("lost_webhook")
+                    }),
+                ),
             ],
             _ => Vec::new(),
         };
         let further = match fault {
             Fault::ProviderErrors => vec![("500 replayed", counted("error_replayed"))],
-            Fault::ForgottenKeys => vec![("requests with a forgotten key", counted("key_forgotten"))],
+            Fault::ForgottenKeys => {
+                vec![("requests with a forgotten key", counted("key_forgotten"))]
+            }
             _ => Vec::new(),
         };
         (required, further)
@@ -166,15 +238,30 @@ type Effects = Vec<(&'static str, u64)>;
 fn settings(fault: Fault) -> Value {
     match fault {
         Fault::ProviderErrors => {
-            json!({"error_before": 0.05, "error_after": 0.05, "error_late": 0.05, "late_ms": 1_000, "key_ttl_ms": KEY_TTL_MS})
+            json!({
+                "error_before": 0.05,
+                "error_after": 0.05,
+                "error_late": 0.05,
+                "late_ms": 1_000,
+                "key_ttl_ms": KEY_TTL_MS,
+            })
         }
         // A node gives up on a slow response after 10 s. By then, the key is forgotten.
         Fault::ForgottenKeys => json!({
-            "key_ttl_ms": KEY_TTL_MS, "refund_pending": 0.4, "refund_pending_ms": KEY_TTL_MS + 3_000, "lost_answer": 0.05,
-            "slow": 0.01, "slow_ms": 15_000,
+            "key_ttl_ms": KEY_TTL_MS,
+            "refund_pending": 0.4,
+            "refund_pending_ms": KEY_TTL_MS + 3_000,
+            "lost_answer": 0.05,
+            "slow": 0.01,
+            "slow_ms": 15_000,
         }),
         Fault::FailedRefunds => {
-            json!({"refund_fails": 0.15, "refund_fails_later": 0.4, "refund_fails_after_ms": KEY_TTL_MS + 1_000, "lost_webhook": 0.5})
+            json!({
+                "refund_fails": 0.15,
+                "refund_fails_later": 0.4,
+                "refund_fails_after_ms": KEY_TTL_MS + 1_000,
+                "lost_webhook": 0.5,
+            })
         }
         Fault::ProviderRefunds | Fault::Disputes => json!({"lost_webhook": 0.5}),
         _ => json!({}),

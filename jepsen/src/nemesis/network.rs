@@ -17,7 +17,10 @@ impl Nemesis<'_> {
         }
         self.rest().await;
         self.cluster.network.heal();
-        Ok(Effect { is_real: self.cluster.network.affected_count() > before, note: format!("cut {cut:?}") })
+        Ok(Effect {
+            is_real: self.cluster.network.affected_count() > before,
+            note: format!("cut {cut:?}"),
+        })
     }
 
     /// The directed links that a partition cuts.
@@ -33,20 +36,30 @@ impl Nemesis<'_> {
             }
             // Each node keeps its neighbours, which are a majority together with it.
             Fault::Ring => {
-                let keeps = |a: usize, b: usize| (a + nodes.len() - b) % nodes.len() <= 1 || (b + nodes.len() - a) % nodes.len() <= 1;
+                let keeps = |a: usize, b: usize| {
+                    (a + nodes.len() - b) % nodes.len() <= 1
+                        || (b + nodes.len() - a) % nodes.len() <= 1
+                };
                 let pairs = (0..nodes.len()).flat_map(|a| (0..a).map(move |b| (a, b)));
                 let far: Vec<(usize, usize)> = pairs.filter(|(a, b)| !keeps(*a, *b)).collect();
                 match far.is_empty() {
                     // With three nodes, all are neighbours. One pair is separated.
                     true => between(&[nodes[0]], &[nodes[1]]),
-                    false => far.into_iter().flat_map(|(a, b)| between(&[nodes[a]], &[nodes[b]])).collect(),
+                    false => far
+                        .into_iter()
+                        .flat_map(|(a, b)| between(&[nodes[a]], &[nodes[b]]))
+                        .collect(),
                 }
             }
             Fault::Bridge => {
                 let half = nodes.len() / 2;
                 between(&nodes[..half], &nodes[half + 1..])
             }
-            Fault::OneWay => all.into_iter().filter(|other| *other != victim).map(|other| (victim, other)).collect(),
+            Fault::OneWay => all
+                .into_iter()
+                .filter(|other| *other != victim)
+                .map(|other| (victim, other))
+                .collect(),
             Fault::ClientCut => vec![(CLIENTS, victim)],
             _ => {
                 let others: Vec<u64> = all.into_iter().filter(|other| *other != victim).collect();
@@ -57,13 +70,23 @@ impl Nemesis<'_> {
 
     pub(super) async fn refuse_follower(&mut self, leader: u64) -> anyhow::Result<Effect> {
         let before = self.cluster.network.affected_count();
-        let mut others: Vec<u64> = self.surviving_members().into_iter().filter(|node| *node != leader).collect();
+        let mut others: Vec<u64> =
+            self.surviving_members().into_iter().filter(|node| *node != leader).collect();
         self.draw.shuffle(&mut others);
-        let Some(&follower) = others.first() else { return Ok(Effect { is_real: false, note: "there is no follower".into() }) };
-        self.cluster.network.set(follower, leader, Link { reset_permille: 1000, ..Link::default() });
+        let Some(&follower) = others.first() else {
+            return Ok(Effect { is_real: false, note: "there is no follower".into() });
+        };
+        self.cluster.network.set(
+            follower,
+            leader,
+            Link { reset_permille: 1000, ..Link::default() },
+        );
         self.rest().await;
         self.cluster.network.heal();
-        Ok(Effect { is_real: self.cluster.network.affected_count() > before, note: format!("node {leader} refuses node {follower}") })
+        Ok(Effect {
+            is_real: self.cluster.network.affected_count() > before,
+            note: format!("node {leader} refuses node {follower}"),
+        })
     }
 
     pub(super) async fn flap(&mut self, victim: u64) -> anyhow::Result<Effect> {
@@ -80,7 +103,10 @@ impl Nemesis<'_> {
             tokio::time::sleep(Duration::from_millis(50 + self.draw.below(400))).await;
             times += 1;
         }
-        Ok(Effect { is_real: self.cluster.network.affected_count() > before, note: format!("node {victim}, {times} times") })
+        Ok(Effect {
+            is_real: self.cluster.network.affected_count() > before,
+            note: format!("node {victim}, {times} times"),
+        })
     }
 
     pub(super) async fn degrade_links(&mut self, link: Link) -> anyhow::Result<Effect> {
@@ -91,7 +117,10 @@ impl Nemesis<'_> {
         }
         self.rest().await;
         self.cluster.network.heal();
-        Ok(Effect { is_real: self.cluster.network.affected_count() > before, note: format!("{link:?}") })
+        Ok(Effect {
+            is_real: self.cluster.network.affected_count() > before,
+            note: format!("{link:?}"),
+        })
     }
 }
 

@@ -1,4 +1,5 @@
-//! A client that retries as the documentation recommends, and records its requests and the responses.
+//! A client that retries as the documentation recommends, and records its requests and the
+//! responses.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -94,10 +95,21 @@ impl Buyer {
         Self { shared: shared.clone(), draw, process: shared.next_process(), copies }
     }
 
-    /// Executes a write. `value` converts a definite response into the result for the history, or into the reason of the failure.
-    pub async fn write(&mut self, write: Write, value: impl Fn(&Reply) -> Result<Value, (String, Value)>) -> Outcome {
+    /// Executes a write. `value` converts a definite response into the result for the history, or
+    /// into the reason of the failure.
+    pub async fn write(
+        &mut self,
+        write: Write,
+        value: impl Fn(&Reply) -> Result<Value, (String, Value)>,
+    ) -> Outcome {
         let shared = self.shared.clone();
-        shared.recorder.note(self.process, Kind::Invoke, write.f, write.asked.clone(), Details::default());
+        shared.recorder.note(
+            self.process,
+            Kind::Invoke,
+            write.f,
+            write.asked.clone(),
+            Details::default(),
+        );
         let since = Instant::now();
         let mut unknown = false;
         let mut last = String::new();
@@ -108,8 +120,11 @@ impl Buyer {
                     shared.complete(self.process, &write, &reply, Some(node), value(&reply));
                     return Outcome::Reply(reply);
                 }
-                // A 503 promises that nothing happened. A buyer who believes it does not ask again, so a wrong one leaves a seat held.
-                CallResult::Again(why) if write.f == "hold" && !unknown && why.starts_with("503") => {
+                // A 503 promises that nothing happened. A buyer who believes it does not ask again,
+                // so a wrong one leaves a seat held.
+                CallResult::Again(why)
+                    if write.f == "hold" && !unknown && why.starts_with("503") =>
+                {
                     last = why;
                     break;
                 }
@@ -121,18 +136,26 @@ impl Buyer {
             }
             tokio::time::sleep(Duration::from_millis(20 + self.draw.below(150))).await;
         }
-        // A refused hold takes no effect when it is repeated. At the end of a long run it could, because refusals are kept for 15 minutes.
+
+        // A refused hold takes no effect when it is repeated. At the end of a long run it could,
+        // because refusals are kept for 15 minutes.
         if !unknown || write.f == "repeat" {
-            let details = Details { error: Some(format!("not executed: {last}")), ..Details::default() };
+            let details =
+                Details { error: Some(format!("not executed: {last}")), ..Details::default() };
             shared.recorder.note(self.process, Kind::Fail, write.f, Value::Null, details);
             return Outcome::Nothing;
         }
-        shared.open.lock().unwrap_or_else(PoisonError::into_inner).push(UnresolvedWrite { process: self.process, write });
+        shared
+            .open
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .push(UnresolvedWrite { process: self.process, write });
         self.process = shared.next_process();
         Outcome::Open
     }
 
-    /// Sends a write once, to this node. For requests that can be repeated without a key, so that each of them is an operation of its own.
+    /// Sends a write once, to this node. For requests that can be repeated without a key, so that
+    /// each of them is an operation of its own.
     pub async fn write_once(
         &mut self,
         node: u64,
@@ -143,20 +166,42 @@ impl Buyer {
         let shared = self.shared.clone();
         let f = write.f;
         let base = self.shared.cluster.url(node);
-        shared.recorder.note(self.process, Kind::Invoke, f, write.asked.clone(), Details::default());
+        shared.recorder.note(
+            self.process,
+            Kind::Invoke,
+            f,
+            write.asked.clone(),
+            Details::default(),
+        );
         let token = Some(write.token.as_str());
         let pass = write.pass.as_deref();
         let body = (!write.body.is_null()).then_some(&write.body);
         let method = write.method.clone();
-        let request = Request { method, base: &base, path: &write.path, token, pass, body, within, ..Request::default() };
-        let details = |error: String| Details { node: Some(node), error: Some(error), position: None };
+        let request = Request {
+            method,
+            base: &base,
+            path: &write.path,
+            token,
+            pass,
+            body,
+            within,
+            ..Request::default()
+        };
+        let details =
+            |error: String| Details { node: Some(node), error: Some(error), position: None };
         match shared.http.send(&request).await {
             CallResult::Definite(reply) => {
                 shared.complete(self.process, write, &reply, Some(node), value(write, &reply));
                 Outcome::Reply(reply)
             }
             CallResult::Again(why) => {
-                shared.recorder.note(self.process, Kind::Fail, f, Value::Null, details(format!("not executed: {why}")));
+                shared.recorder.note(
+                    self.process,
+                    Kind::Fail,
+                    f,
+                    Value::Null,
+                    details(format!("not executed: {why}")),
+                );
                 Outcome::Nothing
             }
             CallResult::Unknown(why) => {
@@ -167,12 +212,13 @@ impl Buyer {
         }
     }
 
-    /// Sends a write to this node, and its copies to random nodes at the same time. If the responses differ, returns a definite response
-    /// that reports this.
+    /// Sends a write to this node, and its copies to random nodes at the same time. If the
+    /// responses differ, returns a definite response that reports this.
     async fn send(&mut self, write: &Write, node: u64) -> CallResult {
         let shared = self.shared.clone();
         let known = shared.cluster.nodes();
-        let nodes: Vec<u64> = [node].into_iter().chain((1..self.copies).map(|_| *self.draw.pick(&known))).collect();
+        let nodes: Vec<u64> =
+            [node].into_iter().chain((1..self.copies).map(|_| *self.draw.pick(&known))).collect();
         let sent = nodes.into_iter().map(|node| shared.send(write, node));
         let mut definite: Vec<Reply> = Vec::new();
         let mut other = None;
@@ -183,6 +229,7 @@ impl Buyer {
                 CallResult::Again(why) => other = other.or(Some(CallResult::Again(why))),
             }
         }
+
         // The response that is not a replay has the position of the effect.
         definite.sort_by_key(|reply| reply.replayed);
         let differs = definite.windows(2).any(|pair| !are_consistent(&pair[0], &pair[1]));
@@ -198,13 +245,22 @@ impl Buyer {
     }
 
     /// Reads from a random node. `value` converts the response into the result for the history.
-    pub async fn read(&mut self, read: Read<'_>, value: impl Fn(&Reply) -> Option<Value>) -> Option<Reply> {
+    pub async fn read(
+        &mut self,
+        read: Read<'_>,
+        value: impl Fn(&Reply) -> Option<Value>,
+    ) -> Option<Reply> {
         let node = *self.draw.pick(&self.shared.cluster.nodes());
         self.read_at(read, value, &[node], None).await
     }
 
-    /// Like [`read`](Self::read), but tries other nodes when one does not respond within `READ_TIMEOUT`.
-    pub async fn read_from_any(&mut self, read: Read<'_>, value: impl Fn(&Reply) -> Option<Value>) -> Option<Reply> {
+    /// Like [`read`](Self::read), but tries other nodes when one does not respond within
+    /// `READ_TIMEOUT`.
+    pub async fn read_from_any(
+        &mut self,
+        read: Read<'_>,
+        value: impl Fn(&Reply) -> Option<Value>,
+    ) -> Option<Reply> {
         let mut nodes = self.shared.cluster.nodes();
         self.draw.shuffle(&mut nodes);
         // Each node is tried twice, because it may restart while the others are tried.
@@ -238,17 +294,29 @@ impl Buyer {
                 break;
             }
         }
+
         let read = match &reply {
             Some(reply) if reply.status == 404 => absent,
             Some(reply) if reply.status == 200 => value(reply),
             _ => None,
         };
         let position = reply.as_ref().and_then(|reply| reply.position);
-        let status = || reply.as_ref().map(|reply| format!("unexpected response to a read: {} {}", reply.status, reply.code()));
+        let status = || {
+            reply.as_ref().map(|reply| {
+                format!("unexpected response to a read: {} {}", reply.status, reply.code())
+            })
+        };
         match read {
-            Some(value) => shared.recorder.note(self.process, Kind::Ok, f, value, Details { position, node: Some(node), error: None }),
+            Some(value) => shared.recorder.note(
+                self.process,
+                Kind::Ok,
+                f,
+                value,
+                Details { position, node: Some(node), error: None },
+            ),
             None => {
-                let details = Details { position: None, node: Some(node), error: error.or_else(status) };
+                let details =
+                    Details { position: None, node: Some(node), error: error.or_else(status) };
                 shared.recorder.note(self.process, Kind::Fail, f, Value::Null, details)
             }
         };
@@ -256,10 +324,11 @@ impl Buyer {
     }
 }
 
-/// Whether two responses to one key can be right. A node does not remember a hold that it refused because of its sale round, so each copy
-/// can get another reason, but none may succeed.
+/// Whether two responses to one key can be right. A node does not remember a hold that it refused
+/// because of its sale round, so each copy can get another reason, but none may succeed.
 fn are_consistent(a: &Reply, b: &Reply) -> bool {
-    let is_about_the_round = |reply: &Reply| matches!(reply.code(), "sold_out" | "sale_round_changed" | "sale_not_open");
+    let is_about_the_round =
+        |reply: &Reply| matches!(reply.code(), "sold_out" | "sale_round_changed" | "sale_not_open");
     if is_about_the_round(a) || is_about_the_round(b) {
         return a.status >= 400 && b.status >= 400;
     }
@@ -281,10 +350,29 @@ impl Shared {
         let path = write.path.as_str();
         let if_match = write.if_match;
         let pass = write.pass.as_deref();
-        self.http.send(&Request { method, base: &base, path, token, key, pass, body, if_match, within: None }).await
+        self.http
+            .send(&Request {
+                method,
+                base: &base,
+                path,
+                token,
+                key,
+                pass,
+                body,
+                if_match,
+                within: None,
+            })
+            .await
     }
 
-    fn complete(&self, process: u64, write: &Write, reply: &Reply, node: Option<u64>, value: Result<Value, (String, Value)>) {
+    fn complete(
+        &self,
+        process: u64,
+        write: &Write,
+        reply: &Reply,
+        node: Option<u64>,
+        value: Result<Value, (String, Value)>,
+    ) {
         let position = reply.position;
         let (kind, value, error) = match value {
             Ok(mut value) => {
@@ -299,9 +387,12 @@ impl Shared {
         self.recorder.note(process, kind, write.f, value, Details { position, node, error });
     }
 
-    /// Repeats all writes with an unknown outcome, with the same keys, after the faults are over. Records the outcomes, and returns the
-    /// number of those that are still unknown.
-    pub async fn resolve(&self, value: impl Fn(&Write, &Reply) -> Result<Value, (String, Value)>) -> u64 {
+    /// Repeats all writes with an unknown outcome, with the same keys, after the faults are over.
+    /// Records the outcomes, and returns the number of those that are still unknown.
+    pub async fn resolve(
+        &self,
+        value: impl Fn(&Write, &Reply) -> Result<Value, (String, Value)>,
+    ) -> u64 {
         let open = std::mem::take(&mut *self.open.lock().unwrap_or_else(PoisonError::into_inner));
         let mut left = 0;
         for UnresolvedWrite { process, write } in open {
@@ -319,10 +410,18 @@ impl Shared {
                 }
             }
             match reply {
-                Some(reply) => self.complete(process, &write, &reply, Some(node), value(&write, &reply)),
+                Some(reply) => {
+                    self.complete(process, &write, &reply, Some(node), value(&write, &reply))
+                }
                 None => {
                     left += 1;
-                    self.recorder.note(process, Kind::Info, write.f, Value::Null, Details::default());
+                    self.recorder.note(
+                        process,
+                        Kind::Info,
+                        write.f,
+                        Value::Null,
+                        Details::default(),
+                    );
                 }
             }
         }

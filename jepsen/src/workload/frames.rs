@@ -1,4 +1,5 @@
-//! A watched seat map, over server-sent events or a WebSocket, from the start or from a known revision.
+//! A watched seat map, over server-sent events or a WebSocket, from the start or from a known
+//! revision.
 
 use std::time::Duration;
 
@@ -49,8 +50,10 @@ impl MapCopy {
                 if rev < self.rev {
                     return Ok(Effect::Behind);
                 }
-                let count = message["seats"].as_u64().context("a snapshot without a number of seats")?;
-                let states = unpack(message["state"].as_str().unwrap_or_default(), count).context("a snapshot without valid states")?;
+                let count =
+                    message["seats"].as_u64().context("a snapshot without a number of seats")?;
+                let states = unpack(message["state"].as_str().unwrap_or_default(), count)
+                    .context("a snapshot without valid states")?;
                 *self = Self { rev, states };
                 Ok(Effect::Up)
             }
@@ -61,8 +64,10 @@ impl MapCopy {
                     return Ok(Effect::Gap);
                 }
                 for change in message["set"].as_array().into_iter().flatten() {
-                    let seat =
-                        change[0].as_u64().and_then(|seat| self.states.get_mut(seat as usize)).context("a delta with an unknown seat")?;
+                    let seat = change[0]
+                        .as_u64()
+                        .and_then(|seat| self.states.get_mut(seat as usize))
+                        .context("a delta with an unknown seat")?;
                     *seat = change[1].as_u64().context("a delta with a seat without a state")?;
                 }
                 self.rev = rev;
@@ -88,7 +93,12 @@ impl Frames {
     ///
     /// # Errors
     /// When the connection fails.
-    pub async fn open(base: &str, event: &str, since: u64, by_socket: bool) -> anyhow::Result<Self> {
+    pub async fn open(
+        base: &str,
+        event: &str,
+        since: u64,
+        by_socket: bool,
+    ) -> anyhow::Result<Self> {
         let opening = async {
             if !by_socket {
                 let client = crate::client::builder().build()?;
@@ -102,7 +112,11 @@ impl Frames {
             }
             let url = format!("{}/event/{event}/seat/live", base.replacen("http", "ws", 1));
             let (mut socket, _) = tokio_tungstenite::connect_async(url).await?;
-            let wanted = if since > 0 { json!({"type": "subscribe", "since": since}) } else { json!({"type": "subscribe"}) };
+            let wanted = if since > 0 {
+                json!({"type": "subscribe", "since": since})
+            } else {
+                json!({"type": "subscribe"})
+            };
             socket.send(Message::text(wanted.to_string())).await?;
             Ok(Self::Socket(Box::new(socket)))
         };
@@ -118,8 +132,14 @@ impl Frames {
             Self::Stream(response, rest) => loop {
                 // An event ends with an empty line. Comments keep the connection alive.
                 while let Some((event, after)) = rest.split_once("\n\n") {
-                    let data = event.lines().find_map(|line| line.strip_prefix("data:")).map(|text| serde_json::from_str(text.trim()));
-                    let kind = event.lines().find_map(|line| line.strip_prefix("event:")).map(|kind| kind.trim().to_owned());
+                    let data = event
+                        .lines()
+                        .find_map(|line| line.strip_prefix("data:"))
+                        .map(|text| serde_json::from_str(text.trim()));
+                    let kind = event
+                        .lines()
+                        .find_map(|line| line.strip_prefix("event:"))
+                        .map(|kind| kind.trim().to_owned());
                     *rest = after.to_owned();
                     if let Some(data) = data {
                         let mut data: Value = data?;
@@ -157,13 +177,23 @@ mod tests {
         // Four seats, two bits each, lowest bits first.
         let snapshot = json!({"type": "snapshot", "rev": 7, "seats": 4, "state": "JA=="});
         assert_eq!((map.take(&snapshot).unwrap(), &map), (Effect::Up, &known()));
-        let delta = |prev: u64, rev: u64| json!({"type": "delta", "prev": prev, "rev": rev, "set": [[0, 2]]});
+
+        let delta = |prev: u64, rev: u64| {
+            json!({
+                "type": "delta",
+                "prev": prev,
+                "rev": rev,
+                "set": [[0, 2]],
+            })
+        };
         assert_eq!(map.take(&delta(8, 9)).unwrap(), Effect::Gap);
         assert_eq!(map, known());
         assert_eq!(map.take(&delta(7, 9)).unwrap(), Effect::Up);
         assert_eq!(map, MapCopy { rev: 9, states: vec![2, 1, 2, 0] });
         assert_eq!(map.take(&snapshot).unwrap(), Effect::Behind);
         assert_eq!(map.take(&json!({"type": "resync"})).unwrap(), Effect::Resync);
-        assert!(map.take(&json!({"type": "delta", "prev": 9, "rev": 10, "set": [[4, 1]]})).is_err());
+        assert!(
+            map.take(&json!({"type": "delta", "prev": 9, "rev": 10, "set": [[4, 1]]})).is_err()
+        );
     }
 }

@@ -1,5 +1,6 @@
-//! Live seat maps: half of the clients book seats, the others watch the maps over WebSockets and streams, and move between nodes with their
-//! copies. At the end, each copy is continued at another node until it matches the ledger.
+//! Live seat maps: half of the clients book seats, the others watch the maps over WebSockets and
+//! streams, and move between nodes with their copies. At the end, each copy is continued at another
+//! node until it matches the ledger.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering::Relaxed;
@@ -66,10 +67,16 @@ impl Maps {
         let shared = buyer.shared.clone();
         let mut map = self.cursor(number, event);
         let node = *buyer.draw.pick(&shared.cluster.nodes());
-        let until = tokio::time::Instant::now() + STAY / 4 + Duration::from_millis(buyer.draw.below(STAY.as_millis() as u64));
+        let until = tokio::time::Instant::now()
+            + STAY / 4
+            + Duration::from_millis(buyer.draw.below(STAY.as_millis() as u64));
         let by_socket = buyer.draw.chance(50);
-        let opened = Frames::open(&shared.cluster.url(node), &self.hall.events[event], map.rev, by_socket).await;
-        let Ok(mut frames) = opened else { return tokio::time::sleep(Duration::from_millis(100)).await };
+        let opened =
+            Frames::open(&shared.cluster.url(node), &self.hall.events[event], map.rev, by_socket)
+                .await;
+        let Ok(mut frames) = opened else {
+            return tokio::time::sleep(Duration::from_millis(100)).await;
+        };
         while !habits.stop.load(Relaxed) {
             let deadline = until.min(tokio::time::Instant::now() + Duration::from_millis(300));
             let Ok(next) = tokio::time::timeout_at(deadline, frames.next()).await else {
@@ -81,7 +88,17 @@ impl Maps {
             let Ok(message) = next else { break };
             let before = map.rev;
             let took = map.take(&message);
-            record_message(&shared, buyer.process, "frame", event, node, &message, before, &took, &map);
+            record_message(
+                &shared,
+                buyer.process,
+                "frame",
+                event,
+                node,
+                &message,
+                before,
+                &took,
+                &map,
+            );
             if !matches!(took, Ok(Effect::Up)) {
                 if matches!(took, Ok(Effect::Gap | Effect::Resync)) {
                     map = MapCopy::default();
@@ -93,36 +110,77 @@ impl Maps {
     }
 
     fn cursor(&self, number: u64, event: usize) -> MapCopy {
-        self.cursors.lock().unwrap_or_else(PoisonError::into_inner).get(&(number, event)).cloned().unwrap_or_default()
+        self.cursors
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .get(&(number, event))
+            .cloned()
+            .unwrap_or_default()
     }
 
-    /// Continues a watcher's copy until it matches the ledger. Records the final copy and the ledger's state.
-    async fn catch_up(&self, shared: &Shared, node: u64, (number, event): (u64, usize)) -> anyhow::Result<()> {
+    /// Continues a watcher's copy until it matches the ledger. Records the final copy and the
+    /// ledger's state.
+    async fn catch_up(
+        &self,
+        shared: &Shared,
+        node: u64,
+        (number, event): (u64, usize),
+    ) -> anyhow::Result<()> {
         let process = shared.next_process();
         let since = Instant::now();
         let mut map = self.cursor(number, event);
         let path = format!("/event/{}/seat?consistency=linearizable", self.hall.events[event]);
         let mut frames: Option<Frames> = None;
         loop {
-            let known = states(&read(shared, &path, None).await?.body).context("the seat map has no states")?;
+            let known = states(&read(shared, &path, None).await?.body)
+                .context("the seat map has no states")?;
             if known == map.states || since.elapsed() > SETTLE {
-                let value = json!({"event": event, "node": node, "rev": map.rev, "states": map.states, "ledger": known});
-                shared.recorder.note(process, Kind::Invoke, "caught", json!({"event": event, "node": node}), Details::default());
-                shared.recorder.note(process, Kind::Ok, "caught", value, Details { node: Some(node), ..Details::default() });
+                let value = json!({
+                    "event": event,
+                    "node": node,
+                    "rev": map.rev,
+                    "states": map.states,
+                    "ledger": known,
+                });
+                shared.recorder.note(
+                    process,
+                    Kind::Invoke,
+                    "caught",
+                    json!({"event": event, "node": node}),
+                    Details::default(),
+                );
+                shared.recorder.note(
+                    process,
+                    Kind::Ok,
+                    "caught",
+                    value,
+                    Details { node: Some(node), ..Details::default() },
+                );
                 return Ok(());
             }
             let open = match frames.take() {
                 Some(open) => Some(open),
-                None => Frames::open(&shared.cluster.url(node), &self.hall.events[event], map.rev, number.is_multiple_of(2)).await.ok(),
+                None => Frames::open(
+                    &shared.cluster.url(node),
+                    &self.hall.events[event],
+                    map.rev,
+                    number.is_multiple_of(2),
+                )
+                .await
+                .ok(),
             };
             let Some(mut open) = open else {
                 tokio::time::sleep(Duration::from_millis(100)).await;
                 continue;
             };
-            if let Ok(Ok(message)) = tokio::time::timeout(Duration::from_millis(500), open.next()).await {
+            if let Ok(Ok(message)) =
+                tokio::time::timeout(Duration::from_millis(500), open.next()).await
+            {
                 let before = map.rev;
                 let took = map.take(&message);
-                record_message(shared, process, "frame", event, node, &message, before, &took, &map);
+                record_message(
+                    shared, process, "frame", event, node, &message, before, &took, &map,
+                );
                 if !matches!(took, Ok(Effect::Up)) {
                     continue;
                 }
@@ -134,26 +192,51 @@ impl Maps {
     /// Reads the ledger's state at revisions that watchers have seen.
     async fn read_past_states(&self, shared: &Shared) {
         let mut seen: BTreeSet<(u64, u64)> = BTreeSet::new();
-        for record in shared.recorder.records().iter().filter(|record| record.f == "frame" && record.kind == Kind::Ok) {
+        for record in shared
+            .recorder
+            .records()
+            .iter()
+            .filter(|record| record.f == "frame" && record.kind == Kind::Ok)
+        {
             seen.extend(record.value["event"].as_u64().zip(record.value["rev"].as_u64()));
         }
+
         let process = shared.next_process();
         let step = (seen.len() / COMPARED).max(1);
         for (event, rev) in seen.into_iter().step_by(step) {
             let id = &self.hall.events[event as usize];
-            let Some(position) = super::setup::position_of(&shared.cluster, id).await else { continue };
+            let Some(position) = super::setup::position_of(&shared.cluster, id).await else {
+                continue;
+            };
             let path = format!("/event/{id}/seat?as_of={}:{rev}", position.group);
             for node in shared.cluster.nodes() {
                 let base = shared.cluster.url(node);
-                let CallResult::Definite(reply) = shared.http.send(&Request { base: &base, path: &path, ..Request::default() }).await
+                let CallResult::Definite(reply) = shared
+                    .http
+                    .send(&Request { base: &base, path: &path, ..Request::default() })
+                    .await
                 else {
                     continue;
                 };
                 // A node that started from a snapshot no longer has old revisions.
-                let Some(known) = states(&reply.body).filter(|_| reply.status == 200) else { continue };
+                let Some(known) = states(&reply.body).filter(|_| reply.status == 200) else {
+                    continue;
+                };
                 let value = json!({"event": event, "rev": rev, "states": known});
-                shared.recorder.note(process, Kind::Invoke, "as_of", json!({"event": event, "rev": rev}), Details::default());
-                shared.recorder.note(process, Kind::Ok, "as_of", value, Details { node: Some(node), ..Details::default() });
+                shared.recorder.note(
+                    process,
+                    Kind::Invoke,
+                    "as_of",
+                    json!({"event": event, "rev": rev}),
+                    Details::default(),
+                );
+                shared.recorder.note(
+                    process,
+                    Kind::Ok,
+                    "as_of",
+                    value,
+                    Details { node: Some(node), ..Details::default() },
+                );
                 break;
             }
         }
@@ -174,19 +257,48 @@ fn record_message(
     map: &MapCopy,
 ) {
     let details = |error: Option<String>| Details { node: Some(node), error, position: None };
-    shared.recorder.note(process, Kind::Invoke, f, json!({"event": event, "from": before}), details(None));
+    shared.recorder.note(
+        process,
+        Kind::Invoke,
+        f,
+        json!({"event": event, "from": before}),
+        details(None),
+    );
     let kind = &message["type"];
     match took {
         Ok(Effect::Up) => {
-            let value = json!({"event": event, "kind": kind, "prev": before, "rev": map.rev, "states": map.states});
+            let value = json!({
+                "event": event,
+                "kind": kind,
+                "prev": before,
+                "rev": map.rev,
+                "states": map.states,
+            });
             shared.recorder.note(process, Kind::Ok, f, value, details(None));
         }
         Ok(other) => {
-            let value = json!({"event": event, "kind": kind, "prev": message["prev"], "rev": message["rev"]});
-            shared.recorder.note(process, Kind::Fail, f, value, details(Some(format!("{other:?}").to_lowercase())));
+            let value = json!({
+                "event": event,
+                "kind": kind,
+                "prev": message["prev"],
+                "rev": message["rev"],
+            });
+            shared.recorder.note(
+                process,
+                Kind::Fail,
+                f,
+                value,
+                details(Some(format!("{other:?}").to_lowercase())),
+            );
         }
         Err(error) => {
-            shared.recorder.note(process, Kind::Fail, f, message.clone(), details(Some(format!("unexpected message: {error}"))));
+            shared.recorder.note(
+                process,
+                Kind::Fail,
+                f,
+                message.clone(),
+                details(Some(format!("unexpected message: {error}"))),
+            );
         }
     }
 }
@@ -196,13 +308,24 @@ impl Work for Maps {
         self.hall.event()
     }
 
-    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) -> BoxFuture<'static, ()> {
+    fn client(
+        self: Arc<Self>,
+        shared: Arc<Shared>,
+        number: u64,
+        habits: Behaviour,
+    ) -> BoxFuture<'static, ()> {
         Box::pin(self.go(shared, number, habits))
     }
 
     fn end<'a>(&'a self, shared: &'a Arc<Shared>) -> BoxFuture<'a, anyhow::Result<Verdict>> {
         Box::pin(async move {
-            let known: Vec<(u64, usize)> = self.cursors.lock().unwrap_or_else(PoisonError::into_inner).keys().copied().collect();
+            let known: Vec<(u64, usize)> = self
+                .cursors
+                .lock()
+                .unwrap_or_else(PoisonError::into_inner)
+                .keys()
+                .copied()
+                .collect();
             let nodes = shared.cluster.nodes();
             for (turn, cursor) in known.into_iter().enumerate() {
                 self.catch_up(shared, nodes[turn % nodes.len()], cursor).await?;

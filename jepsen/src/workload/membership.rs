@@ -1,4 +1,5 @@
-//! Bookings of a few seats while nodes join and leave. At the end, the registry and the voters are checked.
+//! Bookings of a few seats while nodes join and leave. At the end, the registry and the voters are
+//! checked.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -26,7 +27,12 @@ impl Work for Members {
         self.hall.event()
     }
 
-    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) -> BoxFuture<'static, ()> {
+    fn client(
+        self: Arc<Self>,
+        shared: Arc<Shared>,
+        number: u64,
+        habits: Behaviour,
+    ) -> BoxFuture<'static, ()> {
         Work::client(self.hall.clone(), shared, number, habits)
     }
 
@@ -56,7 +62,8 @@ async fn registry(shared: &Shared) -> Value {
     let mut expected = Vec::new();
     let mut views = Vec::new();
     for node in shared.cluster.nodes() {
-        let list = shared.cluster.get_as_operator(node, "/cluster/member").await.unwrap_or_default();
+        let list =
+            shared.cluster.get_as_operator(node, "/cluster/member").await.unwrap_or_default();
         expected.push(json!({"node": node, "shard": shared.cluster.shard(node).to_string()}));
         views.push(json!({"by": node, "members": list["data"]}));
     }

@@ -1,5 +1,6 @@
-//! Queues: people join through any node, in several tabs at once, give up before the response arrives, and come back without their pass.
-//! After the draw, they enter when their turn comes, and book. At the end, many join again, and the public record is read.
+//! Queues: people join through any node, in several tabs at once, give up before the response
+//! arrives, and come back without their pass. After the draw, they enter when their turn comes, and
+//! book. At the end, many join again, and the public record is read.
 
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -25,11 +26,13 @@ use crate::run::Plan;
 
 /// Seats per event.
 const SEATS: u64 = 24;
-/// The number of queues in a run. Early joining ends for one after the other, so people can always join one of them and enter another.
+/// The number of queues in a run. Early joining ends for one after the other, so people can always
+/// join one of them and enter another.
 const QUEUES: u64 = 8;
 /// The shortest and the longest time between the ends of early joining of two queues, in seconds.
 const PERIOD_S: (u64, u64) = (5, 60);
-/// The time from the end of early joining until everyone knows their position: the list is closed after 10 s.
+/// The time from the end of early joining until everyone knows their position: the list is closed
+/// after 10 s.
 const DRAWN_AFTER: Duration = Duration::from_secs(13);
 /// How long people can hold seats after entering, in seconds. `check::queue` knows it.
 const SESSION_S: u64 = 60;
@@ -70,7 +73,8 @@ struct Fan {
 
 /// A client has an account, and uses it for many people, one after the other.
 struct Client {
-    /// The nodes that it calls; `None` = all. At the end of a run, it must not wait for nodes that lost their data.
+    /// The nodes that it calls; `None` = all. At the end of a run, it must not wait for nodes that
+    /// lost their data.
     only: Option<Vec<u64>>,
     me: Person,
     /// Sends every write several times.
@@ -79,7 +83,8 @@ struct Client {
     tabs: Vec<Buyer>,
     /// People who have not entered.
     waiting: Vec<Fan>,
-    /// Somebody who may have a session. An account has only one at a time, so nobody else enters before it is certainly over.
+    /// Somebody who may have a session. An account has only one at a time, so nobody else enters
+    /// before it is certainly over.
     inside: Option<Fan>,
 }
 
@@ -98,7 +103,14 @@ enum EnterResult {
 impl Client {
     fn new(shared: &Arc<Shared>, me: &Person, draw: impl Fn(&str) -> Draw, copies: u64) -> Self {
         let tabs = ["tab 1", "tab 2", "tab 3"].map(|tab| Buyer::new(shared, draw(tab), 1)).into();
-        Self { only: None, me: me.clone(), buyer: Buyer::new(shared, draw("client"), copies), tabs, waiting: Vec::new(), inside: None }
+        Self {
+            only: None,
+            me: me.clone(),
+            buyer: Buyer::new(shared, draw("client"), copies),
+            tabs,
+            waiting: Vec::new(),
+            inside: None,
+        }
     }
 
     /// Up to this many different nodes, in random order.
@@ -109,7 +121,8 @@ impl Client {
         nodes
     }
 
-    /// Sends a request to these nodes at the same time, each from another tab. Some people give up before the response arrives.
+    /// Sends a request to these nodes at the same time, each from another tab. Some people give up
+    /// before the response arrives.
     async fn send(&mut self, write: &Write, nodes: &[u64]) -> Vec<Outcome> {
         let sent = self.tabs.iter_mut().zip(nodes).map(|(tab, node)| {
             let timeout = Duration::from_millis(1 + tab.draw.below(80));
@@ -121,12 +134,14 @@ impl Client {
 }
 
 impl Queues {
-    /// Puts all events on sale that a run of this length needs, with their queues, and creates the accounts.
+    /// Puts all events on sale that a run of this length needs, with their queues, and creates the
+    /// accounts.
     pub async fn open(shared: &Shared, plan: &Plan) -> anyhow::Result<Self> {
         let time_s = plan.time.as_secs().max(1);
         let period_s = (time_s / QUEUES).clamp(PERIOD_S.0, PERIOD_S.1);
         // The last account enters at the end.
-        let hall = Hall::with_events(shared, SEATS, plan.clients + 1, time_s.div_ceil(period_s)).await?;
+        let hall =
+            Hall::with_events(shared, SEATS, plan.clients + 1, time_s.div_ceil(period_s)).await?;
         for event in &hall.events {
             wait_until_on_sale(shared, event).await?;
         }
@@ -140,8 +155,12 @@ impl Queues {
     }
 
     async fn go(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) {
-        let mut client =
-            Client::new(&shared, &self.hall.people[number as usize], |name| Draw::of(habits.seed, name, number), habits.copies);
+        let mut client = Client::new(
+            &shared,
+            &self.hall.people[number as usize],
+            |name| Draw::of(habits.seed, name, number),
+            habits.copies,
+        );
         let mut turn = 0;
         while !habits.stop.load(Relaxed) {
             turn += 1;
@@ -166,7 +185,8 @@ impl Queues {
         let now = Instant::now();
         let draw = &mut client.buyer.draw;
         let early = self.queues.iter().position(|queue| now < queue.closes);
-        let late: Vec<usize> = (0..self.queues.len()).filter(|event| self.is_drawn(*event)).collect();
+        let late: Vec<usize> =
+            (0..self.queues.len()).filter(|event| self.is_drawn(*event)).collect();
         let event = match early {
             Some(event) if late.is_empty() || !draw.chance(25) => event,
             _ if late.is_empty() => return,
@@ -176,6 +196,7 @@ impl Queues {
         let tabs = 1 + draw.below(3);
         let nodes = client.nodes(tabs);
         let joined = self.join(client, &fan, &nodes).await;
+
         // People who got no response retry later.
         self.fans.lock().unwrap_or_else(PoisonError::into_inner).push(fan.clone());
         client.waiting.push(joined.unwrap_or(fan));
@@ -201,19 +222,34 @@ impl Queues {
             let _ = self.hall.read_seats(buyer, event).await;
             return;
         }
-        let read = Read { f: "queue", asked: json!({"event": event}), path: &self.queues[event].path, token: None, absent: None };
+
+        let read = Read {
+            f: "queue",
+            asked: json!({"event": event}),
+            path: &self.queues[event].path,
+            token: None,
+            absent: None,
+        };
         let shown = |reply: &Reply| {
             let body = &reply.body;
-            Some(json!({"state": body["state"], "count": body["count"], "root": body["root"], "threshold": body["threshold"]}))
+            Some(json!({
+                "state": body["state"],
+                "count": body["count"],
+                "root": body["root"],
+                "threshold": body["threshold"],
+            }))
         };
         let _ = buyer.read(read, shown).await;
     }
 
-    /// Books for somebody who may be inside, or else for somebody whose turn may have come. If there is nobody, somebody new joins.
+    /// Books for somebody who may be inside, or else for somebody whose turn may have come. If
+    /// there is nobody, somebody new joins.
     async fn buy(&self, client: &mut Client, name: String) {
         let inside = client.inside.take();
         let was_inside = inside.is_some();
-        let Some(mut fan) = inside.or_else(|| self.next(client)) else { return self.join_as_new(client, name).await };
+        let Some(mut fan) = inside.or_else(|| self.next(client)) else {
+            return self.join_as_new(client, name).await;
+        };
         let node = client.nodes(1);
         if fan.position.is_none() && !was_inside {
             let known = self.join(client, &fan, &node).await;
@@ -239,7 +275,8 @@ impl Queues {
     /// Somebody whose turn may have come: mostly the one with the lowest position.
     fn next(&self, client: &mut Client) -> Option<Fan> {
         let waiting = &mut client.waiting;
-        let mut ready: Vec<usize> = (0..waiting.len()).filter(|at| self.is_drawn(waiting[*at].event)).collect();
+        let mut ready: Vec<usize> =
+            (0..waiting.len()).filter(|at| self.is_drawn(waiting[*at].event)).collect();
         ready.sort_by_key(|at| waiting[*at].position);
         let first = *ready.first()?;
         let draw = &mut client.buyer.draw;
@@ -247,39 +284,60 @@ impl Queues {
         Some(waiting.swap_remove(at))
     }
 
-    /// Proves who a person is, and returns the request that needs the proof. They can do that at any time and get the same pass.
+    /// Proves who a person is, and returns the request that needs the proof. They can do that at
+    /// any time and get the same pass.
     async fn prove(&self, client: &mut Client, f: &'static str, fan: &Fan) -> Option<Write> {
         let node = *client.nodes(1).first()?;
         let queue = &self.queues[fan.event];
         let token = &client.me.token;
-        let write = |f: &'static str, asked: Value, path: String, body: Value, pass: Option<String>| {
+        let write = |f: &'static str,
+                     asked: Value,
+                     path: String,
+                     body: Value,
+                     pass: Option<String>| {
             let method = Method::POST;
             let token = token.clone();
             Write { f, asked, method, path, key: String::new(), body, token, if_match: None, pass }
         };
-        let proof = json!({"partner": {"name": fan.name, "signature": hex(&hmac(&queue.key, fan.name.as_bytes()))}});
-        let proof = write("pass", json!({"event": fan.event, "name": fan.name}), format!("{}/pass", queue.path), proof, None);
-        let Outcome::Reply(reply) = client.tabs[0].write_once(node, &proof, None, value).await else { return None };
+        let proof = json!({
+            "partner": {"name": fan.name, "signature": hex(&hmac(&queue.key, fan.name.as_bytes()))},
+        });
+        let proof = write(
+            "pass",
+            json!({"event": fan.event, "name": fan.name}),
+            format!("{}/pass", queue.path),
+            proof,
+            None,
+        );
+        let Outcome::Reply(reply) = client.tabs[0].write_once(node, &proof, None, value).await
+        else {
+            return None;
+        };
         let pass = reply.body["pass"].as_str()?.to_owned();
         let asked = json!({"event": fan.event, "person": reply.body["person"], "by": client.me.id});
         let path = if f == "enter" { format!("{}/enter", queue.path) } else { queue.path.clone() };
         Some(write(f, asked, path, Value::Null, Some(pass)))
     }
 
-    /// Joins at these nodes at the same time. Returns the person with their position, if a response has their place.
+    /// Joins at these nodes at the same time. Returns the person with their position, if a response
+    /// has their place.
     async fn join(&self, client: &mut Client, fan: &Fan, nodes: &[u64]) -> Option<Fan> {
         let join = self.prove(client, "join", fan).await?;
-        let place = client.send(&join, nodes).await.into_iter().find_map(|outcome| match outcome {
-            Outcome::Reply(reply) if reply.status == 200 => Some(reply.body),
-            _ => None,
-        })?;
-        let position = place["position"].as_str().and_then(|text| u64::from_str_radix(text, 16).ok());
+        let place =
+            client.send(&join, nodes).await.into_iter().find_map(|outcome| match outcome {
+                Outcome::Reply(reply) if reply.status == 200 => Some(reply.body),
+                _ => None,
+            })?;
+        let position =
+            place["position"].as_str().and_then(|text| u64::from_str_radix(text, 16).ok());
         Some(Fan { position, ..fan.clone() })
     }
 
     /// Asks to enter, at one or all nodes.
     async fn enter(&self, client: &mut Client, fan: &Fan) -> EnterResult {
-        let Some(enter) = self.prove(client, "enter", fan).await else { return EnterResult::NotYet };
+        let Some(enter) = self.prove(client, "enter", fan).await else {
+            return EnterResult::NotYet;
+        };
         let count = if client.buyer.draw.chance(25) { 3 } else { 1 };
         let nodes = client.nodes(count);
         let mut turn = EnterResult::NotYet;
@@ -289,7 +347,9 @@ impl Queues {
                     return EnterResult::Inside(body["pass"].as_str().unwrap_or_default().into());
                 }
                 // Or they have a session with another account, which holds seats.
-                Outcome::Reply(reply) if reply.body["reason"] == "not_in_queue" || reply.code() == "wrong_state" => {
+                Outcome::Reply(reply)
+                    if reply.body["reason"] == "not_in_queue" || reply.code() == "wrong_state" =>
+                {
                     turn = EnterResult::Over
                 }
                 Outcome::Open if matches!(turn, EnterResult::NotYet) => turn = EnterResult::Unknown,
@@ -299,8 +359,14 @@ impl Queues {
         turn
     }
 
-    /// Waits until a queue is open. Then people come back, and one of them enters. Returns what did not work.
-    async fn finish(&self, client: &mut Client, event: usize, nodes: &[u64]) -> anyhow::Result<Option<String>> {
+    /// Waits until a queue is open. Then people come back, and one of them enters. Returns what did
+    /// not work.
+    async fn finish(
+        &self,
+        client: &mut Client,
+        event: usize,
+        nodes: &[u64],
+    ) -> anyhow::Result<Option<String>> {
         let shared = client.buyer.shared.clone();
         let mut since = Instant::now();
         let path = format!("{}?consistency=linearizable", self.queues[event].path);
@@ -309,14 +375,21 @@ impl Queues {
             match state["state"].as_str() {
                 // After a restore, people have ten more minutes to join early.
                 Some("joining") if state["incarnation"] != 0 => break false,
-                // Clocks that were hours ahead have moved the close by as much, and it never moves back (`docs/queue.md`).
-                Some("joining") if state["closes_at"].as_str() > Some(&super::setup::time_in(3600)) => break false,
+                // Clocks that were hours ahead have moved the close by as much, and it never moves
+                // back (`docs/queue.md`).
+                Some("joining")
+                    if state["closes_at"].as_str() > Some(&super::setup::time_in(3600)) =>
+                {
+                    break false;
+                }
                 // Each outage in the last minute has moved the close.
                 Some("joining") if state["as_of"].as_str() < state["closes_at"].as_str() => {
                     tokio::time::sleep(PAUSE).await;
                     since = Instant::now();
                 }
-                Some("joining" | "drawing") if since.elapsed() < SETTLE => tokio::time::sleep(PAUSE).await,
+                Some("joining" | "drawing") if since.elapsed() < SETTLE => {
+                    tokio::time::sleep(PAUSE).await
+                }
                 state => break !matches!(state, Some("joining" | "drawing")),
             }
         };
@@ -331,7 +404,12 @@ impl Queues {
                 match self.join(client, fan, &[*node]).await {
                     Some(joined) => break joined,
                     None if since.elapsed() < SETTLE => tokio::time::sleep(PAUSE).await,
-                    None => return Ok(Some(format!("node {node} does not tell {} their place in queue {event}", fan.name))),
+                    None => {
+                        return Ok(Some(format!(
+                            "node {node} does not tell {} their place in queue {event}",
+                            fan.name
+                        )));
+                    }
                 }
             });
         }
@@ -350,8 +428,14 @@ impl Queues {
         Ok(None)
     }
 
-    /// Records everything that is public about a queue, and the join list of each node. Returns the nodes that do not have it.
-    async fn record(&self, shared: &Shared, event: usize, nodes: &[u64]) -> anyhow::Result<Vec<u64>> {
+    /// Records everything that is public about a queue, and the join list of each node. Returns the
+    /// nodes that do not have it.
+    async fn record(
+        &self,
+        shared: &Shared,
+        event: usize,
+        nodes: &[u64],
+    ) -> anyhow::Result<Vec<u64>> {
         let Queue { path, commitment, .. } = &self.queues[event];
         let mut entries = Vec::new();
         let first = format!("{path}/entry?consistency=linearizable&limit=100");
@@ -361,6 +445,7 @@ impl Queues {
             entries.extend(page["data"].as_array().into_iter().flatten().cloned());
             next = page["next_cursor"].as_str().map(|cursor| format!("{first}&cursor={cursor}"));
         }
+
         let draw = read(shared, &format!("{path}/draw?consistency=linearizable"), None).await?.body;
         let state = read(shared, &format!("{path}?consistency=linearizable"), None).await?.body;
         let mut lists = Vec::new();
@@ -374,6 +459,7 @@ impl Queues {
         if lists.is_empty() {
             return Ok(without);
         }
+
         let process = shared.next_process();
         let asked = json!({"event": event, "commitment": commitment});
         let record = json!({"state": state, "draw": draw, "entries": entries, "lists": lists});
@@ -385,19 +471,33 @@ impl Queues {
 
 impl Queue {
     /// Gives an event a queue that people can join early until shortly after this time.
-    async fn create(shared: &Shared, coordinator: &str, event: &str, closes: Instant) -> anyhow::Result<Self> {
+    async fn create(
+        shared: &Shared,
+        coordinator: &str,
+        event: &str,
+        closes: Instant,
+    ) -> anyhow::Result<Self> {
         let path = format!("/event/{event}/queue");
         let by = Some(coordinator);
         let closes_in_s = closes.saturating_duration_since(Instant::now()).as_secs() + 2;
         let terms = json!({
-            "closes_at": setup::time_in(closes_in_s), "identities": ["partner"], "active_max": 50, "rate_max": 50, "session_s": SESSION_S,
+            "closes_at": setup::time_in(closes_in_s),
+            "identities": ["partner"],
+            "active_max": 50,
+            "rate_max": 50,
+            "session_s": SESSION_S,
             "spread_s": 0,
         });
         let create = format!("{path}/create");
         let key = format!("queue {event}");
-        let created = setup::post_until_definite(&shared.cluster, &shared.http, by, &create, &key, &terms).await?;
+        let created =
+            setup::post_until_definite(&shared.cluster, &shared.http, by, &create, &key, &terms)
+                .await?;
         let status = read(shared, &format!("{path}/status"), by).await?;
-        let key = status.body["partner_key"].as_str().and_then(hash).context("the queue has no key for partners")?;
+        let key = status.body["partner_key"]
+            .as_str()
+            .and_then(hash)
+            .context("the queue has no key for partners")?;
         Ok(Self { path, key, commitment: created.body["commitment"].clone(), closes })
     }
 }
@@ -407,7 +507,12 @@ impl Work for Queues {
         self.hall.event()
     }
 
-    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) -> BoxFuture<'static, ()> {
+    fn client(
+        self: Arc<Self>,
+        shared: Arc<Shared>,
+        number: u64,
+        habits: Behaviour,
+    ) -> BoxFuture<'static, ()> {
         Box::pin(self.go(shared, number, habits))
     }
 
@@ -436,7 +541,9 @@ impl Work for Queues {
             verdict.unknown.extend(failed);
             for event in 0..self.queues.len() {
                 let without = self.record(shared, event, &nodes).await?;
-                verdict.unknown.extend(without.iter().map(|node| format!("node {node} does not have the join list of queue {event}")));
+                verdict.unknown.extend(without.iter().map(|node| {
+                    format!("node {node} does not have the join list of queue {event}")
+                }));
             }
             Ok(verdict)
         })
@@ -450,8 +557,12 @@ async fn wait_until_on_sale(shared: &Shared, event: &str) -> anyhow::Result<()> 
     loop {
         for node in shared.cluster.nodes() {
             let base = shared.cluster.url(node);
-            let response = shared.http.send(&Request { base: &base, path: &path, ..Request::default() }).await;
-            if matches!(response, CallResult::Definite(reply) if reply.body["sale_round"].is_string()) {
+            let response =
+                shared.http.send(&Request { base: &base, path: &path, ..Request::default() }).await;
+            if matches!(
+                response,
+                CallResult::Definite(reply) if reply.body["sale_round"].is_string()
+            ) {
                 return Ok(());
             }
         }
@@ -471,7 +582,9 @@ async fn list(shared: &Shared, node: u64, queue: &str, count: u64) -> Option<Vec
             CallResult::Definite(reply) if reply.status == 200 => tiles.push(reply.body),
             // Its list is shorter than that of another node.
             CallResult::Definite(_) => break,
-            CallResult::Again(_) | CallResult::Unknown(_) if since.elapsed() > SETTLE => return None,
+            CallResult::Again(_) | CallResult::Unknown(_) if since.elapsed() > SETTLE => {
+                return None;
+            }
             CallResult::Again(_) | CallResult::Unknown(_) => tokio::time::sleep(PAUSE).await,
         }
     }
@@ -484,15 +597,25 @@ fn value(write: &Write, reply: &Reply) -> Result<Value, (String, Value)> {
     let body = &reply.body;
     match (write.f, reply.status) {
         ("pass", 200) => Ok(json!({"person": body["person"]})),
-        ("join", 200) if body["person"] == write.asked["person"] && body["number"].is_u64() && body["early"].is_boolean() => {
-            Ok(json!({"number": body["number"], "early": body["early"], "position": body["position"]}))
+        ("join", 200)
+            if body["person"] == write.asked["person"]
+                && body["number"].is_u64()
+                && body["early"].is_boolean() =>
+        {
+            Ok(json!({
+                "number": body["number"],
+                "early": body["early"],
+                "position": body["position"],
+            }))
         }
         ("enter", 200) => Ok(json!({})),
         ("enter", 409) if matches!(code, "not_your_turn" | "not_in_queue") => {
             Err((body["reason"].as_str().unwrap_or(code).to_owned(), Value::Null))
         }
         ("enter", 409) if code == "wrong_state" => Err((code.to_owned(), Value::Null)),
-        (f @ ("pass" | "join" | "enter"), status) => Err((format!("unexpected response to {f}: {status} {code}"), Value::Null)),
+        (f @ ("pass" | "join" | "enter"), status) => {
+            Err((format!("unexpected response to {f}: {status} {code}"), Value::Null))
+        }
         _ => seat::value(write, reply),
     }
 }

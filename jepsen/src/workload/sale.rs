@@ -1,6 +1,7 @@
-//! Purchases with payments: many clients buy seats of one event with cards that succeed, are declined, need the bank's consent, respond
-//! slowly or lose responses, and refund some of them. At the end, the provider's ledger, the orders, the tickets and the seats are
-//! compared. With faults of the archive, the clients also read and refund the orders of past events.
+//! Purchases with payments: many clients buy seats of one event with cards that succeed, are
+//! declined, need the bank's consent, respond slowly or lose responses, and refund some of them. At
+//! the end, the provider's ledger, the orders, the tickets and the seats are compared. With faults
+//! of the archive, the clients also read and refund the orders of past events.
 
 mod past;
 mod refunds;
@@ -31,10 +32,18 @@ use crate::run::Plan;
 use past::PastEvents;
 use refunds::Purchases;
 
-/// Each of these cards pays for one hold in `CARD_DRAWS`. The other holds are paid with a card that works.
-const CARDS: [&str; 6] =
-    ["pm_test_declined", "pm_test_insufficient_funds", "pm_test_slow", "pm_test_lost_answer", CARD_WITH_BANK, CARD_WITH_BANK];
-/// Further cards for the fault `provider-errors`. They get a 500 every time, also after their key is forgotten.
+/// Each of these cards pays for one hold in `CARD_DRAWS`. The other holds are paid with a card that
+/// works.
+const CARDS: [&str; 6] = [
+    "pm_test_declined",
+    "pm_test_insufficient_funds",
+    "pm_test_slow",
+    "pm_test_lost_answer",
+    CARD_WITH_BANK,
+    CARD_WITH_BANK,
+];
+/// Further cards for the fault `provider-errors`. They get a 500 every time, also after their key
+/// is forgotten.
 const CARDS_WITH_ERRORS: [&str; 3] = ["pm_test_error", "pm_test_error_after", "pm_test_error_late"];
 /// These pay with a confirmation token, for a card whose number starts like this.
 const NUMBERS: [(&str, &str); 2] = [("pm_test_ok", "999900"), (CARD_WITH_BANK, "999903")];
@@ -49,7 +58,12 @@ impl Work for Shop {
         &self.event
     }
 
-    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) -> BoxFuture<'static, ()> {
+    fn client(
+        self: Arc<Self>,
+        shared: Arc<Shared>,
+        number: u64,
+        habits: Behaviour,
+    ) -> BoxFuture<'static, ()> {
         Box::pin(self.shop(shared, number, habits))
     }
 
@@ -89,22 +103,45 @@ impl Shop {
         let http = &shared.http;
         let coordinator = cluster.token("coordinator", None)?;
         // A run lasts until the cluster has grown, however long that takes.
-        let wanted = if plan.grows() { u64::MAX } else { (plan.time.as_secs_f64() * plan.rate) as u64 };
+        let wanted =
+            if plan.grows() { u64::MAX } else { (plan.time.as_secs_f64() * plan.rate) as u64 };
         let seats = wanted.clamp(50, 900);
         let venue = setup::venue(cluster, http, &coordinator, "The Whole House", seats).await?;
         let mut body = setup::event_body("The Whole House", &venue, PRICE);
         body["refunds"] = json!({"who": "buyer"});
-        let event = setup::id(&setup::post_until_definite(cluster, http, Some(&coordinator), "/event", "event on sale", &body).await?)?;
+        let event = setup::id(
+            &setup::post_until_definite(
+                cluster,
+                http,
+                Some(&coordinator),
+                "/event",
+                "event on sale",
+                &body,
+            )
+            .await?,
+        )?;
         let mut people = Vec::new();
         for number in 0..plan.clients {
             people.push(setup::person(cluster, http, &format!("buyer-{number}")).await?);
         }
-        let with_errors = CARDS_WITH_ERRORS.into_iter().filter(|_| plan.faults.contains(&Fault::ProviderErrors));
+
+        let with_errors =
+            CARDS_WITH_ERRORS.into_iter().filter(|_| plan.faults.contains(&Fault::ProviderErrors));
         let cards = CARDS.into_iter().chain(with_errors).collect();
         let past = PastEvents::open(shared, plan, &coordinator, &people).await?;
         let provider = Provider::of(cluster)?;
         let books_file = plan.store.join("books.json");
-        Ok(Self { event, seats, people, coordinator, past, provider, tried: Mutex::default(), cards, books_file })
+        Ok(Self {
+            event,
+            seats,
+            people,
+            coordinator,
+            past,
+            provider,
+            tried: Mutex::default(),
+            cards,
+            books_file,
+        })
     }
 
     /// Runs one client until it is stopped.
@@ -132,19 +169,26 @@ impl Shop {
     async fn buy(&self, buyer: &mut Buyer, person: &Person, name: &str) -> Option<Value> {
         let event = &self.event;
         let quantity = 1 + buyer.draw.below(3);
-        let write = |f: &'static str, asked: Value, method: Method, path: String, body: Value| Write {
-            f,
-            asked,
-            method,
-            path,
-            key: format!("{f}-{name}"),
-            body,
-            token: person.token.clone(),
-            if_match: None,
-            pass: None,
-        };
+        let write =
+            |f: &'static str, asked: Value, method: Method, path: String, body: Value| Write {
+                f,
+                asked,
+                method,
+                path,
+                key: format!("{f}-{name}"),
+                body,
+                token: person.token.clone(),
+                if_match: None,
+                pass: None,
+            };
         let best = json!({"best": {"quantity": quantity, "split": true}});
-        let hold = write("hold", json!({"quantity": quantity}), Method::POST, format!("/event/{event}/hold"), best);
+        let hold = write(
+            "hold",
+            json!({"quantity": quantity}),
+            Method::POST,
+            format!("/event/{event}/hold"),
+            best,
+        );
         let held = ask(buyer, hold).await?;
         let id = held["id"].as_str().unwrap_or_default();
         let path = format!("/event/{event}/hold/{id}");
@@ -153,23 +197,40 @@ impl Shop {
             let _ = ask(buyer, write("release", asked, Method::DELETE, path, Value::Null)).await;
             return None;
         }
-        self.tried.lock().unwrap_or_else(PoisonError::into_inner).push((path.clone(), person.token.clone()));
-        let card = self.cards.get(buyer.draw.below(CARD_DRAWS) as usize).copied().unwrap_or("pm_test_ok");
-        let number =
-            NUMBERS.iter().find(|(method, _)| *method == card).map(|(_, start)| format!("{start}{:010}", buyer.draw.below(1 << 32)));
+        self.tried
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .push((path.clone(), person.token.clone()));
+        let card =
+            self.cards.get(buyer.draw.below(CARD_DRAWS) as usize).copied().unwrap_or("pm_test_ok");
+        let number = NUMBERS
+            .iter()
+            .find(|(method, _)| *method == card)
+            .map(|(_, start)| format!("{start}{:010}", buyer.draw.below(1 << 32)));
+
         // The other test methods have no card number, and a provider that is down makes no tokens.
         let token = self.provider.token(&number.unwrap_or_default()).await.unwrap_or_default();
-        let pay = |card: &str| write("confirm", asked.clone(), Method::POST, format!("{path}/pay"), json!({"payment_method": card}));
+        let pay = |card: &str| {
+            write(
+                "confirm",
+                asked.clone(),
+                Method::POST,
+                format!("{path}/pay"),
+                json!({"payment_method": card}),
+            )
+        };
         let mut paid = ask(buyer, pay(token.as_str().unwrap_or(card))).await;
         if paid.is_none() && buyer.draw.chance(50) {
-            paid = ask(buyer, Write { key: format!("second-card-{name}"), ..pay("pm_test_ok") }).await;
+            paid =
+                ask(buyer, Write { key: format!("second-card-{name}"), ..pay("pm_test_ok") }).await;
         } else if card == CARD_WITH_BANK && buyer.draw.chance(70) {
             visit_bank(buyer, &path, &person.token).await;
         }
         paid.filter(|paid| paid["object"] == "order")
     }
 
-    /// Compares money, orders, tickets and seats, until nothing is in progress at the provider and both sides agree.
+    /// Compares money, orders, tickets and seats, until nothing is in progress at the provider and
+    /// both sides agree.
     pub async fn balance(&self, shared: &Arc<Shared>) -> anyhow::Result<Verdict> {
         let since = Instant::now();
         let provider = &self.provider;
@@ -178,16 +239,24 @@ impl Shop {
         loop {
             let is_overdue = since.elapsed() > SETTLE;
             let intents = provider.ledger().await?;
-            let is_quiet = intents.iter().flat_map(|intent| &intent.refunds).all(|refund| refund.settles_ms.is_none());
+            let is_quiet = intents
+                .iter()
+                .flat_map(|intent| &intent.refunds)
+                .all(|refund| refund.settles_ms.is_none());
             if is_quiet || is_overdue {
-                let mut books = Books { intents, orders: self.orders(shared).await?, tickets: self.tickets(shared, &self.event).await? };
+                let mut books = Books {
+                    intents,
+                    orders: self.orders(shared).await?,
+                    tickets: self.tickets(shared, &self.event).await?,
+                };
                 let mut verdict = self.compare_seats(shared, &books).await?;
                 verdict.add(self.past.read_orders(shared, &mut books.orders).await?);
                 for event in self.past.events() {
                     books.tickets.extend(self.tickets(shared, &event).await?);
                 }
                 verdict.add(payments::check_money(&books, &ops));
-                // Orders show wall time, which the cluster corrects by hours after some faults of clocks.
+                // Orders show wall time, which the cluster corrects by hours after some faults of
+                // clocks.
                 if !shared.cluster.can_skew_clocks() {
                     verdict.add(payments::check_pins(&books));
                 }
@@ -204,16 +273,28 @@ impl Shop {
 
     /// The tickets of all buyers for an event.
     async fn tickets(&self, shared: &Shared, event: &str) -> anyhow::Result<Vec<Ticket>> {
-        let gate = read(shared, &format!("/event/{event}/gate"), Some(&self.coordinator)).await?.body;
-        let revoked = gate["revoked"].as_array().context("the gates have no list of revoked codes")?;
-        let revoked: BTreeSet<&str> = revoked.iter().filter(|code| code[1].is_null()).filter_map(|code| code[0].as_str()).collect();
+        let gate =
+            read(shared, &format!("/event/{event}/gate"), Some(&self.coordinator)).await?.body;
+        let revoked =
+            gate["revoked"].as_array().context("the gates have no list of revoked codes")?;
+        let revoked: BTreeSet<&str> = revoked
+            .iter()
+            .filter(|code| code[1].is_null())
+            .filter_map(|code| code[0].as_str())
+            .collect();
         let mut tickets = Vec::new();
         for person in &self.people {
             let mut path = "/user/ticket?limit=100".to_owned();
             loop {
                 let page = read(shared, &path, Some(&person.token)).await?;
-                for ticket in page.body["data"].as_array().into_iter().flatten().filter(|ticket| ticket["event"] == event) {
-                    let [id, order] = ["id", "order"].map(|name| ticket[name].as_str().unwrap_or_default().to_owned());
+                for ticket in page.body["data"]
+                    .as_array()
+                    .into_iter()
+                    .flatten()
+                    .filter(|ticket| ticket["event"] == event)
+                {
+                    let [id, order] = ["id", "order"]
+                        .map(|name| ticket[name].as_str().unwrap_or_default().to_owned());
                     let seat = ticket["seat"]["index"].as_u64().context("a ticket has no seat")?;
                     tickets.push(Ticket {
                         is_valid: ticket["state"] == "issued" || ticket["state"] == "past",
@@ -236,7 +317,9 @@ impl Shop {
         let mut orders = Vec::new();
         for (path, token) in tried {
             if let Some(order) = read(shared, &path, Some(&token)).await?.body["order"].as_str() {
-                orders.push(read(shared, &format!("/order/{order}"), Some(&self.coordinator)).await?.body);
+                orders.push(
+                    read(shared, &format!("/order/{order}"), Some(&self.coordinator)).await?.body,
+                );
             }
         }
         Ok(orders)
@@ -244,32 +327,66 @@ impl Shop {
 
     /// The sold seats are those of the valid tickets.
     async fn compare_seats(&self, shared: &Shared, books: &Books) -> anyhow::Result<Verdict> {
-        let map = read(shared, &format!("/event/{}/seat?consistency=linearizable", self.event), None).await?;
+        let map =
+            read(shared, &format!("/event/{}/seat?consistency=linearizable", self.event), None)
+                .await?;
         let states = super::seat::states(&map.body).context("the seat map has no states")?;
         let mut verdict = Verdict::default();
-        let mut wrong = |name: &str, detail: String| verdict.anomalies.push(Anomaly::new(name, detail, Vec::new()));
-        let good: Vec<u64> = books.tickets.iter().filter(|ticket| ticket.is_valid).map(|ticket| ticket.seat).collect();
-        let sold: BTreeSet<u64> = (0_u64..).zip(&states).filter(|(_, state)| **state == 2).map(|(seat, _)| seat).collect();
+        let mut wrong = |name: &str, detail: String| {
+            verdict.anomalies.push(Anomaly::new(name, detail, Vec::new()))
+        };
+        let good: Vec<u64> = books
+            .tickets
+            .iter()
+            .filter(|ticket| ticket.is_valid)
+            .map(|ticket| ticket.seat)
+            .collect();
+        let sold: BTreeSet<u64> = (0_u64..)
+            .zip(&states)
+            .filter(|(_, state)| **state == 2)
+            .map(|(seat, _)| seat)
+            .collect();
         let of_tickets: BTreeSet<u64> = good.iter().copied().collect();
         if of_tickets.len() != good.len() {
-            wrong("double_sale", format!("{} valid tickets for {} seats", good.len(), of_tickets.len()));
+            wrong(
+                "double_sale",
+                format!("{} valid tickets for {} seats", good.len(), of_tickets.len()),
+            );
         }
+
         for seat in sold.symmetric_difference(&of_tickets).take(5) {
             let is_sold = sold.contains(seat);
             let has_ticket = of_tickets.contains(seat);
-            wrong("tickets_are_not_the_seats", format!("seat {seat}: sold = {is_sold}, has a valid ticket = {has_ticket}"));
+            wrong(
+                "tickets_are_not_the_seats",
+                format!("seat {seat}: sold = {is_sold}, has a valid ticket = {has_ticket}"),
+            );
         }
+
         let paid = books.intents.iter().filter(|intent| intent.captured > 0);
         let paid: BTreeSet<&str> = paid.map(|intent| intent.order.as_str()).collect();
-        for ticket in books.tickets.iter().filter(|ticket| ticket.is_valid && !paid.contains(ticket.order.as_str())) {
-            wrong("ticket_without_money", format!("{} is valid, but nothing was captured for {}", ticket.id, ticket.order));
+        for ticket in books
+            .tickets
+            .iter()
+            .filter(|ticket| ticket.is_valid && !paid.contains(ticket.order.as_str()))
+        {
+            wrong(
+                "ticket_without_money",
+                format!("{} is valid, but nothing was captured for {}", ticket.id, ticket.order),
+            );
         }
         if states.len() as u64 != self.seats {
             wrong("seats_are_missing", format!("{} of {}", states.len(), self.seats));
         }
-        for (name, count) in [("seats sold", sold.len()), ("valid tickets", good.len()), ("payment intents", books.intents.len())] {
+
+        for (name, count) in [
+            ("seats sold", sold.len()),
+            ("valid tickets", good.len()),
+            ("payment intents", books.intents.len()),
+        ] {
             verdict.counts.insert(name.into(), count as u64);
         }
+
         let sum = |of: fn(&Intent) -> u64| books.intents.iter().map(of).sum();
         verdict.counts.insert("cents captured".into(), sum(|intent| intent.captured));
         verdict.counts.insert("cents refunded".into(), sum(Intent::refunded));
@@ -290,7 +407,9 @@ pub async fn read(shared: &Shared, path: &str, token: Option<&str>) -> anyhow::R
             let request = Request { base: &base, path, token, ..Request::default() };
             match shared.http.send(&request).await {
                 CallResult::Definite(reply) if reply.status == 200 => return Ok(reply),
-                CallResult::Definite(reply) => anyhow::bail!("GET {path}: {} {}", reply.status, reply.body),
+                CallResult::Definite(reply) => {
+                    anyhow::bail!("GET {path}: {} {}", reply.status, reply.body)
+                }
                 CallResult::Again(_) | CallResult::Unknown(_) => {}
             }
         }
@@ -299,7 +418,8 @@ pub async fn read(shared: &Shared, path: &str, token: Option<&str>) -> anyhow::R
     }
 }
 
-/// Accepts or declines a hold's payment on the bank's page. A buyer who does not get there abandons the payment.
+/// Accepts or declines a hold's payment on the bank's page. A buyer who does not get there abandons
+/// the payment.
 async fn visit_bank(buyer: &mut Buyer, hold: &str, token: &str) {
     let (polls, pause) = BANK_POLLS;
     for _ in 0..polls {
@@ -307,12 +427,20 @@ async fn visit_bank(buyer: &mut Buyer, hold: &str, token: &str) {
         let request = Request { base: &base, path: hold, token: Some(token), ..Request::default() };
         if let CallResult::Definite(reply) = buyer.shared.http.send(&request).await
             && let Some(url) = reply.body["next_action"]["url"].as_str()
-            && let Ok(browser) = client::builder().redirect(reqwest::redirect::Policy::none()).timeout(pause * polls).build()
+            && let Ok(browser) = client::builder()
+                .redirect(reqwest::redirect::Policy::none())
+                .timeout(pause * polls)
+                .build()
         {
-            let decision = if buyer.draw.chance(50) { "decision=accept" } else { "decision=decline" };
+            let decision =
+                if buyer.draw.chance(50) { "decision=accept" } else { "decision=decline" };
             let _ = browser.post(url).body(decision).send().await;
             if let Some(order) = reply.body["order"].as_str().filter(|_| buyer.draw.chance(50)) {
-                buyer.shared.http.send(&Request { path: &format!("/order/{order}"), ..request }).await;
+                buyer
+                    .shared
+                    .http
+                    .send(&Request { path: &format!("/order/{order}"), ..request })
+                    .await;
             }
             return;
         }
@@ -328,7 +456,8 @@ async fn ask(buyer: &mut Buyer, write: Write) -> Option<Value> {
     }
 }
 
-/// The result for the history. In addition to [`value`], a payment can fail or be in progress, and a refund has an id.
+/// The result for the history. In addition to [`value`], a payment can fail or be in progress, and
+/// a refund has an id.
 pub fn paid_value(write: &Write, reply: &Reply) -> Result<Value, (String, Value)> {
     match (write.f, reply.status) {
         ("confirm", 202) => Ok(json!({"state": "paying"})),

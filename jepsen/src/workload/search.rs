@@ -1,5 +1,6 @@
-//! A changing catalog during searches. Each client creates events, as drafts or published, and publishes, renames and cancels its own
-//! events, while all clients search for them. At the end, every node is searched for each event.
+//! A changing catalog during searches. Each client creates events, as drafts or published, and
+//! publishes, renames and cancels its own events, while all clients search for them. At the end,
+//! every node is searched for each event.
 
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -51,7 +52,17 @@ impl Catalog {
         let coordinator = cluster.token("coordinator", None)?;
         let venue = setup::venue(cluster, http, &coordinator, "Catalog", 4).await?;
         let body = setup::event_body("Firstling", &venue, 0);
-        let first = setup::id(&setup::post_until_definite(cluster, http, Some(&coordinator), "/event", "first", &body).await?)?;
+        let first = setup::id(
+            &setup::post_until_definite(
+                cluster,
+                http,
+                Some(&coordinator),
+                "/event",
+                "first",
+                &body,
+            )
+            .await?,
+        )?;
         Ok(Self { venue, coordinator, first, known: Mutex::default() })
     }
 
@@ -64,10 +75,13 @@ impl Catalog {
             match buyer.draw.below(100) {
                 0..40 => self.find(&mut buyer).await,
                 40..60 => self.show(&mut buyer).await,
-                _ if own.len() < EVENTS_EACH => own.extend(self.make(&mut buyer, &format!("{number}-{turn}")).await),
+                _ if own.len() < EVENTS_EACH => {
+                    own.extend(self.make(&mut buyer, &format!("{number}-{turn}")).await)
+                }
                 _ => {
                     let which = buyer.draw.below(own.len() as u64) as usize;
-                    if !self.change(&mut buyer, &mut own[which], &format!("{number}-{turn}")).await {
+                    if !self.change(&mut buyer, &mut own[which], &format!("{number}-{turn}")).await
+                    {
                         // The event's state is unknown until the end of the run.
                         own.remove(which);
                     }
@@ -83,7 +97,9 @@ impl Catalog {
         let mut body = setup::event_body(&word, &self.venue, 0);
         body["draft"] = is_draft.into();
         let asked = json!({"word": word, "draft": is_draft});
-        let made = ask(buyer, self.write("make", name, asked, Method::POST, "/event".into(), body, None)).await?;
+        let made =
+            ask(buyer, self.write("make", name, asked, Method::POST, "/event".into(), body, None))
+                .await?;
         let id = made["id"].as_str()?.to_owned();
         let mut known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
         known.push((id.clone(), vec![word]));
@@ -98,12 +114,36 @@ impl Catalog {
         let changed = match buyer.draw.below(10) {
             _ if own.is_over => return true,
             0..4 if own.is_draft => {
-                let done = ask(buyer, self.write("publish", name, asked, Method::POST, path + "/publish", json!({}), None)).await;
+                let done = ask(
+                    buyer,
+                    self.write(
+                        "publish",
+                        name,
+                        asked,
+                        Method::POST,
+                        path + "/publish",
+                        json!({}),
+                        None,
+                    ),
+                )
+                .await;
                 own.is_draft &= done.is_none();
                 done
             }
             9 if !own.is_draft => {
-                let done = ask(buyer, self.write("cancel", name, asked, Method::POST, path + "/cancel", json!({}), None)).await;
+                let done = ask(
+                    buyer,
+                    self.write(
+                        "cancel",
+                        name,
+                        asked,
+                        Method::POST,
+                        path + "/cancel",
+                        json!({}),
+                        None,
+                    ),
+                )
+                .await;
                 own.is_over = done.is_some();
                 return done.is_some();
             }
@@ -113,7 +153,11 @@ impl Catalog {
                 let body = json!({"name": word});
                 // A search may find the new name as soon as the request is sent.
                 self.known.lock().unwrap_or_else(PoisonError::into_inner)[own.place].1.push(word);
-                ask(buyer, self.write("rename", name, asked, Method::PATCH, path, body, Some(own.version))).await
+                ask(
+                    buyer,
+                    self.write("rename", name, asked, Method::PATCH, path, body, Some(own.version)),
+                )
+                .await
             }
         };
         let version = changed.as_ref().and_then(|event| event["version"].as_u64());
@@ -144,16 +188,46 @@ impl Catalog {
         let Some((event, _)) = self.random_event(&mut buyer.draw) else { return };
         let path = format!("/event/{event}");
         let asked = json!({"event": event});
-        let lookup = Read { f: "show", asked, path: &path, token: None, absent: Some(json!({"name": null})) };
-        let _ = buyer.read_from_any(lookup, |reply| Some(json!({"name": reply.body["name"], "status": reply.body["status"]}))).await;
+        let lookup = Read {
+            f: "show",
+            asked,
+            path: &path,
+            token: None,
+            absent: Some(json!({"name": null})),
+        };
+        let _ = buyer
+            .read_from_any(lookup, |reply| {
+                Some(json!({"name": reply.body["name"], "status": reply.body["status"]}))
+            })
+            .await;
     }
 
     #[allow(clippy::too_many_arguments)] // The calls are easier to read on one line each.
-    fn write(&self, f: &'static str, name: &str, asked: Value, method: Method, path: String, body: Value, if_match: Option<u64>) -> Write {
-        Write { f, asked, method, path, key: format!("{f}-{name}"), body, token: self.coordinator.clone(), if_match, pass: None }
+    fn write(
+        &self,
+        f: &'static str,
+        name: &str,
+        asked: Value,
+        method: Method,
+        path: String,
+        body: Value,
+        if_match: Option<u64>,
+    ) -> Write {
+        Write {
+            f,
+            asked,
+            method,
+            path,
+            key: format!("{f}-{name}"),
+            body,
+            token: self.coordinator.clone(),
+            if_match,
+            pass: None,
+        }
     }
 
-    /// Reads an event from the catalog and searches every node for its names, until they agree or the time is over.
+    /// Reads an event from the catalog and searches every node for its names, until they agree or
+    /// the time is over.
     async fn compare_with_catalog(
         &self,
         shared: &Shared,
@@ -172,7 +246,9 @@ impl Catalog {
                     let path = format!("/event/search/{word}");
                     let request = Request { base: &base, path: &path, ..Request::default() };
                     let found = match shared.http.send(&request).await {
-                        CallResult::Definite(reply) if reply.status == 200 => found(&reply.body, event),
+                        CallResult::Definite(reply) if reply.status == 200 => {
+                            found(&reply.body, event)
+                        }
                         _ => None,
                     };
                     views.push(json!({"node": node, "word": word, "found": found}));
@@ -192,7 +268,12 @@ impl Work for Catalog {
         &self.first
     }
 
-    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) -> BoxFuture<'static, ()> {
+    fn client(
+        self: Arc<Self>,
+        shared: Arc<Shared>,
+        number: u64,
+        habits: Behaviour,
+    ) -> BoxFuture<'static, ()> {
         Box::pin(self.go(shared, number, habits))
     }
 
@@ -216,7 +297,13 @@ impl Work for Catalog {
             }
             for (event, words) in known {
                 let newest = &words[words.len().saturating_sub(3)..];
-                shared.recorder.note(process, Kind::Invoke, "final", json!({"event": event}), Details::default());
+                shared.recorder.note(
+                    process,
+                    Kind::Invoke,
+                    "final",
+                    json!({"event": event}),
+                    Details::default(),
+                );
                 let seen = self.compare_with_catalog(shared, &ops, (&event, newest), since).await?;
                 shared.recorder.note(process, Kind::Ok, "final", seen, Details::default());
             }
@@ -237,7 +324,9 @@ fn value(write: &Write, reply: &Reply) -> Result<Value, (String, Value)> {
     match (write.f, reply.status) {
         // 202: the event exists, but its seats are not on sale yet.
         ("make", 201 | 202) => Ok(json!({"event": reply.body["id"]})),
-        ("publish" | "rename" | "cancel", 200..300) => Ok(json!({"version": reply.body["version"]})),
+        ("publish" | "rename" | "cancel", 200..300) => {
+            Ok(json!({"version": reply.body["version"]}))
+        }
         _ => seat::value(write, reply),
     }
 }

@@ -20,7 +20,8 @@ use crate::draw::Draw;
 /// The TTL of holds: the shortest that an event allows.
 pub const HOLD_TTL_NS: u64 = 120_000_000_000;
 
-/// How long an event is used before the clients move to the next one. Remaining holds of the old one are left alone.
+/// How long an event is used before the clients move to the next one. Remaining holds of the old
+/// one are left alone.
 const EVENT_LASTS: Duration = Duration::from_secs(60);
 
 /// The events and their buyers.
@@ -42,7 +43,12 @@ impl Work for Hall {
         &self.events[0]
     }
 
-    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) -> BoxFuture<'static, ()> {
+    fn client(
+        self: Arc<Self>,
+        shared: Arc<Shared>,
+        number: u64,
+        habits: Behaviour,
+    ) -> BoxFuture<'static, ()> {
         Box::pin(self.sell(shared, number, habits))
     }
 
@@ -53,7 +59,12 @@ impl Work for Hall {
             for event in 0..self.events.len() {
                 // A node may be lost permanently, so several attempts are needed.
                 let mut tries = 0;
-                while tries < FINAL_READ_ATTEMPTS && self.read_seats(&mut buyer, event).await.is_none_or(|reply| reply.status != 200) {
+                while tries < FINAL_READ_ATTEMPTS
+                    && self
+                        .read_seats(&mut buyer, event)
+                        .await
+                        .is_none_or(|reply| reply.status != 200)
+                {
                     tries += 1;
                 }
                 if tries == FINAL_READ_ATTEMPTS {
@@ -90,22 +101,37 @@ impl Behaviour {
 }
 
 impl Hall {
-    /// Puts all events on sale that a run of this length needs, and creates accounts for its buyers.
-    pub async fn open(shared: &Shared, seats: u64, people: u64, lasts: Duration) -> anyhow::Result<Self> {
+    /// Puts all events on sale that a run of this length needs, and creates accounts for its
+    /// buyers.
+    pub async fn open(
+        shared: &Shared,
+        seats: u64,
+        people: u64,
+        lasts: Duration,
+    ) -> anyhow::Result<Self> {
         Self::with_events(shared, seats, people, lasts.as_secs() / EVENT_LASTS.as_secs() + 1).await
     }
 
     /// Puts this many events on sale, and creates accounts for their buyers.
-    pub async fn with_events(shared: &Shared, seats: u64, people: u64, count: u64) -> anyhow::Result<Self> {
+    pub async fn with_events(
+        shared: &Shared,
+        seats: u64,
+        people: u64,
+        count: u64,
+    ) -> anyhow::Result<Self> {
         let coordinator = shared.cluster.token("coordinator", None)?;
         let mut events = Vec::new();
         for number in 0..count {
             let name = format!("Hot Seats {number}");
-            events.push(setup::event(&shared.cluster, &shared.http, &coordinator, &name, seats, 0).await?);
+            events.push(
+                setup::event(&shared.cluster, &shared.http, &coordinator, &name, seats, 0).await?,
+            );
         }
         let mut found = Vec::new();
         for number in 0..people {
-            found.push(setup::person(&shared.cluster, &shared.http, &format!("person-{number}")).await?);
+            found.push(
+                setup::person(&shared.cluster, &shared.http, &format!("person-{number}")).await?,
+            );
         }
         Ok(Self { events, seats, coordinator, people: found, rounds: Mutex::default() })
     }
@@ -136,7 +162,13 @@ impl Hall {
     /// Reads all seats of an event, linearizably.
     pub async fn read_seats(&self, buyer: &mut Buyer, event: usize) -> Option<Reply> {
         let path = format!("/event/{}/seat?consistency=linearizable", self.events[event]);
-        let read = Read { f: "read", asked: json!({"event": event}), path: &path, token: None, absent: None };
+        let read = Read {
+            f: "read",
+            asked: json!({"event": event}),
+            path: &path,
+            token: None,
+            absent: None,
+        };
         let reply = buyer.read(read, |reply| Some(json!({"states": states(&reply.body)?}))).await;
         self.remember_round(event, reply.as_ref());
         reply
@@ -156,21 +188,29 @@ impl Hall {
         if buyer.draw.chance(20) && other != seats[0] {
             seats.push(other);
         }
+
         let path = format!("/event/{}/hold", self.events[event]);
-        let write = |f: &'static str, asked: Value, method: Method, path: String, body: Value| Write {
-            f,
-            asked,
-            method,
-            path,
-            key: format!("{f}-{name}"),
-            body,
-            token: if f == "void" { self.coordinator.clone() } else { person.token.clone() },
-            if_match: None,
-            pass: person.pass.clone(),
-        };
+        let write =
+            |f: &'static str, asked: Value, method: Method, path: String, body: Value| Write {
+                f,
+                asked,
+                method,
+                path,
+                key: format!("{f}-{name}"),
+                body,
+                token: if f == "void" { self.coordinator.clone() } else { person.token.clone() },
+                if_match: None,
+                pass: person.pass.clone(),
+            };
         let mut asked = json!({"event": event, "seats": seats, "by": person.id});
         let round = self.rounds.lock().unwrap_or_else(PoisonError::into_inner).get(&event).cloned();
-        let hold = write("hold", asked.clone(), Method::POST, path.clone(), json!({"seats": seats, "sale_round": round}));
+        let hold = write(
+            "hold",
+            asked.clone(),
+            Method::POST,
+            path.clone(),
+            json!({"seats": seats, "sale_round": round}),
+        );
         let held = match buyer.write(hold.clone(), |reply| value(&hold, reply)).await {
             Outcome::Reply(reply) if reply.status < 300 => reply.body,
             Outcome::Reply(reply) => {
@@ -186,19 +226,37 @@ impl Hall {
             // The hold is left to expire.
             0..3 => {}
             3..600 => {
-                let pay = write("confirm", asked.clone(), Method::POST, format!("{path}/pay"), json!({"payment_method": "pm_test_ok"}));
+                let pay = write(
+                    "confirm",
+                    asked.clone(),
+                    Method::POST,
+                    format!("{path}/pay"),
+                    json!({"payment_method": "pm_test_ok"}),
+                );
                 let Some(order) = execute(buyer, pay).await else { return };
                 let path = format!("/order/{}/cancel", order["id"].as_str().unwrap_or_default());
-                let _ = execute(buyer, write("void", asked, Method::POST, path, json!({"reason": "the seat is needed again"}))).await;
+                let _ = execute(
+                    buyer,
+                    write(
+                        "void",
+                        asked,
+                        Method::POST,
+                        path,
+                        json!({"reason": "the seat is needed again"}),
+                    ),
+                )
+                .await;
             }
             _ => {
-                let _ = execute(buyer, write("release", asked, Method::DELETE, path, Value::Null)).await;
+                let _ = execute(buyer, write("release", asked, Method::DELETE, path, Value::Null))
+                    .await;
             }
         }
     }
 }
 
-/// Sends one in four refused holds again after a while, with the same key. [`value`] knows no success of a repetition: none may have one.
+/// Sends one in four refused holds again after a while, with the same key. [`value`] knows no
+/// success of a repetition: none may have one.
 async fn repeat(buyer: &mut Buyer, hold: Write) {
     if buyer.draw.chance(25) {
         tokio::time::sleep(Duration::from_millis(buyer.draw.below(500))).await;
@@ -223,11 +281,14 @@ pub fn value(write: &Write, reply: &Reply) -> Result<Value, (String, Value)> {
         ("release", 200 | 204) | ("void", 200 | 201) => Ok(json!({})),
         ("hold", 409) if code == "seat_unavailable" => {
             let conflicts = reply.body["conflicts"].as_array().into_iter().flatten();
-            let seats: Vec<&Value> = conflicts.filter_map(|conflict| conflict.get("index")).collect();
+            let seats: Vec<&Value> =
+                conflicts.filter_map(|conflict| conflict.get("index")).collect();
             Err((code.to_owned(), json!({"conflicts": seats})))
         }
         // The buyer's session has ended.
-        ("hold" | "repeat", 403) if code == "admission_required" && write.pass.is_some() => Err((code.to_owned(), Value::Null)),
+        ("hold" | "repeat", 403) if code == "admission_required" && write.pass.is_some() => {
+            Err((code.to_owned(), Value::Null))
+        }
         (_, 409 | 410 | 404 | 422) => Err((code.to_owned(), Value::Null)),
         (f, status) => Err((format!("unexpected response to {f}: {status} {code}"), Value::Null)),
     }
@@ -255,10 +316,23 @@ mod tests {
         let path = String::new();
         let key = String::new();
         let token = String::new();
-        let hold = Write { f: "repeat", asked: Value::Null, method, path, key, body: Value::Null, token, if_match: None, pass: None };
+        let hold = Write {
+            f: "repeat",
+            asked: Value::Null,
+            method,
+            path,
+            key,
+            body: Value::Null,
+            token,
+            if_match: None,
+            pass: None,
+        };
         let reply = |status, body| Reply { status, body, position: None, replayed: false };
         let why = |reply: &Reply| value(&hold, reply).expect_err("a repetition has no result").0;
         assert_eq!(why(&reply(409, json!({"code": "sold_out"}))), "sold_out");
-        assert!(why(&reply(201, json!({"id": "a"}))).starts_with("unexpected "), "the checker looks for this word");
+        assert!(
+            why(&reply(201, json!({"id": "a"}))).starts_with("unexpected "),
+            "the checker looks for this word"
+        );
     }
 }

@@ -1,5 +1,5 @@
-//! Tickets after their sale: they are offered, withdrawn, accepted and scanned, with current and with old codes. Several clients use the
-//! same tickets concurrently, through any node.
+//! Tickets after their sale: they are offered, withdrawn, accepted and scanned, with current and
+//! with old codes. Several clients use the same tickets concurrently, through any node.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering::Relaxed;
@@ -46,8 +46,8 @@ struct KnownTicket {
     codes: Vec<(u64, String)>,
 }
 
-/// The time from the start of the sale to the start of the event: the doors are open, and tickets are still on sale. That also holds
-/// while all clocks are eight hours wrong.
+/// The time from the start of the sale to the start of the event: the doors are open, and tickets
+/// are still on sale. That also holds while all clocks are eight hours wrong.
 const SECONDS_TO_START: u64 = 12 * 3600;
 
 impl Tickets {
@@ -61,7 +61,17 @@ impl Tickets {
         let mut body = setup::event_body("Open Doors", &venue, 0);
         body["starts_at"] = setup::time_in(SECONDS_TO_START).into();
         body["entry"]["doors_before_s"] = (2 * SECONDS_TO_START).into();
-        let event = setup::id(&setup::post_until_definite(cluster, http, Some(&coordinator), "/event", "event of tickets", &body).await?)?;
+        let event = setup::id(
+            &setup::post_until_definite(
+                cluster,
+                http,
+                Some(&coordinator),
+                "/event",
+                "event of tickets",
+                &body,
+            )
+            .await?,
+        )?;
         let mut people = Vec::new();
         for number in 0..plan.clients.min(8) {
             let name = format!("guest-{number}");
@@ -80,7 +90,9 @@ impl Tickets {
             let name = format!("{number}-{turn}");
             let me = buyer.draw.below(self.people.len() as u64);
             match self.pick(&mut buyer.draw) {
-                Some(ticket) if !buyer.draw.chance(8) => self.handle(&mut buyer, me, &ticket, &name).await,
+                Some(ticket) if !buyer.draw.chance(8) => {
+                    self.handle(&mut buyer, me, &ticket, &name).await
+                }
                 _ => drop(self.buy(&mut buyer, me, &name).await),
             }
             habits.wait_for_turn(&mut buyer.draw).await;
@@ -97,22 +109,34 @@ impl Tickets {
     async fn buy(&self, buyer: &mut Buyer, me: u64, name: &str) -> Option<()> {
         let path = format!("/event/{}/hold", self.event);
         let best = json!({"best": {"quantity": 1, "split": true}});
-        let held = ask(buyer, self.write("hold", me, name, json!({}), Method::POST, path.clone(), best)).await?;
+        let held =
+            ask(buyer, self.write("hold", me, name, json!({}), Method::POST, path.clone(), best))
+                .await?;
         let hold = held["id"].as_str()?;
         let body = json!({"payment_method": "pm_test_ok"});
         let path = format!("{path}/{hold}/pay");
-        let order = ask(buyer, self.write("confirm", me, name, json!({"hold": hold}), Method::POST, path, body)).await?;
+        let order = ask(
+            buyer,
+            self.write("confirm", me, name, json!({"hold": hold}), Method::POST, path, body),
+        )
+        .await?;
         let ticket = order["tickets"][0].as_str()?.to_owned();
+
         // No other client knows the ticket yet, so this is its initial state.
         let path = format!("/user/ticket/{ticket}");
-        let shown = read(&buyer.shared, &path, Some(&self.people[me as usize].token)).await.ok()?.body;
+        let shown =
+            read(&buyer.shared, &path, Some(&self.people[me as usize].token)).await.ok()?.body;
         let epoch = shown["epoch"].as_u64()?;
         let asked = json!({"ticket": ticket, "buyer": me, "epoch": epoch});
         let recorder = buyer.shared.recorder.clone();
         recorder.note(buyer.process, Kind::Invoke, "issued", asked, Details::default());
         recorder.note(buyer.process, Kind::Ok, "issued", json!({}), Details::default());
-        let codes = shown["code"].as_str().map(|code| (epoch, code.to_owned())).into_iter().collect();
-        self.about.lock().unwrap_or_else(PoisonError::into_inner).push(KnownTicket { id: ticket, codes });
+        let codes =
+            shown["code"].as_str().map(|code| (epoch, code.to_owned())).into_iter().collect();
+        self.about
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .push(KnownTicket { id: ticket, codes });
         Some(())
     }
 
@@ -126,23 +150,36 @@ impl Tickets {
                 let to = (me + 1 + buyer.draw.below(count - 1)) % count;
                 let asked = json!({"ticket": id, "by": me, "to": to});
                 let body = json!({"to": format!("guest-{to}@example.com")});
-                let _ = ask(buyer, self.write("offer", me, name, asked, Method::POST, path, body)).await;
+                let _ = ask(buyer, self.write("offer", me, name, asked, Method::POST, path, body))
+                    .await;
             }
             55..65 => {
                 let asked = json!({"ticket": id, "by": me});
-                let _ = ask(buyer, self.write("withdraw", me, name, asked, Method::DELETE, path, Value::Null)).await;
+                let _ = ask(
+                    buyer,
+                    self.write("withdraw", me, name, asked, Method::DELETE, path, Value::Null),
+                )
+                .await;
             }
             65..94 => {
                 let asked = json!({"ticket": id, "by": me});
                 let path = format!("/user/transfer/{id}/accept");
-                let _ = ask(buyer, self.write("accept", me, name, asked, Method::POST, path, json!({}))).await;
+                let _ = ask(
+                    buyer,
+                    self.write("accept", me, name, asked, Method::POST, path, json!({})),
+                )
+                .await;
             }
             _ if !ticket.codes.is_empty() => {
                 let (epoch, code) = buyer.draw.pick(&ticket.codes).clone();
                 let gate = format!("Gate {}", buyer.draw.below(3));
                 let body = json!({"code": code, "gate": gate, "nonce": name, "event": self.event});
                 let asked = json!({"ticket": id, "epoch": epoch});
-                let _ = ask(buyer, self.write("scan", me, name, asked, Method::POST, "/scan".into(), body)).await;
+                let _ = ask(
+                    buyer,
+                    self.write("scan", me, name, asked, Method::POST, "/scan".into(), body),
+                )
+                .await;
             }
             _ => {}
         }
@@ -153,20 +190,51 @@ impl Tickets {
         let path = format!("/user/ticket/{ticket}");
         let asked = json!({"ticket": ticket, "by": me});
         let absent = Some(json!({"mine": false}));
-        let lookup = Read { f: "read", asked, path: &path, token: Some(&self.people[me as usize].token), absent };
+        let lookup = Read {
+            f: "read",
+            asked,
+            path: &path,
+            token: Some(&self.people[me as usize].token),
+            absent,
+        };
         let Some(reply) = buyer.read(lookup, seen).await else { return };
-        let (Some(epoch), Some(code)) = (reply.body["epoch"].as_u64(), reply.body["code"].as_str()) else { return };
+        let (Some(epoch), Some(code)) = (reply.body["epoch"].as_u64(), reply.body["code"].as_str())
+        else {
+            return;
+        };
         let mut about = self.about.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(known) = about.iter_mut().find(|known| known.id == ticket && known.codes.iter().all(|(seen, _)| *seen != epoch)) {
+        if let Some(known) = about
+            .iter_mut()
+            .find(|known| known.id == ticket && known.codes.iter().all(|(seen, _)| *seen != epoch))
+        {
             known.codes.push((epoch, code.to_owned()));
         }
     }
 
     #[allow(clippy::too_many_arguments)] // The calls are easier to read on one line each.
-    fn write(&self, f: &'static str, me: u64, name: &str, asked: Value, method: Method, path: String, body: Value) -> Write {
+    fn write(
+        &self,
+        f: &'static str,
+        me: u64,
+        name: &str,
+        asked: Value,
+        method: Method,
+        path: String,
+        body: Value,
+    ) -> Write {
         let person = &self.people[me as usize].token;
         let token = if f == "scan" { self.coordinator.clone() } else { person.clone() };
-        Write { f, asked, method, path, key: format!("{f}-{name}"), body, token, if_match: None, pass: None }
+        Write {
+            f,
+            asked,
+            method,
+            path,
+            key: format!("{f}-{name}"),
+            body,
+            token,
+            if_match: None,
+            pass: None,
+        }
     }
 
     /// Everybody's tickets and the sold seats, once the lists are up to date.
@@ -182,7 +250,9 @@ impl Tickets {
                     is_whole &= page["complete"] != false;
                     for ticket in page["data"].as_array().into_iter().flatten() {
                         is_whole &= ticket["pending"] != true;
-                        if !["transferred", "void"].contains(&ticket["state"].as_str().unwrap_or_default()) {
+                        if !["transferred", "void"]
+                            .contains(&ticket["state"].as_str().unwrap_or_default())
+                        {
                             lines.push(json!([person, ticket["id"], ticket["seat"]["index"]]));
                         }
                     }
@@ -190,11 +260,16 @@ impl Tickets {
                     path = format!("/user/ticket?limit=100&event={}&cursor={next}", self.event);
                 }
             }
-            let map = read(shared, &format!("/event/{}/seat?consistency=linearizable", self.event), None).await?;
+            let map =
+                read(shared, &format!("/event/{}/seat?consistency=linearizable", self.event), None)
+                    .await?;
             let states = seat::states(&map.body).context("the seat map has no states")?;
-            let sold: Vec<u64> = (0..).zip(states).filter(|(_, state)| *state == 2).map(|(seat, _)| seat).collect();
+            let sold: Vec<u64> =
+                (0..).zip(states).filter(|(_, state)| *state == 2).map(|(seat, _)| seat).collect();
             let seen = json!({"tickets": lines, "sold": sold});
-            if (is_whole && tickets::violations(&seen, &BTreeSet::new()).is_empty()) || since.elapsed() > SETTLE {
+            if (is_whole && tickets::violations(&seen, &BTreeSet::new()).is_empty())
+                || since.elapsed() > SETTLE
+            {
                 return Ok(seen);
             }
             tokio::time::sleep(Duration::from_millis(300)).await;
@@ -207,7 +282,12 @@ impl Work for Tickets {
         &self.event
     }
 
-    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) -> BoxFuture<'static, ()> {
+    fn client(
+        self: Arc<Self>,
+        shared: Arc<Shared>,
+        number: u64,
+        habits: Behaviour,
+    ) -> BoxFuture<'static, ()> {
         Box::pin(self.go(shared, number, habits))
     }
 
@@ -246,21 +326,35 @@ async fn ask(buyer: &mut Buyer, write: Write) -> Option<Value> {
 /// Converts a response into the result for the history.
 fn value(write: &Write, reply: &Reply) -> Result<Value, (String, Value)> {
     match (write.f, reply.status) {
-        ("offer", 201) | ("withdraw", 204) | ("accept", 200) => Ok(json!({"epoch": reply.body["epoch"]})),
+        ("offer", 201) | ("withdraw", 204) | ("accept", 200) => {
+            Ok(json!({"epoch": reply.body["epoch"]}))
+        }
         ("scan", 200) => Ok(json!({"at": reply.body["at"]})),
         ("scan", 409) => Err(match reply.body["reason"].as_str() {
-            Some(reason @ ("transferred" | "already_used" | "no_reentry")) => (reason.to_owned(), Value::Null),
-            reason => (format!("unexpected refusal of a code that was valid: {reason:?}"), Value::Null),
+            Some(reason @ ("transferred" | "already_used" | "no_reentry")) => {
+                (reason.to_owned(), Value::Null)
+            }
+            reason => {
+                (format!("unexpected refusal of a code that was valid: {reason:?}"), Value::Null)
+            }
         }),
         _ => seat::value(write, reply),
     }
 }
 
-/// The result of reading a ticket. After a transfer, the previous owner still sees the ticket, but without a code.
+/// The result of reading a ticket. After a transfer, the previous owner still sees the ticket, but
+/// without a code.
 fn seen(reply: &Reply) -> Option<Value> {
     let state = reply.body["state"].as_str()?;
     Some(match state {
         "transferred" => json!({"mine": false}),
-        _ => json!({"mine": true, "epoch": reply.body["epoch"], "offered": state == "offered", "used": state == "checked_in"}),
+        _ => {
+            json!({
+                "mine": true,
+                "epoch": reply.body["epoch"],
+                "offered": state == "offered",
+                "used": state == "checked_in",
+            })
+        }
     })
 }

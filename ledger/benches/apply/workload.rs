@@ -1,10 +1,16 @@
 //! The event and the commands of the benchmark.
 
-use boxoffice_ledger::command::{BlobChunk, BlockAction, Choice, HoldBounds, SaleAction, SaleTerms, SeatCommand};
-use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, Request, RequestId, Slot, UserId};
+use boxoffice_ledger::command::{
+    BlobChunk, BlockAction, Choice, HoldBounds, SaleAction, SaleTerms, SeatCommand,
+};
+use boxoffice_ledger::ids::{
+    AttemptId, EventId, HoldId, OrderId, PlanHash, Request, RequestId, Slot, UserId,
+};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::plan::encode_plan;
-use boxoffice_ledger::model::plan::{Level, LevelIndex, Plan, Point, Row, Seat, SeatIndex, SeatKind, Section};
+use boxoffice_ledger::model::plan::{
+    Level, LevelIndex, Plan, Point, Row, Seat, SeatIndex, SeatKind, Section,
+};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::SeatLedger;
@@ -57,8 +63,14 @@ fn plan() -> Plan {
         at: Point { x: (section - 25) * 2500 + place * 50, y: 1000 + row * 100 },
         kind: SeatKind::Standard,
     };
-    let row = |section: i32, row: i32| Row { name: (row + 1).to_string(), seats: (0..40).map(|place| seat(section, row, place)).collect() };
-    let section = |number: i32| Section { name: format!("S{number}"), rows: (0..50).map(|place| row(number, place)).collect() };
+    let row = |section: i32, row: i32| Row {
+        name: (row + 1).to_string(),
+        seats: (0..40).map(|place| seat(section, row, place)).collect(),
+    };
+    let section = |number: i32| Section {
+        name: format!("S{number}"),
+        rows: (0..50).map(|place| row(number, place)).collect(),
+    };
     Plan {
         name: "Bowl".into(),
         levels: vec![Level { name: "All".into(), color: 0 }],
@@ -80,11 +92,25 @@ pub fn on_sale(price: u64) -> (SeatLedger, Clock) {
     };
     for (number, piece) in bytes.chunks(32 * 1024).enumerate() {
         let offset = number as u32 * 32 * 1024;
-        apply(SeatCommand::PlanChunk(BlobChunk { hash, total: bytes.len() as u32, offset, bytes: piece.to_vec() }));
+        apply(SeatCommand::PlanChunk(BlobChunk {
+            hash,
+            total: bytes.len() as u32,
+            offset,
+            bytes: piece.to_vec(),
+        }));
     }
-    let terms = SaleTerms { per_user_limit: 4, abandoned_holds_max: 0, ..SaleTerms::new(Currency::parse("EUR").unwrap(), vec![price]) };
+
+    let terms = SaleTerms {
+        per_user_limit: 4,
+        abandoned_holds_max: 0,
+        ..SaleTerms::new(Currency::parse("EUR").unwrap(), vec![price])
+    };
     apply(SeatCommand::CreateEvent { event: event(), plan: hash, terms });
-    apply(SeatCommand::SetSale { request: request(u64::MAX), event: event(), action: SaleAction::Open });
+    apply(SeatCommand::SetSale {
+        request: request(u64::MAX),
+        event: event(),
+        action: SaleAction::Open,
+    });
     (ledger, clock)
 }
 
@@ -99,7 +125,10 @@ pub fn hold(seat: SeatIndex, key: u64) -> SeatCommand {
 }
 
 pub fn best(quantity: u32, key: u64) -> SeatCommand {
-    choose(Choice::Best { quantity, section: None, max_price: None, split: false, accessible: false }, key)
+    choose(
+        Choice::Best { quantity, section: None, max_price: None, split: false, accessible: false },
+        key,
+    )
 }
 
 fn choose(choice: Choice, key: u64) -> SeatCommand {
@@ -130,11 +159,17 @@ pub fn pay(key: u64) -> SeatCommand {
 /// A ledger in which one seat in a hundred, at random, is for sale.
 pub fn nearly_full() -> (SeatLedger, Clock) {
     let (mut ledger, mut clock) = on_sale(1000);
-    let taken: Vec<SeatIndex> = seats_in_random_order(3).into_iter().skip(SEATS as usize / 100).collect();
+    let taken: Vec<SeatIndex> =
+        seats_in_random_order(3).into_iter().skip(SEATS as usize / 100).collect();
     for (number, seats) in taken.chunks(9000).enumerate() {
         let request = request(900_000_000 + number as u64);
-        let block =
-            SeatCommand::Block { request, event: event(), seats: seats.to_vec(), action: BlockAction::Block, reason: String::new() };
+        let block = SeatCommand::Block {
+            request,
+            event: event(),
+            seats: seats.to_vec(),
+            action: BlockAction::Block,
+            reason: String::new(),
+        };
         ledger.apply(clock.tick(), &block, &mut Vec::new());
     }
     assert_eq!(ledger.events().next().unwrap().totals().available, SEATS / 100);

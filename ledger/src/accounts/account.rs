@@ -28,7 +28,8 @@ pub struct Account {
     pub role: Role,
     #[n(5)]
     pub opened_at: Timestamp,
-    /// Incremented when the password or role changes or all sessions end. Access tokens of an older version cannot write.
+    /// Incremented when the password or role changes or all sessions end. Access tokens of an older
+    /// version cannot write.
     #[n(6)]
     pub version: u32,
     /// Oldest first. Expired sessions count as ended.
@@ -40,7 +41,8 @@ pub struct Account {
     /// Mailed links to set a password or to see a guest's tickets, oldest first.
     #[n(9)]
     pub resets: Vec<Reset>,
-    /// Whether the e-mail address has changed. The account is then found by a pointer in the group of its current address.
+    /// Whether the e-mail address has changed. The account is then found by a pointer in the group
+    /// of its current address.
     #[n(10)]
     pub moved: bool,
     /// The number of confirmed e-mail changes.
@@ -49,20 +51,23 @@ pub struct Account {
     /// The last requested e-mail change.
     #[n(12)]
     pub email_change: Option<EmailChange>,
-    /// Whether the owner has opened a link that was mailed to the address. Anybody can register with any address, so only this proves that
-    /// the mailbox is theirs.
+    /// Whether the owner has opened a link that was mailed to the address. Anybody can register
+    /// with any address, so only this proves that the mailbox is theirs.
     #[n(13)]
     pub email_confirmed: bool,
-    /// When the owner last revoked all other access; zero = never. Actions that were started in their name before that are no longer valid.
+    /// When the owner last revoked all other access; zero = never. Actions that were started in
+    /// their name before that are no longer valid.
     #[n(14)]
     pub access_ended_at: Timestamp,
-    /// For a guest: the account that received the tickets. The guest's account can do nothing afterwards.
+    /// For a guest: the account that received the tickets. The guest's account can do nothing
+    /// afterwards.
     #[n(15)]
     pub heir: Option<UserId>,
     /// When the account got its present e-mail address.
     #[n(17)]
     pub address_since: Timestamp,
-    /// Addresses that the account has left, oldest first. No other account can get them. See [`Account::undoable_changes`].
+    /// Addresses that the account has left, oldest first. No other account can get them. See
+    /// [`Account::undoable_changes`].
     #[n(18)]
     pub former_addresses: Vec<FormerAddress>,
     /// Set while the account is being erased.
@@ -77,7 +82,8 @@ pub struct Account {
     /// A suspended account cannot log in. Its tickets stay valid.
     #[n(22)]
     pub is_suspended: bool,
-    /// When it last lost the right to manage events; zero = never. The gate links that it created before have ended.
+    /// When it last lost the right to manage events; zero = never. The gate links that it created
+    /// before have ended.
     #[n(23)]
     pub demoted_at: Timestamp,
 }
@@ -102,7 +108,8 @@ pub struct Session {
     /// Hash of the current refresh token.
     #[n(1)]
     pub token: SecretHash,
-    /// Hash of the previous refresh token. It can be used again for a short time, because the reply may have been lost.
+    /// Hash of the previous refresh token. It can be used again for a short time, because the reply
+    /// may have been lost.
     #[n(2)]
     pub previous: Option<SecretHash>,
     /// When the user logged in.

@@ -35,7 +35,11 @@ pub fn register(email_given: &str, name: &str, hash: &str) -> Check {
 
 /// Guest accounts are created by a separate command, without a password.
 pub fn not_guest(role: Role) -> Check {
-    if role == Role::Guest { Err(malformed("/role", "must not be guest: guest accounts are created without a password")) } else { Ok(()) }
+    if role == Role::Guest {
+        Err(malformed("/role", "must not be guest: guest accounts are created without a password"))
+    } else {
+        Ok(())
+    }
 }
 
 /// A guest who buys at the box office may have no address.
@@ -58,8 +62,10 @@ pub fn email(email: &str) -> Check {
     if email.len() > EMAIL_BYTES_MAX {
         return Err(malformed("/email", &format!("at most {EMAIL_BYTES_MAX} bytes")));
     }
-    let parts = email.rsplit_once('@').is_some_and(|(user, host)| !user.is_empty() && !host.is_empty());
-    // Only ASCII letters are checked: which other characters count as upper case depends on the version of the toolchain.
+    let parts =
+        email.rsplit_once('@').is_some_and(|(user, host)| !user.is_empty() && !host.is_empty());
+    // Only ASCII letters are checked: which other characters count as upper case depends on the
+    // version of the toolchain.
     let odd = |byte: u8| byte <= b' ' || byte == 0x7f || byte.is_ascii_uppercase();
     if !parts || email.bytes().any(odd) {
         return Err(malformed("/email", "must be name@host, without spaces and capital letters"));
@@ -69,14 +75,21 @@ pub fn email(email: &str) -> Check {
 
 pub fn password_hash(hash: &str) -> Check {
     let fits = hash.starts_with('$') && hash.len() <= PASSWORD_HASH_BYTES_MAX;
-    if fits { Ok(()) } else { Err(malformed("/password_hash", "must be a password hash in PHC format")) }
+    if fits {
+        Ok(())
+    } else {
+        Err(malformed("/password_hash", "must be a password hash in PHC format"))
+    }
 }
 
 pub fn session(address: &str, agent: &str) -> Check {
     if address.len() > ADDRESS_BYTES_MAX || agent.len() > AGENT_BYTES_MAX {
         return Err(malformed(
             "/agent",
-            &format!("at most {ADDRESS_BYTES_MAX} bytes of address and {AGENT_BYTES_MAX} bytes of user agent"),
+            &format!(
+                "at most {ADDRESS_BYTES_MAX} bytes of address and {AGENT_BYTES_MAX} bytes \
+                 of user agent"
+            ),
         ));
     }
     Ok(())
@@ -90,5 +103,9 @@ pub fn key(name: &str, scopes: Scopes) -> Check {
 }
 
 pub fn deliver(records: &[Delivery]) -> Check {
-    if records.len() <= RECORDS_MAX { Ok(()) } else { Err(malformed("/records", &format!("at most {RECORDS_MAX} records"))) }
+    if records.len() <= RECORDS_MAX {
+        Ok(())
+    } else {
+        Err(malformed("/records", &format!("at most {RECORDS_MAX} records")))
+    }
 }

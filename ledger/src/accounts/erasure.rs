@@ -1,4 +1,5 @@
-//! Erasure of accounts. Other groups know whether an account is still needed, and have some of its data:
+//! Erasure of accounts. Other groups know whether an account is still needed, and have some of its
+//! data:
 //!
 //! ```text
 //!  account's group         other groups
@@ -10,8 +11,9 @@
 //!  Finish <----------------'
 //! ```
 //!
-//! A closed account can start nothing, so the answer stays true. The account stores the current step, so a worker completes an erasure
-//! that a crash interrupted. Only the id remains, so that late records for it are dropped. Orders stay in their events' groups.
+//! A closed account can start nothing, so the answer stays true. The account stores the current
+//! step, so a worker completes an erasure that a crash interrupted. Only the id remains, so that
+//! late records for it are dropped. Orders stay in their events' groups.
 
 use alloc::string::String;
 use alloc::sync::Arc;
@@ -48,8 +50,11 @@ impl Account {
         let reason = match () {
             // So the last admin cannot leave by mistake.
             () if self.role == Role::Admin => Obstacle::Admin,
-            // A thief who has changed the address must not destroy what the owner can still recover.
-            () if self.is_changing_email() || self.undoable_changes(at).next().is_some() => Obstacle::EmailChange,
+            // A thief who has changed the address must not destroy what the owner can still
+            // recover.
+            () if self.is_changing_email() || self.undoable_changes(at).next().is_some() => {
+                Obstacle::EmailChange
+            }
             () => return Ok(()),
         };
         Err(Rejection::ErasureRefused { reason })
@@ -67,7 +72,8 @@ impl AccountLedger {
         self.erasing.iter().copied()
     }
 
-    /// The addresses of this group that point to an account, each with the number of the change that reserved it. Reads all pointers.
+    /// The addresses of this group that point to an account, each with the number of the change
+    /// that reserved it. Reads all pointers.
     pub fn pointers_to(&self, user: UserId) -> Vec<(Arc<str>, u32)> {
         let found = self.pointers.sorted_where(|pointer| pointer.user == user);
         found.into_iter().map(|(email, pointer)| (Arc::clone(email), pointer.change)).collect()
@@ -128,7 +134,9 @@ impl AccountLedger {
                 Ok(AccountOutcome::Done)
             }
             ErasureCommand::Reopen { attempt } => self.end_attempt(user, attempt, None, changes),
-            ErasureCommand::Decide { attempt } => self.end_attempt(user, attempt, Some(Erasure::Decided), changes),
+            ErasureCommand::Decide { attempt } => {
+                self.end_attempt(user, attempt, Some(Erasure::Decided), changes)
+            }
             ErasureCommand::Finish if self.is_erased(user) => Ok(AccountOutcome::Done),
             ErasureCommand::Finish => self.finish_erasure(user, changes),
         }
@@ -150,7 +158,11 @@ impl AccountLedger {
         })
     }
 
-    fn finish_erasure(&mut self, user: UserId, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
+    fn finish_erasure(
+        &mut self,
+        user: UserId,
+        changes: &mut Vec<Change>,
+    ) -> Result<AccountOutcome, Rejection> {
         let account = self.user(user).ok_or_else(|| not_found("user"))?;
         if account.erasure != Some(Erasure::Decided) {
             return Err(wrong_step());
@@ -173,24 +185,35 @@ impl AccountLedger {
         self.erased.insert(user, ()).is_none()
     }
 
-    /// Removes the offers to an address from the tickets of their senders, and the e-mails about them. Senders of offers that have not
-    /// expired are notified. The event's group then gives their tickets new codes.
+    /// Removes the offers to an address from the tickets of their senders, and the e-mails about
+    /// them. Senders of offers that have not expired are notified. The event's group then gives
+    /// their tickets new codes.
     fn forget_offers_to(&mut self, email: &str, changes: &mut Vec<Change>) {
         self.notices.remove_where(|notice| match &notice.news {
             NoticeKind::OfferMade { receiver } => receiver == email,
-            NoticeKind::Offered(_) | NoticeKind::OfferWithdrawn(_) | NoticeKind::OfferExpired(_) => notice.to.as_deref() == Some(email),
+            NoticeKind::Offered(_)
+            | NoticeKind::OfferWithdrawn(_)
+            | NoticeKind::OfferExpired(_) => notice.to.as_deref() == Some(email),
             _ => false,
         });
         let hash = email.hash64();
-        let keys: Vec<_> = self.offers.iter().filter(|key| key.address_hash == hash).copied().collect();
+        let keys: Vec<_> =
+            self.offers.iter().filter(|key| key.address_hash == hash).copied().collect();
         for key @ OfferKey { until, sender: user, ticket: id, .. } in keys {
             let mut purchase = self.purchase(user, order_of(id).0);
-            let Some(ticket) = purchase.tickets.iter_mut().find(|ticket| ticket.id == id) else { continue };
+            let Some(ticket) = purchase.tickets.iter_mut().find(|ticket| ticket.id == id) else {
+                continue;
+            };
             if ticket.offer.take_if(|offer| offer.to == email).is_none() {
                 continue;
             }
             if until > self.now.at {
-                self.queue(Notice { user, event: Some(ticket.event), news: NoticeKind::OfferDeclined(id), to: None });
+                self.queue(Notice {
+                    user,
+                    event: Some(ticket.event),
+                    news: NoticeKind::OfferDeclined(id),
+                    to: None,
+                });
             }
             self.offers.remove(&key);
             if let Some(packed) = purchase.pack() {
@@ -206,7 +229,12 @@ impl AccountLedger {
         if !erasing.into_iter().map(|(user, _)| user).eq(&self.erasing) {
             return Err(String::from("the index of pending erasures does not match the accounts"));
         }
-        match self.erased.sorted().into_iter().find(|(user, ())| self.accounts.contains(*user) || self.holdings.contains(*user)) {
+        match self
+            .erased
+            .sorted()
+            .into_iter()
+            .find(|(user, ())| self.accounts.contains(*user) || self.holdings.contains(*user))
+        {
             Some((user, ())) => Err(alloc::format!("the erased account {user} has records")),
             None => Ok(()),
         }

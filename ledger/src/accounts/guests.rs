@@ -1,5 +1,6 @@
-//! Guests: buyers with an e-mail address and no password. They access their tickets with their session and with links that are mailed to
-//! the address. With such a link, the guest becomes a customer, or the tickets move to the account that has the address.
+//! Guests: buyers with an e-mail address and no password. They access their tickets with their
+//! session and with links that are mailed to the address. With such a link, the guest becomes a
+//! customer, or the tickets move to the account that has the address.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -23,14 +24,16 @@ pub const GUEST_LINK_TTL: Millis = Millis::from_mins(400 * 24 * 60);
 /// How long a guest who bought nothing is kept. No unused session and no payment lasts longer.
 pub const GUEST_TTL: Millis = Millis::from_mins(30 * 24 * 60);
 
-/// The number of guests without orders in a group above which they are kept for [`CROWDED_GUEST_TTL`] only: anyone can create guests, and
-/// every node has them in memory.
+/// The number of guests without orders in a group above which they are kept for
+/// [`CROWDED_GUEST_TTL`] only: anyone can create guests, and every node has them in memory.
 pub(super) const IDLE_GUESTS_MAX: usize = 20_000;
 
-/// How long a guest who bought nothing is kept while there are too many. Guests who return later enter their address again.
+/// How long a guest who bought nothing is kept while there are too many. Guests who return later
+/// enter their address again.
 pub(super) const CROWDED_GUEST_TTL: Millis = Millis::from_mins(24 * 60);
 
-/// The most guests that one command deletes. Greater than one, so that deletion keeps up with new guests.
+/// The most guests that one command deletes. Greater than one, so that deletion keeps up with new
+/// guests.
 const FORGET_STEPS: usize = 4;
 
 impl Account {
@@ -40,28 +43,42 @@ impl Account {
         self.role == Role::Guest && !self.is_suspended && self.resets.iter().any(good)
     }
 
-    /// Whether this is a guest whose tickets are reached by e-mail. Guests of the box office may have no address.
+    /// Whether this is a guest whose tickets are reached by e-mail. Guests of the box office may
+    /// have no address.
     fn is_mailed_guest(&self) -> bool {
         self.role == Role::Guest && self.heir.is_none() && !self.email.is_empty()
     }
 }
 
 impl AccountLedger {
-    pub(super) fn guest(&mut self, user: UserId, command: &GuestCommand, changes: &mut Vec<Change>) -> Reply<AccountOutcome> {
+    pub(super) fn guest(
+        &mut self,
+        user: UserId,
+        command: &GuestCommand,
+        changes: &mut Vec<Change>,
+    ) -> Reply<AccountOutcome> {
         match command {
             GuestCommand::Open { email, name, link, session } => {
-                match (check::guest(email, name).and_then(|()| self.open_guest(user, email, name, *link, changes)), session) {
+                match (
+                    check::guest(email, name)
+                        .and_then(|()| self.open_guest(user, email, name, *link, changes)),
+                    session,
+                ) {
                     (Ok(_), Some(session)) => self.session(user, session, changes),
                     (opened, _) => super::reply_of(opened),
                 }
             }
-            GuestCommand::Ask { token } => super::reply_of(self.request_guest_link(user, *token, changes)),
+            GuestCommand::Ask { token } => {
+                super::reply_of(self.request_guest_link(user, *token, changes))
+            }
             GuestCommand::Claim { request, token, hash } => {
                 self.run_once(request.changes(user.slot()), check::password_hash(hash), |ledger| {
                     ledger.claim_guest(user, *token, hash, changes)
                 })
             }
-            GuestCommand::HandOver { token, heir } => super::reply_of(self.hand_over(user, *token, *heir, changes)),
+            GuestCommand::HandOver { token, heir } => {
+                super::reply_of(self.hand_over(user, *token, *heir, changes))
+            }
         }
     }
 
@@ -75,18 +92,36 @@ impl AccountLedger {
     ) -> Result<AccountOutcome, Rejection> {
         self.forget_guests();
         match self.user(user) {
-            Some(known) if known.role == Role::Guest && *known.email == *email => return Ok(AccountOutcome::Registered { user }),
-            Some(_) => return Err(Rejection::WrongState { detail: "an account with this id exists".into() }),
+            Some(known) if known.role == Role::Guest && *known.email == *email => {
+                return Ok(AccountOutcome::Registered { user });
+            }
+            Some(_) => {
+                return Err(Rejection::WrongState {
+                    detail: "an account with this id exists".into(),
+                });
+            }
             None => self.store(Account {
                 resets: alloc::vec![Reset { token: link, asked_at: self.now.at }],
-                ..Account::new(user, email.into(), name.into(), String::new(), Role::Guest, self.now)
+                ..Account::new(
+                    user,
+                    email.into(),
+                    name.into(),
+                    String::new(),
+                    Role::Guest,
+                    self.now,
+                )
             }),
         }
         changes.push(Change::Account { user });
         Ok(AccountOutcome::Registered { user })
     }
 
-    fn request_guest_link(&mut self, user: UserId, token: SecretHash, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
+    fn request_guest_link(
+        &mut self,
+        user: UserId,
+        token: SecretHash,
+        changes: &mut Vec<Change>,
+    ) -> Result<AccountOutcome, Rejection> {
         let asked_at = self.now.at;
         self.change_guest(user, changes, |account| {
             account.resets.retain(|reset| reset.token != token);
@@ -98,13 +133,22 @@ impl AccountLedger {
         })
     }
 
-    fn claim_guest(&mut self, user: UserId, token: SecretHash, hash: &str, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
+    fn claim_guest(
+        &mut self,
+        user: UserId,
+        token: SecretHash,
+        hash: &str,
+        changes: &mut Vec<Change>,
+    ) -> Result<AccountOutcome, Rejection> {
         let at = self.now.at;
-        let known = self.user(user).filter(|account| account.heir.is_none() && account.is_guest_link(token, at));
+        let known = self
+            .user(user)
+            .filter(|account| account.heir.is_none() && account.is_guest_link(token, at));
         let email: Arc<str> = Arc::clone(&known.ok_or_else(|| not_found("link"))?.email);
         if self.emails.contains(&*email) || self.pointers.contains(&*email) {
             return Err(Rejection::EmailTaken);
         }
+
         let done = self.change(user, changes, |account| {
             account.role = Role::Customer;
             account.email_confirmed = true;
@@ -114,14 +158,29 @@ impl AccountLedger {
             account.version = account.version.saturating_add(1);
             Ok(AccountOutcome::VersionRaised { version: account.version })
         })?;
-        self.add_audit_entry(user, None, AuditAction::PasswordReset, text(user), "a guest's account was claimed");
+        self.add_audit_entry(
+            user,
+            None,
+            AuditAction::PasswordReset,
+            text(user),
+            "a guest's account was claimed",
+        );
         Ok(done)
     }
 
-    fn hand_over(&mut self, user: UserId, token: SecretHash, heir: UserId, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
+    fn hand_over(
+        &mut self,
+        user: UserId,
+        token: SecretHash,
+        heir: UserId,
+        changes: &mut Vec<Change>,
+    ) -> Result<AccountOutcome, Rejection> {
         let at = self.now.at;
         self.change_guest(user, changes, |account| {
-            if !account.is_guest_link(token, at) || account.heir.is_some_and(|known| known != heir) || account.id == heir {
+            if !account.is_guest_link(token, at)
+                || account.heir.is_some_and(|known| known != heir)
+                || account.id == heir
+            {
                 return Err(not_found("link"));
             }
             if account.heir.is_none() {
@@ -150,8 +209,16 @@ impl AccountLedger {
     /// Deletes the oldest guests who bought nothing.
     fn forget_guests(&mut self) {
         let ttl = if self.guests.len() > IDLE_GUESTS_MAX { CROWDED_GUEST_TTL } else { GUEST_TTL };
-        let Some(before) = self.now.steady.0.checked_sub(ttl.0.saturating_mul(1000)) else { return };
-        let due: Vec<UserId> = self.guests.iter().take_while(|(at, _)| at.0 <= before).take(FORGET_STEPS).map(|&(_, user)| user).collect();
+        let Some(before) = self.now.steady.0.checked_sub(ttl.0.saturating_mul(1000)) else {
+            return;
+        };
+        let due: Vec<UserId> = self
+            .guests
+            .iter()
+            .take_while(|(at, _)| at.0 <= before)
+            .take(FORGET_STEPS)
+            .map(|&(_, user)| user)
+            .collect();
         due.into_iter().for_each(|user| self.remove_account(user));
     }
 
@@ -171,14 +238,26 @@ impl AccountLedger {
 
     /// Guests with this normalised e-mail who have orders or tickets, newest first.
     pub fn guests_at(&self, email: &str) -> impl Iterator<Item = &Account> {
-        self.buyers.get(email).into_iter().flat_map(|users| users.iter().rev()).filter_map(|user| self.user(*user))
+        self.buyers
+            .get(email)
+            .into_iter()
+            .flat_map(|users| users.iter().rev())
+            .filter_map(|user| self.user(*user))
     }
 
     /// The guests who handed their tickets over to an account, and all guests with an address.
     pub fn guests_of(&self, heir: UserId, email: Option<&str>) -> BTreeSet<UserId> {
-        let mut found: BTreeSet<UserId> = self.heirs.range((heir, UserId(0))..=(heir, UserId(u128::MAX))).map(|pair| pair.1).collect();
+        let mut found: BTreeSet<UserId> = self
+            .heirs
+            .range((heir, UserId(0))..=(heir, UserId(u128::MAX)))
+            .map(|pair| pair.1)
+            .collect();
         if let Some(email) = email {
-            let idle = self.guests.iter().filter_map(|(_, user)| self.user(*user)).filter(|guest| *guest.email == *email);
+            let idle = self
+                .guests
+                .iter()
+                .filter_map(|(_, user)| self.user(*user))
+                .filter(|guest| *guest.email == *email);
             found.extend(idle.chain(self.guests_at(email)).map(|guest| guest.id));
         }
         found
@@ -187,11 +266,14 @@ impl AccountLedger {
     /// The guests with orders or tickets, each with the events of these. Reads all accounts.
     pub fn buying_guests(&self) -> impl Iterator<Item = (UserId, Vec<EventId>)> {
         let guests = self.accounts.sorted_where(|account| account.role == Role::Guest).into_iter();
-        let with_events = guests.map(|(user, _)| (*user, self.purchases(*user).iter().map(Packed::event).collect::<Vec<_>>()));
+        let with_events = guests.map(|(user, _)| {
+            (*user, self.purchases(*user).iter().map(Packed::event).collect::<Vec<_>>())
+        });
         with_events.filter(|(_, events)| !events.is_empty())
     }
 
-    /// Whether this is a guest with an address, and with orders or tickets that were not moved to another account.
+    /// Whether this is a guest with an address, and with orders or tickets that were not moved to
+    /// another account.
     fn is_buyer(&self, user: UserId) -> bool {
         self.user(user).is_some_and(Account::is_mailed_guest) && self.holdings.contains(&user)
     }
@@ -219,24 +301,45 @@ impl AccountLedger {
     pub(super) fn check_guests(&self) -> Result<(), String> {
         let accounts = self.accounts.sorted();
         let guests = accounts.iter().filter(|(_, account)| account.role == Role::Guest);
-        let idle = guests.clone().filter(|(user, _)| !self.holdings.contains(*user)).map(|(user, account)| (account.opened, **user));
+        let idle = guests
+            .clone()
+            .filter(|(user, _)| !self.holdings.contains(*user))
+            .map(|(user, account)| (account.opened, **user));
         if !idle.collect::<BTreeSet<_>>().eq(&self.guests) {
             return Err(String::from("an index of the guests does not match the accounts"));
         }
-        if guests.clone().filter_map(|(user, account)| Some((account.heir?, **user))).collect::<BTreeSet<_>>() != self.heirs {
+        if guests
+            .clone()
+            .filter_map(|(user, account)| Some((account.heir?, **user)))
+            .collect::<BTreeSet<_>>()
+            != self.heirs
+        {
             return Err(String::from("the index of hand-overs does not match the accounts"));
         }
+
         let buyers = guests.clone().filter(|(user, _)| self.is_buyer(**user)).count();
         let listed = self.buyers.sorted().into_iter().map(|(_, users)| users.len()).sum::<usize>();
-        let is_listed = |user: UserId, account: &Account| self.buyers.get(&*account.email).is_some_and(|users| users.contains(&user));
-        let missing = guests.clone().any(|(user, account)| self.is_buyer(**user) && !is_listed(**user, account));
+        let is_listed = |user: UserId, account: &Account| {
+            self.buyers.get(&*account.email).is_some_and(|users| users.contains(&user))
+        };
+        let missing = guests
+            .clone()
+            .any(|(user, account)| self.is_buyer(**user) && !is_listed(**user, account));
         if buyers != listed || missing {
-            return Err(String::from("the index of guests with orders does not match the accounts"));
+            return Err(String::from(
+                "the index of guests with orders does not match the accounts",
+            ));
         }
-        let odd = |account: &Account| account.role != Role::Guest && (account.heir.is_some() || account.password_hash.is_empty());
+
+        let odd = |account: &Account| {
+            account.role != Role::Guest
+                && (account.heir.is_some() || account.password_hash.is_empty())
+        };
         let keyed = |account: &Account| account.role == Role::Guest && !account.keys.is_empty();
         match accounts.iter().find(|(_, account)| odd(account) || keyed(account)) {
-            Some((user, _)) => Err(alloc::format!("account {user} mixes properties of guests and other accounts")),
+            Some((user, _)) => {
+                Err(alloc::format!("account {user} mixes properties of guests and other accounts"))
+            }
             None => Ok(()),
         }
     }

@@ -26,10 +26,19 @@ pub(super) type Holdings = Vec<Packed>;
 /// Read access. Records are unpacked when an iterator reaches them.
 impl AccountLedger {
     /// A user's tickets, including void ones, newest first. Starts after ticket `after`.
-    pub fn tickets_of(&self, user: UserId, after: Option<TicketId>) -> impl Iterator<Item = TicketRecord> {
+    pub fn tickets_of(
+        &self,
+        user: UserId,
+        after: Option<TicketId>,
+    ) -> impl Iterator<Item = TicketRecord> {
         let all = self.purchases(user);
-        let end = after.map_or(all.len(), |after| all.partition_point(|packed| packed.id() <= order_of(after).0));
-        let tickets = all[..end].iter().rev().flat_map(move |packed| packed.unpack(user).tickets.into_iter().rev());
+        let end = after.map_or(all.len(), |after| {
+            all.partition_point(|packed| packed.id() <= order_of(after).0)
+        });
+        let tickets = all[..end]
+            .iter()
+            .rev()
+            .flat_map(move |packed| packed.unpack(user).tickets.into_iter().rev());
         tickets.filter(move |ticket| after.is_none_or(|after| ticket.id < after))
     }
 
@@ -43,9 +52,14 @@ impl AccountLedger {
     }
 
     /// A user's orders, newest first. Starts after order `after`.
-    pub fn orders_of(&self, user: UserId, after: Option<OrderId>) -> impl Iterator<Item = OrderRecord> {
+    pub fn orders_of(
+        &self,
+        user: UserId,
+        after: Option<OrderId>,
+    ) -> impl Iterator<Item = OrderRecord> {
         let all = self.purchases(user);
-        let end = after.map_or(all.len(), |after| all.partition_point(|packed| packed.id() < after));
+        let end =
+            after.map_or(all.len(), |after| all.partition_point(|packed| packed.id() < after));
         all[..end].iter().rev().filter_map(move |packed| packed.unpack(user).order)
     }
 
@@ -67,7 +81,10 @@ impl AccountLedger {
     pub(super) fn holders_of(&self, event: EventId) -> BTreeSet<UserId> {
         let is_valid = |ticket: &TicketRecord| !ticket.void && !ticket.moved;
         let of_event = self.all_purchases().filter(|(_, packed)| packed.event() == event);
-        of_event.filter(|(user, packed)| packed.unpack(*user).tickets.iter().any(is_valid)).map(|(user, _)| user).collect()
+        of_event
+            .filter(|(user, packed)| packed.unpack(*user).tickets.iter().any(is_valid))
+            .map(|(user, _)| user)
+            .collect()
     }
 
     pub(super) fn purchases(&self, user: UserId) -> &[Packed] {
@@ -77,16 +94,22 @@ impl AccountLedger {
     /// Empty if the user has nothing of this order.
     pub(super) fn purchase(&self, user: UserId, order: OrderId) -> Purchase {
         let all = self.purchases(user);
-        all.binary_search_by_key(&order, Packed::id).map(|place| all[place].unpack(user)).unwrap_or_default()
+        all.binary_search_by_key(&order, Packed::id)
+            .map(|place| all[place].unpack(user))
+            .unwrap_or_default()
     }
 
     fn all_purchases(&self) -> impl Iterator<Item = (UserId, &Packed)> {
-        self.holdings.sorted().into_iter().flat_map(|(user, holdings)| holdings.iter().map(move |packed| (*user, packed)))
+        self.holdings
+            .sorted()
+            .into_iter()
+            .flat_map(|(user, holdings)| holdings.iter().map(move |packed| (*user, packed)))
     }
 }
 
 impl AccountLedger {
-    /// Stores records from event groups. Consecutive records of one purchase share the work of unpacking and packing it.
+    /// Stores records from event groups. Consecutive records of one purchase share the work of
+    /// unpacking and packing it.
     pub(super) fn deliver(&mut self, records: &[Delivery], changes: &mut Vec<Change>) {
         let mut touched = BTreeSet::new();
         for run in records.chunk_by(|left, right| purchase_of(left) == purchase_of(right)) {
@@ -100,7 +123,8 @@ impl AccountLedger {
             for record in run {
                 has_changed |= self.put(&mut purchase, record);
             }
-            // Known records are not stored again, so that data shared with a snapshot is not copied.
+            // Known records are not stored again, so that data shared with a snapshot is not
+            // copied.
             if has_changed && let Some(packed) = purchase.pack() {
                 self.store_purchase(user, packed);
                 touched.insert(user);
@@ -109,22 +133,29 @@ impl AccountLedger {
         changes.extend(touched.into_iter().map(|user| Change::Account { user }));
     }
 
-    /// Adds a record to its purchase and notifies its user, unless the same or a newer version is there. Returns whether it was added.
+    /// Adds a record to its purchase and notifies its user, unless the same or a newer version is
+    /// there. Returns whether it was added.
     fn put(&mut self, purchase: &mut Purchase, record: &Delivery) -> bool {
         match record {
-            Delivery::Ticket(new) if purchase.ticket(new.id).is_none_or(|old| old.epoch < new.epoch) => {
+            Delivery::Ticket(new)
+                if purchase.ticket(new.id).is_none_or(|old| old.epoch < new.epoch) =>
+            {
                 self.queue_notice(record, purchase);
                 self.index_offer(purchase.ticket(new.id), new);
                 purchase.put_ticket(new.clone());
                 true
             }
-            Delivery::Order(new) if purchase.order.as_ref().is_none_or(|old| old.revision < new.revision) => {
+            Delivery::Order(new)
+                if purchase.order.as_ref().is_none_or(|old| old.revision < new.revision) =>
+            {
                 self.queue_notice(record, purchase);
                 purchase.order = Some(new.clone());
                 true
             }
             Delivery::Ticket(_) | Delivery::Order(_) => false,
-            Delivery::SeatsHeld { .. } | Delivery::Incident { .. } | Delivery::WaitlistEnded { .. } => {
+            Delivery::SeatsHeld { .. }
+            | Delivery::Incident { .. }
+            | Delivery::WaitlistEnded { .. } => {
                 self.queue_notice(record, purchase);
                 false
             }
@@ -137,10 +168,13 @@ impl AccountLedger {
         let holdings = Arc::make_mut(self.holdings.get_or_insert_with(user, Arc::default));
         let place = holdings.binary_search_by_key(&packed.id(), Packed::id);
         match place {
-            Ok(place) => self.digest.remove(hash_purchase(user, &core::mem::replace(&mut holdings[place], packed))),
+            Ok(place) => self
+                .digest
+                .remove(hash_purchase(user, &core::mem::replace(&mut holdings[place], packed))),
             Err(place) => {
                 if holdings.len() == holdings.capacity() {
-                    // Most users have few purchases, so the list grows by an eighth instead of doubling.
+                    // Most users have few purchases, so the list grows by an eighth instead of
+                    // doubling.
                     holdings.reserve_exact(1 + holdings.len() / 8);
                 }
                 holdings.insert(place, packed);
@@ -162,7 +196,9 @@ impl AccountLedger {
     }
 
     pub(super) fn write_purchases(&self, writer: &mut FrameWriter<'_>) {
-        self.all_purchases().for_each(|(user, packed)| writer.record(PURCHASE, &(user, <&ByteSlice>::from(packed.bytes()))));
+        self.all_purchases().for_each(|(user, packed)| {
+            writer.record(PURCHASE, &(user, <&ByteSlice>::from(packed.bytes())))
+        });
     }
 
     /// Restores a record of [`AccountLedger::write_purchases`]. Returns whether it is new.
@@ -182,7 +218,12 @@ impl AccountLedger {
     /// Checks that the purchases of each user are sorted, and adds them to the digest.
     pub(super) fn check_purchases(&self, digest: &mut Accumulator) -> Result<(), String> {
         self.all_purchases().for_each(|(user, packed)| digest.add(hash_purchase(user, packed)));
-        match self.holdings.sorted().into_iter().find(|(_, all)| !all.is_sorted_by(|left, right| left.id() < right.id())) {
+        match self
+            .holdings
+            .sorted()
+            .into_iter()
+            .find(|(_, all)| !all.is_sorted_by(|left, right| left.id() < right.id()))
+        {
             Some((user, _)) => Err(format!("the purchases of {user} are out of order")),
             None => Ok(()),
         }
@@ -194,7 +235,9 @@ fn purchase_of(record: &Delivery) -> (UserId, Option<OrderId>) {
     let order = match record {
         Delivery::Ticket(ticket) => Some(order_of(ticket.id).0),
         Delivery::Order(order) => Some(order.id),
-        Delivery::SeatsHeld { .. } | Delivery::Incident { .. } | Delivery::WaitlistEnded { .. } => None,
+        Delivery::SeatsHeld { .. } | Delivery::Incident { .. } | Delivery::WaitlistEnded { .. } => {
+            None
+        }
     };
     (record.user(), order)
 }

@@ -32,27 +32,55 @@ impl Account {
 }
 
 impl AccountLedger {
-    pub(super) fn key(&mut self, user: UserId, command: &KeyCommand, changes: &mut Vec<Change>) -> Reply<AccountOutcome> {
+    pub(super) fn key(
+        &mut self,
+        user: UserId,
+        command: &KeyCommand,
+        changes: &mut Vec<Change>,
+    ) -> Reply<AccountOutcome> {
         match command {
             KeyCommand::Create { request, key, name, secret, scopes, expires_at } => {
                 self.run_once(request.creates(user.slot()), check::key(name, *scopes), |ledger| {
                     let id = *key;
                     let at = ledger.now.at;
-                    let new = Key { id, name: name.clone(), secret: *secret, scopes: *scopes, created_at: at, expires_at: *expires_at };
+                    let new = Key {
+                        id,
+                        name: name.clone(),
+                        secret: *secret,
+                        scopes: *scopes,
+                        created_at: at,
+                        expires_at: *expires_at,
+                    };
                     let made = ledger.change(user, changes, |account| add(account, new, at))?;
-                    ledger.add_audit_entry(user, Some(user), AuditAction::KeyCreated, text(id), name);
+                    ledger.add_audit_entry(
+                        user,
+                        Some(user),
+                        AuditAction::KeyCreated,
+                        text(id),
+                        name,
+                    );
                     Ok(made)
                 })
             }
             KeyCommand::Revoke { key, actor } => {
                 let mut name: Option<String> = None;
                 let done = self.change(user, changes, |account| {
-                    let place = account.keys.iter().position(|known| known.id == *key).ok_or_else(|| not_found("key"))?;
+                    let place = account
+                        .keys
+                        .iter()
+                        .position(|known| known.id == *key)
+                        .ok_or_else(|| not_found("key"))?;
                     name = Some(account.keys.remove(place).name);
                     Ok(AccountOutcome::Done)
                 });
                 if let Some(name) = name {
-                    self.add_audit_entry(user, Some(*actor), AuditAction::KeyRevoked, text(*key), &name);
+                    self.add_audit_entry(
+                        user,
+                        Some(*actor),
+                        AuditAction::KeyRevoked,
+                        text(*key),
+                        &name,
+                    );
                 }
                 super::reply_of(done)
             }
@@ -66,7 +94,9 @@ fn add(account: &mut Account, new: Key, at: Timestamp) -> Result<AccountOutcome,
         return Err(Rejection::WrongState { detail: "a key with this id exists".into() });
     }
     if account.keys.len() >= KEYS_MAX {
-        return Err(Rejection::WrongState { detail: format!("an account has at most {KEYS_MAX} keys: revoke one first") });
+        return Err(Rejection::WrongState {
+            detail: format!("an account has at most {KEYS_MAX} keys: revoke one first"),
+        });
     }
     let key = new.id;
     account.keys.push(new);

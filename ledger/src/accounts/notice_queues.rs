@@ -1,4 +1,5 @@
-//! The queues of notices. Notices are removed one by one, so that one whose e-mail is refused does not hold up those behind it.
+//! The queues of notices. Notices are removed one by one, so that one whose e-mail is refused does
+//! not hold up those behind it.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -64,7 +65,9 @@ impl Notices {
     /// Returns false if the number was taken.
     pub(super) fn insert(&mut self, queued: QueuedNotice) -> bool {
         self.digest.add(hash_record(NOTICE, &queued));
-        self.queues[queued.notice.news.mail() as usize].insert(queued.number, Arc::new(queued)).is_none()
+        self.queues[queued.notice.news.mail() as usize]
+            .insert(queued.number, Arc::new(queued))
+            .is_none()
     }
 
     pub(super) fn remove(&mut self, numbers: &[u64]) {
@@ -76,7 +79,8 @@ impl Notices {
     }
 
     pub(super) fn remove_where(&mut self, fits: impl Fn(&Notice) -> bool) {
-        let numbers: Vec<u64> = self.all().filter(|queued| fits(&queued.notice)).map(|queued| queued.number).collect();
+        let numbers: Vec<u64> =
+            self.all().filter(|queued| fits(&queued.notice)).map(|queued| queued.number).collect();
         self.remove(&numbers);
     }
 
@@ -105,6 +109,10 @@ impl Notices {
         if self.all().any(|queued| queued.number >= self.next_number) {
             return Err(String::from("a notice has a number that was not assigned"));
         }
-        if digest == self.digest { Ok(()) } else { Err(String::from("the digest of the notices does not match")) }
+        if digest == self.digest {
+            Ok(())
+        } else {
+            Err(String::from("the digest of the notices does not match"))
+        }
     }
 }

@@ -1,6 +1,7 @@
-//! Notices: pending e-mails to users. The entry that changes a user's orders, tickets or access also queues a notice, and a worker removes
-//! it after the mail server accepted the e-mail. So a crash loses none, and a burst only makes the queue longer. Notices are sent in
-//! the order of their [`Mail`], so that an order confirmation does not wait for 80,000 e-mails about a new date.
+//! Notices: pending e-mails to users. The entry that changes a user's orders, tickets or access
+//! also queues a notice, and a worker removes it after the mail server accepted the e-mail. So a
+//! crash loses none, and a burst only makes the queue longer. Notices are sent in the order of
+//! their [`Mail`], so that an order confirmation does not wait for 80,000 e-mails about a new date.
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
@@ -12,7 +13,9 @@ use super::purchase::Purchase;
 use super::{Account, AccountLedger, Mail, NOTICE, Notices, hash_record};
 use crate::command::{Delivery, Incident, OrderRecord, Role, Topics};
 use crate::cow::CowKey;
-use crate::ids::{EventId, HoldId, OrderId, Request, RequestId, SessionId, TicketId, UserId, WebhookId};
+use crate::ids::{
+    EventId, HoldId, OrderId, Request, RequestId, SessionId, TicketId, UserId, WebhookId,
+};
 use crate::model::backup::LostOrder;
 use crate::model::tickets::{TicketRecord, TicketState};
 use crate::outcome::{AccountOutcome, Reply};
@@ -20,8 +23,8 @@ use crate::states::OrderState;
 use crate::time::{Now, Steady, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 
-/// The last epoch of a ticket at which an offer of it causes e-mails. Each offer and each withdrawal raises the epoch, so nobody can fill
-/// the queue by repeating them.
+/// The last epoch of a ticket at which an offer of it causes e-mails. Each offer and each
+/// withdrawal raises the epoch, so nobody can fill the queue by repeating them.
 const OFFER_EPOCH_MAX: u32 = 20;
 
 /// A pending e-mail.
@@ -34,8 +37,9 @@ pub struct Notice {
     pub event: Option<EventId>,
     #[n(2)]
     pub news: NoticeKind,
-    /// The recipient's address; `None` = the address that the account has when the e-mail is written. A thief may change that address, so
-    /// e-mails about access to the account go to the one that it had before.
+    /// The recipient's address; `None` = the address that the account has when the e-mail is
+    /// written. A thief may change that address, so e-mails about access to the account go to the
+    /// one that it had before.
     #[n(3)]
     pub to: Option<String>,
 }
@@ -120,7 +124,8 @@ pub enum NoticeKind {
         #[n(0)]
         email: String,
     },
-    /// The address of the user's account has changed. The recipient is the old address, which can undo that.
+    /// The address of the user's account has changed. The recipient is the old address, which can
+    /// undo that.
     #[n(30)]
     EmailChanged {
         /// The new address.
@@ -133,7 +138,8 @@ pub enum NoticeKind {
     /// A webhook of the user was disabled, because all its deliveries failed.
     #[n(13)]
     WebhookDisabled(#[n(0)] WebhookId),
-    /// Nobody accepted the user's ticket in time. The recipient is the person whom it was offered to, or the user if there is none.
+    /// Nobody accepted the user's ticket in time. The recipient is the person whom it was offered
+    /// to, or the user if there is none.
     #[n(14)]
     OfferExpired(#[n(0)] TicketId),
     /// Seats are held for the user, who was on the event's waiting list.
@@ -185,7 +191,11 @@ impl NoticeKind {
     /// The queue for this notice. Refunds come in large numbers when an event is cancelled.
     pub(super) fn mail(&self) -> Mail {
         match self {
-            Self::Changed { .. } | Self::Refunded { .. } | Self::Lost(_) | Self::Incident(_) | Self::WaitlistEnded => Mail::Bulk,
+            Self::Changed { .. }
+            | Self::Refunded { .. }
+            | Self::Lost(_)
+            | Self::Incident(_)
+            | Self::WaitlistEnded => Mail::Bulk,
             Self::Offered(_) | Self::SeatsHeld(_) | Self::LinkAsked => Mail::Urgent,
             _ => Mail::Transactional,
         }
@@ -202,17 +212,32 @@ impl AccountLedger {
         self.notices.push(notice, self.now.steady);
     }
 
-    /// Queues a notice if a record changes something in this purchase, and others if the offer or code of a ticket changes.
+    /// Queues a notice if a record changes something in this purchase, and others if the offer or
+    /// code of a ticket changes.
     pub(super) fn queue_notice(&mut self, record: &Delivery, known: &Purchase) {
         let (user, event, news) = match record {
-            Delivery::Order(order) => (order.user, order.event, of_order(known.order.as_ref(), order)),
-            Delivery::Ticket(ticket) => (ticket.user, ticket.event, of_ticket(known.ticket(ticket.id), ticket, known.order.is_some())),
+            Delivery::Order(order) => {
+                (order.user, order.event, of_order(known.order.as_ref(), order))
+            }
+            Delivery::Ticket(ticket) => (
+                ticket.user,
+                ticket.event,
+                of_ticket(known.ticket(ticket.id), ticket, known.order.is_some()),
+            ),
             Delivery::SeatsHeld { user, event, hold, is_revoked } => {
-                let news = if *is_revoked { NoticeKind::SeatsRevoked(*hold) } else { NoticeKind::SeatsHeld(*hold) };
+                let news = if *is_revoked {
+                    NoticeKind::SeatsRevoked(*hold)
+                } else {
+                    NoticeKind::SeatsHeld(*hold)
+                };
                 return self.queue_once(*user, *event, news);
             }
-            Delivery::Incident { user, event, incident } => return self.queue_once(*user, *event, NoticeKind::Incident(*incident)),
-            Delivery::WaitlistEnded { user, event } => return self.queue_once(*user, *event, NoticeKind::WaitlistEnded),
+            Delivery::Incident { user, event, incident } => {
+                return self.queue_once(*user, *event, NoticeKind::Incident(*incident));
+            }
+            Delivery::WaitlistEnded { user, event } => {
+                return self.queue_once(*user, *event, NoticeKind::WaitlistEnded);
+            }
         };
         if let Some(news) = news {
             self.queue(Notice { user, event: Some(event), news, to: None });
@@ -222,9 +247,19 @@ impl AccountLedger {
         }
     }
 
-    pub(super) fn queue_lost_order(&mut self, request: Request, email: &str, order: LostOrder) -> Reply<AccountOutcome> {
+    pub(super) fn queue_lost_order(
+        &mut self,
+        request: Request,
+        email: &str,
+        order: LostOrder,
+    ) -> Reply<AccountOutcome> {
         self.run_once(request.changes(order.id.slot()), super::check::email(email), |ledger| {
-            ledger.queue(Notice { user: UserId(0), event: None, news: NoticeKind::OrderLost(order), to: Some(email.into()) });
+            ledger.queue(Notice {
+                user: UserId(0),
+                event: None,
+                news: NoticeKind::OrderLost(order),
+                to: Some(email.into()),
+            });
             Ok(AccountOutcome::Done)
         })
     }
@@ -232,7 +267,12 @@ impl AccountLedger {
     /// An order that has not arrived yet gets its e-mail when it does.
     pub(super) fn queue_tickets(&mut self, user: UserId, order: Option<OrderId>) {
         match order.map(|order| self.order(user, order)) {
-            Some(Some(order)) => self.queue(Notice { user, event: Some(order.event), news: NoticeKind::Ordered(order.id), to: None }),
+            Some(Some(order)) => self.queue(Notice {
+                user,
+                event: Some(order.event),
+                news: NoticeKind::Ordered(order.id),
+                to: None,
+            }),
             Some(None) => {}
             None => self.queue_access_notice(user, NoticeKind::LinkAsked),
         }
@@ -240,7 +280,8 @@ impl AccountLedger {
 
     /// Queues a notice that belongs to no stored record. A repeated delivery queues nothing.
     fn queue_once(&mut self, user: UserId, event: EventId, news: NoticeKind) {
-        let request = Request { id: RequestId(hash_record(NOTICE, &(user, event, &news))), fingerprint: 0 };
+        let request =
+            Request { id: RequestId(hash_record(NOTICE, &(user, event, &news))), fingerprint: 0 };
         self.run_once(request.changes(user.slot()), Ok(()), |ledger| {
             ledger.queue(Notice { user, event: Some(event), news, to: None });
             Ok(AccountOutcome::Done)
@@ -254,19 +295,33 @@ impl AccountLedger {
         let before = old.and_then(|old| old.offer.clone());
         let user = new.user;
         let event = Some(new.event);
-        if old.is_some_and(|old| !old.moved && !old.void) && !new.moved && !new.void && new.offer.is_none() {
+        if old.is_some_and(|old| !old.moved && !old.void)
+            && !new.moved
+            && !new.void
+            && new.offer.is_none()
+        {
             self.queue(Notice { user, event, news: NoticeKind::NewCode(new.id), to: None });
         }
         match (&new.offer, before) {
             (Some(made), before) if before.as_ref() != Some(made) => {
                 self.queue_access_notice(user, NoticeKind::OfferMade { receiver: made.to.clone() });
                 if !made.is_silent {
-                    self.queue(Notice { user, event, news: NoticeKind::Offered(new.id), to: Some(made.to.clone()) });
+                    self.queue(Notice {
+                        user,
+                        event,
+                        news: NoticeKind::Offered(new.id),
+                        to: Some(made.to.clone()),
+                    });
                 }
             }
             // An expired offer is not withdrawn, and neither is one that was accepted.
             (None, Some(offer)) if !new.moved && offer.until > self.now.at && !offer.is_silent => {
-                self.queue(Notice { user, event, news: NoticeKind::OfferWithdrawn(new.id), to: Some(offer.to) });
+                self.queue(Notice {
+                    user,
+                    event,
+                    news: NoticeKind::OfferWithdrawn(new.id),
+                    to: Some(offer.to),
+                });
             }
             _ => {}
         }
@@ -280,35 +335,54 @@ impl AccountLedger {
         self.offers.extend(offer_key(new));
     }
 
-    /// Advances the time, and queues notices to both sides of each offer that expires meanwhile. Event groups treat an expired offer as
-    /// none, without an entry that they could deliver.
+    /// Advances the time, and queues notices to both sides of each offer that expires meanwhile.
+    /// Event groups treat an expired offer as none, without an entry that they could deliver.
     pub(super) fn advance(&mut self, now: Now) {
         let before = self.now.at;
         self.now = self.now.next(now);
         if self.now.at <= before {
             return;
         }
-        let expired = self.offers.range((Excluded(last_offer_key(before)), Included(last_offer_key(self.now.at))));
-        let expired: Vec<(UserId, TicketId)> = expired.map(|key| (key.sender, key.ticket)).collect();
+
+        let expired = self
+            .offers
+            .range((Excluded(last_offer_key(before)), Included(last_offer_key(self.now.at))));
+        let expired: Vec<(UserId, TicketId)> =
+            expired.map(|key| (key.sender, key.ticket)).collect();
         for (user, id) in expired {
-            let Some(ticket) = self.ticket(user, id).filter(|ticket| ticket.epoch <= OFFER_EPOCH_MAX) else { continue };
+            let Some(ticket) =
+                self.ticket(user, id).filter(|ticket| ticket.epoch <= OFFER_EPOCH_MAX)
+            else {
+                continue;
+            };
             let event = Some(ticket.event);
-            let receiver = ticket.offer.as_ref().filter(|offer| !offer.is_silent).map(|offer| offer.to.clone());
+            let receiver = ticket
+                .offer
+                .as_ref()
+                .filter(|offer| !offer.is_silent)
+                .map(|offer| offer.to.clone());
             self.queue(Notice { user, event, news: NoticeKind::OfferExpired(id), to: None });
             if receiver.is_some() {
-                self.queue(Notice { user, event, news: NoticeKind::OfferExpired(id), to: receiver });
+                self.queue(Notice {
+                    user,
+                    event,
+                    news: NoticeKind::OfferExpired(id),
+                    to: receiver,
+                });
             }
         }
     }
 
     /// When the next offer expires, as far as wall time and steady time advance alike.
     pub(super) fn next_expired_offer(&self) -> Option<Steady> {
-        let OfferKey { until, .. } = self.offers.range((Excluded(last_offer_key(self.now.at)), Unbounded)).next()?;
+        let OfferKey { until, .. } =
+            self.offers.range((Excluded(last_offer_key(self.now.at)), Unbounded)).next()?;
         Some(Steady(self.now.steady.0.saturating_add(until.0 - self.now.at.0)))
     }
 
-    /// Queues a notice about access to an account, to the address that the account has now. A guest's address may have been mistyped, so
-    /// guests get it at the one that they have when it is written.
+    /// Queues a notice about access to an account, to the address that the account has now. A
+    /// guest's address may have been mistyped, so guests get it at the one that they have when it
+    /// is written.
     pub(super) fn queue_access_notice(&mut self, user: UserId, news: NoticeKind) {
         let Some(account) = self.user(user) else { return };
         let to = (account.role != Role::Guest).then(|| account.email.to_string());
@@ -316,29 +390,52 @@ impl AccountLedger {
     }
 
     /// The access that ends if all sessions of an account but `keep` end.
-    pub(super) fn access_of(&self, account: &Account, keep: Option<SessionId>, has_new_password: bool) -> AccessEnded {
+    pub(super) fn access_of(
+        &self,
+        account: &Account,
+        keep: Option<SessionId>,
+        has_new_password: bool,
+    ) -> AccessEnded {
         let at = self.now.at;
-        let sessions = account.sessions.iter().filter(|session| Some(session.id) != keep && at < session.expires_at(account.role));
+        let sessions = account
+            .sessions
+            .iter()
+            .filter(|session| Some(session.id) != keep && at < session.expires_at(account.role));
         let tickets = self.tickets_of(account.id, None);
         AccessEnded {
             has_new_password,
             sessions: sessions.count() as u32,
-            keys: account.keys.iter().filter(|key| !key.is_expired(at)).map(|key| key.name.clone()).collect(),
-            email_change: account.email_change.as_ref().filter(|change| change.can_be_dropped()).map(|change| change.email.to_string()),
+            keys: account
+                .keys
+                .iter()
+                .filter(|key| !key.is_expired(at))
+                .map(|key| key.name.clone())
+                .collect(),
+            email_change: account
+                .email_change
+                .as_ref()
+                .filter(|change| change.can_be_dropped())
+                .map(|change| change.email.to_string()),
             had_reset_links: !account.resets.is_empty(),
-            offers: tickets.filter(|ticket| ticket.state(at) == TicketState::Offered).count() as u32,
+            offers: tickets.filter(|ticket| ticket.state(at) == TicketState::Offered).count()
+                as u32,
         }
     }
 
-    /// Who gets an announcement: one ticket holder for each e-mail address, which several guests may share. Scans all purchases.
+    /// Who gets an announcement: one ticket holder for each e-mail address, which several guests
+    /// may share. Scans all purchases.
     pub fn recipients_of(&self, event: EventId) -> BTreeSet<UserId> {
         let mut users = self.holders_of(event);
         let mut seen = BTreeSet::new();
-        users.retain(|user| self.user(*user).is_some_and(|account| !account.email.is_empty() && seen.insert(&*account.email)));
+        users.retain(|user| {
+            self.user(*user)
+                .is_some_and(|account| !account.email.is_empty() && seen.insert(&*account.email))
+        });
         users
     }
 
-    /// Queues a notice about an event for everybody with a valid ticket, or else for those in `waiting` who have none.
+    /// Queues a notice about an event for everybody with a valid ticket, or else for those in
+    /// `waiting` who have none.
     pub(super) fn queue_event_notices(
         &mut self,
         event: EventId,
@@ -347,9 +444,14 @@ impl AccountLedger {
         topics: Topics,
         waiting: &[UserId],
     ) {
-        let holders = if topics.has_details { self.holders_of(event) } else { self.recipients_of(event) };
+        let holders =
+            if topics.has_details { self.holders_of(event) } else { self.recipients_of(event) };
         let is_waiting = !waiting.is_empty();
-        let users = if is_waiting { waiting.iter().copied().filter(|user| !holders.contains(user)).collect() } else { holders };
+        let users = if is_waiting {
+            waiting.iter().copied().filter(|user| !holders.contains(user)).collect()
+        } else {
+            holders
+        };
         for user in users {
             let news = NoticeKind::Changed { known_start, starts_at, is_waiting, topics };
             self.queue(Notice { user, event: Some(event), news, to: None });
@@ -369,12 +471,22 @@ pub(super) struct OfferKey {
 /// The place of a ticket in the index of offers; `None` if it is not offered.
 pub(super) fn offer_key(ticket: &TicketRecord) -> Option<OfferKey> {
     let offer = ticket.offer.as_ref().filter(|_| !ticket.void && !ticket.moved)?;
-    Some(OfferKey { until: offer.until, sender: ticket.user, ticket: ticket.id, address_hash: offer.to.hash64() })
+    Some(OfferKey {
+        until: offer.until,
+        sender: ticket.user,
+        ticket: ticket.id,
+        address_hash: offer.to.hash64(),
+    })
 }
 
 /// The last possible place in the index of an offer that expires at this time.
 const fn last_offer_key(until: Timestamp) -> OfferKey {
-    OfferKey { until, sender: UserId(u128::MAX), ticket: TicketId(u128::MAX), address_hash: u64::MAX }
+    OfferKey {
+        until,
+        sender: UserId(u128::MAX),
+        ticket: TicketId(u128::MAX),
+        address_hash: u64::MAX,
+    }
 }
 
 fn of_order(old: Option<&OrderRecord>, new: &OrderRecord) -> Option<NoticeKind> {
@@ -382,10 +494,18 @@ fn of_order(old: Option<&OrderRecord>, new: &OrderRecord) -> Option<NoticeKind> 
     let refunded_before = old.map_or(0, |old| old.refunded);
     let refunded = new.refunded.saturating_sub(refunded_before);
     match new.state {
-        OrderState::Cancelled if before != OrderState::Cancelled => Some(NoticeKind::PaymentFailed(new.id)),
-        OrderState::ChargedBack if before != OrderState::ChargedBack => Some(NoticeKind::ChargedBack(new.id)),
-        _ if new.refunded < refunded_before => Some(NoticeKind::RefundFailed { order: new.id, amount: refunded_before - new.refunded }),
-        OrderState::PartiallyRefunded | OrderState::Refunded if refunded > 0 || before != new.state => {
+        OrderState::Cancelled if before != OrderState::Cancelled => {
+            Some(NoticeKind::PaymentFailed(new.id))
+        }
+        OrderState::ChargedBack if before != OrderState::ChargedBack => {
+            Some(NoticeKind::ChargedBack(new.id))
+        }
+        _ if new.refunded < refunded_before => {
+            Some(NoticeKind::RefundFailed { order: new.id, amount: refunded_before - new.refunded })
+        }
+        OrderState::PartiallyRefunded | OrderState::Refunded
+            if refunded > 0 || before != new.state =>
+        {
             Some(NoticeKind::Refunded { order: new.id, amount: refunded })
         }
         _ if old.is_none() => Some(NoticeKind::Ordered(new.id)),
@@ -399,7 +519,9 @@ fn of_ticket(old: Option<&TicketRecord>, new: &TicketRecord, is_buyer: bool) -> 
         (true, _) if had => Some(NoticeKind::Given(new.id)),
         // The buyer is notified of the refund instead.
         (false, true) if had && !is_buyer => Some(NoticeKind::Lost(new.id)),
-        (false, false) if !had && (new.epoch > 1 || !is_buyer) => Some(NoticeKind::Received(new.id)),
+        (false, false) if !had && (new.epoch > 1 || !is_buyer) => {
+            Some(NoticeKind::Received(new.id))
+        }
         _ => None,
     }
 }

@@ -26,7 +26,12 @@ impl Reset {
 }
 
 impl AccountLedger {
-    pub(super) fn password(&mut self, user: UserId, command: &PasswordCommand, changes: &mut Vec<Change>) -> Reply<AccountOutcome> {
+    pub(super) fn password(
+        &mut self,
+        user: UserId,
+        command: &PasswordCommand,
+        changes: &mut Vec<Change>,
+    ) -> Reply<AccountOutcome> {
         match command {
             PasswordCommand::Set { request, version, hash, keep } => {
                 self.run_once(request.changes(user.slot()), check::password_hash(hash), |ledger| {
@@ -35,24 +40,34 @@ impl AccountLedger {
                         account.password_hash.clone_from(hash);
                         Ok(())
                     })?;
-                    ledger.add_audit_entry(user, Some(user), AuditAction::PasswordChanged, text(user), "");
+                    ledger.add_audit_entry(
+                        user,
+                        Some(user),
+                        AuditAction::PasswordChanged,
+                        text(user),
+                        "",
+                    );
                     Ok(set)
                 })
             }
-            PasswordCommand::Rehash { version, hash } => super::reply_of(check::password_hash(hash).and_then(|()| {
-                self.change(user, changes, |account| {
-                    account.check_version(*version)?;
-                    account.password_hash.clone_from(hash);
-                    Ok(AccountOutcome::Done)
-                })
-            })),
+            PasswordCommand::Rehash { version, hash } => {
+                super::reply_of(check::password_hash(hash).and_then(|()| {
+                    self.change(user, changes, |account| {
+                        account.check_version(*version)?;
+                        account.password_hash.clone_from(hash);
+                        Ok(AccountOutcome::Done)
+                    })
+                }))
+            }
             PasswordCommand::AskReset { token, email } => {
                 let new = Reset { token: *token, asked_at: self.now.at };
                 super::reply_of(self.change(user, changes, |account| {
                     if *account.email != **email {
                         return Err(not_found("user"));
                     }
-                    account.resets.retain(|reset| new.asked_at < reset.asked_at.plus(RESET_TTL) && reset.token != new.token);
+                    account.resets.retain(|reset| {
+                        new.asked_at < reset.asked_at.plus(RESET_TTL) && reset.token != new.token
+                    });
                     if account.resets.len() >= RESETS_MAX {
                         account.resets.remove(0);
                     }
@@ -78,8 +93,8 @@ impl AccountLedger {
         }
     }
 
-    /// Ends all access to an account except the session `keep`, and queues an e-mail about what ended. `act` changes the account first, or
-    /// refuses.
+    /// Ends all access to an account except the session `keep`, and queues an e-mail about what
+    /// ended. `act` changes the account first, or refuses.
     pub(super) fn end_access(
         &mut self,
         user: UserId,
@@ -103,11 +118,16 @@ impl AccountLedger {
 impl Account {
     /// Refuses a command that was prepared for another version of the account.
     pub(super) fn check_version(&self, version: u32) -> Result<(), Rejection> {
-        if self.version == version { Ok(()) } else { Err(Rejection::VersionMismatch { current: self.version.into() }) }
+        if self.version == version {
+            Ok(())
+        } else {
+            Err(Rejection::VersionMismatch { current: self.version.into() })
+        }
     }
 
-    /// Revokes all access except this session: other sessions, access tokens, API keys, mailed links, and an e-mail change that is not
-    /// complete. An attacker who had access to the account may have created any of them.
+    /// Revokes all access except this session: other sessions, access tokens, API keys, mailed
+    /// links, and an e-mail change that is not complete. An attacker who had access to the account
+    /// may have created any of them.
     pub(super) fn end_access(&mut self, keep: Option<SessionId>, at: Timestamp) -> AccountOutcome {
         self.access_ended_at = at;
         self.sessions.retain(|session| Some(session.id) == keep);

@@ -1,5 +1,6 @@
-//! A purchase: what one user has of one order. Purchases stay in memory for ever, so they are stored packed, in CBOR, without the fields
-//! that an order and its tickets share. Snapshots and the digest use the same bytes.
+//! A purchase: what one user has of one order. Purchases stay in memory for ever, so they are
+//! stored packed, in CBOR, without the fields that an order and its tickets share. Snapshots and
+//! the digest use the same bytes.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -17,7 +18,8 @@ use crate::money::Currency;
 use crate::states::OrderState;
 use crate::time::Timestamp;
 
-/// Where the ids of the order and the event start in a packed purchase. The array and each id have a head of one byte.
+/// Where the ids of the order and the event start in a packed purchase. The array and each id have
+/// a head of one byte.
 const ORDER_AT: usize = 2;
 const EVENT_AT: usize = 19;
 
@@ -114,14 +116,27 @@ impl Purchase {
         }
     }
 
-    /// `None` if there are no records. All records of an order have the same event, currency and time.
+    /// `None` if there are no records. All records of an order have the same event, currency and
+    /// time.
     pub fn pack(&self) -> Option<Packed> {
         let (id, event, currency, confirmed_at) = match (&self.order, self.tickets.first()) {
             (Some(order), _) => (order.id, order.event, order.currency, order.confirmed_at),
-            (None, ticket) => ticket.map(|ticket| (order_of(ticket.id).0, ticket.event, ticket.currency, ticket.issued_at))?,
+            (None, ticket) => ticket.map(|ticket| {
+                (order_of(ticket.id).0, ticket.event, ticket.currency, ticket.issued_at)
+            })?,
         };
-        let order =
-            self.order.as_ref().map(|&OrderRecord { revision, total, discount, refunded, receipt, tax, tickets, state, .. }| OrderFields {
+        let order = self.order.as_ref().map(
+            |&OrderRecord {
+                 revision,
+                 total,
+                 discount,
+                 refunded,
+                 receipt,
+                 tax,
+                 tickets,
+                 state,
+                 ..
+             }| OrderFields {
                 revision,
                 total,
                 discount,
@@ -130,18 +145,45 @@ impl Purchase {
                 tax,
                 tickets,
                 state,
-            });
+            },
+        );
         let mut previous = "";
         let tickets = self.tickets.iter().map(|ticket| {
-            let TicketRecord { epoch, seat, area, level, price, void, moved, ticket_type, .. } = *ticket;
-            let section = (core::mem::replace(&mut previous, &ticket.section) != ticket.section).then_some(ticket.section.as_str());
+            let TicketRecord { epoch, seat, area, level, price, void, moved, ticket_type, .. } =
+                *ticket;
+            let section = (core::mem::replace(&mut previous, &ticket.section) != ticket.section)
+                .then_some(ticket.section.as_str());
             let ordinal = order_of(ticket.id).1;
             let offer = ticket.offer.clone();
             let row = ticket.row.as_str();
             let seat_name = ticket.seat_name.as_str();
-            TicketFields { ordinal, epoch, seat, area, section, row, seat_name, level, price, void, moved, offer, ticket_type }
+            TicketFields {
+                ordinal,
+                epoch,
+                seat,
+                area,
+                section,
+                row,
+                seat_name,
+                level,
+                price,
+                void,
+                moved,
+                offer,
+                ticket_type,
+            }
         });
-        Some(Packed(codec::record(&Fields { id, event, currency, confirmed_at, order, tickets: tickets.collect() }).into()))
+        Some(Packed(
+            codec::record(&Fields {
+                id,
+                event,
+                currency,
+                confirmed_at,
+                order,
+                tickets: tickets.collect(),
+            })
+            .into(),
+        ))
     }
 }
 
@@ -155,10 +197,16 @@ impl Packed {
         if minicbor::len(&fields) != bytes.len() {
             return Err(CodecError::unknown("a field of a purchase"));
         }
+
         let packed = Self(bytes.into());
         let is_sorted = fields.tickets.is_sorted_by(|left, right| left.ordinal < right.ordinal);
-        let has_records = if fields.tickets.is_empty() { fields.order.is_some() } else { order_of(TicketId(fields.id.0)).1 == 0 };
-        if !is_sorted || !has_records || (packed.id(), packed.event()) != (fields.id, fields.event) {
+        let has_records = if fields.tickets.is_empty() {
+            fields.order.is_some()
+        } else {
+            order_of(TicketId(fields.id.0)).1 == 0
+        };
+        if !is_sorted || !has_records || (packed.id(), packed.event()) != (fields.id, fields.event)
+        {
             return Err(CodecError::broken("an invalid purchase"));
         }
         Ok((packed, fields.tickets.iter().any(|ticket| ticket.offer.is_some())))
@@ -179,27 +227,35 @@ impl Packed {
     }
 
     fn id_at(&self, start: usize) -> u128 {
-        self.0.get(start..).and_then(|rest| rest.first_chunk()).map_or(0, |bytes| u128::from_be_bytes(*bytes))
+        self.0
+            .get(start..)
+            .and_then(|rest| rest.first_chunk())
+            .map_or(0, |bytes| u128::from_be_bytes(*bytes))
     }
 
     /// The records, which belong to this user.
     pub fn unpack(&self, user: UserId) -> Purchase {
-        let Fields { id, event, currency, confirmed_at, order, tickets } = minicbor::decode(&self.0).expect("packed or checked here");
-        let order = order.map(|OrderFields { revision, total, discount, refunded, receipt, tax, tickets, state }| OrderRecord {
-            id,
-            revision,
-            user,
-            event,
-            total,
-            discount,
-            refunded,
-            currency,
-            receipt,
-            tax,
-            tickets,
-            confirmed_at,
-            state,
-        });
+        let Fields { id, event, currency, confirmed_at, order, tickets } =
+            minicbor::decode(&self.0).expect("packed or checked here");
+        let order = order.map(
+            |OrderFields { revision, total, discount, refunded, receipt, tax, tickets, state }| {
+                OrderRecord {
+                    id,
+                    revision,
+                    user,
+                    event,
+                    total,
+                    discount,
+                    refunded,
+                    currency,
+                    receipt,
+                    tax,
+                    tickets,
+                    confirmed_at,
+                    state,
+                }
+            },
+        );
         let mut section = "";
         let tickets = tickets.into_iter().map(|ticket| {
             section = ticket.section.unwrap_or(section);
@@ -300,34 +356,65 @@ mod tests {
     }
 
     proptest! {
-            #[test]
-            fn a_purchase_unpacks_to_the_records_that_were_packed(
-                ids in any::<(u128, u128)>(),
-                amounts in proptest::option::of(any::<(u32, [u64; 4])>()),
-                tickets in proptest::collection::vec(
-                    (any::<(u32, Option<u32>, Option<u16>, u16, u64, [bool; 3])>(), "[ab]?", ".{0,30}", proptest::option::of(".{0,9}")),
-                    1..6,
+        #[test]
+        fn a_purchase_unpacks_to_the_records_that_were_packed(
+            ids in any::<(u128, u128)>(),
+            amounts in proptest::option::of(any::<(u32, [u64; 4])>()),
+            tickets in proptest::collection::vec(
+                (
+                    any::<(u32, Option<u32>, Option<u16>, u16, u64, [bool; 3])>(),
+                    "[ab]?",
+                    ".{0,30}",
+                    proptest::option::of(".{0,9}"),
                 ),
-            ) {
-                let id = OrderId(ids.0 & !0xffff);
-    let event = EventId(ids.1);
-                let mut purchase = purchase(id, event, tickets.len() as u16);
-                purchase.order = purchase.order.zip(amounts).map(|(order, (revision, [total, discount, refunded, serial]))| {
+                1..6,
+            ),
+        ) {
+            let id = OrderId(ids.0 & !0xffff);
+            let event = EventId(ids.1);
+            let mut purchase = purchase(id, event, tickets.len() as u16);
+            purchase.order = purchase.order.zip(amounts).map(
+                |(order, (revision, [total, discount, refunded, serial]))| {
                     let receipt = Receipt { serial, ..order.receipt };
-                    OrderRecord { revision, total, discount, refunded, receipt, state: OrderState::PartiallyRefunded, ..order }
-                });
-                for (ticket, (numbers, section, row, to)) in purchase.tickets.iter_mut().zip(tickets) {
-                    let (epoch, seat, area, level, price, [void, moved, is_silent]) = numbers;
-                    let seat = seat.map(SeatIndex);
-    let area = area.map(AreaIndex);
-    let level = LevelIndex(level);
-                    let offer = to.map(|to: String| TicketOffer { to, until: Timestamp(price), is_silent });
-                    *ticket = TicketRecord { epoch, seat, area, level, price, void, moved, section, row, offer, ..ticket.clone() };
-                }
-                let packed = purchase.pack().unwrap();
-                let has_offer = purchase.tickets.iter().any(|ticket| ticket.offer.is_some());
-                prop_assert_eq!(Packed::read(packed.bytes()), Ok((packed.clone(), has_offer)));
-                prop_assert_eq!((packed.id(), packed.event(), packed.unpack(USER)), (id, event, purchase));
+                    OrderRecord {
+                        revision,
+                        total,
+                        discount,
+                        refunded,
+                        receipt,
+                        state: OrderState::PartiallyRefunded,
+                        ..order
+                    }
+                },
+            );
+            for (ticket, (numbers, section, row, to)) in purchase.tickets.iter_mut().zip(tickets) {
+                let (epoch, seat, area, level, price, [void, moved, is_silent]) = numbers;
+                let seat = seat.map(SeatIndex);
+                let area = area.map(AreaIndex);
+                let level = LevelIndex(level);
+                let offer =
+                    to.map(|to: String| TicketOffer { to, until: Timestamp(price), is_silent });
+                *ticket = TicketRecord {
+                    epoch,
+                    seat,
+                    area,
+                    level,
+                    price,
+                    void,
+                    moved,
+                    section,
+                    row,
+                    offer,
+                    ..ticket.clone()
+                };
             }
+            let packed = purchase.pack().unwrap();
+            let has_offer = purchase.tickets.iter().any(|ticket| ticket.offer.is_some());
+            prop_assert_eq!(Packed::read(packed.bytes()), Ok((packed.clone(), has_offer)));
+            prop_assert_eq!(
+                (packed.id(), packed.event(), packed.unpack(USER)),
+                (id, event, purchase)
+            );
         }
+    }
 }

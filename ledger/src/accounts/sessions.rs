@@ -18,7 +18,8 @@ pub const SESSIONS_MAX: usize = 16;
 /// A session expires when its refresh token was not exchanged for this long.
 pub const SESSION_TTL: Millis = Millis::from_mins(30 * 24 * 60);
 
-/// How long after an exchange the old token still gets the same reply, because the first reply may have been lost.
+/// How long after an exchange the old token still gets the same reply, because the first reply may
+/// have been lost.
 pub const ROTATION_REPEAT: Millis = Millis::from_secs(60);
 
 /// A session of the staff ends this long after the log-in, however much it is used.
@@ -27,7 +28,11 @@ const STAFF_SESSION_TTL: Millis = Millis::from_mins(12 * 60);
 impl Session {
     /// When it ends, if its account has this role.
     pub fn expires_at(&self, role: Role) -> Timestamp {
-        if role.is_staff() { self.opened_at.plus(STAFF_SESSION_TTL) } else { self.used_at.plus(SESSION_TTL) }
+        if role.is_staff() {
+            self.opened_at.plus(STAFF_SESSION_TTL)
+        } else {
+            self.used_at.plus(SESSION_TTL)
+        }
     }
 }
 
@@ -39,7 +44,12 @@ impl Account {
 }
 
 impl AccountLedger {
-    pub(super) fn session(&mut self, user: UserId, command: &SessionCommand, changes: &mut Vec<Change>) -> Reply<AccountOutcome> {
+    pub(super) fn session(
+        &mut self,
+        user: UserId,
+        command: &SessionCommand,
+        changes: &mut Vec<Change>,
+    ) -> Reply<AccountOutcome> {
         match command {
             SessionCommand::Open { session, version, token, address, agent, totp_step } => {
                 super::reply_of(check::session(address, agent).and_then(|()| {
@@ -53,25 +63,49 @@ impl AccountLedger {
                         address: address.clone(),
                         agent: agent.clone(),
                     };
-                    let is_audited =
-                        self.user(user).is_some_and(|account| account.role.is_staff() && account.session(*session, at).is_none());
-                    self.change(user, changes, |account| account.check_version(*version).and_then(|()| open(account, new, *totp_step)))?;
+                    let is_audited = self.user(user).is_some_and(|account| {
+                        account.role.is_staff() && account.session(*session, at).is_none()
+                    });
+                    self.change(user, changes, |account| {
+                        account
+                            .check_version(*version)
+                            .and_then(|()| open(account, new, *totp_step))
+                    })?;
                     if is_audited {
-                        self.audit.get_mut(Trail::Staff).push(at, Some(user), AuditAction::LoggedIn, &text(user), agent, address);
+                        self.audit.get_mut(Trail::Staff).push(
+                            at,
+                            Some(user),
+                            AuditAction::LoggedIn,
+                            &text(user),
+                            agent,
+                            address,
+                        );
                     }
                     Ok(AccountOutcome::Done)
                 }))
             }
-            SessionCommand::Rotate { session, old, new } => super::reply_of(self.rotate(user, *session, *old, *new, changes)),
-            SessionCommand::End { session } => super::reply_of(self.change(user, changes, |account| {
-                account.sessions.retain(|known| known.id != *session);
-                Ok(AccountOutcome::Done)
-            })),
-            SessionCommand::EndAll { request } => self.run_once(request.changes(user.slot()), Ok(()), |ledger| {
-                let done = ledger.end_access(user, None, false, changes, |_| Ok(()))?;
-                ledger.add_audit_entry(user, Some(user), AuditAction::SessionsEnded, text(user), "");
-                Ok(done)
-            }),
+            SessionCommand::Rotate { session, old, new } => {
+                super::reply_of(self.rotate(user, *session, *old, *new, changes))
+            }
+            SessionCommand::End { session } => {
+                super::reply_of(self.change(user, changes, |account| {
+                    account.sessions.retain(|known| known.id != *session);
+                    Ok(AccountOutcome::Done)
+                }))
+            }
+            SessionCommand::EndAll { request } => {
+                self.run_once(request.changes(user.slot()), Ok(()), |ledger| {
+                    let done = ledger.end_access(user, None, false, changes, |_| Ok(()))?;
+                    ledger.add_audit_entry(
+                        user,
+                        Some(user),
+                        AuditAction::SessionsEnded,
+                        text(user),
+                        "",
+                    );
+                    Ok(done)
+                })
+            }
         }
     }
 
@@ -87,10 +121,17 @@ impl AccountLedger {
             return Err(malformed("/new", "must differ from the old token"));
         }
         let at = self.now.at;
-        let known = self.user(user).and_then(|account| account.session(id, at)).ok_or_else(|| not_found("session"))?;
-        if known.previous == Some(old) && known.token == new && at < known.used_at.plus(ROTATION_REPEAT) {
+        let known = self
+            .user(user)
+            .and_then(|account| account.session(id, at))
+            .ok_or_else(|| not_found("session"))?;
+        if known.previous == Some(old)
+            && known.token == new
+            && at < known.used_at.plus(ROTATION_REPEAT)
+        {
             return Ok(AccountOutcome::Done);
         }
+
         let genuine = known.token == old;
         let outcome = self.change(user, changes, |account| {
             if !genuine {
@@ -111,7 +152,11 @@ impl AccountLedger {
     }
 }
 
-fn open(account: &mut Account, new: Session, totp_step: Option<u64>) -> Result<AccountOutcome, Rejection> {
+fn open(
+    account: &mut Account,
+    new: Session,
+    totp_step: Option<u64>,
+) -> Result<AccountOutcome, Rejection> {
     if account.sessions.iter().any(|session| session.id == new.id) {
         return Ok(AccountOutcome::Done);
     }
@@ -121,7 +166,12 @@ fn open(account: &mut Account, new: Session, totp_step: Option<u64>) -> Result<A
     account.use_totp_step(totp_step)?;
     account.sessions.retain(|session| new.opened_at < session.expires_at(account.role));
     if account.sessions.len() >= SESSIONS_MAX {
-        let oldest = account.sessions.iter().enumerate().min_by_key(|(place, session)| (session.used_at, *place)).map(|(place, _)| place);
+        let oldest = account
+            .sessions
+            .iter()
+            .enumerate()
+            .min_by_key(|(place, session)| (session.used_at, *place))
+            .map(|(place, _)| place);
         oldest.map(|place| account.sessions.remove(place));
     }
     account.sessions.push(new);

@@ -9,8 +9,9 @@ use alloc::vec::Vec;
 use super::erasure::hash_erased;
 use super::notices::offer_key;
 use super::{
-    ACCOUNT, AUDIT_ENTRY, AUDIT_ROOT, Account, AccountLedger, CLUSTER, ClusterIdentity, ERASED, EmailStep, FORMER_ADDRESSES_MAX, GUESSES,
-    KEYS_MAX, NOTICE, NOTICES, POINTER, PURCHASE, Pointer, RESETS_MAX, SESSIONS_MAX, hash_account, hash_identity, hash_pointer, not_found,
+    ACCOUNT, AUDIT_ENTRY, AUDIT_ROOT, Account, AccountLedger, CLUSTER, ClusterIdentity, ERASED,
+    EmailStep, FORMER_ADDRESSES_MAX, GUESSES, KEYS_MAX, NOTICE, NOTICES, POINTER, PURCHASE,
+    Pointer, RESETS_MAX, SESSIONS_MAX, hash_account, hash_identity, hash_pointer, not_found,
 };
 use crate::audit::{AuditAction, Trail};
 use crate::codec::{self, CodecError};
@@ -24,7 +25,14 @@ use crate::time::{Now, Timestamp};
 
 impl Account {
     /// A new account.
-    pub(super) fn new(id: UserId, email: Arc<str>, name: String, password_hash: String, role: Role, now: Now) -> Self {
+    pub(super) fn new(
+        id: UserId,
+        email: Arc<str>,
+        name: String,
+        password_hash: String,
+        role: Role,
+        now: Now,
+    ) -> Self {
         let sessions = Vec::new();
         let keys = Vec::new();
         let resets = Vec::new();
@@ -65,7 +73,8 @@ impl Account {
     }
 
     fn is_bounded(&self) -> bool {
-        let links_fit = self.resets.len() <= RESETS_MAX && self.former_addresses.len() <= FORMER_ADDRESSES_MAX;
+        let links_fit =
+            self.resets.len() <= RESETS_MAX && self.former_addresses.len() <= FORMER_ADDRESSES_MAX;
         self.sessions.len() <= SESSIONS_MAX && self.keys.len() <= KEYS_MAX && links_fit
     }
 }
@@ -88,19 +97,35 @@ impl AccountLedger {
         Ok(outcome)
     }
 
-    /// Audits what was done to an account. Whatever its owner can repeat goes to the trail of their role.
-    pub(super) fn add_audit_entry(&mut self, user: UserId, actor: Option<UserId>, action: AuditAction, object: String, detail: &str) {
+    /// Audits what was done to an account. Whatever its owner can repeat goes to the trail of their
+    /// role.
+    pub(super) fn add_audit_entry(
+        &mut self,
+        user: UserId,
+        actor: Option<UserId>,
+        action: AuditAction,
+        object: String,
+        detail: &str,
+    ) {
         use AuditAction::{AdminClaimed, RoleChanged, SecondFactorChanged, SuspensionChanged};
         let trail = match action {
             AdminClaimed | RoleChanged | SecondFactorChanged | SuspensionChanged => Trail::Done,
             _ => self.user(user).map_or(Role::Customer, |account| account.role).own_trail(),
         };
-        self.audit.get_mut(trail).push(self.now.at, actor, action, &object, detail, &self.asked_from);
+        self.audit.get_mut(trail).push(
+            self.now.at,
+            actor,
+            action,
+            &object,
+            detail,
+            &self.asked_from,
+        );
     }
 
     /// Inserts or replaces an account.
     pub(super) fn store(&mut self, mut account: Account) {
-        // A list makes room for four items at a time, and most accounts have one session and one link at most.
+        // A list makes room for four items at a time, and most accounts have one session and one
+        // link at most.
         account.sessions.shrink_to_fit();
         account.resets.shrink_to_fit();
         if let Some(old) = self.accounts.get(&account.id).cloned() {
@@ -120,6 +145,7 @@ impl AccountLedger {
         } else {
             self.erasing.remove(&account.id);
         }
+
         let user = account.id;
         self.heirs.extend(account.heir.map(|heir| (heir, user)));
         self.accounts.insert(user, Arc::new(account));
@@ -209,7 +235,8 @@ impl AccountLedger {
         let mut first_addresses = 0;
         for (id, account) in self.accounts.sorted() {
             digest.add(hash_account(account));
-            let found = !account.has_first_address() || self.emails.get(&*account.email) == Some(id);
+            let found =
+                !account.has_first_address() || self.emails.get(&*account.email) == Some(id);
             if account.id != *id || !found {
                 return Err(format!("account {id} cannot be found by its e-mail address"));
             }
@@ -222,21 +249,32 @@ impl AccountLedger {
             }
         }
         if self.emails.len() != first_addresses {
-            return Err(format!("{} e-mail addresses for {first_addresses} accounts", self.emails.len()));
+            return Err(format!(
+                "{} e-mail addresses for {first_addresses} accounts",
+                self.emails.len()
+            ));
         }
         self.check_guests()?;
         self.check_erasures()?;
         self.erased.sorted().into_iter().for_each(|(user, ())| digest.add(hash_erased(*user)));
-        if self.tickets().filter_map(|ticket| offer_key(&ticket)).collect::<BTreeSet<_>>() != self.offers {
+        if self.tickets().filter_map(|ticket| offer_key(&ticket)).collect::<BTreeSet<_>>()
+            != self.offers
+        {
             return Err(String::from("the index of offers does not match the tickets"));
         }
         if moving != self.moving {
-            return Err(String::from("the index of pending e-mail changes does not match the accounts"));
+            return Err(String::from(
+                "the index of pending e-mail changes does not match the accounts",
+            ));
         }
+
         for (email, pointer) in self.pointers.sorted() {
             digest.add(hash_pointer(email, *pointer));
             if self.emails.contains(&**email) {
-                return Err(format!("two accounts have the same e-mail address, one of them is {}", pointer.user));
+                return Err(format!(
+                    "two accounts have the same e-mail address, one of them is {}",
+                    pointer.user
+                ));
             }
         }
         if self.identity != ClusterIdentity::default() {

@@ -15,7 +15,9 @@ use crate::model::tickets::TicketRecord;
 use crate::money::Currency;
 use crate::requests::Kind;
 use crate::states::OrderState;
-use crate::testing::checks::{apply_recorded, check_replay, check_round_trips, frames, ledger_after, restore};
+use crate::testing::checks::{
+    apply_recorded, check_replay, check_round_trips, frames, ledger_after, restore,
+};
 use crate::testing::tables::{self, Line};
 use alloc::string::ToString;
 use alloc::vec;
@@ -91,10 +93,24 @@ fn command(line: &Line<'_>, step: u64) -> AccountCommand {
             password_hash: line.repeated("password", "$argon2id$hash"),
             role,
         },
-        "role" => AccountCommand::SetRole { request, user: UserId(user.into()), role, actor: UserId(9), email: None },
-        "ticket" => AccountCommand::Deliver { records: vec![ticket(user, id, line.number("epoch", 1), line.text("void").is_some())] },
-        "order" => AccountCommand::Deliver { records: vec![order(user, id, line.number("revision", 1))] },
-        "deliver" => AccountCommand::Deliver { records: (0..line.number("count", 0)).map(|id| ticket(user, 100 + id, 1, false)).collect() },
+        "role" => AccountCommand::SetRole {
+            request,
+            user: UserId(user.into()),
+            role,
+            actor: UserId(9),
+            email: None,
+        },
+        "ticket" => AccountCommand::Deliver {
+            records: vec![ticket(user, id, line.number("epoch", 1), line.text("void").is_some())],
+        },
+        "order" => {
+            AccountCommand::Deliver { records: vec![order(user, id, line.number("revision", 1))] }
+        }
+        "deliver" => AccountCommand::Deliver {
+            records: (0..line.number("count", 0))
+                .map(|id| ticket(user, 100 + id, 1, false))
+                .collect(),
+        },
         "pulse" => AccountCommand::Pulse,
         other => panic!("no verb {other}"),
     }
@@ -121,14 +137,30 @@ fn view(ledger: &AccountLedger, line: &Line<'_>) -> Option<String> {
     let list = |ids: Vec<u128>| ids.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ");
     let none = || "none".to_string();
     Some(match line.verb {
-        "by-email" => ledger.user_by_email(line.text("email")?).map_or("nobody".to_string(), |account| account.id.0.to_string()),
+        "by-email" => ledger
+            .user_by_email(line.text("email")?)
+            .map_or("nobody".to_string(), |account| account.id.0.to_string()),
         "show-role" => format!("{:?}", ledger.user(user)?.role),
-        "show-ticket" => ledger
-            .ticket(user, ticket_id(id))
-            .map_or_else(none, |ticket| format!("epoch {}{}", ticket.epoch, if ticket.void { " void" } else { "" })),
-        "show-order" => ledger.order(user, order_id(id)).map_or_else(none, |order| format!("revision {}", order.revision)),
-        "tickets" => list(ledger.tickets_of(user, after.map(ticket_id)).take(limit).map(|ticket| ticket.id.0 & 0xffff).collect()),
-        "orders" => list(ledger.orders_of(user, after.map(order_id)).take(limit).map(|order| order.id.0 >> 16).collect()),
+        "show-ticket" => ledger.ticket(user, ticket_id(id)).map_or_else(none, |ticket| {
+            format!("epoch {}{}", ticket.epoch, if ticket.void { " void" } else { "" })
+        }),
+        "show-order" => ledger
+            .order(user, order_id(id))
+            .map_or_else(none, |order| format!("revision {}", order.revision)),
+        "tickets" => list(
+            ledger
+                .tickets_of(user, after.map(ticket_id))
+                .take(limit)
+                .map(|ticket| ticket.id.0 & 0xffff)
+                .collect(),
+        ),
+        "orders" => list(
+            ledger
+                .orders_of(user, after.map(order_id))
+                .take(limit)
+                .map(|order| order.id.0 >> 16)
+                .collect(),
+        ),
         _ => return None,
     })
 }
@@ -176,11 +208,20 @@ fn full() -> AccountLedger {
     ledger_after(&commands())
 }
 
-/// Replays random steps: the index of a command, its request id, and the time before it. `wrap` gets each command with its request id.
-fn check_random(all: &[AccountCommand], steps: Vec<(usize, u64, u64)>, cut: usize, wrap: fn(AccountCommand, u64) -> AccountCommand) {
+/// Replays random steps: the index of a command, its request id, and the time before it. `wrap`
+/// gets each command with its request id.
+fn check_random(
+    all: &[AccountCommand],
+    steps: Vec<(usize, u64, u64)>,
+    cut: usize,
+    wrap: fn(AccountCommand, u64) -> AccountCommand,
+) {
     check_replay(steps, cut, |_: &AccountLedger, _, (choice, key, wait)| {
         let mut command = all[choice].clone();
-        identity::with_request(&mut command, Request { id: RequestId(key.into()), fingerprint: choice as u64 });
+        identity::with_request(
+            &mut command,
+            Request { id: RequestId(key.into()), fingerprint: choice as u64 },
+        );
         (wait, wrap(command, key))
     });
 }
@@ -190,22 +231,41 @@ proptest! {
 
     #[test]
     fn random_commands_keep_the_invariants_and_replay_to_the_same_digest(
-        steps in proptest::collection::vec((0_usize..14, 0_u64..40, 0_u64..4_000_000_000), 1..120), cut in 0_usize..120
+        steps in proptest::collection::vec((0_usize..14, 0_u64..40, 0_u64..4_000_000_000), 1..120),
+        cut in 0_usize..120,
     ) {
         check_random(&commands(), steps, cut, |command, _| command);
     }
 
     #[test]
-    fn deliveries_in_any_order_and_repeated_end_the_same(picks in proptest::collection::vec(0_usize..40, 0..80)) {
+    fn deliveries_in_any_order_and_repeated_end_the_same(
+        picks in proptest::collection::vec(0_usize..40, 0..80),
+    ) {
         let records: Vec<Delivery> = (0..40)
-            .map(|n| if n < 30 { ticket(n % 3, n % 7, n / 7, n % 2 == 0) } else { order(n % 3, n % 5, n) })
+            .map(|n| {
+                if n < 30 {
+                    ticket(n % 3, n % 7, n / 7, n % 2 == 0)
+                } else {
+                    order(n % 3, n % 5, n)
+                }
+            })
             .collect();
         let mut straight = AccountLedger::default();
-        straight.apply(Timestamp(1), &AccountCommand::Deliver { records: records.clone() }, &mut vec![]);
+        straight.apply(
+            Timestamp(1),
+            &AccountCommand::Deliver { records: records.clone() },
+            &mut vec![],
+        );
         let mut mixed = AccountLedger::default();
-        let shuffled = picks.into_iter().map(|pick| records[pick].clone()).chain(records.iter().rev().cloned()).collect();
+        let shuffled = picks
+            .into_iter()
+            .map(|pick| records[pick].clone())
+            .chain(records.iter().rev().cloned())
+            .collect();
         mixed.apply(Timestamp(1), &AccountCommand::Deliver { records: shuffled }, &mut vec![]);
-        prop_assert!(straight.tickets().eq(mixed.tickets()) && straight.orders().eq(mixed.orders()));
+        prop_assert!(
+            straight.tickets().eq(mixed.tickets()) && straight.orders().eq(mixed.orders())
+        );
     }
 }
 
@@ -213,14 +273,22 @@ proptest! {
 fn pages_of_tickets_continue_across_orders() {
     let of_order = |(order, ordinal): (u64, u16)| {
         let Delivery::Ticket(record) = ticket(1, 0, 1, false) else { unreachable!("a ticket") };
-        TicketRecord { id: TicketId::of_order(order_id(order), ordinal), order: order_id(order), ..record }
+        TicketRecord {
+            id: TicketId::of_order(order_id(order), ordinal),
+            order: order_id(order),
+            ..record
+        }
     };
     let all = [(9, 1), (9, 0), (7, 2), (3, 1), (3, 0)].map(of_order);
     let records = [2, 0, 4, 1, 3].map(|place| Delivery::Ticket(all[place].clone())).to_vec();
     let ledger: AccountLedger = restore(&ledger_after(&[AccountCommand::Deliver { records }]));
     assert_eq!(ledger.tickets_of(UserId(1), None).collect::<Vec<_>>(), all);
+
     for (place, after) in all.iter().enumerate() {
-        assert_eq!(ledger.tickets_of(UserId(1), Some(after.id)).collect::<Vec<_>>(), all[place + 1..]);
+        assert_eq!(
+            ledger.tickets_of(UserId(1), Some(after.id)).collect::<Vec<_>>(),
+            all[place + 1..]
+        );
     }
     assert_eq!(ledger.orders_of(UserId(1), None).count(), 0, "others bought them");
 }
@@ -264,12 +332,21 @@ fn full_request_tables_do_not_refuse_accounts() {
         let request = Request { id: RequestId(user.into()), fingerprint: 1 };
         let name = "Name".to_string();
         let password_hash = "$argon2id$hash".to_string();
-        let command = AccountCommand::Register { request, user: UserId(user.into()), email, name, password_hash, role: Role::Customer };
+        let command = AccountCommand::Register {
+            request,
+            user: UserId(user.into()),
+            email,
+            name,
+            password_hash,
+            role: Role::Customer,
+        };
         words(&ledger.apply(Timestamp(1), &command, &mut vec![]))
     };
     assert_eq!(register(0, 0), "registered 0");
     (1..=10_000).for_each(|user| assert_eq!(register(user, 0), "EmailTaken"));
-    (20_001..=22_000).for_each(|user| assert_eq!(register(user, user), format!("registered {user}")));
+    (20_001..=22_000)
+        .for_each(|user| assert_eq!(register(user, user), format!("registered {user}")));
+
     // A retry of a forgotten request does not create a second account.
     assert_eq!(register(20_001, 20_001), "EmailTaken");
     ledger.check_invariants().unwrap();
@@ -292,16 +369,25 @@ fn commands_of_a_newer_build_are_unknown_and_garbage_is_broken() {
     // The role comes before the actor, whose id has 17 bytes.
     *newer_role.iter_mut().nth_back(17).unwrap() = 9;
     for unknown in [&[VERSION, 0x81, 0x18, 98][..], &[VERSION + 1], &newer_role] {
-        assert!(matches!(AccountLedger::decode_command(unknown), Err(CodecError::Unknown(_))), "{unknown:?}");
+        assert!(
+            matches!(AccountLedger::decode_command(unknown), Err(CodecError::Unknown(_))),
+            "{unknown:?}"
+        );
     }
     for garbage in [&b""[..], b"garbage", &[VERSION], &[VERSION, 0x81], &[VERSION, 0x82, 1, 9]] {
-        assert!(matches!(AccountLedger::decode_command(garbage), Err(CodecError::Broken(_))), "{garbage:?}");
+        assert!(
+            matches!(AccountLedger::decode_command(garbage), Err(CodecError::Broken(_))),
+            "{garbage:?}"
+        );
     }
 }
 
 #[test]
 fn accounts_survive_encoding() {
-    let outcomes =
-        [AccountOutcome::Done, AccountOutcome::Registered { user: UserId(1 << 100) }, AccountOutcome::Rejected(Rejection::EmailTaken)];
+    let outcomes = [
+        AccountOutcome::Done,
+        AccountOutcome::Registered { user: UserId(1 << 100) },
+        AccountOutcome::Rejected(Rejection::EmailTaken),
+    ];
     check_round_trips("basic", &commands(), &outcomes, &full());
 }

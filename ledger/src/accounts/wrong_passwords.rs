@@ -1,5 +1,6 @@
-//! Counts wrong passwords by e-mail address for the whole cluster. After a few of them, a device that never logged in to the account must
-//! wait, longer each time. Addresses without an account are counted as well, so that the delay does not reveal which addresses have one.
+//! Counts wrong passwords by e-mail address for the whole cluster. After a few of them, a device
+//! that never logged in to the account must wait, longer each time. Addresses without an account
+//! are counted as well, so that the delay does not reveal which addresses have one.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -33,7 +34,8 @@ pub(super) struct Guesses {
     last: Steady,
 }
 
-/// The counts of all addresses. Addresses are stored as hashes; those with the same hash share a count.
+/// The counts of all addresses. Addresses are stored as hashes; those with the same hash share a
+/// count.
 #[derive(Clone, Debug, Default)]
 pub struct GuessLog {
     counts: CowMap<u64, Guesses>,
@@ -59,7 +61,10 @@ impl GuessLog {
         {
             self.take(oldest);
         }
-        self.put(address, Guesses { count: old.map_or(0, |old| old.count).saturating_add(1), last: now });
+        self.put(
+            address,
+            Guesses { count: old.map_or(0, |old| old.count).saturating_add(1), last: now },
+        );
     }
 
     pub(super) fn forget(&mut self, email: &str) {
@@ -97,9 +102,17 @@ impl GuessLog {
     pub(super) fn check(&self) -> Result<(), String> {
         let mut digest = Accumulator::default();
         self.records().for_each(|record| digest.add(hash_record(GUESSES, &record)));
-        let is_listed = |(last, address): &(Steady, u64)| self.counts.get(address).is_some_and(|guesses| guesses.last == *last);
-        let is_sound = digest == self.digest && self.by_age.len() == self.counts.len() && self.by_age.iter().all(is_listed);
-        if is_sound { Ok(()) } else { Err(String::from("the counters of wrong passwords do not match")) }
+        let is_listed = |(last, address): &(Steady, u64)| {
+            self.counts.get(address).is_some_and(|guesses| guesses.last == *last)
+        };
+        let is_sound = digest == self.digest
+            && self.by_age.len() == self.counts.len()
+            && self.by_age.iter().all(is_listed);
+        if is_sound {
+            Ok(())
+        } else {
+            Err(String::from("the counters of wrong passwords do not match"))
+        }
     }
 }
 
@@ -124,7 +137,11 @@ mod tests {
         assert_eq!(log.waits_until("bob@example.com", now), None);
         assert_eq!(log.waits_until("ada@example.com", Steady(now.0 + DAY_US)), None);
         log.add("ada@example.com", Steady(now.0 + DAY_US));
-        assert_eq!(log.waits_until("ada@example.com", Steady(now.0 + DAY_US)), None, "the count starts over");
+        assert_eq!(
+            log.waits_until("ada@example.com", Steady(now.0 + DAY_US)),
+            None,
+            "the count starts over"
+        );
         log.check().unwrap();
     }
 

@@ -73,12 +73,21 @@ fn invalid_chunks_are_malformed() {
     ];
     let mut blobs = Blobs::default();
     for (field, chunk) in &bad {
-        assert!(matches!(blobs.put(chunk), Err(Rejection::Malformed { pointer, .. }) if pointer == *field), "{field}");
+        assert!(
+            matches!(
+                blobs.put(chunk),
+                Err(Rejection::Malformed { pointer, .. }) if pointer == *field
+            ),
+            "{field}"
+        );
     }
     assert_eq!(blobs.accumulator(), Accumulator::default());
     blobs.put(&good[0]).unwrap();
     let other_total = case(|chunk| chunk.total += 1);
-    assert!(matches!(blobs.put(&other_total), Err(Rejection::Malformed { pointer, .. }) if pointer == "/total"));
+    assert!(matches!(
+        blobs.put(&other_total),
+        Err(Rejection::Malformed { pointer, .. }) if pointer == "/total"
+    ));
 }
 
 #[test]
@@ -88,7 +97,10 @@ fn a_blob_that_is_not_a_valid_plan_is_refused_and_deleted_at_its_last_chunk() {
         let pieces = chunks(2, &bytes, 1);
         let (last, first) = pieces.split_last().unwrap();
         first.iter().for_each(|piece| assert_eq!(blobs.put(piece), Ok(false)));
-        assert!(matches!(blobs.put(last), Err(Rejection::Malformed { pointer, .. }) if pointer == "/bytes"));
+        assert!(matches!(
+            blobs.put(last),
+            Err(Rejection::Malformed { pointer, .. }) if pointer == "/bytes"
+        ));
         assert_eq!((blobs.len(), blobs.accumulator()), (0, Accumulator::default()));
     }
 }

@@ -1,4 +1,5 @@
-//! Privileged commands of the catalog. They run like any other command and are recorded in the audit trail if they changed something.
+//! Privileged commands of the catalog. They run like any other command and are recorded in the
+//! audit trail if they changed something.
 #![deny(clippy::wildcard_enum_match_arm)]
 
 use alloc::format;
@@ -20,39 +21,70 @@ impl CatalogLedger {
         &self.audit
     }
 
-    pub(super) fn execute_audited(&mut self, asked: &Audited<CatalogCommand>, changes: &mut Vec<Change>) -> Reply<CatalogOutcome> {
+    pub(super) fn execute_audited(
+        &mut self,
+        asked: &Audited<CatalogCommand>,
+        changes: &mut Vec<Change>,
+    ) -> Reply<CatalogOutcome> {
         let reply = self.carry_out(&asked.command, changes);
         if let CatalogOutcome::Stored { id, version } = reply.outcome
             && !reply.replayed
             && let Some((action, object, what)) = audit_details(&asked.command, id, version)
         {
-            self.audit.get_mut(action.trail()).push(self.now.at, Some(asked.actor), action, &object, &what, &asked.address);
+            self.audit.get_mut(action.trail()).push(
+                self.now.at,
+                Some(asked.actor),
+                action,
+                &object,
+                &what,
+                &asked.address,
+            );
         }
         reply
     }
 }
 
-/// The action, object and detail of the audit entry. `id` is the object's id, which the command lacks for new objects.
-fn audit_details(command: &CatalogCommand, id: u128, version: u64) -> Option<(AuditAction, String, String)> {
+/// The action, object and detail of the audit entry. `id` is the object's id, which the command
+/// lacks for new objects.
+fn audit_details(
+    command: &CatalogCommand,
+    id: u128,
+    version: u64,
+) -> Option<(AuditAction, String, String)> {
     let (action, object, what) = match command {
-        CatalogCommand::DeleteEvent { event, .. } => return Some((AuditAction::EventChanged, text(*event), "deleted: draft".into())),
-        CatalogCommand::Exported { event, what, .. } => return Some((AuditAction::DataExported, text(*event), what.clone())),
-        CatalogCommand::RotateKey { .. } => return Some((AuditAction::KeyRotated, format!("{id}"), String::new())),
+        CatalogCommand::DeleteEvent { event, .. } => {
+            return Some((AuditAction::EventChanged, text(*event), "deleted: draft".into()));
+        }
+        CatalogCommand::Exported { event, what, .. } => {
+            return Some((AuditAction::DataExported, text(*event), what.clone()));
+        }
+        CatalogCommand::RotateKey { .. } => {
+            return Some((AuditAction::KeyRotated, format!("{id}"), String::new()));
+        }
         CatalogCommand::BackupStatus(BackupCommand::Activate { .. }) => {
             return Some((AuditAction::RestoreActivated, text(BackupId(id)), String::new()));
         }
-        CatalogCommand::PutVenue { venue, .. } => (AuditAction::VenueChanged, text(VenueId(id)), venue.name.clone()),
-        CatalogCommand::PutPerformer { performer, .. } => (AuditAction::PerformerChanged, text(PerformerId(id)), performer.name.clone()),
+        CatalogCommand::PutVenue { venue, .. } => {
+            (AuditAction::VenueChanged, text(VenueId(id)), venue.name.clone())
+        }
+        CatalogCommand::PutPerformer { performer, .. } => {
+            (AuditAction::PerformerChanged, text(PerformerId(id)), performer.name.clone())
+        }
         CatalogCommand::PutEvent { event, .. } => {
             let status = event.status.into_str();
             (AuditAction::EventChanged, text(EventId(id)), format!("{status}, {}", event.name))
         }
-        CatalogCommand::Member(command) => (AuditAction::MemberChanged, format!("n{id}"), member_audit_detail(command)?),
+        CatalogCommand::Member(command) => {
+            (AuditAction::MemberChanged, format!("n{id}"), member_audit_detail(command)?)
+        }
         CatalogCommand::BackupStatus(BackupCommand::Ask { .. }) => {
             (AuditAction::BackupRequested, text(BackupId(id)), String::from("a full backup"))
         }
         CatalogCommand::BackupStatus(
-            BackupCommand::Note(_) | BackupCommand::Restored(_) | BackupCommand::Reconciled { .. } | BackupCommand::Shipped(_),
+            BackupCommand::Note(_)
+            | BackupCommand::Restored(_)
+            | BackupCommand::Reconciled { .. }
+            | BackupCommand::Shipped(_),
         )
         | CatalogCommand::PlanChunk(_)
         | CatalogCommand::Provisioned { .. }

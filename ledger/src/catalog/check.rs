@@ -5,8 +5,9 @@ use alloc::format;
 
 use crate::command::{Event, EventStatus, EventViews, Performer, SaleSummary, Venue};
 use crate::limits::{
-    ANNOUNCEMENT_CHARS_MAX, DESCRIPTION_CHARS_MAX, EMAIL_BYTES_MAX, EVENT_DURATION_MAX, IMAGES_MAX, LABEL_CHARS_MAX, MIN_AGE_MAX,
-    NAME_CHARS_MAX, PERFORMERS_MAX, SERIES_CHARS_MAX, STREET_ADDRESS_CHARS_MAX, TIME_ZONE_BYTES_MAX,
+    ANNOUNCEMENT_CHARS_MAX, DESCRIPTION_CHARS_MAX, EMAIL_BYTES_MAX, EVENT_DURATION_MAX, IMAGES_MAX,
+    LABEL_CHARS_MAX, MIN_AGE_MAX, NAME_CHARS_MAX, PERFORMERS_MAX, SERIES_CHARS_MAX,
+    STREET_ADDRESS_CHARS_MAX, TIME_ZONE_BYTES_MAX,
 };
 use crate::model::visitors::MARKS_MAX;
 use crate::outcome::Rejection;
@@ -30,12 +31,19 @@ pub fn venue(venue: &Venue) -> Check {
     at_most("/address", venue.address.as_deref().unwrap_or_default(), STREET_ADDRESS_CHARS_MAX)?;
     let code = venue.country.as_bytes();
     if !(code.is_empty() || (code.len() == 2 && code.iter().all(u8::is_ascii_uppercase))) {
-        return Err(malformed("/country", "an ISO 3166 alpha-2 code with two capital letters, or empty"));
+        return Err(malformed(
+            "/country",
+            "an ISO 3166 alpha-2 code with two capital letters, or empty",
+        ));
     }
+
     let zone = venue.time_zone.as_bytes();
     let letter = |byte: &u8| byte.is_ascii_alphanumeric() || b"/_+-".contains(byte);
     if zone.is_empty() || zone.len() > TIME_ZONE_BYTES_MAX || !zone.iter().all(letter) {
-        return Err(malformed("/time_zone", "the name of an IANA time zone, such as Europe/Berlin"));
+        return Err(malformed(
+            "/time_zone",
+            "the name of an IANA time zone, such as Europe/Berlin",
+        ));
     }
     Ok(())
 }
@@ -66,6 +74,7 @@ pub fn event(event: &Event) -> Check {
     if event.performers.len() > PERFORMERS_MAX {
         return Err(malformed("/performers", "at most 32 performers"));
     }
+
     let mut seen = BTreeSet::new();
     if let Some(place) = event.performers.iter().position(|performer| !seen.insert(*performer)) {
         return Err(malformed(&format!("/performers/{place}"), "the performer is listed twice"));
@@ -76,11 +85,13 @@ pub fn event(event: &Event) -> Check {
     if event.images.len() > IMAGES_MAX {
         return Err(malformed("/images", "at most 8 images"));
     }
+
     let mut seen = BTreeSet::new();
     if let Some(place) = event.images.iter().position(|image| !seen.insert(*image)) {
         return Err(malformed(&format!("/images/{place}"), "the image is listed twice"));
     }
-    if event.duration.is_some_and(|duration| duration == Millis(0) || duration > EVENT_DURATION_MAX) {
+    if event.duration.is_some_and(|duration| duration == Millis(0) || duration > EVENT_DURATION_MAX)
+    {
         return Err(malformed("/duration", "at most 366 days, and not zero"));
     }
     if event.version == 0 && event.status == EventStatus::Cancelled {
@@ -94,13 +105,17 @@ pub fn event(event: &Event) -> Check {
 
 /// Why a text cannot be the key of a series; `None` if it can.
 pub fn series_problem(key: &str) -> Option<&'static str> {
-    let is_valid =
-        (1..=SERIES_CHARS_MAX).contains(&key.len()) && key.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_-".contains(&byte));
+    let is_valid = (1..=SERIES_CHARS_MAX).contains(&key.len())
+        && key.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_-".contains(&byte));
     (!is_valid).then_some("must have 1 to 64 of the characters A-Z, a-z, 0-9, _ and -")
 }
 
 pub fn summaries(summaries: &[SaleSummary]) -> Check {
-    if summaries.len() > SUMMARIES_MAX { Err(malformed("/summaries", "at most 10,000 lines")) } else { Ok(()) }
+    if summaries.len() > SUMMARIES_MAX {
+        Err(malformed("/summaries", "at most 10,000 lines"))
+    } else {
+        Ok(())
+    }
 }
 
 pub fn views(lines: &[EventViews]) -> Check {
@@ -121,5 +136,9 @@ fn name(name: &str) -> Check {
 }
 
 fn at_most(pointer: &str, text: &str, most: usize) -> Check {
-    if text.chars().count() <= most { Ok(()) } else { Err(malformed(pointer, &format!("at most {most} characters"))) }
+    if text.chars().count() <= most {
+        Ok(())
+    } else {
+        Err(malformed(pointer, &format!("at most {most} characters")))
+    }
 }

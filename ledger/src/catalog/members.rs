@@ -1,5 +1,5 @@
-//! Membership changes. The node that receives the request checks whether the cluster can tolerate the change, such as a removal, because
-//! the ledger does not know which nodes are healthy.
+//! Membership changes. The node that receives the request checks whether the cluster can tolerate
+//! the change, such as a removal, because the ledger does not know which nodes are healthy.
 
 use alloc::format;
 use alloc::string::String;
@@ -11,8 +11,8 @@ use crate::ids::SecretHash;
 use crate::ids::{Request, Slot};
 use crate::level::Level;
 use crate::model::members::{
-    ADDRESS_BYTES_MAX, Founder, INVITATION_MAX, INVITATION_MIN, Invitation, MEMBERS_MAX, Member, MemberCommand, MemberState, Members,
-    NUMBERS_MAX,
+    ADDRESS_BYTES_MAX, Founder, INVITATION_MAX, INVITATION_MIN, Invitation, MEMBERS_MAX, Member,
+    MemberCommand, MemberState, Members, NUMBERS_MAX,
 };
 use crate::outcome::{CatalogOutcome, Rejection, Reply};
 use crate::time::Millis;
@@ -34,27 +34,52 @@ impl CatalogLedger {
 
     pub(super) fn execute_member(&mut self, command: &MemberCommand) -> Reply<CatalogOutcome> {
         match command {
-            MemberCommand::Found(founders) => reply_of(check_founders(founders).map(|()| self.add_founders(founders))),
+            MemberCommand::Found(founders) => {
+                reply_of(check_founders(founders).map(|()| self.add_founders(founders)))
+            }
             MemberCommand::Invite { request, peer, http, token, ttl, shard } => {
-                let well_formed = check_invitation(peer, http, *ttl).and_then(|()| check_shard(*shard));
-                self.run_once(request.changes(CLUSTER), well_formed, |ledger| ledger.invite(peer, http, *shard, *token, *ttl))
+                let well_formed =
+                    check_invitation(peer, http, *ttl).and_then(|()| check_shard(*shard));
+                self.run_once(request.changes(CLUSTER), well_formed, |ledger| {
+                    ledger.invite(peer, http, *shard, *token, *ttl)
+                })
             }
             MemberCommand::Join { request, token, level } => {
-                self.run_once(request.changes(CLUSTER), Ok(()), |ledger| ledger.join(*token, *level))
+                self.run_once(request.changes(CLUSTER), Ok(()), |ledger| {
+                    ledger.join(*token, *level)
+                })
             }
             MemberCommand::Runs { node, level } => reply_of(self.record_build(*node, *level)),
             MemberCommand::Activate { node } => {
-                if self.members.get(*node).is_some_and(|member| member.state == MemberState::Joining) {
+                if self
+                    .members
+                    .get(*node)
+                    .is_some_and(|member| member.state == MemberState::Joining)
+                {
                     self.move_member(*node, MemberState::Active);
                 }
                 reply_of(Ok(CatalogOutcome::Done))
             }
-            MemberCommand::Drain { request, node, groups } => self.change_member(*request, *node, MemberState::Draining, *groups),
-            MemberCommand::Undrain { request, node } => self.change_member(*request, *node, MemberState::Active, 0),
-            MemberCommand::Remove { request, node, groups } => self.change_member(*request, *node, MemberState::Removed, *groups),
+            MemberCommand::Drain { request, node, groups } => {
+                self.change_member(*request, *node, MemberState::Draining, *groups)
+            }
+            MemberCommand::Undrain { request, node } => {
+                self.change_member(*request, *node, MemberState::Active, 0)
+            }
+            MemberCommand::Remove { request, node, groups } => {
+                self.change_member(*request, *node, MemberState::Removed, *groups)
+            }
             MemberCommand::Gone { node } => {
-                if let Some(old) = self.members.get(*node).filter(|member| member.state == MemberState::Removed && !member.is_gone) {
-                    let new = Member { is_gone: true, version: old.version.saturating_add(1), ..(**old).clone() };
+                if let Some(old) = self
+                    .members
+                    .get(*node)
+                    .filter(|member| member.state == MemberState::Removed && !member.is_gone)
+                {
+                    let new = Member {
+                        is_gone: true,
+                        version: old.version.saturating_add(1),
+                        ..(**old).clone()
+                    };
                     self.members.put(new);
                 }
                 reply_of(Ok(CatalogOutcome::Done))
@@ -72,16 +97,37 @@ impl CatalogLedger {
                 let since = self.now.at;
                 let state = MemberState::Active;
                 let level = self.level;
-                self.members.put(Member { node, peer, http, state, since, invitation: None, version: 1, level, shard, is_gone: false });
+                self.members.put(Member {
+                    node,
+                    peer,
+                    http,
+                    state,
+                    since,
+                    invitation: None,
+                    version: 1,
+                    level,
+                    shard,
+                    is_gone: false,
+                });
             }
         }
         CatalogOutcome::Done
     }
 
-    fn invite(&mut self, peer: &str, http: &str, shard: (u32, u32), token: SecretHash, ttl: Millis) -> Outcome {
+    fn invite(
+        &mut self,
+        peer: &str,
+        http: &str,
+        shard: (u32, u32),
+        token: SecretHash,
+        ttl: Millis,
+    ) -> Outcome {
         if self.members.is_empty() {
-            return Err(wrong_state(String::from("the first nodes of the cluster are not registered yet: try again")));
+            return Err(wrong_state(String::from(
+                "the first nodes of the cluster are not registered yet: try again",
+            )));
         }
+
         let there = || self.members.all().filter(|member| member.state != MemberState::Removed);
         if let Some(other) = there().find(|member| member.peer == peer || member.http == http) {
             return Err(wrong_state(format!("node {} already uses this address", other.node)));
@@ -89,9 +135,11 @@ impl CatalogLedger {
         let count = there().count();
         if count >= MEMBERS_MAX || self.members.len() >= NUMBERS_MAX {
             return Err(wrong_state(format!(
-                "a cluster has at most {MEMBERS_MAX} nodes, and at most {NUMBERS_MAX} including removed nodes"
+                "a cluster has at most {MEMBERS_MAX} nodes, and at most {NUMBERS_MAX} including \
+                 removed nodes"
             )));
         }
+
         let invitation = Some(Invitation { token, expires_at: self.now.at.plus(ttl) });
         let node = self.members.next();
         let state = MemberState::Invited;
@@ -100,30 +148,49 @@ impl CatalogLedger {
         let peer = peer.into();
         let http = http.into();
         let since = self.now.at;
-        self.members.put(Member { node, peer, http, state, since, invitation, version, level, shard, is_gone: false });
+        self.members.put(Member {
+            node,
+            peer,
+            http,
+            state,
+            since,
+            invitation,
+            version,
+            level,
+            shard,
+            is_gone: false,
+        });
         Ok(CatalogOutcome::Stored { id: node.into(), version })
     }
 
     fn join(&mut self, token: SecretHash, level: Level) -> Outcome {
-        let is_theirs = |invitation: &Invitation| invitation.token == token && invitation.expires_at > self.now.at;
-        let invited = self.members.all().find(|member| member.invitation.as_ref().is_some_and(is_theirs));
+        let is_theirs = |invitation: &Invitation| {
+            invitation.token == token && invitation.expires_at > self.now.at
+        };
+        let invited =
+            self.members.all().find(|member| member.invitation.as_ref().is_some_and(is_theirs));
         let invited = invited.ok_or_else(|| not_found("invitation"))?;
         if level < self.level {
             let needed = self.level.0;
             let known = level.0;
             return Err(wrong_state(format!(
-                "the cluster is at feature level {needed}, but this build supports only level {known}: install a newer version"
+                "the cluster is at feature level {needed}, but this build supports only level \
+                 {known}: install a newer version"
             )));
         }
+
         let node = invited.node;
         let known = Member { level, ..(**invited).clone() };
         self.members.put(known);
         Ok(self.move_member(node, MemberState::Joining))
     }
 
-    /// Records the feature level of a node's build. The build may be older than before, as long as it knows the cluster's level.
+    /// Records the feature level of a node's build. The build may be older than before, as long as
+    /// it knows the cluster's level.
     fn record_build(&mut self, node: u64, level: Level) -> Outcome {
-        let Some(old) = self.members.present().find(|member| member.node == node) else { return Err(not_found("member")) };
+        let Some(old) = self.members.present().find(|member| member.node == node) else {
+            return Err(not_found("member"));
+        };
         if level < self.level {
             return Err(wrong_state(format!(
                 "node {node} supports only feature level {}, but the cluster is at level {}",
@@ -137,20 +204,32 @@ impl CatalogLedger {
         Ok(CatalogOutcome::Done)
     }
 
-    /// Raises the feature level if the builds of all nodes know it. Nodes that join later are checked when they join.
+    /// Raises the feature level if the builds of all nodes know it. Nodes that join later are
+    /// checked when they join.
     pub(super) fn raise_to(&mut self, level: Level) -> Outcome {
         if self.members.is_empty() {
-            return Err(wrong_state(String::from("the first nodes of the cluster are not registered yet: try again")));
+            return Err(wrong_state(String::from(
+                "the first nodes of the cluster are not registered yet: try again",
+            )));
         }
         if let Some(old) = self.members.present().find(|member| member.level < level) {
-            return Err(wrong_state(format!("node {} supports only feature level {}", old.node, old.level.0)));
+            return Err(wrong_state(format!(
+                "node {} supports only feature level {}",
+                old.node, old.level.0
+            )));
         }
         self.level = self.level.max(level);
         Ok(CatalogOutcome::Done)
     }
 
     /// Changes the state of a node at the request of staff.
-    fn change_member(&mut self, request: Request, node: u64, to: MemberState, groups: u8) -> Reply<CatalogOutcome> {
+    fn change_member(
+        &mut self,
+        request: Request,
+        node: u64,
+        to: MemberState,
+        groups: u8,
+    ) -> Reply<CatalogOutcome> {
         self.run_once(request.changes(CLUSTER), Ok(()), |ledger| {
             let member = ledger.members.get(node).ok_or_else(|| not_found("member"))?;
             let state = member.state;
@@ -162,11 +241,16 @@ impl CatalogLedger {
             if !fits {
                 return Err(wrong_state(format!("node {node} is {}", state.into_str())));
             }
-            let is_last = |group: &u32| member.holds(*group) && ledger.members.active().filter(|other| other.holds(*group)).count() == 1;
+            let is_last = |group: &u32| {
+                member.holds(*group)
+                    && ledger.members.active().filter(|other| other.holds(*group)).count() == 1
+            };
             match (0..=groups.into()).find(is_last).filter(|_| state == MemberState::Active) {
                 Some(0) => return Err(wrong_state(format!("node {node} is the last active node"))),
                 Some(group) => {
-                    return Err(wrong_state(format!("node {node} is the last active node that holds g{group}: add another first")));
+                    return Err(wrong_state(format!(
+                        "node {node} is the last active node that holds g{group}: add another first"
+                    )));
                 }
                 None => {}
             }
@@ -179,19 +263,35 @@ impl CatalogLedger {
         let version = old.version.saturating_add(1);
         // A node that never joined is in no group.
         let is_gone = state == MemberState::Removed && old.state == MemberState::Invited;
-        let new = Member { state, since: self.now.at, invitation: None, version, is_gone, ..(**old).clone() };
+        let new = Member {
+            state,
+            since: self.now.at,
+            invitation: None,
+            version,
+            is_gone,
+            ..(**old).clone()
+        };
         self.members.put(new);
         CatalogOutcome::Stored { id: node.into(), version }
     }
 }
 
 fn check_address(pointer: &str, address: &str) -> Result<(), Rejection> {
-    let sound = (1..=ADDRESS_BYTES_MAX).contains(&address.len()) && address.bytes().all(|byte| byte.is_ascii_graphic());
-    if sound { Ok(()) } else { Err(malformed(pointer, "an address of 1 to 255 printable characters, without spaces")) }
+    let sound = (1..=ADDRESS_BYTES_MAX).contains(&address.len())
+        && address.bytes().all(|byte| byte.is_ascii_graphic());
+    if sound {
+        Ok(())
+    } else {
+        Err(malformed(pointer, "an address of 1 to 255 printable characters, without spaces"))
+    }
 }
 
 fn check_shard((index, count): (u32, u32)) -> Result<(), Rejection> {
-    if (1..=count).contains(&index) && count <= 64 { Ok(()) } else { Err(malformed("/shard", "i/n with 1 <= i <= n <= 64")) }
+    if (1..=count).contains(&index) && count <= 64 {
+        Ok(())
+    } else {
+        Err(malformed("/shard", "i/n with 1 <= i <= n <= 64"))
+    }
 }
 
 fn check_founders(founders: &[Founder]) -> Result<(), Rejection> {
@@ -203,7 +303,9 @@ fn check_founders(founders: &[Founder]) -> Result<(), Rejection> {
         return Err(malformed("/founders", "numbers up to 10000"));
     }
     founders.iter().try_for_each(|founder| check_shard(founder.shard))?;
-    founders.iter().try_for_each(|founder| check_address("/peer", &founder.peer).and_then(|()| check_address("/http", &founder.http)))
+    founders.iter().try_for_each(|founder| {
+        check_address("/peer", &founder.peer).and_then(|()| check_address("/http", &founder.http))
+    })
 }
 
 fn check_invitation(peer: &str, http: &str, ttl: Millis) -> Result<(), Rejection> {

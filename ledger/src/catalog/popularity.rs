@@ -1,4 +1,5 @@
-//! The demand for events: their visitors, and their sales. Nothing that can be repeated for free counts twice.
+//! The demand for events: their visitors, and their sales. Nothing that can be repeated for free
+//! counts twice.
 
 use alloc::format;
 use alloc::string::String;
@@ -27,12 +28,14 @@ const DAY_US: u64 = 24 * 3600 * 1_000_000;
 pub(super) struct Popularity {
     #[n(0)]
     demand: Demand,
-    /// The most tickets that were sold at any time. Tickets that are refunded and bought again do not raise it.
+    /// The most tickets that were sold at any time. Tickets that are refunded and bought again do
+    /// not raise it.
     #[n(1)]
     sold_max: u32,
 }
 
-/// The visitors of the last day that had any. They have a digest of their own, so that all can be dropped at once.
+/// The visitors of the last day that had any. They have a digest of their own, so that all can be
+/// dropped at once.
 #[derive(Clone, Debug, Default)]
 pub(super) struct DailyVisitors {
     /// Days since the Unix epoch.
@@ -53,7 +56,11 @@ impl CatalogLedger {
     }
 
     /// Counts the visitors that are new today. Ignores events that the catalog does not have.
-    pub(super) fn count_views(&mut self, lines: &[EventViews], changes: &mut Vec<Change>) -> CatalogOutcome {
+    pub(super) fn count_views(
+        &mut self,
+        lines: &[EventViews],
+        changes: &mut Vec<Change>,
+    ) -> CatalogOutcome {
         for line in lines {
             if line.visitors.is_empty() || !self.events.contains(&line.event) {
                 continue;
@@ -61,22 +68,33 @@ impl CatalogLedger {
             let new = self.visitors.add(self.now.at.0 / DAY_US, line);
             if new > 0 {
                 let old = self.popularity(line.event);
-                self.set_popularity(line.event, Popularity { demand: old.demand.plus(new, self.now.at), ..old });
-                changes.push(Change::CatalogEvent { event: line.event, what: EventChange::Figures });
+                self.set_popularity(
+                    line.event,
+                    Popularity { demand: old.demand.plus(new, self.now.at), ..old },
+                );
+                changes
+                    .push(Change::CatalogEvent { event: line.event, what: EventChange::Figures });
             }
         }
         CatalogOutcome::Done
     }
 
-    /// Counts the sales that are new. Those of a free event do not count, because one visitor can take many tickets at no cost.
+    /// Counts the sales that are new. Those of a free event do not count, because one visitor can
+    /// take many tickets at no cost.
     pub(super) fn count_sales(&mut self, summary: &SaleSummary) {
         let old = self.popularity(summary.event);
         if summary.sold <= old.sold_max {
             return;
         }
-        let is_paid = self.event(summary.event).is_some_and(|event| event.terms.prices.iter().any(|price| *price > 0));
-        let units = if is_paid { (summary.sold - old.sold_max).saturating_mul(SALE_UNITS) } else { 0 };
-        self.set_popularity(summary.event, Popularity { demand: old.demand.plus(units, self.now.at), sold_max: summary.sold });
+        let is_paid = self
+            .event(summary.event)
+            .is_some_and(|event| event.terms.prices.iter().any(|price| *price > 0));
+        let units =
+            if is_paid { (summary.sold - old.sold_max).saturating_mul(SALE_UNITS) } else { 0 };
+        self.set_popularity(
+            summary.event,
+            Popularity { demand: old.demand.plus(units, self.now.at), sold_max: summary.sold },
+        );
     }
 
     pub(super) fn remove_demand(&mut self, event: EventId) {
@@ -117,7 +135,10 @@ impl DailyVisitors {
     }
 
     pub(super) fn write_snapshot(&self, writer: &mut FrameWriter<'_>) {
-        self.events.sorted().into_iter().for_each(|(event, visitors)| writer.record(VISITORS, &(self.day, *event, visitors)));
+        self.events
+            .sorted()
+            .into_iter()
+            .for_each(|(event, visitors)| writer.record(VISITORS, &(self.day, *event, visitors)));
     }
 
     pub(super) fn restore(&mut self, record: &[u8]) -> Result<(), CodecError> {
@@ -128,7 +149,8 @@ impl DailyVisitors {
 
     /// Adds visitors. Returns how many of them are new on this day.
     fn add(&mut self, day: u64, line: &EventViews) -> u32 {
-        let mut visitors = self.events.get(&line.event).filter(|_| self.day == day).cloned().unwrap_or_default();
+        let mut visitors =
+            self.events.get(&line.event).filter(|_| self.day == day).cloned().unwrap_or_default();
         let before = visitors.count();
         line.visitors.iter().for_each(|&mark| visitors.add(mark));
         let new = visitors.count().saturating_sub(before);
@@ -148,8 +170,15 @@ impl DailyVisitors {
 
     fn check(&self) -> Result<(), String> {
         let mut digest = Accumulator::default();
-        self.events.sorted().into_iter().for_each(|(event, visitors)| digest.add(hash_visitors(self.day, *event, visitors)));
-        if digest == self.digest { Ok(()) } else { Err(String::from("the digest of the visitors does not match")) }
+        self.events
+            .sorted()
+            .into_iter()
+            .for_each(|(event, visitors)| digest.add(hash_visitors(self.day, *event, visitors)));
+        if digest == self.digest {
+            Ok(())
+        } else {
+            Err(String::from("the digest of the visitors does not match"))
+        }
     }
 }
 

@@ -1,4 +1,5 @@
-//! Creating and changing venues, performers and events: references, versions, frozen fields and allowed transitions.
+//! Creating and changing venues, performers and events: references, versions, frozen fields and
+//! allowed transitions.
 
 use alloc::format;
 use alloc::sync::Arc;
@@ -19,7 +20,8 @@ pub(super) fn not_found(what: &str) -> Rejection {
     Rejection::NotFound { what: what.into() }
 }
 
-/// The version after a write: 1 for a new object, or the current version plus one. Refuses a write that was based on another version.
+/// The version after a write: 1 for a new object, or the current version plus one. Refuses a write
+/// that was based on another version.
 pub(super) fn next_version(what: &str, current: Option<u64>, seen: u64) -> Result<u64, Rejection> {
     match (current, seen) {
         (None, 0) => Ok(1),
@@ -40,17 +42,23 @@ impl CatalogLedger {
         if venue.version != 0 && old.is_none() {
             return Err(not_found("venue"));
         }
+
         let capacity = match venue.plan {
             Some(plan) => self.complete_plan(plan)?.plan().capacity(),
             None => 0,
         };
         let version = next_version("venue", old.as_ref().map(|old| old.version), venue.version)?;
-        if old.as_ref().is_some_and(|old| old.time_zone != venue.time_zone) && self.events().any(|event| event.venue == venue.id) {
-            let detail = "the times of the venue's events would change: create a venue in the right time zone, and move the events to it";
+        if old.as_ref().is_some_and(|old| old.time_zone != venue.time_zone)
+            && self.events().any(|event| event.venue == venue.id)
+        {
+            let detail = "the times of the venue's events would change: create a venue in the \
+                          right time zone, and move the events to it";
             return Err(Rejection::Frozen { pointer: "/time_zone".into(), detail: detail.into() });
         }
+
         let new = Venue { version, capacity, ..venue.clone() };
-        let is_visibly_changed = old.as_ref().is_some_and(|old| printed_fields(old) != printed_fields(&new));
+        let is_visibly_changed =
+            old.as_ref().is_some_and(|old| printed_fields(old) != printed_fields(&new));
         if let Some(old) = old {
             self.digest.remove(hash_venue(&old));
         }
@@ -64,9 +72,14 @@ impl CatalogLedger {
         Ok(CatalogOutcome::Stored { id: venue.id.0, version })
     }
 
-    pub(super) fn put_performer(&mut self, performer: &Performer, changes: &mut Vec<Change>) -> Outcome {
+    pub(super) fn put_performer(
+        &mut self,
+        performer: &Performer,
+        changes: &mut Vec<Change>,
+    ) -> Outcome {
         let old = self.performers.get(&performer.id).cloned();
-        let version = next_version("performer", old.as_ref().map(|old| old.version), performer.version)?;
+        let version =
+            next_version("performer", old.as_ref().map(|old| old.version), performer.version)?;
         let new = Performer { version, ..performer.clone() };
         if let Some(old) = old {
             self.digest.remove(hash_performer(&old));
@@ -86,41 +99,67 @@ impl CatalogLedger {
         if let Some(old) = &old {
             check_change(old, event)?;
         }
+
         let provisioned = old.as_ref().is_some_and(|old| old.provisioned);
-        let mut new = Event { version, provisioned, first_start: None, news: 0, known_start: None, delivered_terms: 0, ..event.clone() };
+        let mut new = Event {
+            version,
+            provisioned,
+            first_start: None,
+            news: 0,
+            known_start: None,
+            delivered_terms: 0,
+            ..event.clone()
+        };
         self.set_book_fields(old.as_deref(), &mut new);
         new.topics = old.as_ref().map(|old| old.topics).unwrap_or_default();
         new.terms.version = old.as_ref().map_or(0, |old| old.terms.version);
         new.terms.entry.scans_from = match &old {
-            Some(old) if provisioned && new.is_postponed_from(old.expected_start()) => Some(self.now.clock),
+            Some(old) if provisioned && new.is_postponed_from(old.expected_start()) => {
+                Some(self.now.clock)
+            }
             Some(old) => old.terms.entry.scans_from,
             None => None,
         };
         if let Some(old) = &old {
-            new.terms.version = new.terms.version.saturating_add((is_public(old) && old.terms != new.terms).into());
+            new.terms.version =
+                new.terms.version.saturating_add((is_public(old) && old.terms != new.terms).into());
             let has_moved = old.starts_at != new.starts_at;
-            new.first_start = old.first_start.or((provisioned && has_moved).then_some(old.starts_at));
+            new.first_start =
+                old.first_start.or((provisioned && has_moved).then_some(old.starts_at));
             new.news = old.news;
             new.known_start = old.known_start;
             new.delivered_terms = old.delivered_terms;
             // Back at the start time that buyers were promised, the event is no longer postponed.
-            new.previous_start = new.previous_start.filter(|_| new.first_start != Some(new.starts_at));
+            new.previous_start =
+                new.previous_start.filter(|_| new.first_start != Some(new.starts_at));
             let is_to_come = old.expected_end().max(new.expected_end()) > self.now.clock;
-            let shown = |event: &Event| (event.name.clone(), event.venue, event.is_undated, event.duration, event.min_age);
-            let differs = has_moved || shown(old) != shown(&new) || old.terms.entry != new.terms.entry || !has_same_performers(old, &new);
+            let shown = |event: &Event| {
+                (event.name.clone(), event.venue, event.is_undated, event.duration, event.min_age)
+            };
+            let differs = has_moved
+                || shown(old) != shown(&new)
+                || old.terms.entry != new.terms.entry
+                || !has_same_performers(old, &new);
             if old.status == EventStatus::Published && is_to_come && differs {
                 new.mark_unannounced(old.starts_at).has_details = true;
             }
             if old.status != EventStatus::Cancelled && new.status == EventStatus::Cancelled {
                 new.announcement.clone_from(&new.cancel_reason);
             }
-            let announcement = new.announcement_hash().filter(|_| new.announcement != old.announcement);
-            if old.status == EventStatus::Published && announcement.is_some() && new.may_mail_announcement(self.now.clock) {
+            let announcement =
+                new.announcement_hash().filter(|_| new.announcement != old.announcement);
+            if old.status == EventStatus::Published
+                && announcement.is_some()
+                && new.may_mail_announcement(self.now.clock)
+            {
                 new.mark_unannounced(old.starts_at).announcement = announcement;
             }
         }
         self.store_event(new);
-        changes.push(Change::CatalogEvent { event: event.id, what: change_kind(old.as_deref(), event) });
+        changes.push(Change::CatalogEvent {
+            event: event.id,
+            what: change_kind(old.as_deref(), event),
+        });
         Ok(CatalogOutcome::Stored { id: event.id.0, version })
     }
 
@@ -167,7 +206,8 @@ impl CatalogLedger {
         self.events.insert(event.id, Arc::new(event));
     }
 
-    /// Ticket holders were notified of an event's changes. Has no effect if another change has followed.
+    /// Ticket holders were notified of an event's changes. Has no effect if another change has
+    /// followed.
     pub(super) fn mark_announced(&mut self, event: EventId, news: u32) -> Outcome {
         let old = self.events.get(&event).ok_or_else(|| not_found("event"))?;
         if old.known_start.is_some() && old.news == news {
@@ -177,12 +217,22 @@ impl CatalogLedger {
         Ok(CatalogOutcome::Done)
     }
 
-    /// Marks the upcoming events at a venue that was renamed or moved, so that their ticket holders are notified.
+    /// Marks the upcoming events at a venue that was renamed or moved, so that their ticket holders
+    /// are notified.
     fn mark_venue_changed(&mut self, venue: VenueId) {
         let now = self.now.clock;
-        let is_concerned = |event: &Event| event.venue == venue && event.status == EventStatus::Published && event.expected_end() > now;
-        let events: Vec<Event> =
-            self.events.sorted().into_iter().filter(|(_, event)| is_concerned(event)).map(|(_, event)| Event::clone(event)).collect();
+        let is_concerned = |event: &Event| {
+            event.venue == venue
+                && event.status == EventStatus::Published
+                && event.expected_end() > now
+        };
+        let events: Vec<Event> = self
+            .events
+            .sorted()
+            .into_iter()
+            .filter(|(_, event)| is_concerned(event))
+            .map(|(_, event)| Event::clone(event))
+            .collect();
         for mut event in events {
             event.mark_unannounced(event.starts_at).has_details = true;
             self.store_event(event);
@@ -211,7 +261,9 @@ impl CatalogLedger {
     pub(super) fn delete_draft(&mut self, event: EventId, changes: &mut Vec<Change>) -> Outcome {
         let old = self.events.get(&event).cloned().ok_or_else(|| not_found("event"))?;
         if is_public(&old) {
-            return Err(Rejection::WrongState { detail: "only a draft can be deleted: cancel a published event instead".into() });
+            return Err(Rejection::WrongState {
+                detail: "only a draft can be deleted: cancel a published event instead".into(),
+            });
         }
         self.digest.remove(hash_event(&old));
         self.events.remove(&event);
@@ -226,8 +278,13 @@ impl CatalogLedger {
         Ok(CatalogOutcome::Stored { id: event.0, version: old.version })
     }
 
-    /// Stores sales summaries. Ignores events that the catalog does not have, because it may have been restored to an earlier time.
-    pub(super) fn set_summaries(&mut self, summaries: &[SaleSummary], changes: &mut Vec<Change>) -> Outcome {
+    /// Stores sales summaries. Ignores events that the catalog does not have, because it may have
+    /// been restored to an earlier time.
+    pub(super) fn set_summaries(
+        &mut self,
+        summaries: &[SaleSummary],
+        changes: &mut Vec<Change>,
+    ) -> Outcome {
         for summary in summaries {
             if !self.events.contains(&summary.event) {
                 continue;
@@ -258,7 +315,8 @@ impl Event {
         self.expected_start().plus(self.duration.unwrap_or_default())
     }
 
-    /// Records a change that ticket holders must be notified of. `before` is the start time before the change. The caller adds its topic.
+    /// Records a change that ticket holders must be notified of. `before` is the start time before
+    /// the change. The caller adds its topic.
     fn mark_unannounced(&mut self, before: Timestamp) -> &mut Topics {
         self.news = self.news.saturating_add(1);
         self.known_start.get_or_insert(before);
@@ -268,12 +326,14 @@ impl Event {
 
 /// Whether two versions of an event have the same performers, in any order.
 fn has_same_performers(old: &Event, new: &Event) -> bool {
-    old.performers.len() == new.performers.len() && old.performers.iter().all(|one| new.performers.contains(one))
+    old.performers.len() == new.performers.len()
+        && old.performers.iter().all(|one| new.performers.contains(one))
 }
 
 /// Whether the event group must still create the event's sale, or take its newest terms.
 pub(super) fn needs_provisioning(event: &Event) -> bool {
-    (!event.provisioned || event.delivered_terms < event.terms.version) && event.status != EventStatus::Cancelled
+    (!event.provisioned || event.delivered_terms < event.terms.version)
+        && event.status != EventStatus::Cancelled
 }
 
 /// Whether the event's group may have its sale.
@@ -282,22 +342,46 @@ fn is_public(event: &Event) -> bool {
 }
 
 fn check_change(old: &Event, new: &Event) -> Result<(), Rejection> {
-    let frozen = |pointer: &str, detail: &str| Rejection::Frozen { pointer: pointer.into(), detail: detail.into() };
+    let frozen = |pointer: &str, detail: &str| Rejection::Frozen {
+        pointer: pointer.into(),
+        detail: detail.into(),
+    };
     if old.owner != new.owner {
         return Err(frozen("/owner", "the owner of an event cannot change"));
     }
     if is_public(old) {
         let was = &old.terms;
         let is = &new.terms;
-        let keeps_types =
-            was.ticket_types.iter().map(|one| &one.name).eq(is.ticket_types.iter().map(|one| &one.name).take(was.ticket_types.len()));
-        let is_same = SaleTerms { version: was.version, receipt_prefix: was.receipt_prefix, ..is.clone() } == *was;
+        let keeps_types = was.ticket_types.iter().map(|one| &one.name).eq(is
+            .ticket_types
+            .iter()
+            .map(|one| &one.name)
+            .take(was.ticket_types.len()));
+        let is_same =
+            SaleTerms { version: was.version, receipt_prefix: was.receipt_prefix, ..is.clone() }
+                == *was;
         let fixed = [
-            ("/plan", old.plan == new.plan, "the event is published: block seats, or change the capacity of an area"),
+            (
+                "/plan",
+                old.plan == new.plan,
+                "the event is published: block seats, or change the capacity of an area",
+            ),
             ("/currency", was.currency == is.currency, "the event is published"),
-            ("/prices", was.prices == is.prices, "the event is published: use PATCH /event/{id}/price"),
-            ("/pricing", was.pricing == is.pricing, "the event is published: use PATCH /event/{id}/price"),
-            ("/ticket_types", keeps_types, "the types of a published event can only be added or switched off"),
+            (
+                "/prices",
+                was.prices == is.prices,
+                "the event is published: use PATCH /event/{id}/price",
+            ),
+            (
+                "/pricing",
+                was.pricing == is.pricing,
+                "the event is published: use PATCH /event/{id}/price",
+            ),
+            (
+                "/ticket_types",
+                keeps_types,
+                "the types of a published event can only be added or switched off",
+            ),
             ("/terms", is_same || old.status != EventStatus::Cancelled, "the event is cancelled"),
         ];
         if let Some((pointer, _, detail)) = fixed.into_iter().find(|(_, same, _)| !same) {
@@ -308,7 +392,8 @@ fn check_change(old: &Event, new: &Event) -> Result<(), Rejection> {
         check_postponed(old, new)?;
     }
     if rank(new.status) < rank(old.status) {
-        let detail = format!("the event is {} and cannot return to an earlier status", word(old.status));
+        let detail =
+            format!("the event is {} and cannot return to an earlier status", word(old.status));
         return Err(Rejection::WrongState { detail });
     }
     Ok(())
@@ -317,14 +402,20 @@ fn check_change(old: &Event, new: &Event) -> Result<(), Rejection> {
 fn check_postponed(old: &Event, new: &Event) -> Result<(), Rejection> {
     if old.status != EventStatus::Published {
         return Err(Rejection::WrongState {
-            detail: format!("the event is {}: only a published event can be postponed", word(old.status)),
+            detail: format!(
+                "the event is {}: only a published event can be postponed",
+                word(old.status)
+            ),
         });
     }
     if new.previous_start != Some(old.starts_at) {
         return Err(check::malformed("/previous_start", "must be the current start of the event"));
     }
     if new.starts_at == old.starts_at {
-        return Err(check::malformed("/starts_at", "must differ from the current start of the event"));
+        return Err(check::malformed(
+            "/starts_at",
+            "must differ from the current start of the event",
+        ));
     }
     Ok(())
 }
@@ -336,7 +427,10 @@ fn change_kind(old: Option<&Event>, new: &Event) -> EventChange {
         EventStatus::Published if before != Some(EventStatus::Published) => EventChange::Published,
         EventStatus::Cancelled if before != Some(EventStatus::Cancelled) => EventChange::Cancelled,
         EventStatus::Published
-            if old.is_some_and(|old| new.expected_start() > old.expected_start() || new.previous_start != old.previous_start) =>
+            if old.is_some_and(|old| {
+                new.expected_start() > old.expected_start()
+                    || new.previous_start != old.previous_start
+            }) =>
         {
             EventChange::Postponed
         }

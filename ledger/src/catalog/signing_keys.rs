@@ -28,7 +28,11 @@ pub struct KeyEpoch {
 impl CatalogLedger {
     /// The signing keys that are valid at this time, ascending. The last one signs.
     pub fn signing_epochs(&self, at: Timestamp) -> Vec<KeyEpoch> {
-        let live = self.key_epochs.iter().filter(|epoch| epoch.until.is_none_or(|until| at < until)).copied();
+        let live = self
+            .key_epochs
+            .iter()
+            .filter(|epoch| epoch.until.is_none_or(|until| at < until))
+            .copied();
         if self.key_epochs.is_empty() { alloc::vec![KeyEpoch::default()] } else { live.collect() }
     }
 

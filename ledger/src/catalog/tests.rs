@@ -8,7 +8,9 @@ use crate::model::plan::encode_plan;
 use crate::model::plan::tests::small;
 use crate::model::ticket_types::{TicketType, TypePrice};
 use crate::money::Currency;
-use crate::testing::checks::{apply_recorded, check_replay, check_round_trips, frames, ledger_after};
+use crate::testing::checks::{
+    apply_recorded, check_replay, check_round_trips, frames, ledger_after,
+};
 use crate::testing::tables::{self, Line};
 use crate::time::Millis;
 use alloc::string::ToString;
@@ -24,12 +26,20 @@ mod webhooks;
 
 fn plan_chunk(hash: u8) -> CatalogCommand {
     let bytes = encode_plan(&small());
-    CatalogCommand::PlanChunk(BlobChunk { hash: PlanHash([hash; 32]), total: bytes.len() as u32, offset: 0, bytes })
+    CatalogCommand::PlanChunk(BlobChunk {
+        hash: PlanHash([hash; 32]),
+        total: bytes.len() as u32,
+        offset: 0,
+        bytes,
+    })
 }
 
 fn numbers(line: &Line<'_>, key: &str, default: &str) -> Vec<u64> {
     let text = line.repeated(key, default);
-    text.split(',').filter(|number| !number.is_empty()).map(|number| number.parse().unwrap()).collect()
+    text.split(',')
+        .filter(|number| !number.is_empty())
+        .map(|number| number.parse().unwrap())
+        .collect()
 }
 
 fn status(line: &Line<'_>) -> EventStatus {
@@ -47,16 +57,28 @@ fn terms(line: &Line<'_>) -> SaleTerms {
         abandoned_holds_max: 0,
         hold_ttl: Millis::from_secs(line.number("ttl", 480)),
         orphan_rule: true,
-        ticket_types: line.text("types").map_or_else(Vec::new, |names| names.split(',').map(free_type).collect()),
+        ticket_types: line
+            .text("types")
+            .map_or_else(Vec::new, |names| names.split(',').map(free_type).collect()),
         version: line.number("terms", 0) as u32,
-        ..SaleTerms::new(Currency::parse(line.text("currency").unwrap_or("EUR")).unwrap(), numbers(line, "prices", "100,200"))
+        ..SaleTerms::new(
+            Currency::parse(line.text("currency").unwrap_or("EUR")).unwrap(),
+            numbers(line, "prices", "100,200"),
+        )
     }
 }
 
 fn free_type(name: &str) -> TicketType {
     let name = name.into();
     let price = TypePrice::Fixed(0);
-    TicketType { name, price, per_order_max: None, is_accompanied: false, gate_note: String::new(), is_active: true }
+    TicketType {
+        name,
+        price,
+        per_order_max: None,
+        is_accompanied: false,
+        gate_note: String::new(),
+        is_active: true,
+    }
 }
 
 fn event(line: &Line<'_>) -> Event {
@@ -66,7 +88,10 @@ fn event(line: &Line<'_>) -> Event {
         description: line.repeated("description", ""),
         category: line.repeated("category", "concert"),
         venue: VenueId(u128::from(line.number("venue", 1))),
-        performers: numbers(line, "performers", "").into_iter().map(|id| PerformerId(u128::from(id))).collect(),
+        performers: numbers(line, "performers", "")
+            .into_iter()
+            .map(|id| PerformerId(u128::from(id)))
+            .collect(),
         starts_at: Timestamp(line.number("starts", 5)),
         previous_start: line.text("before").map(|_| Timestamp(line.number("before", 0))),
         sales_end: line.text("end").map(|_| Timestamp(line.number("end", 0))),
@@ -82,7 +107,10 @@ fn event(line: &Line<'_>) -> Event {
         status: status(line),
         provisioned: true,
         version: line.number("v", 0),
-        images: numbers(line, "images", "").into_iter().map(|image| MediaHash([image as u8; 32])).collect(),
+        images: numbers(line, "images", "")
+            .into_iter()
+            .map(|image| MediaHash([image as u8; 32]))
+            .collect(),
         duration: line.text("lasts").map(|_| Millis(line.number("lasts", 0))),
         organiser: None,
         palette: None,
@@ -123,11 +151,22 @@ fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
             let city = word("city", "Berlin");
             let country = word("country", "DE");
             let time_zone = word("zone", "Europe/Berlin");
-            let venue = Venue { id: VenueId(id), name, city, country, time_zone, plan, capacity: 99, version, address: None };
+            let venue = Venue {
+                id: VenueId(id),
+                name,
+                city,
+                country,
+                time_zone,
+                plan,
+                capacity: 99,
+                version,
+                address: None,
+            };
             CatalogCommand::PutVenue { request, venue }
         }
         "performer" => {
-            let performer = Performer { id: PerformerId(id), name, genre: line.repeated("genre", ""), version };
+            let performer =
+                Performer { id: PerformerId(id), name, genre: line.repeated("genre", ""), version };
             CatalogCommand::PutPerformer { request, performer }
         }
         "event" => CatalogCommand::PutEvent { request, event: event(line) },
@@ -136,15 +175,27 @@ fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
             terms: line.number("terms", 0) as u32,
             summary: line.text("available").map(|_| summary(id)),
         },
-        "rotate-key" => CatalogCommand::RotateKey { request, overlap: crate::time::Millis::from_secs(line.number("overlap_s", 900)) },
+        "rotate-key" => CatalogCommand::RotateKey {
+            request,
+            overlap: crate::time::Millis::from_secs(line.number("overlap_s", 900)),
+        },
         "delete" => CatalogCommand::DeleteEvent { request, event: EventId(id) },
-        "export" => CatalogCommand::Exported { request, event: EventId(id), what: "door list".into() },
-        "told" => CatalogCommand::MarkNotified { event: EventId(id), news: line.number("news", 0) as u32 },
+        "export" => {
+            CatalogCommand::Exported { request, event: EventId(id), what: "door list".into() }
+        }
+        "told" => {
+            CatalogCommand::MarkNotified { event: EventId(id), news: line.number("news", 0) as u32 }
+        }
         "summary" => CatalogCommand::Summaries(vec![summary(id)]),
-        "summaries" => CatalogCommand::Summaries((0..line.number("count", 0)).map(|id| summary(u128::from(id))).collect()),
+        "summaries" => CatalogCommand::Summaries(
+            (0..line.number("count", 0)).map(|id| summary(u128::from(id))).collect(),
+        ),
         "views" => {
             let marks = (line.number("first", 0) as u32..).take(line.number("count", 1) as usize);
-            CatalogCommand::Views(vec![EventViews { event: EventId(id), visitors: marks.collect() }])
+            CatalogCommand::Views(vec![EventViews {
+                event: EventId(id),
+                visitors: marks.collect(),
+            }])
         }
         "pulse" => CatalogCommand::Pulse,
         other => panic!("no verb {other}"),
@@ -164,27 +215,54 @@ fn words(reply: &Reply<CatalogOutcome>) -> String {
 fn run_line((ledger, step): &mut (CatalogLedger, u64), line: &Line<'_>) -> String {
     let id = u128::from(line.number("id", 0));
     match line.verb {
-        "epochs" => return ledger.signing_epochs(ledger.at()).iter().map(|epoch| epoch.number.to_string()).collect::<Vec<_>>().join(" "),
-        "unprovisioned" => return ledger.unprovisioned().map(|event| event.0.to_string()).collect::<Vec<_>>().join(" "),
+        "epochs" => {
+            return ledger
+                .signing_epochs(ledger.at())
+                .iter()
+                .map(|epoch| epoch.number.to_string())
+                .collect::<Vec<_>>()
+                .join(" ");
+        }
+        "unprovisioned" => {
+            return ledger
+                .unprovisioned()
+                .map(|event| event.0.to_string())
+                .collect::<Vec<_>>()
+                .join(" ");
+        }
         "show-ranks" => {
-            let mut ranks: Vec<_> = ledger.events().map(|event| (u64::MAX - ledger.demand(event.id).0, event.id.0)).collect();
+            let mut ranks: Vec<_> = ledger
+                .events()
+                .map(|event| (u64::MAX - ledger.demand(event.id).0, event.id.0))
+                .collect();
             ranks.sort_unstable();
             return ranks.into_iter().map(|(_, id)| id.to_string()).collect::<Vec<_>>().join(" ");
         }
         "show-news" => {
-            let news = |event: &Event| event.known_start.map(|known| format!("{}:{}:{}", event.id.0, event.news, known.0));
+            let news = |event: &Event| {
+                event.known_start.map(|known| format!("{}:{}:{}", event.id.0, event.news, known.0))
+            };
             return ledger.unannounced_events().filter_map(news).collect::<Vec<_>>().join(" ");
         }
         "show-announcement" => return ledger.event(EventId(id)).unwrap().announcement.clone(),
-        "show-first-start" => return ledger.event(EventId(id)).and_then(|event| event.first_start).unwrap().0.to_string(),
-        "show-terms" => {
+        "show-first-start" => {
             return ledger
                 .event(EventId(id))
-                .map_or("none".into(), |event| format!("{} of {}", event.delivered_terms, event.terms.version));
+                .and_then(|event| event.first_start)
+                .unwrap()
+                .0
+                .to_string();
+        }
+        "show-terms" => {
+            return ledger.event(EventId(id)).map_or("none".into(), |event| {
+                format!("{} of {}", event.delivered_terms, event.terms.version)
+            });
         }
         "show-capacity" => return ledger.venue(VenueId(id)).unwrap().capacity.to_string(),
         "show-available" => {
-            return ledger.summary(EventId(id)).map_or("none".to_string(), |summary| summary.available.to_string());
+            return ledger
+                .summary(EventId(id))
+                .map_or("none".to_string(), |summary| summary.available.to_string());
         }
         _ => {}
     }
@@ -222,7 +300,11 @@ const LINES: [&str; 14] = [
 ];
 
 /// Events with images and a duration.
-const DETAILED: [&str; 3] = ["event id=3 images=1,2,3,4,5,6,7,8", "event id=3 v=1 images=8 status=published", "event id=4 lasts=5400000"];
+const DETAILED: [&str; 3] = [
+    "event id=3 images=1,2,3,4,5,6,7,8",
+    "event id=3 v=1 images=8 status=published",
+    "event id=4 lasts=5400000",
+];
 
 /// Corrections, deletions and exports.
 const CORRECTIONS: [&str; 9] = [
@@ -254,17 +336,23 @@ proptest! {
 
     #[test]
     fn random_commands_keep_the_invariants_and_replay_to_the_same_digest(
-        steps in proptest::collection::vec((0..all_commands().len(), 0_u64..200, 0_u64..4_000_000_000), 1..120),
-        cut in 0_usize..120
+        steps in proptest::collection::vec(
+            (0..all_commands().len(), 0_u64..200, 0_u64..4_000_000_000),
+            1..120,
+        ),
+        cut in 0_usize..120,
     ) {
         let all = all_commands();
         let pick = |(choice, request, _): (usize, u64, u64)| {
             let mut command = all[choice].clone();
-            if let CatalogCommand::PutVenue { request: id, .. } | CatalogCommand::PutPerformer { request: id, .. }
-                | CatalogCommand::PutEvent { request: id, .. } | CatalogCommand::DeleteEvent { request: id, .. }
-                | CatalogCommand::Exported { request: id, .. } = &mut command
+            if let CatalogCommand::PutVenue { request: id, .. }
+            | CatalogCommand::PutPerformer { request: id, .. }
+            | CatalogCommand::PutEvent { request: id, .. }
+            | CatalogCommand::DeleteEvent { request: id, .. }
+            | CatalogCommand::Exported { request: id, .. } = &mut command
             {
-                // Some requests are repeats. If one repeats the id of another command, it is refused.
+                // Some requests are repeats. If one repeats the id of another command, it is
+                // refused.
                 *id = Request { id: RequestId(u128::from(request)), fingerprint: choice as u64 };
                 if request.is_multiple_of(3) {
                     return audited::asked(command);
@@ -295,7 +383,10 @@ fn damage_of_a_snapshot_is_noticed() {
         for place in (0..frame.len()).step_by(7) {
             let mut bad = good.clone();
             bad[number][place] ^= 0x20;
-            assert!(CatalogLedger::read_snapshot(&mut bad.into_iter()).is_err(), "frame {number}, byte {place}");
+            assert!(
+                CatalogLedger::read_snapshot(&mut bad.into_iter()).is_err(),
+                "frame {number}, byte {place}"
+            );
         }
     }
 }
@@ -308,7 +399,14 @@ fn lists_are_in_id_order_and_plans_are_found() {
     assert_eq!(ledger.events_after(EventId(1)).map(|event| event.id.0).collect::<Vec<_>>(), [2]);
     assert_eq!(ledger.plan(PlanHash([1; 32])).unwrap().seat_count(), 7);
     assert_eq!(ledger.plan_bytes(PlanHash([1; 32])).as_deref(), Some(&*encode_plan(&small())));
-    assert_eq!((ledger.plan(PlanHash([9; 32])).is_none(), ledger.venues().count(), ledger.performers().count()), (true, 2, 1));
+    assert_eq!(
+        (
+            ledger.plan(PlanHash([9; 32])).is_none(),
+            ledger.venues().count(),
+            ledger.performers().count()
+        ),
+        (true, 2, 1)
+    );
     assert_eq!(ledger.event(EventId(1)).unwrap().status, EventStatus::Published);
 }
 
@@ -340,7 +438,8 @@ fn last_reply(lines: impl IntoIterator<Item = String>) -> String {
     let mut ledger = CatalogLedger::with_request_limit(1000);
     let lines: Vec<String> = lines.into_iter().collect();
     let commands = tables::commands(&lines.iter().map(String::as_str).collect::<Vec<_>>(), command);
-    let replies: Vec<_> = commands.iter().map(|command| ledger.apply(Timestamp(1), command, &mut vec![])).collect();
+    let replies: Vec<_> =
+        commands.iter().map(|command| ledger.apply(Timestamp(1), command, &mut vec![])).collect();
     ledger.check_invariants().unwrap();
     replies.last().map(words).unwrap_or_default()
 }
@@ -360,10 +459,16 @@ fn full_request_tables_refuse_only_creations() {
 
 #[test]
 fn commands_of_a_newer_build_are_unknown_and_garbage_is_broken() {
-    assert!(matches!(CatalogLedger::decode_command(&[VERSION, 0x81, 0x18, 98]), Err(CodecError::Unknown(_))));
+    assert!(matches!(
+        CatalogLedger::decode_command(&[VERSION, 0x81, 0x18, 98]),
+        Err(CodecError::Unknown(_))
+    ));
     assert!(matches!(CatalogLedger::decode_command(&[VERSION + 1]), Err(CodecError::Unknown(_))));
     for garbage in [&b""[..], b"garbage", &[VERSION], &[VERSION, 0x81], &[VERSION, 0x82, 1, 9]] {
-        assert!(matches!(CatalogLedger::decode_command(garbage), Err(CodecError::Broken(_))), "{garbage:?}");
+        assert!(
+            matches!(CatalogLedger::decode_command(garbage), Err(CodecError::Broken(_))),
+            "{garbage:?}"
+        );
     }
     assert_eq!(words(&CatalogLedger::malformed("garbage")), "malformed ");
 }
@@ -371,6 +476,10 @@ fn commands_of_a_newer_build_are_unknown_and_garbage_is_broken() {
 #[test]
 fn the_catalog_survives_encoding() {
     let stored = CatalogOutcome::Stored { id: 1 << 100, version: 3 };
-    let outcomes = [CatalogOutcome::Done, stored, CatalogOutcome::Rejected(Rejection::VersionMismatch { current: 2 })];
+    let outcomes = [
+        CatalogOutcome::Done,
+        stored,
+        CatalogOutcome::Rejected(Rejection::VersionMismatch { current: 2 }),
+    ];
     check_round_trips("basic", &all_commands(), &outcomes, &full());
 }

@@ -1,4 +1,5 @@
-//! Encodes the value behind an `Arc` like a plain value: `#[cbor(with = "crate::codec::shared")]`, with `has_nil` for an option.
+//! Encodes the value behind an `Arc` like a plain value: `#[cbor(with = "crate::codec::shared")]`,
+//! with `has_nil` for an option.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -9,13 +10,21 @@ use minicbor::encode::{self, CborLen, Encode, Encoder, Write};
 
 /// An `Arc`, or an option of one.
 pub trait Shared<C>: Sized {
-    fn write<W: Write>(&self, encoder: &mut Encoder<W>, context: &mut C) -> Result<(), encode::Error<W::Error>>;
+    fn write<W: Write>(
+        &self,
+        encoder: &mut Encoder<W>,
+        context: &mut C,
+    ) -> Result<(), encode::Error<W::Error>>;
     fn read(decoder: &mut Decoder<'_>, context: &mut C) -> Result<Self, Error>;
     fn len(&self, context: &mut C) -> usize;
 }
 
 impl<C> Shared<C> for Arc<str> {
-    fn write<W: Write>(&self, encoder: &mut Encoder<W>, _: &mut C) -> Result<(), encode::Error<W::Error>> {
+    fn write<W: Write>(
+        &self,
+        encoder: &mut Encoder<W>,
+        _: &mut C,
+    ) -> Result<(), encode::Error<W::Error>> {
         encoder.str(self)?.ok()
     }
 
@@ -30,7 +39,11 @@ impl<C> Shared<C> for Arc<str> {
 }
 
 impl<C, T: Encode<C> + CborLen<C> + for<'b> Decode<'b, C>> Shared<C> for Arc<T> {
-    fn write<W: Write>(&self, encoder: &mut Encoder<W>, context: &mut C) -> Result<(), encode::Error<W::Error>> {
+    fn write<W: Write>(
+        &self,
+        encoder: &mut Encoder<W>,
+        context: &mut C,
+    ) -> Result<(), encode::Error<W::Error>> {
         (**self).encode(encoder, context)
     }
 
@@ -44,7 +57,11 @@ impl<C, T: Encode<C> + CborLen<C> + for<'b> Decode<'b, C>> Shared<C> for Arc<T> 
 }
 
 impl<C, T: Encode<C> + CborLen<C> + for<'b> Decode<'b, C>> Shared<C> for Arc<[T]> {
-    fn write<W: Write>(&self, encoder: &mut Encoder<W>, context: &mut C) -> Result<(), encode::Error<W::Error>> {
+    fn write<W: Write>(
+        &self,
+        encoder: &mut Encoder<W>,
+        context: &mut C,
+    ) -> Result<(), encode::Error<W::Error>> {
         (**self).encode(encoder, context)
     }
 
@@ -58,7 +75,11 @@ impl<C, T: Encode<C> + CborLen<C> + for<'b> Decode<'b, C>> Shared<C> for Arc<[T]
 }
 
 impl<C, T: Shared<C>> Shared<C> for Option<T> {
-    fn write<W: Write>(&self, encoder: &mut Encoder<W>, context: &mut C) -> Result<(), encode::Error<W::Error>> {
+    fn write<W: Write>(
+        &self,
+        encoder: &mut Encoder<W>,
+        context: &mut C,
+    ) -> Result<(), encode::Error<W::Error>> {
         match self {
             Some(value) => value.write(encoder, context),
             None => encoder.null()?.ok(),
@@ -66,7 +87,11 @@ impl<C, T: Shared<C>> Shared<C> for Option<T> {
     }
 
     fn read(decoder: &mut Decoder<'_>, context: &mut C) -> Result<Self, Error> {
-        if decoder.datatype()? == Type::Null { decoder.null().map(|()| None) } else { T::read(decoder, context).map(Some) }
+        if decoder.datatype()? == Type::Null {
+            decoder.null().map(|()| None)
+        } else {
+            T::read(decoder, context).map(Some)
+        }
     }
 
     fn len(&self, context: &mut C) -> usize {
@@ -74,7 +99,11 @@ impl<C, T: Shared<C>> Shared<C> for Option<T> {
     }
 }
 
-pub fn encode<C, T: Shared<C>, W: Write>(value: &T, encoder: &mut Encoder<W>, context: &mut C) -> Result<(), encode::Error<W::Error>> {
+pub fn encode<C, T: Shared<C>, W: Write>(
+    value: &T,
+    encoder: &mut Encoder<W>,
+    context: &mut C,
+) -> Result<(), encode::Error<W::Error>> {
     value.write(encoder, context)
 }
 
@@ -87,7 +116,8 @@ pub fn cbor_len<C, T: Shared<C>>(value: &T, context: &mut C) -> usize {
 }
 
 /// The value of an omitted option.
-#[allow(clippy::option_option)] // The derived code distinguishes a missing field from one that is `None`.
+// The derived code distinguishes a missing field from one that is `None`.
+#[allow(clippy::option_option)]
 pub fn nil<T>() -> Option<Option<T>> {
     Some(None)
 }

@@ -5,12 +5,17 @@ use minicbor::encode::{self, Encoder, Write};
 
 const BYTES: usize = 16;
 
-pub fn encode<C, W: Write>(value: &u128, encoder: &mut Encoder<W>, _: &mut C) -> Result<(), encode::Error<W::Error>> {
+pub fn encode<C, W: Write>(
+    value: &u128,
+    encoder: &mut Encoder<W>,
+    _: &mut C,
+) -> Result<(), encode::Error<W::Error>> {
     encoder.bytes(&value.to_be_bytes())?.ok()
 }
 
 pub fn decode<C>(decoder: &mut Decoder<'_>, _: &mut C) -> Result<u128, Error> {
-    let bytes = decoder.bytes()?.try_into().map_err(|_| Error::message("an id of invalid length"))?;
+    let bytes =
+        decoder.bytes()?.try_into().map_err(|_| Error::message("an id of invalid length"))?;
     Ok(u128::from_be_bytes(bytes))
 }
 

@@ -1,6 +1,8 @@
-//! Commands of a user group: accounts, sessions, passwords, e-mails, API keys and the identity of the cluster.
+//! Commands of a user group: accounts, sessions, passwords, e-mails, API keys and the identity of
+//! the cluster.
 //!
-//! Secrets never reach a command. The node that receives a secret hashes it, and the ledger compares only hashes.
+//! Secrets never reach a command. The node that receives a secret hashes it, and the ledger
+//! compares only hashes.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -104,7 +106,8 @@ pub enum AccountCommand {
     /// The identity of the cluster. Only in the group of slot 0.
     #[n(10)]
     Cluster(#[n(0)] ClusterCommand),
-    /// A wrong password was tried for this address, whether or not it has an account. Sent to the group of the address.
+    /// A wrong password was tried for this address, whether or not it has an account. Sent to the
+    /// group of the address.
     #[n(11)]
     WrongPassword {
         /// The address, or a name with a space for guesses that are counted apart.
@@ -141,7 +144,8 @@ pub enum AccountCommand {
         #[n(0)]
         numbers: Vec<u64>,
     },
-    /// Mail an account the tickets of an order again. Without an order, mail a guest the link to all of theirs.
+    /// Mail an account the tickets of an order again. Without an order, mail a guest the link to
+    /// all of theirs.
     #[n(31)]
     MailTickets {
         #[n(0)]
@@ -152,7 +156,8 @@ pub enum AccountCommand {
     /// A privileged command, with the account and address that sent it.
     #[n(99)]
     Audited(#[cbor(n(0), with = "crate::codec::audited")] Audited<AccountCommand>),
-    /// A request was denied for lack of permission. Recorded in a separate audit trail. The sender limits the number of these commands.
+    /// A request was denied for lack of permission. Recorded in a separate audit trail. The sender
+    /// limits the number of these commands.
     #[n(15)]
     Denied {
         #[n(0)]
@@ -213,8 +218,9 @@ pub enum AccountCommand {
     },
 }
 
-/// Commands for a guest's account: a buyer with an e-mail address and no password. Guest accounts are not
-/// indexed by e-mail address. Several can share one, and the address stays free for an account with a password.
+/// Commands for a guest's account: a buyer with an e-mail address and no password. Guest accounts
+/// are not indexed by e-mail address. Several can share one, and the address stays free for an
+/// account with a password.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 #[cbor(flat)]
 pub enum GuestCommand {
@@ -241,7 +247,8 @@ pub enum GuestCommand {
         #[n(0)]
         token: SecretHash,
     },
-    /// Turn the guest into a customer with a password, using the mailed link. Refused if the e-mail address has an account.
+    /// Turn the guest into a customer with a password, using the mailed link. Refused if the e-mail
+    /// address has an account.
     #[n(4)]
     Claim {
         #[n(0)]
@@ -253,8 +260,8 @@ pub enum GuestCommand {
         #[n(2)]
         hash: String,
     },
-    /// Move the tickets into an existing account with the same e-mail address, using the mailed link. The guest account can do nothing
-    /// afterwards.
+    /// Move the tickets into an existing account with the same e-mail address, using the mailed
+    /// link. The guest account can do nothing afterwards.
     #[n(5)]
     HandOver {
         /// Hash of the token in the link.
@@ -269,7 +276,8 @@ pub enum GuestCommand {
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 #[cbor(flat)]
 pub enum SessionCommand {
-    /// Start a session after a log-in. If the account has too many sessions, the one unused the longest ends.
+    /// Start a session after a log-in. If the account has too many sessions, the one unused the
+    /// longest ends.
     #[n(0)]
     Open {
         #[n(0)]
@@ -286,7 +294,8 @@ pub enum SessionCommand {
         /// The client's user agent, for display; at most 160 bytes.
         #[n(4)]
         agent: String,
-        /// The time step of the code that was checked. Required if the account has a second factor, and later than every step before.
+        /// The time step of the code that was checked. Required if the account has a second factor,
+        /// and later than every step before.
         #[n(5)]
         totp_step: Option<u64>,
     },
@@ -308,7 +317,8 @@ pub enum SessionCommand {
         #[n(0)]
         session: SessionId,
     },
-    /// End all sessions and revoke all other access, including access tokens, API keys and mailed links.
+    /// End all sessions and revoke all other access, including access tokens, API keys and mailed
+    /// links.
     #[n(3)]
     EndAll {
         #[n(0)]
@@ -368,13 +378,14 @@ pub enum PasswordCommand {
     },
 }
 
-/// The steps of an e-mail change. The account stays in its group. The new address is reserved in the group of that address, then the
-/// account switches to it. The old address stays reserved while the change can be undone. `change` is the number of the account's confirmed
-/// changes.
+/// The steps of an e-mail change. The account stays in its group. The new address is reserved in
+/// the group of that address, then the account switches to it. The old address stays reserved while
+/// the change can be undone. `change` is the number of the account's confirmed changes.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 #[cbor(flat)]
 pub enum EmailCommand {
-    /// A link to confirm the new address is about to be mailed to it. It is valid for a day. In the account's group.
+    /// A link to confirm the new address is about to be mailed to it. It is valid for a day. In the
+    /// account's group.
     #[n(0)]
     Ask {
         /// The new address, normalised.
@@ -384,7 +395,8 @@ pub enum EmailCommand {
         #[n(1)]
         token: SecretHash,
     },
-    /// The link was opened: from here on the change either completes or is refused, even after a crash. In the account's group.
+    /// The link was opened: from here on the change either completes or is refused, even after a
+    /// crash. In the account's group.
     #[n(1)]
     Confirm {
         /// Hash of the token in the link.
@@ -411,7 +423,8 @@ pub enum EmailCommand {
         #[n(0)]
         change: u32,
     },
-    /// In the group of an address that the account no longer needs: release it, unless a later change has reserved it again.
+    /// In the group of an address that the account no longer needs: release it, unless a later
+    /// change has reserved it again.
     #[n(5)]
     Release {
         #[n(0)]
@@ -419,22 +432,26 @@ pub enum EmailCommand {
         #[n(1)]
         change: u32,
     },
-    /// In the account's group: the owner opened a link that was mailed to this address, which confirms it.
+    /// In the account's group: the owner opened a link that was mailed to this address, which
+    /// confirms it.
     #[n(6)]
     Own {
         /// Has no effect if the account's address has changed since.
         #[n(0)]
         email: String,
     },
-    /// In the account's group: forget the former addresses whose changes can no longer be undone, so that they can be released.
+    /// In the account's group: forget the former addresses whose changes can no longer be undone,
+    /// so that they can be released.
     #[n(7)]
     Expire,
-    /// In the account's group: go back to a former address, set a new password, and end all other access.
+    /// In the account's group: go back to a former address, set a new password, and end all other
+    /// access.
     #[n(8)]
     Undo {
         #[n(0)]
         request: Request,
-        /// The [`FormerAddress::link`](crate::accounts::FormerAddress::link) that was mailed to that address.
+        /// The [`FormerAddress::link`](crate::accounts::FormerAddress::link) that was mailed to
+        /// that address.
         #[n(1)]
         link: u64,
         /// The new password hash in PHC form.
@@ -490,7 +507,8 @@ pub enum ClusterCommand {
         #[n(0)]
         user: UserId,
     },
-    /// An account becomes admin, which disables the first-admin link. Refused if the cluster has had an admin.
+    /// An account becomes admin, which disables the first-admin link. Refused if the cluster has
+    /// had an admin.
     #[n(1)]
     EndClaim {
         #[n(0)]

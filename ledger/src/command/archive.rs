@@ -1,4 +1,5 @@
-//! Commands that move an event between memory and the archive. They carry no request id: a repeat changes nothing.
+//! Commands that move an event between memory and the archive. They carry no request id: a repeat
+//! changes nothing.
 
 use alloc::vec::Vec;
 
@@ -17,15 +18,17 @@ pub enum ArchiveCommand {
         event: EventId,
         #[n(1)]
         file: ArchiveFile,
-        /// The digest of the event when the file was written. The command is refused if the event has changed since.
+        /// The digest of the event when the file was written. The command is refused if the event
+        /// has changed since.
         #[n(2)]
         digest: Digest,
-        /// The number of fences when the replicas were listed. The command is refused after a later one.
+        /// The number of fences when the replicas were listed. The command is refused after a later
+        /// one.
         #[n(3)]
         fences: u64,
     },
-    /// A piece of the content of an event's newest file. The last piece brings the event back into memory. Any piece other than the next
-    /// one is ignored.
+    /// A piece of the content of an event's newest file. The last piece brings the event back into
+    /// memory. Any piece other than the next one is ignored.
     #[n(1)]
     Recall {
         #[n(0)]
@@ -37,7 +40,8 @@ pub enum ArchiveCommand {
         #[cbor(n(3), with = "minicbor::bytes")]
         bytes: Vec<u8>,
     },
-    /// The group has a new replica, which lacks the files that are being written. Refuses the `Archive` commands for them.
+    /// The group has a new replica, which lacks the files that are being written. Refuses the
+    /// `Archive` commands for them.
     #[n(2)]
     Fence,
 }

@@ -16,7 +16,8 @@ pub enum CatalogCommand {
     /// Store a piece of a plan.
     #[n(0)]
     PlanChunk(#[n(0)] BlobChunk),
-    /// Create a venue (`venue.version` 0), or change it (`venue.version` = the version that the writer read).
+    /// Create a venue (`venue.version` 0), or change it (`venue.version` = the version that the
+    /// writer read).
     #[n(1)]
     PutVenue {
         #[n(0)]
@@ -33,7 +34,8 @@ pub enum CatalogCommand {
         #[n(1)]
         performer: Performer,
     },
-    /// Create or change an event, as for venues. Plan, currency and prices are fixed once it is published.
+    /// Create or change an event, as for venues. Plan, currency and prices are fixed once it is
+    /// published.
     #[n(3)]
     PutEvent {
         #[n(0)]
@@ -61,8 +63,8 @@ pub enum CatalogCommand {
         #[n(1)]
         event: EventId,
     },
-    /// Staff took buyers' data or tickets out of the system. It changes only the audit trail, and is in the catalog so that it does not
-    /// bring an archived event back.
+    /// Staff took buyers' data or tickets out of the system. It changes only the audit trail, and
+    /// is in the catalog so that it does not bring an archived event back.
     #[n(15)]
     Exported {
         #[n(0)]
@@ -85,7 +87,8 @@ pub enum CatalogCommand {
     /// Sales figures of some events.
     #[n(6)]
     Summaries(#[n(0)] Vec<SaleSummary>),
-    /// How often events were viewed on one node since its last report. A lost batch is not sent again.
+    /// How often events were viewed on one node since its last report. A lost batch is not sent
+    /// again.
     #[n(7)]
     Views(#[n(0)] Vec<EventViews>),
     /// Webhooks of customers, and how far each has been delivered.
@@ -100,7 +103,8 @@ pub enum CatalogCommand {
     /// Only advances the time.
     #[n(11)]
     Pulse,
-    /// Raise the group's feature level. No effect if the group has reached it. Refused while a node runs a build that does not know it.
+    /// Raise the group's feature level. No effect if the group has reached it. Refused while a node
+    /// runs a build that does not know it.
     #[n(12)]
     Raise(#[n(0)] Level),
     /// The provider's list of events is handled up to this position, of at most 2,048 bytes.

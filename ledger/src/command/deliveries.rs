@@ -1,4 +1,5 @@
-//! Records that event groups send to user groups: tickets, orders, and the reasons for some e-mails.
+//! Records that event groups send to user groups: tickets, orders, and the reasons for some
+//! e-mails.
 
 use crate::ids::{EventId, HoldId, OrderId, UserId};
 use crate::model::orders::{DisputeState, Receipt, TaxRate};
@@ -42,7 +43,8 @@ pub struct OrderRecord {
     pub tax: TaxRate,
 }
 
-/// A record that an event group sends to a user group. The receiver upserts by id and epoch (or revision), so repeats are harmless.
+/// A record that an event group sends to a user group. The receiver upserts by id and epoch (or
+/// revision), so repeats are harmless.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 #[cbor(flat)]
 pub enum Delivery {
@@ -117,7 +119,9 @@ impl Delivery {
         match self {
             Self::Ticket(ticket) => ticket.user,
             Self::Order(order) => order.user,
-            Self::SeatsHeld { user, .. } | Self::Incident { user, .. } | Self::WaitlistEnded { user, .. } => *user,
+            Self::SeatsHeld { user, .. }
+            | Self::Incident { user, .. }
+            | Self::WaitlistEnded { user, .. } => *user,
         }
     }
 
@@ -125,7 +129,9 @@ impl Delivery {
         match self {
             Self::Ticket(ticket) => ticket.event,
             Self::Order(order) => order.event,
-            Self::SeatsHeld { event, .. } | Self::Incident { event, .. } | Self::WaitlistEnded { event, .. } => *event,
+            Self::SeatsHeld { event, .. }
+            | Self::Incident { event, .. }
+            | Self::WaitlistEnded { event, .. } => *event,
         }
     }
 

@@ -4,12 +4,13 @@ use alloc::string::String;
 
 use minicbor::{CborLen, Decode, Encode};
 
-/// The steps of an erasure, in their order. Each may be repeated or late. `attempt` is a random number that tells the erasures of an
-/// account apart.
+/// The steps of an erasure, in their order. Each may be repeated or late. `attempt` is a random
+/// number that tells the erasures of an account apart.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 #[cbor(flat)]
 pub enum ErasureCommand {
-    /// Suspend all access to the account. Refused for an admin, and while a change of the address is in progress or can be undone.
+    /// Suspend all access to the account. Refused for an admin, and while a change of the address
+    /// is in progress or can be undone.
     #[n(0)]
     Close {
         #[n(0)]
@@ -23,7 +24,8 @@ pub enum ErasureCommand {
     ForgetAddress {
         #[n(0)]
         email: String,
-        /// Anybody can register with any address. So offers to it are removed only if the owner has confirmed it.
+        /// Anybody can register with any address. So offers to it are removed only if the owner has
+        /// confirmed it.
         #[n(1)]
         is_confirmed: bool,
     },

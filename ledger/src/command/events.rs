@@ -49,19 +49,22 @@ pub struct Event {
     pub performers: Vec<PerformerId>,
     #[n(6)]
     pub starts_at: Timestamp,
-    /// The start time before the last reschedule; `None` = never rescheduled, or back at the first start time.
+    /// The start time before the last reschedule; `None` = never rescheduled, or back at the first
+    /// start time.
     #[n(7)]
     pub previous_start: Option<Timestamp>,
     /// When the sale ends; `None` = at the start of the event.
     #[n(8)]
     pub sales_end: Option<Timestamp>,
-    /// The start time when the event was provisioned; `None` = unchanged since. Set only by the ledger.
+    /// The start time when the event was provisioned; `None` = unchanged since. Set only by the
+    /// ledger.
     #[n(9)]
     pub first_start: Option<Timestamp>,
     /// The number of changes that ticket holders are notified of by e-mail. Set only by the ledger.
     #[n(10)]
     pub news: u32,
-    /// The start time that ticket holders know, while they must still be notified of a change. Set only by the ledger.
+    /// The start time that ticket holders know, while they must still be notified of a change. Set
+    /// only by the ledger.
     #[n(11)]
     pub known_start: Option<Timestamp>,
     /// The seating plan, fixed when the event is published.
@@ -80,7 +83,8 @@ pub struct Event {
     /// Incremented by each change, from 1.
     #[n(17)]
     pub version: u64,
-    /// Pictures of the event, at most 8, the main one first. The files are stored outside the ledger.
+    /// Pictures of the event, at most 8, the main one first. The files are stored outside the
+    /// ledger.
     #[n(18)]
     pub images: Vec<MediaHash>,
     /// How long the event lasts; `None` = unknown. It stays the same when the event is postponed.
@@ -95,23 +99,27 @@ pub struct Event {
     /// The minimum age, in years; `None` = no limit. It is shown to buyers, and not checked.
     #[n(22)]
     pub min_age: Option<u8>,
-    /// Whether the event is postponed, and its new start is not known yet. `starts_at` is then the old start.
+    /// Whether the event is postponed, and its new start is not known yet. `starts_at` is then the
+    /// old start.
     #[n(23)]
     pub is_undated: bool,
-    /// The time zones of its earlier venues, each with the time when the event moved away. They keep the days of reports as they were.
-    /// Set only by the ledger.
+    /// The time zones of its earlier venues, each with the time when the event moved away. They
+    /// keep the days of reports as they were. Set only by the ledger.
     #[n(24)]
     pub past_zones: Vec<(Timestamp, String)>,
     /// The version of the terms that its event group has. Set only by the ledger.
     #[n(25)]
     pub delivered_terms: u32,
-    /// The key that all dates of one production share; `None` = a single event. Clients choose it, and it is never shown.
+    /// The key that all dates of one production share; `None` = a single event. Clients choose it,
+    /// and it is never shown.
     #[n(26)]
     pub series: Option<String>,
-    /// The organiser's message on the event's page and tickets, at most 500 characters; empty = none. A new one is mailed.
+    /// The organiser's message on the event's page and tickets, at most 500 characters; empty =
+    /// none. A new one is mailed.
     #[n(27)]
     pub announcement: String,
-    /// The explanation in e-mails about a cancellation; empty = none. It replaces the announcement when the status becomes `Cancelled`.
+    /// The explanation in e-mails about a cancellation; empty = none. It replaces the announcement
+    /// when the status becomes `Cancelled`.
     #[n(28)]
     pub cancel_reason: String,
     /// What ticket holders must still be notified of. Set only by the ledger.
@@ -125,7 +133,8 @@ pub struct Topics {
     /// Whether the date, the venue or another detail that ticket holders rely on has changed.
     #[n(0)]
     pub has_details: bool,
-    /// The [hash](Event::announcement_hash) of a new announcement. It is not mailed if the event has another one by then.
+    /// The [hash](Event::announcement_hash) of a new announcement. It is not mailed if the event
+    /// has another one by then.
     #[n(1)]
     pub announcement: Option<u64>,
 }
@@ -142,7 +151,20 @@ pub struct Organiser {
 }
 
 /// The colours of an event's page, poster and tickets, named after their background.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, EnumString, IntoStaticStr, VariantArray, VariantNames)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    Encode,
+    Decode,
+    CborLen,
+    EnumString,
+    IntoStaticStr,
+    VariantArray,
+    VariantNames,
+)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case")]
 pub enum Palette {
@@ -169,7 +191,14 @@ const NO_DATE: Timestamp = Timestamp(221_845_392_000_000_000);
 
 impl Event {
     /// A new draft without a name.
-    pub fn new(id: EventId, owner: UserId, venue: VenueId, plan: PlanHash, starts_at: Timestamp, terms: SaleTerms) -> Self {
+    pub fn new(
+        id: EventId,
+        owner: UserId,
+        venue: VenueId,
+        plan: PlanHash,
+        starts_at: Timestamp,
+        terms: SaleTerms,
+    ) -> Self {
         Self {
             id,
             name: String::new(),
@@ -209,14 +238,21 @@ impl Event {
         (!self.announcement.is_empty()).then(|| self.announcement.hash64())
     }
 
-    /// Whether a new announcement is mailed: from publishing until the event has ended and its doors have closed.
+    /// Whether a new announcement is mailed: from publishing until the event has ended and its
+    /// doors have closed.
     pub fn may_mail_announcement(&self, now: Timestamp) -> bool {
-        self.status == EventStatus::Published && (self.doors().close > now || self.ends_at() > Some(now))
+        self.status == EventStatus::Published
+            && (self.doors().close > now || self.ends_at() > Some(now))
     }
 
-    /// The start from which deadlines count. It is far in the future while the event waits for a new date, so that none of them passes.
+    /// The start from which deadlines count. It is far in the future while the event waits for a
+    /// new date, so that none of them passes.
     pub fn expected_start(&self) -> Timestamp {
-        if self.is_undated && self.status == EventStatus::Published { NO_DATE } else { self.starts_at }
+        if self.is_undated && self.status == EventStatus::Published {
+            NO_DATE
+        } else {
+            self.starts_at
+        }
     }
 
     pub fn sales_end(&self) -> Timestamp {
@@ -228,25 +264,40 @@ impl Event {
         self.terms.entry.doors(self.expected_start(), self.duration)
     }
 
-    /// The doors for an uploaded scan. It may be from before a short delay, when they opened earlier.
+    /// The doors for an uploaded scan. It may be from before a short delay, when they opened
+    /// earlier.
     pub fn doors_before_delay(&self) -> Doors {
         let Doors { open, close } = self.doors();
-        let starts = [self.first_start, self.previous_start].into_iter().flatten().filter(|start| !self.is_postponed_from(*start));
-        Doors { open: starts.map(|start| self.terms.entry.doors(start, None).open).fold(open, Timestamp::min), close }
+        let starts = [self.first_start, self.previous_start]
+            .into_iter()
+            .flatten()
+            .filter(|start| !self.is_postponed_from(*start));
+        Doors {
+            open: starts
+                .map(|start| self.terms.entry.doors(start, None).open)
+                .fold(open, Timestamp::min),
+            close,
+        }
     }
 
-    /// Whether the event now starts so long after `start` that scans for that start no longer count.
+    /// Whether the event now starts so long after `start` that scans for that start no longer
+    /// count.
     pub fn is_postponed_from(&self, start: Timestamp) -> bool {
         self.expected_start() > start.plus(DELAY_MAX)
     }
 
-    /// When buyers can no longer refund tickets under this policy; `None` if it has no deadline and does not let them. A fixed deadline
-    /// moves if the event is brought forward, and stays if it is postponed. It is never after the doors open: an offline gate may have
-    /// admitted the buyer.
+    /// When buyers can no longer refund tickets under this policy; `None` if it has no deadline and
+    /// does not let them. A fixed deadline moves if the event is brought forward, and stays if it
+    /// is postponed. It is never after the doors open: an offline gate may have admitted the buyer.
     pub fn refunds_until(&self, policy: &RefundPolicy) -> Option<Timestamp> {
         let earlier = if policy.until.is_some() { self.brought_forward_us() } else { 0 };
-        let has_deadline = policy.who == RefundWho::Buyer || policy.until.is_some() || policy.before_start.is_some();
-        has_deadline.then(|| Timestamp(policy.deadline(self.expected_start()).0.saturating_sub(earlier)).min(self.doors().open))
+        let has_deadline = policy.who == RefundWho::Buyer
+            || policy.until.is_some()
+            || policy.before_start.is_some();
+        has_deadline.then(|| {
+            Timestamp(policy.deadline(self.expected_start()).0.saturating_sub(earlier))
+                .min(self.doors().open)
+        })
     }
 
     /// How much earlier the event starts than its first buyers were told, in microseconds.
@@ -254,11 +305,14 @@ impl Event {
         self.first_start.map_or(0, |first| first.0.saturating_sub(self.expected_start().0))
     }
 
-    /// Changes the start. The end of the sale and the end of transfers move by the same time, and the public sees the previous start. A
-    /// fixed deadline for refunds moves only in a draft, because buyers rely on it later.
+    /// Changes the start. The end of the sale and the end of transfers move by the same time, and
+    /// the public sees the previous start. A fixed deadline for refunds moves only in a draft,
+    /// because buyers rely on it later.
     pub fn move_start(&mut self, starts_at: Timestamp) {
         let before = self.starts_at;
-        let moved = |time: Timestamp| Timestamp(time.0.saturating_add(starts_at.0).saturating_sub(before.0));
+        let moved = |time: Timestamp| {
+            Timestamp(time.0.saturating_add(starts_at.0).saturating_sub(before.0))
+        };
         self.sales_end = self.sales_end.map(moved);
         match self.status {
             EventStatus::Draft => self.terms.refunds.until = self.terms.refunds.until.map(moved),
@@ -272,10 +326,12 @@ impl Event {
         self.is_undated = false;
     }
 
-    /// Sets how long the event lasts. If it now lasts for more than a day, tickets that admitted once admit on each day.
+    /// Sets how long the event lasts. If it now lasts for more than a day, tickets that admitted
+    /// once admit on each day.
     pub fn set_duration(&mut self, duration: Option<Millis>) {
         let is_long = |duration: Option<Millis>| duration > Some(Millis::from_mins(24 * 60));
-        if is_long(duration) && !is_long(self.duration) && self.terms.entry.reentry == Reentry::None {
+        if is_long(duration) && !is_long(self.duration) && self.terms.entry.reentry == Reentry::None
+        {
             self.terms.entry.reentry = Reentry::Daily;
         }
         self.duration = duration;

@@ -1,5 +1,6 @@
-//! Commands of an event group about money: payment attempts, refunds and disputes. Messages about an attempt or a refund carry no request
-//! id: the id of the attempt or refund identifies them, and a repeat changes nothing.
+//! Commands of an event group about money: payment attempts, refunds and disputes. Messages about
+//! an attempt or a refund carry no request id: the id of the attempt or refund identifies them, and
+//! a repeat changes nothing.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -11,8 +12,22 @@ use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 use strum::{EnumString, IntoStaticStr, VariantNames};
 
-/// Whether staff, or also buyers, may refund tickets. Orders of a cancelled event are always refunded.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames, EnumString)]
+/// Whether staff, or also buyers, may refund tickets. Orders of a cancelled event are always
+/// refunded.
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    Default,
+    PartialEq,
+    Eq,
+    Encode,
+    Decode,
+    CborLen,
+    IntoStaticStr,
+    VariantNames,
+    EnumString,
+)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum RefundWho {
@@ -35,13 +50,15 @@ pub struct RefundPolicy {
     /// The buyer's deadline, as a fixed time.
     #[n(1)]
     pub until: Option<Timestamp>,
-    /// The share of each price that is kept when the buyer asks for the refund, in basis points (1/100 of a percent), at most 10,000.
+    /// The share of each price that is kept when the buyer asks for the refund, in basis points
+    /// (1/100 of a percent), at most 10,000.
     #[n(2)]
     pub keep_bps: u32,
     /// The amount that is kept of each ticket in addition, in minor units.
     #[n(3)]
     pub keep_fixed: u64,
-    /// The buyer's deadline, as a time before the start. It moves with the start, and is ignored if there is a fixed one.
+    /// The buyer's deadline, as a time before the start. It moves with the start, and is ignored if
+    /// there is a fixed one.
     #[n(4)]
     pub before_start: Option<Millis>,
 }
@@ -50,20 +67,28 @@ impl RefundPolicy {
     /// What a buyer gets back for one ticket with this price, in minor units.
     pub fn refund(&self, price: u64) -> u64 {
         // Kept amounts round up, so that a refund never exceeds the promise.
-        let kept = (u128::from(price) * u128::from(self.keep_bps)).div_ceil(10_000) + u128::from(self.keep_fixed);
+        let kept = (u128::from(price) * u128::from(self.keep_bps)).div_ceil(10_000)
+            + u128::from(self.keep_fixed);
         u128::from(price).saturating_sub(kept) as u64
     }
 
-    /// The buyer's deadline for an event with this start. Without one in the policy, it is the start: gates may be offline, so the ledger
-    /// does not know who is already inside.
+    /// The buyer's deadline for an event with this start. Without one in the policy, it is the
+    /// start: gates may be offline, so the ledger does not know who is already inside.
     pub fn deadline(&self, start: Timestamp) -> Timestamp {
-        self.until.unwrap_or(Timestamp(start.0.saturating_sub(self.before_start.map_or(0, |before| before.0.saturating_mul(1000)))))
+        self.until.unwrap_or(Timestamp(
+            start.0.saturating_sub(
+                self.before_start.map_or(0, |before| before.0.saturating_mul(1000)),
+            ),
+        ))
     }
 
-    /// Whether buyers get everything under this policy that `promised` gives them, for an event with this start.
+    /// Whether buyers get everything under this policy that `promised` gives them, for an event
+    /// with this start.
     pub fn is_as_good_as(&self, promised: &Self, start: Timestamp) -> bool {
         match (promised.who, self.who) {
-            (RefundWho::Nobody, _) | (RefundWho::Staff, RefundWho::Staff | RefundWho::Buyer) => true,
+            (RefundWho::Nobody, _) | (RefundWho::Staff, RefundWho::Staff | RefundWho::Buyer) => {
+                true
+            }
             (RefundWho::Buyer, RefundWho::Buyer) => {
                 self.deadline(start) >= promised.deadline(start)
                     && self.keep_bps <= promised.keep_bps
@@ -79,14 +104,16 @@ impl RefundPolicy {
             return Some(InvalidField::new("/keep_bps", "at most 10,000 basis points"));
         }
         let limit = crate::limits::PRICE_MAX;
-        (self.keep_fixed > limit).then(|| InvalidField::new("/keep_fixed", "at most 1,000,000,000,000 minor units"))
+        (self.keep_fixed > limit)
+            .then(|| InvalidField::new("/keep_fixed", "at most 1,000,000,000,000 minor units"))
     }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 #[cbor(flat)]
 pub enum PaymentCommand {
-    /// The provider knows the attempt, and may be waiting for the buyer. If the attempt has failed already, it must be cancelled there.
+    /// The provider knows the attempt, and may be waiting for the buyer. If the attempt has failed
+    /// already, it must be cancelled there.
     #[n(0)]
     Note {
         #[n(0)]
@@ -98,14 +125,16 @@ pub enum PaymentCommand {
         /// The provider's own id of the attempt, at most 255 bytes.
         #[n(3)]
         reference: String,
-        /// Where the buyer must confirm the payment (3-D Secure), at most 2,048 bytes; `None` = nowhere.
+        /// Where the buyer must confirm the payment (3-D Secure), at most 2,048 bytes; `None` =
+        /// nowhere.
         #[n(4)]
         action: Option<String>,
         /// How long the buyer may take for that, in milliseconds from the start of the attempt.
         #[n(5)]
         bank_time_ms: u64,
     },
-    /// The provider's rate limit has no room for the attempt. It keeps its seats, and waits for its turn.
+    /// The provider's rate limit has no room for the attempt. It keeps its seats, and waits for its
+    /// turn.
     #[n(20)]
     Queue {
         #[n(0)]
@@ -115,7 +144,8 @@ pub enum PaymentCommand {
         #[n(2)]
         attempt: AttemptId,
     },
-    /// The provider cancelled a failed attempt, or the reservation of an order that was fully refunded before its capture.
+    /// The provider cancelled a failed attempt, or the reservation of an order that was fully
+    /// refunded before its capture.
     #[n(2)]
     Voided {
         #[n(0)]
@@ -125,7 +155,8 @@ pub enum PaymentCommand {
         #[n(2)]
         attempt: AttemptId,
     },
-    /// The reserved money can no longer be captured. The order is cancelled, its tickets are void, and its seats are for sale again.
+    /// The reserved money can no longer be captured. The order is cancelled, its tickets are void,
+    /// and its seats are for sale again.
     #[n(3)]
     CaptureFailed {
         #[n(0)]
@@ -138,8 +169,9 @@ pub enum PaymentCommand {
         #[n(3)]
         code: String,
     },
-    /// Refund an order: void these tickets, or all that are left, or refund a free amount without voiding any (staff only). When staff
-    /// refund all that is left, this includes what failed refunds still owe.
+    /// Refund an order: void these tickets, or all that are left, or refund a free amount without
+    /// voiding any (staff only). When staff refund all that is left, this includes what failed
+    /// refunds still owe.
     #[n(4)]
     Refund {
         #[n(0)]
@@ -153,7 +185,8 @@ pub enum PaymentCommand {
         /// The tickets to void. If this is empty and no amount is given, all that are left.
         #[n(4)]
         tickets: Vec<TicketId>,
-        /// The amount in minor units; `None` = the price of the tickets, or what the refund policy allows when their owner asks.
+        /// The amount in minor units; `None` = the price of the tickets, or what the refund policy
+        /// allows when their owner asks.
         #[n(5)]
         amount: Option<u64>,
         /// Only staff may refund checked-in tickets or set an amount.
@@ -165,7 +198,8 @@ pub enum PaymentCommand {
         /// Whether the seats become Blocked instead of Available.
         #[n(8)]
         block: bool,
-        /// The buyer's deadline for the event's present start, which only the catalog knows. A fixed deadline in the terms applies, too.
+        /// The buyer's deadline for the event's present start, which only the catalog knows. A
+        /// fixed deadline in the terms applies, too.
         #[n(9)]
         until: Option<Timestamp>,
         /// The provider refunds only multiples of this amount; 0 = any amount.
@@ -195,7 +229,8 @@ pub enum PaymentCommand {
         order: OrderId,
         #[n(2)]
         refund: RefundId,
-        /// The amount that was refused, in minor units. If the refund has shrunk since, the command has no effect.
+        /// The amount that was refused, in minor units. If the refund has shrunk since, the command
+        /// has no effect.
         #[n(3)]
         amount: u64,
         /// The provider's code, at most 64 bytes.
@@ -205,7 +240,8 @@ pub enum PaymentCommand {
         #[n(5)]
         organiser: UserId,
     },
-    /// Staff paid what failed refunds owed in another way, such as by bank transfer. Recorded as a refund of zero.
+    /// Staff paid what failed refunds owed in another way, such as by bank transfer. Recorded as a
+    /// refund of zero.
     #[n(1)]
     PaidElsewhere {
         #[n(0)]
@@ -295,7 +331,9 @@ impl PaymentCommand {
     #[deny(clippy::wildcard_enum_match_arm)]
     pub fn request(&self) -> Option<Request> {
         match self {
-            Self::Refund { request, .. } | Self::PaidElsewhere { request, .. } | Self::SellInPerson { request, .. } => Some(*request),
+            Self::Refund { request, .. }
+            | Self::PaidElsewhere { request, .. }
+            | Self::SellInPerson { request, .. } => Some(*request),
             Self::Note { .. }
             | Self::Queue { .. }
             | Self::Voided { .. }
@@ -314,7 +352,8 @@ mod tests {
 
     #[test]
     fn a_share_and_a_fixed_amount_of_each_ticket_are_kept() {
-        let policy = |keep_bps, keep_fixed| RefundPolicy { keep_bps, keep_fixed, ..RefundPolicy::default() };
+        let policy =
+            |keep_bps, keep_fixed| RefundPolicy { keep_bps, keep_fixed, ..RefundPolicy::default() };
         let cases = [
             (policy(0, 0), 5000, 5000),
             (policy(1000, 0), 5000, 4500),

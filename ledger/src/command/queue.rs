@@ -1,8 +1,10 @@
-//! Commands of an event's queue, in the order in which they usually come. Nodes send `Join` and `Enter` for people. The leader of the
-//! group sends `Watch`, `Close`, `Draw` and `Admit` when [`EventSale::queue_step`](crate::seats::EventSale::queue_step) says so. Repeats of
-//! these and of `Enter` have no second effect.
+//! Commands of an event's queue, in the order in which they usually come. Nodes send `Join` and
+//! `Enter` for people. The leader of the group sends `Watch`, `Close`, `Draw` and `Admit` when
+//! [`EventSale::queue_step`](crate::seats::EventSale::queue_step) says so. Repeats of these and of
+//! `Enter` have no second effect.
 //!
-//! `JoinWaitlist`, `LeaveWaitlist` and `SalesEnd` are about the waiting list, which events without a queue have, too.
+//! `JoinWaitlist`, `LeaveWaitlist` and `SalesEnd` are about the waiting list, which events without
+//! a queue have, too.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -18,7 +20,8 @@ use minicbor::{CborLen, Decode, Encode};
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 #[cbor(flat)]
 pub enum QueueCommand {
-    /// Give the event a queue. From then on, only people who entered from the queue can hold seats; existing holds stay.
+    /// Give the event a queue. From then on, only people who entered from the queue can hold seats;
+    /// existing holds stay.
     #[n(0)]
     Create {
         #[n(0)]
@@ -30,8 +33,9 @@ pub enum QueueCommand {
         #[n(3)]
         commitment: Commitment,
     },
-    /// Append people to the join list: 1 to 3,000. Person `i` gets the number `first + i` of the reply. A person who is in the list twice
-    /// has one position in the draw; nodes look ids up first only to keep the log short.
+    /// Append people to the join list: 1 to 3,000. Person `i` gets the number `first + i` of the
+    /// reply. A person who is in the list twice has one position in the draw; nodes look ids up
+    /// first only to keep the log short.
     #[n(1)]
     Join {
         #[n(0)]
@@ -53,15 +57,18 @@ pub enum QueueCommand {
         /// The secret that the commitment promised.
         #[n(1)]
         secret: Hash,
-        /// The signature of the beacon's round, if the terms name a beacon. The node must have checked it.
+        /// The signature of the beacon's round, if the terms name a beacon. The node must have
+        /// checked it.
         #[n(2)]
         beacon: Option<drand::Signature>,
-        /// The number of different ids among the people who joined early. Everyone can check it against the join list.
+        /// The number of different ids among the people who joined early. Everyone can check it
+        /// against the join list.
         #[n(3)]
         distinct: u64,
     },
-    /// Let a person in whose turn has come. The node must have checked that the person has this number. A repeat gets the open session. If
-    /// it names another account, the session moves there, unless the previous one holds seats.
+    /// Let a person in whose turn has come. The node must have checked that the person has this
+    /// number. A repeat gets the open session. If it names another account, the session moves
+    /// there, unless the previous one holds seats.
     #[n(4)]
     Enter {
         #[n(0)]
@@ -81,12 +88,14 @@ pub enum QueueCommand {
         #[n(5)]
         origin: Option<Origin>,
     },
-    /// Raise the threshold, once a second while the sale is on. Everything else that decides how far is read from the state.
+    /// Raise the threshold, once a second while the sale is on. Everything else that decides how
+    /// far is read from the state.
     #[n(5)]
     Admit {
         #[n(0)]
         event: EventId,
-        /// Whether commits are slow (99 % take more than 50 ms), or the payment provider limits requests.
+        /// Whether commits are slow (99 % take more than 50 ms), or the payment provider limits
+        /// requests.
         #[n(1)]
         is_slow: bool,
     },
@@ -103,9 +112,10 @@ pub enum QueueCommand {
         #[n(3)]
         reason: String,
     },
-    /// The cluster was restored from a backup. Joins after the cut are lost, and their numbers are given again. If the list had not been
-    /// closed, the old secret may be known already: the draw uses a new one, and early joining lasts at least 10 more minutes. Otherwise
-    /// all positions stay the same.
+    /// The cluster was restored from a backup. Joins after the cut are lost, and their numbers are
+    /// given again. If the list had not been closed, the old secret may be known already: the draw
+    /// uses a new one, and early joining lasts at least 10 more minutes. Otherwise all positions
+    /// stay the same.
     #[n(7)]
     Restored {
         #[n(0)]
@@ -113,7 +123,8 @@ pub enum QueueCommand {
         #[n(1)]
         commitment: Commitment,
     },
-    /// Put a buyer on the waiting list, because nothing that fits is on sale. A buyer who is on it gets other seats.
+    /// Put a buyer on the waiting list, because nothing that fits is on sale. A buyer who is on it
+    /// gets other seats.
     #[n(8)]
     JoinWaitlist {
         #[n(0)]
@@ -137,7 +148,8 @@ pub enum QueueCommand {
         /// The person for whom the seats count; `None` = unknown.
         #[n(7)]
         person: Option<PersonId>,
-        /// The owner of the account's mailbox, who can be on the list with one account; `None` = unknown.
+        /// The owner of the account's mailbox, who can be on the list with one account; `None` =
+        /// unknown.
         #[n(8)]
         mailbox: Option<PersonId>,
     },
@@ -159,7 +171,8 @@ pub enum QueueCommand {
         #[n(1)]
         at: Timestamp,
     },
-    /// Show that the group takes joins, twice a second in the last minute of early joining. After a gap, the close moves to a later time.
+    /// Show that the group takes joins, twice a second in the last minute of early joining. After a
+    /// gap, the close moves to a later time.
     #[n(11)]
     Watch {
         #[n(0)]
@@ -168,7 +181,8 @@ pub enum QueueCommand {
         #[n(1)]
         term: u64,
     },
-    /// Void all places that these people have, end their sessions and revoke their unpaid holds. They can join again, at the end.
+    /// Void all places that these people have, end their sessions and revoke their unpaid holds.
+    /// They can join again, at the end.
     #[n(12)]
     Void {
         #[n(0)]

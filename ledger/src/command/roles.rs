@@ -6,11 +6,26 @@ use strum::{EnumString, IntoStaticStr, VariantNames};
 use crate::audit::Trail;
 
 /// The role of an account. Each role includes the permissions of the roles before it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen, IntoStaticStr, VariantNames, EnumString)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Encode,
+    Decode,
+    CborLen,
+    IntoStaticStr,
+    VariantNames,
+    EnumString,
+)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Role {
-    /// Book and keep tickets for one e-mail address, without a password, until the address's owner claims them.
+    /// Book and keep tickets for one e-mail address, without a password, until the address's owner
+    /// claims them.
     #[n(0)]
     Guest,
     /// Browse, book and keep tickets.
@@ -19,7 +34,8 @@ pub enum Role {
     /// Also scan tickets at a gate.
     #[n(2)]
     Gate,
-    /// Also sell at the counter, find and print orders, scan at any gate, and refund what the counter has sold.
+    /// Also sell at the counter, find and print orders, scan at any gate, and refund what the
+    /// counter has sold.
     #[n(6)]
     Seller,
     /// Also create events, and manage all events and their sales.
@@ -45,7 +61,9 @@ impl Role {
 }
 
 /// A permission of an API key. A key never exceeds the role of its owner.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantNames, EnumString)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantNames, EnumString,
+)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Scope {
     /// Hold and pay seats.
@@ -74,7 +92,8 @@ impl Scope {
 }
 
 impl Scopes {
-    /// The set for these bits, with the first scope in the lowest bit; `None` if a bit has no scope.
+    /// The set for these bits, with the first scope in the lowest bit; `None` if a bit has no
+    /// scope.
     pub fn from_bits(bits: u32) -> Option<Self> {
         let known = Scope::ALL.iter().fold(0, |all, scope| all | scope.bit());
         (bits & !known == 0).then_some(Self(bits))
@@ -99,7 +118,11 @@ impl Scopes {
 }
 
 impl<C> Encode<C> for Scopes {
-    fn encode<W: minicbor::encode::Write>(&self, encoder: &mut Encoder<W>, _: &mut C) -> Result<(), minicbor::encode::Error<W::Error>> {
+    fn encode<W: minicbor::encode::Write>(
+        &self,
+        encoder: &mut Encoder<W>,
+        _: &mut C,
+    ) -> Result<(), minicbor::encode::Error<W::Error>> {
         encoder.u32(self.0)?.ok()
     }
 }

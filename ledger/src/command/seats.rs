@@ -1,6 +1,9 @@
 //! Commands of an event group.
 
-use super::{ArchiveCommand, Audited, BlobChunk, BlockAction, Choice, HoldBounds, PaymentCommand, QueueCommand, SaleAction, SaleTerms};
+use super::{
+    ArchiveCommand, Audited, BlobChunk, BlockAction, Choice, HoldBounds, PaymentCommand,
+    QueueCommand, SaleAction, SaleTerms,
+};
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, Request, TicketId, UserId};
 use crate::level::Level;
 use crate::model::orders::Actor;
@@ -20,7 +23,8 @@ pub enum SeatCommand {
     /// Store a piece of a plan.
     #[n(0)]
     PlanChunk(#[n(0)] BlobChunk),
-    /// Create the sale of an event (state Published), as requested by the catalog's outbox. Has no effect if the event exists.
+    /// Create the sale of an event (state Published), as requested by the catalog's outbox. Has no
+    /// effect if the event exists.
     #[n(1)]
     CreateEvent {
         #[n(0)]
@@ -54,8 +58,8 @@ pub enum SeatCommand {
         user: UserId,
         #[n(4)]
         choice: Choice,
-        /// The total that the buyer saw, in minor units. If the seats now cost more, the hold is refused with the new total; if less, the
-        /// buyer pays less.
+        /// The total that the buyer saw, in minor units. If the seats now cost more, the hold is
+        /// refused with the new total; if less, the buyer pays less.
         #[n(5)]
         expect_total: Option<u64>,
         /// A normalised promo code.
@@ -64,7 +68,8 @@ pub enum SeatCommand {
         #[n(7)]
         bounds: HoldBounds,
     },
-    /// Extend a hold by its TTL, counted from now. At most once a minute, and never beyond three TTLs after its creation.
+    /// Extend a hold by its TTL, counted from now. At most once a minute, and never beyond three
+    /// TTLs after its creation.
     #[n(4)]
     Extend {
         #[n(0)]
@@ -88,7 +93,8 @@ pub enum SeatCommand {
         #[n(3)]
         actor: Actor,
     },
-    /// Pin a hold and start a payment attempt. A total of zero is confirmed at once, without an attempt.
+    /// Pin a hold and start a payment attempt. A total of zero is confirmed at once, without an
+    /// attempt.
     #[n(6)]
     PayBegin {
         #[n(0)]
@@ -108,7 +114,8 @@ pub enum SeatCommand {
         #[n(6)]
         method: String,
     },
-    /// The provider authorized the payment: sell the seats and issue the tickets, in this one entry.
+    /// The provider authorized the payment: sell the seats and issue the tickets, in this one
+    /// entry.
     #[n(7)]
     Confirm {
         #[n(0)]
@@ -123,11 +130,13 @@ pub enum SeatCommand {
         /// The provider's own id of the attempt, at most 255 bytes; empty = unknown.
         #[n(4)]
         reference: String,
-        /// A keyed hash of the payment card; `None` = it is no card. If the card is beyond its limit, the attempt fails instead.
+        /// A keyed hash of the payment card; `None` = it is no card. If the card is beyond its
+        /// limit, the attempt fails instead.
         #[n(5)]
         card: Option<u64>,
     },
-    /// The provider declined for good: the seats are Held again, or Available if the hold has expired.
+    /// The provider declined for good: the seats are Held again, or Available if the hold has
+    /// expired.
     #[n(8)]
     PayFail {
         #[n(0)]
@@ -163,7 +172,8 @@ pub enum SeatCommand {
     /// Payments, refunds and disputes.
     #[n(11)]
     Payment(#[n(0)] PaymentCommand),
-    /// Refund tickets at full price, or under the refund policy when their owner asks. The refund has the id of the request.
+    /// Refund tickets at full price, or under the refund policy when their owner asks. The refund
+    /// has the id of the request.
     #[n(12)]
     Void {
         #[n(0)]
@@ -231,8 +241,8 @@ pub enum SeatCommand {
         #[n(2)]
         action: PromoAction,
     },
-    /// The next price step of a level, proposed by the pricing worker. Its inputs are read from the state at the entry's time and recorded
-    /// with the change.
+    /// The next price step of a level, proposed by the pricing worker. Its inputs are read from the
+    /// state at the entry's time and recorded with the change.
     #[n(16)]
     Reprice {
         #[n(0)]
@@ -246,8 +256,8 @@ pub enum SeatCommand {
         #[n(3)]
         from: u64,
     },
-    /// Replace the price policy of a level, and correct its price. While the sale runs and the level has held or sold places, the highest
-    /// price that buyers were told cannot rise.
+    /// Replace the price policy of a level, and correct its price. While the sale runs and the
+    /// level has held or sold places, the highest price that buyers were told cannot rise.
     #[n(17)]
     SetPolicy {
         #[n(0)]
@@ -265,7 +275,8 @@ pub enum SeatCommand {
         #[n(5)]
         price: Option<u64>,
     },
-    /// Take corrected terms, as the catalog delivers them. Has no effect unless their version is newer.
+    /// Take corrected terms, as the catalog delivers them. Has no effect unless their version is
+    /// newer.
     #[n(24)]
     SetTerms {
         #[n(0)]
@@ -299,15 +310,17 @@ pub enum SeatCommand {
         hold: HoldId,
         #[n(3)]
         user: UserId,
-        /// One for each ticket: seats in ascending order, then the places of each area. `None` = the full price.
+        /// One for each ticket: seats in ascending order, then the places of each area. `None` =
+        /// the full price.
         #[n(4)]
         types: Vec<Option<TypeNumber>>,
         /// The totals that can be paid.
         #[n(5)]
         bounds: HoldBounds,
     },
-    /// Acknowledges deliveries that their targets have stored: (target slot, sequence number of the last stored record). Each target has
-    /// its own cursor, so that an unavailable one does not block the others.
+    /// Acknowledges deliveries that their targets have stored: (target slot, sequence number of the
+    /// last stored record). Each target has its own cursor, so that an unavailable one does not
+    /// block the others.
     #[n(18)]
     OutboxAck {
         /// In ascending order of target slots.

@@ -16,8 +16,9 @@ use crate::outcome::Rejection;
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 
-/// The terms on which an event is sold. The catalog and the event's group each have a copy. A correction is written to the catalog, and
-/// then delivered to the group. It cannot change the currency, the prices or their policies: after publishing, the group decides prices.
+/// The terms on which an event is sold. The catalog and the event's group each have a copy. A
+/// correction is written to the catalog, and then delivered to the group. It cannot change the
+/// currency, the prices or their policies: after publishing, the group decides prices.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct SaleTerms {
     #[n(0)]
@@ -28,8 +29,8 @@ pub struct SaleTerms {
     /// The most tickets one user may hold or own at a time, over all price levels. 0 = no limit.
     #[n(2)]
     pub per_user_limit: u32,
-    /// How many holds one user may release or let expire within a day before the next hold must wait, longer each time
-    /// ([`crate::seats::Lapses`]). 0 = no limit.
+    /// How many holds one user may release or let expire within a day before the next hold must
+    /// wait, longer each time ([`crate::seats::Lapses`]). 0 = no limit.
     #[n(3)]
     pub abandoned_holds_max: u32,
     /// The TTL of a hold: 2 to 30 minutes.
@@ -53,28 +54,33 @@ pub struct SaleTerms {
     /// The price policy of each level, by level index; empty = all prices are fixed.
     #[n(10)]
     pub pricing: Vec<Policy>,
-    /// Reduced prices that buyers can choose for a seat. Once the event is published, types are only appended or switched off.
+    /// Reduced prices that buyers can choose for a seat. Once the event is published, types are
+    /// only appended or switched off.
     #[n(11)]
     pub ticket_types: Vec<TicketType>,
     /// The number of corrections since the event was published. Set only by the catalog.
     #[n(12)]
     pub version: u32,
-    /// How long seats are held for a buyer on the waiting list; `None` = the longer, the more time is left of the sale.
+    /// How long seats are held for a buyer on the waiting list; `None` = the longer, the more time
+    /// is left of the sale.
     #[n(13)]
     pub offer_ttl: Option<Millis>,
-    /// The seats that are blocked or killed when the sale is created, as ascending ranges of indexes. Only copies of events have any.
+    /// The seats that are blocked or killed when the sale is created, as ascending ranges of
+    /// indexes. Only copies of events have any.
     #[n(15)]
     pub blocked: Vec<(Range<u32>, BlockAction)>,
     /// The rate for new orders.
     #[n(16)]
     pub tax: TaxRate,
-    /// The first part of its receipt numbers, which no other event has; 0 in a draft. Set only by the catalog.
+    /// The first part of its receipt numbers, which no other event has; 0 in a draft. Set only by
+    /// the catalog.
     #[n(17)]
     pub receipt_prefix: u32,
 }
 
 impl SaleTerms {
-    /// The default terms: fixed prices, 8 tickets per buyer, holds of 8 minutes, refunds by staff, and a sale that opens at once.
+    /// The default terms: fixed prices, 8 tickets per buyer, holds of 8 minutes, refunds by staff,
+    /// and a sale that opens at once.
     pub fn new(currency: Currency, prices: Vec<u64>) -> Self {
         Self {
             currency,
@@ -106,12 +112,17 @@ impl SaleTerms {
         TypeNumber::at(self.ticket_types.iter().position(|known| known.name == name)?)
     }
 
-    /// The active types whose fixed amount no buyer would pay, because every seat always costs less. Each comes with its index.
+    /// The active types whose fixed amount no buyer would pay, because every seat always costs
+    /// less. Each comes with its index.
     pub fn types_above_prices(&self) -> impl Iterator<Item = (usize, &TicketType)> {
-        let ceiling = |(level, &price): (usize, &u64)| self.pricing.get(level).map_or(price, |policy| policy.bounds(price).max);
+        let ceiling = |(level, &price): (usize, &u64)| {
+            self.pricing.get(level).map_or(price, |policy| policy.bounds(price).max)
+        };
         let highest = self.prices.iter().enumerate().map(ceiling).max().unwrap_or(PRICE_MAX);
         let types = self.ticket_types.iter().enumerate();
-        types.filter(move |(_, one)| one.is_active && matches!(one.price, TypePrice::Fixed(amount) if amount > highest))
+        types.filter(move |(_, one)| {
+            one.is_active && matches!(one.price, TypePrice::Fixed(amount) if amount > highest)
+        })
     }
 
     /// Checks the terms by themselves.
@@ -119,7 +130,9 @@ impl SaleTerms {
     /// # Errors
     /// [`Rejection::Malformed`], for the first invalid field.
     pub(crate) fn check(&self) -> Result<(), Rejection> {
-        let malformed = |pointer: &str, detail: &str| Err(Rejection::Malformed { pointer: pointer.into(), detail: detail.into() });
+        let malformed = |pointer: &str, detail: &str| {
+            Err(Rejection::Malformed { pointer: pointer.into(), detail: detail.into() })
+        };
         if !HOLD_TTL_RANGE.contains(&self.hold_ttl) {
             return malformed("/terms/hold_ttl", "1 second to 30 minutes");
         }
@@ -135,17 +148,29 @@ impl SaleTerms {
         if let Some(problem) = self.entry.invalid_field() {
             return malformed("/terms/entry", problem);
         }
-        if let Some(InvalidField { pointer, detail }) = invalid_policies_field(&self.pricing, &self.prices) {
+        if let Some(InvalidField { pointer, detail }) =
+            invalid_policies_field(&self.pricing, &self.prices)
+        {
             return malformed(&format!("/terms/pricing{pointer}"), &detail);
         }
         if let Some(InvalidField { pointer, detail }) = invalid_types_field(&self.ticket_types) {
             return malformed(&format!("/terms/ticket_types{pointer}"), &detail);
         }
-        if self.blocked.len() > BLOCKED_RANGES_MAX || !self.blocked.iter().flat_map(|(seats, _)| [seats.start, seats.end]).is_sorted() {
-            return malformed("/copy_of", &format!("at most {BLOCKED_RANGES_MAX} separate ranges of blocked seats can be copied"));
+        if self.blocked.len() > BLOCKED_RANGES_MAX
+            || !self.blocked.iter().flat_map(|(seats, _)| [seats.start, seats.end]).is_sorted()
+        {
+            return malformed(
+                "/copy_of",
+                &format!(
+                    "at most {BLOCKED_RANGES_MAX} separate ranges of blocked seats can be copied"
+                ),
+            );
         }
         match self.prices.iter().position(|&price| price > PRICE_MAX) {
-            Some(level) => malformed(&format!("/terms/prices/{level}"), "at most 1,000,000,000,000 minor units"),
+            Some(level) => malformed(
+                &format!("/terms/prices/{level}"),
+                "at most 1,000,000,000,000 minor units",
+            ),
             None => Ok(()),
         }
     }

@@ -1,5 +1,6 @@
-//! `CowIndex`: maps hashes to positions, in chunks that grow by linear hashing (W. Litwin, "Linear hashing: a new tool for file and table
-//! addressing", 1980). It splits one chunk at a time, so no insert is slow. Its owner stores the elements at these positions.
+//! `CowIndex`: maps hashes to positions, in chunks that grow by linear hashing (W. Litwin, "Linear
+//! hashing: a new tool for file and table addressing", 1980). It splits one chunk at a time, so no
+//! insert is slow. Its owner stores the elements at these positions.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -8,8 +9,8 @@ use hashbrown::HashTable;
 
 use super::fold;
 
-/// Average number of entries in a chunk. The fullest chunks, which will be split last, have twice as many; they still fit into a table of
-/// 512.
+/// Average number of entries in a chunk. The fullest chunks, which will be split last, have twice
+/// as many; they still fit into a table of 512.
 const CHUNK_TARGET: usize = 200;
 
 /// Initial capacity of a chunk that is created by a split.
@@ -18,7 +19,8 @@ const CHUNK_CAPACITY: usize = 2 * CHUNK_TARGET + CHUNK_TARGET / 10;
 /// An odd constant with well-mixed bits.
 const MIX: u64 = 0xe703_7ed1_a0b4_28db;
 
-/// Half of a hash, and a position. If two keys have the same half, the owner compares the keys. This keeps an entry at 8 bytes.
+/// Half of a hash, and a position. If two keys have the same half, the owner compares the keys.
+/// This keeps an entry at 8 bytes.
 #[derive(Clone, Copy, Debug)]
 struct Slot {
     half: u32,
@@ -26,17 +28,19 @@ struct Slot {
 }
 
 impl Slot {
-    /// The hash within a chunk. It is mixed again, because all halves in a chunk have the same low bits.
+    /// The hash within a chunk. It is mixed again, because all halves in a chunk have the same low
+    /// bits.
     fn inner(half: u32) -> u64 {
         fold(u64::from(half) ^ MIX, MIX)
     }
 }
 
-/// A copy-on-write multimap from 64-bit hashes to positions. The upper half of a hash must be well mixed. `clone` costs one reference count
-/// per chunk.
+/// A copy-on-write multimap from 64-bit hashes to positions. The upper half of a hash must be well
+/// mixed. `clone` costs one reference count per chunk.
 #[derive(Clone, Debug)]
 pub(crate) struct CowIndex {
-    /// Never empty. Chunk `i < split` and its sibling `i + base` are distinguished by one more bit than the others.
+    /// Never empty. Chunk `i < split` and its sibling `i + base` are distinguished by one more bit
+    /// than the others.
     chunks: Vec<Arc<HashTable<Slot>>>,
     /// The largest power of two that is not greater than the number of chunks.
     base: usize,
@@ -64,7 +68,9 @@ impl CowIndex {
     #[inline]
     pub(crate) fn find(&self, hash: u64, is_it: impl Fn(u32) -> bool) -> Option<u32> {
         let half = upper(hash);
-        self.chunks[self.chunk_of(half)].find(Slot::inner(half), |slot| slot.half == half && is_it(slot.place)).map(|slot| slot.place)
+        self.chunks[self.chunk_of(half)]
+            .find(Slot::inner(half), |slot| slot.half == half && is_it(slot.place))
+            .map(|slot| slot.place)
     }
 
     /// Adds a position that is not in the index.
@@ -72,7 +78,11 @@ impl CowIndex {
         self.grow_if_full();
         let half = upper(hash);
         let chunk = self.chunk_of(half);
-        Arc::make_mut(&mut self.chunks[chunk]).insert_unique(Slot::inner(half), Slot { half, place }, |slot| Slot::inner(slot.half));
+        Arc::make_mut(&mut self.chunks[chunk]).insert_unique(
+            Slot::inner(half),
+            Slot { half, place },
+            |slot| Slot::inner(slot.half),
+        );
         self.len += 1;
     }
 
@@ -80,7 +90,8 @@ impl CowIndex {
     pub(crate) fn remove(&mut self, hash: u64, place: u32) -> bool {
         let half = upper(hash);
         let chunk = self.chunk_of(half);
-        let found = Arc::make_mut(&mut self.chunks[chunk]).find_entry(Slot::inner(half), |slot| slot.half == half && slot.place == place);
+        let found = Arc::make_mut(&mut self.chunks[chunk])
+            .find_entry(Slot::inner(half), |slot| slot.half == half && slot.place == place);
         let Ok(entry) = found else { return false };
         entry.remove();
         self.len -= 1;
@@ -91,7 +102,8 @@ impl CowIndex {
     pub(crate) fn relocate(&mut self, hash: u64, from: u32, to: u32) {
         let half = upper(hash);
         let chunk = self.chunk_of(half);
-        let found = Arc::make_mut(&mut self.chunks[chunk]).find_mut(Slot::inner(half), |slot| slot.half == half && slot.place == from);
+        let found = Arc::make_mut(&mut self.chunks[chunk])
+            .find_mut(Slot::inner(half), |slot| slot.half == half && slot.place == from);
         if let Some(slot) = found {
             slot.place = to;
         }
@@ -117,7 +129,9 @@ impl CowIndex {
         }
         let victim = self.chunks.len() - self.base;
         let mut high = HashTable::with_capacity(CHUNK_CAPACITY);
-        for slot in Arc::make_mut(&mut self.chunks[victim]).extract_if(|slot| slot.half as usize & self.base != 0) {
+        for slot in Arc::make_mut(&mut self.chunks[victim])
+            .extract_if(|slot| slot.half as usize & self.base != 0)
+        {
             high.insert_unique(Slot::inner(slot.half), slot, |slot| Slot::inner(slot.half));
         }
         self.chunks.push(Arc::new(high));
@@ -141,8 +155,14 @@ mod tests {
         }
         let largest = index.chunks.iter().map(|chunk| chunk.len()).max().unwrap();
         assert!(largest <= 3 * CHUNK_TARGET, "{largest}");
-        assert_eq!((index.chunk_count(), index.len()), (100_000_usize.div_ceil(CHUNK_TARGET), 100_000));
-        assert!((0..100_000).all(|place| index.find(place.hash64(), |found| found == place) == Some(place)));
+        assert_eq!(
+            (index.chunk_count(), index.len()),
+            (100_000_usize.div_ceil(CHUNK_TARGET), 100_000)
+        );
+        assert!(
+            (0..100_000)
+                .all(|place| index.find(place.hash64(), |found| found == place) == Some(place))
+        );
         assert_eq!(index.find(100_000_u32.hash64(), |_| true), None);
     }
 
@@ -153,7 +173,10 @@ mod tests {
         index.relocate(7 << 40, 3, 5000);
         assert!(index.remove(7 << 40, 4) && !index.remove(7 << 40, 4) && !index.remove(8 << 40, 5));
         let found = |place: u32| index.find(7 << 40, |found| found == place).is_some();
-        assert_eq!((found(2), found(3), found(4), found(5000), index.len()), (true, false, false, true, 999));
+        assert_eq!(
+            (found(2), found(3), found(4), found(5000), index.len()),
+            (true, false, false, true, 999)
+        );
     }
 
     #[test]
@@ -162,7 +185,12 @@ mod tests {
         (0..10_000_u32).for_each(|place| index.insert(place.hash64(), place));
         let frozen = index.clone();
         index.relocate(5_u32.hash64(), 5, 77_777);
-        let shared = index.chunks.iter().zip(&frozen.chunks).filter(|(left, right)| Arc::ptr_eq(left, right)).count();
+        let shared = index
+            .chunks
+            .iter()
+            .zip(&frozen.chunks)
+            .filter(|(left, right)| Arc::ptr_eq(left, right))
+            .count();
         assert_eq!(shared, frozen.chunk_count() - 1);
         assert_eq!(frozen.find(5_u32.hash64(), |place| place == 5), Some(5));
     }

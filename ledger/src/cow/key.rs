@@ -1,15 +1,20 @@
-//! Hashes of map keys. They are fixed and have no seed, so that every replica builds the same table on every platform.
+//! Hashes of map keys. They are fixed and have no seed, so that every replica builds the same table
+//! on every platform.
 
 use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::sync::Arc;
 
-use crate::ids::{AttemptId, EventId, HoldId, OrderId, PerformerId, PersonId, PlanHash, RequestId, TicketId, UserId, VenueId};
+use crate::ids::{
+    AttemptId, EventId, HoldId, OrderId, PerformerId, PersonId, PlanHash, RequestId, TicketId,
+    UserId, VenueId,
+};
 
 /// A key of a [`super::CowMap`].
 ///
-/// The hash has no seed, because replicas must agree. So outsiders should not be able to choose keys freely: ids are random, and request
-/// ids are hashes. Crafted e-mail addresses can at worst make one chunk slow.
+/// The hash has no seed, because replicas must agree. So outsiders should not be able to choose
+/// keys freely: ids are random, and request ids are hashes. Crafted e-mail addresses can at worst
+/// make one chunk slow.
 pub trait CowKey {
     /// 64 well-mixed bits that depend only on the value.
     fn hash64(&self) -> u64;
@@ -113,7 +118,18 @@ macro_rules! id_keys {
     };
 }
 
-id_keys!(AttemptId, EventId, HoldId, OrderId, PerformerId, PersonId, RequestId, TicketId, UserId, VenueId);
+id_keys!(
+    AttemptId,
+    EventId,
+    HoldId,
+    OrderId,
+    PerformerId,
+    PersonId,
+    RequestId,
+    TicketId,
+    UserId,
+    VenueId
+);
 
 #[cfg(test)]
 mod tests {
@@ -128,14 +144,28 @@ mod tests {
                 for number in 0..12_800_u128 {
                     buckets[((number << shift).hash64() >> take) as usize & 127] += 1;
                 }
-                assert!(buckets.iter().all(|&count| (50..=160).contains(&count)), "shift {shift} take {take}: {buckets:?}");
+                assert!(
+                    buckets.iter().all(|&count| (50..=160).contains(&count)),
+                    "shift {shift} take {take}: {buckets:?}"
+                );
             }
         }
     }
 
     #[test]
     fn strings_hash_by_every_byte_and_by_length() {
-        let texts = ["", "\0", "\0\0", "a", "b", "aaaaaaaa", "aaaaaaab", "baaaaaaa", "aaaaaaaaa", "aaaaaaaa\0"];
+        let texts = [
+            "",
+            "\0",
+            "\0\0",
+            "a",
+            "b",
+            "aaaaaaaa",
+            "aaaaaaab",
+            "baaaaaaa",
+            "aaaaaaaaa",
+            "aaaaaaaa\0",
+        ];
         let hashes: BTreeSet<u64> = texts.iter().map(|text| text.hash64()).collect();
         assert_eq!(hashes.len(), texts.len());
         assert_eq!(String::from("a").hash64(), "a".hash64());
@@ -146,5 +176,6 @@ mod tests {
         assert_eq!([1_u64.hash64(), 1_u128.hash64(), "a@b".hash64()], PINNED);
     }
 
-    const PINNED: [u64; 3] = [1_098_468_129_918_252_250, 17_887_203_606_598_666_871, 7_013_115_008_396_403_284];
+    const PINNED: [u64; 3] =
+        [1_098_468_129_918_252_250, 17_887_203_606_598_666_871, 7_013_115_008_396_403_284];
 }

@@ -1,5 +1,6 @@
-//! `CowMap`: a hash map that stores its entries in chunks in insertion order, and finds them through an index. New entries are neighbours
-//! in memory, whatever their keys. That saves page faults and cache misses when hundreds of thousands arrive at once.
+//! `CowMap`: a hash map that stores its entries in chunks in insertion order, and finds them
+//! through an index. New entries are neighbours in memory, whatever their keys. That saves page
+//! faults and cache misses when hundreds of thousands arrive at once.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -12,7 +13,8 @@ use super::index::CowIndex;
 /// Entries per chunk: what a write copies if a clone shares the chunk.
 const CHUNK: usize = 64;
 
-/// A copy-on-write hash map for less than 2^32 entries. `clone` costs one reference count per chunk of the entries and of the index.
+/// A copy-on-write hash map for less than 2^32 entries. `clone` costs one reference count per chunk
+/// of the entries and of the index.
 #[derive(Clone, Debug)]
 pub struct CowMap<K, V> {
     index: CowIndex,
@@ -59,7 +61,8 @@ impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
         self.find(key.hash64(), key).is_some()
     }
 
-    /// Mutable access to the value for this key. Copies the chunk if a clone shares it, even if the caller then changes nothing.
+    /// Mutable access to the value for this key. Copies the chunk if a clone shares it, even if the
+    /// caller then changes nothing.
     pub fn get_mut<Q>(&mut self, key: &Q) -> Option<&mut V>
     where
         K: Borrow<Q>,
@@ -112,13 +115,16 @@ impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
         Some(entry.1)
     }
 
-    /// All entries in key order. There is no way to iterate in another order. It sorts, so it is meant for snapshots and checks.
+    /// All entries in key order. There is no way to iterate in another order. It sorts, so it is
+    /// meant for snapshots and checks.
     pub fn sorted(&self) -> Vec<(&K, &V)>
     where
         K: Ord,
     {
         let mut entries = Vec::with_capacity(self.len());
-        entries.extend(self.chunks.iter().flat_map(|chunk| chunk.iter()).map(|(key, value)| (key, value)));
+        entries.extend(
+            self.chunks.iter().flat_map(|chunk| chunk.iter()).map(|(key, value)| (key, value)),
+        );
         entries.sort_unstable_by(|left, right| left.0.cmp(right.0));
         entries
     }
@@ -129,13 +135,20 @@ impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
         K: Ord,
     {
         let all = self.chunks.iter().flat_map(|chunk| chunk.iter());
-        let mut entries: Vec<_> = all.filter(|(_, value)| fits(value)).map(|(key, value)| (key, value)).collect();
+        let mut entries: Vec<_> =
+            all.filter(|(_, value)| fits(value)).map(|(key, value)| (key, value)).collect();
         entries.sort_unstable_by(|left, right| left.0.cmp(right.0));
         entries
     }
 
-    /// The first `max` values that fit, ascending by `key`, which must differ between values. It reads all entries, but sorts only these.
-    pub fn first_where<O: Ord>(&self, max: usize, key: impl Fn(&V) -> O, fits: impl Fn(&V) -> bool) -> Vec<&V> {
+    /// The first `max` values that fit, ascending by `key`, which must differ between values. It
+    /// reads all entries, but sorts only these.
+    pub fn first_where<O: Ord>(
+        &self,
+        max: usize,
+        key: impl Fn(&V) -> O,
+        fits: impl Fn(&V) -> bool,
+    ) -> Vec<&V> {
         let all = self.chunks.iter().flat_map(|chunk| chunk.iter());
         let mut values: Vec<&V> = all.map(|(_, value)| value).filter(|value| fits(value)).collect();
         if max < values.len() {
@@ -157,7 +170,8 @@ impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
         K: Borrow<Q>,
         Q: CowKey + Eq + ?Sized,
     {
-        self.index.find(hash, |place| self.entry(place).is_some_and(|(known, _)| known.borrow() == key))
+        self.index
+            .find(hash, |place| self.entry(place).is_some_and(|(known, _)| known.borrow() == key))
     }
 
     fn entry(&self, place: u32) -> Option<&(K, V)> {
@@ -174,7 +188,11 @@ impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
         let at = self.len() % CHUNK;
         if at == 0 {
             // Most maps stay small, so only the chunks after the first are allocated at full size.
-            self.chunks.push(Arc::new(if place == 0 { Vec::new() } else { Vec::with_capacity(CHUNK) }));
+            self.chunks.push(Arc::new(if place == 0 {
+                Vec::new()
+            } else {
+                Vec::with_capacity(CHUNK)
+            }));
         }
         self.index.insert(hash, self.len() as u32);
         let chunk = Arc::make_mut(&mut self.chunks[place]);
@@ -199,7 +217,7 @@ mod tests {
 
         #[test]
         fn behaves_as_a_plain_map_and_clones_stay_frozen(
-            steps in proptest::collection::vec((0_u8..8, 0_u64..600, any::<u32>()), 1..3000)
+            steps in proptest::collection::vec((0_u8..8, 0_u64..600, any::<u32>()), 1..3000),
         ) {
             let mut map = CowMap::new();
             let mut model = BTreeMap::new();
@@ -240,7 +258,12 @@ mod tests {
         let frozen = map.clone();
         map.insert(5, 1);
         assert_eq!(map.remove(&99_999), None);
-        let shared = map.chunks.iter().zip(&frozen.chunks).filter(|(left, right)| Arc::ptr_eq(left, right)).count();
+        let shared = map
+            .chunks
+            .iter()
+            .zip(&frozen.chunks)
+            .filter(|(left, right)| Arc::ptr_eq(left, right))
+            .count();
         assert_eq!(shared, frozen.chunks.len() - 1);
         assert_eq!((frozen.get(&5), map.get(&5)), (Some(&0), Some(&1)));
     }

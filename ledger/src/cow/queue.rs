@@ -1,4 +1,5 @@
-//! `CowQueue`: a first-in, first-out queue with numbered elements, in chunks. Used for audit trails and price histories.
+//! `CowQueue`: a first-in, first-out queue with numbered elements, in chunks. Used for audit trails
+//! and price histories.
 
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;
@@ -7,11 +8,12 @@ use alloc::vec::Vec;
 /// Elements per chunk.
 const CHUNK: u64 = 256;
 
-/// A copy-on-write queue. Elements have consecutive numbers, which are never reused. `clone` costs one reference count per chunk.
+/// A copy-on-write queue. Elements have consecutive numbers, which are never reused. `clone` costs
+/// one reference count per chunk.
 #[derive(Clone, Debug)]
 pub struct CowQueue<T> {
-    /// Positions count from 0. Chunk `i` starts at position `(first / CHUNK + i) * CHUNK`. Removed elements of the first chunk stay in it
-    /// until the whole chunk is dropped.
+    /// Positions count from 0. Chunk `i` starts at position `(first / CHUNK + i) * CHUNK`. Removed
+    /// elements of the first chunk stay in it until the whole chunk is dropped.
     chunks: VecDeque<Arc<Vec<T>>>,
     first: u64,
     next: u64,
@@ -72,7 +74,8 @@ impl<T: Clone> CowQueue<T> {
 
     /// The element with this number, if it is still in the queue.
     pub fn get(&self, number: u64) -> Option<&T> {
-        let position = number.checked_sub(self.origin).filter(|&position| position >= self.first)?;
+        let position =
+            number.checked_sub(self.origin).filter(|&position| position >= self.first)?;
         let chunk = self.chunks.get((position / CHUNK - self.first / CHUNK) as usize)?;
         chunk.get((position % CHUNK) as usize)
     }
@@ -103,7 +106,10 @@ mod tests {
         let mut queue = CowQueue::starting_at(1000);
         assert_eq!((queue.push('a'), queue.push('b')), (1000, 1001));
         assert_eq!(queue.pop(), Some('a'));
-        assert_eq!((queue.get(999), queue.get(1000), queue.get(1001), queue.get(1002)), (None, None, Some(&'b'), None));
+        assert_eq!(
+            (queue.get(999), queue.get(1000), queue.get(1001), queue.get(1002)),
+            (None, None, Some(&'b'), None)
+        );
         assert_eq!((queue.first_number(), queue.next_number()), (1001, 1002));
     }
 
@@ -111,7 +117,9 @@ mod tests {
         #![proptest_config(ProptestConfig::with_cases(48))]
 
         #[test]
-        fn behaves_as_a_plain_queue(runs in proptest::collection::vec((0_usize..700, 0_usize..700, any::<bool>()), 1..12)) {
+        fn behaves_as_a_plain_queue(
+            runs in proptest::collection::vec((0_usize..700, 0_usize..700, any::<bool>()), 1..12),
+        ) {
             let mut queue = CowQueue::new();
             let mut model = VecDeque::new();
             let mut next = 0_u64;
@@ -129,7 +137,10 @@ mod tests {
                 prop_assert_eq!(queue.front(), model.front());
                 prop_assert_eq!(queue.len(), model.len());
                 prop_assert!(queue.iter().eq(model.iter()));
-                prop_assert_eq!(queue.get(next / 2).copied(), model.iter().find(|&&number| number == next / 2).copied());
+                prop_assert_eq!(
+                    queue.get(next / 2).copied(),
+                    model.iter().find(|&&number| number == next / 2).copied()
+                );
                 if freeze {
                     frozen = queue.clone();
                     frozen_model = model.clone();

@@ -6,7 +6,8 @@ use alloc::vec::Vec;
 /// A chunk with this many elements is split.
 const CHUNK: usize = 512;
 
-/// A copy-on-write sorted set of small values. `clone` costs one reference count per chunk of 256 to 512 elements.
+/// A copy-on-write sorted set of small values. `clone` costs one reference count per chunk of 256
+/// to 512 elements.
 #[derive(Clone, Debug)]
 pub struct CowSet<K> {
     /// Ascending. No chunk is empty.
@@ -36,7 +37,9 @@ impl<K: Ord + Copy> CowSet<K> {
 
     /// Whether the set contains this element.
     pub fn contains(&self, key: K) -> bool {
-        self.chunks.get(self.chunk_index(key)).is_some_and(|chunk| chunk.binary_search(&key).is_ok())
+        self.chunks
+            .get(self.chunk_index(key))
+            .is_some_and(|chunk| chunk.binary_search(&key).is_ok())
     }
 
     /// The smallest element.
@@ -55,7 +58,8 @@ impl<K: Ord + Copy> CowSet<K> {
         chunk.insert(position, key);
         self.len += 1;
         if chunk.len() >= CHUNK {
-            // Elements mostly arrive in ascending order, so a full chunk at the end of the set is not halved.
+            // Elements mostly arrive in ascending order, so a full chunk at the end of the set is
+            // not halved.
             let keep = if place + 1 == self.chunks.len() { CHUNK - 1 } else { CHUNK / 2 };
             let high = Arc::make_mut(&mut self.chunks[place]).split_off(keep);
             self.chunks.insert(place + 1, Arc::new(high));
@@ -66,7 +70,11 @@ impl<K: Ord + Copy> CowSet<K> {
     /// Removes an element. Returns whether it was in the set.
     pub fn remove(&mut self, key: K) -> bool {
         let place = self.chunk_index(key);
-        let Some(position) = self.chunks.get(place).and_then(|chunk| chunk.binary_search(&key).ok()) else { return false };
+        let Some(position) =
+            self.chunks.get(place).and_then(|chunk| chunk.binary_search(&key).ok())
+        else {
+            return false;
+        };
         let chunk = Arc::make_mut(&mut self.chunks[place]);
         chunk.remove(position);
         if chunk.is_empty() {
@@ -79,7 +87,8 @@ impl<K: Ord + Copy> CowSet<K> {
     /// The number of elements below `key`.
     pub fn rank(&self, key: K) -> usize {
         let place = self.chunk_index(key);
-        let within = self.chunks.get(place).map_or(0, |chunk| chunk.partition_point(|&other| other < key));
+        let within =
+            self.chunks.get(place).map_or(0, |chunk| chunk.partition_point(|&other| other < key));
         self.chunks[..place].iter().map(|chunk| chunk.len()).sum::<usize>() + within
     }
 
@@ -91,7 +100,9 @@ impl<K: Ord + Copy> CowSet<K> {
     /// The elements from `key` on, ascending.
     pub fn starting_at(&self, key: K) -> impl Iterator<Item = K> + '_ {
         let chunks = self.chunks[self.chunk_index(key)..].iter();
-        chunks.flat_map(move |chunk| chunk[chunk.partition_point(|&other| other < key)..].iter().copied())
+        chunks.flat_map(move |chunk| {
+            chunk[chunk.partition_point(|&other| other < key)..].iter().copied()
+        })
     }
 
     /// The elements above `key`, ascending.
@@ -106,7 +117,8 @@ impl<K: Ord + Copy> CowSet<K> {
         rest.skip_while(move |&other| other >= key)
     }
 
-    /// The index of the first chunk whose last element is not below `key`; the number of chunks if there is none.
+    /// The index of the first chunk whose last element is not below `key`; the number of chunks if
+    /// there is none.
     fn chunk_index(&self, key: K) -> usize {
         self.chunks.partition_point(|chunk| chunk.last().is_some_and(|&last| last < key))
     }
@@ -122,7 +134,10 @@ mod tests {
         #![proptest_config(ProptestConfig::with_cases(48))]
 
         #[test]
-        fn behaves_as_a_plain_set(steps in proptest::collection::vec((0_u8..5, 0_u32..4000), 1..4000), ascending: bool) {
+        fn behaves_as_a_plain_set(
+            steps in proptest::collection::vec((0_u8..5, 0_u32..4000), 1..4000),
+            ascending: bool,
+        ) {
             let mut set = CowSet::new();
             let mut model = BTreeSet::new();
             let mut frozen = (set.clone(), model.clone());
@@ -134,7 +149,10 @@ mod tests {
                     0..=2 => prop_assert_eq!(set.insert(key), model.insert(key)),
                     _ => prop_assert_eq!(set.remove(key), model.remove(&key)),
                 }
-                prop_assert_eq!((set.len(), set.first(), set.contains(key)), (model.len(), model.first().copied(), model.contains(&key)));
+                prop_assert_eq!(
+                    (set.len(), set.first(), set.contains(key)),
+                    (model.len(), model.first().copied(), model.contains(&key))
+                );
                 if step % 500 == 0 {
                     prop_assert!(set.after(key).eq(model.range(key + 1..).copied()));
                     prop_assert_eq!(set.rank(key), model.range(..key).count());

@@ -1,5 +1,5 @@
-//! Feature levels in all three machines: an entry raises them, they never fall, digests and snapshots include them, and builds that do not
-//! know them refuse them.
+//! Feature levels in all three machines: an entry raises them, they never fall, digests and
+//! snapshots include them, and builds that do not know them refuse them.
 
 use alloc::format;
 use alloc::string::ToString;
@@ -19,7 +19,8 @@ use crate::time::Timestamp;
 /// The first level that this build does not know.
 const BEYOND: Level = Level(HISTORY.len() as u32 + 1);
 
-/// Raises a state to a level beyond this build, as a newer build would, and checks how this build reacts.
+/// Raises a state to a level beyond this build, as a newer build would, and checks how this build
+/// reacts.
 fn check<M: Machine>(mut ledger: M) {
     assert_eq!(ledger.level(), Level::FIRST);
     let before = ledger.digest();
@@ -27,24 +28,36 @@ fn check<M: Machine>(mut ledger: M) {
     ledger.apply(Timestamp(9), &M::raise(BEYOND), &mut vec![]);
     twin.apply(Timestamp(9), &M::pulse(), &mut vec![]);
     assert_eq!(ledger.level(), BEYOND);
-    assert!(before != ledger.digest() && twin.digest() != ledger.digest(), "the level is part of the state");
+    assert!(
+        before != ledger.digest() && twin.digest() != ledger.digest(),
+        "the level is part of the state"
+    );
     ledger.apply(Timestamp(9), &M::raise(Level::FIRST), &mut vec![]);
     assert_eq!(ledger.level(), BEYOND, "it never falls");
     assert_eq!(ledger.check_invariants(), Ok(()));
 
     let unknown = format!(
-        "this build does not support feature level {} (it supports up to level {}): install a newer version",
+        "this build does not support feature level {} (it supports up to level {}): install a \
+         newer version",
         BEYOND.0,
         Level::newest().0
     );
     let read = M::read_snapshot(&mut frames(&ledger).into_iter()).err();
-    assert!(matches!(read, Some(CodecError::Unknown(_))) && read.map(|error| error.to_string()).as_ref() == Some(&unknown));
+    assert!(
+        matches!(read, Some(CodecError::Unknown(_)))
+            && read.map(|error| error.to_string()).as_ref() == Some(&unknown)
+    );
     let read = M::decode_command(&M::encode_command(&M::raise(BEYOND))).err();
-    assert!(matches!(read, Some(CodecError::Unknown(_))) && read.map(|error| error.to_string()) == Some(unknown));
+    assert!(
+        matches!(read, Some(CodecError::Unknown(_)))
+            && read.map(|error| error.to_string()) == Some(unknown)
+    );
 
-    let raised = M::decode_command(&M::encode_command(&M::raise(Level::newest()))).unwrap_or_else(|error| panic!("{error}"));
+    let raised = M::decode_command(&M::encode_command(&M::raise(Level::newest())))
+        .unwrap_or_else(|error| panic!("{error}"));
     twin.apply(Timestamp(9), &raised, &mut vec![]);
-    let restored = M::read_snapshot(&mut frames(&twin).into_iter()).unwrap_or_else(|error| panic!("{error}"));
+    let restored =
+        M::read_snapshot(&mut frames(&twin).into_iter()).unwrap_or_else(|error| panic!("{error}"));
     assert_eq!((restored.level(), restored.digest()), (Level::newest(), twin.digest()));
     assert_eq!(M::needed_level(&M::pulse()), Level::FIRST);
     assert_eq!(M::needed_level(&raised), Level::FIRST, "or nobody could ever raise it");
@@ -52,7 +65,12 @@ fn check<M: Machine>(mut ledger: M) {
 
 fn founded(known: Level) -> CatalogLedger {
     let mut ledger = CatalogLedger::default();
-    let founder = |node| Founder { node, peer: format!("box{node}:7580"), http: format!("http://box{node}:7480"), shard: (1, 1) };
+    let founder = |node| Founder {
+        node,
+        peer: format!("box{node}:7580"),
+        http: format!("http://box{node}:7480"),
+        shard: (1, 1),
+    };
     let found = MemberCommand::Found((1..=3).map(founder).collect());
     let runs = (1..=3).map(|node| MemberCommand::Runs { node, level: known });
     for command in [found].into_iter().chain(runs) {

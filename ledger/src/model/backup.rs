@@ -1,5 +1,6 @@
-//! Status of the cluster's backups, and of the restore that the cluster started from. It is stored in the catalog group, so that every node
-//! can report it, and so that sales stay closed on every node until the payments after the cut are settled with the payment provider.
+//! Status of the cluster's backups, and of the restore that the cluster started from. It is stored
+//! in the catalog group, so that every node can report it, and so that sales stay closed on every
+//! node until the payments after the cut are settled with the payment provider.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -52,7 +53,8 @@ pub struct Recovery {
     /// The state contains nothing that is later than this time.
     #[n(2)]
     pub cut_at: Timestamp,
-    /// The old cluster may have sold tickets up to this time: that of the restore at first, and then that of the activation.
+    /// The old cluster may have sold tickets up to this time: that of the restore at first, and
+    /// then that of the activation.
     #[n(6)]
     pub lost_until: Timestamp,
     #[n(3)]
@@ -80,7 +82,9 @@ pub struct LostOrder {
 }
 
 /// The steps from a restore to open sales.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames,
+)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case")]
 pub enum RecoveryState {
@@ -108,7 +112,8 @@ pub enum BackupCommand {
     /// A full backup has ended.
     #[n(1)]
     Note(#[n(0)] BackupNote),
-    /// The state was restored. Deletes the status of backups and the members of the previous incarnation.
+    /// The state was restored. Deletes the status of backups and the members of the previous
+    /// incarnation.
     #[n(2)]
     Restored(#[n(0)] Recovery),
     /// All payments that the cut does not contain are settled with the payment provider.
@@ -123,7 +128,8 @@ pub enum BackupCommand {
         #[n(2)]
         returned: u64,
     },
-    /// The last log entry of each group that the newest backup contains, ascending by group. Nodes must keep all later entries.
+    /// The last log entry of each group that the newest backup contains, ascending by group. Nodes
+    /// must keep all later entries.
     #[n(4)]
     Shipped(#[n(0)] Vec<(u32, u64)>),
     /// An operator ends the standby of this incarnation. A repeat changes nothing.
@@ -187,7 +193,8 @@ impl BackupStatus {
 
     /// Has no effect if it concerns another incarnation of the cluster.
     pub(crate) fn mark_reconciled(&mut self, incarnation: u64, asked: u64, returned: u64) {
-        if let Some(recovery) = self.recovery.as_mut().filter(|recovery| recovery.incarnation == incarnation)
+        if let Some(recovery) =
+            self.recovery.as_mut().filter(|recovery| recovery.incarnation == incarnation)
             && recovery.state == RecoveryState::Reconciling
         {
             *recovery = Recovery { state: RecoveryState::Open, asked, returned, ..*recovery };

@@ -1,5 +1,6 @@
-//! Changes: the effects of an applied entry, in order. On every replica they feed live seat maps, caches, the search index and the change
-//! journal. The outbox is not among them: it is part of the ledger's state (see `outbox.rs`).
+//! Changes: the effects of an applied entry, in order. On every replica they feed live seat maps,
+//! caches, the search index and the change journal. The outbox is not among them: it is part of the
+//! ledger's state (see `outbox.rs`).
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -8,7 +9,9 @@ use core::fmt;
 use super::orders::DisputeState;
 use super::plan::{AreaIndex, LevelIndex, SeatIndex};
 use super::pricing::PriceChange;
-use crate::ids::{AttemptId, EventId, HoldId, OrderId, PerformerId, PersonId, RefundId, TicketId, UserId, VenueId};
+use crate::ids::{
+    AttemptId, EventId, HoldId, OrderId, PerformerId, PersonId, RefundId, TicketId, UserId, VenueId,
+};
 use crate::states::{AttemptState, HoldState, OrderState, RefundState, SaleState, SeatState};
 use minicbor::{CborLen, Decode, Encode};
 
@@ -171,8 +174,8 @@ pub enum Change {
         #[n(0)]
         user: UserId,
     },
-    /// People joined an event's queue. Each node appends them to its join list, which is not part of the state. A replay of the log emits
-    /// the same changes again.
+    /// People joined an event's queue. Each node appends them to its join list, which is not part
+    /// of the state. A replay of the log emits the same changes again.
     #[n(16)]
     Joined {
         #[n(0)]
@@ -256,7 +259,8 @@ pub enum EventChange {
     Deleted,
 }
 
-/// The position of a change in the history of its group. Its text form, `chg_<group>_<index>_<number>`, is the id of the change.
+/// The position of a change in the history of its group. Its text form,
+/// `chg_<group>_<index>_<number>`, is the id of the change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode, CborLen)]
 pub struct ChangeId {
     #[n(0)]
@@ -275,7 +279,11 @@ impl ChangeId {
         let group = parts.next()?;
         let index = parts.next()?;
         let number = parts.next()?;
-        let id = Self { group: group.parse().ok()?, index: index.parse().ok()?, number: number.parse().ok()? };
+        let id = Self {
+            group: group.parse().ok()?,
+            index: index.parse().ok()?,
+            number: number.parse().ok()?,
+        };
         (parts.next().is_none() && crate::ids::text(id) == text).then_some(id)
     }
 }
@@ -293,8 +301,21 @@ mod tests {
     #[test]
     fn an_id_has_one_text_form() {
         let id = ChangeId { group: 3, index: 81_263, number: 7 };
-        assert_eq!((crate::ids::text(id).as_str(), ChangeId::parse("chg_3_81263_7")), ("chg_3_81263_7", Some(id)));
-        for bad in ["", "chg_", "chg_3_1", "chg_3_1_2_4", "chg_03_1_2", "chg_+3_1_2", "chg_3_-1_2", "chg_4294967296_1_1", "evt_3_1_2"] {
+        assert_eq!(
+            (crate::ids::text(id).as_str(), ChangeId::parse("chg_3_81263_7")),
+            ("chg_3_81263_7", Some(id))
+        );
+        for bad in [
+            "",
+            "chg_",
+            "chg_3_1",
+            "chg_3_1_2_4",
+            "chg_03_1_2",
+            "chg_+3_1_2",
+            "chg_3_-1_2",
+            "chg_4294967296_1_1",
+            "evt_3_1_2",
+        ] {
             assert_eq!(ChangeId::parse(bad), None, "{bad}");
         }
     }

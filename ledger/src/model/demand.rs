@@ -1,8 +1,10 @@
-//! The demand for an event: a sum of visitors and sales, which lose half of their weight after every half-life.
+//! The demand for an event: a sum of visitors and sales, which lose half of their weight after
+//! every half-life.
 //!
-//! Stored values never decay. Instead, a unit has the weight `2^(t / half-life)` when it is added, so later units weigh more. The order of
-//! two events changes only when one of them is viewed or sold. All arithmetic uses integers: between two powers of two the weight is
-//! interpolated linearly (at most 6 % off), and the sum is stored as mantissa and exponent.
+//! Stored values never decay. Instead, a unit has the weight `2^(t / half-life)` when it is added,
+//! so later units weigh more. The order of two events changes only when one of them is viewed or
+//! sold. All arithmetic uses integers: between two powers of two the weight is interpolated
+//! linearly (at most 6 % off), and the sum is stored as mantissa and exponent.
 
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
@@ -37,9 +39,14 @@ impl Demand {
         if self.0 == 0 {
             return added;
         }
-        let (great, small) = if self.exponent() >= added.exponent() { (self, added) } else { (added, self) };
+
+        let (great, small) =
+            if self.exponent() >= added.exponent() { (self, added) } else { (added, self) };
         let apart = u32::try_from(great.exponent() - small.exponent()).unwrap_or(u32::MAX);
-        Self::normalize(great.mantissa() + small.mantissa().checked_shr(apart).unwrap_or(0), great.exponent())
+        Self::normalize(
+            great.mantissa() + small.mantissa().checked_shr(apart).unwrap_or(0),
+            great.exponent(),
+        )
     }
 
     /// Normalises `mantissa * 2^exponent`. The mantissa must not be zero.
@@ -82,14 +89,19 @@ mod tests {
     }
 
     proptest! {
-            #[test]
-            fn more_is_never_less(units in 1_u32.., more in 1_u32.., at in any::<u64>(), later in any::<u64>()) {
-                let at = Timestamp(at);
-    let later = Timestamp(later);
-                let one = Demand::default().plus(units, at);
-                prop_assert!(one > Demand::default());
-                prop_assert!(one.plus(more, later) >= one);
-                prop_assert!(one.plus(more, later) >= Demand::default().plus(more, later));
-            }
+        #[test]
+        fn more_is_never_less(
+            units in 1_u32..,
+            more in 1_u32..,
+            at in any::<u64>(),
+            later in any::<u64>(),
+        ) {
+            let at = Timestamp(at);
+            let later = Timestamp(later);
+            let one = Demand::default().plus(units, at);
+            prop_assert!(one > Demand::default());
+            prop_assert!(one.plus(more, later) >= one);
+            prop_assert!(one.plus(more, later) >= Demand::default().plus(more, later));
         }
+    }
 }

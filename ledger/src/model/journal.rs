@@ -30,7 +30,9 @@ pub fn is_public(change: &Change) -> bool {
         Change::Attempt { .. } | Change::Outbox { .. } | Change::Account { .. } => false,
         Change::Joined { .. } | Change::Queue { .. } | Change::Archive { .. } => false,
         Change::CatalogVenue { .. } | Change::CatalogPerformer { .. } => false,
-        Change::CatalogEvent { what, .. } => !matches!(what, EventChange::Provisioned | EventChange::Figures),
+        Change::CatalogEvent { what, .. } => {
+            !matches!(what, EventChange::Provisioned | EventChange::Figures)
+        }
         _ => true,
     }
 }
@@ -58,17 +60,39 @@ mod tests {
         let event = EventId(1 << 100);
         let user = UserId(7);
         let changes = vec![
-            Change::Seats { event, seats: vec![SeatIndex(0), SeatIndex(700)], from: SeatState::Pinned, state: SeatState::Sold },
-            Change::Area { event, area: AreaIndex(2), available: 5, held: 1, sold: 3, before: [6, 0, 3] },
+            Change::Seats {
+                event,
+                seats: vec![SeatIndex(0), SeatIndex(700)],
+                from: SeatState::Pinned,
+                state: SeatState::Sold,
+            },
+            Change::Area {
+                event,
+                area: AreaIndex(2),
+                available: 5,
+                held: 1,
+                sold: 3,
+                before: [6, 0, 3],
+            },
             Change::Hold { event, hold: HoldId(5), user, state: HoldState::Converted },
             Change::Order { event, order: OrderId(6 << 16), user, state: OrderState::Confirmed },
-            Change::Refund { event, order: OrderId(6 << 16), refund: RefundId(8), state: RefundState::Done },
+            Change::Refund {
+                event,
+                order: OrderId(6 << 16),
+                refund: RefundId(8),
+                state: RefundState::Done,
+            },
             Change::Ticket { event, ticket: TicketId(9), user, what: TicketChange::Transferred },
             Change::Sale { event, from: SaleState::OnSale, state: SaleState::Paused },
             Change::CatalogEvent { event, what: EventChange::Postponed },
         ];
         assert!(changes.iter().all(is_public));
-        JournalRow { index: 81_263, at: Timestamp(5), changes: (0_u32..).step_by(2).zip(changes).collect(), digest: None }
+        JournalRow {
+            index: 81_263,
+            at: Timestamp(5),
+            changes: (0_u32..).step_by(2).zip(changes).collect(),
+            digest: None,
+        }
     }
 
     fn check_round_trip(name: &str, row: JournalRow) {
@@ -87,8 +111,16 @@ mod tests {
     fn changes_of_prices_survive_encoding() {
         use crate::model::plan::LevelIndex;
         use crate::model::pricing::{Inputs, Policy, PriceCause, PriceChange, Tier};
-        let inputs = Inputs { capacity: 9, sold: 5, sold_before: 4, since: Timestamp(7), held: 2, smoothed_held_before: 1500 };
-        let policy = Policy::Tiers(vec![Tier { places: 4, price: 80 }, Tier { places: 0, price: 90 }]);
+        let inputs = Inputs {
+            capacity: 9,
+            sold: 5,
+            sold_before: 4,
+            since: Timestamp(7),
+            held: 2,
+            smoothed_held_before: 1500,
+        };
+        let policy =
+            Policy::Tiers(vec![Tier { places: 4, price: 80 }, Tier { places: 0, price: 90 }]);
         let causes = [
             PriceCause::Demand(inputs),
             PriceCause::TierExhausted { tier: 1, taken: 4 },
@@ -96,8 +128,16 @@ mod tests {
             PriceCause::Policy { policy, taken: 4, reason: "slow".into(), price: None },
         ];
         let changes = (1_u32..).zip(causes).map(|(number, cause)| {
-            let change = PriceChange { version: number, at: Timestamp(900), from: 80, to: 90, cause };
-            (number, Change::Price { event: EventId(1 << 100), level: LevelIndex(2), change: change.into() })
+            let change =
+                PriceChange { version: number, at: Timestamp(900), from: 80, to: 90, cause };
+            (
+                number,
+                Change::Price {
+                    event: EventId(1 << 100),
+                    level: LevelIndex(2),
+                    change: change.into(),
+                },
+            )
         });
         let row = JournalRow { changes: changes.collect(), ..row() };
         assert!(row.changes.iter().all(|(_, change)| is_public(change)));

@@ -1,7 +1,7 @@
 //! The members of the cluster: their states, addresses and feature levels, and open invitations.
 //!
-//! Part of the state of the catalog group. Consequences, such as who votes in which group or who may connect to the cluster port, are
-//! worked out outside the ledger.
+//! Part of the state of the catalog group. Consequences, such as who votes in which group or who
+//! may connect to the cluster port, are worked out outside the ledger.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -30,7 +30,19 @@ pub const INVITATION_MIN: Millis = Millis::from_secs(1);
 /// The longest TTL of an invitation.
 pub const INVITATION_MAX: Millis = Millis::from_mins(7 * 24 * 60);
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames, EnumString)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    Encode,
+    Decode,
+    CborLen,
+    IntoStaticStr,
+    VariantNames,
+    EnumString,
+)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum MemberState {
@@ -81,14 +93,15 @@ pub struct Member {
     /// Incremented by each change, from 1.
     #[n(6)]
     pub version: u64,
-    /// The newest feature level that the node's build supports, as last reported. Once the node has joined, never below the cluster's
-    /// level.
+    /// The newest feature level that the node's build supports, as last reported. Once the node has
+    /// joined, never below the cluster's level.
     #[n(7)]
     pub level: Level,
     /// The groups that the node holds, as `(i, n)`; see [`Member::holds`]. It never changes.
     #[n(8)]
     pub shard: (u32, u32),
-    /// Whether a removed node has left all of its groups. Until then it may still vote, so the others must not refuse it.
+    /// Whether a removed node has left all of its groups. Until then it may still vote, so the
+    /// others must not refuse it.
     #[n(9)]
     pub is_gone: bool,
 }
@@ -228,7 +241,8 @@ impl Members {
 
     /// Members that have joined and are not removed.
     pub fn present(&self) -> impl Iterator<Item = &Arc<Member>> {
-        self.all().filter(|member| !matches!(member.state, MemberState::Invited | MemberState::Removed))
+        self.all()
+            .filter(|member| !matches!(member.state, MemberState::Invited | MemberState::Removed))
     }
 
     /// Members that vote and can lead.
@@ -273,7 +287,11 @@ impl Members {
         for (node, member) in &*self.all {
             digest.add(hash(member));
             let is_invited = member.state == MemberState::Invited;
-            if member.node != *node || *node == 0 || member.version == 0 || is_invited != member.invitation.is_some() {
+            if member.node != *node
+                || *node == 0
+                || member.version == 0
+                || is_invited != member.invitation.is_some()
+            {
                 return Err(format!("node {node} lacks its number, its version or its invitation"));
             }
         }
@@ -283,7 +301,11 @@ impl Members {
         if !self.is_empty() && self.active().next().is_none() {
             return Err(String::from("no active node is left"));
         }
-        if digest == self.digest { Ok(()) } else { Err(String::from("the digest of the registry does not match")) }
+        if digest == self.digest {
+            Ok(())
+        } else {
+            Err(String::from("the digest of the registry does not match"))
+        }
     }
 
     pub(crate) fn write_snapshot(&self, writer: &mut FrameWriter<'_>, kind: u8) {

@@ -1,14 +1,16 @@
-//! The Merkle tree over the join list of a queue. It is the tree of RFC 9162 (Certificate Transparency) with SHA-256, so existing tools can
-//! check it. The functions are pure: the ledger, the nodes and everyone who verifies a draw use the same ones.
+//! The Merkle tree over the join list of a queue. It is the tree of RFC 9162 (Certificate
+//! Transparency) with SHA-256, so existing tools can check it. The functions are pure: the ledger,
+//! the nodes and everyone who verifies a draw use the same ones.
 //!
 //! ```text
 //!  root
 //!   |-- tile 0: 65,536 ids     full tiles: their roots are kept
 //!   |-- tile 1: 65,536 ids
-//!   `-- tile 2: 5 ids          last tile: the roots of its full subtrees are kept, here of 4 ids and of 1
+//!   `-- tile 2: 5 ids          last tile: the roots of its full subtrees are kept,
+//!                              here of 4 ids and of 1
 //! ```
-//! The root of a range of ids is [`root`] over their leaves. The root of a list is also [`root`] over its tiles, so a proof consists of a
-//! path within the tile and a path over the tiles.
+//! The root of a range of ids is [`root`] over their leaves. The root of a list is also [`root`]
+//! over its tiles, so a proof consists of a path within the tile and a path over the tiles.
 
 use alloc::vec::Vec;
 use core::fmt;
@@ -70,12 +72,14 @@ fn parent(left: Hash, right: Hash) -> Hash {
     sha256(&[&[1], &left.0, &right.0])
 }
 
-/// The number of hashes in the left subtree: the largest power of two below `count`, which must be at least 2.
+/// The number of hashes in the left subtree: the largest power of two below `count`, which must be
+/// at least 2.
 fn left_of(count: usize) -> usize {
     1 << (count - 1).ilog2()
 }
 
-/// The root over leaves, or over the roots of tiles of which only the last may be smaller than the others.
+/// The root over leaves, or over the roots of tiles of which only the last may be smaller than the
+/// others.
 pub fn root(hashes: &[Hash]) -> Hash {
     match hashes {
         [] => sha256(&[]),
@@ -87,7 +91,8 @@ pub fn root(hashes: &[Hash]) -> Hash {
     }
 }
 
-/// The hashes that prove that the one at `place` belongs to the root over `hashes`, from the bottom up. Empty if there is no such place.
+/// The hashes that prove that the one at `place` belongs to the root over `hashes`, from the bottom
+/// up. Empty if there is no such place.
 pub fn path(hashes: &[Hash], mut place: usize) -> Vec<Hash> {
     let mut rest = hashes;
     let mut path = Vec::new();
@@ -106,7 +111,8 @@ pub fn path(hashes: &[Hash], mut place: usize) -> Vec<Hash> {
     path
 }
 
-/// The root of a list of `count` ids in which `leaf` has this number, according to a path; `None` if the path has the wrong length.
+/// The root of a list of `count` ids in which `leaf` has this number, according to a path; `None`
+/// if the path has the wrong length.
 pub fn root_by_path(leaf: Hash, number: u64, count: u64, path: &[Hash]) -> Option<Hash> {
     let mut place = number;
     let mut last = count.checked_sub(1).filter(|&last| number <= last)?;
@@ -139,7 +145,8 @@ pub struct Tree {
     /// The roots of all full tiles.
     #[n(1)]
     tiles: Vec<Hash>,
-    /// The roots of the full subtrees of the last tile, largest first: one for each bit that is set in its number of ids.
+    /// The roots of the full subtrees of the last tile, largest first: one for each bit that is set
+    /// in its number of ids.
     #[n(2)]
     last: Vec<Hash>,
 }
@@ -169,10 +176,14 @@ impl Tree {
         people.iter().for_each(|&person| self.push(person));
     }
 
-    /// The root of a tile, of which the last one may be incomplete; `None` if there is no such tile.
+    /// The root of a tile, of which the last one may be incomplete; `None` if there is no such
+    /// tile.
     pub fn tile_root(&self, tile: u64) -> Option<Hash> {
         let tile = usize::try_from(tile).ok()?;
-        self.tiles.get(tile).copied().or_else(|| self.last_root().filter(|_| tile == self.tiles.len()))
+        self.tiles
+            .get(tile)
+            .copied()
+            .or_else(|| self.last_root().filter(|_| tile == self.tiles.len()))
     }
 
     /// The root of the whole list.
@@ -208,7 +219,11 @@ mod tests {
         let all = leaves(200);
         let mut tree = Tree::default();
         for count in 0..all.len() {
-            assert_eq!((tree.root(), tree.is_consistent()), (root(&all[..count]), true), "{count} ids");
+            assert_eq!(
+                (tree.root(), tree.is_consistent()),
+                (root(&all[..count]), true),
+                "{count} ids"
+            );
             tree.push(PersonId(count as u128));
         }
     }
@@ -220,15 +235,26 @@ mod tests {
         (0..count).for_each(|number| tree.push(PersonId(number.into())));
         let all = leaves(count);
         let tiles: Vec<Hash> = all.chunks(TILE as usize).map(root).collect();
-        assert_eq!((&tree.tiles[..], tree.last.len(), tree.is_consistent()), (&tiles[..1], 2, true));
-        assert_eq!([0, 1, 2].map(|tile| tree.tile_root(tile)), [Some(tiles[0]), Some(tiles[1]), None]);
+        assert_eq!(
+            (&tree.tiles[..], tree.last.len(), tree.is_consistent()),
+            (&tiles[..1], 2, true)
+        );
+        assert_eq!(
+            [0, 1, 2].map(|tile| tree.tile_root(tile)),
+            [Some(tiles[0]), Some(tiles[1]), None]
+        );
         assert_eq!((tree.root(), root(&tiles)), (root(&all), root(&all)));
+
         for number in [0, TILE - 1, TILE, count - 1] {
             let tile = (number / TILE) as usize;
             let place = (number % TILE) as usize;
             let within = path(all.chunks(TILE as usize).nth(tile).unwrap(), place);
             let whole = [within, path(&tiles, tile)].concat();
-            assert_eq!(root_by_path(all[number as usize], number, count, &whole), Some(tree.root()), "{number}");
+            assert_eq!(
+                root_by_path(all[number as usize], number, count, &whole),
+                Some(tree.root()),
+                "{number}"
+            );
         }
     }
 
@@ -238,10 +264,15 @@ mod tests {
             let all = leaves(count);
             for number in 0..count {
                 let path = path(&all, number as usize);
-                let lead = |number, count, path: &[Hash]| root_by_path(all[number as usize], number, count, path);
+                let lead = |number, count, path: &[Hash]| {
+                    root_by_path(all[number as usize], number, count, path)
+                };
                 assert_eq!(lead(number, count, &path), Some(root(&all)), "{number} of {count}");
                 let other = (number + 1) % count;
-                assert!(count == 1 || lead(other, count, &path) != Some(root(&all)), "{other} by the path of {number} of {count}");
+                assert!(
+                    count == 1 || lead(other, count, &path) != Some(root(&all)),
+                    "{other} by the path of {number} of {count}"
+                );
                 assert_eq!(root_by_path(all[0], count, count, &path), None);
                 if let Some((_, shorter)) = path.split_last() {
                     assert_ne!(lead(number, count, shorter), Some(root(&all)));
@@ -255,7 +286,10 @@ mod tests {
     /// Computed with Python's hashlib.
     #[test]
     fn roots_are_those_of_the_standard() {
-        assert_eq!(root(&[]).to_string(), "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
+        assert_eq!(
+            root(&[]).to_string(),
+            "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
+        );
         let five = root(&leaves(5)).to_string();
         assert_eq!(five, "5baea394e9ec0ec21a0409b768e25f60f767547f0566db4526ad405cfe8a304f");
         assert_eq!(five.parse(), Ok(root(&leaves(5))));

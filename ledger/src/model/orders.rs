@@ -1,17 +1,21 @@
-//! Orders, payment attempts and tickets: their records, and the allowed state transitions. The effects on seats are in `seats`.
+//! Orders, payment attempts and tickets: their records, and the allowed state transitions. The
+//! effects on seats are in `seats`.
 //!
 //! ```text
 //! order    AwaitingPayment -> Confirmed -> PartiallyRefunded -> Refunded
-//!                          -> Failed       (all of them) -> Cancelled, when the reserved money cannot be captured
+//!                          -> Failed       (all of them) -> Cancelled, when the reserved money
+//!                                                           cannot be captured
 //!                                          (all of them) -> ChargedBack, when a dispute is lost
 //! attempt  Created -> [Unknown ->] [RequiresAction ->] Authorized -> Captured
 //!          Created | Unknown -> Queued, which continues like Created
 //!          live states -> Failed                       Authorized -> Voided | CaptureFailed
 //! refund   Requested -> [Done ->] Failed
 //! ```
-//! The entry that confirms the order sets `Authorized`, which is the decision to capture. `Failed` is the decision never to capture, so it
-//! frees the seats without waiting for the provider. Attempts change state only along these arrows, so late or repeated messages of the
-//! provider change nothing: `Failed` cannot overwrite an authorization, and an authorization cannot revive a failed attempt.
+//! The entry that confirms the order sets `Authorized`, which is the decision to capture. `Failed`
+//! is the decision never to capture, so it frees the seats without waiting for the provider.
+//! Attempts change state only along these arrows, so late or repeated messages of the provider
+//! change nothing: `Failed` cannot overwrite an authorization, and an authorization cannot revive a
+//! failed attempt.
 
 mod dispute;
 mod movements;
@@ -40,7 +44,8 @@ use strum::{EnumString, IntoStaticStr, VariantNames};
 /// The most payment attempts of one order that may fail because of the buyer or their card.
 pub const DECLINES_MAX: usize = 3;
 
-/// The most payment attempts of one order, including those that failed because of the provider or our account there.
+/// The most payment attempts of one order, including those that failed because of the provider or
+/// our account there.
 pub const ATTEMPTS_MAX: usize = 10;
 
 /// An attempt fails after this long, unless it is authorized, queued, or waits for the buyer.
@@ -54,13 +59,16 @@ pub const BANK_TIME_MIN: Millis = Millis::from_mins(1);
 
 /// Codes of failed attempts that are boxoffice's own. All others are the provider's decline codes.
 pub mod failure {
-    /// The provider did not decide in time, or refused the request because of our account. Not the buyer's fault.
+    /// The provider did not decide in time, or refused the request because of our account. Not the
+    /// buyer's fault.
     pub const PROVIDER_ERROR: &str = "provider_error";
-    /// The provider does not know the token of the payment method. The checkout page or its key is wrong, not the card.
+    /// The provider does not know the token of the payment method. The checkout page or its key is
+    /// wrong, not the card.
     pub const UNKNOWN_METHOD: &str = "unknown_payment_method";
     /// The buyer did not confirm the payment at their bank in time.
     pub const TIMED_OUT: &str = "timed_out";
-    /// The buyer paid in another way or released the hold, or the payment was cancelled at the provider.
+    /// The buyer paid in another way or released the hold, or the payment was cancelled at the
+    /// provider.
     pub const CANCELLED: &str = "canceled";
     /// The card has paid for too many tickets of the event.
     pub const CARD_LIMIT: &str = "card_limit";
@@ -163,7 +171,8 @@ pub struct Order {
     pub hold: HoldId,
     #[n(2)]
     pub user: UserId,
-    /// The total that was quoted for the hold, in minor units: the prices of its tickets minus the discount.
+    /// The total that was quoted for the hold, in minor units: the prices of its tickets minus the
+    /// discount.
     #[n(3)]
     pub total: u64,
     #[cbor(n(4), with = "crate::codec::shared", has_nil)]
@@ -187,13 +196,15 @@ pub struct Order {
     /// In order of their ordinals; empty until the order is confirmed.
     #[cbor(n(11), with = "crate::codec::shared")]
     pub tickets: Arc<[Ticket]>,
-    /// Oldest first. At most one per ticket, plus [`REFUNDS_MAX`] refunds of free amounts, plus those made at the provider.
+    /// Oldest first. At most one per ticket, plus [`REFUNDS_MAX`] refunds of free amounts, plus
+    /// those made at the provider.
     #[cbor(n(13), decode_with = "crate::codec::exact")]
     pub refunds: Vec<Refund>,
     /// The latest disputes about the payment, oldest first; at most [`DISPUTES_MAX`].
     #[n(14)]
     pub disputes: Vec<Dispute>,
-    /// A keyed hash of the payment card, or of the network address if a guest's order is free; 0 = unknown.
+    /// A keyed hash of the payment card, or of the network address if a guest's order is free; 0 =
+    /// unknown.
     #[n(15)]
     pub card: u64,
     /// Set if it was sold at the box office. The provider then knows nothing of it.
@@ -217,7 +228,21 @@ pub struct InPerson {
 }
 
 /// How a buyer pays at the box office.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen, IntoStaticStr, VariantNames, EnumString)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Encode,
+    Decode,
+    CborLen,
+    IntoStaticStr,
+    VariantNames,
+    EnumString,
+)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Tender {
@@ -261,7 +286,8 @@ impl Attempt {
         }
     }
 
-    /// Moves a live attempt to another live state. The time in the queue counts against neither the provider nor the buyer.
+    /// Moves a live attempt to another live state. The time in the queue counts against neither the
+    /// provider nor the buyer.
     pub(crate) fn enter(&mut self, state: AttemptState, now: Steady) {
         if core::mem::replace(&mut self.state, state) == AttemptState::Queued {
             self.begun = now;
@@ -271,7 +297,13 @@ impl Attempt {
 
     /// Whether it can still be authorized. Its seats are pinned meanwhile.
     pub fn is_live(&self) -> bool {
-        matches!(self.state, AttemptState::Created | AttemptState::Queued | AttemptState::Unknown | AttemptState::RequiresAction)
+        matches!(
+            self.state,
+            AttemptState::Created
+                | AttemptState::Queued
+                | AttemptState::Unknown
+                | AttemptState::RequiresAction
+        )
     }
 
     /// Whether the payment worker still has work to do for it.
@@ -329,7 +361,10 @@ impl Order {
 
     /// Whether the buyer may start another attempt once the last one has failed.
     pub fn has_attempts_left(&self) -> bool {
-        let declines = self.attempts.iter().filter(|attempt| !attempt.is_our_failure() && *attempt.code != *failure::CARD_LIMIT);
+        let declines = self
+            .attempts
+            .iter()
+            .filter(|attempt| !attempt.is_our_failure() && *attempt.code != *failure::CARD_LIMIT);
         self.attempts.len() < ATTEMPTS_MAX && declines.count() < DECLINES_MAX
     }
 
@@ -340,17 +375,31 @@ impl Order {
 
     /// Whether it was confirmed and has not been cancelled since.
     pub fn is_confirmed(&self) -> bool {
-        matches!(self.state, OrderState::Confirmed | OrderState::PartiallyRefunded | OrderState::Refunded | OrderState::ChargedBack)
+        matches!(
+            self.state,
+            OrderState::Confirmed
+                | OrderState::PartiallyRefunded
+                | OrderState::Refunded
+                | OrderState::ChargedBack
+        )
     }
 
     /// The tickets with their ids.
     pub fn tickets(&self) -> impl Iterator<Item = (TicketId, &Ticket)> {
-        self.tickets.iter().enumerate().map(|(ordinal, ticket)| (TicketId::of_order(self.id, ordinal as u16), ticket))
+        self.tickets
+            .iter()
+            .enumerate()
+            .map(|(ordinal, ticket)| (TicketId::of_order(self.id, ordinal as u16), ticket))
     }
 
     /// The ordinals of the tickets that are not void, ascending.
     pub(crate) fn valid_ordinals(&self) -> Vec<u16> {
-        self.tickets.iter().zip(0_u16..).filter(|(ticket, _)| !ticket.void).map(|(_, ordinal)| ordinal).collect()
+        self.tickets
+            .iter()
+            .zip(0_u16..)
+            .filter(|(ticket, _)| !ticket.void)
+            .map(|(_, ordinal)| ordinal)
+            .collect()
     }
 
     /// The reply to the command that confirmed the order, and to its repeats.
@@ -366,7 +415,8 @@ impl Order {
     }
 }
 
-/// Appends to a list of an order. `push` would make room for four items, and nearly all of these lists have one at most.
+/// Appends to a list of an order. `push` would make room for four items, and nearly all of these
+/// lists have one at most.
 pub(crate) fn push_exact<T>(list: &mut Vec<T>, item: T) {
     list.reserve_exact(1);
     list.push(item);
@@ -387,7 +437,8 @@ pub struct OpenAttempt {
     pub total: u64,
     pub currency: Currency,
     pub attempt: Attempt,
-    /// Whether it must be cancelled at the provider, because the attempt failed or the order was fully refunded.
+    /// Whether it must be cancelled at the provider, because the attempt failed or the order was
+    /// fully refunded.
     pub must_cancel: bool,
 }
 

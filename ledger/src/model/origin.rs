@@ -1,12 +1,13 @@
-//! Where a buyer connects from, as far as the ledger may know: keyed hashes of their network and of their address in it.
+//! Where a buyer connects from, as far as the ledger may know: keyed hashes of their network and of
+//! their address in it.
 
 use minicbor::{CborLen, Decode, Encode};
 
 const HASH_BITS: u32 = 31;
 const HASH_MASK: u64 = (1 << HASH_BITS) - 1;
 
-/// An address in its network: a /24 of IPv4, or a /48 of IPv6. It is one number, because every hold has one. Two networks with the same
-/// hash only share their limits.
+/// An address in its network: a /24 of IPv4, or a /48 of IPv6. It is one number, because every hold
+/// has one. Two networks with the same hash only share their limits.
 ///
 /// ```text
 ///  | standing: 2 bits | network: 31 bits | address: 31 bits, never zero |
@@ -15,7 +16,8 @@ const HASH_MASK: u64 = (1 << HASH_BITS) - 1;
 #[cbor(transparent)]
 pub struct Origin(#[n(0)] pub(crate) u64);
 
-/// How well a buyer has shown that they are one person. Buyers share limits only with others of the same standing.
+/// How well a buyer has shown that they are one person. Buyers share limits only with others of the
+/// same standing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Standing {
     /// Their e-mail address is not confirmed.
@@ -43,7 +45,8 @@ impl Origin {
     }
 
     pub(crate) fn standing(self) -> Standing {
-        [Standing::Guest, Standing::Confirmed, Standing::Queued, Standing::Proven][(self.0 >> 62) as usize]
+        [Standing::Guest, Standing::Confirmed, Standing::Queued, Standing::Proven]
+            [(self.0 >> 62) as usize]
     }
 
     /// The keys under which the seats of its address and of its network are counted.

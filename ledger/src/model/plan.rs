@@ -1,7 +1,7 @@
 //! Seating plans. A plan is identified by the hash of its content, so it never changes.
 //!
-//! Seats have consecutive indexes in plan order: section by section, row by row, seat by seat. All other code refers to a seat by its
-//! index. Labels are for display.
+//! Seats have consecutive indexes in plan order: section by section, row by row, seat by seat. All
+//! other code refers to a seat by its index. Labels are for display.
 
 mod aisles;
 mod encoding;
@@ -44,7 +44,9 @@ pub struct SeatIndex(#[n(0)] pub u32);
 pub struct AreaIndex(#[n(0)] pub u16);
 
 /// Index of a price level in its plan, from 0 without gaps.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode, CborLen)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode, CborLen,
+)]
 #[cbor(transparent)]
 pub struct LevelIndex(#[n(0)] pub u16);
 
@@ -85,12 +87,19 @@ impl Plan {
 
     /// The number of people that fit in, on seats and in areas.
     pub fn capacity(&self) -> u32 {
-        self.areas.iter().fold(self.seat_count(), |people, area| people.saturating_add(area.capacity))
+        self.areas
+            .iter()
+            .fold(self.seat_count(), |people, area| people.saturating_add(area.capacity))
     }
 
     /// The number of seats and places of a price level.
     pub fn capacity_of(&self, level: LevelIndex) -> u32 {
-        let seats = self.sections.iter().flat_map(|section| &section.rows).flat_map(|row| &row.seats).filter(|seat| seat.level == level);
+        let seats = self
+            .sections
+            .iter()
+            .flat_map(|section| &section.rows)
+            .flat_map(|row| &row.seats)
+            .filter(|seat| seat.level == level);
         let areas = self.areas.iter().filter(|area| area.level == level);
         areas.fold(seats.count() as u32, |people, area| people.saturating_add(area.capacity))
     }
@@ -118,7 +127,8 @@ pub struct Section {
 pub struct Row {
     /// Unique within the section.
     pub name: String,
-    /// From one end to the other. Neighbours in this list are adjacent, unless [`Plan::aisles`] has an aisle between them.
+    /// From one end to the other. Neighbours in this list are adjacent, unless [`Plan::aisles`] has
+    /// an aisle between them.
     pub seats: Vec<Seat>,
 }
 
@@ -144,7 +154,8 @@ pub enum SeatKind {
     /// A wheelchair space. Best available uses it only when an accessible seat is requested.
     #[n(1)]
     Accessible,
-    /// A seat next to an accessible one. Best available uses it only together with an accessible seat.
+    /// A seat next to an accessible one. Best available uses it only together with an accessible
+    /// seat.
     #[n(2)]
     Companion,
     /// A seat with an obstructed view. Best available uses it last.
@@ -185,7 +196,8 @@ pub(crate) mod tests {
         Row { name: name.to_string(), seats: (1..=seats).map(seat).collect() }
     }
 
-    /// Section Stalls with rows A (3 seats) and B (2 seats), section Balcony with row A (2 seats), area Floor for 500 people.
+    /// Section Stalls with rows A (3 seats) and B (2 seats), section Balcony with row A (2 seats),
+    /// area Floor for 500 people.
     pub(crate) fn small() -> Plan {
         let level = |name: &str, color| Level { name: name.to_string(), color };
         Plan {
@@ -195,7 +207,12 @@ pub(crate) mod tests {
                 Section { name: "Stalls".to_string(), rows: vec![row("A", 3, 0), row("B", 2, 1)] },
                 Section { name: "Balcony".to_string(), rows: vec![row("A", 2, 1)] },
             ],
-            areas: vec![Area { name: "Floor".to_string(), capacity: 500, level: LevelIndex(1), at: Point { x: 1, y: 2 } }],
+            areas: vec![Area {
+                name: "Floor".to_string(),
+                capacity: 500,
+                level: LevelIndex(1),
+                at: Point { x: 1, y: 2 },
+            }],
             focal: Point { x: 200, y: -5000 },
         }
     }

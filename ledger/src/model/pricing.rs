@@ -1,14 +1,17 @@
-//! Prices that change: policies, the calculation of a price step, and the record of each change, from which anybody can verify it. Integers
-//! only. The effects on a sale are in `seats/booking/prices.rs` and `reprice.rs`.
+//! Prices that change: policies, the calculation of a price step, and the record of each change,
+//! from which anybody can verify it. Integers only. The effects on a sale are in
+//! `seats/booking/prices.rs` and `reprice.rs`.
 //!
 //! ```text
 //!  fixed    the price does not change
-//!  tiers    the first N places have one price, the next ones another; released places reopen their tier after a pause
+//!  tiers    the first N places have one price, the next ones another;
+//!           released places reopen their tier after a pause
 //!  demand   p' = clamp(p + clamp(p * gain * clamp(s - s*(t), band), step), floor, ceiling)
 //!           s   share of the places that are sold or count as sold
 //!           s*  share that should be sold by now: a curve, linear between its points
 //! ```
-//! Only a correction by staff moves a price out of its bounds, and a price never depends on the buyer.
+//! Only a correction by staff moves a price out of its bounds, and a price never depends on the
+//! buyer.
 
 mod curve;
 mod simulate;
@@ -36,10 +39,11 @@ pub const TIERS_MAX: usize = 20;
 pub const CURVE_POINTS_MAX: usize = 64;
 
 /// The shortest and the longest interval between two price steps.
-pub const INTERVAL_RANGE: RangeInclusive<Millis> = Millis::from_secs(1)..=Millis::from_mins(7 * 24 * 60);
+pub const INTERVAL_RANGE: RangeInclusive<Millis> =
+    Millis::from_secs(1)..=Millis::from_mins(7 * 24 * 60);
 
-/// When places of an exhausted tier are released, the tier reopens no sooner than this after the last price change. So holding and
-/// releasing seats cannot make the price oscillate.
+/// When places of an exhausted tier are released, the tier reopens no sooner than this after the
+/// last price change. So holding and releasing seats cannot make the price oscillate.
 pub const TIER_REOPEN_DELAY: Millis = Millis::from_mins(1);
 
 /// The most price changes that are kept of a level. Only the combined result of older ones is kept.
@@ -103,8 +107,8 @@ pub struct Demand {
     /// The least time between two steps.
     #[n(4)]
     pub interval: Millis,
-    /// The relative price change for a deviation from the curve, in basis points: at 10,000, each step raises the price by 5 % while sales
-    /// are 5 % ahead of the curve.
+    /// The relative price change for a deviation from the curve, in basis points: at 10,000, each
+    /// step raises the price by 5 % while sales are 5 % ahead of the curve.
     #[n(5)]
     pub gain_bps: u32,
     /// The largest deviation that counts, in basis points.
@@ -139,7 +143,8 @@ pub struct Inputs {
 pub struct PriceStep {
     /// The new price, in minor units.
     pub price: u64,
-    /// The smoothed number of held places, in thousandths: three quarters of the previous value plus a quarter of the current number.
+    /// The smoothed number of held places, in thousandths: three quarters of the previous value
+    /// plus a quarter of the current number.
     pub smooth: u64,
     /// The share of places that are sold or count as sold, in parts per million.
     pub share: u64,
@@ -170,8 +175,8 @@ impl Demand {
         curve::at(&self.curve, at)
     }
 
-    /// Calculates one price step. The price rises only if places were sold since the previous step, so holding and releasing seats cannot
-    /// raise it.
+    /// Calculates one price step. The price rises only if places were sold since the previous step,
+    /// so holding and releasing seats cannot raise it.
     pub fn step(&self, price: u64, at: Timestamp, inputs: &Inputs) -> PriceStep {
         let share = inputs.share();
         let target = self.target(at);
@@ -180,13 +185,20 @@ impl Demand {
         if inputs.capacity == 0 || (deviation > 0 && inputs.sold <= inputs.sold_before) {
             deviation = 0;
         }
+
         let gain = i128::from(self.gain_bps.min(GAIN_MAX));
         let price = i128::from(price.min(PRICE_MAX));
         let most = i128::from(self.step_max.min(PRICE_MAX));
-        let change = (price * deviation * gain / (i128::from(PPM) * i128::from(BPS))).clamp(-most, most);
+        let change =
+            (price * deviation * gain / (i128::from(PPM) * i128::from(BPS))).clamp(-most, most);
         let floor = i128::from(self.floor.min(PRICE_MAX));
         let ceiling = i128::from(self.ceiling.min(PRICE_MAX)).max(floor);
-        PriceStep { price: (price + change).clamp(floor, ceiling) as u64, smooth: inputs.smooth(), share, target }
+        PriceStep {
+            price: (price + change).clamp(floor, ceiling) as u64,
+            smooth: inputs.smooth(),
+            share,
+            target,
+        }
     }
 }
 
@@ -212,23 +224,30 @@ pub struct PriceRange {
 }
 
 impl Policy {
-    /// The lowest and the highest price under this policy, in minor units, if the current price is `price`.
+    /// The lowest and the highest price under this policy, in minor units, if the current price is
+    /// `price`.
     pub fn bounds(&self, price: u64) -> PriceRange {
         match self {
             Self::Fixed => PriceRange { min: price, max: price },
             Self::Tiers(tiers) => {
                 let prices = || tiers.iter().map(|tier| tier.price);
-                PriceRange { min: prices().min().unwrap_or(price), max: prices().max().unwrap_or(price) }
+                PriceRange {
+                    min: prices().min().unwrap_or(price),
+                    max: prices().max().unwrap_or(price),
+                }
             }
             Self::Demand(demand) => PriceRange { min: demand.floor, max: demand.ceiling },
         }
     }
 
-    /// The first price under this policy, in minor units, for a level with this price and this number of taken places.
+    /// The first price under this policy, in minor units, for a level with this price and this
+    /// number of taken places.
     pub fn opening_price(&self, price: u64, taken: u32) -> u64 {
         match self {
             Self::Fixed => price,
-            Self::Tiers(tiers) => tiers.get(usize::from(tier_of(tiers, taken))).map_or(price, |tier| tier.price),
+            Self::Tiers(tiers) => {
+                tiers.get(usize::from(tier_of(tiers, taken))).map_or(price, |tier| tier.price)
+            }
             Self::Demand(demand) => price.max(demand.floor).min(demand.ceiling.max(demand.floor)),
         }
     }
@@ -236,7 +255,11 @@ impl Policy {
     /// Stretches the curve of a policy by demand, so that it runs between these times.
     pub fn fit_curve(&mut self, from: Timestamp, until: Timestamp) {
         let Self::Demand(Demand { curve, .. }) = self else { return };
-        let Some((first, last)) = curve.first().zip(curve.last()).map(|(first, last)| (first.at.0, last.at.0)) else { return };
+        let Some((first, last)) =
+            curve.first().zip(curve.last()).map(|(first, last)| (first.at.0, last.at.0))
+        else {
+            return;
+        };
         let span = |from: u64, until: u64| u128::from(until.saturating_sub(from));
         for point in curve {
             let left = span(point.at.0, last) * span(from.0, until.0) / span(first, last).max(1);
@@ -252,8 +275,8 @@ impl Policy {
         }
     }
 
-    /// The first invalid field, as a JSON pointer relative to the policy, and a description. With a price, also checks whether the policy
-    /// can start from it.
+    /// The first invalid field, as a JSON pointer relative to the policy, and a description. With a
+    /// price, also checks whether the policy can start from it.
     pub fn invalid_field(&self, price: Option<u64>) -> Option<InvalidField> {
         match self {
             Self::Fixed => None,
@@ -263,19 +286,23 @@ impl Policy {
     }
 }
 
-/// The first invalid field in the policies of an event with these prices, as a JSON pointer relative to the list, and a description. An
-/// empty list is valid.
+/// The first invalid field in the policies of an event with these prices, as a JSON pointer
+/// relative to the list, and a description. An empty list is valid.
 pub fn invalid_policies_field(policies: &[Policy], prices: &[u64]) -> Option<InvalidField> {
     if policies.is_empty() {
         return None;
     }
     if policies.len() != prices.len() {
-        return Some(InvalidField::new("", format!("{} policies for {} price levels", policies.len(), prices.len())));
+        return Some(InvalidField::new(
+            "",
+            format!("{} policies for {} price levels", policies.len(), prices.len()),
+        ));
     }
-    let mut faults = policies.iter().zip(prices).enumerate().filter_map(|(level, (policy, &price))| {
-        let InvalidField { pointer, detail } = policy.invalid_field(Some(price))?;
-        Some(InvalidField::new(format!("/{level}{pointer}"), detail))
-    });
+    let mut faults =
+        policies.iter().zip(prices).enumerate().filter_map(|(level, (policy, &price))| {
+            let InvalidField { pointer, detail } = policy.invalid_field(Some(price))?;
+            Some(InvalidField::new(format!("/{level}{pointer}"), detail))
+        });
     faults.next()
 }
 
@@ -290,12 +317,16 @@ fn invalid_tiers_field(tiers: &[Tier], price: Option<u64>) -> Option<InvalidFiel
     let last = tiers.len() - 1;
     for (number, tier) in tiers.iter().enumerate() {
         if tier.price > PRICE_MAX {
-            return found(format!("/tiers/{number}/price"), format!("at most {PRICE_MAX} minor units"));
+            return found(
+                format!("/tiers/{number}/price"),
+                format!("at most {PRICE_MAX} minor units"),
+            );
         }
         if (tier.places == 0) != (number == last) {
             return found(
                 format!("/tiers/{number}/places"),
-                "every tier except the last must have a number of places; the last tier takes the rest",
+                "every tier except the last must have a number of places; the last tier \
+                 takes the rest",
             );
         }
     }
@@ -313,7 +344,10 @@ fn invalid_demand_field(demand: &Demand, price: Option<u64>) -> Option<InvalidFi
         return found("/floor", format!("1 to {PRICE_MAX} minor units"));
     }
     if demand.ceiling < demand.floor || demand.ceiling > PRICE_MAX {
-        return found("/ceiling", "must not be below the floor, and at most 1,000,000,000,000 minor units");
+        return found(
+            "/ceiling",
+            "must not be below the floor, and at most 1,000,000,000,000 minor units",
+        );
     }
     if demand.step_max == 0 || demand.step_max > PRICE_MAX {
         return found("/step_max", format!("1 to {PRICE_MAX} minor units"));

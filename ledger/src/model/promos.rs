@@ -1,10 +1,12 @@
-//! Promo codes and allocations: the terms of a code, reasons to refuse it, and how a discount is divided among tickets. The effects on
-//! holds and orders are in `seats/booking/promo_codes.rs` and `allocation.rs`.
+//! Promo codes and allocations: the terms of a code, reasons to refuse it, and how a discount is
+//! divided among tickets. The effects on holds and orders are in `seats/booking/promo_codes.rs` and
+//! `allocation.rs`.
 //!
-//! A code belongs to one event. It gives a discount, or opens an allocation (seats and places that can only be held with its code), or
-//! both. A hold with a code reserves one use and its discount. The sale makes them permanent; if the hold ends in another way, they are
-//! released. A refund does not release them, because a code is used up by buying. A sale whose payment could not be captured does release
-//! them.
+//! A code belongs to one event. It gives a discount, or opens an allocation (seats and places that
+//! can only be held with its code), or both. A hold with a code reserves one use and its discount.
+//! The sale makes them permanent; if the hold ends in another way, they are released. A refund does
+//! not release them, because a code is used up by buying. A sale whose payment could not be
+//! captured does release them.
 
 use alloc::string::String;
 use alloc::sync::Arc;
@@ -39,7 +41,8 @@ pub enum Discount {
     #[default]
     #[n(0)]
     None,
-    /// A share of the hold's price in basis points, from 1 to [`BPS_MAX`]. Rounded down once for the whole hold.
+    /// A share of the hold's price in basis points, from 1 to [`BPS_MAX`]. Rounded down once for
+    /// the whole hold.
     #[n(1)]
     Percent(#[n(0)] u32),
     /// An amount in minor units, at least 1, but never more than the hold's price.
@@ -52,7 +55,9 @@ impl Discount {
     pub fn of(self, price: u64) -> u64 {
         match self {
             Self::None => 0,
-            Self::Percent(bps) => (u128::from(price) * u128::from(bps.min(BPS_MAX)) / u128::from(BPS_MAX)) as u64,
+            Self::Percent(bps) => {
+                (u128::from(price) * u128::from(bps.min(BPS_MAX)) / u128::from(BPS_MAX)) as u64
+            }
             Self::Fixed(amount) => amount.min(price),
         }
     }
@@ -63,7 +68,8 @@ impl Discount {
 pub struct PromoTerms {
     #[n(0)]
     pub discount: Discount,
-    /// The allocation that the code opens. A hold with the code can then contain only seats and places of that allocation.
+    /// The allocation that the code opens. A hold with the code can then contain only seats and
+    /// places of that allocation.
     #[n(1)]
     pub allocation: Option<String>,
     /// The most uses in total; `None` = no limit. A use is a hold or an order.
@@ -131,8 +137,11 @@ pub enum PromoAction {
     },
 }
 
-/// Why a code cannot be used. A disabled code, or one that is not valid yet, is reported as unknown.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
+/// Why a code cannot be used. A disabled code, or one that is not valid yet, is reported as
+/// unknown.
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen, IntoStaticStr, VariantNames,
+)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum PromoReason {
@@ -180,21 +189,24 @@ pub struct Applied {
     pub tickets: u32,
 }
 
-/// Normalises a code: trims white space and converts to upper case. `None` if the result is not valid: codes consist of letters of any
-/// script, digits, `-` and `_`, and have a limited length. Apply must not call it: Unicode's tables differ between builds.
+/// Normalises a code: trims white space and converts to upper case. `None` if the result is not
+/// valid: codes consist of letters of any script, digits, `-` and `_`, and have a limited length.
+/// Apply must not call it: Unicode's tables differ between builds.
 pub fn normalize(text: &str) -> Option<String> {
     let code = text.trim().to_uppercase();
     (is_normalized(&code) && !code.contains(char::is_whitespace)).then_some(code)
 }
 
-/// Whether a text is a valid, normalised code, as far as that can be decided without Unicode's tables.
+/// Whether a text is a valid, normalised code, as far as that can be decided without Unicode's
+/// tables.
 pub fn is_normalized(code: &str) -> bool {
     let fits = |letter: char| matches!(letter, 'A'..='Z' | '0'..='9' | '-' | '_' | '\u{a1}'..);
     CODE_CHARS.contains(&code.chars().count()) && code.chars().all(fits)
 }
 
-/// Divides a discount among tickets in proportion to their prices, in whole minor units. It rounds the cumulative discount, so each share
-/// differs by less than one unit from the exact one, and the shares add up to the discount.
+/// Divides a discount among tickets in proportion to their prices, in whole minor units. It rounds
+/// the cumulative discount, so each share differs by less than one unit from the exact one, and the
+/// shares add up to the discount.
 #[derive(Clone, Copy, Debug)]
 pub struct Shares {
     discount: u64,
@@ -215,7 +227,8 @@ impl Shares {
             return price;
         }
         self.priced = self.priced.saturating_add(price).min(self.total);
-        let upto = (u128::from(self.discount) * u128::from(self.priced) / u128::from(self.total)) as u64;
+        let upto =
+            (u128::from(self.discount) * u128::from(self.priced) / u128::from(self.total)) as u64;
         let share = upto.saturating_sub(self.given);
         self.given = upto;
         price.saturating_sub(share)
@@ -241,24 +254,41 @@ mod tests {
 
     #[test]
     fn a_discount_is_never_more_than_the_price() {
-        assert_eq!([Discount::None.of(500), Discount::Percent(3333).of(1000), Discount::Percent(10_000).of(999)], [0, 333, 999]);
         assert_eq!(
-            [Discount::Fixed(700).of(500), Discount::Fixed(700).of(900), Discount::Percent(u32::MAX).of(u64::MAX)],
+            [
+                Discount::None.of(500),
+                Discount::Percent(3333).of(1000),
+                Discount::Percent(10_000).of(999)
+            ],
+            [0, 333, 999]
+        );
+        assert_eq!(
+            [
+                Discount::Fixed(700).of(500),
+                Discount::Fixed(700).of(900),
+                Discount::Percent(u32::MAX).of(u64::MAX)
+            ],
             [500, 700, u64::MAX]
         );
     }
 
     #[test]
     fn shares_add_up_and_none_exceeds_its_price() {
-        for (discount, prices) in
-            [(100, &[3333_u64, 3333, 3334][..]), (1, &[1, 1, 1]), (2, &[0, 1, 0, 1]), (9999, &[5000, 3000, 3000, 1]), (0, &[7]), (7, &[7])]
-        {
+        for (discount, prices) in [
+            (100, &[3333_u64, 3333, 3334][..]),
+            (1, &[1, 1, 1]),
+            (2, &[0, 1, 0, 1]),
+            (9999, &[5000, 3000, 3000, 1]),
+            (0, &[7]),
+            (7, &[7]),
+        ] {
             let total: u64 = prices.iter().sum();
             let mut shares = Shares::new(discount, total);
             let paid: Vec<u64> = prices.iter().map(|&price| shares.next_amount(price)).collect();
             assert_eq!(paid.iter().sum::<u64>(), total - discount, "{paid:?}");
             assert!(paid.iter().zip(prices).all(|(paid, price)| paid <= price), "{paid:?}");
         }
+
         let most = crate::limits::PRICE_MAX;
         let mut shares = Shares::new(most * 50 - 1, most * 50);
         assert_eq!((0..50).map(|_| shares.next_amount(most)).sum::<u64>(), 1);

@@ -1,5 +1,5 @@
-//! Ticket types: reduced prices for the same seat, such as for children. Buyers choose them after the hold; see
-//! `seats/booking/typed_prices.rs`.
+//! Ticket types: reduced prices for the same seat, such as for children. Buyers choose them after
+//! the hold; see `seats/booking/typed_prices.rs`.
 
 use alloc::format;
 use alloc::string::String;
@@ -35,7 +35,8 @@ pub struct TicketType {
     /// The most tickets of this type in one order, at least 1; `None` = no limit.
     #[n(2)]
     pub per_order_max: Option<u32>,
-    /// Whether its order must also have a ticket of a type without this condition, or one at the full price.
+    /// Whether its order must also have a ticket of a type without this condition, or one at the
+    /// full price.
     #[n(3)]
     pub is_accompanied: bool,
     /// What the gate shows with such a ticket, such as "Check student card"; may be empty.
@@ -72,7 +73,9 @@ pub struct TicketQuote {
 }
 
 /// The condition of a type that a choice breaks.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames,
+)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum TypeReason {
@@ -95,29 +98,41 @@ impl TypeNumber {
 }
 
 impl TypePrice {
-    /// The price for a seat that costs `full`, in minor units. A reduced price is rounded down to a multiple of `step`; 0 = any amount.
+    /// The price for a seat that costs `full`, in minor units. A reduced price is rounded down to a
+    /// multiple of `step`; 0 = any amount.
     pub fn of(self, full: u64, step: u64) -> u64 {
         let price = match self {
-            Self::Percent(bps) => (u128::from(full) * u128::from(bps.min(BPS)) / u128::from(BPS)) as u64,
+            Self::Percent(bps) => {
+                (u128::from(full) * u128::from(bps.min(BPS)) / u128::from(BPS)) as u64
+            }
             Self::Fixed(amount) => amount,
         };
         if price >= full { full } else { price - price % step.max(1) }
     }
 }
 
-/// The first invalid field of a list of types, as a JSON pointer relative to the list, and a description.
+/// The first invalid field of a list of types, as a JSON pointer relative to the list, and a
+/// description.
 pub(crate) fn invalid_types_field(types: &[TicketType]) -> Option<InvalidField> {
     if types.len() > TYPES_MAX {
         return Some(InvalidField::new("", format!("at most {TYPES_MAX} types")));
     }
     types.iter().enumerate().find_map(|(at, one)| {
         let (field, detail) = match one.price {
-            _ if !(1..=TYPE_NAME_CHARS_MAX).contains(&one.name.chars().count()) => ("name", "1 to 40 characters"),
-            _ if types[..at].iter().any(|other| other.name == one.name) => ("name", "another type has this name"),
-            _ if one.gate_note.chars().count() > GATE_NOTE_CHARS_MAX => ("gate_note", "at most 80 characters"),
+            _ if !(1..=TYPE_NAME_CHARS_MAX).contains(&one.name.chars().count()) => {
+                ("name", "1 to 40 characters")
+            }
+            _ if types[..at].iter().any(|other| other.name == one.name) => {
+                ("name", "another type has this name")
+            }
+            _ if one.gate_note.chars().count() > GATE_NOTE_CHARS_MAX => {
+                ("gate_note", "at most 80 characters")
+            }
             _ if one.per_order_max == Some(0) => ("per_order_max", "at least 1"),
             TypePrice::Percent(bps) if bps > BPS => ("percent_bps", "at most 10,000 basis points"),
-            TypePrice::Fixed(amount) if amount > PRICE_MAX => ("amount", "at most 1,000,000,000,000 minor units"),
+            TypePrice::Fixed(amount) if amount > PRICE_MAX => {
+                ("amount", "at most 1,000,000,000,000 minor units")
+            }
             _ => return None,
         };
         Some(InvalidField::new(format!("/{at}/{field}"), detail))

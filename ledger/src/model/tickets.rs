@@ -1,5 +1,5 @@
-//! Tickets: the data of scans and transfers, the terms of entry, and the record in the owner's group. The effects are in
-//! `seats/tickets/scan.rs` and `transfer.rs`.
+//! Tickets: the data of scans and transfers, the terms of entry, and the record in the owner's
+//! group. The effects are in `seats/tickets/scan.rs` and `transfer.rs`.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -24,7 +24,8 @@ pub const DOORS_MAX: Millis = Millis::from_mins(30 * 24 * 60);
 /// By default, the doors stay open for at least this long after the start.
 pub const DOORS_AFTER: Millis = Millis::from_mins(12 * 60);
 
-/// The longest delay of an event's start that keeps its scans. After a longer one, the audience goes home and comes again.
+/// The longest delay of an event's start that keeps its scans. After a longer one, the audience
+/// goes home and comes again.
 pub const DELAY_MAX: Millis = Millis::from_mins(6 * 60);
 
 /// How long a ticket stays offered: 7 days.
@@ -57,26 +58,36 @@ pub struct EntryTerms {
     /// How long before the event's start the doors open; at most [`DOORS_MAX`].
     #[n(1)]
     pub doors_before: Millis,
-    /// How long after the event's start the doors close; at most [`DOORS_MAX`]. `None` = when the event ends, but not before
-    /// [`DOORS_AFTER`].
+    /// How long after the event's start the doors close; at most [`DOORS_MAX`]. `None` = when the
+    /// event ends, but not before [`DOORS_AFTER`].
     #[n(2)]
     pub doors_after: Option<Millis>,
     /// Whether tickets may be transferred to other accounts.
     #[n(3)]
     pub transfer: bool,
-    /// The end of transfers: after this time no ticket can be offered or accepted; `None` = until the ticket is used.
+    /// The end of transfers: after this time no ticket can be offered or accepted; `None` = until
+    /// the ticket is used.
     #[n(4)]
     pub transfer_until: Option<Timestamp>,
-    /// When the event was last postponed by more than [`DELAY_MAX`]. Earlier scans do not count. Set only by the catalog.
+    /// When the event was last postponed by more than [`DELAY_MAX`]. Earlier scans do not count.
+    /// Set only by the catalog.
     #[n(5)]
     pub scans_from: Option<Timestamp>,
 }
 
 impl Default for EntryTerms {
-    /// One entry, from six hours before the start until the event is over. Tickets may be transferred.
+    /// One entry, from six hours before the start until the event is over. Tickets may be
+    /// transferred.
     fn default() -> Self {
         let doors_before = Millis::from_mins(6 * 60);
-        Self { reentry: Reentry::None, doors_before, doors_after: None, transfer: true, transfer_until: None, scans_from: None }
+        Self {
+            reentry: Reentry::None,
+            doors_before,
+            doors_after: None,
+            transfer: true,
+            transfer_until: None,
+            scans_from: None,
+        }
     }
 }
 
@@ -85,7 +96,9 @@ impl EntryTerms {
     pub fn invalid_field(&self) -> Option<&'static str> {
         match () {
             () if self.reentry == Reentry::Times(0) => Some("a ticket must admit at least once"),
-            () if self.doors_before > DOORS_MAX || self.doors_after.is_some_and(|after| after > DOORS_MAX) => {
+            () if self.doors_before > DOORS_MAX
+                || self.doors_after.is_some_and(|after| after > DOORS_MAX) =>
+            {
                 Some("doors must open and close within 30 days of the start")
             }
             () => None,
@@ -95,7 +108,9 @@ impl EntryTerms {
     /// The opening and the closing time of the doors for an event with this start and duration.
     pub fn doors(&self, starts_at: Timestamp, duration: Option<Millis>) -> Doors {
         let before = self.doors_before.0.saturating_mul(1000);
-        let after = self.doors_after.unwrap_or(duration.map_or(DOORS_AFTER, |duration| duration.max(DOORS_AFTER)));
+        let after = self
+            .doors_after
+            .unwrap_or(duration.map_or(DOORS_AFTER, |duration| duration.max(DOORS_AFTER)));
         Doors { open: Timestamp(starts_at.0.saturating_sub(before)), close: starts_at.plus(after) }
     }
 }
@@ -110,7 +125,19 @@ pub struct Doors {
 }
 
 /// The direction of a scan.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames, EnumString)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    Encode,
+    Decode,
+    CborLen,
+    IntoStaticStr,
+    VariantNames,
+    EnumString,
+)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Direction {
@@ -139,7 +166,8 @@ pub struct Scan {
     /// The gate's name, 1 to [`GATE_CHARS_MAX`] characters.
     #[n(0)]
     pub gate: String,
-    /// A hash of the gate and a random number that the device chose for this scan. A retry has the same value.
+    /// A hash of the gate and a random number that the device chose for this scan. A retry has the
+    /// same value.
     #[n(1)]
     pub nonce: u64,
     #[n(2)]
@@ -150,20 +178,23 @@ pub struct Scan {
     /// The opening and the closing time of the doors.
     #[n(4)]
     pub doors: Doors,
-    /// The time of the scan by the device's clock, if the device was offline. Such a scan cannot be refused any more: it is always
-    /// recorded, and a reason to refuse it is kept as a conflict.
+    /// The time of the scan by the device's clock, if the device was offline. Such a scan cannot be
+    /// refused any more: it is always recorded, and a reason to refuse it is kept as a conflict.
     #[n(5)]
     pub offline_at: Option<Timestamp>,
-    /// The account that scans, which must be registered at the gate; `None` = the coordinator or staff.
+    /// The account that scans, which must be registered at the gate; `None` = the coordinator or
+    /// staff.
     #[n(6)]
     pub by: Option<UserId>,
-    /// Whether staff found the ticket in the door list instead of reading its code. The epoch of the claim is then ignored.
+    /// Whether staff found the ticket in the door list instead of reading its code. The epoch of
+    /// the claim is then ignored.
     #[n(7)]
     pub is_by_hand: bool,
     /// When the day of the scan began at the venue, for [`Reentry::Daily`].
     #[n(8)]
     pub day_began: Timestamp,
-    /// Whether an offline gate refused the ticket as used. The scan then only counts as a refusal of that gate.
+    /// Whether an offline gate refused the ticket as used. The scan then only counts as a refusal
+    /// of that gate.
     #[n(9)]
     pub is_refused: bool,
 }
@@ -206,12 +237,13 @@ pub enum TicketAction {
         /// Refuse unless the ticket was last scanned at this gate; `None` = any gate.
         #[n(1)]
         gate: Option<String>,
-        /// The account that asks, which must be registered at that gate; `None` = the coordinator or staff.
+        /// The account that asks, which must be registered at that gate; `None` = the coordinator
+        /// or staff.
         #[n(2)]
         by: Option<UserId>,
     },
-    /// Offer a ticket to the account with this e-mail address. The old code becomes invalid at once, and the offer is valid for
-    /// [`OFFER_TTL`].
+    /// Offer a ticket to the account with this e-mail address. The old code becomes invalid at
+    /// once, and the offer is valid for [`OFFER_TTL`].
     #[n(2)]
     Offer {
         #[n(0)]
@@ -262,7 +294,8 @@ pub enum TicketAction {
         #[n(1)]
         user: UserId,
     },
-    /// Remove an offer to the address of an account that is being erased, even if the offer has expired.
+    /// Remove an offer to the address of an account that is being erased, even if the offer has
+    /// expired.
     #[n(60)]
     Decline {
         #[n(0)]
@@ -270,7 +303,8 @@ pub enum TicketAction {
         #[n(1)]
         email: String,
     },
-    /// Remove the reasons that the buyer of an order gave for refunds, because their account is being erased.
+    /// Remove the reasons that the buyer of an order gave for refunds, because their account is
+    /// being erased.
     #[n(61)]
     EraseReasons {
         #[n(0)]
@@ -279,7 +313,20 @@ pub enum TicketAction {
 }
 
 /// Why a scan is refused, in order of precedence: the ticket's validity is checked before its use.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Encode,
+    Decode,
+    CborLen,
+    IntoStaticStr,
+    VariantNames,
+)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum ScanReason {
@@ -295,7 +342,8 @@ pub enum ScanReason {
     /// The ticket was refunded or cancelled.
     #[n(3)]
     Void = 3,
-    /// The code is outdated because the ticket was transferred, or the ticket is offered to another person.
+    /// The code is outdated because the ticket was transferred, or the ticket is offered to another
+    /// person.
     #[n(4)]
     Transferred = 4,
     /// The doors are closed.
@@ -310,7 +358,8 @@ pub enum ScanReason {
     /// An exit scan, but the holder is not inside.
     #[n(8)]
     NotInside = 8,
-    /// The scan was uploaded after its gate was closed, or its account removed. The device may be lost, so its date proves nothing.
+    /// The scan was uploaded after its gate was closed, or its account removed. The device may be
+    /// lost, so its date proves nothing.
     #[n(9)]
     GateRemoved = 9,
     /// The uploaded scan is dated in the future.
@@ -385,7 +434,9 @@ pub struct TicketOffer {
     pub is_silent: bool,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames, EnumString, Encode, Decode)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames, EnumString, Encode, Decode,
+)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum TicketState {
@@ -407,7 +458,8 @@ pub enum TicketState {
     /// It belongs to another account now.
     #[n(5)]
     Transferred,
-    /// Its event is archived. Only lists show this state: the ticket itself still says whether it was used.
+    /// Its event is archived. Only lists show this state: the ticket itself still says whether it
+    /// was used.
     #[n(6)]
     Past,
 }
@@ -467,7 +519,9 @@ impl TicketRecord {
         match () {
             () if self.moved => TicketState::Transferred,
             () if self.void => TicketState::Void,
-            () if self.offer.as_ref().is_some_and(|offer| offer.until > now) => TicketState::Offered,
+            () if self.offer.as_ref().is_some_and(|offer| offer.until > now) => {
+                TicketState::Offered
+            }
             () => TicketState::Issued,
         }
     }

@@ -1,8 +1,10 @@
-//! Counts different visitors in constant space. A visitor is a mark: 32 bits of a keyed hash, which is the same on every node.
+//! Counts different visitors in constant space. A visitor is a mark: 32 bits of a keyed hash, which
+//! is the same on every node.
 //!
-//! Only the lowest [`MARKS_MAX`] marks are kept. Below that number the count is exact. Above it, the highest kept mark tells how densely
-//! the marks lie, and the count is off by about 6 %. Adding a mark again never changes the count, so nodes can report the same visitor.
-//! Source: Bar-Yossef et al., "Counting distinct elements in a data stream" (k minimum values).
+//! Only the lowest [`MARKS_MAX`] marks are kept. Below that number the count is exact. Above it,
+//! the highest kept mark tells how densely the marks lie, and the count is off by about 6 %. Adding
+//! a mark again never changes the count, so nodes can report the same visitor. Source: Bar-Yossef
+//! et al., "Counting distinct elements in a data stream" (k minimum values).
 
 use alloc::vec::Vec;
 
@@ -32,7 +34,10 @@ impl Visitors {
     /// The number of different marks that were added. It never falls.
     pub fn count(&self) -> u32 {
         let kept = self.0.len() as u64;
-        let estimate = self.0.get(MARKS_MAX - 1).map_or(0, |&highest| ((kept - 1) << u32::BITS) / (u64::from(highest) + 1));
+        let estimate = self
+            .0
+            .get(MARKS_MAX - 1)
+            .map_or(0, |&highest| ((kept - 1) << u32::BITS) / (u64::from(highest) + 1));
         u32::try_from(estimate.max(kept)).unwrap_or(u32::MAX)
     }
 
@@ -60,7 +65,9 @@ mod tests {
 
     #[test]
     fn few_visitors_are_counted_exactly_and_many_roughly() {
-        let crowd = |size: u32| of((0..size).map(|number| RecordHasher::new(0).u32(number).finish() as u32));
+        let crowd = |size: u32| {
+            of((0..size).map(|number| RecordHasher::new(0).u32(number).finish() as u32))
+        };
         assert_eq!([0, 1, 255].map(|size| crowd(size).count()), [0, 1, 255]);
         let many = crowd(50_000);
         assert!((40_000..60_000).contains(&many.count()), "{}", many.count());
@@ -71,7 +78,9 @@ mod tests {
         #![proptest_config(ProptestConfig::with_cases(32))]
 
         #[test]
-        fn repeats_and_order_do_not_matter_and_the_count_never_falls(marks in proptest::collection::vec(any::<u32>(), 0..600)) {
+        fn repeats_and_order_do_not_matter_and_the_count_never_falls(
+            marks in proptest::collection::vec(any::<u32>(), 0..600),
+        ) {
             let mut visitors = Visitors::default();
             for &mark in &marks {
                 let before = visitors.count();

@@ -1,8 +1,9 @@
 //! Webhooks of customers: their URLs, their filters, and how far each has been delivered.
 //!
-//! Part of the state of the catalog group, so that it survives the failure of the sending node. There is one cursor per webhook and group,
-//! which moves with the reports of the group's leader. Secrets are not stored: they are derived from the cluster's secret, the webhook's id
-//! and the stored epoch.
+//! Part of the state of the catalog group, so that it survives the failure of the sending node.
+//! There is one cursor per webhook and group, which moves with the reports of the group's leader.
+//! Secrets are not stored: they are derived from the cluster's secret, the webhook's id and the
+//! stored epoch.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -73,7 +74,8 @@ pub struct Webhook {
     /// Incremented by each change, from 1.
     #[n(11)]
     pub version: u64,
-    /// When its owner last created or changed it. If the owner has revoked all access to the account since, the webhook is no longer valid.
+    /// When its owner last created or changed it. If the owner has revoked all access to the
+    /// account since, the webhook is no longer valid.
     #[n(12)]
     pub set_at: Timestamp,
     /// The value of `disabled_at`, until the e-mail about it is in the queue of the owner's group.
@@ -115,7 +117,8 @@ pub struct WebhookCursor {
     /// The time of the first of these failures; 0 = none.
     #[n(3)]
     pub failing_since: Timestamp,
-    /// The earliest time of the next attempt. The leader chooses it, because the ledger has no random numbers.
+    /// The earliest time of the next attempt. The leader chooses it, because the ledger has no
+    /// random numbers.
     #[n(4)]
     pub next_try: Timestamp,
     /// The latest deliveries, oldest first.
@@ -123,7 +126,8 @@ pub struct WebhookCursor {
     pub recent: Vec<WebhookDelivery>,
 }
 
-/// A report of a group's leader about a webhook. It has an effect only if the cursor is still at `from`.
+/// A report of a group's leader about a webhook. It has an effect only if the cursor is still at
+/// `from`.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct WebhookReport {
     #[n(0)]
@@ -143,8 +147,8 @@ pub struct WebhookReport {
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 #[cbor(flat)]
 pub enum WebhookCommand {
-    /// Create a webhook (`version` 0), or change it (`version` = the version that the writer read). Owner, secrets and times are set by the
-    /// ledger.
+    /// Create a webhook (`version` 0), or change it (`version` = the version that the writer read).
+    /// Owner, secrets and times are set by the ledger.
     #[n(0)]
     Put {
         #[n(0)]
@@ -240,7 +244,9 @@ impl Webhooks {
 
     pub(crate) fn put_cursor(&mut self, cursor: WebhookCursor) {
         self.digest.add(hash_cursor(&cursor));
-        if let Some(old) = Arc::make_mut(&mut self.cursors).insert((cursor.webhook, cursor.after.group), Arc::new(cursor)) {
+        if let Some(old) = Arc::make_mut(&mut self.cursors)
+            .insert((cursor.webhook, cursor.after.group), Arc::new(cursor))
+        {
             self.digest.remove(hash_cursor(&old));
         }
     }
@@ -270,14 +276,24 @@ impl Webhooks {
                 return Err(format!("webhook {id} lacks its id, its version or its secret"));
             }
         }
+
         for ((id, group), cursor) in &*self.cursors {
             digest.add(hash_cursor(cursor));
-            let fits = cursor.webhook == *id && cursor.after.group == *group && cursor.recent.len() <= RECENT_MAX;
-            if !fits || !self.hooks.contains_key(id) || (cursor.failures == 0) != (cursor.failing_since == Timestamp(0)) {
+            let fits = cursor.webhook == *id
+                && cursor.after.group == *group
+                && cursor.recent.len() <= RECENT_MAX;
+            if !fits
+                || !self.hooks.contains_key(id)
+                || (cursor.failures == 0) != (cursor.failing_since == Timestamp(0))
+            {
                 return Err(format!("the cursor of webhook {id} in group {group} is invalid"));
             }
         }
-        if digest == self.digest { Ok(()) } else { Err(String::from("the digest of the webhooks does not match")) }
+        if digest == self.digest {
+            Ok(())
+        } else {
+            Err(String::from("the digest of the webhooks does not match"))
+        }
     }
 
     pub(crate) fn write_snapshot(&self, writer: &mut FrameWriter<'_>, hook: u8, cursor: u8) {

@@ -1,5 +1,6 @@
-//! One table of remembered replies: a queue, oldest first, in segments of records and encoded replies. Old replies are freed by whole
-//! segments, and a clone shares all segments. Lookup by id is done by the index in the parent module.
+//! One table of remembered replies: a queue, oldest first, in segments of records and encoded
+//! replies. Old replies are freed by whole segments, and a clone shares all segments. Lookup by id
+//! is done by the index in the parent module.
 
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;
@@ -14,7 +15,8 @@ const SEGMENT: u64 = 256;
 /// The metadata of a reply.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Record {
-    /// The request's id in two halves. As one `u128` it would need an alignment that costs 8 bytes per record.
+    /// The request's id in two halves. As one `u128` it would need an alignment that costs 8 bytes
+    /// per record.
     id: [u64; 2],
     fingerprint: u64,
     pub(super) at: Steady,
@@ -23,14 +25,18 @@ pub(super) struct Record {
     pub(super) slot: Slot,
 }
 
-/// The memory size of a record without its reply. A constant, because all replicas must delete the same replies.
+/// The memory size of a record without its reply. A constant, because all replicas must delete the
+/// same replies.
 pub(super) const RECORD_BYTES: u64 = 40;
 
 const _: () = assert!(size_of::<Record>() as u64 == RECORD_BYTES);
 
 impl Record {
     pub(super) fn request(&self) -> Request {
-        Request { id: RequestId(u128::from(self.id[0]) << 64 | u128::from(self.id[1])), fingerprint: self.fingerprint }
+        Request {
+            id: RequestId(u128::from(self.id[0]) << 64 | u128::from(self.id[1])),
+            fingerprint: self.fingerprint,
+        }
     }
 }
 
@@ -50,7 +56,8 @@ impl Segment {
 
 #[derive(Clone, Debug)]
 pub(super) struct Table {
-    /// Holds the positions `first..next`. Segment `i` starts at position `(first / SEGMENT + i) * SEGMENT`.
+    /// Holds the positions `first..next`. Segment `i` starts at position
+    /// `(first / SEGMENT + i) * SEGMENT`.
     segments: VecDeque<Arc<Segment>>,
     first: u64,
     next: u64,
@@ -92,17 +99,33 @@ impl Table {
     }
 
     /// Appends a reply. `write` appends its encoding.
-    pub(super) fn push(&mut self, request: Request, slot: Slot, at: Steady, write: impl FnOnce(&mut Vec<u8>)) -> (&Record, &[u8]) {
+    pub(super) fn push(
+        &mut self,
+        request: Request,
+        slot: Slot,
+        at: Steady,
+        write: impl FnOnce(&mut Vec<u8>),
+    ) -> (&Record, &[u8]) {
         if self.next.is_multiple_of(SEGMENT) || self.segments.is_empty() {
             let bytes = Vec::with_capacity(self.reply_bytes * SEGMENT as usize);
-            self.segments.push_back(Arc::new(Segment { records: Vec::with_capacity(SEGMENT as usize), bytes }));
+            self.segments.push_back(Arc::new(Segment {
+                records: Vec::with_capacity(SEGMENT as usize),
+                bytes,
+            }));
         }
+
         let last = self.segments.len() - 1;
         let segment = Arc::make_mut(&mut self.segments[last]);
         let start = segment.bytes.len();
         write(&mut segment.bytes);
         let id = [(request.id.0 >> 64) as u64, request.id.0 as u64];
-        segment.records.push(Record { id, fingerprint: request.fingerprint, at, end: segment.bytes.len() as u32, slot });
+        segment.records.push(Record {
+            id,
+            fingerprint: request.fingerprint,
+            at,
+            end: segment.bytes.len() as u32,
+            slot,
+        });
         self.next += 1;
         self.bytes += RECORD_BYTES + (segment.bytes.len() - start) as u64;
         (&segment.records[segment.records.len() - 1], &segment.bytes[start..])

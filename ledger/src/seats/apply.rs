@@ -1,4 +1,5 @@
-//! Applies commands: first everything that has become due, then validation, the check for repeated requests, and the rules of the sale.
+//! Applies commands: first everything that has become due, then validation, the check for repeated
+//! requests, and the rules of the sale.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -27,15 +28,20 @@ use crate::time::{Now, Steady};
 /// Earlier times are raised to this one, because zero means "never" in the records.
 const FIRST_US: u64 = 1;
 
-/// Later times are lowered to this one. It leaves a week before the largest value, so that every deadline is later than its hold's
-/// creation.
+/// Later times are lowered to this one. It leaves a week before the largest value, so that every
+/// deadline is later than its hold's creation.
 const LAST_US: u64 = u64::MAX - 7 * 24 * 60 * 60 * 1_000_000;
 
 impl Machine for SeatLedger {
     type Command = SeatCommand;
     type Outcome = SeatOutcome;
 
-    fn apply(&mut self, now: impl Into<Now>, command: &SeatCommand, changes: &mut Vec<Change>) -> Reply<SeatOutcome> {
+    fn apply(
+        &mut self,
+        now: impl Into<Now>,
+        command: &SeatCommand,
+        changes: &mut Vec<Change>,
+    ) -> Reply<SeatOutcome> {
         self.now = self.now.next(now.into().clamp(FIRST_US, LAST_US));
         if self.schedule.is_none() {
             self.schedule = Some(Schedule::of(&self.events));
@@ -62,7 +68,9 @@ impl Machine for SeatLedger {
     }
 
     fn event_to_recall(command: &SeatCommand, outcome: &SeatOutcome) -> Option<EventId> {
-        matches!(outcome, SeatOutcome::Rejected(Rejection::Archived)).then(|| archive::event_to_recall(command)).flatten()
+        matches!(outcome, SeatOutcome::Rejected(Rejection::Archived))
+            .then(|| archive::event_to_recall(command))
+            .flatten()
     }
 
     fn raise(level: Level) -> SeatCommand {
@@ -144,11 +152,13 @@ pub(super) fn refused(rejection: Rejection) -> Reply<SeatOutcome> {
     first(SeatOutcome::Rejected(rejection))
 }
 
-/// The request id of a command, with the way to recognise repeats. Holds and allocations are creations: a repeat would take more seats.
+/// The request id of a command, with the way to recognise repeats. Holds and allocations are
+/// creations: a repeat would take more seats.
 #[deny(clippy::wildcard_enum_match_arm)]
 fn write_of(command: &SeatCommand, slot: Slot) -> Option<Write> {
     match command {
-        SeatCommand::Hold { request, .. } | SeatCommand::Promo { request, action: PromoAction::Allocate { .. }, .. } => {
+        SeatCommand::Hold { request, .. }
+        | SeatCommand::Promo { request, action: PromoAction::Allocate { .. }, .. } => {
             Some(request.creates(slot))
         }
         SeatCommand::SetSale { request, .. }
@@ -159,7 +169,11 @@ fn write_of(command: &SeatCommand, slot: Slot) -> Option<Write> {
         | SeatCommand::Block { request, .. }
         | SeatCommand::Reservation { request, .. }
         | SeatCommand::Ticket { request, .. }
-        | SeatCommand::Promo { request, action: PromoAction::Create { .. } | PromoAction::Change { .. }, .. }
+        | SeatCommand::Promo {
+            request,
+            action: PromoAction::Create { .. } | PromoAction::Change { .. },
+            ..
+        }
         | SeatCommand::SetCapacity { request, .. }
         | SeatCommand::SetTypes { request, .. }
         | SeatCommand::SetPolicy { request, .. } => Some(request.changes(slot)),
@@ -178,7 +192,9 @@ fn write_of(command: &SeatCommand, slot: Slot) -> Option<Write> {
         | SeatCommand::OutboxAck { .. }
         | SeatCommand::Pulse
         | SeatCommand::Raise(_)
-        | SeatCommand::Archive(ArchiveCommand::Archive { .. } | ArchiveCommand::Recall { .. } | ArchiveCommand::Fence) => None,
+        | SeatCommand::Archive(
+            ArchiveCommand::Archive { .. } | ArchiveCommand::Recall { .. } | ArchiveCommand::Fence,
+        ) => None,
         #[cfg(debug_assertions)]
         SeatCommand::Next(_) => None,
     }
@@ -190,12 +206,17 @@ impl SeatLedger {
         &self.requests
     }
 
-    /// Sets how many requests are remembered. It must be the same on every replica, and set before any command is applied.
+    /// Sets how many requests are remembered. It must be the same on every replica, and set before
+    /// any command is applied.
     pub fn set_request_limit(&mut self, limit: u64) {
         self.requests.set_limit(limit);
     }
 
-    pub(super) fn execute(&mut self, command: &SeatCommand, changes: &mut Vec<Change>) -> Reply<SeatOutcome> {
+    pub(super) fn execute(
+        &mut self,
+        command: &SeatCommand,
+        changes: &mut Vec<Change>,
+    ) -> Reply<SeatOutcome> {
         let Some(event) = validate::event_of(command) else {
             return match validate::check(command, None) {
                 Ok(()) => self.run_group(command, changes),
@@ -206,6 +227,7 @@ impl SeatLedger {
         if let Err(rejection) = validate::check(command, sale.as_deref().map(|sale| &**sale)) {
             return refused(rejection);
         }
+
         let write = write_of(command, event.slot());
         if let Some(write) = write {
             match self.requests.admit(write, self.now.steady, codec::decode) {
@@ -214,6 +236,7 @@ impl SeatLedger {
                 Err(rejection) => return refused(rejection),
             }
         }
+
         let reply = match sale.take() {
             None => refused(self.absent(event, command)),
             Some(sale) => {
@@ -237,7 +260,9 @@ impl SeatLedger {
                 }
             }
         };
-        if let Some(write) = write.filter(|_| !matches!(reply.outcome, SeatOutcome::Rejected(Rejection::Archived))) {
+        if let Some(write) =
+            write.filter(|_| !matches!(reply.outcome, SeatOutcome::Rejected(Rejection::Archived)))
+        {
             let was_refused = matches!(reply.outcome, SeatOutcome::Rejected(_));
             self.requests.remember(write, self.now.steady, was_refused, |bytes| {
                 codec::write(&Reply { outcome: &reply.outcome, replayed: false }, bytes)
@@ -246,12 +271,19 @@ impl SeatLedger {
         reply
     }
 
-    /// Runs a command that is not about one event's sale. Nothing remembers its request, so a repeat must change nothing.
+    /// Runs a command that is not about one event's sale. Nothing remembers its request, so a
+    /// repeat must change nothing.
     #[deny(clippy::wildcard_enum_match_arm)]
-    fn run_group(&mut self, command: &SeatCommand, changes: &mut Vec<Change>) -> Reply<SeatOutcome> {
+    fn run_group(
+        &mut self,
+        command: &SeatCommand,
+        changes: &mut Vec<Change>,
+    ) -> Reply<SeatOutcome> {
         let done = match command {
             SeatCommand::PlanChunk(chunk) => self.blobs.put(chunk).map(|_| ()),
-            SeatCommand::CreateEvent { event, plan, terms } => self.create_event(*event, *plan, terms, changes),
+            SeatCommand::CreateEvent { event, plan, terms } => {
+                self.create_event(*event, *plan, terms, changes)
+            }
             SeatCommand::Archive(command) => self.run_archive(command, changes),
             SeatCommand::OutboxAck { acks } => {
                 self.acknowledge(acks);
@@ -294,31 +326,59 @@ impl SeatLedger {
         }
     }
 
-    fn create_event(&mut self, event: EventId, plan_hash: PlanHash, terms: &SaleTerms, changes: &mut Vec<Change>) -> Result<(), Rejection> {
-        if self.has_event(event) && !(crate::testing::planted::creates_archived_events() && self.stubs.archived(event).is_some()) {
+    fn create_event(
+        &mut self,
+        event: EventId,
+        plan_hash: PlanHash,
+        terms: &SaleTerms,
+        changes: &mut Vec<Change>,
+    ) -> Result<(), Rejection> {
+        if self.has_event(event)
+            && !(crate::testing::planted::creates_archived_events()
+                && self.stubs.archived(event).is_some())
+        {
             return Ok(());
         }
+
         let sale = self.new_sale(event, plan_hash, terms)?;
         self.digest.merge(sale.recount_digest());
         self.events.insert(event, Arc::new(sale));
-        changes.push(Change::Sale { event, from: SaleState::Published, state: SaleState::Published });
+        changes.push(Change::Sale {
+            event,
+            from: SaleState::Published,
+            state: SaleState::Published,
+        });
         self.schedule.get_or_insert_with(Schedule::default);
         self.tx(event, changes).map_or(Ok(()), |mut tx| tx.block_as_in_original())
     }
 
     /// Creates a sale on a stored plan. Events on the same plan share it and its index.
-    pub(super) fn new_sale(&self, event: EventId, plan_hash: PlanHash, terms: &SaleTerms) -> Result<EventSale, Rejection> {
-        let shared = self.events.values().find(|sale| sale.plan_hash == plan_hash).map(|sale| (sale.plan.clone(), sale.seating.clone()));
+    pub(super) fn new_sale(
+        &self,
+        event: EventId,
+        plan_hash: PlanHash,
+        terms: &SaleTerms,
+    ) -> Result<EventSale, Rejection> {
+        let shared = self
+            .events
+            .values()
+            .find(|sale| sale.plan_hash == plan_hash)
+            .map(|sale| (sale.plan.clone(), sale.seating.clone()));
         let (plan, seating) = match shared {
             Some(both) => both,
             None => {
                 let plan = self.blobs.plan(plan_hash).ok_or_else(|| not_found("plan"))?.clone();
-                let seating = SeatingIndex::new(plan.plan()).map_err(|detail| malformed("/plan", detail))?;
+                let seating =
+                    SeatingIndex::new(plan.plan()).map_err(|detail| malformed("/plan", detail))?;
                 (plan, Arc::new(seating))
             }
         };
         if terms.prices.len() != seating.level_count() {
-            let detail = alloc::format!("{} prices for {} price levels", terms.prices.len(), seating.level_count());
+            let detail = alloc::format!(
+                "{} prices for {} price levels",
+                terms.prices.len(),
+                seating.level_count()
+            );
             return Err(malformed("/terms/prices", detail));
         }
         Ok(EventSale::new(event, plan_hash, plan, seating, terms.clone()))
@@ -336,7 +396,11 @@ impl SeatLedger {
     }
 
     /// Opens an event's records for changes that time causes.
-    fn tx<'a>(&'a mut self, event: EventId, changes: &'a mut Vec<Change>) -> Option<Transaction<'a>> {
+    fn tx<'a>(
+        &'a mut self,
+        event: EventId,
+        changes: &'a mut Vec<Change>,
+    ) -> Option<Transaction<'a>> {
         let schedule = self.schedule.as_mut()?;
         let sale = Arc::make_mut(self.events.get_mut(&event)?);
         Some(Transaction {
@@ -351,37 +415,45 @@ impl SeatLedger {
         })
     }
 
-    /// Expires every hold whose deadline has passed, in order of deadline and id. Then offers all of their seats to the waiting lists.
+    /// Expires every hold whose deadline has passed, in order of deadline and id. Then offers all
+    /// of their seats to the waiting lists.
     fn expire(&mut self, changes: &mut Vec<Change>) {
         let Some(schedule) = &mut self.schedule else { return };
         if schedule.deadlines.first().is_none_or(|first| first > self.now.steady) {
             return;
         }
+
         let events = &self.events;
-        let due = schedule.deadlines.take(self.now.steady, |due| super::schedule::is_live(events, due));
+        let due =
+            schedule.deadlines.take(self.now.steady, |due| super::schedule::is_live(events, due));
         for due in &due {
             if let Some(mut tx) = self.tx(due.event, changes) {
                 tx.expire(due.hold);
             }
         }
+
         for due in &due {
             if let Some(mut tx) = self.tx(due.event, changes) {
                 tx.offer_seats();
             }
         }
+
         // `take` has removed these deadlines from the schedule.
         if let Some(schedule) = &mut self.schedule {
             schedule.cancelled.clear();
         }
     }
 
-    /// Fails every payment attempt whose deadline has passed, in order of deadline. So no fault of the provider keeps seats pinned.
+    /// Fails every payment attempt whose deadline has passed, in order of deadline. So no fault of
+    /// the provider keeps seats pinned.
     fn give_up(&mut self, changes: &mut Vec<Change>) {
         let now = self.now.steady;
-        while let Some(AttemptDeadline { event, order, .. }) = self.schedule.as_mut().and_then(|schedule| {
-            let due = schedule.give_ups.first().is_some_and(|due| due.at <= now);
-            if due { schedule.give_ups.pop_first() } else { None }
-        }) {
+        while let Some(AttemptDeadline { event, order, .. }) =
+            self.schedule.as_mut().and_then(|schedule| {
+                let due = schedule.give_ups.first().is_some_and(|due| due.at <= now);
+                if due { schedule.give_ups.pop_first() } else { None }
+            })
+        {
             if let Some(mut tx) = self.tx(event, changes) {
                 tx.give_up(order);
                 tx.offer_seats();
@@ -393,8 +465,10 @@ impl SeatLedger {
     fn forget(&mut self) {
         let Some(before) = forget_before(self.now.steady) else { return };
         let mut unused = Vec::new();
-        while let Some(EndedHold { event, hold, .. }) =
-            self.schedule.as_mut().and_then(|schedule| schedule.ended.pop_front_if(|ended| ended.at <= before))
+        while let Some(EndedHold { event, hold, .. }) = self
+            .schedule
+            .as_mut()
+            .and_then(|schedule| schedule.ended.pop_front_if(|ended| ended.at <= before))
         {
             if let Some(mut tx) = self.tx(event, &mut unused) {
                 tx.forget(hold);

@@ -1,10 +1,14 @@
-//! Moves settled events out of memory, and back. An event is in memory as a whole or not at all, so no other rule knows about the archive.
+//! Moves settled events out of memory, and back. An event is in memory as a whole or not at all, so
+//! no other rule knows about the archive.
 //!
 //! ```text
-//!  in memory -- Archive: every replica has the file, the event is unchanged and settled --> a stub
-//!  a stub    -- Recall, piece by piece: the content has the digest that the stub expects --> in memory
+//!  in memory -- Archive: every replica has the file,    --> a stub
+//!               the event is unchanged and settled
+//!  a stub    -- Recall, piece by piece: the content has --> in memory
+//!               the digest that the stub expects
 //! ```
-//! Apply never reads a file: the content comes back through the log. See `docs/decisions/0030-past-events-are-files.md`.
+//! Apply never reads a file: the content comes back through the log. See
+//! `docs/decisions/0030-past-events-are-files.md`.
 
 pub mod stubs;
 
@@ -17,7 +21,9 @@ use super::booking::lifecycle::not_found;
 use super::event::EventSale;
 use super::payments::pay::wrong;
 use super::validate::event_of;
-use crate::command::{ArchiveCommand, ArchiveFile, PaymentCommand, QueueCommand, SaleSummary, SeatCommand};
+use crate::command::{
+    ArchiveCommand, ArchiveFile, PaymentCommand, QueueCommand, SaleSummary, SeatCommand,
+};
 use crate::digest::Digest;
 use crate::ids::{ArchiveId, EventId, OrderId};
 use crate::model::change::Change;
@@ -29,16 +35,19 @@ use crate::states::{RefundState, SaleState};
 use crate::time::Timestamp;
 use stubs::{Stub, Stubs};
 
-/// The event that a command brings back if it is archived: staff and the payment provider do, buyers and gates do not. A guest's tickets
-/// must move to their account, however old they are.
-/// The queue and the promo codes of a past event matter only to staff, whose commands are audited.
+/// The event that a command brings back if it is archived: staff and the payment provider do,
+/// buyers and gates do not. A guest's tickets must move to their account, however old they are. The
+/// queue and the promo codes of a past event matter only to staff, whose commands are audited.
 #[deny(clippy::wildcard_enum_match_arm)]
 pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
+    use PromoAction::{Allocate, Change, Create};
     let recalls = match command {
         SeatCommand::Audited(audited) => return event_of(&audited.command),
         SeatCommand::Confirm { .. } | SeatCommand::SetTerms { .. } => true,
         SeatCommand::Payment(command) => match command {
-            PaymentCommand::Refund { .. } | PaymentCommand::RefundNext { .. } | PaymentCommand::Queue { .. } => false,
+            PaymentCommand::Refund { .. }
+            | PaymentCommand::RefundNext { .. }
+            | PaymentCommand::Queue { .. } => false,
             PaymentCommand::Note { .. }
             | PaymentCommand::Voided { .. }
             | PaymentCommand::CaptureFailed { .. }
@@ -76,7 +85,7 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
             | QueueCommand::Watch { .. }
             | QueueCommand::Void { .. },
         )
-        | SeatCommand::Promo { action: PromoAction::Create { .. } | PromoAction::Change { .. } | PromoAction::Allocate { .. }, .. }
+        | SeatCommand::Promo { action: Create { .. } | Change { .. } | Allocate { .. }, .. }
         | SeatCommand::PlanChunk(_)
         | SeatCommand::CreateEvent { .. }
         | SeatCommand::SetSale { .. }
@@ -97,7 +106,9 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
         | SeatCommand::OutboxAck { .. }
         | SeatCommand::Pulse
         | SeatCommand::Raise(_)
-        | SeatCommand::Archive(ArchiveCommand::Archive { .. } | ArchiveCommand::Recall { .. } | ArchiveCommand::Fence) => false,
+        | SeatCommand::Archive(
+            ArchiveCommand::Archive { .. } | ArchiveCommand::Recall { .. } | ArchiveCommand::Fence,
+        ) => false,
         #[cfg(debug_assertions)]
         SeatCommand::Next(_) => false,
     };
@@ -116,22 +127,34 @@ impl SeatLedger {
 
     /// The figures of a sale, in memory or archived.
     pub fn summary(&self, event: EventId) -> Option<SaleSummary> {
-        self.event(event).map(EventSale::summary).or_else(|| self.stubs.archived(event).map(Stub::summary))
+        self.event(event)
+            .map(EventSale::summary)
+            .or_else(|| self.stubs.archived(event).map(Stub::summary))
     }
 
     /// Why a command is refused whose event is not in memory.
     pub(super) fn absent(&self, event: EventId, command: &SeatCommand) -> Rejection {
         match (self.stubs.archived(event), command) {
             (None, _) => not_found("event"),
-            (Some(stub), SeatCommand::Hold { .. }) => Rejection::SaleNotOpen { state: stub.final_state(), opens_at: None },
+            (Some(stub), SeatCommand::Hold { .. }) => {
+                Rejection::SaleNotOpen { state: stub.final_state(), opens_at: None }
+            }
             (Some(_), _) => Rejection::Archived,
         }
     }
 
-    pub(super) fn run_archive(&mut self, command: &ArchiveCommand, changes: &mut Vec<Change>) -> Result<(), Rejection> {
+    pub(super) fn run_archive(
+        &mut self,
+        command: &ArchiveCommand,
+        changes: &mut Vec<Change>,
+    ) -> Result<(), Rejection> {
         match *command {
-            ArchiveCommand::Archive { event, file, digest, fences } => self.archive(event, file, digest, fences, changes),
-            ArchiveCommand::Recall { event, file, offset, ref bytes } => self.recall(event, file, offset, bytes, changes),
+            ArchiveCommand::Archive { event, file, digest, fences } => {
+                self.archive(event, file, digest, fences, changes)
+            }
+            ArchiveCommand::Recall { event, file, offset, ref bytes } => {
+                self.recall(event, file, offset, bytes, changes)
+            }
             ArchiveCommand::Fence => {
                 self.stubs.fence();
                 Ok(())
@@ -154,13 +177,20 @@ impl SeatLedger {
         if fences != self.stubs.fences() {
             return Err(wrong("a node joined while the event's file was written: try again"));
         }
-        if self.outbox.targets().any(|target| self.outbox.records(target).any(|(_, record)| record.event() == event)) {
-            return Err(wrong("tickets or orders of the event are on their way to their owners: try again"));
+        if self
+            .outbox
+            .targets()
+            .any(|target| self.outbox.records(target).any(|(_, record)| record.event() == event))
+        {
+            return Err(wrong(
+                "tickets or orders of the event are on their way to their owners: try again",
+            ));
         }
         sale.check_settled(self.now.at)?;
         if sale.recount_digest().digest() != digest {
             return Err(wrong("the event changed while its file was written: try again"));
         }
+
         let stub = Stub::of(sale, file, self.stubs.get(event));
         self.stubs.put(stub);
         self.events.remove(&event);
@@ -173,8 +203,18 @@ impl SeatLedger {
         Ok(())
     }
 
-    fn recall(&mut self, event: EventId, file: ArchiveId, offset: u32, bytes: &[u8], changes: &mut Vec<Change>) -> Result<(), Rejection> {
-        let Some(stub) = self.stubs.archived(event).filter(|stub| stub.file.id == file).cloned() else { return Ok(()) };
+    fn recall(
+        &mut self,
+        event: EventId,
+        file: ArchiveId,
+        offset: u32,
+        bytes: &[u8],
+        changes: &mut Vec<Change>,
+    ) -> Result<(), Rejection> {
+        let Some(stub) = self.stubs.archived(event).filter(|stub| stub.file.id == file).cloned()
+        else {
+            return Ok(());
+        };
         if offset as usize != self.stubs.recalled_bytes(event) || bytes.is_empty() {
             return Ok(());
         }
@@ -182,9 +222,11 @@ impl SeatLedger {
         if self.stubs.recalled_bytes(event) < stub.file.bytes as usize {
             return Ok(());
         }
+
         let content = self.stubs.take_pieces(event);
-        let sale =
-            self.decode_event(&content, stub.file.digest).map_err(|error| wrong(&format!("the archived event is damaged: {error}")))?;
+        let sale = self
+            .decode_event(&content, stub.file.digest)
+            .map_err(|error| wrong(&format!("the archived event is damaged: {error}")))?;
         self.digest.add(stub.file.digest.0);
         self.events.insert(event, Arc::new(sale));
         self.stubs.put(Stub { is_archived: false, recalled_at: self.now.at, ..stub });
@@ -194,7 +236,8 @@ impl SeatLedger {
 }
 
 impl EventSale {
-    /// Checks that nothing about the event waits for a buyer, the payment provider or staff. Reads all orders.
+    /// Checks that nothing about the event waits for a buyer, the payment provider or staff. Reads
+    /// all orders.
     ///
     /// # Errors
     /// [`Rejection::WrongState`], with what is still open.
@@ -202,8 +245,16 @@ impl EventSale {
         if let Some((hold, _)) = self.holds.sorted().into_iter().find(|(_, hold)| hold.is_live()) {
             return Err(wrong(&format!("the event is not settled: {hold} holds seats")));
         }
-        if let Some((ticket, _)) = self.book.holders.sorted().into_iter().find(|(ticket, _)| self.live_offer(**ticket, now).is_some()) {
-            return Err(wrong(&format!("the event is not settled: {ticket} is offered to someone")));
+        if let Some((ticket, _)) = self
+            .book
+            .holders
+            .sorted()
+            .into_iter()
+            .find(|(ticket, _)| self.live_offer(**ticket, now).is_some())
+        {
+            return Err(wrong(&format!(
+                "the event is not settled: {ticket} is offered to someone"
+            )));
         }
         match self.orders().find_map(|order| Some((order.id, self.open_business(order)?))) {
             Some((order, what)) => Err(wrong(&format!("the event is not settled: {order} {what}"))),
@@ -214,10 +265,14 @@ impl EventSale {
     fn open_business(&self, order: &Order) -> Option<&'static str> {
         Some(match () {
             () if order.attempts.iter().any(Attempt::is_open) => "has a payment in progress",
-            () if order.refunds.iter().any(|refund| refund.state == RefundState::Requested) => "has a refund in progress",
+            () if order.refunds.iter().any(|refund| refund.state == RefundState::Requested) => {
+                "has a refund in progress"
+            }
             () if order.owed() > 0 => "has a failed refund that is still owed",
             () if order.has_undecided_dispute() => "has an undecided dispute",
-            () if self.head.state == SaleState::Cancelled && order.has_valid_ticket() => "must still be refunded",
+            () if self.head.state == SaleState::Cancelled && order.has_valid_ticket() => {
+                "must still be refunded"
+            }
             () => return None,
         })
     }
@@ -226,13 +281,21 @@ impl EventSale {
 impl Stub {
     fn of(sale: &EventSale, file: ArchiveFile, before: Option<&Self>) -> Self {
         let orders = sale.orders.sorted();
-        let orders = orders.first().zip(orders.last()).map_or((OrderId(0), OrderId(0)), |(first, last)| (*first.0, *last.0));
+        let orders = orders
+            .first()
+            .zip(orders.last())
+            .map_or((OrderId(0), OrderId(0)), |(first, last)| (*first.0, *last.0));
         Self {
             event: sale.id,
             is_archived: true,
             recalled_at: before.map_or(Timestamp(0), |before| before.recalled_at),
             file,
-            earlier_files: before.into_iter().flat_map(Self::files).map(|listed| listed.id).filter(|id| *id != file.id).collect(),
+            earlier_files: before
+                .into_iter()
+                .flat_map(Self::files)
+                .map(|listed| listed.id)
+                .filter(|id| *id != file.id)
+                .collect(),
             state: sale.state(),
             totals: sale.totals(),
             from_price: sale.from_price(),

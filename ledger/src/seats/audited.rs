@@ -1,4 +1,5 @@
-//! Commands of staff. They run like all others, and those that changed something are recorded in the group's audit trail.
+//! Commands of staff. They run like all others, and those that changed something are recorded in
+//! the group's audit trail.
 #![deny(clippy::wildcard_enum_match_arm)]
 
 use alloc::format;
@@ -8,7 +9,9 @@ use alloc::vec::Vec;
 use super::SeatLedger;
 use super::validate::event_of;
 use crate::audit::{AuditAction, Trail, Trails};
-use crate::command::{ArchiveCommand, Audited, PaymentCommand, QueueCommand, ReservationAction, SeatCommand};
+use crate::command::{
+    ArchiveCommand, Audited, PaymentCommand, QueueCommand, ReservationAction, SeatCommand,
+};
 use crate::ids::{EventId, text};
 use crate::model::change::Change;
 use crate::model::orders::{Tender, order_of};
@@ -25,22 +28,40 @@ impl SeatLedger {
     }
 
     /// Runs a staff command. Records it in the audit trail unless it was refused or is a repeat.
-    pub(super) fn execute_audited(&mut self, asked: &Audited<SeatCommand>, changes: &mut Vec<Change>) -> Reply<SeatOutcome> {
+    pub(super) fn execute_audited(
+        &mut self,
+        asked: &Audited<SeatCommand>,
+        changes: &mut Vec<Change>,
+    ) -> Reply<SeatOutcome> {
         let reply = self.execute(&asked.command, changes);
         if !reply.replayed
             && !matches!(reply.outcome, SeatOutcome::Rejected(_))
             && let Some((action, object, detail)) = audit_details(&asked.command, &reply.outcome)
         {
-            let trail = if self.is_counter_refund(&asked.command, &reply.outcome) { Trail::Staff } else { action.trail() };
-            self.audit.get_mut(trail).push(self.now.at, Some(asked.actor), action, &object, &detail, &asked.address);
+            let trail = if self.is_counter_refund(&asked.command, &reply.outcome) {
+                Trail::Staff
+            } else {
+                action.trail()
+            };
+            self.audit.get_mut(trail).push(
+                self.now.at,
+                Some(asked.actor),
+                action,
+                &object,
+                &detail,
+                &asked.address,
+            );
         }
         reply
     }
 
-    /// A seller can sell and refund without end, which must not displace the decisions of coordinators.
+    /// A seller can sell and refund without end, which must not displace the decisions of
+    /// coordinators.
     fn is_counter_refund(&self, command: &SeatCommand, outcome: &SeatOutcome) -> bool {
         let SeatOutcome::Voided { order, .. } = outcome else { return false };
-        event_of(command).and_then(|event| self.event(event)?.order_ref(*order)).is_some_and(|order| order.in_person.is_some())
+        event_of(command)
+            .and_then(|event| self.event(event)?.order_ref(*order))
+            .is_some_and(|order| order.in_person.is_some())
     }
 }
 
@@ -50,12 +71,20 @@ type Details = (AuditAction, String, String);
 /// `None` for commands that are not recorded.
 fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> Option<Details> {
     Some(match command {
-        SeatCommand::SetSale { event, action, .. } => (AuditAction::SaleStateChanged, text(*event), action.into_str().into()),
-        SeatCommand::Block { event, seats, action, reason, .. } => {
-            (AuditAction::SeatsBlocked, text(*event), format!("{} {} seats: {reason}", action.into_str(), seats.len()))
+        SeatCommand::SetSale { event, action, .. } => {
+            (AuditAction::SaleStateChanged, text(*event), action.into_str().into())
         }
+        SeatCommand::Block { event, seats, action, reason, .. } => (
+            AuditAction::SeatsBlocked,
+            text(*event),
+            format!("{} {} seats: {reason}", action.into_str(), seats.len()),
+        ),
         SeatCommand::Reservation { event, id, action, .. } => {
-            let verb = if matches!(action, ReservationAction::Create { .. }) { "created" } else { "seats released" };
+            let verb = if matches!(action, ReservationAction::Create { .. }) {
+                "created"
+            } else {
+                "seats released"
+            };
             (AuditAction::ReservationChanged, text(*event), format!("{id}: {verb}"))
         }
         SeatCommand::Void { tickets, reason, .. } => {
@@ -66,16 +95,24 @@ fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> Option<Details
             || (AuditAction::PromoChanged, text(*event), describe_promo(action)),
             |detail| (AuditAction::SeatsAllocated, text(*event), detail),
         ),
-        SeatCommand::SetCapacity { event, area, capacity, .. } => {
-            (AuditAction::CapacityChanged, text(*event), format!("area {}: {capacity} places", area.0))
-        }
+        SeatCommand::SetCapacity { event, area, capacity, .. } => (
+            AuditAction::CapacityChanged,
+            text(*event),
+            format!("area {}: {capacity} places", area.0),
+        ),
         SeatCommand::SetPolicy { event, level, policy, reason, price, .. } => {
             let price = price.map(|price| format!(" at {price}")).unwrap_or_default();
-            (AuditAction::PricePolicyChanged, text(*event), format!("level {}: {}{price}: {reason}", level.0, policy.into_str()))
+            (
+                AuditAction::PricePolicyChanged,
+                text(*event),
+                format!("level {}: {}{price}: {reason}", level.0, policy.into_str()),
+            )
         }
         SeatCommand::Payment(command) => payment_details(command, outcome)?,
         SeatCommand::Ticket { event, action, .. } => ticket_details(*event, action)?,
-        SeatCommand::Queue(command) => (AuditAction::QueueChanged, text(command.event()), queue_detail(command)?),
+        SeatCommand::Queue(command) => {
+            (AuditAction::QueueChanged, text(command.event()), queue_detail(command)?)
+        }
         SeatCommand::PlanChunk(_)
         | SeatCommand::CreateEvent { .. }
         | SeatCommand::Hold { .. }
@@ -92,7 +129,9 @@ fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> Option<Details
         | SeatCommand::OutboxAck { .. }
         | SeatCommand::Pulse
         | SeatCommand::Raise(_)
-        | SeatCommand::Archive(ArchiveCommand::Archive { .. } | ArchiveCommand::Recall { .. } | ArchiveCommand::Fence)
+        | SeatCommand::Archive(
+            ArchiveCommand::Archive { .. } | ArchiveCommand::Recall { .. } | ArchiveCommand::Fence,
+        )
         | SeatCommand::Audited(_) => return None,
         #[cfg(debug_assertions)]
         SeatCommand::Next(_) => return None,
@@ -101,13 +140,19 @@ fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> Option<Details
 
 fn payment_details(command: &PaymentCommand, outcome: &SeatOutcome) -> Option<Details> {
     Some(match command {
-        PaymentCommand::Refund { order, tickets, reason, .. } => {
-            (AuditAction::OrderRefunded, text(*order), describe_refund(outcome, tickets.len(), reason))
+        PaymentCommand::Refund { order, tickets, reason, .. } => (
+            AuditAction::OrderRefunded,
+            text(*order),
+            describe_refund(outcome, tickets.len(), reason),
+        ),
+        PaymentCommand::PaidElsewhere { order, reason, .. } => (
+            AuditAction::OrderRefunded,
+            text(*order),
+            format!("failed refunds paid in another way: {reason}"),
+        ),
+        PaymentCommand::SellInPerson { order, sale, .. } => {
+            (AuditAction::SoldInPerson, text(*order), describe_sale(outcome, sale.tender))
         }
-        PaymentCommand::PaidElsewhere { order, reason, .. } => {
-            (AuditAction::OrderRefunded, text(*order), format!("failed refunds paid in another way: {reason}"))
-        }
-        PaymentCommand::SellInPerson { order, sale, .. } => (AuditAction::SoldInPerson, text(*order), describe_sale(outcome, sale.tender)),
         PaymentCommand::Note { .. }
         | PaymentCommand::Queue { .. }
         | PaymentCommand::Voided { .. }
@@ -121,10 +166,18 @@ fn payment_details(command: &PaymentCommand, outcome: &SeatOutcome) -> Option<De
 
 fn ticket_details(event: EventId, action: &TicketAction) -> Option<Details> {
     Some(match action {
-        TicketAction::SetGate { gate, is_closed: true, .. } => (AuditAction::GateChanged, text(event), format!("{gate}: closed")),
-        TicketAction::SetGate { gate, users, .. } => (AuditAction::GateChanged, text(event), format!("{gate}: {} people", users.len())),
-        TicketAction::AddScanner { gate, user, .. } => (AuditAction::GateChanged, text(event), format!("{gate}: added {user}")),
-        TicketAction::UndoScan { ticket, gate, .. } => (AuditAction::ScanUndone, text(*ticket), gate.clone().unwrap_or_default()),
+        TicketAction::SetGate { gate, is_closed: true, .. } => {
+            (AuditAction::GateChanged, text(event), format!("{gate}: closed"))
+        }
+        TicketAction::SetGate { gate, users, .. } => {
+            (AuditAction::GateChanged, text(event), format!("{gate}: {} people", users.len()))
+        }
+        TicketAction::AddScanner { gate, user, .. } => {
+            (AuditAction::GateChanged, text(event), format!("{gate}: added {user}"))
+        }
+        TicketAction::UndoScan { ticket, gate, .. } => {
+            (AuditAction::ScanUndone, text(*ticket), gate.clone().unwrap_or_default())
+        }
         TicketAction::Scan(_)
         | TicketAction::Offer { .. }
         | TicketAction::Withdraw { .. }
@@ -140,11 +193,20 @@ fn queue_detail(command: &QueueCommand) -> Option<String> {
     Some(match command {
         QueueCommand::Create { .. } => "create".into(),
         QueueCommand::Draw { beacon, .. } => {
-            format!("draw with beacon {}", beacon.map_or_else(|| "none".into(), |signature| signature.value()))
+            format!(
+                "draw with beacon {}",
+                beacon.map_or_else(|| "none".into(), |signature| signature.value())
+            )
         }
-        QueueCommand::Control { action, reason, .. } if reason.is_empty() => describe_queue(*action),
-        QueueCommand::Control { action, reason, .. } => format!("{}: {reason}", describe_queue(*action)),
-        QueueCommand::Void { people, reason, .. } => format!("void the places of {} people: {reason}", people.len()),
+        QueueCommand::Control { action, reason, .. } if reason.is_empty() => {
+            describe_queue(*action)
+        }
+        QueueCommand::Control { action, reason, .. } => {
+            format!("{}: {reason}", describe_queue(*action))
+        }
+        QueueCommand::Void { people, reason, .. } => {
+            format!("void the places of {} people: {reason}", people.len())
+        }
         QueueCommand::LeaveWaitlist { user, .. } => format!("remove {user} from the waiting list"),
         QueueCommand::Join { .. }
         | QueueCommand::Close { .. }
@@ -166,8 +228,15 @@ fn describe_queue(action: QueueAction) -> String {
         QueueAction::Bypass(person) => format!("bypass by {person}"),
         QueueAction::Change { active_max, rate_max, closes_at } => {
             let close = closes_at.map(|at| at.as_millis() / 1000);
-            let set = [("active_max", active_max.map(u64::from)), ("rate_max", rate_max.map(u64::from)), ("closes at Unix time", close)];
-            set.into_iter().filter_map(|(name, value)| Some(format!("{name} {}", value?))).collect::<Vec<_>>().join(", ")
+            let set = [
+                ("active_max", active_max.map(u64::from)),
+                ("rate_max", rate_max.map(u64::from)),
+                ("closes at Unix time", close),
+            ];
+            set.into_iter()
+                .filter_map(|(name, value)| Some(format!("{name} {}", value?)))
+                .collect::<Vec<_>>()
+                .join(", ")
         }
     }
 }
@@ -175,11 +244,16 @@ fn describe_queue(action: QueueAction) -> String {
 /// Describes a change of an allocation; `None` for other actions.
 fn describe_allocation(action: &PromoAction) -> Option<String> {
     let PromoAction::Allocate { name, put_back, seats, areas } = action else { return None };
-    let count = areas.iter().fold(seats.len() as u64, |sum, &(_, count)| sum.saturating_add(count.into()));
-    Some(format!("{name}: {} {count} seats and places", if *put_back { "put back" } else { "set aside" }))
+    let count =
+        areas.iter().fold(seats.len() as u64, |sum, &(_, count)| sum.saturating_add(count.into()));
+    Some(format!(
+        "{name}: {} {count} seats and places",
+        if *put_back { "put back" } else { "set aside" }
+    ))
 }
 
-/// Describes a change of a promo code. The code is included, because everyone who may read the audit trail may see codes.
+/// Describes a change of a promo code. The code is included, because everyone who may read the
+/// audit trail may see codes.
 fn describe_promo(action: &PromoAction) -> String {
     match action {
         PromoAction::Create { code, .. } => format!("{code}: created"),
@@ -193,12 +267,19 @@ fn describe_promo(action: &PromoAction) -> String {
 
 fn describe_sale(outcome: &SeatOutcome, tender: Tender) -> String {
     let SeatOutcome::Confirmed(sold) = outcome else { return tender.into_str().into() };
-    format!("{} for {} tickets: {}", Money { amount: sold.total, currency: sold.currency }, sold.tickets, tender.into_str())
+    format!(
+        "{} for {} tickets: {}",
+        Money { amount: sold.total, currency: sold.currency },
+        sold.tickets,
+        tender.into_str()
+    )
 }
 
 /// Describes a refund: its amount in minor units, its tickets and the reason.
 fn describe_refund(outcome: &SeatOutcome, tickets: usize, reason: &str) -> String {
     let what = if tickets == 0 { String::from("the order") } else { format!("{tickets} tickets") };
-    let SeatOutcome::Voided { refund, currency, .. } = outcome else { return format!("{what}: {reason}") };
+    let SeatOutcome::Voided { refund, currency, .. } = outcome else {
+        return format!("{what}: {reason}");
+    };
     format!("{} for {what}: {reason}", Money { amount: *refund, currency: *currency })
 }

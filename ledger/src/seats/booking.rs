@@ -1,4 +1,5 @@
-//! Which seats a buyer gets, and at which price: holds and their limits, prices, promo codes, and the waiting list.
+//! Which seats a buyer gets, and at which price: holds and their limits, prices, promo codes, and
+//! the waiting list.
 
 pub mod address_limits;
 mod allocation;

@@ -1,5 +1,6 @@
-//! Deadlines of holds, in a queue that is cheap because deadlines mostly arrive in order. Derived from the holds: not part of snapshots. An
-//! entry is live only while its hold has exactly that deadline.
+//! Deadlines of holds, in a queue that is cheap because deadlines mostly arrive in order. Derived
+//! from the holds: not part of snapshots. An entry is live only while its hold has exactly that
+//! deadline.
 
 use alloc::collections::{BTreeSet, VecDeque};
 use alloc::vec::Vec;
@@ -21,8 +22,8 @@ pub(crate) struct Due {
     pub(crate) event: EventId,
 }
 
-/// Deadlines in lanes, each in ascending order. With a single TTL there is one lane. Another TTL, or an extension that is cut off by the
-/// hard limit, can open a further one.
+/// Deadlines in lanes, each in ascending order. With a single TTL there is one lane. Another TTL,
+/// or an extension that is cut off by the hard limit, can open a further one.
 #[derive(Debug, Default)]
 pub(crate) struct Deadlines {
     lanes: Vec<VecDeque<Due>>,
@@ -35,9 +36,11 @@ pub(crate) struct Deadlines {
 impl Deadlines {
     /// Adds a deadline.
     pub(crate) fn push(&mut self, due: Due) {
-        // Of the lanes that end no later than this deadline, the one that ends last is taken. This keeps the number of lanes small.
+        // Of the lanes that end no later than this deadline, the one that ends last is taken. This
+        // keeps the number of lanes small.
         let end = |lane: usize| self.lanes[lane].back().map(|last| last.at);
-        let fitting = (0..self.lanes.len()).filter(|&lane| end(lane).is_none_or(|end| end <= due.at));
+        let fitting =
+            (0..self.lanes.len()).filter(|&lane| end(lane).is_none_or(|end| end <= due.at));
         match fitting.max_by_key(|&lane| end(lane)) {
             Some(lane) => self.lanes[lane].push_back(due),
             None if self.lanes.len() < LANES_MAX => self.lanes.push(VecDeque::from([due])),
@@ -74,7 +77,12 @@ impl Deadlines {
 
     /// The earliest deadline. The front of every lane is live: `cancel` and `take` ensure it.
     pub(crate) fn first(&self) -> Option<Steady> {
-        self.lanes.iter().filter_map(VecDeque::front).chain(self.rest.first()).map(|due| due.at).min()
+        self.lanes
+            .iter()
+            .filter_map(VecDeque::front)
+            .chain(self.rest.first())
+            .map(|due| due.at)
+            .min()
     }
 
     /// Removes and returns all live entries up to `now`, ordered by time and hold.
@@ -137,16 +145,21 @@ mod tests {
                     }
                 }
                 3 => {
-                    cancelled.retain(|entry: &Due| entry.at.0 > now && !model.contains_key(&entry.hold));
-                    if let Some(&entry) = cancelled.get(rng.u64(..cancelled.len() as u64 + 1) as usize) {
+                    cancelled
+                        .retain(|entry: &Due| entry.at.0 > now && !model.contains_key(&entry.hold));
+                    if let Some(&entry) =
+                        cancelled.get(rng.u64(..cancelled.len() as u64 + 1) as usize)
+                    {
                         model.insert(entry.hold, entry);
                         deadlines.push(entry);
                     }
                 }
                 _ => {
                     now += rng.u64(..20);
-                    let taken = deadlines.take(Steady(now), |due| model.get(&due.hold) == Some(due));
-                    let mut expected: Vec<Due> = model.values().filter(|due| due.at.0 <= now).copied().collect();
+                    let taken =
+                        deadlines.take(Steady(now), |due| model.get(&due.hold) == Some(due));
+                    let mut expected: Vec<Due> =
+                        model.values().filter(|due| due.at.0 <= now).copied().collect();
                     expected.sort_unstable();
                     assert_eq!(taken, expected);
                     model.retain(|_, due| due.at.0 > now);
@@ -166,7 +179,9 @@ mod tests {
             deadlines.push(entry);
         }
         deadlines.cancel(again, |due| *due != again);
-        // It is earlier than the end of the first lane, so it opens a second one. The first lane still has the old entry.
+
+        // It is earlier than the end of the first lane, so it opens a second one. The first lane
+        // still has the old entry.
         deadlines.push(again);
         assert_eq!(deadlines.take(Steady(10), |_| true), [first]);
         deadlines.cancel(again, |due| *due != again);

@@ -15,29 +15,39 @@ pub(super) fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
     match command {
         SeatCommand::SetSale { action, .. } => new(tx.move_sale(*action)),
         SeatCommand::Hold { hold, user, choice, expect_total, promo, bounds, .. } => {
-            let buyer = Buyer { hold: *hold, user: *user, expect_total: *expect_total, bounds: *bounds, is_offer: false };
+            let buyer = Buyer {
+                hold: *hold,
+                user: *user,
+                expect_total: *expect_total,
+                bounds: *bounds,
+                is_offer: false,
+            };
             new(tx.hold(&buyer, choice, promo.as_deref()))
         }
         SeatCommand::Extend { hold, actor, .. } => new(tx.extend(*hold, *actor)),
         SeatCommand::Release { hold, actor, .. } => new(tx.release(*hold, *actor)),
-        SeatCommand::PayBegin { hold, user, order, attempt, method, .. } => new(tx.pay_begin(*hold, *user, *order, *attempt, method)),
+        SeatCommand::PayBegin { hold, user, order, attempt, method, .. } => {
+            new(tx.pay_begin(*hold, *user, *order, *attempt, method))
+        }
         SeatCommand::Confirm { order, attempt, authorized, reference, card, .. } => {
             tx.confirm(*order, *attempt, *authorized, reference, *card)
         }
         SeatCommand::PayFail { order, attempt, code, .. } => tx.pay_fail(*order, *attempt, code),
         SeatCommand::PayUnknown { order, attempt, .. } => tx.pay_unknown(*order, *attempt),
         SeatCommand::Captured { order, attempt, .. } => tx.mark_captured(*order, *attempt),
-        SeatCommand::Void { request, tickets, actor, reason, block, .. } => new(tx.refund(&RefundRequest {
-            order: tickets.first().map_or(OrderId(0), |&ticket| order_of(ticket).0),
-            refund: RefundId(request.id.0),
-            tickets,
-            amount: None,
-            actor: *actor,
-            reason,
-            block: *block,
-            until: None,
-            step: 0,
-        })),
+        SeatCommand::Void { request, tickets, actor, reason, block, .. } => {
+            new(tx.refund(&RefundRequest {
+                order: tickets.first().map_or(OrderId(0), |&ticket| order_of(ticket).0),
+                refund: RefundId(request.id.0),
+                tickets,
+                amount: None,
+                actor: *actor,
+                reason,
+                block: *block,
+                until: None,
+                step: 0,
+            }))
+        }
         SeatCommand::Payment(command) => run_payment(tx, command),
         SeatCommand::Reservation { id, action, .. } => new(tx.reservation_action(*id, action)),
         SeatCommand::Block { seats, action, .. } => new(tx.block(seats, *action)),
@@ -45,11 +55,17 @@ pub(super) fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
         SeatCommand::Next(next) => new(next.run(tx)),
         SeatCommand::Ticket { action, .. } => tx.ticket_action(action),
         SeatCommand::Promo { action, .. } => new(tx.promo_action(action)),
-        SeatCommand::Reprice { level, version, from, .. } => new(tx.reprice(*level, *version, *from)),
-        SeatCommand::SetPolicy { level, policy, reason, price, .. } => new(tx.set_policy(*level, policy, *price, reason)),
+        SeatCommand::Reprice { level, version, from, .. } => {
+            new(tx.reprice(*level, *version, *from))
+        }
+        SeatCommand::SetPolicy { level, policy, reason, price, .. } => {
+            new(tx.set_policy(*level, policy, *price, reason))
+        }
         SeatCommand::SetTerms { terms, start, .. } => Ok((tx.correct_terms(terms, *start), false)),
         SeatCommand::SetCapacity { area, capacity, .. } => new(tx.set_capacity(*area, *capacity)),
-        SeatCommand::SetTypes { hold, user, types, bounds, .. } => new(tx.set_types(*hold, *user, types, bounds)),
+        SeatCommand::SetTypes { hold, user, types, bounds, .. } => {
+            new(tx.set_types(*hold, *user, types, bounds))
+        }
         SeatCommand::Queue(command) => tx.queue_command(command),
         SeatCommand::PlanChunk(_)
         | SeatCommand::CreateEvent { .. }
@@ -64,31 +80,52 @@ pub(super) fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
 /// Runs a command about money.
 fn run_payment(tx: &mut Transaction<'_>, command: &PaymentCommand) -> Decision {
     match command {
-        PaymentCommand::Note { order, attempt, reference, action, bank_time_ms, .. } => {
-            tx.record_reference(*order, *attempt, reference, action.as_deref().map(|url| (url, Millis(*bank_time_ms))))
-        }
+        PaymentCommand::Note { order, attempt, reference, action, bank_time_ms, .. } => tx
+            .record_reference(
+                *order,
+                *attempt,
+                reference,
+                action.as_deref().map(|url| (url, Millis(*bank_time_ms))),
+            ),
         PaymentCommand::Queue { order, attempt, .. } => tx.queue_attempt(*order, *attempt),
         PaymentCommand::Voided { order, attempt, .. } => tx.mark_voided(*order, *attempt),
-        PaymentCommand::CaptureFailed { order, attempt, code, .. } => tx.mark_capture_failed(*order, *attempt, code),
-        PaymentCommand::Refund { order, refund, tickets, amount, actor, reason, block, until, step, .. } => {
-            new(tx.refund(&RefundRequest {
-                order: *order,
-                refund: *refund,
-                tickets,
-                amount: *amount,
-                actor: *actor,
-                reason,
-                block: *block,
-                until: *until,
-                step: *step,
-            }))
+        PaymentCommand::CaptureFailed { order, attempt, code, .. } => {
+            tx.mark_capture_failed(*order, *attempt, code)
         }
-        PaymentCommand::RefundsReported { order, refunds, organiser, .. } => tx.record_refunds(*order, refunds, *organiser),
+        PaymentCommand::Refund {
+            order,
+            refund,
+            tickets,
+            amount,
+            actor,
+            reason,
+            block,
+            until,
+            step,
+            ..
+        } => new(tx.refund(&RefundRequest {
+            order: *order,
+            refund: *refund,
+            tickets,
+            amount: *amount,
+            actor: *actor,
+            reason,
+            block: *block,
+            until: *until,
+            step: *step,
+        })),
+        PaymentCommand::RefundsReported { order, refunds, organiser, .. } => {
+            tx.record_refunds(*order, refunds, *organiser)
+        }
         PaymentCommand::RefundRefused { order, refund, amount, code, organiser, .. } => {
             tx.record_refusal(*order, *refund, *amount, code, *organiser)
         }
-        PaymentCommand::PaidElsewhere { order, refund, staff, reason, .. } => new(tx.paid_elsewhere(*order, *refund, *staff, reason)),
-        PaymentCommand::SellInPerson { hold, order, buyer, sale, .. } => new(tx.sell_in_person(*hold, *order, *buyer, *sale)),
+        PaymentCommand::PaidElsewhere { order, refund, staff, reason, .. } => {
+            new(tx.paid_elsewhere(*order, *refund, *staff, reason))
+        }
+        PaymentCommand::SellInPerson { hold, order, buyer, sale, .. } => {
+            new(tx.sell_in_person(*hold, *order, *buyer, *sale))
+        }
         PaymentCommand::RefundNext { limit, step, .. } => new(tx.refund_next(*limit, *step)),
         PaymentCommand::Dispute { order, dispute, state, amount, organiser, .. } => {
             tx.record_dispute(*order, dispute, *state, *amount, *organiser)

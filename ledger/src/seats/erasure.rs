@@ -1,5 +1,5 @@
-//! Removes what an event knows of a person whose account is erased: their address in offers of tickets, and the reasons that they gave for
-//! refunds. Orders and amounts stay.
+//! Removes what an event knows of a person whose account is erased: their address in offers of
+//! tickets, and the reasons that they gave for refunds. Orders and amounts stay.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -22,7 +22,9 @@ impl SeatLedger {
     /// The tickets of all events with an offer to this e-mail address, even if it has expired.
     pub fn tickets_addressed_to(&self, email: &str) -> Vec<(EventId, TicketId)> {
         let of_events = self.events.values().flat_map(|sale| {
-            let holders = sale.book.holders.sorted_where(|holder| holder.offer.as_ref().is_some_and(|offer| offer.to == email));
+            let holders = sale.book.holders.sorted_where(|holder| {
+                holder.offer.as_ref().is_some_and(|offer| offer.to == email)
+            });
             holders.into_iter().map(|(ticket, _)| (sale.id, *ticket))
         });
         of_events.collect()
@@ -30,20 +32,34 @@ impl SeatLedger {
 }
 
 impl Transaction<'_> {
-    pub(super) fn decline(&mut self, ticket: TicketId, email: &str) -> Result<SeatOutcome, Rejection> {
-        let holder = self.sale.book.holders.get(&ticket).filter(|holder| holder.offer.as_ref().is_some_and(|offer| offer.to == email));
+    pub(super) fn decline(
+        &mut self,
+        ticket: TicketId,
+        email: &str,
+    ) -> Result<SeatOutcome, Rejection> {
+        let holder = self
+            .sale
+            .book
+            .holders
+            .get(&ticket)
+            .filter(|holder| holder.offer.as_ref().is_some_and(|offer| offer.to == email));
         let owner = holder.ok_or_else(|| not_found("offer"))?.user;
         if self.sale.live_offer(ticket, self.now.at).is_some() {
             return self.move_ticket(ticket, owner, None);
         }
-        // The owner may have printed the ticket since the offer expired, so its code must not change.
+        // The owner may have printed the ticket since the offer expired, so its code must not
+        // change.
         self.change_holder(ticket, owner, |holder| holder.offer = None);
         Ok(SeatOutcome::Done)
     }
 
     pub(super) fn erase_reasons(&mut self, order: OrderId) -> SeatOutcome {
         self.change_order(order, |order| {
-            order.refunds.iter_mut().filter(|refund| refund.has_reason_of_buyer()).for_each(|refund| refund.reason = Arc::default());
+            order
+                .refunds
+                .iter_mut()
+                .filter(|refund| refund.has_reason_of_buyer())
+                .for_each(|refund| refund.reason = Arc::default());
         });
         SeatOutcome::Done
     }

@@ -66,7 +66,8 @@ pub struct EventSale {
     pub(crate) holders: u32,
     /// Those users, if the event has a queue.
     pub(crate) holding: CowSet<UserId>,
-    /// The sum of [`Order::net`] over all orders. It wraps, so that changes can be taken back exactly.
+    /// The sum of [`Order::net`] over all orders. It wraps, so that changes can be taken back
+    /// exactly.
     pub(crate) revenue: i64,
 }
 
@@ -89,14 +90,22 @@ pub struct OrderView {
 
 impl EventSale {
     /// A new sale with all seats and places free. The terms must fit the plan.
-    pub(crate) fn new(id: EventId, plan_hash: PlanHash, plan: Arc<PlanIndex>, seating: Arc<SeatingIndex>, terms: SaleTerms) -> Self {
+    pub(crate) fn new(
+        id: EventId,
+        plan_hash: PlanHash,
+        plan: Arc<PlanIndex>,
+        seating: Arc<SeatingIndex>,
+        terms: SaleTerms,
+    ) -> Self {
         let areas = (0..seating.area_count()).map(|area| seating.area_capacity(AreaIndex(area)));
         let mut sale = Self {
             id,
             plan_hash,
             round: SaleRound::default(),
             cells: Cells::free(seating.seat_count() as usize),
-            areas: areas.map(|available| AreaCell { capacity: available, available, ..AreaCell::default() }).collect(),
+            areas: areas
+                .map(|available| AreaCell { capacity: available, available, ..AreaCell::default() })
+                .collect(),
             holds: CowMap::new(),
             orders: CowMap::new(),
             users: CowMap::new(),
@@ -117,7 +126,11 @@ impl EventSale {
             holders: 0,
             holding: CowSet::new(),
             revenue: 0,
-            head: Head { terms_hash: hashes::terms(id, plan_hash, &terms), state: SaleState::Published, receipts: 0 },
+            head: Head {
+                terms_hash: hashes::terms(id, plan_hash, &terms),
+                state: SaleState::Published,
+                receipts: 0,
+            },
             terms: Arc::new(terms),
             plan,
             seating,
@@ -157,7 +170,8 @@ impl EventSale {
     pub(crate) fn check_open(&self, clock: Timestamp) -> Result<(), Rejection> {
         let state = self.head.state;
         let opens_at = self.terms.opens_at;
-        let is_open = state == SaleState::OnSale && opens_at.is_none_or(|opens_at| opens_at <= clock);
+        let is_open =
+            state == SaleState::OnSale && opens_at.is_none_or(|opens_at| opens_at <= clock);
         if is_open { Ok(()) } else { Err(Rejection::SaleNotOpen { state, opens_at }) }
     }
 
@@ -171,8 +185,8 @@ impl EventSale {
         self.cells.state(seat.0 as usize)
     }
 
-    /// The states of all seats in plan order, 2 bits per seat and four seats per byte, from the lowest bits up: 0 free, 1 held or being
-    /// paid, 2 sold, 3 not for sale.
+    /// The states of all seats in plan order, 2 bits per seat and four seats per byte, from the
+    /// lowest bits up: 0 free, 1 held or being paid, 2 sold, 3 not for sale.
     pub fn packed_states(&self) -> Vec<u8> {
         self.cells.packed()
     }
@@ -226,7 +240,8 @@ impl EventSale {
         self.holds.get(&hold).map(|hold| hold.info(&self.terms, now))
     }
 
-    /// The hold that an order pays for; `None` once it is forgotten, even if another hold has its id by then.
+    /// The hold that an order pays for; `None` once it is forgotten, even if another hold has its
+    /// id by then.
     pub(crate) fn hold_of(&self, order: &Order) -> Option<&Hold> {
         self.holds.get(&order.hold).filter(|hold| hold.order == Some(order.id))
     }
@@ -238,7 +253,10 @@ impl EventSale {
 
     pub fn order(&self, order: OrderId) -> Option<OrderView> {
         let order = self.orders.get(&order)?;
-        Some(OrderView { order: order.clone(), tickets: order.tickets().map(|(id, _)| id).collect() })
+        Some(OrderView {
+            order: order.clone(),
+            tickets: order.tickets().map(|(id, _)| id).collect(),
+        })
     }
 
     /// A ticket's record, as it is sent to its owner's group.
@@ -285,7 +303,13 @@ impl EventSale {
     }
 
     /// Updates the counters after places of an area changed their state.
-    pub(crate) fn recount_area(&mut self, area: AreaIndex, from: SeatState, to: SeatState, count: u32) {
+    pub(crate) fn recount_area(
+        &mut self,
+        area: AreaIndex,
+        from: SeatState,
+        to: SeatState,
+        count: u32,
+    ) {
         self.totals.shift(from, to, count);
         let level = self.seating.area_level(area);
         self.prices.recount(level, from, to, count);
@@ -305,8 +329,12 @@ impl EventSale {
         self.revenue = 0;
         for (_, order) in self.orders.sorted() {
             self.revenue = self.revenue.wrapping_add(order.net());
-            order.tickets().filter(|(_, ticket)| ticket.epoch > 1).for_each(|(id, _)| _ = self.dead.insert(id));
+            order
+                .tickets()
+                .filter(|(_, ticket)| ticket.epoch > 1)
+                .for_each(|(id, _)| _ = self.dead.insert(id));
         }
+
         let seating = &*self.seating;
         let cells = &self.cells;
         let state = |seat: SeatIndex| cells.state(seat.0 as usize).unwrap_or(SeatState::Killed);
@@ -316,12 +344,16 @@ impl EventSale {
         self.free_by_level = vec![0; seating.level_count()];
         for seat in (0..seating.seat_count()).map(SeatIndex) {
             *self.sections[usize::from(seating.section(seat).0)].of(state(seat)) += 1;
-            self.free_by_level[usize::from(seating.level(seat).0)] += u32::from(state(seat) == SeatState::Available);
+            self.free_by_level[usize::from(seating.level(seat).0)] +=
+                u32::from(state(seat) == SeatState::Available);
         }
+
         for (number, cell) in self.areas.iter().enumerate() {
-            let free = &mut self.free_by_level[usize::from(seating.area_level(AreaIndex(number as u16)).0)];
+            let free = &mut self.free_by_level
+                [usize::from(seating.area_level(AreaIndex(number as u16)).0)];
             *free = free.saturating_add(cell.available);
         }
+
         let parts = self.sections.iter().copied().chain(self.areas.iter().map(AreaCell::counts));
         for part in parts {
             self.totals.available = self.totals.available.saturating_add(part.available);
@@ -350,7 +382,12 @@ impl EventSale {
         })
     }
 
-    pub(crate) fn ticket_record(&self, order: &Order, ordinal: u16, ticket: &Ticket) -> TicketRecord {
+    pub(crate) fn ticket_record(
+        &self,
+        order: &Order,
+        ordinal: u16,
+        ticket: &Ticket,
+    ) -> TicketRecord {
         let (seat, area) = match ticket.place {
             TicketPlace::Seat(seat) => (Some(seat), None),
             TicketPlace::Area(area) => (None, Some(area)),
@@ -383,12 +420,24 @@ impl EventSale {
     fn labels(&self, place: TicketPlace) -> (String, String, String) {
         match place {
             TicketPlace::Area(area) => {
-                let name = self.plan().areas.get(usize::from(area.0)).map_or_else(String::new, |area| area.name.clone());
+                let name = self
+                    .plan()
+                    .areas
+                    .get(usize::from(area.0))
+                    .map_or_else(String::new, |area| area.name.clone());
                 (name, String::new(), String::new())
             }
             TicketPlace::Seat(seat) => {
                 let parts = self.plan.parts(seat);
-                parts.map(|parts| (parts.section.name.clone(), parts.row.name.clone(), parts.seat.name.clone())).unwrap_or_default()
+                parts
+                    .map(|parts| {
+                        (
+                            parts.section.name.clone(),
+                            parts.row.name.clone(),
+                            parts.seat.name.clone(),
+                        )
+                    })
+                    .unwrap_or_default()
             }
         }
     }

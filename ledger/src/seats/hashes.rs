@@ -1,8 +1,8 @@
 //! Hashes of the records of an event group, for its digest.
 //!
-//! Every sale changes holds, orders and deliveries several times, so they are hashed field by field, which is faster than encoding them.
-//! Their patterns name every field, so that the compiler reports a new one. Everything that a plain sale does not have is hashed in its
-//! encoded form.
+//! Every sale changes holds, orders and deliveries several times, so they are hashed field by
+//! field, which is faster than encoding them. Their patterns name every field, so that the compiler
+//! reports a new one. Everything that a plain sale does not have is hashed in its encoded form.
 
 use minicbor::{CborLen, Encode};
 
@@ -59,7 +59,11 @@ pub(crate) fn cell(event: EventId, seat: SeatIndex, cell: Cell) -> u128 {
     if cell == Cell::FREE {
         return 0;
     }
-    RecordHasher::new(CELL).u64(event.0 as u64).u64(u64::from(seat.0) << 8 | cell.state as u64).u128(cell.owner()).finish()
+    RecordHasher::new(CELL)
+        .u64(event.0 as u64)
+        .u64(u64::from(seat.0) << 8 | cell.state as u64)
+        .u128(cell.owner())
+        .finish()
 }
 
 pub(crate) fn area(event: EventId, area: AreaIndex, cell: &AreaCell) -> u128 {
@@ -76,7 +80,11 @@ pub(crate) fn user(event: EventId, user: UserId, count: UserCount) -> u128 {
     if count.total() == 0 {
         return 0;
     }
-    RecordHasher::new(USER).u64(event.0 as u64).u128(user.0).u64(u64::from(count.held) << 32 | u64::from(count.owned)).finish()
+    RecordHasher::new(USER)
+        .u64(event.0 as u64)
+        .u128(user.0)
+        .u64(u64::from(count.held) << 32 | u64::from(count.owned))
+        .finish()
 }
 
 pub(crate) fn hold(event: EventId, hold: &Hold) -> u128 {
@@ -97,9 +105,21 @@ pub(crate) fn hold(event: EventId, hold: &Hold) -> u128 {
         extras,
     } = hold;
     let flags = u64::from(*extends_unpaid) << 9 | u64::from(*is_offer) << 8 | *state as u64;
-    let hasher = RecordHasher::new(HOLD).u64(event.0 as u64).u128(id.0).u128(user.0).u64((items.as_slice().len() as u64) << 16 | flags);
-    let hasher = hasher.u64(created_at.0).u64(expires_at.0).u64(extended_at.0).u64(ended_at.0).u64(origin.map_or(0, |origin| origin.0));
-    let hasher = items.as_slice().iter().fold(hasher, |hasher, item| hasher.u64(place(item.place)).u32(item.count).u64(item.price));
+    let hasher = RecordHasher::new(HOLD)
+        .u64(event.0 as u64)
+        .u128(id.0)
+        .u128(user.0)
+        .u64((items.as_slice().len() as u64) << 16 | flags);
+    let hasher = hasher
+        .u64(created_at.0)
+        .u64(expires_at.0)
+        .u64(extended_at.0)
+        .u64(ended_at.0)
+        .u64(origin.map_or(0, |origin| origin.0));
+    let hasher = items
+        .as_slice()
+        .iter()
+        .fold(hasher, |hasher, item| hasher.u64(place(item.place)).u32(item.count).u64(item.price));
     let hasher = order.map_or(hasher, |order| hasher.u128(order.0));
     records(records(hasher, promo.as_deref()), extras.as_deref()).finish()
 }
@@ -125,16 +145,41 @@ pub(crate) fn order(event: EventId, order: &Order) -> u128 {
         tax,
         adjustments,
     } = order;
-    let hasher = RecordHasher::new(ORDER).u64(event.0 as u64).u128(id.0).u128(hold.0).u128(user.0).u64(*card);
-    let hasher = hasher.u64(*total).u64(*refunded).u32(receipt.prefix).u64(receipt.serial).u32(tax.0).u32(*revision).u64(confirmed_at.0);
-    let hasher = attempts.iter().fold(hasher.u64((attempts.len() as u64) << 8 | *state as u64), attempt);
+    let hasher = RecordHasher::new(ORDER)
+        .u64(event.0 as u64)
+        .u128(id.0)
+        .u128(hold.0)
+        .u128(user.0)
+        .u64(*card);
+    let hasher = hasher
+        .u64(*total)
+        .u64(*refunded)
+        .u32(receipt.prefix)
+        .u64(receipt.serial)
+        .u32(tax.0)
+        .u32(*revision)
+        .u64(confirmed_at.0);
+    let hasher =
+        attempts.iter().fold(hasher.u64((attempts.len() as u64) << 8 | *state as u64), attempt);
     let hasher = tickets.iter().fold(hasher.u64(tickets.len() as u64), ticket);
     let hasher = records(records(records(hasher, refunds), disputes), adjustments);
     records(records(hasher, promo.as_deref()), in_person.as_deref()).finish()
 }
 
 fn attempt(hasher: RecordHasher, attempt: &Attempt) -> RecordHasher {
-    let Attempt { id, state, started_at, begun, method, code, reference, deadline, action, decided_at, must_cancel } = attempt;
+    let Attempt {
+        id,
+        state,
+        started_at,
+        begun,
+        method,
+        code,
+        reference,
+        deadline,
+        action,
+        decided_at,
+        must_cancel,
+    } = attempt;
     let hasher = hasher
         .u128(id.0)
         .u64(u64::from(*must_cancel) << 8 | *state as u64)
@@ -148,7 +193,13 @@ fn attempt(hasher: RecordHasher, attempt: &Attempt) -> RecordHasher {
 
 fn ticket(hasher: RecordHasher, ticket: &Ticket) -> RecordHasher {
     let Ticket { place: at, level, price, epoch, void, ticket_type } = *ticket;
-    records(hasher.u64(place(at)).u64(u64::from(epoch) << 32 | u64::from(level.0) << 1 | u64::from(void)).u64(price), &ticket_type)
+    records(
+        hasher
+            .u64(place(at))
+            .u64(u64::from(epoch) << 32 | u64::from(level.0) << 1 | u64::from(void))
+            .u64(price),
+        &ticket_type,
+    )
 }
 
 pub(crate) fn delivery(record: &Delivery) -> u128 {
@@ -162,10 +213,35 @@ pub(crate) fn delivery(record: &Delivery) -> u128 {
 }
 
 fn order_record(order: &OrderRecord) -> u128 {
-    let OrderRecord { id, revision, user, event, total, discount, refunded, currency, receipt, tax, tickets, confirmed_at, state } = order;
-    let hasher = RecordHasher::new(ORDER_RECORD).u128(id.0).u128(user.0).u128(event.0).u64(*state as u64);
-    let hasher = hasher.u64(u64::from(*revision) << 32 | u64::from(*tickets)).bytes(currency.code().as_bytes());
-    hasher.u64(*total).u64(*discount).u64(*refunded).u32(receipt.prefix).u64(receipt.serial).u32(tax.0).u64(confirmed_at.0).finish()
+    let OrderRecord {
+        id,
+        revision,
+        user,
+        event,
+        total,
+        discount,
+        refunded,
+        currency,
+        receipt,
+        tax,
+        tickets,
+        confirmed_at,
+        state,
+    } = order;
+    let hasher =
+        RecordHasher::new(ORDER_RECORD).u128(id.0).u128(user.0).u128(event.0).u64(*state as u64);
+    let hasher = hasher
+        .u64(u64::from(*revision) << 32 | u64::from(*tickets))
+        .bytes(currency.code().as_bytes());
+    hasher
+        .u64(*total)
+        .u64(*discount)
+        .u64(*refunded)
+        .u32(receipt.prefix)
+        .u64(receipt.serial)
+        .u32(tax.0)
+        .u64(confirmed_at.0)
+        .finish()
 }
 
 fn ticket_record(ticket: &TicketRecord) -> u128 {
@@ -189,15 +265,34 @@ fn ticket_record(ticket: &TicketRecord) -> u128 {
         offer,
         ticket_type,
     } = ticket;
-    let flags = u64::from(*epoch) << 32 | u64::from(level.0) << 2 | u64::from(*moved) << 1 | u64::from(*void);
-    let hasher = RecordHasher::new(TICKET).u128(id.0).u128(user.0).u128(event.0).u128(order.0).u64(flags).u64(*price).u64(issued_at.0);
-    let hasher = hasher.u64(seat.map_or(u64::MAX, |seat| seat.0.into())).u64(area.map_or(u64::MAX, |area| area.0.into()));
-    let hasher = hasher.bytes(section.as_bytes()).bytes(row.as_bytes()).bytes(seat_name.as_bytes()).bytes(currency.code().as_bytes());
+    let flags = u64::from(*epoch) << 32
+        | u64::from(level.0) << 2
+        | u64::from(*moved) << 1
+        | u64::from(*void);
+    let hasher = RecordHasher::new(TICKET)
+        .u128(id.0)
+        .u128(user.0)
+        .u128(event.0)
+        .u128(order.0)
+        .u64(flags)
+        .u64(*price)
+        .u64(issued_at.0);
+    let hasher = hasher
+        .u64(seat.map_or(u64::MAX, |seat| seat.0.into()))
+        .u64(area.map_or(u64::MAX, |area| area.0.into()));
+    let hasher = hasher
+        .bytes(section.as_bytes())
+        .bytes(row.as_bytes())
+        .bytes(seat_name.as_bytes())
+        .bytes(currency.code().as_bytes());
     records(records(hasher, offer), ticket_type).finish()
 }
 
 /// Adds values in their encoded form. It costs nothing if there are none.
-fn records<'a, T: Encode<()> + CborLen<()> + 'a>(hasher: RecordHasher, values: impl IntoIterator<Item = &'a T>) -> RecordHasher {
+fn records<'a, T: Encode<()> + CborLen<()> + 'a>(
+    hasher: RecordHasher,
+    values: impl IntoIterator<Item = &'a T>,
+) -> RecordHasher {
     values.into_iter().fold(hasher, RecordHasher::record)
 }
 
@@ -207,7 +302,11 @@ pub(crate) fn outbox(target: u32, sequence: u64, record_hash: u128) -> u128 {
 
 /// The position up to which a target has acknowledged.
 pub(crate) fn cursor(target: u32, acknowledged: u64) -> u128 {
-    if acknowledged == 0 { 0 } else { RecordHasher::new(CURSOR).u32(target).u64(acknowledged).finish() }
+    if acknowledged == 0 {
+        0
+    } else {
+        RecordHasher::new(CURSOR).u32(target).u64(acknowledged).finish()
+    }
 }
 
 fn place(place: TicketPlace) -> u64 {

@@ -1,8 +1,8 @@
 //! The queue of an event: its records, and queries on them. Most events have none.
 //!
 //! ```text
-//!  queue      terms, join list (hashes only), draw, threshold   } records: in the digest and in snapshots
-//!  entries    everyone who entered, in order                    }
+//!  queue      terms, join list (hashes only), draw, threshold   } records: in the digest
+//!  entries    everyone who entered, in order                    } and in snapshots
 //!  bypasses   people who may enter without waiting              }
 //!  people     the last entry of each person                     } derived
 //!  users      the last entry of each account                    }
@@ -23,8 +23,8 @@ use crate::ids::{EventId, PersonId, Request, UserId};
 use crate::model::merkle::{Hash, Tree};
 use crate::model::queue::drand::Signature;
 use crate::model::queue::{
-    Admission, BEACON_DELAY, CLOSE_DELAY, CloseCause, CloseTime, Commitment, Positions, QueueReason, QueueSession, QueueTerms, commitment,
-    late_position, seed,
+    Admission, BEACON_DELAY, CLOSE_DELAY, CloseCause, CloseTime, Commitment, Positions,
+    QueueReason, QueueSession, QueueTerms, commitment, late_position, seed,
 };
 use crate::outcome::{Rejection, Reply, SeatOutcome};
 use crate::time::{Millis, Now, Timestamp};
@@ -56,7 +56,8 @@ pub struct Queue {
     pub(crate) is_paused: bool,
     #[n(7)]
     pub(crate) admission: Admission,
-    /// The second of the admission from which free seats go to the waiting list first; `None` until everything was sold once.
+    /// The second of the admission from which free seats go to the waiting list first; `None` until
+    /// everything was sold once.
     #[n(8)]
     pub(crate) waitlist_from: Option<u32>,
     /// Oldest first, never empty.
@@ -118,7 +119,8 @@ pub struct Draw {
     pub distinct: u64,
 }
 
-/// A person who entered, or whose places were voided. The record is kept, so that everyone can check who was let in.
+/// A person who entered, or whose places were voided. The record is kept, so that everyone can
+/// check who was let in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct QueueEntry {
     #[n(0)]
@@ -149,13 +151,15 @@ pub struct QueueEntry {
     /// Whether the person continues the session of their previous entry, with another account.
     #[n(9)]
     pub is_moved: bool,
-    /// Whether staff voided the person's places instead. Such an entry has no account, number or session.
+    /// Whether staff voided the person's places instead. Such an entry has no account, number or
+    /// session.
     #[n(10)]
     pub is_void: bool,
     /// Whether their proof exempts them from the limits by address.
     #[n(11)]
     pub(crate) is_proven: bool,
-    /// The [network](crate::model::origin::Origin::network) from which they entered; 0 = a trusted one.
+    /// The [network](crate::model::origin::Origin::network) from which they entered; 0 = a trusted
+    /// one.
     #[n(12)]
     pub network: u32,
 }
@@ -191,12 +195,21 @@ pub enum QueueStep {
 
 impl Queue {
     pub(crate) fn new(terms: QueueTerms, commitment: Commitment, at: Timestamp) -> Self {
-        let close = CloseTime { at, joined: 0, closes_at: terms.closes_at, commitment: commitment.hash, cause: CloseCause::Created };
+        let close = CloseTime {
+            at,
+            joined: 0,
+            closes_at: terms.closes_at,
+            commitment: commitment.hash,
+            cause: CloseCause::Created,
+        };
         Self {
             admission: Admission::new(terms.rate_max),
             terms,
             list: Tree::default(),
-            incarnations: alloc::vec![Incarnation { number: commitment.incarnation, first_join: 0 }],
+            incarnations: alloc::vec![Incarnation {
+                number: commitment.incarnation,
+                first_join: 0
+            }],
             commitment,
             closing: None,
             draw: None,
@@ -240,7 +253,9 @@ impl Queue {
         match &self.closing {
             _ if self.is_removed => QueueState::Removed,
             None if !self.is_drained() => QueueState::Joining,
-            Some(closing) if closing.early > 0 && self.draw.is_none() && !self.is_drained() => QueueState::Drawing,
+            Some(closing) if closing.early > 0 && self.draw.is_none() && !self.is_drained() => {
+                QueueState::Drawing
+            }
             _ if self.is_paused => QueueState::Paused,
             _ if self.is_drained() => QueueState::Drained,
             _ if self.admission.second == 0 => QueueState::Ready,
@@ -268,25 +283,37 @@ impl Queue {
         self.admission.per_minute()
     }
 
-    /// The cluster's incarnation in which people join now, and its first number. A node whose cluster has a later incarnation must first
-    /// propose [`Restored`](crate::command::QueueCommand::Restored), and takes no joins until then.
+    /// The cluster's incarnation in which people join now, and its first number. A node whose
+    /// cluster has a later incarnation must first propose
+    /// [`Restored`](crate::command::QueueCommand::Restored), and takes no joins until then.
     pub fn incarnation(&self) -> Incarnation {
         self.incarnations.last().copied().unwrap_or_default()
     }
 
-    /// The incarnation in which this number was given. A pass with another one is not valid: after a restore, numbers are given again.
+    /// The incarnation in which this number was given. A pass with another one is not valid: after
+    /// a restore, numbers are given again.
     pub fn incarnation_of(&self, number: u64) -> Option<u64> {
-        let given = self.incarnations.iter().rfind(|known| known.first_join <= number).filter(|_| number < self.list.count());
+        let given = self
+            .incarnations
+            .iter()
+            .rfind(|known| known.first_join <= number)
+            .filter(|_| number < self.list.count());
         given.map(|known| known.number)
     }
 
     /// The seed of the draw.
     pub fn seed(&self) -> Option<Hash> {
         let (closing, draw) = self.closing.as_ref().zip(self.draw.as_ref())?;
-        Some(seed(&draw.secret, &closing.root, closing.early, &draw.beacon.as_ref().map(Signature::value).unwrap_or_default()))
+        Some(seed(
+            &draw.secret,
+            &closing.root,
+            closing.early,
+            &draw.beacon.as_ref().map(Signature::value).unwrap_or_default(),
+        ))
     }
 
-    /// The position of the person with this number in the join list; `None` until it is known. For many people, use [`Positions`].
+    /// The position of the person with this number in the join list; `None` until it is known. For
+    /// many people, use [`Positions`].
     pub fn position(&self, person: PersonId, number: u64) -> Option<u64> {
         let early = self.closing?.early;
         if number >= early {
@@ -295,29 +322,38 @@ impl Queue {
         self.seed().map(|seed| Positions::new(&seed).of(person))
     }
 
-    /// The position with which a person enters; `None` until it is known. Anyone who bypasses the queue comes before everyone.
+    /// The position with which a person enters; `None` until it is known. Anyone who bypasses the
+    /// queue comes before everyone.
     pub fn entry_position(&self, person: PersonId, number: u64) -> Option<u64> {
         if self.bypasses.contains(person) { Some(0) } else { self.position(person, number) }
     }
 
-    /// The number and the position of a person who has these numbers in the join list, ascending. `None` if all are used up. While their
-    /// session is open, they keep the place with which they entered, so that they can continue on another device.
+    /// The number and the position of a person who has these numbers in the join list, ascending.
+    /// `None` if all are used up. While their session is open, they keep the place with which they
+    /// entered, so that they can continue on another device.
     pub fn place(&self, person: PersonId, numbers: &[u64]) -> Option<(u64, Option<u64>)> {
-        let (number, is_bypass) = match self.last_entry(person).filter(|entry| entry.until > self.admission.second) {
-            Some(entry) => (entry.number, entry.is_bypass),
-            None => (numbers.iter().copied().find(|&number| !self.is_used_up(person, number))?, false),
-        };
+        let (number, is_bypass) =
+            match self.last_entry(person).filter(|entry| entry.until > self.admission.second) {
+                Some(entry) => (entry.number, entry.is_bypass),
+                None => (
+                    numbers.iter().copied().find(|&number| !self.is_used_up(person, number))?,
+                    false,
+                ),
+            };
         Some((number, if is_bypass { Some(0) } else { self.entry_position(person, number) }))
     }
 
-    /// The position with which a person joins the waiting list: that of the first of their numbers with which they have not bought seats.
+    /// The position with which a person joins the waiting list: that of the first of their numbers
+    /// with which they have not bought seats.
     pub fn waitlist_position(&self, person: PersonId, numbers: &[u64]) -> Option<u64> {
-        // Only people with several numbers can have entered more than once. Few do, so all entries are rarely read.
+        // Only people with several numbers can have entered more than once. Few do, so all entries
+        // are rarely read.
         let mut entries: Vec<&QueueEntry> = match numbers {
             [_, _, ..] => self.entries(0).filter(|entry| entry.person == person).collect(),
             _ => self.last_entry(person).into_iter().collect(),
         };
-        // A session that moved to another account has several entries. The last one tells how it ended.
+        // A session that moved to another account has several entries. The last one tells how it
+        // ended.
         entries.reverse();
         entries.dedup_by_key(|entry| entry.number);
         let bought = entries.iter().find(|entry| entry.until == 0).map_or(0, |entry| entry.joined);
@@ -327,10 +363,14 @@ impl Queue {
 
     /// Whether this person may enter now, if the sale is on and the queue is not paused.
     pub fn may_enter(&self, person: PersonId, number: u64) -> bool {
-        self.is_drained() || self.entry_position(person, number).is_some_and(|position| position < self.admission.threshold)
+        self.is_drained()
+            || self
+                .entry_position(person, number)
+                .is_some_and(|position| position < self.admission.threshold)
     }
 
-    /// Whether the waiting list comes before those who enter: everything was sold, or everyone may enter.
+    /// Whether the waiting list comes before those who enter: everything was sold, or everyone may
+    /// enter.
     pub(crate) fn serves_waitlist(&self) -> bool {
         self.waitlist_from.is_some_and(|from| from <= self.admission.second) || self.is_drained()
     }
@@ -346,19 +386,22 @@ impl Queue {
     }
 
     fn open_session(&self, number: Option<&u32>, now: Now) -> Option<QueueSession> {
-        let entry = self.entries.get(number?).filter(|entry| entry.until > self.admission.second)?;
+        let entry =
+            self.entries.get(number?).filter(|entry| entry.until > self.admission.second)?;
         // The next step ends the current second.
         let left = Millis::from_secs(u64::from(entry.until - self.admission.second - 1));
         let until = now.moment(self.admission.next_at.max(now.steady).plus(left));
         Some(QueueSession { person: entry.person, user: entry.user, until })
     }
 
-    /// Whether a person has entered with this number or a later one, so that it is not valid any more.
+    /// Whether a person has entered with this number or a later one, so that it is not valid any
+    /// more.
     pub fn is_used_up(&self, person: PersonId, number: u64) -> bool {
         self.last_entry(person).is_some_and(|last| number < last.joined)
     }
 
-    /// The people who entered, in order, from this number on. Someone whose session ended can enter again.
+    /// The people who entered, in order, from this number on. Someone whose session ended can enter
+    /// again.
     pub fn entries(&self, from: u32) -> impl Iterator<Item = &QueueEntry> {
         (from..=u32::MAX).map_while(|number| self.entries.get(&number))
     }
@@ -387,7 +430,8 @@ impl Queue {
         self.entries.get(self.people.get(&person)?)
     }
 
-    /// The last entry of an account, with its number. `None` if its person has entered again with another account.
+    /// The last entry of an account, with its number. `None` if its person has entered again with
+    /// another account.
     pub(crate) fn entry_of(&self, user: UserId) -> Option<(u32, &QueueEntry)> {
         let number = *self.users.get(&user)?;
         let entry = self.entries.get(&number)?;
@@ -431,16 +475,24 @@ impl Queue {
         number
     }
 
-    /// Whether the draw has the promised secret, a plausible number of people, and a value of the beacon if the terms name one.
+    /// Whether the draw has the promised secret, a plausible number of people, and a value of the
+    /// beacon if the terms name one.
     pub(crate) fn is_valid(&self, draw: &Draw) -> bool {
-        let fits = (1..=self.early()).contains(&draw.distinct) && draw.beacon.is_some() == self.terms.beacon.is_some();
+        let fits = (1..=self.early()).contains(&draw.distinct)
+            && draw.beacon.is_some() == self.terms.beacon.is_some();
         fits && commitment(&draw.secret) == self.commitment.hash
     }
 
     /// The hash of every record.
     pub(crate) fn hashes(&self, event: EventId) -> impl Iterator<Item = u128> {
-        let entries = self.entries.sorted().into_iter().map(move |(&number, entry)| hash_entry(event, number, entry));
-        entries.chain(self.bypasses.iter().map(move |person| hash_bypass(event, person))).chain([hash_queue(event, self)])
+        let entries = self
+            .entries
+            .sorted()
+            .into_iter()
+            .map(move |(&number, entry)| hash_entry(event, number, entry));
+        entries
+            .chain(self.bypasses.iter().map(move |person| hash_bypass(event, person)))
+            .chain([hash_queue(event, self)])
     }
 }
 
@@ -457,11 +509,17 @@ pub(crate) fn hash_bypass(event: EventId, person: PersonId) -> u128 {
 }
 
 impl SeatLedger {
-    /// The reply to a hold whose buyer does not prove that they entered from the event's queue: the first reply if the request is known,
-    /// or else a refusal. `None` = the event has no queue.
-    pub fn hold_without_session(&self, request: Request, event: EventId) -> Option<Reply<SeatOutcome>> {
+    /// The reply to a hold whose buyer does not prove that they entered from the event's queue: the
+    /// first reply if the request is known, or else a refusal. `None` = the event has no queue.
+    pub fn hold_without_session(
+        &self,
+        request: Request,
+        event: EventId,
+    ) -> Option<Reply<SeatOutcome>> {
         self.event(event)?.active_queue()?;
-        Some(self.first_reply_or(request, || Rejection::QueueRefused { reason: QueueReason::AdmissionRequired }))
+        Some(self.first_reply_or(request, || Rejection::QueueRefused {
+            reason: QueueReason::AdmissionRequired,
+        }))
     }
 }
 
@@ -476,20 +534,25 @@ impl EventSale {
         self.queue.as_deref()
     }
 
-    /// The command for the event's queue that the leader of the group must propose now. It is refused at any other time, so it does no harm
-    /// if two leaders propose it.
+    /// The command for the event's queue that the leader of the group must propose now. It is
+    /// refused at any other time, so it does no harm if two leaders propose it.
     pub fn queue_step(&self, now: Now) -> Option<QueueStep> {
         let queue = self.queue()?;
         let is_due = |from: Timestamp, delay| from.plus(delay) <= now.clock;
         match queue.state() {
             QueueState::Joining if queue.is_watch_due(now.clock) => Some(QueueStep::Watch),
-            QueueState::Joining => is_due(queue.terms.closes_at, CLOSE_DELAY).then_some(QueueStep::Close),
-            QueueState::Drawing => (queue.terms.beacon.is_none() || is_due(queue.closing?.at, BEACON_DELAY)).then_some(QueueStep::Draw),
+            QueueState::Joining => {
+                is_due(queue.terms.closes_at, CLOSE_DELAY).then_some(QueueStep::Close)
+            }
+            QueueState::Drawing => (queue.terms.beacon.is_none()
+                || is_due(queue.closing?.at, BEACON_DELAY))
+            .then_some(QueueStep::Draw),
             QueueState::Removed => None,
             QueueState::Ready | QueueState::Open | QueueState::Paused | QueueState::Drained => {
                 let can_sell = self.free_for_admission(queue) > 0 || self.totals.held > 0;
                 let is_on_sale = self.check_open(now.clock).is_ok();
-                (can_sell && is_on_sale && queue.admission.next_at <= now.steady).then_some(QueueStep::Admit)
+                (can_sell && is_on_sale && queue.admission.next_at <= now.steady)
+                    .then_some(QueueStep::Admit)
             }
         }
     }

@@ -1,4 +1,5 @@
-//! The records of an event's sale other than orders: holds, seats, and the counters of areas and users.
+//! The records of an event's sale other than orders: holds, seats, and the counters of areas and
+//! users.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -18,7 +19,8 @@ use crate::states::{HoldState, SeatState};
 use crate::time::{Millis, Now, Steady};
 use minicbor::{CborLen, Decode, Decoder, Encode, Encoder};
 
-/// The hard limit of a hold, in TTLs after its creation. No extension goes beyond it, and a payment that fails after it ends the hold.
+/// The hard limit of a hold, in TTLs after its creation. No extension goes beyond it, and a payment
+/// that fails after it ends the hold.
 pub(crate) const TTLS_MAX: u64 = 3;
 
 /// One line of a hold: a seat, or several places of an area, at the price fixed for each.
@@ -78,7 +80,9 @@ impl Items {
 
     /// The total price before any discount, in minor units.
     pub(crate) fn total(&self) -> u64 {
-        self.as_slice().iter().fold(0, |sum, item| sum.saturating_add(item.price.saturating_mul(u64::from(item.count))))
+        self.as_slice().iter().fold(0, |sum, item| {
+            sum.saturating_add(item.price.saturating_mul(u64::from(item.count)))
+        })
     }
 }
 
@@ -95,8 +99,15 @@ impl<C> Encode<C> for Items {
 impl<'b, C> Decode<'b, C> for Items {
     fn decode(decoder: &mut Decoder<'b>, context: &mut C) -> Result<Self, minicbor::decode::Error> {
         let items: Vec<Item> = Vec::decode(decoder, context)?;
-        let is_sound = |item: &Item| item.count == 1 || (matches!(item.place, TicketPlace::Area(_)) && item.count <= HOLD_ITEMS_MAX);
-        if items.iter().all(is_sound) { Ok(Self::new(items)) } else { Err(minicbor::decode::Error::message("a duplicate seat")) }
+        let is_sound = |item: &Item| {
+            item.count == 1
+                || (matches!(item.place, TicketPlace::Area(_)) && item.count <= HOLD_ITEMS_MAX)
+        };
+        if items.iter().all(is_sound) {
+            Ok(Self::new(items))
+        } else {
+            Err(minicbor::decode::Error::message("a duplicate seat"))
+        }
     }
 }
 
@@ -106,8 +117,8 @@ impl<C> CborLen<C> for Items {
     }
 }
 
-/// A hold. It is kept for a day after it ends, so that its owner can see how it ended. Its times are steady times: correcting a clock
-/// neither ends nor extends it.
+/// A hold. It is kept for a day after it ends, so that its owner can see how it ended. Its times
+/// are steady times: correcting a clock neither ends nor extends it.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct Hold {
     #[n(0)]
@@ -135,7 +146,8 @@ pub struct Hold {
     /// `None` for staff and trusted addresses.
     #[n(10)]
     pub(crate) origin: Option<Origin>,
-    /// Whether the buyer can extend it before a payment starts, because they confirmed their e-mail address.
+    /// Whether the buyer can extend it before a payment starts, because they confirmed their e-mail
+    /// address.
     #[n(11)]
     pub(crate) extends_unpaid: bool,
     /// Whether it offers seats to a buyer on the waiting list.
@@ -154,7 +166,8 @@ pub(crate) struct Extras {
     /// Whether it was made at the box office.
     #[n(1)]
     pub(crate) is_in_person: bool,
-    /// The seats that were blocked before the box office held them, ascending. They are blocked again unless they are sold.
+    /// The seats that were blocked before the box office held them, ascending. They are blocked
+    /// again unless they are sold.
     #[n(2)]
     pub(crate) blocked: Vec<SeatIndex>,
     /// The reservation to which its seats and places return unless they are sold.
@@ -191,8 +204,12 @@ impl Hold {
     /// Its tickets, in the order of its lines.
     pub(crate) fn quotes(&self) -> impl Iterator<Item = TicketQuote> + '_ {
         let typed = self.extras.as_ref().map_or(&[][..], |extras| &extras.quotes);
-        let full =
-            |item: &Item| repeat_n(TicketQuote { full_price: item.price, price: item.price, ticket_type: None }, item.count as usize);
+        let full = |item: &Item| {
+            repeat_n(
+                TicketQuote { full_price: item.price, price: item.price, ticket_type: None },
+                item.count as usize,
+            )
+        };
         let untyped = if typed.is_empty() { self.items.as_slice() } else { &[] };
         typed.iter().copied().chain(untyped.iter().flat_map(full))
     }
@@ -210,10 +227,12 @@ impl Hold {
         self.promo.as_ref().and_then(|applied| applied.allocation)
     }
 
-    /// The latest time to which the hold can be extended. `ttl` is that of the event's holds, which may have been shortened since.
+    /// The latest time to which the hold can be extended. `ttl` is that of the event's holds, which
+    /// may have been shortened since.
     pub(crate) fn hard_limit(&self, ttl: Millis) -> Steady {
         // An offer cannot be extended, because others are waiting.
-        let longest = if self.is_offer { Millis(0) } else { Millis(ttl.0.saturating_mul(TTLS_MAX)) };
+        let longest =
+            if self.is_offer { Millis(0) } else { Millis(ttl.0.saturating_mul(TTLS_MAX)) };
         self.created_at.plus(longest).max(self.expires_at)
     }
 
@@ -233,12 +252,14 @@ impl Hold {
             expires_at: now.moment(self.expires_at),
             order: self.order,
             tickets: (!terms.ticket_types.is_empty()).then(|| self.quotes().collect()),
-            type_prices: (!terms.ticket_types.is_empty()).then(|| terms.ticket_types.iter().map(|one| one.price).collect()),
+            type_prices: (!terms.ticket_types.is_empty())
+                .then(|| terms.ticket_types.iter().map(|one| one.price).collect()),
         }
     }
 }
 
-/// The state of one seat, and its owner: a hold (Held, Pinned), a ticket (Sold) or an allocation (Blocked); zero = none.
+/// The state of one seat, and its owner: a hold (Held, Pinned), a ticket (Sold) or an allocation
+/// (Blocked); zero = none.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Cell {
     pub(super) owner: [u64; 2],
@@ -276,7 +297,10 @@ pub struct Counts {
 
 impl Counts {
     pub fn total(&self) -> u32 {
-        self.available.saturating_add(self.held).saturating_add(self.sold).saturating_add(self.blocked)
+        self.available
+            .saturating_add(self.held)
+            .saturating_add(self.sold)
+            .saturating_add(self.blocked)
     }
 
     pub(crate) fn of(&mut self, state: SeatState) -> &mut u32 {
@@ -296,7 +320,8 @@ impl Counts {
     }
 }
 
-/// The places of an area by state. Pinned places are counted separately here; [`Counts`] counts them as held.
+/// The places of an area by state. Pinned places are counted separately here; [`Counts`] counts
+/// them as held.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct AreaCell {
     /// The sum of the other fields: the capacity in the plan, unless staff corrected it.
@@ -320,7 +345,12 @@ impl AreaCell {
     }
 
     pub(crate) fn counts(&self) -> Counts {
-        Counts { available: self.available, held: self.held.saturating_add(self.pinned), sold: self.sold, blocked: self.blocked }
+        Counts {
+            available: self.available,
+            held: self.held.saturating_add(self.pinned),
+            sold: self.sold,
+            blocked: self.blocked,
+        }
     }
 }
 
@@ -334,9 +364,11 @@ pub struct UserCount {
     pub lapses: Lapses,
 }
 
-/// A user's holds of an event that were released or expired within the last day. Holding again and again without paying keeps seats from
-/// other buyers. So after [`crate::command::SaleTerms::abandoned_holds_max`] lapses the user must wait before the next hold: until 10
-/// minutes after the last lapse, then 20, and so on up to an hour. Derived from the holds.
+/// A user's holds of an event that were released or expired within the last day. Holding again and
+/// again without paying keeps seats from other buyers. So after
+/// [`crate::command::SaleTerms::abandoned_holds_max`] lapses the user must wait before the next
+/// hold: until 10 minutes after the last lapse, then 20, and so on up to an hour. Derived from the
+/// holds.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Lapses {
     pub count: u32,
@@ -344,7 +376,8 @@ pub struct Lapses {
     pub last: Steady,
 }
 
-/// The waiting time after reaching the limit. Each further lapse adds the same again, up to `COOL_DOWNS_MAX` times this.
+/// The waiting time after reaching the limit. Each further lapse adds the same again, up to
+/// `COOL_DOWNS_MAX` times this.
 const COOL_DOWN: Millis = Millis::from_mins(10);
 const COOL_DOWNS_MAX: u64 = 6;
 
@@ -362,7 +395,8 @@ impl Lapses {
         }
     }
 
-    /// The time at which the user may hold again, if the limit is `most` lapses (0 = no limit); `None` = at once.
+    /// The time at which the user may hold again, if the limit is `most` lapses (0 = no limit);
+    /// `None` = at once.
     pub(crate) fn waits_until(self, most: u32) -> Option<Steady> {
         let over = u64::from(self.count.checked_sub(most).filter(|_| most > 0)?) + 1;
         Some(self.last.plus(Millis(COOL_DOWN.0 * over.min(COOL_DOWNS_MAX))))

@@ -1,5 +1,5 @@
-//! The schedule of an event group: what waits for time or for the payment provider. Derived from the records. A clone of the ledger does
-//! not have it, and rebuilds it when it applies a command.
+//! The schedule of an event group: what waits for time or for the payment provider. Derived from
+//! the records. A clone of the ledger does not have it, and rebuilds it when it applies a command.
 
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::sync::Arc;
@@ -76,7 +76,10 @@ impl Schedule {
                 }
             }
             for order in sale.orders.sorted().into_iter().map(|(_, order)| order) {
-                order.attempts.iter().for_each(|attempt| schedule.note_attempt(event, order.id, attempt));
+                order
+                    .attempts
+                    .iter()
+                    .for_each(|attempt| schedule.note_attempt(event, order.id, attempt));
                 schedule.note_refunds(event, order);
                 if sale.head.state == SaleState::Cancelled && order.has_valid_ticket() {
                     schedule.backlog.insert((event, order.id));
@@ -111,7 +114,11 @@ impl Schedule {
         for refund in &order.refunds {
             let key = OrderPart { id: refund.id, event, order: order.id };
             set(&mut self.refunds, key, refund.is_unsent());
-            set(&mut self.pending_refunds, key, refund.state == RefundState::Requested && !refund.is_unsent());
+            set(
+                &mut self.pending_refunds,
+                key,
+                refund.state == RefundState::Requested && !refund.is_unsent(),
+            );
         }
         set(&mut self.owing, (event, order.id), order.owed() > 0);
         set(&mut self.disputed, (event, order.id), order.has_undecided_dispute());

@@ -1,6 +1,7 @@
-//! The record of each seat, and next to it the public states of all seats, packed as in seat maps. So the map of a large venue is copied,
-//! not computed, while the ledger is locked. States are stored apart from owners: most queries read only states, and those of a whole venue
-//! fit into a processor's cache.
+//! The record of each seat, and next to it the public states of all seats, packed as in seat maps.
+//! So the map of a large venue is copied, not computed, while the ledger is locked. States are
+//! stored apart from owners: most queries read only states, and those of a whole venue fit into a
+//! processor's cache.
 
 use alloc::sync::Arc;
 use alloc::vec;
@@ -12,13 +13,15 @@ use crate::states::SeatState;
 /// Seats per byte of the packed states.
 const PER_BYTE: usize = 4;
 
-/// Seats per block. A change copies the block if a clone shares it. A multiple of `PER_BYTE`, so that no byte belongs to two blocks.
+/// Seats per block. A change copies the block if a clone shares it. A multiple of `PER_BYTE`, so
+/// that no byte belongs to two blocks.
 const BLOCK: usize = 1024;
 
 /// The records of all seats. A clone costs one reference count per block.
 #[derive(Clone, Debug)]
 pub(crate) struct Cells {
-    /// All blocks are full except the last. `None` = all its seats have always been free, which costs no memory.
+    /// All blocks are full except the last. `None` = all its seats have always been free, which
+    /// costs no memory.
     blocks: Vec<Option<Arc<Block>>>,
     len: usize,
 }
@@ -34,7 +37,11 @@ struct Block {
 
 impl Block {
     fn free(len: usize) -> Self {
-        Self { states: vec![SeatState::Available; len], owners: vec![[0; 2]; len], shown: vec![0; len.div_ceil(PER_BYTE)] }
+        Self {
+            states: vec![SeatState::Available; len],
+            owners: vec![[0; 2]; len],
+            shown: vec![0; len.div_ceil(PER_BYTE)],
+        }
     }
 
     fn get(&self, at: usize) -> Option<Cell> {
@@ -74,14 +81,18 @@ impl Cells {
     /// Sets a seat's record and returns the old one. Does nothing past the last seat.
     pub(crate) fn set(&mut self, seat: usize, cell: Cell) -> Option<Cell> {
         let at = seat % BLOCK;
-        let block = self.blocks.get_mut(seat / BLOCK)?.get_or_insert_with(|| Arc::new(Block::free(BLOCK.min(self.len - (seat - at)))));
+        let block = self
+            .blocks
+            .get_mut(seat / BLOCK)?
+            .get_or_insert_with(|| Arc::new(Block::free(BLOCK.min(self.len - (seat - at)))));
         let block = Arc::make_mut(block);
         let old = block.get(at)?;
         block.states[at] = cell.state;
         if cell.state != SeatState::Available {
             block.owners[at] = cell.owner;
         }
-        block.shown[at / PER_BYTE] ^= (old.state.two_bits() ^ cell.state.two_bits()) << (at % PER_BYTE * 2);
+        block.shown[at / PER_BYTE] ^=
+            (old.state.two_bits() ^ cell.state.two_bits()) << (at % PER_BYTE * 2);
         Some(old)
     }
 
@@ -118,7 +129,14 @@ mod tests {
     #[test]
     fn packed_states_follow_the_records() {
         let mut cells = Cells::free(5_001);
-        let states = [SeatState::Held, SeatState::Pinned, SeatState::Sold, SeatState::Blocked, SeatState::Available, SeatState::Killed];
+        let states = [
+            SeatState::Held,
+            SeatState::Pinned,
+            SeatState::Sold,
+            SeatState::Blocked,
+            SeatState::Available,
+            SeatState::Killed,
+        ];
         for (turn, state) in states.into_iter().cycle().take(300).enumerate() {
             assert!(cells.set(turn * 977 % 5_001, Cell::new(state, turn as u128)).is_some());
             assert!(cells.is_consistent(), "after turn {turn}");
@@ -130,7 +148,10 @@ mod tests {
     fn only_blocks_that_were_used_take_memory() {
         let mut cells = Cells::free(2_500);
         cells.set(1_024, Cell::new(SeatState::Sold, 8));
-        assert_eq!(cells.blocks.iter().map(Option::is_some).collect::<Vec<_>>(), [false, true, false]);
+        assert_eq!(
+            cells.blocks.iter().map(Option::is_some).collect::<Vec<_>>(),
+            [false, true, false]
+        );
         assert_eq!((cells.iter().count(), cells.is_consistent()), (2_500, true));
     }
 
@@ -142,13 +163,22 @@ mod tests {
         assert_eq!(cells.set(1_024, Cell::new(SeatState::Sold, 8)), Some(Cell::FREE));
         assert_eq!(cells.set(1_024, Cell::FREE), Some(Cell::new(SeatState::Sold, 8)));
         assert_eq!(cells.set(2_499, Cell::new(SeatState::Blocked, 9)), Some(Cell::FREE));
-        let read = |cells: &Cells| [1_023, 1_024, 2_499, 2_500].map(|seat| (cells.get(seat), cells.state(seat)));
+
+        let read = |cells: &Cells| {
+            [1_023, 1_024, 2_499, 2_500].map(|seat| (cells.get(seat), cells.state(seat)))
+        };
         let held = (Some(Cell::new(SeatState::Held, 7)), Some(SeatState::Held));
         let free = (Some(Cell::FREE), Some(SeatState::Available));
         let blocked = (Some(Cell::new(SeatState::Blocked, 9)), Some(SeatState::Blocked));
-        assert_eq!((read(&cells), read(&frozen)), ([held, free, blocked, (None, None)], [held, free, free, (None, None)]));
+        assert_eq!(
+            (read(&cells), read(&frozen)),
+            ([held, free, blocked, (None, None)], [held, free, free, (None, None)])
+        );
+
         let shared =
-            cells.blocks.iter().zip(&frozen.blocks).map(|(left, right)| left.as_ref().map(Arc::as_ptr) == right.as_ref().map(Arc::as_ptr));
+            cells.blocks.iter().zip(&frozen.blocks).map(|(left, right)| {
+                left.as_ref().map(Arc::as_ptr) == right.as_ref().map(Arc::as_ptr)
+            });
         assert_eq!(shared.collect::<Vec<_>>(), [true, false, false]);
     }
 }

@@ -1,5 +1,5 @@
-//! Snapshots of an event group. They contain only records. Reading one recomputes the states of the seats, the counters and the indexes.
-//! The digest at the end verifies the result.
+//! Snapshots of an event group. They contain only records. Reading one recomputes the states of the
+//! seats, the counters and the indexes. The digest at the end verifies the result.
 
 mod archive;
 mod prices;
@@ -51,7 +51,12 @@ const OFF_SALE_CHUNK: usize = 8192;
 
 impl SeatLedger {
     pub(super) fn write(&self, sink: &mut dyn FnMut(&[u8])) {
-        let header = Header { machine: MACHINE, now: self.now, request_limit: self.requests.limit(), level: self.level };
+        let header = Header {
+            machine: MACHINE,
+            now: self.now,
+            request_limit: self.requests.limit(),
+            level: self.level,
+        };
         let mut writer = FrameWriter::new(sink, &header);
         self.requests.write_snapshot(&mut writer);
         self.restored_at.iter().for_each(|at| writer.record(RESTORE, at));
@@ -92,7 +97,8 @@ impl SeatLedger {
                     target = Some(number);
                 }
                 DELIVERY => {
-                    let target = target.ok_or_else(|| CodecError::broken("a delivery without a target"))?;
+                    let target =
+                        target.ok_or_else(|| CodecError::broken("a delivery without a target"))?;
                     ledger.outbox.push(target, read_record(bytes)?);
                 }
                 AUDIT_ROOT => ledger.audit.read_root(bytes)?,
@@ -214,7 +220,11 @@ fn write_event(sale: &EventSale, writer: &mut FrameWriter<'_>) {
     scans::write(&sale.book, writer);
     sale.queue().into_iter().for_each(|queue| queue::write(queue, writer));
     sale.waitlist.buyers.sorted().into_iter().for_each(|(_, entry)| writer.record(WAITLIST, entry));
-    sale.waitlist.places.sorted().into_iter().for_each(|(_, place)| writer.record(LISTED_PLACE, place));
+    sale.waitlist
+        .places
+        .sorted()
+        .into_iter()
+        .for_each(|(_, place)| writer.record(LISTED_PLACE, place));
     sale.persons.of.sorted().into_iter().for_each(|person| writer.record(PERSON, &person));
 }
 
@@ -229,15 +239,19 @@ fn read_event(ledger: &SeatLedger, record: EventRecord) -> Result<EventSale, Cod
     if record.areas.len() != sale.areas.len() {
         return Err(CodecError::broken("a wrong number of areas"));
     }
+
     for (area, (capacity, count)) in (0_u16..).zip(record.areas) {
-        sale.areas[usize::from(area)] = AreaCell { capacity, available: capacity, ..AreaCell::default() };
+        sale.areas[usize::from(area)] =
+            AreaCell { capacity, available: capacity, ..AreaCell::default() };
         take_places(&mut sale, AreaIndex(area), SeatState::Blocked, count)?;
     }
     Ok(sale)
 }
 
 fn read_off_sale(sale: &mut EventSale, off: &OffSale) -> Result<(), CodecError> {
-    let mut take = |seats: &[SeatIndex], state| seats.iter().try_for_each(|seat| take_seat(sale, *seat, Cell::new(state, 0)));
+    let mut take = |seats: &[SeatIndex], state| {
+        seats.iter().try_for_each(|seat| take_seat(sale, *seat, Cell::new(state, 0)))
+    };
     take(&off.blocked, SeatState::Blocked)?;
     take(&off.killed, SeatState::Killed)
 }
@@ -250,9 +264,20 @@ fn take_seat(sale: &mut EventSale, seat: SeatIndex, cell: Cell) -> Result<(), Co
     }
 }
 
-fn take_places(sale: &mut EventSale, area: AreaIndex, state: SeatState, count: u32) -> Result<(), CodecError> {
-    let cell = sale.areas.get_mut(usize::from(area.0)).ok_or_else(|| CodecError::broken("an area that is not in the plan"))?;
-    cell.available = cell.available.checked_sub(count).ok_or_else(|| CodecError::broken("more places than an area has"))?;
+fn take_places(
+    sale: &mut EventSale,
+    area: AreaIndex,
+    state: SeatState,
+    count: u32,
+) -> Result<(), CodecError> {
+    let cell = sale
+        .areas
+        .get_mut(usize::from(area.0))
+        .ok_or_else(|| CodecError::broken("an area that is not in the plan"))?;
+    cell.available = cell
+        .available
+        .checked_sub(count)
+        .ok_or_else(|| CodecError::broken("more places than an area has"))?;
     let taken = cell.of(state);
     *taken = taken.saturating_add(count);
     Ok(())
@@ -287,8 +312,12 @@ fn read_hold(sale: &mut EventSale, hold: Hold) -> Result<(), CodecError> {
 
 /// The holds have been read, and have taken the seats that are being sold.
 fn read_reservation(sale: &mut EventSale, reservation: Reservation) -> Result<(), CodecError> {
-    reservation.seats().try_for_each(|seat| if sale.is_reserved(seat) { Ok(()) } else { take_seat(sale, seat, Cell::RESERVED) })?;
-    sale.reservations.insert(reservation.id, reservation).map_or(Ok(()), |_| Err(CodecError::broken("a duplicate reservation")))
+    reservation.seats().try_for_each(|seat| {
+        if sale.is_reserved(seat) { Ok(()) } else { take_seat(sale, seat, Cell::RESERVED) }
+    })?;
+    sale.reservations
+        .insert(reservation.id, reservation)
+        .map_or(Ok(()), |_| Err(CodecError::broken("a duplicate reservation")))
 }
 
 fn read_waiting(sale: &mut EventSale, entry: WaitlistEntry) -> Result<(), CodecError> {

@@ -1,4 +1,5 @@
-//! Round trips of all commands, replies and snapshots, and how damaged snapshots and unknown bytes are refused.
+//! Round trips of all commands, replies and snapshots, and how damaged snapshots and unknown bytes
+//! are refused.
 
 mod clocks;
 mod corrections;
@@ -15,8 +16,14 @@ use alloc::vec::Vec;
 
 use super::{EventSale, SeatLedger};
 use crate::codec::{CodecError, VERSION};
-use crate::command::{BlobChunk, BlockAction, Choice, HoldBounds, PaymentCommand, RefundPolicy, SaleAction, SaleTerms, SeatCommand};
-use crate::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, Request, RequestId, Slot, TicketId, UserId};
+use crate::command::{
+    BlobChunk, BlockAction, Choice, HoldBounds, PaymentCommand, RefundPolicy, SaleAction,
+    SaleTerms, SeatCommand,
+};
+use crate::ids::{
+    AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, Request, RequestId, Slot, TicketId,
+    UserId,
+};
 use crate::machine::Machine;
 use crate::model::orders::Actor;
 use crate::model::orders::Confirmation;
@@ -106,20 +113,42 @@ fn scenario() -> Vec<SeatCommand> {
     let reason = "goodwill".to_string();
     let order = order_id(1);
     vec![
-        SeatCommand::PlanChunk(BlobChunk { hash: PLAN, total: bytes.len() as u32, offset: 0, bytes }),
+        SeatCommand::PlanChunk(BlobChunk {
+            hash: PLAN,
+            total: bytes.len() as u32,
+            offset: 0,
+            bytes,
+        }),
         SeatCommand::CreateEvent { event, plan: PLAN, terms: terms() },
         SeatCommand::SetSale { request: request(90), event, action: SaleAction::Open },
         hold(1, &[0, 1], &[(0, 2)]),
         pay(1),
-        SeatCommand::Confirm { event, order, attempt: attempt_id(1), authorized: 5000, reference: String::new(), card: None },
+        SeatCommand::Confirm {
+            event,
+            order,
+            attempt: attempt_id(1),
+            authorized: 5000,
+            reference: String::new(),
+            card: None,
+        },
         SeatCommand::Captured { event, order, attempt: attempt_id(1) },
         hold(2, &[2], &[]),
         pay(2),
         SeatCommand::PayUnknown { event, order: order_id(2), attempt: attempt_id(2) },
         SeatCommand::PayFail { event, order: order_id(2), attempt: attempt_id(2), code },
-        SeatCommand::Extend { request: request(91), event, hold: hold_id(2), actor: Actor::User(USER) },
+        SeatCommand::Extend {
+            request: request(91),
+            event,
+            hold: hold_id(2),
+            actor: Actor::User(USER),
+        },
         hold(3, &[], &[(0, 1)]),
-        SeatCommand::Release { request: request(92), event, hold: hold_id(3), actor: Actor::Staff(USER) },
+        SeatCommand::Release {
+            request: request(92),
+            event,
+            hold: hold_id(3),
+            actor: Actor::Staff(USER),
+        },
         SeatCommand::Void {
             request: request(93),
             event,
@@ -128,13 +157,25 @@ fn scenario() -> Vec<SeatCommand> {
             reason: reason.clone(),
             block: true,
         },
-        SeatCommand::Block { request: request(94), event, seats: vec![SeatIndex(3)], action: BlockAction::Kill, reason },
+        SeatCommand::Block {
+            request: request(94),
+            event,
+            seats: vec![SeatIndex(3)],
+            action: BlockAction::Kill,
+            reason,
+        },
         SeatCommand::Hold {
             request: request(95),
             event,
             hold: hold_id(4),
             user: USER,
-            choice: Choice::Best { quantity: 1, section: Some(SectionIndex(1)), max_price: Some(9000), split: true, accessible: true },
+            choice: Choice::Best {
+                quantity: 1,
+                section: Some(SectionIndex(1)),
+                max_price: Some(9000),
+                split: true,
+                accessible: true,
+            },
             expect_total: Some(9000),
             promo: None,
             bounds: HoldBounds::default(),
@@ -171,16 +212,50 @@ fn money() -> Vec<PaymentCommand> {
     let organiser = USER;
     let action = Some("https://pay.example/1".to_string());
     let refund = Some(RefundId::new(5, SLOT, 201));
-    let report =
-        RefundReport { reference: "re_1".into(), refund, tickets: vec![0], amount: 2000, state: RefundState::Done, code: String::new() };
+    let report = RefundReport {
+        reference: "re_1".into(),
+        refund,
+        tickets: vec![0],
+        amount: 2000,
+        state: RefundState::Done,
+        code: String::new(),
+    };
     vec![
         given(201, vec![TicketId::of_order(order, 0)], Some(2000), Actor::Staff(USER)),
         given(202, vec![], Some(1), Actor::System),
         PaymentCommand::RefundsReported { event, order, refunds: vec![report], organiser },
-        PaymentCommand::RefundRefused { event, order, refund: RefundId::new(5, SLOT, 202), amount: 1, code: code.clone(), organiser },
-        PaymentCommand::Dispute { event, order, dispute: "dp_1".to_string(), state: DisputeState::Inquiry, amount: 2500, organiser },
-        PaymentCommand::Note { event, order, attempt, reference: "pi_1".to_string(), action, bank_time_ms: 600_000 },
-        PaymentCommand::PaidElsewhere { request: request(203), event, order, refund: RefundId(203), staff: USER, reason },
+        PaymentCommand::RefundRefused {
+            event,
+            order,
+            refund: RefundId::new(5, SLOT, 202),
+            amount: 1,
+            code: code.clone(),
+            organiser,
+        },
+        PaymentCommand::Dispute {
+            event,
+            order,
+            dispute: "dp_1".to_string(),
+            state: DisputeState::Inquiry,
+            amount: 2500,
+            organiser,
+        },
+        PaymentCommand::Note {
+            event,
+            order,
+            attempt,
+            reference: "pi_1".to_string(),
+            action,
+            bank_time_ms: 600_000,
+        },
+        PaymentCommand::PaidElsewhere {
+            request: request(203),
+            event,
+            order,
+            refund: RefundId(203),
+            staff: USER,
+            reason,
+        },
         PaymentCommand::Voided { event, order, attempt },
         PaymentCommand::CaptureFailed { event, order: order_id(2), attempt: attempt_id(9), code },
         PaymentCommand::RefundNext { event, limit: 7, step: 0 },
@@ -201,7 +276,8 @@ fn ledger_after_steps(count: usize) -> SeatLedger {
     let mut ledger = SeatLedger::default();
     ledger.set_request_limit(1000);
     for (number, command) in (1_u64..).zip(scenario()).take(count) {
-        let reply = apply_recorded(&mut ledger, Timestamp(number * 1_000_000), &command, &mut Vec::new());
+        let reply =
+            apply_recorded(&mut ledger, Timestamp(number * 1_000_000), &command, &mut Vec::new());
         let refused = matches!(reply.outcome, SeatOutcome::Rejected(_));
         assert_eq!(refused, REFUSED.contains(&number), "{number} {command:?}: {reply:?}");
         assert_eq!(ledger.check_invariants(), Ok(()));
@@ -209,10 +285,18 @@ fn ledger_after_steps(count: usize) -> SeatLedger {
     ledger
 }
 
-/// Applies commands that must all be accepted, the first at second `first`, then one every `step` seconds. Returns their outcomes.
-fn accept(ledger: &mut SeatLedger, first: u64, step: usize, commands: impl IntoIterator<Item = SeatCommand>) -> Vec<SeatOutcome> {
+/// Applies commands that must all be accepted, the first at second `first`, then one every `step`
+/// seconds. Returns their outcomes.
+fn accept(
+    ledger: &mut SeatLedger,
+    first: u64,
+    step: usize,
+    commands: impl IntoIterator<Item = SeatCommand>,
+) -> Vec<SeatOutcome> {
     let apply = |(second, command): (u64, SeatCommand)| {
-        let outcome = apply_recorded(ledger, Timestamp(second * 1_000_000), &command, &mut Vec::new()).outcome;
+        let outcome =
+            apply_recorded(ledger, Timestamp(second * 1_000_000), &command, &mut Vec::new())
+                .outcome;
         assert!(!matches!(outcome, SeatOutcome::Rejected(_)), "{command:?}: {outcome:?}");
         assert_eq!(ledger.check_invariants(), Ok(()), "after {command:?}");
         outcome
@@ -220,9 +304,14 @@ fn accept(ledger: &mut SeatLedger, first: u64, step: usize, commands: impl IntoI
     (first..).step_by(step).zip(commands).map(apply).collect()
 }
 
-/// A ledger whose event went on sale with these terms and then accepted the commands, at the times of [`accept`].
+/// A ledger whose event went on sale with these terms and then accepted the commands, at the times
+/// of [`accept`].
 fn on_sale(terms: SaleTerms, first: u64, step: usize, commands: Vec<SeatCommand>) -> SeatLedger {
-    let opening = [scenario()[0].clone(), SeatCommand::CreateEvent { event: EVENT, plan: PLAN, terms }, scenario()[2].clone()];
+    let opening = [
+        scenario()[0].clone(),
+        SeatCommand::CreateEvent { event: EVENT, plan: PLAN, terms },
+        scenario()[2].clone(),
+    ];
     let mut ledger = SeatLedger::default();
     accept(&mut ledger, first, step, opening.into_iter().chain(commands));
     ledger
@@ -243,7 +332,9 @@ fn check_flipped_bytes(ledger: &SeatLedger) {
             let mut flipped = whole.clone();
             flipped[place][byte] ^= 0x11;
             // A flip in the limit on requests is harmless, because that is configuration.
-            let is_harmless = |read: SeatLedger| frames(&read) == whole || read.requests.limit() != ledger.requests.limit();
+            let is_harmless = |read: SeatLedger| {
+                frames(&read) == whole || read.requests.limit() != ledger.requests.limit()
+            };
             assert!(read(flipped).ok().is_none_or(is_harmless), "frame {place}, byte {byte}");
         }
     }
@@ -336,7 +427,11 @@ fn ticket_scenario() -> Vec<SeatCommand> {
     let created = EventId::new(1, SLOT, 3);
     let terms = SaleTerms { entry, ..terms() };
     let create = SeatCommand::CreateEvent { event: created, plan: PLAN, terms };
-    let numbered = (200..).zip(actions).map(|(number, action)| SeatCommand::Ticket { request: request(number), event, action });
+    let numbered = (200..).zip(actions).map(|(number, action)| SeatCommand::Ticket {
+        request: request(number),
+        event,
+        action,
+    });
     [create].into_iter().chain(numbered).collect()
 }
 
@@ -352,7 +447,8 @@ fn sales_survive_encoding() {
     check_round_trips("basic", &scenario(), &outcomes(), &populated());
 }
 
-/// Cuts every frame at every place and flips every byte. Each time reading fails, or the result is the same.
+/// Cuts every frame at every place and flips every byte. Each time reading fails, or the result is
+/// the same.
 #[test]
 fn a_damaged_snapshot_is_refused() {
     let whole = frames(&populated());
@@ -371,10 +467,17 @@ fn unknown_bytes_stop_the_group_and_broken_ones_are_refused_alike_everywhere() {
     let newer_version = [VERSION + 1, 0x81, 0];
     let newer_kind = [VERSION, 0x81, 0x18, 98];
     for bytes in [&newer_version[..], &newer_kind] {
-        assert!(matches!(SeatLedger::decode_command(bytes), Err(CodecError::Unknown(_))), "{bytes:?}");
+        assert!(
+            matches!(SeatLedger::decode_command(bytes), Err(CodecError::Unknown(_))),
+            "{bytes:?}"
+        );
     }
+
     for bytes in [&[][..], &[VERSION], &[0xff; 9], &[VERSION, 0x82, 1, 9]] {
-        assert!(matches!(SeatLedger::decode_command(bytes), Err(CodecError::Broken(_))), "{bytes:?}");
+        assert!(
+            matches!(SeatLedger::decode_command(bytes), Err(CodecError::Broken(_))),
+            "{bytes:?}"
+        );
     }
     let refusal = Rejection::Malformed { pointer: String::new(), detail: "why".to_string() };
     assert_eq!(SeatLedger::malformed("why").outcome, SeatOutcome::Rejected(refusal));
@@ -388,7 +491,13 @@ fn an_event_needs_its_plan_fitting_prices_and_a_sound_ttl_and_is_created_once() 
             ledger.apply(Timestamp(1), &scenario()[0], &mut Vec::new());
         }
         let mut changes = Vec::new();
-        let outcome = ledger.apply(Timestamp(2), &SeatCommand::CreateEvent { event: EVENT, plan: PLAN, terms }, &mut changes).outcome;
+        let outcome = ledger
+            .apply(
+                Timestamp(2),
+                &SeatCommand::CreateEvent { event: EVENT, plan: PLAN, terms },
+                &mut changes,
+            )
+            .outcome;
         (outcome, changes.len())
     };
     let pointer = |outcome: SeatOutcome| match outcome {
@@ -398,9 +507,16 @@ fn an_event_needs_its_plan_fitting_prices_and_a_sound_ttl_and_is_created_once() 
     let no_plan = SeatOutcome::Rejected(Rejection::NotFound { what: "plan".to_string() });
     assert_eq!(create(false, terms()), (no_plan, 0));
     assert_eq!(pointer(create(true, SaleTerms { prices: vec![1], ..terms() }).0), "/terms/prices");
-    assert_eq!(pointer(create(true, SaleTerms { prices: vec![1, u64::MAX], ..terms() }).0), "/terms/prices/1");
+    assert_eq!(
+        pointer(create(true, SaleTerms { prices: vec![1, u64::MAX], ..terms() }).0),
+        "/terms/prices/1"
+    );
+
     for ttl in [0, 999, 1_800_001, u64::MAX] {
-        assert_eq!(pointer(create(true, SaleTerms { hold_ttl: Millis(ttl), ..terms() }).0), "/terms/hold_ttl");
+        assert_eq!(
+            pointer(create(true, SaleTerms { hold_ttl: Millis(ttl), ..terms() }).0),
+            "/terms/hold_ttl"
+        );
     }
     assert_eq!(create(true, terms()), (SeatOutcome::Done, 1));
     assert_eq!(create(true, SaleTerms { per_user_limit: 99, ..terms() }), (SeatOutcome::Done, 0));
@@ -414,7 +530,10 @@ fn steady_time_never_goes_back() {
     let before = Timestamp(ledger.at().0 - 7);
     ledger.apply(before, &hold(7, &[4], &[]), &mut Vec::new());
     assert_eq!(ledger.now(), Now { steady, ..before.into() });
-    assert_eq!(ledger.hold(EVENT, hold_id(7)).unwrap().expires_at, Timestamp(steady.0).plus(Millis::from_mins(8)));
+    assert_eq!(
+        ledger.hold(EVENT, hold_id(7)).unwrap().expires_at,
+        Timestamp(steady.0).plus(Millis::from_mins(8))
+    );
     assert_eq!(ledger.check_invariants(), Ok(()));
 }
 
@@ -423,12 +542,31 @@ fn steady_time_never_goes_back() {
 fn holds_begin_and_end_at_either_end_of_time() {
     for at in [Timestamp(0), Timestamp(u64::MAX - 1), Timestamp(u64::MAX)] {
         let mut ledger = SeatLedger::default();
-        let create = SeatCommand::CreateEvent { event: EVENT, plan: PLAN, terms: SaleTerms { opens_at: None, ..terms() } };
-        let release = SeatCommand::Release { request: request(3), event: EVENT, hold: hold_id(1), actor: Actor::System };
-        let sale = [scenario()[0].clone(), create, scenario()[2].clone(), hold(1, &[], &[(0, 1)]), hold(2, &[], &[(0, 2)]), release];
+        let create = SeatCommand::CreateEvent {
+            event: EVENT,
+            plan: PLAN,
+            terms: SaleTerms { opens_at: None, ..terms() },
+        };
+        let release = SeatCommand::Release {
+            request: request(3),
+            event: EVENT,
+            hold: hold_id(1),
+            actor: Actor::System,
+        };
+        let sale = [
+            scenario()[0].clone(),
+            create,
+            scenario()[2].clone(),
+            hold(1, &[], &[(0, 1)]),
+            hold(2, &[], &[(0, 2)]),
+            release,
+        ];
         for command in sale {
             let reply = ledger.apply(at, &command, &mut Vec::new());
-            assert!(!matches!(reply.outcome, SeatOutcome::Rejected(_)), "{command:?} at {at}: {reply:?}");
+            assert!(
+                !matches!(reply.outcome, SeatOutcome::Rejected(_)),
+                "{command:?} at {at}: {reply:?}"
+            );
             assert_eq!(ledger.check_invariants(), Ok(()), "after {command:?} at {at}");
         }
         assert_eq!(ledger.hold(EVENT, hold_id(2)).unwrap().state, HoldState::Active);
@@ -446,8 +584,8 @@ fn a_frozen_copy_reports_the_same_pending_work() {
     assert_eq!(frozen.open_attempts(10, 10), ledger.open_attempts(10, 10));
     assert_eq!(frozen.outbox_targets(), vec![9]);
     assert_eq!(frozen.undelivered(USER), ledger.undelivered(USER));
-    // An order and four tickets were sold, and two of these records were acknowledged. Voiding two tickets delivered both and the order
-    // again.
+    // An order and four tickets were sold, and two of these records were acknowledged. Voiding two
+    // tickets delivered both and the order again.
     assert_eq!(frozen.undelivered(USER).len(), 5 - 2 + 3);
     assert!(frozen.undelivered(UserId::new(1, Slot::new(9), 1)).is_empty());
 }
@@ -472,5 +610,8 @@ fn damage_in_memory_is_noticed() {
     wound(|sale| sale.holds.get_mut(&hold_id(1)).unwrap().created_at = Steady(3));
     let mut ledger = ledger_after_steps(BEFORE_MONEY);
     ledger.digest.add(1);
-    assert_eq!(ledger.check_invariants(), Err("the digest of the records does not match".to_string()));
+    assert_eq!(
+        ledger.check_invariants(),
+        Err("the digest of the records does not match".to_string())
+    );
 }

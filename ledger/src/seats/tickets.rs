@@ -1,13 +1,14 @@
-//! What happens to an event's tickets after they are issued. A ticket that was never scanned or transferred has no record here, so a
-//! sold-out event costs nothing until its doors open.
+//! What happens to an event's tickets after they are issued. A ticket that was never scanned or
+//! transferred has no record here, so a sold-out event costs nothing until its doors open.
 //!
 //! ```text
-//!  order.tickets    place, price, epoch, void          all tickets
-//!  holders          owner, moves, offer                tickets that were offered or transferred
-//!  entries          inside, entries, last scan         tickets that were admitted
-//!  gates            name, accounts, counters           gates that were registered or have scanned
-//!  conflicts        ticket, gate, reason               offline scans that should have been refused; never removed
-//!  scans            key, conflict                      recorded scans, so that none counts twice
+//!  order.tickets   place, price, epoch, void    all tickets
+//!  holders         owner, moves, offer          tickets that were offered or transferred
+//!  entries         inside, entries, last scan   tickets that were admitted
+//!  gates           name, accounts, counters     gates that were registered or have scanned
+//!  conflicts       ticket, gate, reason         offline scans that should have been refused;
+//!                                               never removed
+//!  scans           key, conflict                recorded scans, so that none counts twice
 //! ```
 
 mod scan;
@@ -34,7 +35,8 @@ pub(crate) const OTHER_GATES: &str = "other gates";
 /// Most conflicts that an event lists. No honest upload has more.
 pub(crate) const CONFLICTS_MAX: usize = if cfg!(test) { 20 } else { 1_000_000 };
 
-/// Most scans that an event remembers. Further scans are recognised only by their request ids, for a day.
+/// Most scans that an event remembers. Further scans are recognised only by their request ids, for
+/// a day.
 pub(crate) const SCANS_MAX: usize = if cfg!(test) { 100 } else { 4_000_000 };
 
 const GATE: u32 = 120;
@@ -84,7 +86,8 @@ pub struct Gate {
     /// Whether no one may scan here any more.
     #[n(5)]
     pub is_closed: bool,
-    /// Accounts that could scan here before. Their devices may still have offline scans to upload. At most `GATE_USERS_MAX`.
+    /// Accounts that could scan here before. Their devices may still have offline scans to upload.
+    /// At most `GATE_USERS_MAX`.
     #[n(6)]
     pub former: Vec<UserId>,
     /// Entries that staff or a postponement took back, of tickets that were last scanned here.
@@ -98,7 +101,17 @@ pub struct Gate {
 impl Gate {
     pub(crate) fn new(name: &str) -> Self {
         let (users, former, links) = Default::default();
-        Self { name: name.into(), ins: 0, outs: 0, refused: 0, users, is_closed: false, former, undone: 0, links }
+        Self {
+            name: name.into(),
+            ins: 0,
+            outs: 0,
+            refused: 0,
+            users,
+            is_closed: false,
+            former,
+            undone: 0,
+            links,
+        }
     }
 
     /// Whether an account may scan here; `None` = the event's coordinator.
@@ -106,7 +119,8 @@ impl Gate {
         !self.is_closed && user.is_none_or(|user| self.users.contains(&user))
     }
 
-    /// Whether offline scans of an account are accepted. Those of former accounts are only listed as conflicts.
+    /// Whether offline scans of an account are accepted. Those of former accounts are only listed
+    /// as conflicts.
     pub fn accepts_offline_scans(&self, user: Option<UserId>) -> bool {
         user.is_none_or(|user| self.users.contains(&user) || self.former.contains(&user))
     }
@@ -173,11 +187,25 @@ impl TicketBook {
 
     /// Adds every record to a digest.
     pub(crate) fn add_hashes(&self, event: EventId, digest: &mut Accumulator) {
-        (0_u16..).zip(&self.gates).for_each(|(number, gate)| digest.add(hash_gate(event, number, gate)));
-        self.holders.sorted().into_iter().for_each(|(&ticket, holder)| digest.add(hash_holder(ticket, holder)));
-        self.entries.sorted().into_iter().for_each(|(&ticket, entry)| digest.add(hash_entry(ticket, entry)));
-        self.conflicts.sorted().into_iter().for_each(|(&number, conflict)| digest.add(hash_conflict(event, number, conflict)));
-        self.scans.sorted().into_iter().for_each(|(&key, &conflict)| digest.add(hash_scan(event, key, conflict)));
+        (0_u16..)
+            .zip(&self.gates)
+            .for_each(|(number, gate)| digest.add(hash_gate(event, number, gate)));
+        self.holders
+            .sorted()
+            .into_iter()
+            .for_each(|(&ticket, holder)| digest.add(hash_holder(ticket, holder)));
+        self.entries
+            .sorted()
+            .into_iter()
+            .for_each(|(&ticket, entry)| digest.add(hash_entry(ticket, entry)));
+        self.conflicts
+            .sorted()
+            .into_iter()
+            .for_each(|(&number, conflict)| digest.add(hash_conflict(event, number, conflict)));
+        self.scans
+            .sorted()
+            .into_iter()
+            .for_each(|(&key, &conflict)| digest.add(hash_scan(event, key, conflict)));
     }
 }
 
@@ -194,7 +222,8 @@ pub(crate) fn hash_holder(ticket: TicketId, holder: &Holder) -> u128 {
 }
 
 pub(crate) fn hash_entry(ticket: TicketId, entry: &Entry) -> u128 {
-    let place = u64::from(entry.gate) << 2 | u64::from(entry.is_by_hand) << 1 | u64::from(entry.inside);
+    let place =
+        u64::from(entry.gate) << 2 | u64::from(entry.is_by_hand) << 1 | u64::from(entry.inside);
     RecordHasher::new(ENTRY).u128(ticket.0).u64(place).u32(entry.entries).u64(entry.at.0).finish()
 }
 
@@ -203,21 +232,31 @@ pub(crate) fn hash_conflict(event: EventId, number: u32, conflict: &Conflict) ->
         .u128(event.0)
         .u64(u64::from(number) << 32 | u64::from(conflict.epoch))
         .u128(conflict.ticket.map_or(0, |ticket| ticket.0))
-        .u64(u64::from(conflict.gate) << 16 | (conflict.reason as u64) << 8 | conflict.direction as u64)
+        .u64(
+            u64::from(conflict.gate) << 16
+                | (conflict.reason as u64) << 8
+                | conflict.direction as u64,
+        )
         .u64(conflict.at.0)
         .u64(conflict.recorded_at.0)
         .finish()
 }
 
 pub(crate) fn hash_scan(event: EventId, key: u64, conflict: Option<ScanReason>) -> u128 {
-    RecordHasher::new(SCAN).u128(event.0).u64(key).option(conflict.map(|reason| reason as u64)).finish()
+    RecordHasher::new(SCAN)
+        .u128(event.0)
+        .u64(key)
+        .option(conflict.map(|reason| reason as u64))
+        .finish()
 }
 
 impl Scan {
-    /// Identifies a scan. All copies of a scan have the same key, whether its gate was online or not.
+    /// Identifies a scan. All copies of a scan have the same key, whether its gate was online or
+    /// not.
     pub(crate) fn key(&self) -> u64 {
         let ticket = self.claim.map_or(0, |claim| claim.ticket.0);
-        RecordHasher::new(SCAN).u64(self.nonce).u128(ticket).u32(self.direction as u32).finish() as u64
+        RecordHasher::new(SCAN).u64(self.nonce).u128(ticket).u32(self.direction as u32).finish()
+            as u64
     }
 }
 
@@ -230,7 +269,8 @@ pub struct DeadCode {
 }
 
 impl EventSale {
-    /// All gates that were registered or have scanned, including closed ones, in the order of their creation.
+    /// All gates that were registered or have scanned, including closed ones, in the order of their
+    /// creation.
     pub fn gates(&self) -> &[Gate] {
         &self.book.gates
     }
@@ -245,7 +285,8 @@ impl EventSale {
         self.book.conflicts.get(&number)
     }
 
-    /// Number of tickets whose holder has entered since this time, and has not left. Reads all admitted tickets.
+    /// Number of tickets whose holder has entered since this time, and has not left. Reads all
+    /// admitted tickets.
     pub fn inside_since(&self, since: Timestamp) -> u32 {
         self.book.entries.sorted_where(|entry| entry.inside && entry.at >= since).len() as u32
     }
@@ -257,7 +298,12 @@ impl EventSale {
 
     pub fn last_scan(&self, ticket: TicketId) -> Option<LastScan> {
         let entry = self.book.entries.get(&ticket)?;
-        let gate = self.book.gates.get(usize::from(entry.gate)).map(|gate| (*gate.name).into()).unwrap_or_default();
+        let gate = self
+            .book
+            .gates
+            .get(usize::from(entry.gate))
+            .map(|gate| (*gate.name).into())
+            .unwrap_or_default();
         Some(LastScan { at: entry.at, gate, is_by_hand: entry.is_by_hand })
     }
 
@@ -278,16 +324,24 @@ impl EventSale {
         })
     }
 
-    /// Tickets with codes that are correctly signed but no longer valid, ordered by id. Reads only these tickets.
+    /// Tickets with codes that are correctly signed but no longer valid, ordered by id. Reads only
+    /// these tickets.
     pub fn dead_codes(&self) -> Vec<DeadCode> {
         let known = self.dead.iter().filter_map(|id| Some((id, self.issued(id)?.1)));
-        known.map(|(ticket, known)| DeadCode { ticket, good_from: (!known.void).then_some(known.epoch) }).collect()
+        known
+            .map(|(ticket, known)| DeadCode {
+                ticket,
+                good_from: (!known.void).then_some(known.epoch),
+            })
+            .collect()
     }
 
-    /// Tickets that are offered to this e-mail address at `now`, ordered by id. Reads all tickets that were ever offered.
+    /// Tickets that are offered to this e-mail address at `now`, ordered by id. Reads all tickets
+    /// that were ever offered.
     pub fn offers_to(&self, email: &str, now: Timestamp) -> Vec<TicketId> {
         let holders = self.book.holders.sorted().into_iter();
-        let offered = |ticket: TicketId| self.live_offer(ticket, now).is_some_and(|offer| offer.to == email);
+        let offered =
+            |ticket: TicketId| self.live_offer(ticket, now).is_some_and(|offer| offer.to == email);
         holders.map(|(&ticket, _)| ticket).filter(|&ticket| offered(ticket)).collect()
     }
 

@@ -1,5 +1,5 @@
-//! The operations that change an event's records. They keep the digest, the counters, the board and the schedule consistent, and emit most
-//! changes as a `Change`. The commands are built from them.
+//! The operations that change an event's records. They keep the digest, the counters, the board and
+//! the schedule consistent, and emit most changes as a `Change`. The commands are built from them.
 
 use alloc::vec::Vec;
 
@@ -24,7 +24,10 @@ pub(crate) struct Transaction<'a> {
     /// The entry's times.
     pub(crate) now: Now,
     /// The group's feature level. It decides which rules apply to the command.
-    #[cfg_attr(not(debug_assertions), expect(dead_code, reason = "no rule depends on the level yet"))]
+    #[cfg_attr(
+        not(debug_assertions),
+        expect(dead_code, reason = "no rule depends on the level yet")
+    )]
     pub(crate) level: Level,
     pub(crate) restored_at: Option<Timestamp>,
     pub(crate) sale: &'a mut EventSale,
@@ -58,12 +61,18 @@ impl Transaction<'_> {
     }
 
     /// Moves seats to one state. Emits a `Change` for each state that they were in.
-    pub(crate) fn move_seats(&mut self, mut seats: Vec<SeatIndex>, to: SeatState, cell: impl Fn(&EventSale, SeatIndex) -> Cell) {
+    pub(crate) fn move_seats(
+        &mut self,
+        mut seats: Vec<SeatIndex>,
+        to: SeatState,
+        cell: impl Fn(&EventSale, SeatIndex) -> Cell,
+    ) {
         while let Some(from) = seats.first().and_then(|&seat| self.sale.seat_state(seat)) {
             let others = if seats.iter().all(|&seat| self.sale.seat_state(seat) == Some(from)) {
                 Vec::new()
             } else {
-                let (same, others) = seats.into_iter().partition(|&seat| self.sale.seat_state(seat) == Some(from));
+                let (same, others) =
+                    seats.into_iter().partition(|&seat| self.sale.seat_state(seat) == Some(from));
                 seats = same;
                 others
             };
@@ -83,7 +92,13 @@ impl Transaction<'_> {
     }
 
     /// Moves places of an area to another state.
-    pub(crate) fn move_places(&mut self, area: AreaIndex, from: SeatState, to: SeatState, count: u32) {
+    pub(crate) fn move_places(
+        &mut self,
+        area: AreaIndex,
+        from: SeatState,
+        to: SeatState,
+        count: u32,
+    ) {
         let event = self.sale.id;
         let Some(cell) = self.sale.areas.get_mut(usize::from(area.0)) else { return };
         self.digest.remove(hashes::area(event, area, cell));
@@ -101,7 +116,13 @@ impl Transaction<'_> {
     }
 
     /// Moves everything that a hold lists to another state.
-    pub(crate) fn move_items(&mut self, items: &[Item], from: SeatState, to: SeatState, owner: u128) {
+    pub(crate) fn move_items(
+        &mut self,
+        items: &[Item],
+        from: SeatState,
+        to: SeatState,
+        owner: u128,
+    ) {
         let mut seats = Vec::with_capacity(items.len());
         for item in items {
             if let TicketPlace::Seat(seat) = item.place {
@@ -132,17 +153,20 @@ impl Transaction<'_> {
         if is_empty {
             self.sale.users.remove(&user);
         }
-        self.sale.holders = self.sale.holders.saturating_add(holds.into()).saturating_sub(held.into());
+        self.sale.holders =
+            self.sale.holders.saturating_add(holds.into()).saturating_sub(held.into());
         if self.sale.queue.is_some() && holds != held {
             _ = if holds { self.sale.holding.insert(user) } else { self.sale.holding.remove(user) };
         }
+
         let person = self.sale.persons.count(user, change);
         // A buyer below their limit may use seats that they could not use before.
         self.sale.waitlist.is_outdated |= change < 0;
         self.sale.waitlist.lines.wake(user, person);
     }
 
-    /// Stores a new hold. Returns `false` and does nothing if its id is taken. The caller moves its seats and emits the hold.
+    /// Stores a new hold. Returns `false` and does nothing if its id is taken. The caller moves its
+    /// seats and emits the hold.
     pub(crate) fn add_hold(&mut self, hold: Hold) -> bool {
         let hash = hashes::hold(self.sale.id, &hold);
         let due = Due { at: hold.expires_at, hold: hold.id, event: self.sale.id };
@@ -186,6 +210,7 @@ impl Transaction<'_> {
         if hold.ended_at.0 != 0 {
             self.schedule.ended.push_back(EndedHold { at: hold.ended_at, event, hold: id });
         }
+
         let user = hold.user;
         let state = hold.state;
         let is_offer = hold.is_offer;
@@ -202,7 +227,8 @@ impl Transaction<'_> {
         let user = hold.user;
         let order = hold.order;
         let origin = hold.origin;
-        let from = if hold.state == HoldState::Paying { SeatState::Pinned } else { SeatState::Held };
+        let from =
+            if hold.state == HoldState::Paying { SeatState::Pinned } else { SeatState::Held };
         let promo = hold.promo.clone();
         let allocation = hold.allocation();
         let blocked = hold.extras.as_ref().map(|extras| extras.blocked.clone()).unwrap_or_default();
@@ -237,7 +263,12 @@ impl Transaction<'_> {
     /// Stores a new order.
     pub(crate) fn add_order(&mut self, order: Order) {
         self.digest.add(hashes::order(self.sale.id, &order));
-        self.changes.push(Change::Order { event: self.sale.id, order: order.id, user: order.user, state: order.state });
+        self.changes.push(Change::Order {
+            event: self.sale.id,
+            order: order.id,
+            user: order.user,
+            state: order.state,
+        });
         let paid = self.sale.card_use(&order);
         self.sale.recount_card(Default::default(), paid);
         self.sale.revenue = self.sale.revenue.wrapping_add(order.net());
@@ -247,7 +278,8 @@ impl Transaction<'_> {
     /// Changes an order. Emits a `Change` if its state or its refunded amount is different.
     pub(crate) fn change_order(&mut self, id: OrderId, change: impl FnOnce(&mut Order)) {
         let event = self.sale.id;
-        let paid = self.sale.orders.get(&id).map(|order| self.sale.card_use(order)).unwrap_or_default();
+        let paid =
+            self.sale.orders.get(&id).map(|order| self.sale.card_use(order)).unwrap_or_default();
         let Some(order) = self.sale.orders.get_mut(&id) else { return };
         let before = (order.state, order.refunded);
         let net = order.net();
@@ -257,21 +289,37 @@ impl Transaction<'_> {
         self.sale.revenue = self.sale.revenue.wrapping_sub(net).wrapping_add(order.net());
         self.digest.add(hashes::order(event, order));
         if before != (order.state, order.refunded) {
-            self.changes.push(Change::Order { event, order: id, user: order.user, state: order.state });
+            self.changes.push(Change::Order {
+                event,
+                order: id,
+                user: order.user,
+                state: order.state,
+            });
         }
-        let pays = self.sale.orders.get(&id).map(|order| self.sale.card_use(order)).unwrap_or_default();
+
+        let pays =
+            self.sale.orders.get(&id).map(|order| self.sale.card_use(order)).unwrap_or_default();
         self.sale.recount_card(paid, pays);
     }
 
     /// Changes an attempt of an order.
-    pub(crate) fn change_attempt(&mut self, id: OrderId, attempt: AttemptId, change: impl FnOnce(&mut Attempt)) {
+    pub(crate) fn change_attempt(
+        &mut self,
+        id: OrderId,
+        attempt: AttemptId,
+        change: impl FnOnce(&mut Attempt),
+    ) {
         let event = self.sale.id;
         let at = self.now.at;
         let Some(order) = self.sale.orders.get(&id) else { return };
         let Some(place) = order.attempt(attempt) else { return };
         let was_live = order.attempts[place].is_live();
         if was_live {
-            self.schedule.give_ups.remove(&AttemptDeadline { at: order.attempts[place].deadline, event, order: id });
+            self.schedule.give_ups.remove(&AttemptDeadline {
+                at: order.attempts[place].deadline,
+                event,
+                order: id,
+            });
         }
         self.change_order(id, |order| {
             let attempt = &mut order.attempts[place];
@@ -280,7 +328,9 @@ impl Transaction<'_> {
                 attempt.decided_at = at;
             }
         });
-        let Some(changed) = self.sale.orders.get(&id).map(|order| &order.attempts[place]) else { return };
+        let Some(changed) = self.sale.orders.get(&id).map(|order| &order.attempts[place]) else {
+            return;
+        };
         self.schedule.note_attempt(event, id, changed);
         self.changes.push(Change::Attempt { event, order: id, attempt, state: changed.state });
     }

@@ -1,5 +1,5 @@
-//! Validation of commands: checks that do not depend on state that changes. A command that is refused here can never become valid, so the
-//! refusal is not remembered under the request's id.
+//! Validation of commands: checks that do not depend on state that changes. A command that is
+//! refused here can never become valid, so the refusal is not remembered under the request's id.
 
 mod payments;
 mod promos;
@@ -14,7 +14,8 @@ use super::tickets::transfer::is_valid_email;
 use crate::command::{Choice, ReservationAction, SeatCommand};
 use crate::ids::{EventId, HoldId, OrderId, TicketId};
 use crate::limits::{
-    BLOCK_SEATS_MAX, HOLD_ITEMS_MAX, PAYMENT_CODE_BYTES_MAX, PAYMENT_METHOD_BYTES_MAX, PERSON_NAME_CHARS_MAX, PRICE_MAX, REASON_CHARS_MAX,
+    BLOCK_SEATS_MAX, HOLD_ITEMS_MAX, PAYMENT_CODE_BYTES_MAX, PAYMENT_METHOD_BYTES_MAX,
+    PERSON_NAME_CHARS_MAX, PRICE_MAX, REASON_CHARS_MAX,
 };
 use crate::model::invalid_field::InvalidField;
 use crate::model::orders::order_of;
@@ -67,19 +68,28 @@ pub(crate) fn event_of(command: &SeatCommand) -> Option<EventId> {
 /// Only [`Rejection::Malformed`].
 pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(), Rejection> {
     match command {
-        SeatCommand::CreateEvent { terms, .. } | SeatCommand::SetTerms { terms, .. } => terms.check(),
+        SeatCommand::CreateEvent { terms, .. } | SeatCommand::SetTerms { terms, .. } => {
+            terms.check()
+        }
         SeatCommand::SetCapacity { area, capacity, .. } => check_capacity(*area, *capacity, sale),
         SeatCommand::Hold { event, hold, choice, promo, bounds, .. } => {
-            if bounds.reservation.is_some() && (!bounds.is_in_person || promo.is_some() || matches!(choice, Choice::Best { .. })) {
-                return Err(malformed("/reservation", "list its seats or areas, without best and promo"));
+            if bounds.reservation.is_some()
+                && (!bounds.is_in_person
+                    || promo.is_some()
+                    || matches!(choice, Choice::Best { .. }))
+            {
+                return Err(malformed(
+                    "/reservation",
+                    "list its seats or areas, without best and promo",
+                ));
             }
             check_hold_slot(*event, *hold)?;
             promo.as_deref().map_or(Ok(()), |code| promos::check_code("/promo", code))?;
             check_choice(choice, sale)
         }
-        SeatCommand::Extend { event, hold, .. } | SeatCommand::Release { event, hold, .. } | SeatCommand::SetTypes { event, hold, .. } => {
-            check_hold_slot(*event, *hold)
-        }
+        SeatCommand::Extend { event, hold, .. }
+        | SeatCommand::Release { event, hold, .. }
+        | SeatCommand::SetTypes { event, hold, .. } => check_hold_slot(*event, *hold),
         SeatCommand::PayBegin { event, hold, order, method, .. } => {
             check_hold_slot(*event, *hold)?;
             new_order(*event, *order)?;
@@ -95,7 +105,8 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
         }
         SeatCommand::Payment(command) => payments::check(command),
         SeatCommand::Queue(command) => queue::check(command),
-        SeatCommand::PayUnknown { event, order, .. } | SeatCommand::Captured { event, order, .. } => check_order_slot(*event, *order),
+        SeatCommand::PayUnknown { event, order, .. }
+        | SeatCommand::Captured { event, order, .. } => check_order_slot(*event, *order),
         SeatCommand::Void { tickets, reason, .. } => {
             chars_at_most("/reason", reason, REASON_CHARS_MAX)?;
             check_tickets(tickets)
@@ -103,17 +114,25 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
         SeatCommand::Block { seats, reason, .. } => {
             chars_at_most("/reason", reason, REASON_CHARS_MAX)?;
             if seats.is_empty() || seats.len() > BLOCK_SEATS_MAX {
-                return Err(malformed("/seats", format!("{} seats: 1 to {BLOCK_SEATS_MAX} are allowed", seats.len())));
+                return Err(malformed(
+                    "/seats",
+                    format!("{} seats: 1 to {BLOCK_SEATS_MAX} are allowed", seats.len()),
+                ));
             }
             check_seats(seats, sale)
         }
         SeatCommand::Reservation { action, .. } => check_reservation(action, sale),
         SeatCommand::Ticket { event, action, .. } => check_ticket(*event, action),
         SeatCommand::Promo { action, .. } => promos::check(action, sale),
-        SeatCommand::SetPolicy { policy, price, reason, .. } => check_policy(policy, *price, reason),
+        SeatCommand::SetPolicy { policy, price, reason, .. } => {
+            check_policy(policy, *price, reason)
+        }
         SeatCommand::OutboxAck { acks } => {
             if acks.len() > ACKS_MAX || !acks.is_sorted_by(|left, right| left.0 < right.0) {
-                return Err(malformed("/acks", format!("at most {ACKS_MAX}, ascending by target, without duplicates")));
+                return Err(malformed(
+                    "/acks",
+                    format!("at most {ACKS_MAX}, ascending by target, without duplicates"),
+                ));
             }
             Ok(())
         }
@@ -126,7 +145,9 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
         #[cfg(debug_assertions)]
         SeatCommand::Next(_) => Ok(()),
         // Audited commands are unwrapped before validation, so this one is nested in another.
-        SeatCommand::Audited(_) => Err(malformed("", "an audited command cannot contain another audited command")),
+        SeatCommand::Audited(_) => {
+            Err(malformed("", "an audited command cannot contain another audited command"))
+        }
     }
 }
 
@@ -135,38 +156,64 @@ pub(crate) fn malformed(pointer: impl Into<String>, detail: impl Into<String>) -
 }
 
 fn check_hold_slot(event: EventId, hold: HoldId) -> Result<(), Rejection> {
-    if event.slot() == hold.slot() { Ok(()) } else { Err(malformed("/hold", "a hold's id must carry the slot of its event")) }
+    if event.slot() == hold.slot() {
+        Ok(())
+    } else {
+        Err(malformed("/hold", "a hold's id must carry the slot of its event"))
+    }
 }
 
 fn check_order_slot(event: EventId, order: OrderId) -> Result<(), Rejection> {
-    if event.slot() == order.slot() { Ok(()) } else { Err(malformed("/order", "an order's id must carry the slot of its event")) }
+    if event.slot() == order.slot() {
+        Ok(())
+    } else {
+        Err(malformed("/order", "an order's id must carry the slot of its event"))
+    }
 }
 
 fn new_order(event: EventId, order: OrderId) -> Result<(), Rejection> {
     check_order_slot(event, order)?;
     if order_of(TicketId(order.0)).1 != 0 {
-        return Err(malformed("/order", "the low 16 bits of an order's id must be zero: they number its tickets"));
+        return Err(malformed(
+            "/order",
+            "the low 16 bits of an order's id must be zero: they number its tickets",
+        ));
     }
     Ok(())
 }
 
 fn chars_at_most(pointer: &str, text: &str, most: usize) -> Result<(), Rejection> {
     let count = text.chars().count();
-    if count <= most { Ok(()) } else { Err(malformed(pointer, format!("{count} characters: at most {most} are allowed"))) }
+    if count <= most {
+        Ok(())
+    } else {
+        Err(malformed(pointer, format!("{count} characters: at most {most} are allowed")))
+    }
 }
 
 fn at_most(pointer: &str, text: &str, bytes: usize) -> Result<(), Rejection> {
-    if text.len() <= bytes { Ok(()) } else { Err(malformed(pointer, format!("{} bytes: at most {bytes} are allowed", text.len()))) }
+    if text.len() <= bytes {
+        Ok(())
+    } else {
+        Err(malformed(pointer, format!("{} bytes: at most {bytes} are allowed", text.len())))
+    }
 }
 
-fn check_reservation(action: &ReservationAction, sale: Option<&EventSale>) -> Result<(), Rejection> {
+fn check_reservation(
+    action: &ReservationAction,
+    sale: Option<&EventSale>,
+) -> Result<(), Rejection> {
     match action {
-        ReservationAction::Create { name, .. } if !name.contains(char::is_alphanumeric) => Err(malformed("/name", "enter a name")),
+        ReservationAction::Create { name, .. } if !name.contains(char::is_alphanumeric) => {
+            Err(malformed("/name", "enter a name"))
+        }
         ReservationAction::Create { name, note, .. } => {
             chars_at_most("/name", name, PERSON_NAME_CHARS_MAX)?;
             chars_at_most("/note", note, REASON_CHARS_MAX)
         }
-        ReservationAction::Release { seats, areas } => check_choice(&Choice::Chosen { seats: seats.clone(), areas: areas.clone() }, sale),
+        ReservationAction::Release { seats, areas } => {
+            check_choice(&Choice::Chosen { seats: seats.clone(), areas: areas.clone() }, sale)
+        }
     }
 }
 
@@ -175,20 +222,31 @@ fn check_policy(policy: &Policy, price: Option<u64>, reason: &str) -> Result<(),
     if price.is_some_and(|price| price > PRICE_MAX) {
         return Err(malformed("/price", format!("at most {PRICE_MAX} minor units")));
     }
-    policy.invalid_field(price).map_or(Ok(()), |InvalidField { pointer, detail }| Err(malformed(format!("/policy{pointer}"), detail)))
+    policy.invalid_field(price).map_or(Ok(()), |InvalidField { pointer, detail }| {
+        Err(malformed(format!("/policy{pointer}"), detail))
+    })
 }
 
-fn check_capacity(area: AreaIndex, capacity: u32, sale: Option<&EventSale>) -> Result<(), Rejection> {
+fn check_capacity(
+    area: AreaIndex,
+    capacity: u32,
+    sale: Option<&EventSale>,
+) -> Result<(), Rejection> {
     if sale.is_some_and(|sale| area.0 >= sale.seating.area_count()) {
         return Err(malformed("/area", "the event's plan has no such area"));
     }
-    if capacity > AREA_CAPACITY_MAX { Err(malformed("/capacity", format!("at most {AREA_CAPACITY_MAX}"))) } else { Ok(()) }
+    if capacity > AREA_CAPACITY_MAX {
+        Err(malformed("/capacity", format!("at most {AREA_CAPACITY_MAX}")))
+    } else {
+        Ok(())
+    }
 }
 
 fn check_ticket(event: EventId, action: &TicketAction) -> Result<(), Rejection> {
     let ticket = match action {
         TicketAction::Scan(scan) => {
-            // The code of another event names a ticket that does not exist here. The scan itself reports that.
+            // The code of another event names a ticket that does not exist here. The scan itself
+            // reports that.
             return check_gate(&scan.gate);
         }
         TicketAction::Offer { ticket, to: email, .. }
@@ -205,13 +263,22 @@ fn check_ticket(event: EventId, action: &TicketAction) -> Result<(), Rejection> 
         TicketAction::SetGate { gate, users, .. } => {
             check_gate(gate)?;
             if users.len() > GATE_USERS_MAX {
-                return Err(malformed("/users", format!("{} people: at most {GATE_USERS_MAX} are allowed", users.len())));
+                return Err(malformed(
+                    "/users",
+                    format!("{} people: at most {GATE_USERS_MAX} are allowed", users.len()),
+                ));
             }
             return Ok(());
         }
-        TicketAction::Withdraw { ticket, .. } | TicketAction::Reissue { ticket, .. } | TicketAction::HandOver { ticket, .. } => ticket,
+        TicketAction::Withdraw { ticket, .. }
+        | TicketAction::Reissue { ticket, .. }
+        | TicketAction::HandOver { ticket, .. } => ticket,
     };
-    if event.slot() == ticket.slot() { Ok(()) } else { Err(malformed("/ticket", "a ticket's id must carry the slot of its event")) }
+    if event.slot() == ticket.slot() {
+        Ok(())
+    } else {
+        Err(malformed("/ticket", "a ticket's id must carry the slot of its event"))
+    }
 }
 
 fn check_gate(name: &str) -> Result<(), Rejection> {
@@ -225,7 +292,10 @@ fn check_choice(choice: &Choice, sale: Option<&EventSale>) -> Result<(), Rejecti
     match choice {
         Choice::Best { quantity, section, .. } => {
             if *quantity == 0 || *quantity > HOLD_ITEMS_MAX {
-                return Err(malformed("/best/quantity", format!("{quantity}: 1 to {HOLD_ITEMS_MAX} are allowed")));
+                return Err(malformed(
+                    "/best/quantity",
+                    format!("{quantity}: 1 to {HOLD_ITEMS_MAX} are allowed"),
+                ));
             }
             match (section, sale) {
                 (Some(section), Some(sale)) if section.0 >= sale.seating.section_count() => {
@@ -241,7 +311,10 @@ fn check_choice(choice: &Choice, sale: Option<&EventSale>) -> Result<(), Rejecti
                 return Err(malformed("/seats", "choose at least one seat or place"));
             }
             if items > u64::from(HOLD_ITEMS_MAX) {
-                return Err(malformed("/seats", format!("{items} seats and places: at most {HOLD_ITEMS_MAX} are allowed")));
+                return Err(malformed(
+                    "/seats",
+                    format!("{items} seats and places: at most {HOLD_ITEMS_MAX} are allowed"),
+                ));
             }
             check_seats(seats, sale)?;
             check_areas(areas, sale)
@@ -277,12 +350,21 @@ fn check_areas(areas: &[(AreaIndex, u32)], sale: Option<&EventSale>) -> Result<(
 }
 
 fn check_tickets(tickets: &[TicketId]) -> Result<(), Rejection> {
-    let Some(&first) = tickets.first() else { return Err(malformed("/tickets", "name at least one ticket")) };
+    let Some(&first) = tickets.first() else {
+        return Err(malformed("/tickets", "name at least one ticket"));
+    };
     if tickets.len() > HOLD_ITEMS_MAX as usize {
-        return Err(malformed("/tickets", format!("{} tickets: at most {HOLD_ITEMS_MAX} are allowed", tickets.len())));
+        return Err(malformed(
+            "/tickets",
+            format!("{} tickets: at most {HOLD_ITEMS_MAX} are allowed", tickets.len()),
+        ));
     }
-    if let Some(place) = tickets.iter().position(|&ticket| order_of(ticket).0 != order_of(first).0) {
-        return Err(malformed(format!("/tickets/{place}"), "all tickets must belong to the same order"));
+    if let Some(place) = tickets.iter().position(|&ticket| order_of(ticket).0 != order_of(first).0)
+    {
+        return Err(malformed(
+            format!("/tickets/{place}"),
+            "all tickets must belong to the same order",
+        ));
     }
     match first_repeat(tickets) {
         Some(place) => Err(malformed(format!("/tickets/{place}"), "the ticket is listed twice")),

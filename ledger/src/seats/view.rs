@@ -49,7 +49,8 @@ impl SeatLedger {
         self.event(event)?.ticket(ticket)
     }
 
-    /// A frozen copy of an event's sale. Reading all of it does not block the application of entries.
+    /// A frozen copy of an event's sale. Reading all of it does not block the application of
+    /// entries.
     pub fn frozen(&self, event: EventId) -> Option<Arc<EventSale>> {
         self.events.get(&event).cloned()
     }
@@ -57,46 +58,92 @@ impl SeatLedger {
     /// Tickets of all events that are offered to this e-mail address.
     pub fn offers_to(&self, email: &str) -> Vec<TicketRecord> {
         let events = self.events.values();
-        events.flat_map(|sale| sale.offers_to(email, self.now.at).into_iter().filter_map(|ticket| sale.ticket(ticket))).collect()
+        events
+            .flat_map(|sale| {
+                sale.offers_to(email, self.now.at)
+                    .into_iter()
+                    .filter_map(|ticket| sale.ticket(ticket))
+            })
+            .collect()
     }
 
-    /// Payment attempts that need the payment worker: at most `pinned` that keep seats pinned, then at most `owed` that must be captured or
-    /// cancelled, ordered by id. The cost is proportional to the size of the result.
+    /// Payment attempts that need the payment worker: at most `pinned` that keep seats pinned, then
+    /// at most `owed` that must be captured or cancelled, ordered by id. The cost is proportional
+    /// to the size of the result.
     pub fn open_attempts(&self, pinned: usize, owed: usize) -> Vec<OpenAttempt> {
         let mut open = self.attempts_ending_by(Steady(u64::MAX), pinned);
         self.with_schedule(|schedule| {
-            open.extend(schedule.owed.iter().take(owed).filter_map(|key| self.open_attempt(key.event, key.order, key.id)))
+            open.extend(
+                schedule
+                    .owed
+                    .iter()
+                    .take(owed)
+                    .filter_map(|key| self.open_attempt(key.event, key.order, key.id)),
+            )
         });
         open
     }
 
     /// The first `max` of the attempts that are given up by this time unless they are decided.
     pub fn attempts_ending_by(&self, time: Steady, max: usize) -> Vec<OpenAttempt> {
-        let last = |event, order| self.open_attempt(event, order, self.event(event)?.orders.get(&order)?.attempts.last()?.id);
+        let last = |event, order| {
+            self.open_attempt(
+                event,
+                order,
+                self.event(event)?.orders.get(&order)?.attempts.last()?.id,
+            )
+        };
         self.with_schedule(|schedule| {
-            schedule.give_ups.iter().take_while(|due| due.at <= time).take(max).filter_map(|due| last(due.event, due.order)).collect()
+            schedule
+                .give_ups
+                .iter()
+                .take_while(|due| due.at <= time)
+                .take(max)
+                .filter_map(|due| last(due.event, due.order))
+                .collect()
         })
     }
 
     /// The `max` attempts that have waited longest for the provider's rate limit.
     pub fn queued_attempts(&self, max: usize) -> Vec<OpenAttempt> {
         self.with_schedule(|schedule| {
-            schedule.queued.iter().take(max).filter_map(|(_, key)| self.open_attempt(key.event, key.order, key.id)).collect()
+            schedule
+                .queued
+                .iter()
+                .take(max)
+                .filter_map(|(_, key)| self.open_attempt(key.event, key.order, key.id))
+                .collect()
         })
     }
 
     /// One payment attempt, if it still needs the payment worker.
-    pub fn open_attempt(&self, event: EventId, order: OrderId, attempt: AttemptId) -> Option<OpenAttempt> {
+    pub fn open_attempt(
+        &self,
+        event: EventId,
+        order: OrderId,
+        attempt: AttemptId,
+    ) -> Option<OpenAttempt> {
         let sale = self.event(event)?;
         let order = sale.orders.get(&order)?;
-        let attempt = order.attempts.iter().find(|known| known.id == attempt && known.is_open())?.clone();
+        let attempt =
+            order.attempts.iter().find(|known| known.id == attempt && known.is_open())?.clone();
         let total = order.total;
         let currency = sale.terms.currency;
-        let must_cancel = attempt.must_cancel || (attempt.state == AttemptState::Authorized && order.is_fully_refunded());
-        Some(OpenAttempt { event, order: order.id, user: order.user, total, currency, attempt, must_cancel })
+        let must_cancel = attempt.must_cancel
+            || (attempt.state == AttemptState::Authorized && order.is_fully_refunded());
+        Some(OpenAttempt {
+            event,
+            order: order.id,
+            user: order.user,
+            total,
+            currency,
+            attempt,
+            must_cancel,
+        })
     }
 
-    /// Refunds to request from the provider, ordered by id, at most `max`. Their payments have been captured.
+    /// Refunds to request from the provider, ordered by id, at most `max`. Their payments have been
+    /// captured.
     pub fn open_refunds(&self, max: usize) -> Vec<OpenRefund> {
         self.with_schedule(|schedule| self.refunds_of(&schedule.refunds, RefundId(0), max))
     }
@@ -107,20 +154,41 @@ impl SeatLedger {
     }
 
     /// One refund of a captured payment, in any state.
-    pub fn open_refund(&self, event: EventId, order: OrderId, refund: RefundId) -> Option<OpenRefund> {
+    pub fn open_refund(
+        &self,
+        event: EventId,
+        order: OrderId,
+        refund: RefundId,
+    ) -> Option<OpenRefund> {
         let sale = self.event(event)?;
         let known = sale.orders.get(&order)?;
         let paid = known.captured()?;
         let refund = known.refund(refund)?.clone();
         let reference = paid.reference.clone();
         let currency = sale.terms.currency;
-        Some(OpenRefund { event, order, attempt: paid.id, reference, currency, is_disputed: known.is_disputed(), refund })
+        Some(OpenRefund {
+            event,
+            order,
+            attempt: paid.id,
+            reference,
+            currency,
+            is_disputed: known.is_disputed(),
+            refund,
+        })
     }
 
-    /// The number of orders whose buyers lack money because a refund failed. Money that waits at the box office is no fault.
+    /// The number of orders whose buyers lack money because a refund failed. Money that waits at
+    /// the box office is no fault.
     pub fn owing_count(&self) -> usize {
         let order = |&(event, order): &(EventId, OrderId)| self.event(event)?.order_ref(order);
-        self.with_schedule(|schedule| schedule.owing.iter().filter_map(order).filter(|order| order.in_person.is_none()).count())
+        self.with_schedule(|schedule| {
+            schedule
+                .owing
+                .iter()
+                .filter_map(order)
+                .filter(|order| order.in_person.is_none())
+                .count()
+        })
     }
 
     /// The number of orders with an undecided dispute.
@@ -130,12 +198,16 @@ impl SeatLedger {
 
     /// The number of an event's orders with a failed refund that is still owed.
     pub fn owing_count_of(&self, event: EventId) -> usize {
-        self.with_schedule(|schedule| schedule.owing.range((event, OrderId(0))..=(event, OrderId(u128::MAX))).count())
+        self.with_schedule(|schedule| {
+            schedule.owing.range((event, OrderId(0))..=(event, OrderId(u128::MAX))).count()
+        })
     }
 
     /// The number of an event's orders with an undecided dispute.
     pub fn disputed_count_of(&self, event: EventId) -> usize {
-        self.with_schedule(|schedule| schedule.disputed.range((event, OrderId(0))..=(event, OrderId(u128::MAX))).count())
+        self.with_schedule(|schedule| {
+            schedule.disputed.range((event, OrderId(0))..=(event, OrderId(u128::MAX))).count()
+        })
     }
 
     /// The first cancelled event with orders that still have to be refunded.
@@ -174,7 +246,12 @@ impl SeatLedger {
         }
     }
 
-    fn refunds_of(&self, refunds: &BTreeSet<OrderPart<RefundId>>, from: RefundId, max: usize) -> Vec<OpenRefund> {
+    fn refunds_of(
+        &self,
+        refunds: &BTreeSet<OrderPart<RefundId>>,
+        from: RefundId,
+        max: usize,
+    ) -> Vec<OpenRefund> {
         let refunds = refunds.range(OrderPart { id: from, event: EventId(0), order: OrderId(0) }..);
         refunds.filter_map(|key| self.open_refund(key.event, key.order, key.id)).take(max).collect()
     }

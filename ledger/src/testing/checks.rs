@@ -1,4 +1,5 @@
-//! Checks that the tests of all three machines share: round trips through the encoding, snapshots, and replays.
+//! Checks that the tests of all three machines share: round trips through the encoding, snapshots,
+//! and replays.
 //!
 //! With `UPDATE_SEEDS` set, the round trips also write their bytes to `fuzz/ledger-seeds.txt`.
 
@@ -22,7 +23,8 @@ pub(crate) fn frames<M: Machine>(ledger: &M) -> Vec<Vec<u8>> {
     frames
 }
 
-/// A ledger that was read from this one's snapshot. Checks that it is sound, and has the same digest and snapshot.
+/// A ledger that was read from this one's snapshot. Checks that it is sound, and has the same
+/// digest and snapshot.
 pub(crate) fn restore<M: Machine>(ledger: &M) -> M {
     let written = frames(&ledger.clone());
     let copy = M::read_snapshot(&mut written.iter().cloned()).unwrap();
@@ -40,7 +42,12 @@ pub(crate) fn apply_recorded<M: Machine>(
 ) -> Reply<M::Outcome> {
     if env::var_os("FREEZE_CORPUS").is_some() {
         let is_first = ledger.digest() == M::default().digest();
-        std::println!("record {} {is_first} {} {}", machine_name::<M>(), at.0, Hex(&M::encode_command(command)));
+        std::println!(
+            "record {} {is_first} {} {}",
+            machine_name::<M>(),
+            at.0,
+            Hex(&M::encode_command(command))
+        );
     }
     ledger.apply(at, command, changes)
 }
@@ -60,25 +67,50 @@ pub(crate) fn ledger_after<M: Machine>(commands: &[M::Command]) -> M {
     ledger
 }
 
-/// Checks that commands, outcomes and a ledger are decoded as they were encoded. Returns the restored ledger. `name` is that of the seeds.
-pub(crate) fn check_round_trips<M>(name: &str, commands: &[M::Command], outcomes: &[M::Outcome], ledger: &M) -> M
+/// Checks that commands, outcomes and a ledger are decoded as they were encoded. Returns the
+/// restored ledger. `name` is that of the seeds.
+pub(crate) fn check_round_trips<M>(
+    name: &str,
+    commands: &[M::Command],
+    outcomes: &[M::Outcome],
+    ledger: &M,
+) -> M
 where
     M: Machine<Command: Debug + PartialEq, Outcome: Clone + Debug + PartialEq>,
 {
     let machine = machine_name::<M>();
-    write_seeds(&format!("{machine}_command"), name, commands.iter().map(encode_command::<M>).collect());
-    let replies = outcomes.iter().enumerate().map(|(number, outcome)| Reply { outcome: outcome.clone(), replayed: number % 2 == 1 });
-    write_seeds(&format!("{machine}_reply"), name, replies.map(|reply| encode_reply::<M>(&reply)).collect());
+    write_seeds(
+        &format!("{machine}_command"),
+        name,
+        commands.iter().map(encode_command::<M>).collect(),
+    );
+    let replies = outcomes
+        .iter()
+        .enumerate()
+        .map(|(number, outcome)| Reply { outcome: outcome.clone(), replayed: number % 2 == 1 });
+    write_seeds(
+        &format!("{machine}_reply"),
+        name,
+        replies.map(|reply| encode_reply::<M>(&reply)).collect(),
+    );
+
     // In a seed, each frame follows its length in four bytes.
-    let snapshot = frames(ledger).iter().flat_map(|frame| [&(frame.len() as u32).to_be_bytes(), &**frame].concat()).collect();
+    let snapshot = frames(ledger)
+        .iter()
+        .flat_map(|frame| [&(frame.len() as u32).to_be_bytes(), &**frame].concat())
+        .collect();
     write_seeds(&format!("{machine}_snapshot"), name, Vec::from([snapshot]));
     restore(ledger)
 }
 
-/// Applies commands to two ledgers, and from step `cut` on also to one that was restored from a snapshot. Checks that all three agree.
-/// `next` returns the microseconds that pass before a step, and its command.
-pub(crate) fn check_replay<M, S>(steps: Vec<S>, cut: usize, mut next: impl FnMut(&M, usize, S) -> (u64, M::Command))
-where
+/// Applies commands to two ledgers, and from step `cut` on also to one that was restored from a
+/// snapshot. Checks that all three agree. `next` returns the microseconds that pass before a step,
+/// and its command.
+pub(crate) fn check_replay<M, S>(
+    steps: Vec<S>,
+    cut: usize,
+    mut next: impl FnMut(&M, usize, S) -> (u64, M::Command),
+) where
     M: Machine<Command: Debug + PartialEq, Outcome: Debug + PartialEq>,
 {
     let cut = cut % steps.len();
@@ -94,10 +126,14 @@ where
         encode_command::<M>(&command);
         let reply = ledger.apply(at, &command, &mut Vec::new());
         encode_reply::<M>(&reply);
-        others.iter_mut().for_each(|other| assert_eq!(other.apply(at, &command, &mut Vec::new()), reply));
+        others
+            .iter_mut()
+            .for_each(|other| assert_eq!(other.apply(at, &command, &mut Vec::new()), reply));
         assert_eq!(ledger.check_invariants(), Ok(()));
     }
-    others.iter().for_each(|other| assert_eq!((other.digest(), frames(other)), (ledger.digest(), frames(&ledger))));
+    others.iter().for_each(|other| {
+        assert_eq!((other.digest(), frames(other)), (ledger.digest(), frames(&ledger)))
+    });
 }
 
 /// Encodes a command, and checks that it is decoded to the same value.
@@ -113,17 +149,25 @@ fn encode_reply<M: Machine<Outcome: Debug + PartialEq>>(reply: &Reply<M::Outcome
     bytes
 }
 
-/// Replaces the seeds of a fuzz target that have this name, if `UPDATE_SEEDS` is set. They share one line of the file.
+/// Replaces the seeds of a fuzz target that have this name, if `UPDATE_SEEDS` is set. They share
+/// one line of the file.
 pub(crate) fn write_seeds(target: &str, name: &str, seeds: Vec<Vec<u8>>) {
-    static FILE: Mutex<&str> = Mutex::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../fuzz/ledger-seeds.txt"));
+    static FILE: Mutex<&str> =
+        Mutex::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../fuzz/ledger-seeds.txt"));
     if env::var_os("UPDATE_SEEDS").is_none() {
         return;
     }
+
     let path = FILE.lock().unwrap();
     let key = format!("{target} {name} ");
     let old = fs::read_to_string(*path).unwrap();
-    let new = key.clone() + &seeds.iter().map(|seed| format!("{}", Hex(seed))).collect::<Vec<_>>().join(" ");
-    let mut lines: Vec<&str> = old.lines().filter(|line| !line.starts_with(&key)).chain((!seeds.is_empty()).then_some(&*new)).collect();
+    let new = key.clone()
+        + &seeds.iter().map(|seed| format!("{}", Hex(seed))).collect::<Vec<_>>().join(" ");
+    let mut lines: Vec<&str> = old
+        .lines()
+        .filter(|line| !line.starts_with(&key))
+        .chain((!seeds.is_empty()).then_some(&*new))
+        .collect();
     lines.sort_unstable();
     fs::write(*path, lines.join("\n") + "\n").unwrap();
 }

@@ -1,6 +1,7 @@
-//! A feature level above the newest of this version, for the test of a rolling upgrade: a new command, a new field of an existing command,
-//! and a changed rule. It exists only in builds with debug assertions. A process behaves like an old build until it calls [`enable`],
-//! which only a test program does, and like a newer build afterwards.
+//! A feature level above the newest of this version, for the test of a rolling upgrade: a new
+//! command, a new field of an existing command, and a changed rule. It exists only in builds with
+//! debug assertions. A process behaves like an old build until it calls [`enable`], which only a
+//! test program does, and like a newer build afterwards.
 
 use alloc::boxed::Box;
 use alloc::vec;
@@ -75,7 +76,10 @@ pub fn upgrade_command(command: SeatCommand) -> SeatCommand {
     let seat = seats.first().copied().unwrap_or(SeatIndex(0));
     match REASONS.iter().position(|known| known == reason) {
         Some(0) => SeatCommand::Next(Next::BlockSeat { event, seat }),
-        Some(_) => SeatCommand::Next(Next::BlockAlso { block: Box::new(command), also: SeatIndex(seat.0 + 1) }),
+        Some(_) => SeatCommand::Next(Next::BlockAlso {
+            block: Box::new(command),
+            also: SeatIndex(seat.0 + 1),
+        }),
         None => command,
     }
 }
@@ -124,7 +128,8 @@ impl<'b, C> Decode<'b, C> for Next {
         if !is_enabled() {
             return Err(minicbor::decode::Error::unknown_variant(NUMBER));
         }
-        <(EventId, SeatIndex)>::decode(decoder, context).map(|(event, seat)| Self::BlockSeat { event, seat })
+        <(EventId, SeatIndex)>::decode(decoder, context)
+            .map(|(event, seat)| Self::BlockSeat { event, seat })
     }
 }
 
@@ -141,13 +146,22 @@ impl<C> CborLen<C> for Next {
 const NUMBER: i64 = 100;
 
 /// Replaces a command, or the command inside an audited one.
-fn replace(command: &SeatCommand, with: impl FnOnce(&SeatCommand) -> Option<SeatCommand>) -> Option<SeatCommand> {
+fn replace(
+    command: &SeatCommand,
+    with: impl FnOnce(&SeatCommand) -> Option<SeatCommand>,
+) -> Option<SeatCommand> {
     let SeatCommand::Audited(asked) = command else { return with(command) };
     let inner = Box::new(with(&asked.command)?);
-    Some(SeatCommand::Audited(Audited { command: inner, address: asked.address.clone(), actor: asked.actor, version: asked.version }))
+    Some(SeatCommand::Audited(Audited {
+        command: inner,
+        address: asked.address.clone(),
+        actor: asked.actor,
+        version: asked.version,
+    }))
 }
 
-/// The offset of the command, or of the command inside an audited one, after the version byte. The byte there holds the number of fields.
+/// The offset of the command, or of the command inside an audited one, after the version byte. The
+/// byte there holds the number of fields.
 fn start(bytes: &[u8]) -> Option<usize> {
     let mut decoder = Decoder::new(bytes.get(1..)?);
     decoder.array().ok()?;
@@ -193,7 +207,8 @@ fn decode_new(bytes: &[u8]) -> Option<SeatCommand> {
     old[start] -= 1;
     let also = decoder.decode().ok()?;
     replace(&codec::decode(&old).ok()?, |command| {
-        let block = matches!(command, SeatCommand::Block { .. }).then(|| Box::new(command.clone()))?;
+        let block =
+            matches!(command, SeatCommand::Block { .. }).then(|| Box::new(command.clone()))?;
         Some(SeatCommand::Next(Next::BlockAlso { block, also }))
     })
 }
@@ -212,11 +227,20 @@ mod tests {
             action: BlockAction::Block,
             reason: "next field".into(),
         };
-        let plain = SeatCommand::Next(Next::BlockAlso { block: Box::new(block), also: SeatIndex(5) });
-        let audited = Audited { actor: UserId(6), address: "192.0.2.1".into(), version: None, command: Box::new(plain.clone()) };
+        let plain =
+            SeatCommand::Next(Next::BlockAlso { block: Box::new(block), also: SeatIndex(5) });
+        let audited = Audited {
+            actor: UserId(6),
+            address: "192.0.2.1".into(),
+            version: None,
+            command: Box::new(plain.clone()),
+        };
         let commands = [plain, SeatCommand::Audited(audited)];
         let encoded = commands.each_ref().map(encode);
-        assert!(encoded.iter().all(|bytes| matches!(codec::decode::<SeatCommand>(bytes), Err(codec::CodecError::Unknown(_)))));
+        assert!(encoded.iter().all(|bytes| matches!(
+            codec::decode::<SeatCommand>(bytes),
+            Err(codec::CodecError::Unknown(_))
+        )));
         assert_eq!(encoded.each_ref().map(|bytes| decode_new(bytes)), commands.map(Some));
     }
 }

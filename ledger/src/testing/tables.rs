@@ -1,5 +1,6 @@
-//! Text tables for tests: one command per line, with its expected reply. `verb key=value ... => reply`. `#` starts a comment, empty lines
-//! are skipped, and `---` resets the machine.
+//! Text tables for tests: one command per line, with its expected reply.
+//! `verb key=value ... => reply`. `#` starts a comment, empty lines are skipped, and `---` resets
+//! the machine.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -19,7 +20,10 @@ pub(crate) struct Line<'a> {
 impl<'a> Line<'a> {
     fn parse(command: &'a str) -> Self {
         let mut words = command.split_whitespace();
-        Self { verb: words.next().unwrap(), arguments: words.map(|word| word.split_once('=').unwrap_or((word, ""))).collect() }
+        Self {
+            verb: words.next().unwrap(),
+            arguments: words.map(|word| word.split_once('=').unwrap_or((word, ""))).collect(),
+        }
     }
 
     pub fn text(&self, key: &str) -> Option<&'a str> {
@@ -28,7 +32,9 @@ impl<'a> Line<'a> {
 
     /// The value of an argument as a number.
     pub fn number(&self, key: &str, default: u64) -> u64 {
-        self.text(key).map_or(default, |text| text.parse().unwrap_or_else(|_| panic!("{key}={text} is no number")))
+        self.text(key).map_or(default, |text| {
+            text.parse().unwrap_or_else(|_| panic!("{key}={text} is no number"))
+        })
     }
 
     /// The value of an argument as text. `x*201` means 201 times x.
@@ -42,7 +48,12 @@ impl<'a> Line<'a> {
 }
 
 /// Runs a table. `reset` creates a machine; `run` applies a line and returns the reply as text.
-pub(crate) fn run<S>(name: &str, table: &str, mut reset: impl FnMut() -> S, mut run: impl FnMut(&mut S, &Line<'_>) -> String) -> usize {
+pub(crate) fn run<S>(
+    name: &str,
+    table: &str,
+    mut reset: impl FnMut() -> S,
+    mut run: impl FnMut(&mut S, &Line<'_>) -> String,
+) -> usize {
     let mut state = reset();
     let mut wrong = 0;
     let mut count = 0;
@@ -54,10 +65,15 @@ pub(crate) fn run<S>(name: &str, table: &str, mut reset: impl FnMut() -> S, mut 
         if line.is_empty() || line == "---" {
             continue;
         }
-        let (command, expected) = line.split_once("=>").unwrap_or_else(|| panic!("{name}:{}: no =>", number + 1));
+        let (command, expected) =
+            line.split_once("=>").unwrap_or_else(|| panic!("{name}:{}: no =>", number + 1));
         let reply = run(&mut state, &Line::parse(command));
         if reply != expected.trim() {
-            println!("{name}:{}: {command}\n   expected: {}\n   actual:   {reply}", number + 1, expected.trim());
+            println!(
+                "{name}:{}: {command}\n   expected: {}\n   actual:   {reply}",
+                number + 1,
+                expected.trim()
+            );
             wrong += 1;
         }
         count += 1;

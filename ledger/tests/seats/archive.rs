@@ -1,6 +1,9 @@
-//! An event leaves memory and comes back: one test for each rule, and random commands that cannot tell the difference.
+//! An event leaves memory and comes back: one test for each rule, and random commands that cannot
+//! tell the difference.
 
-use boxoffice_ledger::command::{ArchiveCommand, ArchiveFile, Audited, PaymentCommand, SeatCommand};
+use boxoffice_ledger::command::{
+    ArchiveCommand, ArchiveFile, Audited, PaymentCommand, SeatCommand,
+};
 use boxoffice_ledger::ids::{ArchiveId, Request, RequestId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::orders::{Actor, RefundReport};
@@ -34,7 +37,15 @@ fn run(ledger: &mut SeatLedger, command: &ArchiveCommand) -> SeatOutcome {
 /// A ledger after these lines, and after user 1 has bought two tickets.
 fn after(lines: &[&str]) -> SeatLedger {
     let mut script = Script::new(house::on_sale(&house::plan(random::HOUSE), &house::terms()));
-    for line in ["hold A1 A2 user=1 id=h1", "pay h1 user=1", "confirm o1 p1 10000 ref=pi_1", "captured o1 p1"].iter().chain(lines) {
+    for line in [
+        "hold A1 A2 user=1 id=h1",
+        "pay h1 user=1",
+        "confirm o1 p1 10000 ref=pi_1",
+        "captured o1 p1",
+    ]
+    .iter()
+    .chain(lines)
+    {
         let reply = script.run(line);
         assert!(!reply.starts_with("refused"), "{line}: {reply}");
     }
@@ -44,7 +55,10 @@ fn after(lines: &[&str]) -> SeatLedger {
 
 fn deliver(ledger: &mut SeatLedger) {
     let last = |target| (target, ledger.outbox_records(target, usize::MAX).last().unwrap().0);
-    apply(ledger, &SeatCommand::OutboxAck { acks: ledger.outbox_targets().into_iter().map(last).collect() });
+    apply(
+        ledger,
+        &SeatCommand::OutboxAck { acks: ledger.outbox_targets().into_iter().map(last).collect() },
+    );
 }
 
 /// Does what the payment worker and the outbox worker do.
@@ -54,17 +68,35 @@ fn settle(ledger: &mut SeatLedger) {
         let order = open.order;
         let attempt = open.attempt.id;
         let voided = SeatCommand::Payment(PaymentCommand::Voided { event, order, attempt });
-        apply(ledger, &if open.must_cancel { voided } else { SeatCommand::Captured { event, order, attempt } });
+        apply(
+            ledger,
+            &if open.must_cancel {
+                voided
+            } else {
+                SeatCommand::Captured { event, order, attempt }
+            },
+        );
     }
     for open in ledger.open_refunds(usize::MAX) {
         let refund = Some(open.refund.id);
         let amount = open.refund.amount;
         let state = RefundState::Done;
-        let refunds =
-            vec![RefundReport { reference: open.refund.id.to_string(), refund, tickets: vec![], amount, state, code: String::new() }];
+        let refunds = vec![RefundReport {
+            reference: open.refund.id.to_string(),
+            refund,
+            tickets: vec![],
+            amount,
+            state,
+            code: String::new(),
+        }];
         apply(
             ledger,
-            &SeatCommand::Payment(PaymentCommand::RefundsReported { event: event(), order: open.order, refunds, organiser: user_id(9) }),
+            &SeatCommand::Payment(PaymentCommand::RefundsReported {
+                event: event(),
+                order: open.order,
+                refunds,
+                organiser: user_id(9),
+            }),
         );
     }
     deliver(ledger);
@@ -79,12 +111,24 @@ struct File {
 
 fn write_file(ledger: &SeatLedger) -> File {
     let encoded = ledger.archive_codec().encode(ledger.event(event()).unwrap()).unwrap();
-    let id = ArchiveId::new(SLOT, &[encoded.file_digest.0.to_be_bytes(); 2].concat().try_into().unwrap());
+    let id = ArchiveId::new(
+        SLOT,
+        &[encoded.file_digest.0.to_be_bytes(); 2].concat().try_into().unwrap(),
+    );
     let file = ArchiveFile { id, bytes: encoded.content.len() as u32, digest: encoded.file_digest };
-    let piece =
-        |(number, bytes): (u32, &[u8])| ArchiveCommand::Recall { event: event(), file: id, offset: number * 100, bytes: bytes.to_vec() };
+    let piece = |(number, bytes): (u32, &[u8])| ArchiveCommand::Recall {
+        event: event(),
+        file: id,
+        offset: number * 100,
+        bytes: bytes.to_vec(),
+    };
     File {
-        archive: ArchiveCommand::Archive { event: event(), file, digest: encoded.digest, fences: ledger.stubs().fences() },
+        archive: ArchiveCommand::Archive {
+            event: event(),
+            file,
+            digest: encoded.digest,
+            fences: ledger.stubs().fences(),
+        },
         pieces: (0..).zip(encoded.content.chunks(100)).map(piece).collect(),
         content: encoded.content,
     }
@@ -127,7 +171,12 @@ fn refund(actor: Actor, reason: &str) -> SeatCommand {
         step: 0,
     });
     match actor {
-        Actor::Staff(actor) => SeatCommand::Audited(Audited { actor, address: String::new(), version: None, command: Box::new(command) }),
+        Actor::Staff(actor) => SeatCommand::Audited(Audited {
+            actor,
+            address: String::new(),
+            version: None,
+            command: Box::new(command),
+        }),
         _ => command,
     }
 }
@@ -142,7 +191,13 @@ fn refunded(ledger: &SeatLedger) -> u64 {
 
 #[track_caller]
 fn assert_refused(outcome: &SeatOutcome, words: &str) {
-    assert!(matches!(outcome, SeatOutcome::Rejected(Rejection::WrongState { detail }) if detail.contains(words)), "{outcome:?}");
+    assert!(
+        matches!(
+            outcome,
+            SeatOutcome::Rejected(Rejection::WrongState { detail }) if detail.contains(words)
+        ),
+        "{outcome:?}"
+    );
 }
 
 #[test]
@@ -150,20 +205,36 @@ fn an_event_with_anything_open_stays_in_memory() {
     for (lines, words) in [
         (&["hold A3 user=2 id=h2"][..], "holds seats"),
         (&["offer o1/0 user=1 to=b@x"], "is offered"),
-        (&["hold A3 user=2 id=h2", "pay h2 user=2 order=o2 attempt=p2", "confirm o2 p2 5000"], "payment in progress"),
+        (
+            &["hold A3 user=2 id=h2", "pay h2 user=2 order=o2 attempt=p2", "confirm o2 p2 5000"],
+            "payment in progress",
+        ),
         (&["refund o1 o1/0 user=1 id=r1"], "refund in progress"),
         (&["refund o1 o1/0 user=1 id=r1", "norefund o1 r1 amount=5000"], "still owed"),
         (&["dispute o1 d1 Open amount=10000"], "undecided dispute"),
         (&["cancel"], "must still be refunded"),
     ] {
-        let (mut ledger, ArchiveCommand::Archive { file, digest, .. }) = (after(lines), write_file(&after(&[])).archive) else {
+        let (mut ledger, ArchiveCommand::Archive { file, digest, .. }) =
+            (after(lines), write_file(&after(&[])).archive)
+        else {
             unreachable!()
         };
-        assert_refused(&run(&mut ledger, &ArchiveCommand::Archive { event: event(), file, digest, fences: 0 }), words);
+        assert_refused(
+            &run(&mut ledger, &ArchiveCommand::Archive { event: event(), file, digest, fences: 0 }),
+            words,
+        );
     }
+
     let mut ledger = after(&[]);
     let action = TicketAction::Reissue { ticket: ticket_id("o1/0"), user: user_id(1) };
-    apply(&mut ledger, &SeatCommand::Ticket { request: Request { id: RequestId(5), fingerprint: 0 }, event: event(), action });
+    apply(
+        &mut ledger,
+        &SeatCommand::Ticket {
+            request: Request { id: RequestId(5), fingerprint: 0 },
+            event: event(),
+            action,
+        },
+    );
     let file = write_file(&ledger);
     assert_refused(&run(&mut ledger, &file.archive), "on their way");
 }
@@ -193,13 +264,27 @@ fn a_late_refund_is_not_remembered_as_refused() {
         (&outcome, SeatLedger::event_to_recall(&staff_refund(), &outcome)),
         (&SeatOutcome::Rejected(Rejection::Archived), Some(event()))
     );
-    assert_eq!(SeatLedger::event_to_recall(&refund(Actor::User(user_id(1)), ""), &outcome), None, "buyers do not bring an event back");
+    assert_eq!(
+        SeatLedger::event_to_recall(&refund(Actor::User(user_id(1)), ""), &outcome),
+        None,
+        "buyers do not bring an event back"
+    );
     send(&mut ledger, &file.pieces);
     let first = apply(&mut ledger, &staff_refund());
-    assert!(matches!(first, Reply { outcome: SeatOutcome::Voided { refund: 5000, .. }, replayed: false }), "{first:?}");
+    assert!(
+        matches!(
+            first,
+            Reply { outcome: SeatOutcome::Voided { refund: 5000, .. }, replayed: false }
+        ),
+        "{first:?}"
+    );
     settle(&mut ledger);
     archive(&mut ledger);
-    assert_eq!(apply(&mut ledger, &staff_refund()), Reply { replayed: true, ..first }, "a retry needs no recall");
+    assert_eq!(
+        apply(&mut ledger, &staff_refund()),
+        Reply { replayed: true, ..first },
+        "a retry needs no recall"
+    );
 }
 
 #[test]
@@ -210,10 +295,23 @@ fn an_archived_event_is_not_created_or_sold_again() {
         assert_eq!(apply(&mut ledger, &command).outcome, SeatOutcome::Done);
     }
     assert!(ledger.event(event()).is_none() && ledger.has_event(event()));
+
     let hold = apply(&mut ledger, &random::hold_of_seat(6)).outcome;
-    assert_eq!(hold, SeatOutcome::Rejected(Rejection::SaleNotOpen { state: SaleState::Closed, opens_at: None }));
+    assert_eq!(
+        hold,
+        SeatOutcome::Rejected(Rejection::SaleNotOpen { state: SaleState::Closed, opens_at: None })
+    );
+
     let covers = |name| ledger.stubs().covering(order_id(name)).count();
-    assert_eq!((covers("o1"), covers("o2"), covers("x1"), ledger.stubs().archived(event()).unwrap().totals.sold), (1, 0, 0, 2));
+    assert_eq!(
+        (
+            covers("o1"),
+            covers("o2"),
+            covers("x1"),
+            ledger.stubs().archived(event()).unwrap().totals.sold
+        ),
+        (1, 0, 0, 2)
+    );
 }
 
 #[test]
@@ -228,7 +326,10 @@ fn late_pieces_lose_no_refund() {
     let second = archive(&mut ledger);
     send(&mut ledger, &first.pieces);
     assert_eq!(ledger.stubs().recalled_bytes(event()), 0, "pieces of an earlier file are ignored");
-    assert_eq!(ledger.stubs().files().map(|listed| listed.is_needed).collect::<Vec<_>>(), [false, true]);
+    assert_eq!(
+        ledger.stubs().files().map(|listed| listed.is_needed).collect::<Vec<_>>(),
+        [false, true]
+    );
     send(&mut ledger, &second.pieces);
     assert_eq!(refunded(&ledger), 5000);
 }
@@ -241,7 +342,10 @@ fn a_recall_survives_snapshots_repeats_and_gaps() {
     assert!(file.pieces.len() > 2);
     send(&mut ledger, &[&file.pieces[..1], &file.pieces[2..], &file.pieces[..1]].concat());
     let mut next_leader = house::through_snapshot(&ledger);
-    assert_eq!((next_leader.digest(), next_leader.stubs().recalled_bytes(event())), (ledger.digest(), 100));
+    assert_eq!(
+        (next_leader.digest(), next_leader.stubs().recalled_bytes(event())),
+        (ledger.digest(), 100)
+    );
     send(&mut next_leader, &file.pieces[1..]);
     assert_eq!(next_leader.order(event(), order_id("o1")), order);
     assert_eq!(house::through_snapshot(&next_leader).digest(), next_leader.digest());
@@ -257,8 +361,13 @@ fn damaged_content_never_comes_back() {
         let mut ledger = ledger.clone();
         let mut bytes = file.content.clone();
         bytes[place] ^= 0x11;
-        if run(&mut ledger, &ArchiveCommand::Recall { event: event(), file: id, offset: 0, bytes }) != SeatOutcome::Done {
-            assert!(ledger.event(event()).is_none() && ledger.stubs().recalls().count() == 0, "byte {place}");
+        if run(&mut ledger, &ArchiveCommand::Recall { event: event(), file: id, offset: 0, bytes })
+            != SeatOutcome::Done
+        {
+            assert!(
+                ledger.event(event()).is_none() && ledger.stubs().recalls().count() == 0,
+                "byte {place}"
+            );
             send(&mut ledger, &file.pieces);
         }
         assert_eq!(ledger.order(event(), order_id("o1")), order, "byte {place}");
@@ -271,7 +380,8 @@ fn a_file_has_no_address_and_no_words_of_a_buyer() {
     apply(&mut ledger, &refund(Actor::User(user_id(1)), "my divorce"));
     ledger.apply(ledger.at().plus(LONG), &SeatCommand::Pulse, &mut Vec::new());
     settle(&mut ledger);
-    let has = |bytes: &[u8], text: &str| bytes.windows(text.len()).any(|part| part == text.as_bytes());
+    let has =
+        |bytes: &[u8], text: &str| bytes.windows(text.len()).any(|part| part == text.as_bytes());
     let snapshot = house::frames(&ledger).concat();
     let file = archive(&mut ledger);
     for text in ["friend@example.org", "my divorce"] {
@@ -281,23 +391,41 @@ fn a_file_has_no_address_and_no_words_of_a_buyer() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 48, rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(
+        ProptestConfig {
+            cases: 48,
+            rng_seed: RngSeed::Fixed(1),
+            failure_persistence: None,
+            ..ProptestConfig::default(),
+        }
+    )]
 
     /// What a file leaves out has expired by the time of each archiving.
     #[test]
-    fn archiving_and_recalling_changes_no_later_reply(rounds in prop::collection::vec(random::entries(80), 4)) {
+    fn archiving_and_recalling_changes_no_later_reply(
+        rounds in prop::collection::vec(random::entries(80), 4),
+    ) {
         let mut ledgers = [after(&[]), after(&[])];
         for entries in rounds {
             for (pause, command) in entries {
                 let [plain, archived] = ledgers.each_mut().map(|ledger| {
                     let mut changes = Vec::new();
-                    (ledger.apply(ledger.at().plus(Millis::from_secs(pause)), &command, &mut changes), changes)
+                    (
+                        ledger.apply(
+                            ledger.at().plus(Millis::from_secs(pause)),
+                            &command,
+                            &mut changes,
+                        ),
+                        changes,
+                    )
                 });
                 prop_assert_eq!(plain, archived, "{:?}", command);
             }
             for ledger in &mut ledgers {
                 // Attempts are given up, then their holds expire, then those are forgotten.
-                (0..3).for_each(|_| drop(ledger.apply(ledger.at().plus(LONG), &SeatCommand::Pulse, &mut Vec::new())));
+                (0..3).for_each(|_| {
+                    drop(ledger.apply(ledger.at().plus(LONG), &SeatCommand::Pulse, &mut Vec::new()))
+                });
                 settle(ledger);
             }
             let [plain, archived] = &mut ledgers;
@@ -306,7 +434,13 @@ proptest! {
                 *archived = house::through_snapshot(archived);
                 send(archived, &file.pieces);
             }
-            prop_assert!(plain.event(event()).unwrap().orders().eq(archived.event(event()).unwrap().orders()));
+            prop_assert!(
+                plain
+                    .event(event())
+                    .unwrap()
+                    .orders()
+                    .eq(archived.event(event()).unwrap().orders())
+            );
         }
     }
 }

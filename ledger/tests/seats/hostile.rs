@@ -1,7 +1,11 @@
 //! Commands with extreme numbers, texts and ids.
 
-use boxoffice_ledger::command::{BlobChunk, BlockAction, Choice, PaymentCommand, SaleAction, SaleTerms, SeatCommand};
-use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, Request, RequestId, TicketId, UserId};
+use boxoffice_ledger::command::{
+    BlobChunk, BlockAction, Choice, PaymentCommand, SaleAction, SaleTerms, SeatCommand,
+};
+use boxoffice_ledger::ids::{
+    AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, Request, RequestId, TicketId, UserId,
+};
 use boxoffice_ledger::model::orders::Actor;
 use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex, SectionIndex};
 use boxoffice_ledger::model::tickets::{Claim, Direction, Doors, Scan, TicketAction};
@@ -18,12 +22,24 @@ pub fn hostile() -> impl Strategy<Value = SeatCommand> {
 
 /// Numbers at the limits of their types and of the plan.
 pub fn edge() -> impl Strategy<Value = u64> {
-    prop_oneof![0_u64..4, Just(u64::MAX), Just(u64::from(u32::MAX)), Just(1 << 31), Just(u64::from(SEATS)), any::<u64>()]
+    prop_oneof![
+        0_u64..4,
+        Just(u64::MAX),
+        Just(u64::from(u32::MAX)),
+        Just(1 << 31),
+        Just(u64::from(SEATS)),
+        any::<u64>()
+    ]
 }
 
 fn id() -> impl Strategy<Value = u128> {
     let known = (0_u128..4).prop_flat_map(|number| {
-        let ids = [event().0, HoldId::new(1, SLOT, number).0, OrderId::for_tickets(1, SLOT, number << 16).0, number];
+        let ids = [
+            event().0,
+            HoldId::new(1, SLOT, number).0,
+            OrderId::for_tickets(1, SLOT, number << 16).0,
+            number,
+        ];
         prop::sample::select(ids.to_vec())
     });
     prop_oneof![4 => known, 1 => any::<u128>(), 1 => Just(u128::MAX)]
@@ -31,81 +47,171 @@ fn id() -> impl Strategy<Value = u128> {
 
 fn of_buyers() -> impl Strategy<Value = SeatCommand> {
     let numbers = prop::collection::vec(edge(), 0..70);
-    let text = prop_oneof![Just(String::new()), Just("\0\u{202e}\u{1F3AB}".repeat(90)), "[a-z]{0,300}"];
-    (0_u8..22, (id(), id(), id(), id(), id()), (edge(), edge(), edge()), numbers, text, any::<bool>()).prop_map(
-        |(kind, (event_id, hold, user, order, attempt), (a, b, c), numbers, text, flag)| {
-            let event = if flag { event() } else { EventId(event_id) };
-            let request = Request { id: RequestId(user), fingerprint: a };
-            let hold = HoldId(hold);
-            let user = UserId(user);
-            let order = OrderId(order);
-            let attempt = AttemptId(attempt);
-            let seats: Vec<SeatIndex> = numbers.iter().map(|&number| SeatIndex(number as u32)).collect();
-            let actor = if flag { Actor::User(user) } else { Actor::System };
-            match kind {
-                0 => {
-                    let hash = PlanHash([a as u8; 32]);
-                    let total = b as u32;
-                    let offset = c as u32;
-                    SeatCommand::PlanChunk(BlobChunk { hash, total, offset, bytes: text.into_bytes() })
-                }
-                1 => SeatCommand::CreateEvent {
-                    event: EventId(event_id),
-                    plan: PlanHash([1; 32]),
-                    terms: SaleTerms {
-                        prices: numbers.into_iter().take(2).collect(),
-                        per_user_limit: a as u32,
-                        abandoned_holds_max: c as u32,
-                        hold_ttl: Millis(b),
-                        opens_at: flag.then_some(Timestamp(c)),
-                        ..house::terms()
-                    },
-                },
-                2 => SeatCommand::SetSale { request, event, action: SaleAction::Pause },
-                3 | 4 => {
-                    let areas = numbers.iter().take(3).map(|&number| (AreaIndex(number as u16), a as u32)).collect();
-                    let choice = Choice::Chosen { seats: seats.into_iter().take(c as usize % 60).collect(), areas };
-                    hold_for(request, event, (hold, user), choice, flag.then_some(b))
-                }
-                5 => {
-                    let section = flag.then_some(SectionIndex(b as u16));
-                    let max_price = Some(c);
-                    let choice = Choice::Best { quantity: a as u32, section, max_price, split: flag, accessible: !flag };
-                    hold_for(request, event, (hold, user), choice, None)
-                }
-                6 => SeatCommand::Extend { request, event, hold, actor },
-                7 => SeatCommand::Release { request, event, hold, actor },
-                8 => SeatCommand::PayBegin { request, event, hold, user, order, attempt, method: text },
-                9 => SeatCommand::Confirm { event, order, attempt, authorized: a, reference: text, card: Some(c) },
-                10 => SeatCommand::PayFail { event, order, attempt, code: text },
-                11 => SeatCommand::Captured { event, order, attempt },
-                12 => SeatCommand::Void {
-                    request,
-                    event,
-                    tickets: numbers.iter().map(|&number| TicketId(order.0 | u128::from(number))).collect(),
-                    actor,
-                    reason: text,
-                    block: flag,
-                },
-                13 => SeatCommand::Block { request, event, seats, action: BlockAction::Kill, reason: text },
-                14 => SeatCommand::Payment(hostile_note(event, order, attempt, text, a)),
-                15 => {
-                    let tickets = numbers.iter().map(|&number| TicketId(order.0 | u128::from(number))).collect();
-                    SeatCommand::Payment(hostile_refund((request, event, order), RefundId(user.0), tickets, actor, text, flag, (a, b, c)))
-                }
-                16 | 17 => SeatCommand::Payment(PaymentCommand::RefundNext { event, limit: a as u32, step: b }),
-                18..=20 => {
-                    let action = hostile_action(kind, event, user, TicketId(order.0), (a, b, c), text, flag);
-                    SeatCommand::Ticket { request, event, action }
-                }
-                _ => SeatCommand::OutboxAck { acks: numbers.iter().map(|&number| (number as u32, a)).collect() },
-            }
-        },
+    let text =
+        prop_oneof![Just(String::new()), Just("\0\u{202e}\u{1F3AB}".repeat(90)), "[a-z]{0,300}"];
+    (
+        0_u8..22,
+        (id(), id(), id(), id(), id()),
+        (edge(), edge(), edge()),
+        numbers,
+        text,
+        any::<bool>(),
     )
+        .prop_map(
+            |(kind, (event_id, hold, user, order, attempt), (a, b, c), numbers, text, flag)| {
+                let event = if flag { event() } else { EventId(event_id) };
+                let request = Request { id: RequestId(user), fingerprint: a };
+                let hold = HoldId(hold);
+                let user = UserId(user);
+                let order = OrderId(order);
+                let attempt = AttemptId(attempt);
+                let seats: Vec<SeatIndex> =
+                    numbers.iter().map(|&number| SeatIndex(number as u32)).collect();
+                let actor = if flag { Actor::User(user) } else { Actor::System };
+                match kind {
+                    0 => {
+                        let hash = PlanHash([a as u8; 32]);
+                        let total = b as u32;
+                        let offset = c as u32;
+                        SeatCommand::PlanChunk(BlobChunk {
+                            hash,
+                            total,
+                            offset,
+                            bytes: text.into_bytes(),
+                        })
+                    }
+                    1 => SeatCommand::CreateEvent {
+                        event: EventId(event_id),
+                        plan: PlanHash([1; 32]),
+                        terms: SaleTerms {
+                            prices: numbers.into_iter().take(2).collect(),
+                            per_user_limit: a as u32,
+                            abandoned_holds_max: c as u32,
+                            hold_ttl: Millis(b),
+                            opens_at: flag.then_some(Timestamp(c)),
+                            ..house::terms()
+                        },
+                    },
+                    2 => SeatCommand::SetSale { request, event, action: SaleAction::Pause },
+                    3 | 4 => {
+                        let areas = numbers
+                            .iter()
+                            .take(3)
+                            .map(|&number| (AreaIndex(number as u16), a as u32))
+                            .collect();
+                        let choice = Choice::Chosen {
+                            seats: seats.into_iter().take(c as usize % 60).collect(),
+                            areas,
+                        };
+                        hold_for(request, event, (hold, user), choice, flag.then_some(b))
+                    }
+                    5 => {
+                        let section = flag.then_some(SectionIndex(b as u16));
+                        let max_price = Some(c);
+                        let choice = Choice::Best {
+                            quantity: a as u32,
+                            section,
+                            max_price,
+                            split: flag,
+                            accessible: !flag,
+                        };
+                        hold_for(request, event, (hold, user), choice, None)
+                    }
+                    6 => SeatCommand::Extend { request, event, hold, actor },
+                    7 => SeatCommand::Release { request, event, hold, actor },
+                    8 => SeatCommand::PayBegin {
+                        request,
+                        event,
+                        hold,
+                        user,
+                        order,
+                        attempt,
+                        method: text,
+                    },
+                    9 => SeatCommand::Confirm {
+                        event,
+                        order,
+                        attempt,
+                        authorized: a,
+                        reference: text,
+                        card: Some(c),
+                    },
+                    10 => SeatCommand::PayFail { event, order, attempt, code: text },
+                    11 => SeatCommand::Captured { event, order, attempt },
+                    12 => SeatCommand::Void {
+                        request,
+                        event,
+                        tickets: numbers
+                            .iter()
+                            .map(|&number| TicketId(order.0 | u128::from(number)))
+                            .collect(),
+                        actor,
+                        reason: text,
+                        block: flag,
+                    },
+                    13 => SeatCommand::Block {
+                        request,
+                        event,
+                        seats,
+                        action: BlockAction::Kill,
+                        reason: text,
+                    },
+                    14 => SeatCommand::Payment(hostile_note(event, order, attempt, text, a)),
+                    15 => {
+                        let tickets = numbers
+                            .iter()
+                            .map(|&number| TicketId(order.0 | u128::from(number)))
+                            .collect();
+                        SeatCommand::Payment(hostile_refund(
+                            (request, event, order),
+                            RefundId(user.0),
+                            tickets,
+                            actor,
+                            text,
+                            flag,
+                            (a, b, c),
+                        ))
+                    }
+                    16 | 17 => SeatCommand::Payment(PaymentCommand::RefundNext {
+                        event,
+                        limit: a as u32,
+                        step: b,
+                    }),
+                    18..=20 => {
+                        let action = hostile_action(
+                            kind,
+                            event,
+                            user,
+                            TicketId(order.0),
+                            (a, b, c),
+                            text,
+                            flag,
+                        );
+                        SeatCommand::Ticket { request, event, action }
+                    }
+                    _ => SeatCommand::OutboxAck {
+                        acks: numbers.iter().map(|&number| (number as u32, a)).collect(),
+                    },
+                }
+            },
+        )
 }
 
-fn hostile_note(event: EventId, order: OrderId, attempt: AttemptId, text: String, bank_time_ms: u64) -> PaymentCommand {
-    PaymentCommand::Note { event, order, attempt, reference: text.clone(), action: Some(text), bank_time_ms }
+fn hostile_note(
+    event: EventId,
+    order: OrderId,
+    attempt: AttemptId,
+    text: String,
+    bank_time_ms: u64,
+) -> PaymentCommand {
+    PaymentCommand::Note {
+        event,
+        order,
+        attempt,
+        reference: text.clone(),
+        action: Some(text),
+        bank_time_ms,
+    }
 }
 
 fn hostile_refund(
@@ -119,7 +225,19 @@ fn hostile_refund(
 ) -> PaymentCommand {
     let amount = flag.then_some(a);
     let until = Some(Timestamp(b));
-    PaymentCommand::Refund { request, event, order, refund, tickets, amount, actor, reason, block: flag, until, step }
+    PaymentCommand::Refund {
+        request,
+        event,
+        order,
+        refund,
+        tickets,
+        amount,
+        actor,
+        reason,
+        block: flag,
+        until,
+        step,
+    }
 }
 
 fn hostile_action(

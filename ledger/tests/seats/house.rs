@@ -1,17 +1,22 @@
 //! Small seating plans from one line of text, and ledgers that sell events on them.
 //!
-//! `S A=10 B=..acr | T/1 A=4 | Floor*50/1` means: section S has row A with ten seats and row B with five (`.` standard, `a` accessible,
-//! `c` companion, `r` restricted view). Section T is at price level 1. Area Floor has 50 places at level 1.
+//! `S A=10 B=..acr | T/1 A=4 | Floor*50/1` means: section S has row A with ten seats and row B with
+//! five (`.` standard, `a` accessible, `c` companion, `r` restricted view). Section T is at price
+//! level 1. Area Floor has 50 places at level 1.
 //!
-//! `_` is an aisle as wide as a seat, and a row `-` is a gangway as deep as a row.
-//! The rows are centred, one behind the other, a metre apart. The focal point is in front of the first row.
+//! `_` is an aisle as wide as a seat, and a row `-` is a gangway as deep as a row. The rows are
+//! centred, one behind the other, a metre apart. The focal point is in front of the first row.
 
-use boxoffice_ledger::command::{Audited, BlobChunk, PaymentCommand, RefundPolicy, RefundWho, SaleAction, SaleTerms, SeatCommand};
+use boxoffice_ledger::command::{
+    Audited, BlobChunk, PaymentCommand, RefundPolicy, RefundWho, SaleAction, SaleTerms, SeatCommand,
+};
 use boxoffice_ledger::ids::{EventId, Hex, PlanHash, Request, RequestId, Slot, UserId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::change::Change;
 use boxoffice_ledger::model::plan::encode_plan;
-use boxoffice_ledger::model::plan::{Area, Level, LevelIndex, Plan, Point, Row, Seat, SeatKind, Section};
+use boxoffice_ledger::model::plan::{
+    Area, Level, LevelIndex, Plan, Point, Row, Seat, SeatKind, Section,
+};
 use boxoffice_ledger::model::tickets::TicketAction;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::{Reply, SeatOutcome};
@@ -37,17 +42,25 @@ pub fn terms() -> SaleTerms {
 }
 
 pub fn plan(text: &str) -> Plan {
-    let levels = vec![Level { name: "One".into(), color: 0 }, Level { name: "Two".into(), color: 1 }];
-    let mut plan = Plan { name: "House".into(), levels, focal: Point { x: 0, y: -100 }, ..Plan::default() };
+    let levels =
+        vec![Level { name: "One".into(), color: 0 }, Level { name: "Two".into(), color: 1 }];
+    let mut plan =
+        Plan { name: "House".into(), levels, focal: Point { x: 0, y: -100 }, ..Plan::default() };
     let mut depth = 0;
     for part in text.split('|').map(str::trim) {
         let mut words = part.split_whitespace();
         let head = words.next().unwrap();
-        let (name, level) = head.split_once('/').map_or((head, 0), |(name, level)| (name, level.parse().unwrap()));
+        let (name, level) =
+            head.split_once('/').map_or((head, 0), |(name, level)| (name, level.parse().unwrap()));
         let level = LevelIndex(level);
         if let Some((name, capacity)) = name.split_once('*') {
             let at = Point { x: 0, y: 100 * plan.areas.len() as i32 };
-            plan.areas.push(Area { name: name.into(), capacity: capacity.parse().unwrap(), level, at });
+            plan.areas.push(Area {
+                name: name.into(),
+                capacity: capacity.parse().unwrap(),
+                level,
+                at,
+            });
             continue;
         }
         let rows = words.filter_map(|row| {
@@ -75,7 +88,16 @@ fn row(text: &str, level: LevelIndex, y: i32) -> Row {
             other => panic!("no such kind of seat: {other}"),
         },
     };
-    Row { name: name.into(), seats: seats.chars().enumerate().filter(|&(_, kind)| kind != '_').enumerate().map(seat).collect() }
+    Row {
+        name: name.into(),
+        seats: seats
+            .chars()
+            .enumerate()
+            .filter(|&(_, kind)| kind != '_')
+            .enumerate()
+            .map(seat)
+            .collect(),
+    }
 }
 
 /// The commands that store a plan and create an event on it.
@@ -83,15 +105,26 @@ pub fn provision(plan: &Plan, terms: &SaleTerms) -> Vec<SeatCommand> {
     let bytes = encode_plan(plan);
     let hash = PlanHash([1; 32]);
     let total = bytes.len() as u32;
-    let chunks = bytes
-        .chunks(32 * 1024)
-        .enumerate()
-        .map(|(number, bytes)| SeatCommand::PlanChunk(BlobChunk { hash, total, offset: number as u32 * 32 * 1024, bytes: bytes.to_vec() }));
-    chunks.chain([SeatCommand::CreateEvent { event: event(), plan: hash, terms: terms.clone() }]).collect()
+    let chunks = bytes.chunks(32 * 1024).enumerate().map(|(number, bytes)| {
+        SeatCommand::PlanChunk(BlobChunk {
+            hash,
+            total,
+            offset: number as u32 * 32 * 1024,
+            bytes: bytes.to_vec(),
+        })
+    });
+    chunks
+        .chain([SeatCommand::CreateEvent { event: event(), plan: hash, terms: terms.clone() }])
+        .collect()
 }
 
 /// Applies a command. With `FREEZE_CORPUS` set, also prints it for `scripts/freeze-corpus`.
-pub fn apply_recorded(ledger: &mut SeatLedger, at: Timestamp, command: &SeatCommand, changes: &mut Vec<Change>) -> Reply<SeatOutcome> {
+pub fn apply_recorded(
+    ledger: &mut SeatLedger,
+    at: Timestamp,
+    command: &SeatCommand,
+    changes: &mut Vec<Change>,
+) -> Reply<SeatOutcome> {
     if std::env::var_os("FREEZE_CORPUS").is_some() {
         let is_first = ledger.digest() == SeatLedger::default().digest();
         println!("record seat {is_first} {} {}", at.0, Hex(&SeatLedger::encode_command(command)));
@@ -113,7 +146,12 @@ pub fn published(plan: &Plan, terms: &SaleTerms) -> SeatLedger {
 pub fn on_sale(plan: &Plan, terms: &SaleTerms) -> SeatLedger {
     let mut ledger = published(plan, terms);
     let request = Request { id: RequestId(u128::MAX), fingerprint: 0 };
-    apply_recorded(&mut ledger, START, &SeatCommand::SetSale { request, event: event(), action: SaleAction::Open }, &mut Vec::new());
+    apply_recorded(
+        &mut ledger,
+        START,
+        &SeatCommand::SetSale { request, event: event(), action: SaleAction::Open },
+        &mut Vec::new(),
+    );
     ledger
 }
 
@@ -125,8 +163,14 @@ pub fn by_staff(command: SeatCommand) -> SeatCommand {
         | SeatCommand::Void { request, .. }
         | SeatCommand::SetCapacity { request, .. }
         | SeatCommand::SetPolicy { request, .. }
-        | SeatCommand::Ticket { request, action: TicketAction::UndoScan { .. } | TicketAction::AddScanner { .. }, .. }
-        | SeatCommand::Payment(PaymentCommand::Refund { request, .. } | PaymentCommand::SellInPerson { request, .. }) => request.id.0,
+        | SeatCommand::Ticket {
+            request,
+            action: TicketAction::UndoScan { .. } | TicketAction::AddScanner { .. },
+            ..
+        }
+        | SeatCommand::Payment(
+            PaymentCommand::Refund { request, .. } | PaymentCommand::SellInPerson { request, .. },
+        ) => request.id.0,
         _ => return command,
     };
     if request % 2 == 0 {
@@ -136,7 +180,12 @@ pub fn by_staff(command: SeatCommand) -> SeatCommand {
 }
 
 pub fn audited(actor: UserId, command: SeatCommand) -> SeatCommand {
-    SeatCommand::Audited(Audited { actor, address: "192.0.2.7".into(), version: None, command: Box::new(command) })
+    SeatCommand::Audited(Audited {
+        actor,
+        address: "192.0.2.7".into(),
+        version: None,
+        command: Box::new(command),
+    })
 }
 
 /// The snapshot of a ledger.
@@ -146,7 +195,8 @@ pub fn frames(ledger: &SeatLedger) -> Vec<Vec<u8>> {
     frames
 }
 
-/// A ledger that was read from this one's snapshot. Also checks that its settled events can be archived.
+/// A ledger that was read from this one's snapshot. Also checks that its settled events can be
+/// archived.
 pub fn through_snapshot(ledger: &SeatLedger) -> SeatLedger {
     for sale in ledger.events().filter(|sale| sale.check_settled(ledger.at()).is_ok()) {
         ledger.archive_codec().encode(sale).unwrap();

@@ -1,4 +1,5 @@
-//! Tests of the seat ledger from outside: text tables of all transitions and refusals, and properties under random commands.
+//! Tests of the seat ledger from outside: text tables of all transitions and refusals, and
+//! properties under random commands.
 #![allow(clippy::unwrap_used)]
 
 mod archive;

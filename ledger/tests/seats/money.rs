@@ -1,6 +1,7 @@
-//! Commands about money, as text: `note o1 p1 [ref=x] [url=x] [bank=SECONDS]`, `voided o1 p1`, `nocapture o1 p1`,
-//! `refund o1 [o1/0 ...] [amount=N] [block] id=r1`, `norefund o1 r1 amount=N`, `elsewhere o1 r1`, `refundnext [limit=N] [step=N]`,
-//! `dispute o1 d1 Open amount=N`, and `reported o1 r1:5000:Done ...`. Reported refunds that are named `x1`, `x2`, ... were made at the
+//! Commands about money, as text: `note o1 p1 [ref=x] [url=x] [bank=SECONDS]`, `voided o1 p1`,
+//! `nocapture o1 p1`, `refund o1 [o1/0 ...] [amount=N] [block] id=r1`, `norefund o1 r1 amount=N`,
+//! `elsewhere o1 r1`, `refundnext [limit=N] [step=N]`, `dispute o1 d1 Open amount=N`, and
+//! `reported o1 r1:5000:Done ...`. Reported refunds that are named `x1`, `x2`, ... were made at the
 //! provider. A fourth part, as in `r1:5000:Done:0`, is a ticket.
 
 use boxoffice_ledger::command::PaymentCommand;
@@ -9,7 +10,9 @@ use boxoffice_ledger::model::orders::{DisputeState, RefundReport};
 use boxoffice_ledger::states::RefundState;
 
 use crate::house::{SLOT, event};
-use crate::script::{Words, actor, attempt_id, moment, number, order_id, repeated, ticket_id, user_id};
+use crate::script::{
+    Words, actor, attempt_id, moment, number, order_id, repeated, ticket_id, user_id,
+};
 
 pub fn refund_id(name: &str) -> RefundId {
     RefundId::new(1, SLOT, number(name))
@@ -32,13 +35,22 @@ pub fn command(kind: &str, names: &[&str], words: &Words<'_>, request: Request) 
         },
         "postponed" => PaymentCommand::Queue { event, order: order(), attempt: attempt() },
         "voided" => PaymentCommand::Voided { event, order: order(), attempt: attempt() },
-        "nocapture" => PaymentCommand::CaptureFailed { event, order: order(), attempt: attempt(), code: code() },
+        "nocapture" => PaymentCommand::CaptureFailed {
+            event,
+            order: order(),
+            attempt: attempt(),
+            code: code(),
+        },
         "refund" => PaymentCommand::Refund {
             request,
             event,
             order: order(),
             refund: refund_id(words.get("id").unwrap_or("r1")),
-            tickets: names[1..].iter().filter(|name| name.contains('/')).map(|name| ticket_id(name)).collect(),
+            tickets: names[1..]
+                .iter()
+                .filter(|name| name.contains('/'))
+                .map(|name| ticket_id(name))
+                .collect(),
             amount: words.number("amount"),
             actor: actor(words),
             reason: words.get("reason").map_or_else(|| "because".into(), repeated),
@@ -53,11 +65,23 @@ pub fn command(kind: &str, names: &[&str], words: &Words<'_>, request: Request) 
         "norefund" => {
             let refund = refund_of(names[0], names[1]);
             let amount = words.number("amount").unwrap_or(0);
-            PaymentCommand::RefundRefused { event, order: order(), refund, amount, code: code(), organiser }
+            PaymentCommand::RefundRefused {
+                event,
+                order: order(),
+                refund,
+                amount,
+                code: code(),
+                organiser,
+            }
         }
-        "elsewhere" => {
-            PaymentCommand::PaidElsewhere { request, event, order: order(), refund: refund_id(names[1]), staff: organiser, reason: code() }
-        }
+        "elsewhere" => PaymentCommand::PaidElsewhere {
+            request,
+            event,
+            order: order(),
+            refund: refund_id(names[1]),
+            staff: organiser,
+            reason: code(),
+        },
         "refundnext" => PaymentCommand::RefundNext {
             event,
             limit: words.number("limit").unwrap_or(100) as u32,
@@ -67,7 +91,14 @@ pub fn command(kind: &str, names: &[&str], words: &Words<'_>, request: Request) 
             use DisputeState::{Closed, Inquiry, Lost, Open, Won};
             let state = named([Inquiry, Closed, Open, Lost, Won], names[2]);
             let amount = words.number("amount").unwrap();
-            PaymentCommand::Dispute { event, order: order(), dispute: repeated(names[1]), state, amount, organiser }
+            PaymentCommand::Dispute {
+                event,
+                order: order(),
+                dispute: repeated(names[1]),
+                state,
+                amount,
+                organiser,
+            }
         }
         other => panic!("no such command: {other}"),
     }

@@ -1,4 +1,5 @@
-//! Compares best available and the orphan rule with simple searches on tiny plans. The searches share no code with the ledger.
+//! Compares best available and the orphan rule with simple searches on tiny plans. The searches
+//! share no code with the ledger.
 
 use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::{Request, RequestId};
@@ -12,7 +13,8 @@ use proptest::prelude::*;
 use crate::house::{self, event};
 use crate::script::{hold_id, user_id};
 
-/// A row up to an aisle: its section, its depth there, the number of its first seat, its seats, and which of them are free.
+/// A row up to an aisle: its section, its depth there, the number of its first seat, its seats, and
+/// which of them are free.
 struct Row<'a> {
     section: usize,
     depth: usize,
@@ -28,7 +30,9 @@ fn rows<'a>(plan: &'a Plan, sale: &EventSale) -> Vec<Row<'a>> {
         for (depth, row) in part.rows.iter().enumerate() {
             for seats in row.seats.chunk_by(|left, right| right.at.x - left.at.x == 100) {
                 let numbers = first..first + seats.len() as u32;
-                let free = numbers.map(|seat| sale.seat_state(SeatIndex(seat)) == Some(SeatState::Available)).collect();
+                let free = numbers
+                    .map(|seat| sale.seat_state(SeatIndex(seat)) == Some(SeatState::Available))
+                    .collect();
                 rows.push(Row { section, depth, first, seats, free });
                 first += seats.len() as u32;
             }
@@ -70,7 +74,8 @@ impl Row<'_> {
     /// Whether taking the block leaves a single seat next to it.
     fn leaves_single(&self, from: usize, size: usize) -> bool {
         let taken = |place: usize| (from..from + size).contains(&place);
-        self.alone(from + size, &taken) || from.checked_sub(1).is_some_and(|before| self.alone(before, &taken))
+        self.alone(from + size, &taken)
+            || from.checked_sub(1).is_some_and(|before| self.alone(before, &taken))
     }
 }
 
@@ -78,7 +83,11 @@ fn best(plan: &Plan, rows: &[Row<'_>], size: usize) -> Option<Vec<u32>> {
     let mut blocks = Vec::new();
     for row in rows {
         for from in row.fits(size) {
-            blocks.push((row.leaves_single(from, size), row.cost(plan, from, size), row.first + from as u32));
+            blocks.push((
+                row.leaves_single(from, size),
+                row.cost(plan, from, size),
+                row.first + from as u32,
+            ));
         }
     }
     blocks.sort_unstable();
@@ -91,11 +100,17 @@ fn halves(plan: &Plan, rows: &[Row<'_>], size: usize) -> Option<Vec<u32>> {
     let small = size / 2;
     let mut found: Vec<(u64, Vec<u32>)> = Vec::new();
     let pairs = rows.iter().flat_map(|front| rows.iter().map(move |back| [front, back]));
-    for pair in pairs.filter(|[front, back]| front.section == back.section && front.depth + 1 == back.depth) {
+    for pair in
+        pairs.filter(|[front, back]| front.section == back.section && front.depth + 1 == back.depth)
+    {
         for (front, back) in [(large, small), (small, large)] {
             for a in pair[0].fits(front) {
                 for b in pair[1].fits(back) {
-                    let is_behind = |seat: &Seat| pair[0].seats[a..a + front].iter().any(|other| (other.at.x - seat.at.x).abs() < 100);
+                    let is_behind = |seat: &Seat| {
+                        pair[0].seats[a..a + front]
+                            .iter()
+                            .any(|other| (other.at.x - seat.at.x).abs() < 100)
+                    };
                     let overlap = pair[1].seats[b..b + back].iter().any(is_behind);
                     if !overlap {
                         continue;
@@ -115,9 +130,14 @@ fn halves(plan: &Plan, rows: &[Row<'_>], size: usize) -> Option<Vec<u32>> {
 fn accessible(plan: &Plan, rows: &[Row<'_>], size: usize) -> Option<Vec<u32>> {
     let mut blocks = Vec::new();
     for row in rows {
-        let pool = |place: usize| row.seats.get(place).is_some_and(|seat| !ordinary(seat)) && row.free[place];
+        let pool = |place: usize| {
+            row.seats.get(place).is_some_and(|seat| !ordinary(seat)) && row.free[place]
+        };
         for from in (0..row.seats.len()).filter(|&from| (from..from + size).all(pool)) {
-            let spent = row.seats[from..from + size].iter().filter(|seat| seat.kind == SeatKind::Accessible).count();
+            let spent = row.seats[from..from + size]
+                .iter()
+                .filter(|seat| seat.kind == SeatKind::Accessible)
+                .count();
             if spent > 0 {
                 blocks.push((spent, row.cost(plan, from, size), row.first + from as u32));
             }
@@ -127,7 +147,8 @@ fn accessible(plan: &Plan, rows: &[Row<'_>], size: usize) -> Option<Vec<u32>> {
     blocks.first().map(|&(_, _, first)| (first..first + size as u32).collect())
 }
 
-/// The orphan rule as described in `rules.rs`. It tries all other choices of the same size in the run.
+/// The orphan rule as described in `rules.rs`. It tries all other choices of the same size in the
+/// run.
 fn orphans(rows: &[Row<'_>], chosen: &[u32]) -> Vec<u32> {
     let mut left = Vec::new();
     for row in rows {
@@ -136,9 +157,11 @@ fn orphans(rows: &[Row<'_>], chosen: &[u32]) -> Vec<u32> {
         while begin < row.seats.len() {
             let end = (begin..).find(|&place| !row.open(place)).unwrap();
             let here: Vec<usize> = (begin..end).filter(|&place| taken(place)).collect();
-            let alone = |taken: &dyn Fn(usize) -> bool| (begin..end).filter(|&place| row.alone(place, taken)).collect::<Vec<_>>();
-            let another =
-                (begin..=end.saturating_sub(here.len())).any(|from| alone(&|place| (from..from + here.len()).contains(&place)).is_empty());
+            let alone = |taken: &dyn Fn(usize) -> bool| {
+                (begin..end).filter(|&place| row.alone(place, taken)).collect::<Vec<_>>()
+            };
+            let another = (begin..=end.saturating_sub(here.len()))
+                .any(|from| alone(&|place| (from..from + here.len()).contains(&place)).is_empty());
             if !here.is_empty() && another {
                 left.extend(alone(&taken).into_iter().map(|place| row.first + place as u32));
             }
@@ -149,7 +172,8 @@ fn orphans(rows: &[Row<'_>], chosen: &[u32]) -> Vec<u32> {
 }
 
 fn houses() -> impl Strategy<Value = String> {
-    let seats = prop::collection::vec(prop::sample::select(vec!['.', '.', '.', '.', 'r', 'a', 'c']), 1..13);
+    let seats =
+        prop::collection::vec(prop::sample::select(vec!['.', '.', '.', '.', 'r', 'a', 'c']), 1..13);
     let row = (seats, 1_usize..16).prop_map(|(mut seats, aisle)| {
         if seats.len() > 2 && aisle < seats.len() {
             seats.insert(aisle, '_');
@@ -159,7 +183,11 @@ fn houses() -> impl Strategy<Value = String> {
     let section = prop::collection::vec(row, 1..5);
     prop::collection::vec(section, 1..3).prop_map(|sections| {
         let text = |(number, rows): (usize, Vec<String>)| {
-            let rows: Vec<String> = rows.iter().enumerate().map(|(row, seats)| format!("{}={seats}", ["A", "B", "C", "D"][row])).collect();
+            let rows: Vec<String> = rows
+                .iter()
+                .enumerate()
+                .map(|(row, seats)| format!("{}={seats}", ["A", "B", "C", "D"][row]))
+                .collect();
             format!("S{number} {}", rows.join(" "))
         };
         sections.into_iter().enumerate().map(text).collect::<Vec<_>>().join(" | ")
@@ -170,10 +198,17 @@ fn houses() -> impl Strategy<Value = String> {
 fn sold_in_part(plan: &Plan, terms: &SaleTerms, taken: &[bool]) -> SeatLedger {
     let mut ledger = house::on_sale(plan, terms);
     let count = ledger.event(event()).unwrap().plan_index().seat_count();
-    let seats: Vec<SeatIndex> = (0..count).filter(|&seat| taken[seat as usize % taken.len()]).map(SeatIndex).collect();
+    let seats: Vec<SeatIndex> =
+        (0..count).filter(|&seat| taken[seat as usize % taken.len()]).map(SeatIndex).collect();
     if !seats.is_empty() {
         let request = Request { id: RequestId(1), fingerprint: 0 };
-        let block = SeatCommand::Block { request, event: event(), seats, action: BlockAction::Block, reason: String::new() };
+        let block = SeatCommand::Block {
+            request,
+            event: event(),
+            seats,
+            action: BlockAction::Block,
+            reason: String::new(),
+        };
         ledger.apply(house::START, &block, &mut Vec::new());
     }
     ledger
@@ -211,16 +246,34 @@ proptest! {
             let size = quantity as usize;
             match wheelchair {
                 true => accessible(&plan, &rows, size),
-                false => best(&plan, &rows, size).or_else(|| if size >= 4 { halves(&plan, &rows, size) } else { None }),
+                false => best(&plan, &rows, size)
+                    .or_else(|| if size >= 4 { halves(&plan, &rows, size) } else { None }),
             }
         };
-        let choice = Choice::Best { quantity, section: None, max_price: None, split: false, accessible: wheelchair };
+        let choice = Choice::Best {
+            quantity,
+            section: None,
+            max_price: None,
+            split: false,
+            accessible: wheelchair,
+        };
         match (hold(&mut ledger, choice), expected) {
             (SeatOutcome::Hold(info), Some(expected)) => {
-                prop_assert_eq!(info.seats.iter().map(|seat| seat.0).collect::<Vec<_>>(), expected, "in {}", text);
+                prop_assert_eq!(
+                    info.seats.iter().map(|seat| seat.0).collect::<Vec<_>>(),
+                    expected,
+                    "in {}",
+                    text
+                );
             }
             (SeatOutcome::Rejected(Rejection::NoMatchingSeats), None) => (),
-            (outcome, expected) => prop_assert!(false, "{:?}, a plain search finds {:?} in {}", outcome, expected, text),
+            (outcome, expected) => prop_assert!(
+                false,
+                "{:?}, a plain search finds {:?} in {}",
+                outcome,
+                expected,
+                text
+            ),
         }
     }
 
@@ -235,13 +288,21 @@ proptest! {
         let terms = SaleTerms { orphan_rule: true, ..house::terms() };
         let mut ledger = sold_in_part(&plan, &terms, &taken);
         let mut other = ledger.clone();
-        let choice = Choice::Best { quantity, section: None, max_price: None, split, accessible: false };
+        let choice =
+            Choice::Best { quantity, section: None, max_price: None, split, accessible: false };
         if let SeatOutcome::Hold(info) = hold(&mut ledger, choice) {
             prop_assert_eq!(info.seats.len() as u32, quantity);
             // If the seats are adjacent, a buyer could have chosen them by hand.
             if info.seats.windows(2).all(|pair| pair[1].0 == pair[0].0 + 1) {
-                let again = hold(&mut other, Choice::Chosen { seats: info.seats.clone(), areas: vec![] });
-                prop_assert!(matches!(again, SeatOutcome::Hold(_)), "{:?} of {:?} in {}", again, info.seats, text);
+                let again =
+                    hold(&mut other, Choice::Chosen { seats: info.seats.clone(), areas: vec![] });
+                prop_assert!(
+                    matches!(again, SeatOutcome::Hold(_)),
+                    "{:?} of {:?} in {}",
+                    again,
+                    info.seats,
+                    text
+                );
             }
         }
         prop_assert!(ledger.check_invariants().is_ok());
@@ -258,7 +319,10 @@ proptest! {
         let mut ledger = sold_in_part(&plan, &terms, &taken);
         let (mut chosen, expected) = {
             let rows = rows(&plan, ledger.event(event()).unwrap());
-            let free: Vec<u32> = rows.iter().flat_map(|row| row.fits(1).map(|place| row.first + place as u32)).collect();
+            let free: Vec<u32> = rows
+                .iter()
+                .flat_map(|row| row.fits(1).map(|place| row.first + place as u32))
+                .collect();
             if free.is_empty() {
                 return Ok(());
             }
@@ -268,10 +332,24 @@ proptest! {
         };
         chosen.sort_unstable();
         chosen.dedup();
-        match hold(&mut ledger, Choice::Chosen { seats: chosen.iter().copied().map(SeatIndex).collect(), areas: vec![] }) {
-            SeatOutcome::Hold(_) => prop_assert!(expected.is_empty(), "{:?} leaves {:?} in {}", chosen, expected, text),
+        match hold(
+            &mut ledger,
+            Choice::Chosen {
+                seats: chosen.iter().copied().map(SeatIndex).collect(),
+                areas: vec![],
+            },
+        ) {
+            SeatOutcome::Hold(_) => {
+                prop_assert!(expected.is_empty(), "{:?} leaves {:?} in {}", chosen, expected, text)
+            }
             SeatOutcome::Rejected(Rejection::Orphans { seats }) => {
-                prop_assert_eq!(seats.iter().map(|seat| seat.0).collect::<Vec<_>>(), expected, "by {:?} in {}", chosen, text);
+                prop_assert_eq!(
+                    seats.iter().map(|seat| seat.0).collect::<Vec<_>>(),
+                    expected,
+                    "by {:?} in {}",
+                    chosen,
+                    text
+                );
             }
             other => prop_assert!(false, "{:?}", other),
         }

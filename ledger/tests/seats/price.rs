@@ -1,12 +1,16 @@
 //! Prices that change, as text.
 //!
 //! Policies: `fixed`, `tiers:5=5000,3=6000,rest=7000`,
-//! `demand:0s=0,100s=10000/floor=100/ceiling=200/step=10/every=10/gain=10000/band=2000` (missing parts are as in [`demand`]).
+//! `demand:0s=0,100s=10000/floor=100/ceiling=200/step=10/every=10/gain=10000/band=2000` (missing
+//! parts are as in [`demand`]).
 //!
-//! Commands: `reprice 0 [version=N] [from=N]` (default: the current version and price), `policy 0 fixed [price=N] [reason=because]`.
+//! Commands: `reprice 0 [version=N] [from=N]` (default: the current version and price),
+//! `policy 0 fixed [price=N] [reason=because]`.
 
 use boxoffice_ledger::model::plan::LevelIndex;
-use boxoffice_ledger::model::pricing::{CurvePoint, Demand, Policy, PriceCause, PriceChange, PriceRange, Tier};
+use boxoffice_ledger::model::pricing::{
+    CurvePoint, Demand, Policy, PriceCause, PriceChange, PriceRange, Tier,
+};
 use boxoffice_ledger::seats::{EventSale, PriceView};
 use boxoffice_ledger::time::Millis;
 
@@ -16,7 +20,10 @@ use crate::script::moment;
 /// The target is to sell everything within 1,000 seconds. The gain is 1.
 pub fn demand() -> Demand {
     Demand {
-        curve: vec![CurvePoint { at: moment("0s"), sold_bps: 0 }, CurvePoint { at: moment("1000s"), sold_bps: 10_000 }],
+        curve: vec![
+            CurvePoint { at: moment("0s"), sold_bps: 0 },
+            CurvePoint { at: moment("1000s"), sold_bps: 10_000 },
+        ],
         floor: 4000,
         ceiling: 6000,
         step_max: 500,
@@ -33,7 +40,10 @@ pub fn policy(text: &str) -> Policy {
         "tiers" => {
             let tiers = rest.split(',').map(|tier| {
                 let (places, price) = tier.split_once('=').unwrap();
-                Tier { places: if places == "rest" { 0 } else { places.parse().unwrap() }, price: price.parse().unwrap() }
+                Tier {
+                    places: if places == "rest" { 0 } else { places.parse().unwrap() },
+                    price: price.parse().unwrap(),
+                }
             });
             Policy::Tiers(tiers.collect())
         }
@@ -68,7 +78,11 @@ pub fn level(text: &str) -> LevelIndex {
 
 /// A level's price, its bounds, and its taken places.
 pub fn view(view: &PriceView) -> String {
-    let tier = if view.policy.into_str() == "tiers" { format!(" tier={}", view.tier) } else { String::new() };
+    let tier = if view.policy.into_str() == "tiers" {
+        format!(" tier={}", view.tier)
+    } else {
+        String::new()
+    };
     let PriceRange { min: low, max: high } = view.bounds;
     format!(
         "{} {} version={} bounds={low}-{high}{tier} taken={} free={}",
@@ -90,11 +104,18 @@ pub fn change(change: &PriceChange) -> String {
         PriceCause::Demand(inputs) => {
             let sold = inputs.sold;
             let held = inputs.held;
-            format!("sold={sold}-{} held={held} smooth={} of={}", inputs.sold_before, inputs.smooth(), inputs.capacity)
+            format!(
+                "sold={sold}-{} held={held} smooth={} of={}",
+                inputs.sold_before,
+                inputs.smooth(),
+                inputs.capacity
+            )
         }
         PriceCause::TierExhausted { tier, taken } => format!("exhausted tier={tier} taken={taken}"),
         PriceCause::TierReopened { tier, taken } => format!("reopened tier={tier} taken={taken}"),
-        PriceCause::Policy { policy, taken, reason, .. } => format!("{} taken={taken} {reason}", policy.into_str()),
+        PriceCause::Policy { policy, taken, reason, .. } => {
+            format!("{} taken={taken} {reason}", policy.into_str())
+        }
     };
     format!("{} {}: {}->{} {why}", change.version, render::time(change.at), change.from, change.to)
 }

@@ -1,7 +1,9 @@
-//! Random sales at prices that change. Prices stay within their bounds, each change follows from its inputs, and holds keep their quote. A
-//! replay and a restored snapshot lead to the same state.
+//! Random sales at prices that change. Prices stay within their bounds, each change follows from
+//! its inputs, and holds keep their quote. A replay and a restored snapshot lead to the same state.
 
-use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, PaymentCommand, SaleAction, SaleTerms, SeatCommand};
+use boxoffice_ledger::command::{
+    BlockAction, Choice, HoldBounds, PaymentCommand, SaleAction, SaleTerms, SeatCommand,
+};
 use boxoffice_ledger::ids::{Request, RequestId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::change::Change;
@@ -24,78 +26,139 @@ const SEATS: u32 = 17;
 
 /// Policies for a level at a price of 5,000. Some do not fit within the bounds of others.
 fn policy(number: u8) -> Policy {
-    let tiers = |tiers: &[(u32, u64)]| Policy::Tiers(tiers.iter().map(|&(places, price)| Tier { places, price }).collect());
+    let tiers = |tiers: &[(u32, u64)]| {
+        Policy::Tiers(tiers.iter().map(|&(places, price)| Tier { places, price }).collect())
+    };
     match number {
         0 => Policy::Fixed,
         1 => tiers(&[(2, 5000), (3, 5500), (0, 6000)]),
         2 => tiers(&[(4, 5000), (0, 4500)]),
         3 => Policy::Demand(price::demand()),
-        4 => Policy::Demand(Demand { floor: 4900, ceiling: 5100, gain_bps: 100_000, interval: Millis::from_secs(1), ..price::demand() }),
-        _ => Policy::Demand(Demand { floor: 1, ceiling: 9000, step_max: 9000, gain_bps: 100_000, band_bps: 10_000, ..price::demand() }),
+        4 => Policy::Demand(Demand {
+            floor: 4900,
+            ceiling: 5100,
+            gain_bps: 100_000,
+            interval: Millis::from_secs(1),
+            ..price::demand()
+        }),
+        _ => Policy::Demand(Demand {
+            floor: 1,
+            ceiling: 9000,
+            step_max: 9000,
+            gain_bps: 100_000,
+            band_bps: 10_000,
+            ..price::demand()
+        }),
     }
 }
 
 fn command() -> impl Strategy<Value = SeatCommand> {
-    let small = (0_u64..8, 0_u64..3, 0_u8..7, prop::collection::btree_set(0..SEATS, 1..4), 0_u32..4, any::<bool>());
+    let small = (
+        0_u64..8,
+        0_u64..3,
+        0_u8..7,
+        prop::collection::btree_set(0..SEATS, 1..4),
+        0_u32..4,
+        any::<bool>(),
+    );
     let request = (0_u128..400).prop_map(|id| Request { id: RequestId(id), fingerprint: 0 });
-    (0_u8..40, small, request).prop_map(|(kind, (hold, user, number, seats, places, flag), request)| {
-        let event = event();
-        let id = hold_id(&format!("h{hold}"));
-        let order = order_id(&format!("o{hold}"));
-        let attempt = attempt_id(&format!("p{hold}"));
-        let owner = user_id(user);
-        let level = LevelIndex(u16::from(number % 2));
-        let of_areas = if places == 0 { vec![] } else { vec![(AreaIndex(0), places)] };
-        let expect_total = flag.then_some(5000 * seats.len() as u64);
-        let hold_of = |choice| SeatCommand::Hold {
-            request,
-            event,
-            hold: id,
-            user: owner,
-            choice,
-            expect_total,
-            promo: None,
-            bounds: HoldBounds::default(),
-        };
-        let seats: Vec<SeatIndex> = seats.into_iter().map(SeatIndex).collect();
-        match kind {
-            0..=12 => hold_of(Choice::Chosen { seats, areas: of_areas }),
-            13 => hold_of(Choice::Best { quantity: places + 1, section: None, max_price: Some(5500), split: flag, accessible: false }),
-            14..=16 => SeatCommand::Release { request, event, hold: id, actor: Actor::System },
-            17..=20 => SeatCommand::PayBegin { request, event, hold: id, user: owner, order, attempt, method: "tok".into() },
-            // `Run::step` fills in the authorized amount, and the price at which a step starts.
-            21..=24 => SeatCommand::Confirm { event, order, attempt, authorized: 0, reference: "ref".into(), card: None },
-            25 => SeatCommand::PayFail { event, order, attempt, code: "no".into() },
-            26 => SeatCommand::Captured { event, order, attempt },
-            27 => SeatCommand::Payment(PaymentCommand::Refund {
+    (0_u8..40, small, request).prop_map(
+        |(kind, (hold, user, number, seats, places, flag), request)| {
+            let event = event();
+            let id = hold_id(&format!("h{hold}"));
+            let order = order_id(&format!("o{hold}"));
+            let attempt = attempt_id(&format!("p{hold}"));
+            let owner = user_id(user);
+            let level = LevelIndex(u16::from(number % 2));
+            let of_areas = if places == 0 { vec![] } else { vec![(AreaIndex(0), places)] };
+            let expect_total = flag.then_some(5000 * seats.len() as u64);
+            let hold_of = |choice| SeatCommand::Hold {
                 request,
                 event,
-                order,
-                refund: refund_id(&format!("r{}", request.id.0)),
-                tickets: vec![],
-                amount: None,
-                actor: Actor::Staff(owner),
-                reason: String::new(),
-                block: flag,
-                until: None,
-                step: 0,
-            }),
-            28..=34 => SeatCommand::Reprice { event, level, version: u32::from(number == 6), from: 0 },
-            35 | 36 => {
-                let price = flag.then_some(4000 + 500 * u64::from(places));
-                SeatCommand::SetPolicy { request, event, level, policy: policy(number), reason: "why".into(), price }
+                hold: id,
+                user: owner,
+                choice,
+                expect_total,
+                promo: None,
+                bounds: HoldBounds::default(),
+            };
+            let seats: Vec<SeatIndex> = seats.into_iter().map(SeatIndex).collect();
+            match kind {
+                0..=12 => hold_of(Choice::Chosen { seats, areas: of_areas }),
+                13 => hold_of(Choice::Best {
+                    quantity: places + 1,
+                    section: None,
+                    max_price: Some(5500),
+                    split: flag,
+                    accessible: false,
+                }),
+                14..=16 => SeatCommand::Release { request, event, hold: id, actor: Actor::System },
+                17..=20 => SeatCommand::PayBegin {
+                    request,
+                    event,
+                    hold: id,
+                    user: owner,
+                    order,
+                    attempt,
+                    method: "tok".into(),
+                },
+                // `Run::step` fills in the authorized amount, and the price at which a step starts.
+                21..=24 => SeatCommand::Confirm {
+                    event,
+                    order,
+                    attempt,
+                    authorized: 0,
+                    reference: "ref".into(),
+                    card: None,
+                },
+                25 => SeatCommand::PayFail { event, order, attempt, code: "no".into() },
+                26 => SeatCommand::Captured { event, order, attempt },
+                27 => SeatCommand::Payment(PaymentCommand::Refund {
+                    request,
+                    event,
+                    order,
+                    refund: refund_id(&format!("r{}", request.id.0)),
+                    tickets: vec![],
+                    amount: None,
+                    actor: Actor::Staff(owner),
+                    reason: String::new(),
+                    block: flag,
+                    until: None,
+                    step: 0,
+                }),
+                28..=34 => {
+                    SeatCommand::Reprice { event, level, version: u32::from(number == 6), from: 0 }
+                }
+                35 | 36 => {
+                    let price = flag.then_some(4000 + 500 * u64::from(places));
+                    SeatCommand::SetPolicy {
+                        request,
+                        event,
+                        level,
+                        policy: policy(number),
+                        reason: "why".into(),
+                        price,
+                    }
+                }
+                37 if number == 6 => SeatCommand::SetSale {
+                    request,
+                    event,
+                    action: [SaleAction::Pause, SaleAction::Resume][usize::from(flag)],
+                },
+                37 => SeatCommand::SetSale { request, event, action: SaleAction::Open },
+                38 => SeatCommand::Pulse,
+                _ => {
+                    let action = [
+                        BlockAction::Block,
+                        BlockAction::Unblock,
+                        BlockAction::Unblock,
+                        BlockAction::Kill,
+                    ][places as usize];
+                    SeatCommand::Block { request, event, seats, action, reason: String::new() }
+                }
             }
-            37 if number == 6 => {
-                SeatCommand::SetSale { request, event, action: [SaleAction::Pause, SaleAction::Resume][usize::from(flag)] }
-            }
-            37 => SeatCommand::SetSale { request, event, action: SaleAction::Open },
-            38 => SeatCommand::Pulse,
-            _ => {
-                let action = [BlockAction::Block, BlockAction::Unblock, BlockAction::Unblock, BlockAction::Kill][places as usize];
-                SeatCommand::Block { request, event, seats, action, reason: String::new() }
-            }
-        }
-    })
+        },
+    )
 }
 
 fn entries(count: usize) -> impl Strategy<Value = Vec<(u64, SeatCommand)>> {
@@ -112,8 +175,14 @@ struct Run {
 impl Run {
     fn new(first: u8, second: u8) -> Self {
         let pricing = vec![policy(first), policy(second)];
-        let terms = SaleTerms { prices: vec![5000, 5000], hold_ttl: Millis::from_mins(2), pricing: pricing.clone(), ..house::terms() };
-        let trails = pricing.into_iter().map(|policy| Trail { version: 0, price: 5000, policy }).collect();
+        let terms = SaleTerms {
+            prices: vec![5000, 5000],
+            hold_ttl: Millis::from_mins(2),
+            pricing: pricing.clone(),
+            ..house::terms()
+        };
+        let trails =
+            pricing.into_iter().map(|policy| Trail { version: 0, price: 5000, policy }).collect();
         Self { ledger: house::published(&house::plan(HOUSE), &terms), trails }
     }
 
@@ -121,9 +190,12 @@ impl Run {
         Self { ledger: through_snapshot(&self.ledger), trails: self.trails.clone() }
     }
 
-    /// Applies a command. A confirmation has authorized the order's total, and a price step starts at the current price and mostly at the
-    /// current version.
-    fn step(&mut self, (pause, command): &(u64, SeatCommand)) -> Result<(Reply<SeatOutcome>, Vec<Change>), TestCaseError> {
+    /// Applies a command. A confirmation has authorized the order's total, and a price step starts
+    /// at the current price and mostly at the current version.
+    fn step(
+        &mut self,
+        (pause, command): &(u64, SeatCommand),
+    ) -> Result<(Reply<SeatOutcome>, Vec<Change>), TestCaseError> {
         let mut command = command.clone();
         match &mut command {
             SeatCommand::Confirm { event, order, authorized, .. } => {
@@ -136,6 +208,7 @@ impl Run {
             }
             _ => (),
         }
+
         let before: Vec<u64> = self.ledger.event(event()).unwrap().prices();
         let mut at = self.ledger.at().plus(Millis::from_secs(*pause));
         at.0 += 1;
@@ -154,22 +227,37 @@ impl Run {
                 prop_assert!(checked.is_ok(), "{:?}: {:?}", checked, change);
             }
         }
+
         let sale = self.ledger.event(event()).unwrap();
         for (level, trail) in (0_u16..).zip(&self.trails) {
             let view = sale.price_view(LevelIndex(level)).unwrap();
-            prop_assert_eq!((view.version, view.price, &view.policy), (trail.version, trail.price, &trail.policy));
-            prop_assert!(view.bounds.min <= view.price && view.price <= view.bounds.max, "{:?}", view);
+            prop_assert_eq!(
+                (view.version, view.price, &view.policy),
+                (trail.version, trail.price, &trail.policy)
+            );
+            prop_assert!(
+                view.bounds.min <= view.price && view.price <= view.bounds.max,
+                "{:?}",
+                view
+            );
         }
         Ok(())
     }
 
-    /// A hold costs as much as its seats did before the command, and never more than the buyer expected.
-    fn check_quote(&self, command: &SeatCommand, reply: &Reply<SeatOutcome>, prices: &[u64]) -> Result<(), TestCaseError> {
+    /// A hold costs as much as its seats did before the command, and never more than the buyer
+    /// expected.
+    fn check_quote(
+        &self,
+        command: &SeatCommand,
+        reply: &Reply<SeatOutcome>,
+        prices: &[u64],
+    ) -> Result<(), TestCaseError> {
         let SeatCommand::Hold { expect_total, .. } = command else { return Ok(()) };
         match &reply.outcome {
             SeatOutcome::Hold(hold) if !reply.replayed => {
                 let seat = |seat: &SeatIndex| prices[usize::from(seat.0 >= 12)];
-                let areas: u64 = hold.areas.iter().map(|&(_, count)| u64::from(count) * prices[1]).sum();
+                let areas: u64 =
+                    hold.areas.iter().map(|&(_, count)| u64::from(count) * prices[1]).sum();
                 prop_assert_eq!(hold.total, hold.seats.iter().map(seat).sum::<u64>() + areas);
                 prop_assert!(expect_total.is_none_or(|most| hold.total <= most));
             }
@@ -205,18 +293,31 @@ fn explained(ledger: &SeatLedger) -> Result<(), String> {
         let mut trail = view.root.clone();
         changes.iter().try_for_each(|change| trail.check(change))?;
         if trail.price != view.price {
-            return Err(format!("level {} costs {}, its history says {}", level.0, view.price, trail.price));
+            return Err(format!(
+                "level {} costs {}, its history says {}",
+                level.0, view.price, trail.price
+            ));
         }
     }
     Ok(())
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 64, rng_seed: RngSeed::Fixed(31), failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(
+        ProptestConfig {
+            cases: 64,
+            rng_seed: RngSeed::Fixed(31),
+            failure_persistence: None,
+            ..ProptestConfig::default(),
+        }
+    )]
 
     #[test]
     fn prices_stay_within_their_bounds_whatever_happens(
-        entries in entries(200), cut in 0.0..1.0_f64, first in 0_u8..6, second in 0_u8..6,
+        entries in entries(200),
+        cut in 0.0..1.0_f64,
+        first in 0_u8..6,
+        second in 0_u8..6,
     ) {
         let cut = (entries.len() as f64 * cut) as usize;
         let mut live = Run::new(first, second);
@@ -231,7 +332,13 @@ proptest! {
             }
             live.check_orders()?;
             if let Some(other) = &mut other {
-                prop_assert_eq!(&other.step(entry)?, &said, "restored from a snapshot at {}, entry {}", cut, number);
+                prop_assert_eq!(
+                    &other.step(entry)?,
+                    &said,
+                    "restored from a snapshot at {}, entry {}",
+                    cut,
+                    number
+                );
             }
         }
         prop_assert_eq!(explained(&live.ledger), Ok(()));
@@ -248,12 +355,23 @@ proptest! {
 
     #[test]
     fn nothing_about_prices_makes_it_panic(
-        numbers in any::<(u64, u64, u64, u64)>(), small in any::<(u32, u32, u16, u32)>(), kind in 0_u8..4, reason in "[a-z]{0,300}",
+        numbers in any::<(u64, u64, u64, u64)>(),
+        small in any::<(u32, u32, u16, u32)>(),
+        kind in 0_u8..4,
+        reason in "[a-z]{0,300}",
     ) {
         let (a, b, c, d) = numbers;
-let (e, f, level, version) = small;
+        let (e, f, level, version) = small;
         let mut ledger = house::on_sale(&house::plan(HOUSE), &house::terms());
-        let demand = Demand { floor: a, ceiling: b, step_max: c, interval: Millis(d), gain_bps: e, band_bps: f, ..price::demand() };
+        let demand = Demand {
+            floor: a,
+            ceiling: b,
+            step_max: c,
+            interval: Millis(d),
+            gain_bps: e,
+            band_bps: f,
+            ..price::demand()
+        };
         let policy = match kind {
             0 => Policy::Demand(demand),
             1 => Policy::Tiers(vec![Tier { places: e, price: a }, Tier { places: f, price: b }]),
@@ -262,12 +380,22 @@ let (e, f, level, version) = small;
         let level = LevelIndex(level % 3);
         let request = Request { id: RequestId(1), fingerprint: 1 };
         let commands = [
-            SeatCommand::SetPolicy { request, event: event(), level, policy, reason, price: (kind > 0).then_some(a >> (f % 64)) },
+            SeatCommand::SetPolicy {
+                request,
+                event: event(),
+                level,
+                policy,
+                reason,
+                price: (kind > 0).then_some(a >> (f % 64)),
+            },
             SeatCommand::Reprice { event: event(), level, version, from: c },
             SeatCommand::Reprice { event: event(), level, version: 1, from: 5000 },
         ];
         for command in commands {
-            prop_assert_eq!(&SeatLedger::decode_command(&SeatLedger::encode_command(&command)).unwrap(), &command);
+            prop_assert_eq!(
+                &SeatLedger::decode_command(&SeatLedger::encode_command(&command)).unwrap(),
+                &command
+            );
             ledger.apply(house::START, &command, &mut Vec::new());
             prop_assert!(ledger.check_invariants().is_ok(), "{:?}", ledger.check_invariants());
         }
@@ -275,8 +403,9 @@ let (e, f, level, version) = small;
     }
 }
 
-/// Row 31 of the abuse list in `docs/security.md`: an account holds as many seats as it can, releases them, and repeats this. Compared with
-/// a sale without it, the price differs by no more than the weight of one account.
+/// Row 31 of the abuse list in `docs/security.md`: an account holds as many seats as it can,
+/// releases them, and repeats this. Compared with a sale without it, the price differs by no more
+/// than the weight of one account.
 #[test]
 fn one_account_cannot_push_a_price_with_holds() {
     let sold_at = |gamed: bool| {
@@ -288,7 +417,8 @@ fn one_account_cannot_push_a_price_with_holds() {
         };
         let event = event();
         let level = LevelIndex(0);
-        run.step(&(0, SeatCommand::SetSale { request: next(), event, action: SaleAction::Open })).unwrap();
+        run.step(&(0, SeatCommand::SetSale { request: next(), event, action: SaleAction::Open }))
+            .unwrap();
         let mut prices = Vec::new();
         for round in 0_u32..6 {
             let hold = |request, id: u32, user, seats: &[u32]| SeatCommand::Hold {
@@ -296,7 +426,10 @@ fn one_account_cannot_push_a_price_with_holds() {
                 event,
                 hold: hold_id(&format!("h{id}")),
                 user: user_id(user),
-                choice: Choice::Chosen { seats: seats.iter().copied().map(SeatIndex).collect(), areas: vec![] },
+                choice: Choice::Chosen {
+                    seats: seats.iter().copied().map(SeatIndex).collect(),
+                    areas: vec![],
+                },
                 expect_total: None,
                 promo: None,
                 bounds: HoldBounds::default(),
@@ -310,13 +443,37 @@ fn one_account_cannot_push_a_price_with_holds() {
             run.step(&(1, hold(next(), round, 1, &[round]))).unwrap();
             let id = hold_id(&format!("h{round}"));
             let user = user_id(1);
-            run.step(&(1, SeatCommand::PayBegin { request: next(), event, hold: id, user, order, attempt, method: "tok".into() })).unwrap();
-            run.step(&(1, SeatCommand::Confirm { event, order, attempt, authorized: 0, reference: String::new(), card: None })).unwrap();
+            run.step(&(
+                1,
+                SeatCommand::PayBegin {
+                    request: next(),
+                    event,
+                    hold: id,
+                    user,
+                    order,
+                    attempt,
+                    method: "tok".into(),
+                },
+            ))
+            .unwrap();
+            run.step(&(
+                1,
+                SeatCommand::Confirm {
+                    event,
+                    order,
+                    attempt,
+                    authorized: 0,
+                    reference: String::new(),
+                    card: None,
+                },
+            ))
+            .unwrap();
             run.step(&(10, SeatCommand::Reprice { event, level, version: 0, from: 0 })).unwrap();
             if gamed {
                 let hold = hold_id(&format!("h{}", 100 + round));
                 let actor = Actor::User(user_id(9));
-                run.step(&(1, SeatCommand::Release { request: next(), event, hold, actor })).unwrap();
+                run.step(&(1, SeatCommand::Release { request: next(), event, hold, actor }))
+                    .unwrap();
             }
             prices.push(run.ledger.event(event).unwrap().prices()[0]);
         }
@@ -326,7 +483,9 @@ fn one_account_cannot_push_a_price_with_holds() {
     let gamed = sold_at(true);
     assert_eq!(quiet.len(), gamed.len());
     assert!(quiet.iter().any(|&price| price != 5000), "{quiet:?}");
-    // The six seats of one account count as two of twelve. So they change the price by at most a sixth of its maximum, times the gain.
+
+    // The six seats of one account count as two of twelve. So they change the price by at most a
+    // sixth of its maximum, times the gain.
     let policy = policy(5);
     let Policy::Demand(demand) = &policy else { unreachable!() };
     for (quiet, gamed) in quiet.iter().zip(&gamed) {

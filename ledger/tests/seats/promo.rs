@@ -1,7 +1,11 @@
 //! Commands about promo codes, as text:
-//! `code SUMMER percent=1000|fixed=500 [opens=Fans] [uses=N] [each=N] [budget=N] [since=10s] [until=20s] [currency=USD]`,
-//! also with `tickets=N`. `codeset` gives a code such terms instead of its own.
-//! `codeoff|codeon SUMMER`, `aside|putback Fans A1 A2 Floor*5`. `name=long50` is a name of 50 letters.
+//! - `code SUMMER percent=1000|fixed=500 [opens=Fans] [uses=N] [each=N] [budget=N] [since=10s]
+//!   [until=20s] [currency=USD]`, also with `tickets=N`. `codeset` gives a code such terms instead
+//!   of its own.
+//! - `codeoff|codeon SUMMER`
+//! - `aside|putback Fans A1 A2 Floor*5`
+//!
+//! `name=long50` is a name of 50 letters.
 
 use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex};
 use boxoffice_ledger::model::promos::{Discount, PromoAction, PromoTerms};
@@ -14,6 +18,7 @@ pub fn action(words: &Words<'_>) -> PromoAction {
     if matches!(words.plain[0], "codeon" | "codeoff") {
         return PromoAction::Change { code, active: Some(words.plain[0] == "codeon"), terms: None };
     }
+
     let discount = match (words.number("percent"), words.number("fixed")) {
         (Some(bps), _) => Discount::Percent(bps as u32),
         (_, Some(amount)) => Discount::Fixed(amount),
@@ -36,7 +41,11 @@ pub fn action(words: &Words<'_>) -> PromoAction {
     PromoAction::Create { code, terms, currency: words.get("currency").and_then(Currency::parse) }
 }
 
-pub fn allocate(words: &Words<'_>, seats: Vec<SeatIndex>, areas: Vec<(AreaIndex, u32)>) -> PromoAction {
+pub fn allocate(
+    words: &Words<'_>,
+    seats: Vec<SeatIndex>,
+    areas: Vec<(AreaIndex, u32)>,
+) -> PromoAction {
     let name = words.get("name").map_or_else(|| words.plain[1].into(), repeated);
     PromoAction::Allocate { name, put_back: words.plain[0] == "putback", seats, areas }
 }

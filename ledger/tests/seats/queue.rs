@@ -1,20 +1,28 @@
 //! Commands about the queue, as text:
-//! `queue create closes=10s [active=N] [rate=N] [session=600s] [spread=0s] [beacon=drand] [incarnation=1]`, `queue join p1 p2`,
-//! `queue join from=10 many=50`, `queue close`, `queue draw distinct=2 [incarnation=1] [beacon=7]`, `queue enter p1 number=0 user=1`,
-//! `queue admit [slow]`, `queue pause|resume|drain`, `queue bypass p1`, `queue limit [active=N] [rate=N] [closes=20s]`,
-//! `queue restored incarnation=2`, `queue watch term=1`, `queue void p1 p2`. `create` may have `old` for `opened_before`, and `enter`
-//! may have `proof=partner` and `net=3`.
+//! - `queue create closes=10s [active=N] [rate=N] [session=600s] [spread=0s] [beacon=drand]
+//!   [incarnation=1]`
+//! - `queue join p1 p2`, `queue join from=10 many=50`
+//! - `queue close`, `queue draw distinct=2 [incarnation=1] [beacon=7]`
+//! - `queue enter p1 number=0 user=1`, `queue admit [slow]`, `queue pause|resume|drain`
+//! - `queue bypass p1`, `queue limit [active=N] [rate=N] [closes=20s]`
+//! - `queue restored incarnation=2`, `queue watch term=1`, `queue void p1 p2`
 //!
-//! Those about the waiting list: `queue wait user=1 best=2 [max=N] [position=N] [person=p1] [until=600s]`,
-//! `queue leave user=1`, `queue ends end=600s`.
+//! `create` may have `old` for `opened_before`, and `enter` may have `proof=partner` and `net=3`.
 //!
-//! The secret of the draw has 32 times the byte 7 + `incarnation`, and the signature of its beacon 48 times the byte `beacon`.
+//! Those about the waiting list:
+//! - `queue wait user=1 best=2 [max=N] [position=N] [person=p1] [until=600s]`
+//! - `queue leave user=1`, `queue ends end=600s`
+//!
+//! The secret of the draw has 32 times the byte 7 + `incarnation`, and the signature of its beacon
+//! 48 times the byte `beacon`.
 
 use boxoffice_ledger::command::QueueCommand;
 use boxoffice_ledger::ids::{PersonId, Request};
 use boxoffice_ledger::model::merkle::Hash;
 use boxoffice_ledger::model::origin::Origin;
-use boxoffice_ledger::model::queue::{Commitment, Identity, QueueAction, QueueTerms, commitment, drand};
+use boxoffice_ledger::model::queue::{
+    Commitment, Identity, QueueAction, QueueTerms, commitment, drand,
+};
 use boxoffice_ledger::seats::Queue;
 use boxoffice_ledger::time::Millis;
 
@@ -40,13 +48,18 @@ fn terms(words: &Words<'_>) -> QueueTerms {
     };
     QueueTerms {
         closes_at: moment(words.get("closes").unwrap()),
-        identities: vec![Identity::Account, if words.has("old") { Identity::Partner } else { Identity::Mail }],
+        identities: vec![
+            Identity::Account,
+            if words.has("old") { Identity::Partner } else { Identity::Mail },
+        ],
         opened_before: words.has("old").then(|| moment("0s")),
         active_max: words.number("active").unwrap_or(1000) as u32,
         rate_max: words.number("rate").unwrap_or(1000) as u32,
         session: interval("session", 600),
         spread: interval("spread", 0),
-        beacon: words.get("beacon").map(|name| if name == "drand" { drand::NAME } else { name }.into()),
+        beacon: words
+            .get("beacon")
+            .map(|name| if name == "drand" { drand::NAME } else { name }.into()),
     }
 }
 
@@ -58,16 +71,31 @@ pub fn command(words: &Words<'_>, request: Request) -> QueueCommand {
     let user = || user_id(words.number("user").unwrap());
     let people = || words.plain[2..].iter().map(|name| person(name));
     match words.plain[1] {
-        "create" => QueueCommand::Create { request, event, terms: terms(words), commitment: promise(incarnation) },
+        "create" => QueueCommand::Create {
+            request,
+            event,
+            terms: terms(words),
+            commitment: promise(incarnation),
+        },
         "join" => {
             let from = words.number("from").unwrap_or(0);
             let many = words.number("many").unwrap_or(0);
-            QueueCommand::Join { event, people: people().chain((from..from + many).map(|number| PersonId(number.into()))).collect() }
+            QueueCommand::Join {
+                event,
+                people: people()
+                    .chain((from..from + many).map(|number| PersonId(number.into())))
+                    .collect(),
+            }
         }
         "close" => QueueCommand::Close { event },
         "draw" => {
             let beacon = words.number("beacon").map(|byte| drand::Signature([byte as u8; 48]));
-            QueueCommand::Draw { event, secret: secret(incarnation), beacon, distinct: words.number("distinct").unwrap() }
+            QueueCommand::Draw {
+                event,
+                secret: secret(incarnation),
+                beacon,
+                distinct: words.number("distinct").unwrap(),
+            }
         }
         "enter" => QueueCommand::Enter {
             event,
@@ -118,7 +146,12 @@ pub fn view(queue: &Queue) -> String {
     let state = queue.state();
     let threshold = queue.threshold();
     let entered = queue.entered();
-    let moves = queue.closes()[1..].iter().map(|close| format!(" {:?}={}s", close.cause, close.closes_at.since(START).0 / 1000));
+    let moves = queue.closes()[1..]
+        .iter()
+        .map(|close| format!(" {:?}={}s", close.cause, close.closes_at.since(START).0 / 1000));
     let moves: String = moves.collect();
-    format!("{state:?} count={count} early={early} distinct={distinct} threshold={threshold:016x} entered={entered}{moves}")
+    format!(
+        "{state:?} count={count} early={early} distinct={distinct} threshold={threshold:016x} \
+         entered={entered}{moves}"
+    )
 }

@@ -1,7 +1,9 @@
-//! Random sales with a queue. The threshold never falls, and nobody enters before their turn. A replay and a restored snapshot lead to the
-//! same state.
+//! Random sales with a queue. The threshold never falls, and nobody enters before their turn. A
+//! replay and a restored snapshot lead to the same state.
 
-use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, QueueCommand, SaleAction, SeatCommand};
+use boxoffice_ledger::command::{
+    BlockAction, Choice, HoldBounds, QueueCommand, SaleAction, SeatCommand,
+};
 use boxoffice_ledger::ids::{PersonId, Request, RequestId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::change::Change;
@@ -10,7 +12,9 @@ use boxoffice_ledger::model::orders::Actor;
 use boxoffice_ledger::model::origin::Origin;
 use boxoffice_ledger::model::plan::SeatIndex;
 use boxoffice_ledger::model::queue::drand::{self, Signature};
-use boxoffice_ledger::model::queue::{Commitment, Identity, Positions, QueueAction, QueueTerms, late_position, seed};
+use boxoffice_ledger::model::queue::{
+    Commitment, Identity, Positions, QueueAction, QueueTerms, late_position, seed,
+};
 use boxoffice_ledger::outcome::{Reply, SeatOutcome};
 use boxoffice_ledger::seats::{QueueStep, SeatLedger};
 use boxoffice_ledger::time::{Millis, Timestamp};
@@ -50,40 +54,83 @@ fn action() -> impl Strategy<Value = Action> {
         let event = event();
         let person = PersonId(who.into());
         let user = user_id(user);
-        let control = |action| QueueCommand::Control { request, event, action, reason: String::new() };
+        let control =
+            |action| QueueCommand::Control { request, event, action, reason: String::new() };
         let command = match kind {
             0..=8 => return Action::Step { is_slow: flag && number == 0 },
-            9 | 10 => QueueCommand::Join { event, people: (0..=number).map(|more| PersonId((who + more * 5 % 9).into())).collect() },
+            9 | 10 => QueueCommand::Join {
+                event,
+                people: (0..=number).map(|more| PersonId((who + more * 5 % 9).into())).collect(),
+            },
             11..=17 => {
                 let proof = if seat > 8 { Identity::Partner } else { Identity::Mail };
                 let origin = Some(Origin::new(who % 2, 1));
-                QueueCommand::Enter { event, person, number: number * if flag { 1 } else { 3 }, user, proof, origin }
+                QueueCommand::Enter {
+                    event,
+                    person,
+                    number: number * if flag { 1 } else { 3 },
+                    user,
+                    proof,
+                    origin,
+                }
             }
-            18 => control([QueueAction::Pause, QueueAction::Resume, QueueAction::Bypass(person)][number as usize % 3]),
+            18 => control(
+                [QueueAction::Pause, QueueAction::Resume, QueueAction::Bypass(person)]
+                    [number as usize % 3],
+            ),
             19 if number == 0 && flag => control(QueueAction::Drain),
             19 if flag => {
                 let active_max = (who > 2).then_some(seat);
                 let rate_max = (who < 6).then_some(number as u32 / 2);
-                control(QueueAction::Change { active_max, rate_max, closes_at: (seat < 4).then(|| START.plus(Millis::from_secs(number))) })
+                control(QueueAction::Change {
+                    active_max,
+                    rate_max,
+                    closes_at: (seat < 4).then(|| START.plus(Millis::from_secs(number))),
+                })
             }
             19 => control(QueueAction::Resume),
-            20 if flag && number < 2 => QueueCommand::Restored { event, commitment: promise(who % 3) },
+            20 if flag && number < 2 => {
+                QueueCommand::Restored { event, commitment: promise(who % 3) }
+            }
             20 => return Action::Step { is_slow: true },
-            21 => QueueCommand::Draw { event, secret: secret(number), beacon: flag.then_some(Signature([8; 48])), distinct: who },
+            21 => QueueCommand::Draw {
+                event,
+                secret: secret(number),
+                beacon: flag.then_some(Signature([8; 48])),
+                distinct: who,
+            },
             34 | 35 => {
                 let position = flag.then_some(who);
                 let quantity = 1 + number as u32;
                 let bounds = HoldBounds::default();
                 let person = Some(person);
-                QueueCommand::JoinWaitlist { request, event, user, position, quantity, max_price: None, bounds, person, mailbox: person }
+                QueueCommand::JoinWaitlist {
+                    request,
+                    event,
+                    user,
+                    position,
+                    quantity,
+                    max_price: None,
+                    bounds,
+                    person,
+                    mailbox: person,
+                }
             }
             36 => QueueCommand::LeaveWaitlist { request, event, user },
-            37 if flag => QueueCommand::Void { request, event, people: vec![person], reason: String::new() },
+            37 if flag => {
+                QueueCommand::Void { request, event, people: vec![person], reason: String::new() }
+            }
             37 | 38 => QueueCommand::Watch { event, term: number },
             39 => {
                 let seats = vec![SeatIndex(seat)];
                 let action = if flag { BlockAction::Block } else { BlockAction::Unblock };
-                return Action::Send(Box::new(SeatCommand::Block { request, event, seats, action, reason: String::new() }));
+                return Action::Send(Box::new(SeatCommand::Block {
+                    request,
+                    event,
+                    seats,
+                    action,
+                    reason: String::new(),
+                }));
             }
             _ => return Action::Send(Box::new(purchase(kind, request, number % 4, seat))),
         };
@@ -109,8 +156,23 @@ fn purchase(kind: u8, request: Request, number: u64, seat: u32) -> SeatCommand {
             promo: None,
             bounds: HoldBounds { origin: Some(Origin::new(7, 7)), ..HoldBounds::default() },
         },
-        25..=27 => SeatCommand::PayBegin { request, event, hold, user, order, attempt, method: "tok".into() },
-        28..=31 => SeatCommand::Confirm { event, order, attempt, authorized: 5000, reference: String::new(), card: None },
+        25..=27 => SeatCommand::PayBegin {
+            request,
+            event,
+            hold,
+            user,
+            order,
+            attempt,
+            method: "tok".into(),
+        },
+        28..=31 => SeatCommand::Confirm {
+            event,
+            order,
+            attempt,
+            authorized: 5000,
+            reference: String::new(),
+            card: None,
+        },
         32 => SeatCommand::PayFail { event, order, attempt, code: String::new() },
         _ if seat == 0 => SeatCommand::SetSale { request, event, action: SaleAction::Pause },
         _ if seat < 4 => SeatCommand::SetSale { request, event, action: SaleAction::Resume },
@@ -129,7 +191,12 @@ impl Run {
     fn new(terms: &QueueTerms) -> Self {
         let mut ledger = house::on_sale(&house::plan("S A=12"), &house::terms());
         let request = Request { id: RequestId(u128::MAX - 1), fingerprint: 0 };
-        let create = QueueCommand::Create { request, event: event(), terms: terms.clone(), commitment: promise(0) };
+        let create = QueueCommand::Create {
+            request,
+            event: event(),
+            terms: terms.clone(),
+            commitment: promise(0),
+        };
         let reply = ledger.apply(START, &SeatCommand::Queue(create), &mut Vec::new());
         assert_eq!(reply.outcome, SeatOutcome::Done);
         Self { ledger, list: Vec::new(), threshold: 0 }
@@ -150,7 +217,12 @@ impl Run {
                 early.sort_unstable();
                 early.dedup();
                 let beacon = queue.terms().beacon.as_ref().map(|_| Signature([7; 48]));
-                QueueCommand::Draw { event, secret: secret(queue.commitment().incarnation), beacon, distinct: early.len() as u64 }
+                QueueCommand::Draw {
+                    event,
+                    secret: secret(queue.commitment().incarnation),
+                    beacon,
+                    distinct: early.len() as u64,
+                }
             }
         })
     }
@@ -161,6 +233,7 @@ impl Run {
             Action::Step { is_slow } => self.next_step(at, *is_slow),
             Action::Send(command) => SeatCommand::clone(command),
         };
+
         // A node checks that a person has the number.
         if let SeatCommand::Queue(QueueCommand::Enter { person, number, .. }) = &mut command {
             *person = self.list.get(*number as usize).copied().unwrap_or(*person);
@@ -185,7 +258,14 @@ impl Run {
     /// Recomputes the draw from the join list, and checks everyone who entered.
     fn verify(&self) -> Result<(), TestCaseError> {
         let queue = self.ledger.event(event()).unwrap().queue().unwrap();
-        let root_of = |count: u64| root(&self.list[..count as usize].iter().map(|&person| leaf(person)).collect::<Vec<Hash>>());
+        let root_of = |count: u64| {
+            root(
+                &self.list[..count as usize]
+                    .iter()
+                    .map(|&person| leaf(person))
+                    .collect::<Vec<Hash>>(),
+            )
+        };
         prop_assert_eq!(queue.list().root(), root_of(self.list.len() as u64));
         let Some(closing) = queue.closing() else { return Ok(()) };
         prop_assert_eq!(closing.root, root_of(closing.early));
@@ -193,7 +273,10 @@ impl Run {
             let beacon = draw.beacon.as_ref().map(Signature::value).unwrap_or_default();
             Positions::new(&seed(&draw.secret, &closing.root, closing.early, &beacon))
         });
-        for entry in queue.entries(0).filter(|entry| !entry.is_bypass && !entry.is_void && entry.threshold < u64::MAX) {
+        for entry in queue
+            .entries(0)
+            .filter(|entry| !entry.is_bypass && !entry.is_void && entry.threshold < u64::MAX)
+        {
             prop_assert_eq!(self.list[entry.number as usize], entry.person);
             let position = match &positions {
                 Some(positions) if entry.number < closing.early => positions.of(entry.person),
@@ -206,18 +289,28 @@ impl Run {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 48, rng_seed: RngSeed::Fixed(34), failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(
+        ProptestConfig {
+            cases: 48,
+            rng_seed: RngSeed::Fixed(34),
+            failure_persistence: None,
+            ..ProptestConfig::default(),
+        }
+    )]
 
     #[test]
     fn nobody_enters_before_their_turn_whatever_happens(
         (closes, small, beacon) in (0_u64..200, 1_u32..6, any::<bool>()),
-        actions in prop::collection::vec((prop_oneof![4 => 0_u64..15, 1 => 50_u64..900], action()), 1..200),
+        actions in prop::collection::vec(
+            (prop_oneof![4 => 0_u64..15, 1 => 50_u64..900], action()),
+            1..200,
+        ),
         cut in 0.0..1.0_f64,
     ) {
         let terms = terms(closes, small, beacon);
-let cut = (actions.len() as f64 * cut) as usize;
+        let cut = (actions.len() as f64 * cut) as usize;
         let mut live = Run::new(&terms);
-let mut other = None;
+        let mut other = None;
         for (number, action) in actions.iter().enumerate() {
             if number == cut {
                 let ledger = through_snapshot(&live.ledger);
@@ -229,7 +322,13 @@ let mut other = None;
             }
             prop_assert!(live.record_threshold(), "the threshold fell after {:?}", action);
             if let Some(other) = &mut other {
-                prop_assert_eq!(&other.step(action), &reply, "restored from a snapshot at {}, action {}", cut, number);
+                prop_assert_eq!(
+                    &other.step(action),
+                    &reply,
+                    "restored from a snapshot at {}, action {}",
+                    cut,
+                    number
+                );
             }
         }
         live.verify()?;
@@ -244,7 +343,11 @@ let mut other = None;
 
     #[test]
     fn nothing_about_a_queue_makes_it_panic(
-        terms in (any::<(u64, u32, u32)>(), any::<(u64, u64)>(), prop::collection::vec(0_u8..4, 0..5)),
+        terms in (
+            any::<(u64, u32, u32)>(),
+            any::<(u64, u64)>(),
+            prop::collection::vec(0_u8..4, 0..5),
+        ),
         (a, b, person, text) in (any::<u64>(), any::<u64>(), any::<u128>(), "\\PC{0,90}"),
         kinds in prop::collection::vec(0_u8..11, 1..20),
     ) {
@@ -252,14 +355,25 @@ let mut other = None;
         let known = [Identity::Account, Identity::Mail, Identity::Work, Identity::Partner];
         let identities = identities.iter().map(|&one| known[usize::from(one)]);
         let terms = QueueTerms {
-            closes_at: Timestamp(closes_at), identities: identities.collect(), opened_before: Some(Timestamp(a)), active_max, rate_max,
-            session: Millis(session), spread: Millis(spread), beacon: Some(if a > b { text.clone() } else { drand::NAME.into() }),
+            closes_at: Timestamp(closes_at),
+            identities: identities.collect(),
+            opened_before: Some(Timestamp(a)),
+            active_max,
+            rate_max,
+            session: Millis(session),
+            spread: Millis(spread),
+            beacon: Some(if a > b { text.clone() } else { drand::NAME.into() }),
         };
         let mut ledger = house::on_sale(&house::plan("S A=12"), &house::terms());
-        let valid = QueueTerms { identities: vec![Identity::Work], session: Millis::from_secs(10), spread: Millis(0), ..terms.clone() };
+        let valid = QueueTerms {
+            identities: vec![Identity::Work],
+            session: Millis::from_secs(10),
+            spread: Millis(0),
+            ..terms.clone()
+        };
         let event = event();
-let person = PersonId(person);
-let commitment = Commitment { incarnation: a, hash: Hash([b as u8; 32]) };
+        let person = PersonId(person);
+        let commitment = Commitment { incarnation: a, hash: Hash([b as u8; 32]) };
         for (number, kind) in (1_u128..).zip(kinds) {
             let request = Request { id: RequestId(number), fingerprint: 1 };
             let command = SeatCommand::Queue(match kind {
@@ -267,18 +381,48 @@ let commitment = Commitment { incarnation: a, hash: Hash([b as u8; 32]) };
                 1 => QueueCommand::Create { request, event, terms: valid.clone(), commitment },
                 2 => QueueCommand::Join { event, people: vec![person; a as usize % 4000] },
                 3 => QueueCommand::Close { event },
-                4 => QueueCommand::Draw { event, secret: Hash([a as u8; 32]), beacon: Some(Signature([b as u8; 48])), distinct: b },
-                5 => QueueCommand::Enter { event, person, number: b, user: user_id(1) , proof: Identity::Mail, origin: None },
+                4 => QueueCommand::Draw {
+                    event,
+                    secret: Hash([a as u8; 32]),
+                    beacon: Some(Signature([b as u8; 48])),
+                    distinct: b,
+                },
+                5 => QueueCommand::Enter {
+                    event,
+                    person,
+                    number: b,
+                    user: user_id(1),
+                    proof: Identity::Mail,
+                    origin: None,
+                },
                 6 => QueueCommand::Admit { event, is_slow: a > b },
-                7 => QueueCommand::Control { request, event, action: QueueAction::Bypass(person), reason: text.clone() },
-                8 => QueueCommand::JoinWaitlist { person: None, mailbox: None,
-                    request, event, user: user_id(b), position: Some(a), quantity: a as u32 % 60, max_price: Some(b),
+                7 => QueueCommand::Control {
+                    request,
+                    event,
+                    action: QueueAction::Bypass(person),
+                    reason: text.clone(),
+                },
+                8 => QueueCommand::JoinWaitlist {
+                    person: None,
+                    mailbox: None,
+                    request,
+                    event,
+                    user: user_id(b),
+                    position: Some(a),
+                    quantity: a as u32 % 60,
+                    max_price: Some(b),
                     bounds: HoldBounds::default(),
                 },
                 9 => QueueCommand::SalesEnd { event, at: Timestamp(b) },
-                _ => QueueCommand::Restored { event, commitment: Commitment { incarnation: b, ..commitment } },
+                _ => QueueCommand::Restored {
+                    event,
+                    commitment: Commitment { incarnation: b, ..commitment },
+                },
             });
-            prop_assert_eq!(&SeatLedger::decode_command(&SeatLedger::encode_command(&command)).unwrap(), &command);
+            prop_assert_eq!(
+                &SeatLedger::decode_command(&SeatLedger::encode_command(&command)).unwrap(),
+                &command
+            );
             ledger.apply(Timestamp(a.wrapping_mul(number as u64)), &command, &mut Vec::new());
             prop_assert!(ledger.check_invariants().is_ok(), "{:?}", ledger.check_invariants());
         }

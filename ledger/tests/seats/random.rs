@@ -1,14 +1,21 @@
-//! Random commands. Invariants hold after each one, a replay and a restored snapshot lead to the same state, and no command makes the
-//! ledger panic.
+//! Random commands. Invariants hold after each one, a replay and a restored snapshot lead to the
+//! same state, and no command makes the ledger panic.
 
-use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, PaymentCommand, RefundPolicy, SaleAction, SaleTerms, SeatCommand};
-use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, Request, RequestId, TicketId, UserId};
+use boxoffice_ledger::command::{
+    BlockAction, Choice, HoldBounds, PaymentCommand, RefundPolicy, SaleAction, SaleTerms,
+    SeatCommand,
+};
+use boxoffice_ledger::ids::{
+    AttemptId, EventId, HoldId, OrderId, Request, RequestId, TicketId, UserId,
+};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::change::Change;
 use boxoffice_ledger::model::orders::Actor;
 use boxoffice_ledger::model::orders::{DisputeState, RefundReport};
 use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex, SectionIndex};
-use boxoffice_ledger::model::tickets::{Claim, Direction, Doors, EntryTerms, Reentry, Scan, TicketAction, TicketOutcome, TicketState};
+use boxoffice_ledger::model::tickets::{
+    Claim, Direction, Doors, EntryTerms, Reentry, Scan, TicketAction, TicketOutcome, TicketState,
+};
 use boxoffice_ledger::outcome::{Reply, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::RefundState;
@@ -27,70 +34,128 @@ pub const SEATS: u32 = 7 + 7 + 4 + 66;
 
 /// A command with small numbers, so that many commands concern the same records.
 fn command() -> impl Strategy<Value = SeatCommand> {
-    let small = (0_u64..8, 0_u64..5, 0_u64..6, 0_u32..SEATS, prop::collection::vec(0..SEATS, 1..6), 0_u8..3, any::<bool>());
-    let request = (0_u128..200, 0_u64..12).prop_map(|(id, body)| Request { id: RequestId(id), fingerprint: body / 11 });
-    (0_u8..39, small, request).prop_map(|(kind, (hold, user, attempt, seat, seats, pick, flag), request)| {
-        let event = event();
-        let id = hold_id(&format!("h{hold}"));
-        let order = order_id(&format!("o{hold}"));
-        let attempt = attempt_id(&format!("p{attempt}"));
-        let user = user_id(user);
-        let actor = [Actor::User(user), Actor::Staff(user), Actor::System][usize::from(pick)];
-        let hold_of = |choice| hold_for(request, event, (id, user), choice, flag.then_some(9000));
-        match kind {
-            0..=3 => hold_of(Choice::Chosen { seats: vec![SeatIndex(seat)], areas: vec![] }),
-            4 => hold_of(Choice::Chosen { seats: seats.into_iter().map(SeatIndex).collect(), areas: vec![(AreaIndex(0), seat % 4)] }),
-            5 => hold_of(Choice::Chosen { seats: vec![], areas: vec![(AreaIndex(0), seat % 5)] }),
-            6..=8 => hold_of(Choice::Best {
-                quantity: seat % 9,
-                section: (pick == 1).then_some(SectionIndex(seat as u16 % 3)),
-                max_price: (pick == 2).then_some(3000),
-                split: flag,
-                accessible: seat > 60,
-            }),
-            9 => SeatCommand::Extend { request, event, hold: id, actor },
-            10 => SeatCommand::Release { request, event, hold: id, actor },
-            11..=14 => SeatCommand::PayBegin { request, event, hold: id, user, order, attempt, method: "tok".into() },
-            15 | 16 => SeatCommand::Confirm {
-                event,
-                order,
-                attempt,
-                authorized: [5000, 3000, 6000][usize::from(pick)],
-                reference: String::new(),
-                card: card_of(user),
-            },
-            17 => SeatCommand::PayFail { event, order, attempt, code: "no".into() },
-            18 if flag => SeatCommand::Payment(PaymentCommand::Queue { event, order, attempt }),
-            18 => SeatCommand::PayUnknown { event, order, attempt },
-            19 => SeatCommand::Captured { event, order, attempt },
-            20 => SeatCommand::Void {
-                request,
-                event,
-                tickets: (0..u16::from(pick) + 1).map(|ordinal| TicketId::of_order(order, ordinal)).collect(),
-                actor,
-                reason: String::new(),
-                block: flag,
-            },
-            21 => {
-                let action = [BlockAction::Block, BlockAction::Unblock, BlockAction::Kill][usize::from(pick)];
-                SeatCommand::Block { request, event, seats: seats.into_iter().map(SeatIndex).collect(), action, reason: String::new() }
+    let small = (
+        0_u64..8,
+        0_u64..5,
+        0_u64..6,
+        0_u32..SEATS,
+        prop::collection::vec(0..SEATS, 1..6),
+        0_u8..3,
+        any::<bool>(),
+    );
+    let request = (0_u128..200, 0_u64..12)
+        .prop_map(|(id, body)| Request { id: RequestId(id), fingerprint: body / 11 });
+    (0_u8..39, small, request).prop_map(
+        |(kind, (hold, user, attempt, seat, seats, pick, flag), request)| {
+            let event = event();
+            let id = hold_id(&format!("h{hold}"));
+            let order = order_id(&format!("o{hold}"));
+            let attempt = attempt_id(&format!("p{attempt}"));
+            let user = user_id(user);
+            let actor = [Actor::User(user), Actor::Staff(user), Actor::System][usize::from(pick)];
+            let hold_of =
+                |choice| hold_for(request, event, (id, user), choice, flag.then_some(9000));
+            match kind {
+                0..=3 => hold_of(Choice::Chosen { seats: vec![SeatIndex(seat)], areas: vec![] }),
+                4 => hold_of(Choice::Chosen {
+                    seats: seats.into_iter().map(SeatIndex).collect(),
+                    areas: vec![(AreaIndex(0), seat % 4)],
+                }),
+                5 => {
+                    hold_of(Choice::Chosen { seats: vec![], areas: vec![(AreaIndex(0), seat % 5)] })
+                }
+                6..=8 => hold_of(Choice::Best {
+                    quantity: seat % 9,
+                    section: (pick == 1).then_some(SectionIndex(seat as u16 % 3)),
+                    max_price: (pick == 2).then_some(3000),
+                    split: flag,
+                    accessible: seat > 60,
+                }),
+                9 => SeatCommand::Extend { request, event, hold: id, actor },
+                10 => SeatCommand::Release { request, event, hold: id, actor },
+                11..=14 => SeatCommand::PayBegin {
+                    request,
+                    event,
+                    hold: id,
+                    user,
+                    order,
+                    attempt,
+                    method: "tok".into(),
+                },
+                15 | 16 => SeatCommand::Confirm {
+                    event,
+                    order,
+                    attempt,
+                    authorized: [5000, 3000, 6000][usize::from(pick)],
+                    reference: String::new(),
+                    card: card_of(user),
+                },
+                17 => SeatCommand::PayFail { event, order, attempt, code: "no".into() },
+                18 if flag => SeatCommand::Payment(PaymentCommand::Queue { event, order, attempt }),
+                18 => SeatCommand::PayUnknown { event, order, attempt },
+                19 => SeatCommand::Captured { event, order, attempt },
+                20 => SeatCommand::Void {
+                    request,
+                    event,
+                    tickets: (0..u16::from(pick) + 1)
+                        .map(|ordinal| TicketId::of_order(order, ordinal))
+                        .collect(),
+                    actor,
+                    reason: String::new(),
+                    block: flag,
+                },
+                21 => {
+                    let action = [BlockAction::Block, BlockAction::Unblock, BlockAction::Kill]
+                        [usize::from(pick)];
+                    SeatCommand::Block {
+                        request,
+                        event,
+                        seats: seats.into_iter().map(SeatIndex).collect(),
+                        action,
+                        reason: String::new(),
+                    }
+                }
+                22 => SeatCommand::SetSale {
+                    request,
+                    event,
+                    action: sale_action(pick, flag && seat > 70),
+                },
+                23 => SeatCommand::OutboxAck { acks: vec![(hold as u32 % 5, u64::from(seat))] },
+                24..=32 => SeatCommand::Payment(money(
+                    kind,
+                    request,
+                    hold,
+                    seat,
+                    pick,
+                    flag,
+                    (order, attempt, actor),
+                )),
+                _ => SeatCommand::Ticket {
+                    request,
+                    event,
+                    action: of_ticket(
+                        kind,
+                        TicketId::of_order(order, u16::from(pick)),
+                        user,
+                        seat,
+                        flag,
+                    ),
+                },
             }
-            22 => SeatCommand::SetSale { request, event, action: sale_action(pick, flag && seat > 70) },
-            23 => SeatCommand::OutboxAck { acks: vec![(hold as u32 % 5, u64::from(seat))] },
-            24..=32 => SeatCommand::Payment(money(kind, request, hold, seat, pick, flag, (order, attempt, actor))),
-            _ => SeatCommand::Ticket {
-                request,
-                event,
-                action: of_ticket(kind, TicketId::of_order(order, u16::from(pick)), user, seat, flag),
-            },
-        }
-    })
+        },
+    )
 }
 
 /// A new hold of one seat.
 pub fn hold_of_seat(seat: u32) -> SeatCommand {
     let choice = Choice::Chosen { seats: vec![SeatIndex(seat)], areas: vec![] };
-    hold_for(Request { id: RequestId(999), fingerprint: 0 }, event(), (hold_id("h99"), user_id(3)), choice, None)
+    hold_for(
+        Request { id: RequestId(999), fingerprint: 0 },
+        event(),
+        (hold_id("h99"), user_id(3)),
+        choice,
+        None,
+    )
 }
 
 pub fn hold_for(
@@ -100,7 +165,16 @@ pub fn hold_for(
     choice: Choice,
     expect_total: Option<u64>,
 ) -> SeatCommand {
-    SeatCommand::Hold { request, event, hold, user, choice, expect_total, promo: None, bounds: HoldBounds::default() }
+    SeatCommand::Hold {
+        request,
+        event,
+        hold,
+        user,
+        choice,
+        expect_total,
+        promo: None,
+        bounds: HoldBounds::default(),
+    }
 }
 
 /// Every other user pays with the same card.
@@ -127,20 +201,28 @@ fn of_ticket(kind: u8, ticket: TicketId, user: UserId, seat: u32, flag: bool) ->
             nonce: u64::from(seat) % 4,
             direction: if kind == 35 { Direction::Out } else { Direction::In },
             claim: (seat != 1).then_some(Claim { event: event(), ticket, epoch: 1 + seat % 3 }),
-            doors: Doors { open: house::START, close: house::START.plus(Millis::from_secs(100_000)) },
-            offline_at: seat.is_multiple_of(5).then_some(house::START.plus(Millis::from_secs(u64::from(seat)))),
+            doors: Doors {
+                open: house::START,
+                close: house::START.plus(Millis::from_secs(100_000)),
+            },
+            offline_at: seat
+                .is_multiple_of(5)
+                .then_some(house::START.plus(Millis::from_secs(u64::from(seat)))),
             by: None,
             day_began: house::START.plus(Millis::from_secs(u64::from(seat) * 1000)),
             is_by_hand: seat.is_multiple_of(7),
             is_refused: false,
         }),
-        36 | 37 => TicketAction::Offer { ticket, user, to: format!("{}@x", seat % 3), is_silent: false },
+        36 | 37 => {
+            TicketAction::Offer { ticket, user, to: format!("{}@x", seat % 3), is_silent: false }
+        }
         _ if flag => TicketAction::Withdraw { ticket, user },
         _ => TicketAction::Claim { ticket, user, email: format!("{}@x", seat % 3) },
     }
 }
 
-/// A command about money, with small numbers. Refunds are frequent, so that some of them meet captured money.
+/// A command about money, with small numbers. Refunds are frequent, so that some of them meet
+/// captured money.
 fn money(
     kind: u8,
     request: Request,
@@ -162,7 +244,14 @@ fn money(
             action: flag.then(|| "url".into()),
             bank_time_ms: 600_000,
         },
-        25 if flag => PaymentCommand::PaidElsewhere { request, event, order, refund, staff: organiser, reason: String::new() },
+        25 if flag => PaymentCommand::PaidElsewhere {
+            request,
+            event,
+            order,
+            refund,
+            staff: organiser,
+            reason: String::new(),
+        },
         25 => PaymentCommand::Voided { event, order, attempt },
         26 => PaymentCommand::CaptureFailed { event, order, attempt, code: "no".into() },
         27..=29 => PaymentCommand::Refund {
@@ -170,7 +259,9 @@ fn money(
             event,
             order,
             refund,
-            tickets: (0..u16::from(pick)).map(|ordinal| TicketId::of_order(order, ordinal)).collect(),
+            tickets: (0..u16::from(pick))
+                .map(|ordinal| TicketId::of_order(order, ordinal))
+                .collect(),
             amount: (flag && seat.is_multiple_of(3)).then_some(u64::from(seat) * 70),
             actor,
             reason: String::new(),
@@ -179,42 +270,78 @@ fn money(
             step: 0,
         },
         30 => {
-            let state = [RefundState::Requested, RefundState::Done, RefundState::Failed][usize::from(pick)];
+            let state =
+                [RefundState::Requested, RefundState::Done, RefundState::Failed][usize::from(pick)];
             let reference = format!("re_{}", seat % 7);
             let refund = flag.then_some(refund);
-            let report = RefundReport { reference, refund, tickets: vec![], amount: 1000 * (small % 6), state, code: String::new() };
+            let report = RefundReport {
+                reference,
+                refund,
+                tickets: vec![],
+                amount: 1000 * (small % 6),
+                state,
+                code: String::new(),
+            };
             PaymentCommand::RefundsReported { event, order, refunds: vec![report], organiser }
         }
-        31 => PaymentCommand::RefundRefused { event, order, refund, amount: 5000, code: "no".into(), organiser },
+        31 => PaymentCommand::RefundRefused {
+            event,
+            order,
+            refund,
+            amount: 5000,
+            code: "no".into(),
+            organiser,
+        },
         32 if flag => PaymentCommand::RefundNext { event, limit: seat % 4, step: 0 },
         _ => {
-            let state = [DisputeState::Open, DisputeState::Won, DisputeState::Lost][usize::from(pick)];
-            PaymentCommand::Dispute { event, order, dispute: format!("d{small}"), state, amount: small, organiser }
+            let state =
+                [DisputeState::Open, DisputeState::Won, DisputeState::Lost][usize::from(pick)];
+            PaymentCommand::Dispute {
+                event,
+                order,
+                dispute: format!("d{small}"),
+                state,
+                amount: small,
+                organiser,
+            }
         }
     }
 }
 
 fn terms() -> impl Strategy<Value = SaleTerms> {
-    (0_u32..9, any::<bool>(), 0_u8..4, 0_u32..5).prop_map(|(limit, orphan_rule, free, times)| SaleTerms {
-        refunds: RefundPolicy { keep_bps: limit * 500, keep_fixed: u64::from(limit), ..house::terms().refunds },
-        per_user_limit: limit,
-        abandoned_holds_max: [0, 0, 3][limit as usize % 3],
-        orphan_rule,
-        prices: if free == 0 { vec![0, 0] } else { vec![5000, 3000] },
-        hold_ttl: Millis::from_mins(2),
-        ticket_types: staff_random::types(u64::from(limit)),
-        entry: EntryTerms {
-            reentry: [Reentry::None, Reentry::OutThenIn, Reentry::Times(2), Reentry::Times(3), Reentry::Daily][times as usize],
-            ..EntryTerms::default()
-        },
-        ..house::terms()
+    (0_u32..9, any::<bool>(), 0_u8..4, 0_u32..5).prop_map(|(limit, orphan_rule, free, times)| {
+        SaleTerms {
+            refunds: RefundPolicy {
+                keep_bps: limit * 500,
+                keep_fixed: u64::from(limit),
+                ..house::terms().refunds
+            },
+            per_user_limit: limit,
+            abandoned_holds_max: [0, 0, 3][limit as usize % 3],
+            orphan_rule,
+            prices: if free == 0 { vec![0, 0] } else { vec![5000, 3000] },
+            hold_ttl: Millis::from_mins(2),
+            ticket_types: staff_random::types(u64::from(limit)),
+            entry: EntryTerms {
+                reentry: [
+                    Reentry::None,
+                    Reentry::OutThenIn,
+                    Reentry::Times(2),
+                    Reentry::Times(3),
+                    Reentry::Daily,
+                ][times as usize],
+                ..EntryTerms::default()
+            },
+            ..house::terms()
+        }
     })
 }
 
 /// Commands, each with the number of seconds that pass before it.
 pub fn entries(count: usize) -> impl Strategy<Value = Vec<(u64, SeatCommand)>> {
     let pause = prop_oneof![6 => 0_u64..5, 2 => 5_u64..130, 1 => Just(40_000_u64)];
-    let command = prop_oneof![4 => command(), 1 => staff_random::command()].prop_map(house::by_staff);
+    let command =
+        prop_oneof![4 => command(), 1 => staff_random::command()].prop_map(house::by_staff);
     prop::collection::vec((pause, command), 1..count)
 }
 
@@ -246,15 +373,26 @@ fn through_snapshot(ledger: &SeatLedger) -> SeatLedger {
 
 proptest! {
     // The seed is fixed, so that runs on different machines can be compared.
-    #![proptest_config(ProptestConfig { cases: 48, rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(
+        ProptestConfig {
+            cases: 48,
+            rng_seed: RngSeed::Fixed(1),
+            failure_persistence: None,
+            ..ProptestConfig::default(),
+        }
+    )]
 
     #[test]
-    fn invariants_hold_and_replays_and_snapshots_agree(terms in terms(), entries in entries(160), cut in 0.0..1.0_f64) {
+    fn invariants_hold_and_replays_and_snapshots_agree(
+        terms in terms(),
+        entries in entries(160),
+        cut in 0.0..1.0_f64,
+    ) {
         let cut = (entries.len() as f64 * cut) as usize;
         let mut live = Run::new(&terms);
         let mut frozen = None;
-let mut other = None;
-let mut said = Vec::new();
+        let mut other = None;
+        let mut said = Vec::new();
         for (number, entry) in entries.iter().enumerate() {
             if number == cut {
                 frozen = Some((live.ledger.clone(), live.ledger.digest()));
@@ -265,7 +403,13 @@ let mut said = Vec::new();
                 prop_assert!(false, "after {:?}: {}", entry, what);
             }
             if let Some(other) = &mut other {
-                prop_assert_eq!(&other.step(entry), &reply, "restored from a snapshot at {}, entry {}", cut, number);
+                prop_assert_eq!(
+                    &other.step(entry),
+                    &reply,
+                    "restored from a snapshot at {}, entry {}",
+                    cut,
+                    number
+                );
             }
             said.push(reply);
         }
@@ -283,29 +427,47 @@ let mut said = Vec::new();
                 frozen.at = frozen.ledger.at().max(frozen.at);
                 frozen.step(entry);
             }
-            prop_assert!(frozen.ledger.check_invariants().is_ok(), "a copy that goes its own way: {:?}", frozen.ledger.check_invariants());
+            prop_assert!(
+                frozen.ledger.check_invariants().is_ok(),
+                "a copy that goes its own way: {:?}",
+                frozen.ledger.check_invariants()
+            );
         }
         prop_assert_eq!(through_snapshot(&live.ledger).digest(), live.ledger.digest());
     }
 
-    /// A scan admits only a valid ticket with its current epoch, which a scan by hand need not know.
+    /// A scan admits only a valid ticket with its current epoch, which a scan by hand need not
+    /// know.
     #[test]
     fn only_valid_codes_are_admitted(terms in terms(), entries in entries(200)) {
         let mut run = Run::new(&terms);
         for entry in &entries {
             let before = run.ledger.clone();
             let (reply, _) = run.step(entry);
-            let SeatCommand::Ticket { action: TicketAction::Scan(scan), .. } = &entry.1 else { continue };
+            let SeatCommand::Ticket { action: TicketAction::Scan(scan), .. } = &entry.1 else {
+                continue;
+            };
             let Some(Claim { ticket, epoch, .. }) = scan.claim else { continue };
-            let SeatOutcome::Ticket(TicketOutcome::Scanned(done)) = &reply.outcome else { continue };
+            let SeatOutcome::Ticket(TicketOutcome::Scanned(done)) = &reply.outcome else {
+                continue;
+            };
             if reply.replayed || scan.offline_at.is_some() {
                 continue;
             }
             prop_assert_eq!(done.conflict, None);
             let record = before.ticket(event(), ticket).unwrap();
-            prop_assert!(!record.void && (record.epoch == epoch || scan.is_by_hand), "{:?} let {:?} pass", record, scan);
+            prop_assert!(
+                !record.void && (record.epoch == epoch || scan.is_by_hand),
+                "{:?} let {:?} pass",
+                record,
+                scan
+            );
             let state = run.ledger.event(event()).unwrap().ticket_state(ticket, run.at);
-            let expected = if scan.direction == Direction::In { TicketState::CheckedIn } else { TicketState::CheckedOut };
+            let expected = if scan.direction == Direction::In {
+                TicketState::CheckedIn
+            } else {
+                TicketState::CheckedOut
+            };
             prop_assert_eq!(state, Some(expected), "after {:?}", scan);
         }
     }
@@ -313,7 +475,8 @@ let mut said = Vec::new();
     #[test]
     fn changes_carry_a_map_from_one_state_to_the_next(entries in entries(120)) {
         let mut run = Run::new(&house::terms());
-        let mut map: Vec<_> = (0..SEATS).map(|_| boxoffice_ledger::states::SeatState::Available).collect();
+        let mut map: Vec<_> =
+            (0..SEATS).map(|_| boxoffice_ledger::states::SeatState::Available).collect();
         for entry in &entries {
             for change in run.step(entry).1 {
                 if let Change::Seats { seats, state, .. } = change {
@@ -321,7 +484,9 @@ let mut said = Vec::new();
                 }
             }
             let sale = run.ledger.event(event()).unwrap();
-            prop_assert!((0..SEATS).all(|seat| sale.seat_state(SeatIndex(seat)) == Some(map[seat as usize])));
+            prop_assert!(
+                (0..SEATS).all(|seat| sale.seat_state(SeatIndex(seat)) == Some(map[seat as usize]))
+            );
         }
     }
 
@@ -336,7 +501,10 @@ let mut said = Vec::new();
             let bytes = SeatLedger::encode_command(command);
             prop_assert_eq!(&SeatLedger::decode_command(&bytes).unwrap(), command);
             let reply = ledger.apply(at, command, &mut Vec::new());
-            prop_assert_eq!(SeatLedger::decode_reply(&SeatLedger::encode_reply(&reply)).unwrap(), reply);
+            prop_assert_eq!(
+                SeatLedger::decode_reply(&SeatLedger::encode_reply(&reply)).unwrap(),
+                reply
+            );
             if let Err(what) = ledger.check_invariants() {
                 prop_assert!(false, "after {:?}: {}", command, what);
             }

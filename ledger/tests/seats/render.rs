@@ -8,7 +8,9 @@ use boxoffice_ledger::model::plan::{AreaIndex, LocatedSeat, SeatIndex};
 use boxoffice_ledger::model::queue::QueueSession;
 use boxoffice_ledger::model::tickets::TicketOutcome;
 use boxoffice_ledger::outcome::{HoldInfo, Rejection, Reply, SeatOutcome};
-use boxoffice_ledger::seats::{AllocationView, Counts, DeadCode, EventSale, Gate, OrderView, Promo, Tally, WaitlistView};
+use boxoffice_ledger::seats::{
+    AllocationView, Counts, DeadCode, EventSale, Gate, OrderView, Promo, Tally, WaitlistView,
+};
 use boxoffice_ledger::states::SeatState;
 use boxoffice_ledger::time::Timestamp;
 
@@ -39,7 +41,9 @@ pub fn user_name(user: UserId) -> String {
 
 /// `A3` in the first section, `T:A3` in another.
 pub fn seat_name(sale: &EventSale, seat: SeatIndex) -> String {
-    let Some(LocatedSeat { section, row, seat }) = sale.plan_index().parts(seat) else { return format!("#{}", seat.0) };
+    let Some(LocatedSeat { section, row, seat }) = sale.plan_index().parts(seat) else {
+        return format!("#{}", seat.0);
+    };
     let first = sale.plan().sections[0].name == section.name;
     let section = if first { String::new() } else { format!("{}:", section.name) };
     format!("{section}{}{}", row.name, seat.name)
@@ -50,7 +54,10 @@ fn seats(sale: &EventSale, seats: &[SeatIndex]) -> String {
 }
 
 fn area_name(sale: &EventSale, area: AreaIndex) -> String {
-    sale.plan().areas.get(usize::from(area.0)).map_or_else(|| format!("area#{}", area.0), |area| area.name.clone())
+    sale.plan()
+        .areas
+        .get(usize::from(area.0))
+        .map_or_else(|| format!("area#{}", area.0), |area| area.name.clone())
 }
 
 fn areas(sale: &EventSale, areas: &[(AreaIndex, u32)]) -> Vec<String> {
@@ -59,14 +66,21 @@ fn areas(sale: &EventSale, areas: &[(AreaIndex, u32)]) -> Vec<String> {
 
 pub fn order(view: &OrderView) -> String {
     let order = &view.order;
-    let attempts: Vec<String> = order.attempts.iter().map(|one| format!("{}={:?}", attempt_name(one.id), one.state)).collect();
+    let attempts: Vec<String> = order
+        .attempts
+        .iter()
+        .map(|one| format!("{}={:?}", attempt_name(one.id), one.state))
+        .collect();
     let state = order.state;
     let total = order.total;
     let refunded = order.refunded;
     let receipt = order.receipt.serial;
     let tickets = view.tickets.len();
     let attempts = attempts.join(" ");
-    format!("{state:?} total={total} refunded={refunded} receipt={receipt} tickets={tickets} [{attempts}]")
+    format!(
+        "{state:?} total={total} refunded={refunded} receipt={receipt} tickets={tickets} \
+         [{attempts}]"
+    )
 }
 
 pub fn time(at: Timestamp) -> String {
@@ -80,20 +94,37 @@ fn items(sale: &EventSale, info: &HoldInfo) -> String {
 }
 
 pub fn info(sale: &EventSale, info: &HoldInfo) -> String {
-    let order = info.order.map_or_else(String::new, |order| format!(" order={}", order_name(order)));
+    let order =
+        info.order.map_or_else(String::new, |order| format!(" order={}", order_name(order)));
     let until = time(info.expires_at);
-    let promo = info.promo.as_ref().map_or_else(String::new, |code| format!(" {code}=-{}", info.discount));
-    format!("{:?} {} [{}] total={}{promo} until={until}{order}", info.state, hold_name(info.hold), items(sale, info), info.total)
+    let promo =
+        info.promo.as_ref().map_or_else(String::new, |code| format!(" {code}=-{}", info.discount));
+    format!(
+        "{:?} {} [{}] total={}{promo} until={until}{order}",
+        info.state,
+        hold_name(info.hold),
+        items(sale, info),
+        info.total
+    )
 }
 
-/// `position 1` or `offered [A1 A2] until=1805s`. The id of an offer is left out, because it is a hash.
+/// `position 1` or `offered [A1 A2] until=1805s`. The id of an offer is left out, because it is a
+/// hash.
 pub fn waitlist(sale: &EventSale, entry: &WaitlistView) -> String {
-    let offer = |offer: &HoldInfo| format!("offered [{}] until={}", items(sale, offer), time(offer.expires_at));
-    entry.position.map_or_else(|| entry.offer.as_ref().map_or_else(String::new, offer), |position| format!("position {position}"))
+    let offer = |offer: &HoldInfo| {
+        format!("offered [{}] until={}", items(sale, offer), time(offer.expires_at))
+    };
+    entry.position.map_or_else(
+        || entry.offer.as_ref().map_or_else(String::new, offer),
+        |position| format!("position {position}"),
+    )
 }
 
 pub fn counts(counts: Counts) -> String {
-    format!("available={} held={} sold={} blocked={}", counts.available, counts.held, counts.sold, counts.blocked)
+    format!(
+        "available={} held={} sold={} blocked={}",
+        counts.available, counts.held, counts.sold, counts.blocked
+    )
 }
 
 pub fn reply(sale: &EventSale, reply: &Reply<SeatOutcome>) -> String {
@@ -103,14 +134,27 @@ pub fn reply(sale: &EventSale, reply: &Reply<SeatOutcome>) -> String {
         SeatOutcome::Hold(hold) => info(sale, hold),
         SeatOutcome::Paying(hold) => info(sale, hold),
         SeatOutcome::Confirmed(done) => {
-            format!("confirmed {} receipt={} tickets={} total={}", order_name(done.order), done.receipt.serial, done.tickets, done.total)
+            format!(
+                "confirmed {} receipt={} tickets={} total={}",
+                order_name(done.order),
+                done.receipt.serial,
+                done.tickets,
+                done.total
+            )
         }
-        SeatOutcome::Voided { order, refund, .. } => format!("voided {} refund={refund}", order_name(*order)),
+        SeatOutcome::Voided { order, refund, .. } => {
+            format!("voided {} refund={refund}", order_name(*order))
+        }
         SeatOutcome::Blocked { revoked } => {
-            format!("blocked revoked=[{}]", revoked.iter().map(|&hold| hold_name(hold)).collect::<Vec<_>>().join(" "))
+            format!(
+                "blocked revoked=[{}]",
+                revoked.iter().map(|&hold| hold_name(hold)).collect::<Vec<_>>().join(" ")
+            )
         }
         SeatOutcome::Ticket(done) => ticket(done),
-        SeatOutcome::Joined { first, early } => format!("joined from {first}{}", if *early { "" } else { " late" }),
+        SeatOutcome::Joined { first, early } => {
+            format!("joined from {first}{}", if *early { "" } else { " late" })
+        }
         SeatOutcome::Entered(entered) => format!("entered {}", session(entered)),
         SeatOutcome::Rejected(why) => format!("refused {}", rejection(sale, why)),
     };
@@ -120,10 +164,16 @@ pub fn reply(sale: &EventSale, reply: &Reply<SeatOutcome>) -> String {
 fn ticket(done: &TicketOutcome) -> String {
     match done {
         TicketOutcome::Scanned(scanned) => {
-            let whose = scanned.user.map_or_else(String::new, |user| format!(" {}", user_name(user)));
-            let conflict = scanned.conflict.map_or_else(String::new, |reason| format!(" conflict {reason:?}"));
+            let whose =
+                scanned.user.map_or_else(String::new, |user| format!(" {}", user_name(user)));
+            let conflict =
+                scanned.conflict.map_or_else(String::new, |reason| format!(" conflict {reason:?}"));
             let ticket = scanned.ticket.map_or_else(|| "?".into(), ticket_name);
-            format!("scanned {ticket}{whose} entries={} at={}{conflict}", scanned.entries, time(scanned.at))
+            format!(
+                "scanned {ticket}{whose} entries={} at={}{conflict}",
+                scanned.entries,
+                time(scanned.at)
+            )
         }
         TicketOutcome::Moved { ticket, epoch, user, until } => {
             let until = until.map_or_else(String::new, |until| format!(" until={}", time(until)));
@@ -137,7 +187,9 @@ pub fn session(session: &QueueSession) -> String {
 }
 
 pub fn gates(sale: &EventSale, day_began: Timestamp) -> String {
-    let gate = |gate: &Gate| format!("{} in={} out={} refused={}", gate.name, gate.ins, gate.outs, gate.refused);
+    let gate = |gate: &Gate| {
+        format!("{} in={} out={} refused={}", gate.name, gate.ins, gate.outs, gate.refused)
+    };
     let inside = sale.inside_since(day_began);
     let admitted = sale.admitted();
     let gates: Vec<String> = sale.gates().iter().map(gate).collect();
@@ -149,14 +201,23 @@ pub fn conflicts(sale: &EventSale) -> String {
         let conflict = sale.conflict(number).unwrap();
         let ticket = conflict.ticket.map_or_else(|| "?".into(), ticket_name);
         let gate = &sale.gates()[usize::from(conflict.gate)].name;
-        format!("{ticket} {:?} {:?} {gate} at={}", conflict.direction, conflict.reason, time(conflict.at))
+        format!(
+            "{ticket} {:?} {:?} {gate} at={}",
+            conflict.direction,
+            conflict.reason,
+            time(conflict.at)
+        )
     };
     (0..sale.conflict_count()).map(conflict).collect::<Vec<_>>().join("; ")
 }
 
 pub fn dead(sale: &EventSale) -> String {
     let line = |dead: &DeadCode| {
-        format!("{}={}", ticket_name(dead.ticket), dead.good_from.map_or_else(|| "void".into(), |epoch| epoch.to_string()))
+        format!(
+            "{}={}",
+            ticket_name(dead.ticket),
+            dead.good_from.map_or_else(|| "void".into(), |epoch| epoch.to_string())
+        )
     };
     sale.dead_codes().iter().map(line).collect::<Vec<_>>().join(" ")
 }
@@ -165,24 +226,42 @@ fn rejection(sale: &EventSale, why: &Rejection) -> String {
     match why {
         Rejection::Malformed { pointer, detail } => format!("malformed {pointer}: {detail}"),
         Rejection::SeatsUnavailable { conflicts, areas: short, alternatives } => {
-            let mut parts: Vec<String> = conflicts.iter().map(|&(seat, state)| format!("{}={state:?}", seat_name(sale, seat))).collect();
-            parts.extend(short.iter().map(|&(area, free)| format!("{}={free} free", area_name(sale, area))));
-            let instead: Vec<String> = alternatives.iter().map(|block| format!("[{}]", seats(sale, block))).collect();
-            let instead = if instead.is_empty() { String::new() } else { format!("; instead {}", instead.join(" ")) };
+            let mut parts: Vec<String> = conflicts
+                .iter()
+                .map(|&(seat, state)| format!("{}={state:?}", seat_name(sale, seat)))
+                .collect();
+            parts.extend(
+                short.iter().map(|&(area, free)| format!("{}={free} free", area_name(sale, area))),
+            );
+            let instead: Vec<String> =
+                alternatives.iter().map(|block| format!("[{}]", seats(sale, block))).collect();
+            let instead = if instead.is_empty() {
+                String::new()
+            } else {
+                format!("; instead {}", instead.join(" "))
+            };
             format!("unavailable {}{instead}", parts.join(" "))
         }
         Rejection::Orphans { seats: alone } => format!("orphans {}", seats(sale, alone)),
         Rejection::SaleNotOpen { state, opens_at } => {
-            format!("not on sale: {state:?}{}", opens_at.map_or_else(String::new, |at| format!(", opens at {}", time(at))))
+            format!(
+                "not on sale: {state:?}{}",
+                opens_at.map_or_else(String::new, |at| format!(", opens at {}", time(at)))
+            )
         }
-        Rejection::TooSoon { retry_at } => format!("too soon{}", retry_at.map_or_else(String::new, |at| format!(" until {}", time(at)))),
+        Rejection::TooSoon { retry_at } => format!(
+            "too soon{}",
+            retry_at.map_or_else(String::new, |at| format!(" until {}", time(at)))
+        ),
         Rejection::SoldOut => "sold out".into(),
         Rejection::SaleRoundChanged { current } => format!("round is {current}"),
         Rejection::LimitReached { limit, have } => format!("limit {limit}, have {have}"),
         Rejection::PriceChanged { total, .. } => format!("price is {total}"),
         Rejection::NotFound { what } => format!("no {what}"),
         Rejection::TicketRefused { reason, used } => {
-            let used = used.as_ref().map_or_else(String::new, |used| format!(" at {} {}", used.gate, time(used.at)));
+            let used = used
+                .as_ref()
+                .map_or_else(String::new, |used| format!(" at {} {}", used.gate, time(used.at)));
             format!("{reason:?}{used}")
         }
         Rejection::TypeRefused { reason, name } => format!("{name} {reason:?}"),
@@ -198,7 +277,10 @@ fn rejection(sale: &EventSale, why: &Rejection) -> String {
 pub fn promos(sale: &EventSale) -> String {
     let line = |(promo, tally): (&Promo, Tally)| {
         let off = if promo.active { "" } else { " off" };
-        format!("{}{off} held={}/{} used={}/{}", promo.code, tally.held, tally.reserved, tally.used, tally.spent)
+        format!(
+            "{}{off} held={}/{} used={}/{}",
+            promo.code, tally.held, tally.reserved, tally.used, tally.spent
+        )
     };
     sale.promos().map(line).collect::<Vec<_>>().join("; ")
 }
@@ -215,16 +297,22 @@ pub fn allocations(sale: &EventSale) -> String {
 pub fn change(sale: &EventSale, change: &Change) -> String {
     match change {
         Change::Seats { seats: moved, state, .. } => format!("{}={state:?}", seats(sale, moved)),
-        Change::Area { area, available, held, sold, .. } => format!("{}={available}/{held}/{sold}", area_name(sale, *area)),
+        Change::Area { area, available, held, sold, .. } => {
+            format!("{}={available}/{held}/{sold}", area_name(sale, *area))
+        }
         Change::Hold { hold, state, .. } => format!("{}={state:?}", hold_name(*hold)),
         Change::Order { order, state, .. } => format!("{}={state:?}", order_name(*order)),
         Change::Attempt { attempt, state, .. } => format!("{}={state:?}", attempt_name(*attempt)),
-        Change::Ticket { ticket, what, .. } => format!("{}={}", ticket_name(*ticket), ticket_word(*what)),
+        Change::Ticket { ticket, what, .. } => {
+            format!("{}={}", ticket_name(*ticket), ticket_word(*what))
+        }
         Change::Sale { state, .. } => format!("sale={state:?}"),
         Change::Outbox { target } => format!("outbox {target}"),
         Change::Refund { refund, state, .. } => format!("{}={state:?}", refund_name(*refund)),
         Change::Dispute { state, .. } => format!("dispute={state:?}"),
-        Change::Price { level, change, .. } => format!("price {}: {}->{}", level.0, change.from, change.to),
+        Change::Price { level, change, .. } => {
+            format!("price {}: {}->{}", level.0, change.from, change.to)
+        }
         other => format!("{other:?}"),
     }
 }
@@ -243,7 +331,8 @@ fn ticket_word(what: TicketChange) -> &'static str {
     }
 }
 
-/// `r1`, or `event/o1` for the refund that an order gets when its event is cancelled, or `x` for one that was made at the provider.
+/// `r1`, or `event/o1` for the refund that an order gets when its event is cancelled, or `x` for
+/// one that was made at the provider.
 pub fn refund_name(refund: RefundId) -> String {
     match refund.0 & 0xffff {
         0xffff => format!("event/{}", order_name(OrderId(refund.0 & !0xffff))),
@@ -253,19 +342,40 @@ pub fn refund_name(refund: RefundId) -> String {
 }
 
 pub fn refunds(order: &Order) -> String {
-    let refunds =
-        order.refunds.iter().map(|refund| format!("{}={:?} {} {:?}", refund_name(refund.id), refund.state, refund.amount, refund.tickets));
-    let disputes = order.disputes.iter().map(|dispute| format!("{}={:?} {}", dispute.id, dispute.state, dispute.amount));
+    let refunds = order.refunds.iter().map(|refund| {
+        format!(
+            "{}={:?} {} {:?}",
+            refund_name(refund.id),
+            refund.state,
+            refund.amount,
+            refund.tickets
+        )
+    });
+    let disputes = order
+        .disputes
+        .iter()
+        .map(|dispute| format!("{}={:?} {}", dispute.id, dispute.state, dispute.amount));
     let owed = (order.owed() > 0).then(|| format!("owed {}", order.owed()));
     refunds.chain(disputes).chain(owed).collect::<Vec<_>>().join(", ")
 }
 
 pub fn open_refund(open: &OpenRefund) -> String {
-    format!("{}/{}/{}:{}", order_name(open.order), attempt_name(open.attempt), refund_name(open.refund.id), open.refund.amount)
+    format!(
+        "{}/{}/{}:{}",
+        order_name(open.order),
+        attempt_name(open.attempt),
+        refund_name(open.refund.id),
+        open.refund.amount
+    )
 }
 
 pub fn open_attempt(open: &OpenAttempt) -> String {
-    format!("{}={:?}{}", attempt_name(open.attempt.id), open.attempt.state, if open.must_cancel { "!" } else { "" })
+    format!(
+        "{}={:?}{}",
+        attempt_name(open.attempt.id),
+        open.attempt.state,
+        if open.must_cancel { "!" } else { "" }
+    )
 }
 
 pub fn delivery(record: &Delivery) -> String {
@@ -296,9 +406,15 @@ pub fn delivery(record: &Delivery) -> String {
             order.receipt.serial,
             order.tickets
         ),
-        Delivery::Incident { user, incident, .. } => format!("tell {}: {:?} {}", user_name(*user), incident.kind, incident.amount),
-        Delivery::WaitlistEnded { user, .. } => format!("waiting list ended for {}", user_name(*user)),
-        Delivery::SeatsHeld { user, is_revoked: true, .. } => format!("seats revoked for {}", user_name(*user)),
+        Delivery::Incident { user, incident, .. } => {
+            format!("tell {}: {:?} {}", user_name(*user), incident.kind, incident.amount)
+        }
+        Delivery::WaitlistEnded { user, .. } => {
+            format!("waiting list ended for {}", user_name(*user))
+        }
+        Delivery::SeatsHeld { user, is_revoked: true, .. } => {
+            format!("seats revoked for {}", user_name(*user))
+        }
         Delivery::SeatsHeld { user, .. } => format!("seats held for {}", user_name(*user)),
     }
 }

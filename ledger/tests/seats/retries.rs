@@ -16,7 +16,10 @@ use crate::script::{Script, order_id, user_id};
 /// A sale that remembers few requests.
 fn sale(limit: u64) -> Script {
     let entry = EntryTerms { reentry: Reentry::OutThenIn, ..EntryTerms::default() };
-    let mut ledger = house::on_sale(&house::plan("S A=12 | Floor*5000/1"), &SaleTerms { entry, ..house::terms() });
+    let mut ledger = house::on_sale(
+        &house::plan("S A=12 | Floor*5000/1"),
+        &SaleTerms { entry, ..house::terms() },
+    );
     ledger.set_request_limit(limit);
     Script::new(ledger)
 }
@@ -52,10 +55,17 @@ fn a_holder_can_pay_after_ten_thousand_refused_holds() {
     script.run("hold A1 user=1 id=h1");
     for key in 0..10_000 {
         let refused = hold(&mut script, key, seat(0));
-        assert!(matches!(refused, SeatOutcome::Rejected(Rejection::SeatsUnavailable { .. })), "{refused:?}");
+        assert!(
+            matches!(refused, SeatOutcome::Rejected(Rejection::SeatsUnavailable { .. })),
+            "{refused:?}"
+        );
     }
-    assert_eq!(script.run("pay h1 user=1 attempt=p1"), "Paying h1 [A1] total=5000 until=481s order=o1");
+    assert_eq!(
+        script.run("pay h1 user=1 attempt=p1"),
+        "Paying h1 [A1] total=5000 until=481s order=o1"
+    );
     assert_eq!(script.run("confirm o1 p1 5000"), "confirmed o1 receipt=1 tickets=1 total=5000");
+
     let requests = script.ledger.requests();
     assert!(requests.len(Kind::Refusal) <= 250 && requests.forgotten_early(Kind::Refusal) >= 9_750);
     assert_eq!((requests.len(Kind::Creation), requests.forgotten_early(Kind::Creation)), (1, 0));
@@ -71,7 +81,10 @@ fn a_full_table_of_holds_refuses_new_holds_only_and_only_for_ten_minutes() {
     }
     assert_eq!(hold(&mut script, 1000, place()), SeatOutcome::Rejected(Rejection::RequestsFull));
     assert_eq!(script.run("extend h2 user=1"), "Active h2 [A3] total=5000 until=483s");
-    assert_eq!(script.run("pay h1 user=1 attempt=p1"), "Paying h1 [A1 A2] total=10000 until=481s order=o1");
+    assert_eq!(
+        script.run("pay h1 user=1 attempt=p1"),
+        "Paying h1 [A1 A2] total=10000 until=481s order=o1"
+    );
     assert_eq!(script.run("confirm o1 p1 10000"), "confirmed o1 receipt=1 tickets=2 total=10000");
     assert_eq!(script.run("scan in o1/0"), "scanned o1/0 user1 entries=1 at=6s");
     assert_eq!(script.run("refund o1 o1/1 user=1"), "voided o1 refund=5000");
@@ -98,17 +111,23 @@ const HOLDS: u64 = 4;
 
 fn effects(script: &Script) -> Effects {
     let sale = script.ledger.event(event()).unwrap();
-    let took_money = |state: AttemptState| matches!(state, AttemptState::Authorized | AttemptState::Captured);
-    let orders = || (1..=HOLDS).filter_map(|number| Some(sale.order(order_id(&format!("o{number}")))?.order));
+    let took_money =
+        |state: AttemptState| matches!(state, AttemptState::Authorized | AttemptState::Captured);
+    let orders = || {
+        (1..=HOLDS).filter_map(|number| Some(sale.order(order_id(&format!("o{number}")))?.order))
+    };
     Effects {
-        charges: orders().map(|order| order.attempts.iter().filter(|one| took_money(one.state)).count()).collect(),
+        charges: orders()
+            .map(|order| order.attempts.iter().filter(|one| took_money(one.state)).count())
+            .collect(),
         refunds: orders().map(|order| (order.refunds.len(), order.refunded)).collect(),
         scans: sale.gates().iter().map(|gate| gate.ins + gate.outs).sum(),
         conflicts: sale.conflict_count(),
     }
 }
 
-/// A new request about hold and order `number`. Its id, its refund and its scan are named after `key`, as in the API.
+/// A new request about hold and order `number`. Its id, its refund and its scan are named after
+/// `key`, as in the API.
 fn line(kind: u8, number: u64, ticket: u64, key: usize) -> String {
     let order = format!("o{number}");
     let asked = match kind {
@@ -133,7 +152,10 @@ proptest! {
     #[test]
     fn a_retry_of_a_forgotten_request_has_no_second_effect(
         limit in 1_u64..5,
-        steps in proptest::collection::vec((0_u8..40, 1..=HOLDS, 0_u64..3, any::<prop::sample::Index>()), 1..150)
+        steps in proptest::collection::vec(
+            (0_u8..40, 1..=HOLDS, 0_u64..3, any::<prop::sample::Index>()),
+            1..150,
+        ),
     ) {
         let mut script = sale(1000);
         for number in 1..=HOLDS {
@@ -150,10 +172,13 @@ proptest! {
                 }
             } else if kind < 25 {
                 // A message from the provider about the last attempt.
-                let last = script.ledger.event(event()).unwrap().order(order_id(&format!("o{number}")));
-                let last = last.and_then(|view| view.order.attempts.last().map(|one| one.id.0 & 0xffff));
+                let last =
+                    script.ledger.event(event()).unwrap().order(order_id(&format!("o{number}")));
+                let last =
+                    last.and_then(|view| view.order.attempts.last().map(|one| one.id.0 & 0xffff));
                 let Some(attempt) = last else { continue };
-                let word = ["confirm", "confirm", "confirm", "fail", "captured"][usize::from(kind - 17) % 5];
+                let word = ["confirm", "confirm", "confirm", "fail", "captured"]
+                    [usize::from(kind - 17) % 5];
                 script.run(&format!("{word} o{number} p{attempt} 15000"));
             } else if !done.is_empty() {
                 let before = effects(&script);

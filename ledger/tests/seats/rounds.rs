@@ -1,5 +1,6 @@
-//! Copies of holds reach replicas of different ages in any order, some of them late. After one copy was refused, none succeeds. After one
-//! succeeded, none is refused. The same search finds what goes wrong with weaker rules.
+//! Copies of holds reach replicas of different ages in any order, some of them late. After one copy
+//! was refused, none succeeds. After one succeeded, none is refused. The same search finds what
+//! goes wrong with weaker rules.
 
 use std::collections::VecDeque;
 
@@ -66,7 +67,16 @@ impl World {
         let ledger = house::on_sale(&house::plan(&format!("S A={SEATS}")), &house::terms());
         let replicas = VecDeque::from([ledger.clone()]);
         let rng = fastrand::Rng::with_seed(seed);
-        Self { rules, rng, now: START, ledger, replicas, holds: Vec::new(), travelling: Vec::new(), entries: 0 }
+        Self {
+            rules,
+            rng,
+            now: START,
+            ledger,
+            replicas,
+            holds: Vec::new(),
+            travelling: Vec::new(),
+            entries: 0,
+        }
     }
 
     /// A replica that lacks any number of entries.
@@ -98,10 +108,22 @@ impl World {
         let names_round = self.rules != Rules::NoRounds && self.rng.u64(..8) > 0;
         let round = self.replica().sale_round(event(), now).filter(|_| names_round);
         let choice = match self.rng.u64(..4) {
-            0 => Choice::Best { quantity: 1, section: None, max_price: None, split: false, accessible: false },
+            0 => Choice::Best {
+                quantity: 1,
+                section: None,
+                max_price: None,
+                split: false,
+                accessible: false,
+            },
             _ => Choice::Chosen { seats: vec![SeatIndex(seat as u32)], areas: vec![] },
         };
-        self.holds.push(Tracked { request, hold: HoldId::new(2, SLOT, self.entries), choice, round, has_succeeded: None });
+        self.holds.push(Tracked {
+            request,
+            hold: HoldId::new(2, SLOT, self.entries),
+            choice,
+            round,
+            has_succeeded: None,
+        });
     }
 
     /// A copy reaches a node, which decides it or sends it to the log.
@@ -117,6 +139,7 @@ impl World {
             Rules::NoLookup => request.id = RequestId(u128::MAX - 1),
             Rules::Right | Rules::NumbersRepeat | Rules::NoRounds => {}
         }
+
         let decided = match self.rules {
             Rules::NoRounds if node.event(event()).is_some_and(|sale| sale.is_sold_out(now)) => {
                 Some(Reply { outcome: SeatOutcome::Rejected(Rejection::SoldOut), replayed: false })
@@ -148,10 +171,19 @@ impl World {
         self.note(number, &reply, "the log")
     }
 
-    fn note(&mut self, number: usize, reply: &Reply<SeatOutcome>, by: &str) -> Result<(), Contradiction> {
+    fn note(
+        &mut self,
+        number: usize,
+        reply: &Reply<SeatOutcome>,
+        by: &str,
+    ) -> Result<(), Contradiction> {
         let has_succeeded = matches!(reply.outcome, SeatOutcome::Hold(_));
         let known = self.holds[number].has_succeeded.get_or_insert(has_succeeded);
-        if *known == has_succeeded { Ok(()) } else { Err(format!("first it was {known}, then {reply:?} by {by}")) }
+        if *known == has_succeeded {
+            Ok(())
+        } else {
+            Err(format!("first it was {known}, then {reply:?} by {by}"))
+        }
     }
 
     /// Something else happens to the event.
@@ -160,8 +192,13 @@ impl World {
         let event = event();
         let command = match self.rng.u64(..12) {
             0..6 => {
-                let held = self.holds.iter().filter(|hold| hold.has_succeeded == Some(true)).map(|hold| hold.hold);
-                let held: Vec<HoldId> = held.filter(|hold| self.ledger.hold(event, *hold).is_some()).collect();
+                let held = self
+                    .holds
+                    .iter()
+                    .filter(|hold| hold.has_succeeded == Some(true))
+                    .map(|hold| hold.hold);
+                let held: Vec<HoldId> =
+                    held.filter(|hold| self.ledger.hold(event, *hold).is_some()).collect();
                 let Some(last) = held.len().checked_sub(1) else { return };
                 let hold = held[last - self.rng.u64(..held.len().min(4) as u64) as usize];
                 SeatCommand::Release { request, event, hold, actor: Actor::System }
@@ -185,13 +222,21 @@ impl World {
             let request = self.next_request();
             let choice = Choice::Chosen { seats: vec![SeatIndex(1)], areas: vec![] };
             let hold = HoldId::new(3, SLOT, self.entries);
-            if matches!(self.append(&hold_of(request, hold, choice, None)).outcome, SeatOutcome::Hold(_)) {
+            if matches!(
+                self.append(&hold_of(request, hold, choice, None)).outcome,
+                SeatOutcome::Hold(_)
+            ) {
                 held = Some(hold);
             }
         }
         if let Some(hold) = held {
             let request = self.next_request();
-            self.append(&SeatCommand::Release { request, event: event(), hold, actor: Actor::System });
+            self.append(&SeatCommand::Release {
+                request,
+                event: event(),
+                hold,
+                actor: Actor::System,
+            });
         }
         self.now = self.now.plus(Millis(self.rng.u64(..6_000)));
     }
@@ -212,12 +257,23 @@ impl World {
 
 fn hold_of(request: Request, hold: HoldId, choice: Choice, sale_round: Option<u64>) -> SeatCommand {
     let bounds = HoldBounds { sale_round, ..HoldBounds::default() };
-    SeatCommand::Hold { request, event: event(), hold, user: user_id(1), choice, expect_total: None, promo: None, bounds }
+    SeatCommand::Hold {
+        request,
+        event: event(),
+        hold,
+        user: user_id(1),
+        choice,
+        expect_total: None,
+        promo: None,
+        bounds,
+    }
 }
 
 /// The first contradiction of all runs.
 fn search(rules: Rules) -> Option<Contradiction> {
-    (0..RUNS).find_map(|seed| World::new(rules, seed).run().err().map(|what| format!("run {seed}: {what}")))
+    (0..RUNS).find_map(|seed| {
+        World::new(rules, seed).run().err().map(|what| format!("run {seed}: {what}"))
+    })
 }
 
 #[test]

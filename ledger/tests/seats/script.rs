@@ -1,27 +1,36 @@
 //! One line of a table, as text: a command or a query.
 //!
-//! Commands: `hold A1 A2 Floor*3 user=1 id=h1 [expect=N] [round=N]`, `hold best=4 [section=S] [max=N] [split] [accessible] ...`,
-//! `extend|release h1 user=1`, `pay h1 user=1 [order=o1] [attempt=p1]`, `confirm o1 p1 N`, `fail|unknown|captured o1 p1`,
-//! `void o1/0 ... [user=1] [block]`, `block|unblock|kill A1 ...`, `open|pause|resume|close|cancel`, `ack 1=3`, `pulse`,
-//! `scan in|out o1/0 epoch=1 gate=North [nonce=n1] [doors=0s-100s] [offline=5s]`, `offer o1/0 user=1 to=b@x`, `withdraw o1/0 user=1`,
-//! `claim o1/0 user=2 email=b@x`, `handover o1/0 user=1 to=2`, and those of `money.rs`, `promo.rs`, `price.rs`,
-//! `queue.rs` and `staff.rs`.
+//! Commands: `hold A1 A2 Floor*3 user=1 id=h1 [expect=N] [round=N]`,
+//! `hold best=4 [section=S] [max=N] [split] [accessible] ...`, `extend|release h1 user=1`,
+//! `pay h1 user=1 [order=o1] [attempt=p1]`, `confirm o1 p1 N`, `fail|unknown|captured o1 p1`,
+//! `void o1/0 ... [user=1] [block]`, `block|unblock|kill A1 ...`, `open|pause|resume|close|cancel`,
+//! `ack 1=3`, `pulse`, `scan in|out o1/0 epoch=1 gate=North [nonce=n1] [doors=0s-100s]
+//! [offline=5s]`, `offer o1/0 user=1 to=b@x`, `withdraw o1/0 user=1`, `claim o1/0 user=2
+//! email=b@x`, `handover o1/0 user=1
+//! to=2`, and those of `money.rs`, `promo.rs`, `price.rs`, `queue.rs` and `staff.rs`.
 //!
-//! In `scan`, `bad` instead of a ticket is an invalid code, and `elsewhere` makes it a code of another event. Without `nonce` the scan is
-//! a new one. `hand` is a scan without a code, and `day=100s` is when its day began.
+//! In `scan`, `bad` instead of a ticket is an invalid code, and `elsewhere` makes it a code of
+//! another event. Without `nonce` the scan is a new one. `hand` is a scan without a code, and
+//! `day=100s` is when its day began.
 //!
-//! Every command takes `at=10s` (default: one second after the previous command), `key=k1` (default: a new key) and `body=2`. The actor
-//! is `user=1`, `staff=1`, or by default the system. `times=5` at the end of a line runs it five times; the last reply counts.
+//! Every command takes `at=10s` (default: one second after the previous command), `key=k1`
+//! (default: a new key) and `body=2`. The actor is `user=1`, `staff=1`, or by default the system.
+//! `times=5` at the end of a line runs it five times; the last reply counts.
 //!
-//! `audited` before a command records it in the audit trail. `node hold ...` is a hold that arrives at a node: its reply, or
-//! `to the log`.
+//! `audited` before a command records it in the audit trail. `node hold ...` is a hold that arrives
+//! at a node: its reply, or `to the log`.
 //!
-//! Queries: `round`, `ticket o1/0`, `gates`, `conflicts`, `dead`, `row A`, `counts`, `section S`, `area Floor`, `has user=1`, `see h1`,
-//! `promos`, `allocations`, `price 0`, `history 0`, `due`, `order o1`, `outbox 1`, `changes`, `attempts`, `refunds o1`, `asking`,
-//! `progress`, `deadline`, `from`, `packed`, `waiting`, `position p1 number=0`, `session user=1`, `waitlist user=1`.
+//! Queries: `round`, `ticket o1/0`, `gates`, `conflicts`, `dead`, `row A`, `counts`, `section S`,
+//! `area Floor`, `has user=1`, `see h1`, `promos`, `allocations`, `price 0`, `history 0`, `due`,
+//! `order o1`, `outbox 1`, `changes`, `attempts`, `refunds o1`, `asking`, `progress`, `deadline`,
+//! `from`, `packed`, `waiting`, `position p1 number=0`, `session user=1`, `waitlist user=1`.
 
-use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, ReservationAction, SaleAction, SeatCommand};
-use boxoffice_ledger::ids::{AttemptId, EventId, Hex, HoldId, OrderId, Request, RequestId, Slot, TicketId, UserId};
+use boxoffice_ledger::command::{
+    BlockAction, Choice, HoldBounds, ReservationAction, SaleAction, SeatCommand,
+};
+use boxoffice_ledger::ids::{
+    AttemptId, EventId, Hex, HoldId, OrderId, Request, RequestId, Slot, TicketId, UserId,
+};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::change::Change;
 use boxoffice_ledger::model::orders::Actor;
@@ -54,7 +63,8 @@ pub struct Words<'a> {
 
 impl<'a> Words<'a> {
     fn of(line: &'a str) -> Self {
-        let (named, plain) = line.split_whitespace().partition::<Vec<_>, _>(|word| word.contains('='));
+        let (named, plain) =
+            line.split_whitespace().partition::<Vec<_>, _>(|word| word.contains('='));
         Self { plain, named: named.iter().map(|word| word.split_once('=').unwrap()).collect() }
     }
 
@@ -63,7 +73,8 @@ impl<'a> Words<'a> {
     }
 
     pub fn number(&self, name: &str) -> Option<u64> {
-        self.get(name).map(|value| value.parse().unwrap_or_else(|_| panic!("{name}={value} is no number")))
+        self.get(name)
+            .map(|value| value.parse().unwrap_or_else(|_| panic!("{name}={value} is no number")))
     }
 
     pub fn has(&self, word: &str) -> bool {
@@ -72,7 +83,9 @@ impl<'a> Words<'a> {
 }
 
 pub fn number(name: &str) -> u128 {
-    name.trim_start_matches(|letter: char| letter.is_alphabetic()).parse().unwrap_or_else(|_| panic!("{name} is no name"))
+    name.trim_start_matches(|letter: char| letter.is_alphabetic())
+        .parse()
+        .unwrap_or_else(|_| panic!("{name} is no name"))
 }
 
 pub fn hold_id(name: &str) -> HoldId {
@@ -80,7 +93,11 @@ pub fn hold_id(name: &str) -> HoldId {
 }
 
 pub fn order_id(name: &str) -> OrderId {
-    OrderId::for_tickets(1, if name.starts_with('x') { Slot::new(8) } else { SLOT }, number(name) << 16)
+    OrderId::for_tickets(
+        1,
+        if name.starts_with('x') { Slot::new(8) } else { SLOT },
+        number(name) << 16,
+    )
 }
 
 pub fn attempt_id(name: &str) -> AttemptId {
@@ -108,12 +125,19 @@ fn seat(sale: &EventSale, name: &str) -> SeatIndex {
 
 pub fn area(sale: &EventSale, name: &str) -> AreaIndex {
     let place = sale.plan().areas.iter().position(|area| area.name == name);
-    AreaIndex(place.map_or_else(|| name.trim_start_matches("area#").parse().unwrap(), |place| place as u16))
+    AreaIndex(
+        place.map_or_else(
+            || name.trim_start_matches("area#").parse().unwrap(),
+            |place| place as u16,
+        ),
+    )
 }
 
 fn section(sale: &EventSale, name: &str) -> SectionIndex {
     let place = sale.plan().sections.iter().position(|section| section.name == name);
-    SectionIndex(place.map_or_else(|| name.trim_start_matches('#').parse().unwrap(), |place| place as u16))
+    SectionIndex(
+        place.map_or_else(|| name.trim_start_matches('#').parse().unwrap(), |place| place as u16),
+    )
 }
 
 impl Script {
@@ -133,6 +157,7 @@ impl Script {
         if let Some(hold) = line.strip_prefix("node ") {
             return self.at_node(&Words::of(hold));
         }
+
         let words = Words::of(line.trim_start_matches("audited "));
         if let Some(reply) = self.ask(&words) {
             return reply;
@@ -143,10 +168,12 @@ impl Script {
         });
         self.at = at.unwrap_or_else(|| self.at.plus(Millis::from_secs(1)));
         let command = self.command(&words);
-        let command = if line.starts_with("audited ") { audited(user_id(9), command) } else { command };
+        let command =
+            if line.starts_with("audited ") { audited(user_id(9), command) } else { command };
         self.changes.clear();
         let bytes = SeatLedger::encode_command(&command);
         assert_eq!(SeatLedger::decode_command(&bytes), Ok(command.clone()));
+
         let reply = apply_recorded(&mut self.ledger, self.at, &command, &mut self.changes);
         assert_eq!(SeatLedger::decode_reply(&SeatLedger::encode_reply(&reply)), Ok(reply.clone()));
         self.ledger.check_invariants().unwrap_or_else(|what| panic!("after {line:?}: {what}"));
@@ -156,9 +183,18 @@ impl Script {
 
     /// What a node does with a hold before it goes to the log.
     fn at_node(&mut self, words: &Words<'_>) -> String {
-        let SeatCommand::Hold { request, event, choice, promo, bounds, .. } = self.command(words) else { panic!("only holds") };
+        let SeatCommand::Hold { request, event, choice, promo, bounds, .. } = self.command(words)
+        else {
+            panic!("only holds")
+        };
         let now = words.get("at").map_or(self.ledger.now(), |at| moment(at).into());
-        let decided = self.ledger.decided_hold(request, event, &choice, bounds.sale_round.filter(|_| promo.is_none()), now);
+        let decided = self.ledger.decided_hold(
+            request,
+            event,
+            &choice,
+            bounds.sale_round.filter(|_| promo.is_none()),
+            now,
+        );
         decided.map_or_else(|| "to the log".into(), |reply| render::reply(self.sale(), &reply))
     }
 
@@ -167,11 +203,18 @@ impl Script {
         let name = words.plain.get(1).copied().unwrap_or_default();
         Some(match words.plain[0] {
             "row" => {
-                let (part, row) = name.split_once(':').unwrap_or((&sale.plan().sections[0].name, name));
-                let place = sale.plan_index().place(sale.plan_index().find(&format!("{part}-{row}-1")).unwrap()).unwrap();
+                let (part, row) =
+                    name.split_once(':').unwrap_or((&sale.plan().sections[0].name, name));
+                let place = sale
+                    .plan_index()
+                    .place(sale.plan_index().find(&format!("{part}-{row}-1")).unwrap())
+                    .unwrap();
                 render::row(sale, sale.plan_index().row_seats(place.row).unwrap())
             }
-            "round" => self.ledger.sale_round(event(), self.ledger.now()).map_or_else(|| "none".into(), |round| round.to_string()),
+            "round" => self
+                .ledger
+                .sale_round(event(), self.ledger.now())
+                .map_or_else(|| "none".into(), |round| round.to_string()),
             "counts" => render::counts(sale.totals()),
             "section" => render::counts(sale.section_counts()[usize::from(section(sale, name).0)]),
             "area" => render::counts(sale.area_counts()[usize::from(area(sale, name).0)]),
@@ -179,14 +222,26 @@ impl Script {
                 let count = sale.user_count(user_id(words.number("user").unwrap()));
                 format!("held={} owned={}", count.held, count.owned)
             }
-            "see" => sale.hold(hold_id(name), self.ledger.now()).map_or_else(|| "nothing".into(), |hold| render::info(sale, &hold)),
-            "order" => sale.order(order_id(name)).map_or_else(|| "nothing".into(), |view| render::order(&view)),
+            "see" => sale
+                .hold(hold_id(name), self.ledger.now())
+                .map_or_else(|| "nothing".into(), |hold| render::info(sale, &hold)),
+            "order" => sale
+                .order(order_id(name))
+                .map_or_else(|| "nothing".into(), |view| render::order(&view)),
             "outbox" => {
                 let records = self.ledger.outbox_records(name.parse().unwrap(), 100);
-                let texts: Vec<String> = records.iter().map(|(number, record)| format!("{number} {}", render::delivery(record))).collect();
+                let texts: Vec<String> = records
+                    .iter()
+                    .map(|(number, record)| format!("{number} {}", render::delivery(record)))
+                    .collect();
                 texts.join("; ")
             }
-            "changes" => self.changes.iter().map(|change| render::change(sale, change)).collect::<Vec<_>>().join(", "),
+            "changes" => self
+                .changes
+                .iter()
+                .map(|change| render::change(sale, change))
+                .collect::<Vec<_>>()
+                .join(", "),
             "attempts" => {
                 let open = self.ledger.open_attempts(100, 100);
                 open.iter().map(render::open_attempt).collect::<Vec<_>>().join(" ")
@@ -201,10 +256,21 @@ impl Script {
             "gates" => render::gates(sale, words.get("day").map_or(Timestamp(0), moment)),
             "conflicts" => render::conflicts(sale),
             "dead" => render::dead(sale),
-            "deadline" => self.ledger.next_deadline().map_or_else(|| "none".into(), |due| render::time(self.ledger.now().moment(due))),
+            "deadline" => self
+                .ledger
+                .next_deadline()
+                .map_or_else(|| "none".into(), |due| render::time(self.ledger.now().moment(due))),
             "from" => format!("{:?}", sale.from_price()),
-            "refunds" => sale.order(order_id(name)).map_or_else(|| "nothing".into(), |view| render::refunds(&view.order)),
-            "asking" => self.ledger.open_refunds(100).iter().map(render::open_refund).collect::<Vec<_>>().join(" "),
+            "refunds" => sale
+                .order(order_id(name))
+                .map_or_else(|| "nothing".into(), |view| render::refunds(&view.order)),
+            "asking" => self
+                .ledger
+                .open_refunds(100)
+                .iter()
+                .map(render::open_refund)
+                .collect::<Vec<_>>()
+                .join(" "),
             "progress" => format!("{:?}", sale.refund_progress()),
             "promos" => render::promos(sale),
             "allocations" => render::allocations(sale),
@@ -217,15 +283,21 @@ impl Script {
                 .join("; "),
             "waiting" => sale.queue().map_or_else(|| "nothing".into(), queue::view),
             "position" => {
-                let position = sale.queue().unwrap().position(queue::person(name), words.number("number").unwrap());
+                let position = sale
+                    .queue()
+                    .unwrap()
+                    .position(queue::person(name), words.number("number").unwrap());
                 position.map_or_else(|| "unknown".into(), |position| format!("{position:016x}"))
             }
             "session" => {
-                let session = sale.queue().and_then(|queue| queue.session(user_id(words.number("user").unwrap()), self.ledger.now()));
+                let session = sale.queue().and_then(|queue| {
+                    queue.session(user_id(words.number("user").unwrap()), self.ledger.now())
+                });
                 session.map_or_else(|| "nothing".into(), |session| render::session(&session))
             }
             "waitlist" => {
-                let entry = sale.waitlist_entry(user_id(words.number("user").unwrap()), self.ledger.now());
+                let entry =
+                    sale.waitlist_entry(user_id(words.number("user").unwrap()), self.ledger.now());
                 entry.map_or_else(|| "nothing".into(), |entry| render::waitlist(sale, &entry))
             }
             "packed" => Hex(&sale.packed_states()).to_string(),
@@ -249,14 +321,23 @@ impl Script {
                 promo: words.get("promo").map(repeated),
                 bounds: bounds(words),
             },
-            "extend" => SeatCommand::Extend { request, event, hold: hold_id(names[0]), actor: actor(words) },
-            "release" => SeatCommand::Release { request, event, hold: hold_id(names[0]), actor: actor(words) },
+            "extend" => {
+                SeatCommand::Extend { request, event, hold: hold_id(names[0]), actor: actor(words) }
+            }
+            "release" => SeatCommand::Release {
+                request,
+                event,
+                hold: hold_id(names[0]),
+                actor: actor(words),
+            },
             "pay" => SeatCommand::PayBegin {
                 request,
                 event,
                 hold: hold_id(names[0]),
                 user: user_id(words.number("user").unwrap()),
-                order: words.get("order").map_or(OrderId::for_tickets(1, SLOT, number(names[0]) << 16), raw_order),
+                order: words
+                    .get("order")
+                    .map_or(OrderId::for_tickets(1, SLOT, number(names[0]) << 16), raw_order),
                 attempt: attempt_id(words.get("attempt").unwrap_or("p1")),
                 method: words.get("method").map_or_else(|| "tok".into(), repeated),
             },
@@ -264,18 +345,33 @@ impl Script {
                 let authorized = names[2].parse().unwrap();
                 let reference = words.get("ref").map_or_else(String::new, repeated);
                 let card = words.number("card");
-                SeatCommand::Confirm { event, order: order_id(names[0]), attempt: attempt(1), authorized, reference, card }
+                SeatCommand::Confirm {
+                    event,
+                    order: order_id(names[0]),
+                    attempt: attempt(1),
+                    authorized,
+                    reference,
+                    card,
+                }
             }
             "fail" => {
                 let code = words.get("code").map_or_else(|| "declined".into(), repeated);
                 SeatCommand::PayFail { event, order: order_id(names[0]), attempt: attempt(1), code }
             }
-            "unknown" => SeatCommand::PayUnknown { event, order: order_id(names[0]), attempt: attempt(1) },
-            "captured" => SeatCommand::Captured { event, order: order_id(names[0]), attempt: attempt(1) },
+            "unknown" => {
+                SeatCommand::PayUnknown { event, order: order_id(names[0]), attempt: attempt(1) }
+            }
+            "captured" => {
+                SeatCommand::Captured { event, order: order_id(names[0]), attempt: attempt(1) }
+            }
             "void" => SeatCommand::Void {
                 request,
                 event,
-                tickets: names.iter().filter(|name| name.contains('/')).map(|name| ticket_id(name)).collect(),
+                tickets: names
+                    .iter()
+                    .filter(|name| name.contains('/'))
+                    .map(|name| ticket_id(name))
+                    .collect(),
                 actor: actor(words),
                 reason: words.get("reason").map_or_else(|| "because".into(), repeated),
                 block: words.has("block"),
@@ -288,15 +384,32 @@ impl Script {
                 reason: words.get("reason").unwrap_or("because").into(),
             },
             "queue" => SeatCommand::Queue(queue::command(words, request)),
-            "open" | "pause" | "resume" | "close" | "cancel" => SeatCommand::SetSale { request, event, action: sale_move(words.plain[0]) },
+            "open" | "pause" | "resume" | "close" | "cancel" => {
+                SeatCommand::SetSale { request, event, action: sale_move(words.plain[0]) }
+            }
             "ack" => {
                 let acks = words.named.iter().filter(|(target, _)| target.parse::<u32>().is_ok());
-                SeatCommand::OutboxAck { acks: acks.map(|(target, upto)| (target.parse().unwrap(), upto.parse().unwrap())).collect() }
+                SeatCommand::OutboxAck {
+                    acks: acks
+                        .map(|(target, upto)| (target.parse().unwrap(), upto.parse().unwrap()))
+                        .collect(),
+                }
             }
-            "scan" => SeatCommand::Ticket { request, event, action: TicketAction::Scan(scan(words, self.next_key)) },
+            "scan" => SeatCommand::Ticket {
+                request,
+                event,
+                action: TicketAction::Scan(scan(words, self.next_key)),
+            },
             "gate" => SeatCommand::Ticket { request, event, action: set_gate(words) },
-            "offer" | "withdraw" | "claim" | "handover" => SeatCommand::Ticket { request, event, action: give(words) },
-            "reserve" | "unreserve" => SeatCommand::Reservation { request, event, id: hold_id(names[0]), action: self.reservation(words) },
+            "offer" | "withdraw" | "claim" | "handover" => {
+                SeatCommand::Ticket { request, event, action: give(words) }
+            }
+            "reserve" | "unreserve" => SeatCommand::Reservation {
+                request,
+                event,
+                id: hold_id(names[0]),
+                action: self.reservation(words),
+            },
             "pulse" => SeatCommand::Pulse,
             "reprice" | "policy" => self.price(words, request),
             "code" | "codeset" | "codeoff" | "codeon" | "aside" | "putback" => {
@@ -313,8 +426,16 @@ impl Script {
             let text = words.plain.get(2).map_or_else(|| words.get("is").unwrap(), |text| *text);
             let policy = price::policy(text);
             let reason = words.get("reason").map_or_else(|| "because".into(), repeated);
-            return SeatCommand::SetPolicy { request, event, level, policy, reason, price: words.number("price") };
+            return SeatCommand::SetPolicy {
+                request,
+                event,
+                level,
+                policy,
+                reason,
+                price: words.number("price"),
+            };
         }
+
         let now = self.sale().price_view(level).map_or((0, 0), |view| (view.version, view.price));
         let version = words.number("version").map_or(now.0, |version| version as u32);
         SeatCommand::Reprice { event, level, version, from: words.number("from").unwrap_or(now.1) }
@@ -324,16 +445,24 @@ impl Script {
         if words.plain[0].starts_with("code") {
             return promo::action(words);
         }
-        let Choice::Chosen { seats, areas } = self.choice_of(&words.plain[2..], words) else { unreachable!("seats and places") };
+        let Choice::Chosen { seats, areas } = self.choice_of(&words.plain[2..], words) else {
+            unreachable!("seats and places")
+        };
         promo::allocate(words, seats, areas)
     }
 
     /// `reserve h1 user=9 name=Ada`, or `unreserve h1 A1 Floor*2`.
     fn reservation(&self, words: &Words<'_>) -> ReservationAction {
         if let Some(name) = words.get("name").map(repeated) {
-            return ReservationAction::Create { seller: user_id(words.number("user").unwrap()), name, note: String::new() };
+            return ReservationAction::Create {
+                seller: user_id(words.number("user").unwrap()),
+                name,
+                note: String::new(),
+            };
         }
-        let Choice::Chosen { seats, areas } = self.choice_of(&words.plain[2..], words) else { unreachable!("seats and places") };
+        let Choice::Chosen { seats, areas } = self.choice_of(&words.plain[2..], words) else {
+            unreachable!("seats and places")
+        };
         ReservationAction::Release { seats, areas }
     }
 
@@ -366,7 +495,10 @@ impl Script {
         });
         let many = words.number("from").zip(words.number("many")).unwrap_or_default();
         let run = (many.0..many.0 + many.1).map(|number| SeatIndex(number as u32));
-        Choice::Chosen { areas: areas.collect(), seats: seats.iter().map(|name| seat(sale, name)).chain(run).collect() }
+        Choice::Chosen {
+            areas: areas.collect(),
+            seats: seats.iter().map(|name| seat(sale, name)).chain(run).collect(),
+        }
     }
 }
 
@@ -413,12 +545,15 @@ fn scan(words: &Words<'_>, next_key: u128) -> Scan {
 }
 
 fn set_gate(words: &Words<'_>) -> TicketAction {
-    let users = words.get("users").map_or_else(Vec::new, |list| list.split('+').map(|user| user_id(number(user) as u64)).collect());
+    let users = words.get("users").map_or_else(Vec::new, |list| {
+        list.split('+').map(|user| user_id(number(user) as u64)).collect()
+    });
     TicketAction::SetGate { gate: repeated(words.plain[1]), users, is_closed: words.has("closed") }
 }
 
-/// `until=600s` is the end of the sale. `guest=7` is the network address of a guest, and `confirmed=7` that of an account with a confirmed
-/// e-mail address. Each address has its own network, unless `net=3` names one. `office=yes` is a hold of the box office.
+/// `until=600s` is the end of the sale. `guest=7` is the network address of a guest, and
+/// `confirmed=7` that of an account with a confirmed e-mail address. Each address has its own
+/// network, unless `net=3` names one. `office=yes` is a hold of the box office.
 pub fn bounds(words: &Words<'_>) -> HoldBounds {
     let number = |name| words.number(name).unwrap_or(0);
     HoldBounds {
@@ -444,7 +579,9 @@ fn give(words: &Words<'_>) -> TicketAction {
     match words.plain[0] {
         "offer" => TicketAction::Offer { ticket, user, to: email("to"), is_silent: false },
         "withdraw" => TicketAction::Withdraw { ticket, user },
-        "handover" => TicketAction::HandOver { ticket, user, to: user_id(words.number("to").unwrap()) },
+        "handover" => {
+            TicketAction::HandOver { ticket, user, to: user_id(words.number("to").unwrap()) }
+        }
         _ => TicketAction::Claim { ticket, user, email: email("email") },
     }
 }
@@ -464,5 +601,6 @@ pub fn raw_order(name: &str) -> OrderId {
 
 /// `long300` gives 300 letters. Any other text stays as it is.
 pub fn repeated(text: &str) -> String {
-    text.strip_prefix("long").map_or_else(|| text.to_string(), |count| "x".repeat(count.parse().unwrap()))
+    text.strip_prefix("long")
+        .map_or_else(|| text.to_string(), |count| "x".repeat(count.parse().unwrap()))
 }

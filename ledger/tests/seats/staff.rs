@@ -1,10 +1,12 @@
 //! Corrections, ticket types, the box office and the gate's tools, as text.
 //!
-//! Commands: `correct [v=N] [start=1000s] ...` with the words of `terms.rs` (default: the next version), `capacity Floor 10`,
-//! `types h1 Child full user=1`, `sell h1 cash user=9 to=1 [order=o1]`, `scanner North user=5`, `undo o1/0 [gate=North] [by=5]`.
+//! Commands: `correct [v=N] [start=1000s] ...` with the words of `terms.rs` (default: the next
+//! version), `capacity Floor 10`, `types h1 Child full user=1`,
+//! `sell h1 cash user=9 to=1 [order=o1]`, `scanner North user=5`, `undo o1/0 [gate=North] [by=5]`.
 //!
-//! Queries: `audit`, `revenue`, `days` (of 1,000 s), `quotes h1`, `tickets o1`, `takings o1`, `movements o1`, `lastscan o1/0`, `limits`,
-//! `reservations`, `archived` (the reservations in the event's file), `copied` (the blocked seats of a copy).
+//! Queries: `audit`, `revenue`, `days` (of 1,000 s), `quotes h1`, `tickets o1`, `takings o1`,
+//! `movements o1`, `lastscan o1/0`, `limits`, `reservations`, `archived` (the reservations in the
+//! event's file), `copied` (the blocked seats of a copy).
 
 use boxoffice_ledger::command::{PaymentCommand, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::Request;
@@ -14,7 +16,9 @@ use boxoffice_ledger::model::tickets::TicketAction;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
 
 use crate::house::event;
-use crate::script::{Words, area, bounds, hold_id, moment, order_id, raw_order, repeated, ticket_id, user_id};
+use crate::script::{
+    Words, area, bounds, hold_id, moment, order_id, raw_order, repeated, ticket_id, user_id,
+};
 use crate::{money, render, terms};
 
 /// One of the commands above, or else one about money.
@@ -23,28 +27,62 @@ pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCom
     let event = event();
     let user = |name| user_id(words.number(name).unwrap());
     match words.plain[0] {
-        "correct" => SeatCommand::SetTerms { event, terms: corrected(sale, words), start: moment(words.get("start").unwrap_or("1000s")) },
-        "capacity" => SeatCommand::SetCapacity { request, event, area: area(sale, names[0]), capacity: names[1].parse().unwrap() },
+        "correct" => SeatCommand::SetTerms {
+            event,
+            terms: corrected(sale, words),
+            start: moment(words.get("start").unwrap_or("1000s")),
+        },
+        "capacity" => SeatCommand::SetCapacity {
+            request,
+            event,
+            area: area(sale, names[0]),
+            capacity: names[1].parse().unwrap(),
+        },
         "types" => {
-            let known = |name: &&str| (*name != "full").then(|| sale.terms().type_named(name).or(TypeNumber::at(TYPES_MAX)).unwrap());
+            let known = |name: &&str| {
+                (*name != "full")
+                    .then(|| sale.terms().type_named(name).or(TypeNumber::at(TYPES_MAX)).unwrap())
+            };
             let types = names[1..].iter().map(known).collect();
-            SeatCommand::SetTypes { request, event, hold: hold_id(names[0]), user: user("user"), types, bounds: bounds(words) }
+            SeatCommand::SetTypes {
+                request,
+                event,
+                hold: hold_id(names[0]),
+                user: user("user"),
+                types,
+                bounds: bounds(words),
+            }
         }
         "sell" => {
             let order = raw_order(words.get("order").unwrap_or(&names[0].replace('h', "o")));
             let sale = InPerson { seller: user("user"), tender: names[1].parse().unwrap() };
-            SeatCommand::Payment(PaymentCommand::SellInPerson { request, event, hold: hold_id(names[0]), order, buyer: user("to"), sale })
+            SeatCommand::Payment(PaymentCommand::SellInPerson {
+                request,
+                event,
+                hold: hold_id(names[0]),
+                order,
+                buyer: user("to"),
+                sale,
+            })
         }
         "scanner" => SeatCommand::Ticket {
             request,
             event,
-            action: TicketAction::AddScanner { gate: repeated(names[0]), user: user("user"), creator: user("user") },
+            action: TicketAction::AddScanner {
+                gate: repeated(names[0]),
+                user: user("user"),
+                creator: user("user"),
+            },
         },
         "undo" => {
             let ticket = ticket_id(names[0]);
             let gate = words.get("gate").map(repeated);
             let by = words.number("by").map(user_id);
-            SeatCommand::Ticket { request, event, action: TicketAction::UndoScan { ticket, gate, by } }
+            SeatCommand::Ticket {
+                request,
+                event,
+                action: TicketAction::UndoScan { ticket, gate, by },
+            }
         }
         other => SeatCommand::Payment(money::command(other, names, words, request)),
     }
@@ -52,8 +90,15 @@ pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCom
 
 fn corrected(sale: &EventSale, words: &Words<'_>) -> SaleTerms {
     let mut new = terms::changed(sale.terms().clone(), words.plain[1..].iter().copied());
-    words.named.iter().filter(|(name, _)| !["v", "start", "at"].contains(name)).for_each(|word| terms::change(&mut new, *word));
-    SaleTerms { version: words.number("v").map_or(new.version + 1, |version| version as u32), ..new }
+    words
+        .named
+        .iter()
+        .filter(|(name, _)| !["v", "start", "at"].contains(name))
+        .for_each(|word| terms::change(&mut new, *word));
+    SaleTerms {
+        version: words.number("v").map_or(new.version + 1, |version| version as u32),
+        ..new
+    }
 }
 
 pub fn ask(ledger: &SeatLedger, words: &Words<'_>) -> Option<String> {
@@ -61,11 +106,23 @@ pub fn ask(ledger: &SeatLedger, words: &Words<'_>) -> Option<String> {
     let name = words.plain.get(1).copied().unwrap_or_default();
     let order = || sale.order_ref(order_id(name)).unwrap();
     let priced = |number: Option<TypeNumber>, price: u64| {
-        format!("{}={price}", number.map_or("full", |number| sale.terms().ticket_type(number).unwrap().name.as_str()))
+        format!(
+            "{}={price}",
+            number.map_or("full", |number| sale.terms().ticket_type(number).unwrap().name.as_str())
+        )
     };
-    let reservations = |sale: &EventSale| sale.reservations().map(|one| format!("{:?}*{}", one.name, one.places.len())).collect::<Vec<_>>();
+    let reservations = |sale: &EventSale| {
+        sale.reservations()
+            .map(|one| format!("{:?}*{}", one.name, one.places.len()))
+            .collect::<Vec<_>>()
+    };
     let parts: Vec<String> = match words.plain[0] {
-        "audit" => ledger.audit().entries().iter().map(|entry| format!("{:?} {}", entry.action, entry.detail)).collect(),
+        "audit" => ledger
+            .audit()
+            .entries()
+            .iter()
+            .map(|entry| format!("{:?} {}", entry.action, entry.detail))
+            .collect(),
         "reservations" => reservations(sale),
         "archived" => {
             let file = ledger.archive_codec().encode(sale).unwrap();
@@ -74,16 +131,27 @@ pub fn ask(ledger: &SeatLedger, words: &Words<'_>) -> Option<String> {
         "copied" => vec![format!("{:?}", sale.current_terms().blocked)],
         "revenue" => vec![sale.revenue().to_string()],
         "quotes" => {
-            let quotes = sale.hold(hold_id(name), ledger.now()).unwrap().tickets.unwrap_or_default();
+            let quotes =
+                sale.hold(hold_id(name), ledger.now()).unwrap().tickets.unwrap_or_default();
             quotes.iter().map(|quote| priced(quote.ticket_type, quote.price)).collect()
         }
-        "tickets" => order().tickets.iter().map(|ticket| priced(ticket.ticket_type, ticket.price)).collect(),
+        "tickets" => {
+            order().tickets.iter().map(|ticket| priced(ticket.ticket_type, ticket.price)).collect()
+        }
         "takings" => vec![takings(order().takings())],
         "movements" => order().movements().map(movement).collect(),
-        "days" => sale.report(|at| at.since(moment("0s")).0 / 1_000_000).by_day.into_values().map(takings).collect(),
+        "days" => sale
+            .report(|at| at.since(moment("0s")).0 / 1_000_000)
+            .by_day
+            .into_values()
+            .map(takings)
+            .collect(),
         "lastscan" => {
             let last = sale.last_scan(ticket_id(name)).into_iter();
-            last.map(|last| format!("{} {} by_hand={}", last.gate, render::time(last.at), last.is_by_hand)).collect()
+            last.map(|last| {
+                format!("{} {} by_hand={}", last.gate, render::time(last.at), last.is_by_hand)
+            })
+            .collect()
         }
         "limits" => {
             let terms = sale.queue().unwrap().terms();
@@ -101,7 +169,16 @@ fn movement(movement: Movement) -> String {
 
 /// The sums that are not zero.
 fn takings(sums: Takings) -> String {
-    let Takings { tickets, refunded_tickets, gross, discounts, refunded, charged_back, disputed, tax } = sums;
+    let Takings {
+        tickets,
+        refunded_tickets,
+        gross,
+        discounts,
+        refunded,
+        charged_back,
+        disputed,
+        tax,
+    } = sums;
     let all = [
         ("tickets", tickets),
         ("void", refunded_tickets),
@@ -111,6 +188,10 @@ fn takings(sums: Takings) -> String {
         ("charged_back", charged_back),
         ("disputed", disputed),
     ];
-    let named: Vec<String> = all.iter().filter(|(_, sum)| *sum != 0).map(|(name, sum)| format!("{name}={sum}")).collect();
+    let named: Vec<String> = all
+        .iter()
+        .filter(|(_, sum)| *sum != 0)
+        .map(|(name, sum)| format!("{name}={sum}"))
+        .collect();
     format!("{} net={} tax={tax}", named.join(" "), sums.net())
 }

@@ -1,7 +1,9 @@
-//! Runs the tables in `tests/cases/seats`. A case is a block of lines: `case: what it shows`, `house: ...` (see `house.rs`), optionally
-//! `terms: ...` (see `terms.rs`; `unopened` leaves the sale closed), then lines `command -> reply`.
+//! Runs the tables in `tests/cases/seats`. A case is a block of lines: `case: what it shows`,
+//! `house: ...` (see `house.rs`), optionally `terms: ...` (see `terms.rs`; `unopened` leaves the
+//! sale closed), then lines `command -> reply`.
 //!
-//! With `UPDATE_CASES` set, the replies in the files are replaced by the actual ones. Review the difference before you keep it.
+//! With `UPDATE_CASES` set, the replies in the files are replaced by the actual ones. Review the
+//! difference before you keep it.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -15,7 +17,8 @@ use crate::script::Script;
 use crate::terms;
 
 fn begin(plan: &str, words: &str) -> Script {
-    let terms = terms::changed(house::terms(), words.split_whitespace().filter(|word| *word != "unopened"));
+    let terms =
+        terms::changed(house::terms(), words.split_whitespace().filter(|word| *word != "unopened"));
     let open = !words.contains("unopened");
     let plan = house::plan(plan);
     Script::new(if open { house::on_sale(&plan, &terms) } else { house::published(&plan, &terms) })
@@ -23,13 +26,19 @@ fn begin(plan: &str, words: &str) -> Script {
 
 fn end(script: Option<Script>, title: &str) {
     let Some(script) = script else { return };
-    let copy = SeatLedger::read_snapshot(&mut frames(&script.ledger).into_iter()).unwrap_or_else(|error| panic!("{title}: {error}"));
+    let copy = SeatLedger::read_snapshot(&mut frames(&script.ledger).into_iter())
+        .unwrap_or_else(|error| panic!("{title}: {error}"));
     assert_eq!(copy.digest(), script.ledger.digest(), "{title}: the snapshot has another digest");
     copy.check_invariants().unwrap_or_else(|what| panic!("{title}, from its snapshot: {what}"));
-    assert_eq!(frames(&copy), frames(&script.ledger), "{title}: the snapshot of the snapshot is another");
+    assert_eq!(
+        frames(&copy),
+        frames(&script.ledger),
+        "{title}: the snapshot of the snapshot is another"
+    );
 }
 
-/// Runs a file. Returns its text with the actual replies, and a description of each line that differs.
+/// Runs a file. Returns its text with the actual replies, and a description of each line that
+/// differs.
 fn run(text: &str, name: &str) -> (String, Vec<String>) {
     let mut out = String::new();
     let mut wrong = Vec::new();
@@ -47,10 +56,15 @@ fn run(text: &str, name: &str) -> (String, Vec<String>) {
             script = Some(begin(plan, rest));
         } else if !line.trim().is_empty() && !line.starts_with('#') {
             let (command, expected) = line.split_once("->").unwrap_or((line, ""));
-            let script = script.as_mut().unwrap_or_else(|| panic!("{name}:{}: no house", number + 1));
+            let script =
+                script.as_mut().unwrap_or_else(|| panic!("{name}:{}: no house", number + 1));
             let reply = script.run(command.trim());
             if reply != expected.trim() {
-                wrong.push(format!("{name}:{} ({title})\n  {command}\n  expected {}\n  came     {reply}", number + 1, expected.trim()));
+                wrong.push(format!(
+                    "{name}:{} ({title})\n  {command}\n  expected {}\n  came     {reply}",
+                    number + 1,
+                    expected.trim()
+                ));
             }
             writeln!(out, "{} -> {reply}", command.trim()).unwrap();
             continue;
@@ -64,12 +78,14 @@ fn run(text: &str, name: &str) -> (String, Vec<String>) {
 #[test]
 fn every_command_of_the_tables_gets_its_reply() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases/seats");
-    let mut files: Vec<_> = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
+    let mut files: Vec<_> =
+        fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
     files.retain(|path| path.extension().is_some_and(|extension| extension == "txt"));
     files.sort();
     let mut wrong = Vec::new();
     for path in &files {
-        let (out, differ) = run(&fs::read_to_string(path).unwrap(), &path.file_name().unwrap().to_string_lossy());
+        let (out, differ) =
+            run(&fs::read_to_string(path).unwrap(), &path.file_name().unwrap().to_string_lossy());
         if std::env::var_os("UPDATE_CASES").is_some() {
             fs::write(path, out).unwrap();
         }

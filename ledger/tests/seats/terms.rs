@@ -1,10 +1,12 @@
 //! The terms of a sale, as text.
 //!
-//! `limit=4`, `lapses=3`, `ttl=8m`, `offer=60m`, `orphan`, `prices=1,2`, `pricing=fixed|tiers:...` (see `price.rs`), `opens=10s|now`,
-//! `by-hand=true`, `tax=190000`.
-//! Refunds: `refunds=buyer`, `until=10s`, `before=10s`, `keep=1000+50`. Entry: `times=2`, `out-then-in`, `daily`, `stay`, `stay-from=10s`.
+//! `limit=4`, `lapses=3`, `ttl=8m`, `offer=60m`, `orphan`, `prices=1,2`, `pricing=fixed|tiers:...`
+//! (see `price.rs`), `opens=10s|now`, `by-hand=true`, `tax=190000`. Refunds: `refunds=buyer`,
+//! `until=10s`, `before=10s`, `keep=1000+50`. Entry: `times=2`, `out-then-in`, `daily`, `stay`,
+//! `stay-from=10s`.
 //!
-//! `type=Child:50%` or `type=Flat:1500` adds or replaces a ticket type. It may go on with `:max2`, `:accompanied` and `:off`.
+//! `type=Child:50%` or `type=Flat:1500` adds or replaces a ticket type. It may go on with `:max2`,
+//! `:accompanied` and `:off`.
 
 use boxoffice_ledger::command::{RefundWho, SaleTerms};
 use boxoffice_ledger::model::ticket_types::{TicketType, TypePrice};
@@ -16,7 +18,9 @@ use crate::price;
 use crate::script::moment;
 
 pub fn changed<'a>(mut terms: SaleTerms, words: impl Iterator<Item = &'a str>) -> SaleTerms {
-    words.map(|word| word.split_once('=').unwrap_or((word, ""))).for_each(|word| change(&mut terms, word));
+    words
+        .map(|word| word.split_once('=').unwrap_or((word, "")))
+        .for_each(|word| change(&mut terms, word));
     terms
 }
 
@@ -24,9 +28,16 @@ pub fn change(terms: &mut SaleTerms, word: (&str, &str)) {
     match word {
         ("limit", value) => terms.per_user_limit = value.parse().unwrap(),
         ("lapses", value) => terms.abandoned_holds_max = value.parse().unwrap(),
-        ("ttl", value) => terms.hold_ttl = Millis::from_mins(value.strip_suffix('m').unwrap().parse().unwrap()),
-        ("offer", value) => terms.offer_ttl = Some(Millis::from_mins(value.strip_suffix('m').unwrap().parse().unwrap())),
-        ("prices", value) => terms.prices = value.split(',').map(|price| price.parse().unwrap()).collect(),
+        ("ttl", value) => {
+            terms.hold_ttl = Millis::from_mins(value.strip_suffix('m').unwrap().parse().unwrap())
+        }
+        ("offer", value) => {
+            terms.offer_ttl =
+                Some(Millis::from_mins(value.strip_suffix('m').unwrap().parse().unwrap()))
+        }
+        ("prices", value) => {
+            terms.prices = value.split(',').map(|price| price.parse().unwrap()).collect()
+        }
         ("opens", value) => terms.opens_at = (value != "now").then(|| moment(value)),
         ("by-hand", value) => terms.opens_by_hand = value.parse().unwrap(),
         ("refunds", value) => terms.refunds.who = value.parse::<RefundWho>().unwrap(),
@@ -69,7 +80,10 @@ pub fn ticket_type(text: &str) -> TicketType {
     TicketType {
         name: parts[0].into(),
         price,
-        per_order_max: parts.iter().find_map(|part| part.strip_prefix("max")).map(|most| most.parse().unwrap()),
+        per_order_max: parts
+            .iter()
+            .find_map(|part| part.strip_prefix("max"))
+            .map(|most| most.parse().unwrap()),
         is_accompanied: parts.contains(&"accompanied"),
         gate_note: String::new(),
         is_active: !parts.contains(&"off"),

@@ -31,7 +31,8 @@ struct Sale {
 
 impl Sale {
     fn new(is_rough: bool) -> Self {
-        let rows: Vec<String> = (b'A'..=b'J').map(|row| format!("{}=100", char::from(row))).collect();
+        let rows: Vec<String> =
+            (b'A'..=b'J').map(|row| format!("{}=100", char::from(row))).collect();
         let terms = SaleTerms { prices: vec![0, 0], per_user_limit: 2, ..house::terms() };
         let ledger = house::on_sale(&house::plan(&format!("S {}", rows.join(" "))), &terms);
         Self { ledger, at: START, commands: 0, is_rough, holds: Vec::new() }
@@ -48,7 +49,11 @@ impl Sale {
         let mut changes = Vec::new();
         let outcome = self.ledger.apply(self.at, command, &mut changes).outcome;
         if self.is_rough {
-            assert_eq!(self.ledger.apply(self.at, command, &mut changes).outcome, outcome, "{command:?}");
+            assert_eq!(
+                self.ledger.apply(self.at, command, &mut changes).outcome,
+                outcome,
+                "{command:?}"
+            );
             if self.commands.is_multiple_of(50) {
                 self.ledger = through_snapshot(&self.ledger);
                 assert_eq!(self.ledger.check_invariants(), Ok(()));
@@ -65,31 +70,55 @@ impl Sale {
     fn buy(&mut self, (user, hold): (UserId, HoldId), order: OrderId) {
         let request = self.request();
         let attempt = AttemptId::new(1, SLOT, 1);
-        let pay = SeatCommand::PayBegin { request, event: event(), hold, user, order, attempt, method: "tok".into() };
+        let pay = SeatCommand::PayBegin {
+            request,
+            event: event(),
+            hold,
+            user,
+            order,
+            attempt,
+            method: "tok".into(),
+        };
         let outcome = self.apply(&pay);
         assert!(matches!(outcome, SeatOutcome::Confirmed(_)), "{outcome:?}");
     }
 }
 
 fn hold(request: Request, hold: HoldId, user: UserId, choice: Choice) -> SeatCommand {
-    SeatCommand::Hold { request, event: event(), hold, user, choice, expect_total: None, promo: None, bounds: HoldBounds::default() }
+    SeatCommand::Hold {
+        request,
+        event: event(),
+        hold,
+        user,
+        choice,
+        expect_total: None,
+        promo: None,
+        bounds: HoldBounds::default(),
+    }
 }
 
 fn order(number: usize) -> OrderId {
     order_id(&format!("o{number}"))
 }
 
-/// Sells all seats. Then 400 people join the waiting list, half of the orders are refunded, and every fifth buyer ignores their offer.
+/// Sells all seats. Then 400 people join the waiting list, half of the orders are refunded, and
+/// every fifth buyer ignores their offer.
 fn sell_twice(is_rough: bool) -> Sale {
     let mut sale = Sale::new(is_rough);
     let event = event();
     for pair in 0..500_u64 {
         let user = user_id(pair + 1);
         let seats = vec![SeatIndex(2 * pair as u32), SeatIndex(2 * pair as u32 + 1)];
-        let command = hold(sale.request(), HoldId::new(1, SLOT, pair.into()), user, Choice::Chosen { seats, areas: vec![] });
+        let command = hold(
+            sale.request(),
+            HoldId::new(1, SLOT, pair.into()),
+            user,
+            Choice::Chosen { seats, areas: vec![] },
+        );
         sale.apply(&command);
         sale.buy(sale.holds[pair as usize], order(pair as usize));
     }
+
     let mut line = BTreeMap::new();
     for number in 0..400_u64 {
         // Every other buyer has been in the queue. Their positions are in no order.
@@ -113,12 +142,21 @@ fn sell_twice(is_rough: bool) -> Sale {
     }
     sale.holds.clear();
     for number in (0..500).step_by(2) {
-        let tickets = vec![TicketId::of_order(order(number), 0), TicketId::of_order(order(number), 1)];
+        let tickets =
+            vec![TicketId::of_order(order(number), 0), TicketId::of_order(order(number), 1)];
         let request = sale.request();
         let actor = Actor::System;
-        let outcome = sale.apply(&SeatCommand::Void { request, event, tickets, actor, reason: String::new(), block: false });
+        let outcome = sale.apply(&SeatCommand::Void {
+            request,
+            event,
+            tickets,
+            actor,
+            reason: String::new(),
+            block: false,
+        });
         assert!(matches!(outcome, SeatOutcome::Voided { .. }), "{outcome:?}");
     }
+
     let mut turn = 0;
     while let Some(&offer) = sale.holds.get(turn) {
         turn += 1;
@@ -131,6 +169,7 @@ fn sell_twice(is_rough: bool) -> Sale {
             sale.apply(&SeatCommand::Pulse);
         }
     }
+
     let served: Vec<UserId> = sale.holds.iter().map(|&(user, _)| user).collect();
     let first: Vec<UserId> = line.into_values().take(served.len()).collect();
     assert_eq!(served, first, "somebody was passed over");
@@ -145,7 +184,10 @@ fn all_returned_seats_are_sold_to_the_first_on_the_waiting_list() {
     assert_eq!((event.totals().sold, event.totals().available), (1000, 0));
     // Of 312 buyers, 62 ignored their offer.
     assert_eq!(sale.holds.len(), 312);
-    assert_eq!((1000..1400).filter(|&user| event.waitlist_entry(user_id(user), now).is_some()).count(), 400 - 312);
+    assert_eq!(
+        (1000..1400).filter(|&user| event.waitlist_entry(user_id(user), now).is_some()).count(),
+        400 - 312
+    );
     assert_eq!(sale.ledger.check_invariants(), Ok(()));
     let rough = sell_twice(true);
     assert_eq!(rough.holds, sale.holds);
@@ -155,16 +197,27 @@ fn all_returned_seats_are_sold_to_the_first_on_the_waiting_list() {
 #[test]
 fn an_offer_cannot_be_extended_and_a_revoked_one_does_not_cost_the_place() {
     let mut script = Script::new(house::on_sale(&house::plan("S A=3"), &house::terms()));
-    for line in ["hold A1 A2 A3 user=9 id=h1", "queue wait user=1 best=2", "queue wait user=2 best=1", "release h1 user=9"] {
+    for line in [
+        "hold A1 A2 A3 user=9 id=h1",
+        "queue wait user=1 best=2",
+        "queue wait user=2 best=1",
+        "release h1 user=9",
+    ] {
         script.run(line);
     }
+
     let entry = |script: &Script, user| {
         let sale = script.ledger.event(event()).unwrap();
         sale.waitlist_entry(user_id(user), script.ledger.now()).unwrap()
     };
     let offer = entry(&script, 1).offer.unwrap();
     let request = Request { id: RequestId(1), fingerprint: 0 };
-    let extend = SeatCommand::Extend { request, event: event(), hold: offer.hold, actor: Actor::User(offer.user) };
+    let extend = SeatCommand::Extend {
+        request,
+        event: event(),
+        hold: offer.hold,
+        actor: Actor::User(offer.user),
+    };
     let refused = script.ledger.apply(script.ledger.at(), &extend, &mut Vec::new()).outcome;
     assert!(matches!(refused, SeatOutcome::Rejected(_)), "{refused:?}");
     assert_eq!(script.run("waitlist user=2"), "offered [A3] until=484s");
@@ -186,14 +239,24 @@ fn a_release_does_not_look_at_buyers_who_cannot_use_the_seat() {
     run("hold Floor*50 user=6 id=h6".into());
     for number in 0..100 {
         run(format!("queue wait user={} best=1 max={}", 100 + number, 1 + number));
-        run(format!("queue wait user={} best={} max={}", 200 + number, 2 + number % 2, 5000 + number));
+        run(format!(
+            "queue wait user={} best={} max={}",
+            200 + number,
+            2 + number % 2,
+            5000 + number
+        ));
         run(format!("queue wait user={} best=1 confirmed=7", 300 + number));
     }
+
     let mut checks_of_a_release = |number: u64| {
         let checks = |script: &Script| script.ledger.event(event()).unwrap().waitlist_checks();
         let before = checks(&script);
         script.run(&format!("queue wait user={number} best=1"));
-        script.run(&if number == 10 { "capacity Floor 196".into() } else { format!("queue leave user={}", number - 1) });
+        script.run(&if number == 10 {
+            "capacity Floor 196".into()
+        } else {
+            format!("queue leave user={}", number - 1)
+        });
         assert!(script.run(&format!("waitlist user={number}")).starts_with("offered"));
         checks(&script) - before
     };
@@ -202,23 +265,39 @@ fn a_release_does_not_look_at_buyers_who_cannot_use_the_seat() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 96, rng_seed: RngSeed::Fixed(35), failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(
+        ProptestConfig {
+            cases: 96,
+            rng_seed: RngSeed::Fixed(35),
+            failure_persistence: None,
+            ..ProptestConfig::default(),
+        }
+    )]
 
-    /// An ordinary hold for a person in line would find nothing, whatever happened before. A replica whose index is always new makes the
-    /// same offers.
+    /// An ordinary hold for a person in line would find nothing, whatever happened before. A
+    /// replica whose index is always new makes the same offers.
     #[test]
     fn nobody_waits_while_seats_that_they_can_use_are_free(
         limit in 0_u32..4,
-        steps in prop::collection::vec((0_u8..20, 1_u64..4, 1_u64..9, prop_oneof![9 => 1_u64..20, 1 => 400_u64..2000]), 1..120),
+        steps in prop::collection::vec(
+            (0_u8..20, 1_u64..4, 1_u64..9, prop_oneof![9 => 1_u64..20, 1 => 400_u64..2000]),
+            1..120,
+        ),
     ) {
-        let terms = SaleTerms { prices: vec![0, 30], per_user_limit: limit, abandoned_holds_max: 2 * (limit % 2), ..house::terms() };
-        let mut script = Script::new(house::on_sale(&house::plan("S A=4 B=.ac. | T/1 A=3"), &terms));
+        let terms = SaleTerms {
+            prices: vec![0, 30],
+            per_user_limit: limit,
+            abandoned_holds_max: 2 * (limit % 2),
+            ..house::terms()
+        };
+        let mut script =
+            Script::new(house::on_sale(&house::plan("S A=4 B=.ac. | T/1 A=3"), &terms));
         let mut restarted = Script::new(script.ledger.clone());
         let mut at = 0;
-let user_of = |number: u64| number % 6 + 1;
+        let user_of = |number: u64| number % 6 + 1;
         for (number, (kind, count, back, pause)) in (10_u64..).zip(steps) {
             let user = user_of(number);
-let old = number - back;
+            let old = number - back;
             at += pause;
             let line = match kind {
                 0..=5 => format!("hold best={count} split user={user} id=h{number}"),
@@ -239,17 +318,33 @@ let old = number - back;
             restarted.run(&format!("{line} at={at}s"));
             prop_assert_eq!(restarted.ledger.digest(), script.ledger.digest(), "after {:?}", line);
             let sale = script.ledger.event(event()).unwrap();
-let now = script.ledger.now();
+            let now = script.ledger.now();
             // The end of a waiting time causes no offer by itself.
             for user in (1..=6).map(user_id).filter(|_| terms.abandoned_holds_max == 0) {
-                let Some(entry) = sale.waitlist_entry(user, now).filter(|entry| entry.position.is_some()) else { continue };
+                let Some(entry) =
+                    sale.waitlist_entry(user, now).filter(|entry| entry.position.is_some())
+                else {
+                    continue;
+                };
                 let quantity = entry.quantity;
-let max_price = entry.max_price;
-                let choice = Choice::Best { quantity, section: None, max_price, split: false, accessible: false };
+                let max_price = entry.max_price;
+                let choice = Choice::Best {
+                    quantity,
+                    section: None,
+                    max_price,
+                    split: false,
+                    accessible: false,
+                };
                 let request = Request { id: RequestId(1), fingerprint: 0 };
                 let other = hold(request, HoldId::new(3, SLOT, 1), user, choice);
                 let outcome = script.ledger.clone().apply(now, &other, &mut Vec::new()).outcome;
-                prop_assert!(matches!(outcome, SeatOutcome::Rejected(_)), "{} could hold seats after {:?}: {:?}", user, line, outcome);
+                prop_assert!(
+                    matches!(outcome, SeatOutcome::Rejected(_)),
+                    "{} could hold seats after {:?}: {:?}",
+                    user,
+                    line,
+                    outcome
+                );
             }
         }
     }

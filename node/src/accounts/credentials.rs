@@ -1,5 +1,6 @@
-//! Bearer credentials: refresh tokens, API keys, mailed links. Each names its account, so that any node finds its group, and holds 256
-//! random bits. A MAC with a key of the cluster rejects forged ones without a look-up or a log entry. The ledger stores only hashes.
+//! Bearer credentials: refresh tokens, API keys, mailed links. Each names its account, so that any
+//! node finds its group, and holds 256 random bits. A MAC with a key of the cluster rejects forged
+//! ones without a look-up or a log entry. The ledger stores only hashes.
 
 use std::net::IpAddr;
 
@@ -11,7 +12,8 @@ use boxoffice_ledger::model::origin::Origin;
 
 use crate::new_id;
 
-/// The purpose of a credential. It is valid for no other. The MAC covers the number of the kind, so numbers never change.
+/// The purpose of a credential. It is valid for no other. The MAC covers the number of the kind, so
+/// numbers never change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     /// A refresh token of a session.
@@ -28,7 +30,8 @@ pub enum Kind {
     Join = 5,
     /// A link that proves access to the mailbox of an address. Names no account.
     Address = 6,
-    /// Part of the device cookie: proves that the account has logged in on this device. Its object is the account's version at that time.
+    /// Part of the device cookie: proves that the account has logged in on this device. Its object
+    /// is the account's version at that time.
     Device = 7,
     /// A link that undoes a change of the e-mail address. Its object identifies the change.
     Undo = 8,
@@ -77,18 +80,25 @@ impl Credentials {
     /// A credential that is always the same, for links that are mailed repeatedly.
     pub fn stable(&self, kind: Kind, named: Named) -> String {
         let mut hasher = blake3::Hasher::new_keyed(&self.follow);
-        hasher.update(b"lasting").update(&named.user.0.to_le_bytes()).update(&named.object.to_le_bytes());
+        hasher
+            .update(b"lasting")
+            .update(&named.user.0.to_le_bytes())
+            .update(&named.object.to_le_bytes());
         self.text(kind, named, hasher.finalize().as_bytes())
     }
 
     /// The credential that a request creates. A retry of the request gets the same one.
     pub fn of_request(&self, kind: Kind, named: Named, request: Request) -> String {
         let mut hasher = blake3::Hasher::new_keyed(&self.follow);
-        hasher.update(b"request").update(&request.id.0.to_le_bytes()).update(&named.user.0.to_le_bytes());
+        hasher
+            .update(b"request")
+            .update(&request.id.0.to_le_bytes())
+            .update(&named.user.0.to_le_bytes());
         self.text(kind, named, hasher.finalize().as_bytes())
     }
 
-    /// The refresh token that replaces another one. It is always the same, so that a lost response can be repeated.
+    /// The refresh token that replaces another one. It is always the same, so that a lost response
+    /// can be repeated.
     pub fn next(&self, named: Named, token: &str) -> String {
         let mut hasher = blake3::Hasher::new_keyed(&self.follow);
         hasher.update(b"next").update(token.as_bytes());
@@ -107,11 +117,13 @@ impl Credentials {
         if self.sealed(kind, &bytes[..64]) != given {
             return None;
         }
-        let number = |from: usize| Some(u128::from_be_bytes(bytes[from..from + 16].try_into().ok()?));
+        let number =
+            |from: usize| Some(u128::from_be_bytes(bytes[from..from + 16].try_into().ok()?));
         Some(Named { user: UserId(number(0)?), object: number(16)? })
     }
 
-    /// A credential to mail to an address: it proves access to that mailbox until this time, in milliseconds since the Unix epoch.
+    /// A credential to mail to an address: it proves access to that mailbox until this time, in
+    /// milliseconds since the Unix epoch.
     pub fn of_address(&self, email: &str, until_ms: u64) -> String {
         self.draw(Kind::Address, Named { user: self.address(email), object: until_ms.into() })
     }
@@ -119,7 +131,9 @@ impl Credentials {
     /// Whether a credential proves access to the mailbox of this address.
     pub fn proves_address(&self, text: &str, email: &str, now_ms: u64) -> bool {
         let named = self.read(Kind::Address, text);
-        named.is_some_and(|named| named.user == self.address(email) && u128::from(now_ms) < named.object)
+        named.is_some_and(|named| {
+            named.user == self.address(email) && u128::from(now_ms) < named.object
+        })
     }
 
     /// A hash that replaces the address in such a credential, which others may see.
@@ -129,20 +143,28 @@ impl Credentials {
         UserId(u128::from_le_bytes(bytes))
     }
 
-    /// Identifies an address and its network without revealing them. An IPv6 address counts by its first 56 bits, which is one household.
+    /// Identifies an address and its network without revealing them. An IPv6 address counts by its
+    /// first 56 bits, which is one household.
     pub fn origin(&self, address: IpAddr) -> Origin {
         let [network, address] = match address.to_canonical() {
             IpAddr::V4(address) => [8, 0].map(|bits| u128::from(address.to_bits() >> bits << bits)),
             IpAddr::V6(address) => [80, 72].map(|bits| address.to_bits() >> bits << bits),
         };
-        Origin::new(self.short_hash(&network.to_le_bytes()), self.short_hash(&address.to_le_bytes()))
+        Origin::new(
+            self.short_hash(&network.to_le_bytes()),
+            self.short_hash(&address.to_le_bytes()),
+        )
     }
 
-    /// A short keyed hash: the ledger recognises a value that others must not learn. Never zero, which means none.
+    /// A short keyed hash: the ledger recognises a value that others must not learn. Never zero,
+    /// which means none.
     pub fn short_hash(&self, known: &[u8]) -> u64 {
         let hash = blake3::keyed_hash(&self.hash, known);
         let bytes = hash.as_bytes();
-        u64::from_le_bytes([bytes[0], bytes[1], bytes[2], bytes[3], bytes[4], bytes[5], bytes[6], bytes[7]]).max(1)
+        u64::from_le_bytes([
+            bytes[0], bytes[1], bytes[2], bytes[3], bytes[4], bytes[5], bytes[6], bytes[7],
+        ])
+        .max(1)
     }
 
     /// The hash of a credential that the ledger stores.
@@ -150,8 +172,8 @@ impl Credentials {
         SecretHash(*blake3::keyed_hash(&self.hash, text.as_bytes()).as_bytes())
     }
 
-    /// The secret of the draw in the queue of an event. Each incarnation of the cluster has another one, because two restores of one backup
-    /// must not share it.
+    /// The secret of the draw in the queue of an event. Each incarnation of the cluster has another
+    /// one, because two restores of one backup must not share it.
     pub fn draw_secret(&self, event: EventId, incarnation: u64) -> Hash {
         let mut hasher = blake3::Hasher::new_keyed(&self.draw);
         hasher.update(&event.0.to_le_bytes()).update(&incarnation.to_le_bytes());
@@ -162,7 +184,12 @@ impl Credentials {
     pub fn totp_key(&self, user: UserId, seed: u64) -> [u8; 20] {
         let mut hasher = blake3::Hasher::new_keyed(&self.follow);
         let mut key = [0; 20];
-        hasher.update(b"totp").update(&user.0.to_le_bytes()).update(&seed.to_le_bytes()).finalize_xof().fill(&mut key);
+        hasher
+            .update(b"totp")
+            .update(&user.0.to_le_bytes())
+            .update(&seed.to_le_bytes())
+            .finalize_xof()
+            .fill(&mut key);
         key
     }
 
@@ -197,7 +224,13 @@ fn prefix(kind: Kind) -> &'static str {
     match kind {
         Kind::Key => "bo_live_",
         Kind::Join => "bo_join_",
-        Kind::Refresh | Kind::Reset | Kind::Email | Kind::Address | Kind::Guest | Kind::Device | Kind::Undo => "",
+        Kind::Refresh
+        | Kind::Reset
+        | Kind::Email
+        | Kind::Address
+        | Kind::Guest
+        | Kind::Device
+        | Kind::Undo => "",
     }
 }
 
@@ -212,7 +245,16 @@ mod tests {
     fn a_credential_is_valid_on_every_node_and_for_its_use_only() {
         let one = Credentials::new(&[1; 32]);
         let other = Credentials::new(&[1; 32]);
-        const ALL: [Kind; 8] = [Kind::Refresh, Kind::Key, Kind::Reset, Kind::Email, Kind::Address, Kind::Guest, Kind::Join, Kind::Device];
+        const ALL: [Kind; 8] = [
+            Kind::Refresh,
+            Kind::Key,
+            Kind::Reset,
+            Kind::Email,
+            Kind::Address,
+            Kind::Guest,
+            Kind::Join,
+            Kind::Device,
+        ];
         for kind in ALL {
             let text = one.draw(kind, NAMED);
             assert_eq!(other.read(kind, &text), Some(NAMED));
@@ -232,9 +274,16 @@ mod tests {
         for place in 8..text.len() {
             let mut bytes = text.clone().into_bytes();
             bytes[place] = if bytes[place] == b'A' { b'B' } else { b'A' };
-            assert_eq!(credentials.read(Kind::Key, &String::from_utf8(bytes).unwrap()), None, "byte {place}");
+            assert_eq!(
+                credentials.read(Kind::Key, &String::from_utf8(bytes).unwrap()),
+                None,
+                "byte {place}"
+            );
         }
-        for bad in ["", "bo_live_", "bo_live_x", &text[..text.len() - 1], &format!("{text}A"), "\u{e4}"] {
+
+        for bad in
+            ["", "bo_live_", "bo_live_x", &text[..text.len() - 1], &format!("{text}A"), "\u{e4}"]
+        {
             assert_eq!(credentials.read(Kind::Key, bad), None, "{bad}");
         }
     }
@@ -244,7 +293,10 @@ mod tests {
         let credentials = Credentials::new(&[1; 32]);
         let text = credentials.of_address("ada@example.com", 1_000);
         assert!(credentials.proves_address(&text, "ada@example.com", 999));
-        assert!(!credentials.proves_address(&text, "eve@example.com", 999) && !credentials.proves_address(&text, "ada@example.com", 1_000));
+        assert!(
+            !credentials.proves_address(&text, "eve@example.com", 999)
+                && !credentials.proves_address(&text, "ada@example.com", 1_000)
+        );
     }
 
     #[test]
@@ -256,20 +308,32 @@ mod tests {
         assert_eq!(credentials.read(Kind::Refresh, &second), Some(NAMED));
         assert_ne!(credentials.next(NAMED, &second), second);
         let request = Request { id: RequestId(5), fingerprint: 0 };
-        assert_eq!(credentials.of_request(Kind::Key, NAMED, request), credentials.of_request(Kind::Key, NAMED, request));
+        assert_eq!(
+            credentials.of_request(Kind::Key, NAMED, request),
+            credentials.of_request(Kind::Key, NAMED, request)
+        );
     }
 
     #[test]
     fn every_incarnation_of_a_cluster_has_its_own_draws() {
-        let secret = |cluster, event, incarnation| Credentials::new(&[cluster; 32]).draw_secret(EventId(event), incarnation);
+        let secret = |cluster, event, incarnation| {
+            Credentials::new(&[cluster; 32]).draw_secret(EventId(event), incarnation)
+        };
         assert_eq!(secret(1, 1, 0), secret(1, 1, 0));
-        assert!([secret(2, 1, 0), secret(1, 2, 0), secret(1, 1, 1)].iter().all(|other| *other != secret(1, 1, 0)));
+        assert!(
+            [secret(2, 1, 0), secret(1, 2, 0), secret(1, 1, 1)]
+                .iter()
+                .all(|other| *other != secret(1, 1, 0))
+        );
     }
 
     #[test]
     fn there_is_one_first_admin_token() {
         let credentials = Credentials::new(&[1; 32]);
         assert!(credentials.is_first_admin(&first_admin_token(&[1; 32])));
-        assert!(!credentials.is_first_admin(&first_admin_token(&[2; 32])) && !credentials.is_first_admin(""));
+        assert!(
+            !credentials.is_first_admin(&first_admin_token(&[2; 32]))
+                && !credentials.is_first_admin("")
+        );
     }
 }

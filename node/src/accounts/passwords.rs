@@ -1,5 +1,6 @@
-//! Argon2id on dedicated threads, fewer than there are cores and at low priority: a flood of log-ins delays other log-ins, but neither
-//! other requests nor the cluster's heartbeats. The API server limits the share of each client address.
+//! Argon2id on dedicated threads, fewer than there are cores and at low priority: a flood of
+//! log-ins delays other log-ins, but neither other requests nor the cluster's heartbeats. The API
+//! server limits the share of each client address.
 
 use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -32,7 +33,8 @@ pub struct Passwords {
 pub struct Busy;
 
 impl Passwords {
-    /// Starts one thread fewer than there are cores, but at least one. They stop when this value is dropped.
+    /// Starts one thread fewer than there are cores, but at least one. They stop when this value is
+    /// dropped.
     ///
     /// # Errors
     /// When a thread cannot be started.
@@ -52,7 +54,8 @@ impl Passwords {
         self.run(move || hash_now(&password)).await?.ok_or(Busy)
     }
 
-    /// Whether the password matches. Without a hash the result is always false, after the same amount of work.
+    /// Whether the password matches. Without a hash the result is always false, after the same
+    /// amount of work.
     pub async fn verify(&self, password: String, hash: Option<String>) -> Result<bool, Busy> {
         let known = hash.is_some();
         let hash = hash.unwrap_or_else(|| self.decoy.clone());
@@ -60,7 +63,10 @@ impl Passwords {
         Ok(fits && known)
     }
 
-    async fn run<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Result<T, Busy> {
+    async fn run<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> Result<T, Busy> {
         let (sender, receiver) = tokio::sync::oneshot::channel();
         let job = Box::new(move || {
             // The caller has gone: do not spend a core on it.
@@ -80,7 +86,8 @@ pub fn is_weak(hash: &str) -> bool {
 }
 
 fn work(jobs: &Mutex<Receiver<Job>>) {
-    // On Linux this changes the calling thread only. Hashing works without it, so an error is ignored.
+    // On Linux this changes the calling thread only. Hashing works without it, so an error is
+    // ignored.
     let _ = rustix::process::nice(NICE);
     loop {
         // The lock is held while waiting for a job, not while doing it.
@@ -103,8 +110,8 @@ fn hash_now(password: &str) -> Option<String> {
     hasher().hash_password(password.as_bytes()).ok().map(|hash| hash.to_string())
 }
 
-/// Whether a password has this hash; `None` if the hash is malformed. Each thread keeps its 19 MiB, because allocating and clearing them
-/// would take 6 % of the time.
+/// Whether a password has this hash; `None` if the hash is malformed. Each thread keeps its 19 MiB,
+/// because allocating and clearing them would take 6 % of the time.
 fn verify_now(password: &str, hash: &str) -> Option<bool> {
     thread_local!(static MEMORY: RefCell<Vec<Block>> = const { RefCell::new(Vec::new()) });
     let parsed = PasswordHash::new(hash).ok()?;
@@ -115,7 +122,14 @@ fn verify_now(password: &str, hash: &str) -> Option<bool> {
     MEMORY.with_borrow_mut(|memory| {
         memory.resize(params.block_count(), Block::new());
         let hasher = Argon2::new(Algorithm::Argon2id, Version::V0x13, params);
-        hasher.hash_password_into_with_memory(password.as_bytes(), &salt, &mut actual, &mut memory[..]).ok()
+        hasher
+            .hash_password_into_with_memory(
+                password.as_bytes(),
+                &salt,
+                &mut actual,
+                &mut memory[..],
+            )
+            .ok()
     })?;
     // Comparing `Output` values takes constant time.
     Some(Output::new(&actual).ok()? == expected)
@@ -146,9 +160,17 @@ mod tests {
 
     #[test]
     fn memory_from_other_hashes_does_not_matter() {
-        let cheap = Argon2::from(Params::new(64, 1, 1, None).unwrap()).hash_password(b"one").unwrap().to_string();
+        let cheap = Argon2::from(Params::new(64, 1, 1, None).unwrap())
+            .hash_password(b"one")
+            .unwrap()
+            .to_string();
         let usual = hash_now("two").unwrap();
-        for (password, hash, fits) in [("two", &usual, true), ("one", &usual, false), ("two", &usual, true), ("one", &cheap, true)] {
+        for (password, hash, fits) in [
+            ("two", &usual, true),
+            ("one", &usual, false),
+            ("two", &usual, true),
+            ("one", &cheap, true),
+        ] {
             assert_eq!(verify_now(password, hash), Some(fits));
         }
         assert_eq!(verify_now("", ""), None);
@@ -158,7 +180,9 @@ mod tests {
     fn hashes_of_earlier_parameters_are_weak() {
         let today = hash_now("correct horse").unwrap();
         assert!(!is_weak(&today));
-        assert!(is_weak(&today.replace("m=19456", "m=4096")) && is_weak(&today.replace("t=2", "t=1")));
+        assert!(
+            is_weak(&today.replace("m=19456", "m=4096")) && is_weak(&today.replace("t=2", "t=1"))
+        );
         assert!(!is_weak("nonsense"));
     }
 
@@ -168,6 +192,7 @@ mod tests {
         let (gate, opened) = std::sync::mpsc::channel::<()>();
         let opened = Mutex::new(opened);
         let blocked = Arc::new(opened);
+
         // Occupies every thread, then fills the queue.
         let jobs = WAITING_MAX + std::thread::available_parallelism().map_or(1, usize::from);
         let mut refused = 0;

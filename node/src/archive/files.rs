@@ -1,4 +1,5 @@
-//! The archive files of one node: `archive/<slot>/<id>`. A file is the content of one event in zstd, and is named by its hash.
+//! The archive files of one node: `archive/<slot>/<id>`. A file is the content of one event in
+//! zstd, and is named by its hash.
 
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
@@ -79,7 +80,12 @@ impl Files {
         let read = || {
             let file = self.disk.open(&self.path(id))?;
             let total = file.size()?;
-            let mut data = vec![0; usize::try_from(total.saturating_sub(offset)).unwrap_or(usize::MAX).min(bytes_max)];
+            let mut data = vec![
+                0;
+                usize::try_from(total.saturating_sub(offset))
+                    .unwrap_or(usize::MAX)
+                    .min(bytes_max)
+            ];
             let length = file.read_at(offset, &mut data)?;
             data.truncate(length);
             Ok::<_, io::Error>(Piece { total, data: data.into() })
@@ -95,7 +101,8 @@ impl Files {
     /// Writes a file. It is durable when this returns.
     ///
     /// # Errors
-    /// Any I/O error, and `StorageFull` if the file would take space that the log needs. An existing file is then unchanged.
+    /// Any I/O error, and `StorageFull` if the file would take space that the log needs. An
+    /// existing file is then unchanged.
     pub fn write(&self, id: ArchiveId, bytes: &[u8]) -> io::Result<()> {
         let _writing = self.writing.lock();
         let folder = self.folder(id);
@@ -111,7 +118,8 @@ impl Files {
         self.sync_names(id)
     }
 
-    /// Makes the path of a file durable. A process that was killed while it wrote the file may not have done that.
+    /// Makes the path of a file durable. A process that was killed while it wrote the file may not
+    /// have done that.
     ///
     /// # Errors
     /// Any I/O error.
@@ -142,7 +150,10 @@ mod tests {
         assert!(!files.has(id) && files.read(id).is_none() && files.piece(id, 0, 9).is_none());
         files.write(id, &file).unwrap();
         assert_eq!(unpack(&files.read(id).unwrap(), 600).unwrap(), content);
-        assert_eq!(files.piece(id, 2, 3), Some(Piece { total: file.len() as u64, data: file.slice(2..5) }));
+        assert_eq!(
+            files.piece(id, 2, 3),
+            Some(Piece { total: file.len() as u64, data: file.slice(2..5) })
+        );
         assert!(files.piece(id, 9_999, 3).unwrap().data.is_empty());
         std::fs::write(dir.path().join(format!("archive/77/{id}")), &file[1..]).unwrap();
         assert!(files.has(id) && files.read(id).is_none());

@@ -1,7 +1,9 @@
-//! Past orders in sled, encoded with bincode, so that one receipt does not need the whole file of its event.
+//! Past orders in sled, encoded with bincode, so that one receipt does not need the whole file of
+//! its event.
 //!
-//! This is only a cache: a miss loads the file. sled has lost writes and panicked when it opened old data (decision 0002), so it never
-//! does here. Its directory is deleted at every start, after any error or panic, and when it has grown beyond its limit.
+//! This is only a cache: a miss loads the file. sled has lost writes and panicked when it opened
+//! old data (decision 0002), so it never does here. Its directory is deleted at every start, after
+//! any error or panic, and when it has grown beyond its limit.
 
 use std::collections::HashSet;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -41,7 +43,10 @@ pub struct PastOrder {
 impl PastOrder {
     pub fn of(sale: &EventSale, order: &Order) -> Self {
         // The time matters only for offers, and a file has none.
-        let tickets = order.tickets().filter_map(|(ticket, _)| sale.ticket_state(ticket, Timestamp(0))).collect();
+        let tickets = order
+            .tickets()
+            .filter_map(|(ticket, _)| sale.ticket_state(ticket, Timestamp(0)))
+            .collect();
         Self { currency: sale.terms().currency, order: order.clone(), tickets }
     }
 }
@@ -80,18 +85,28 @@ impl OrderCache {
     pub fn new(data_dir: &Path, mib: u32) -> Self {
         let dir = data_dir.join("order-cache");
         remove(&dir);
-        Self { dir, bytes_max: u64::from(mib) << 20, store: Mutex::default(), resets: AtomicU64::default(), bytes: AtomicU64::default() }
+        Self {
+            dir,
+            bytes_max: u64::from(mib) << 20,
+            store: Mutex::default(),
+            resets: AtomicU64::default(),
+            bytes: AtomicU64::default(),
+        }
     }
 
     /// Whether the orders of a file should be added. Does not block.
     pub fn lacks(&self, file: ArchiveId) -> bool {
-        self.bytes_max > 0 && self.store.lock().as_ref().is_none_or(|store| !store.filled.lock().contains(&file))
+        self.bytes_max > 0
+            && self.store.lock().as_ref().is_none_or(|store| !store.filled.lock().contains(&file))
     }
 
-    /// An order with the file that it is from. The caller must check that this is still the newest file of an archived event.
+    /// An order with the file that it is from. The caller must check that this is still the newest
+    /// file of an archived event.
     pub fn get(&self, order: OrderId) -> Option<(ArchiveId, PastOrder)> {
         let store = self.store.lock().clone()?;
-        self.guard(Some(&store), || store.db.get(order.0.to_be_bytes())?.map(|row| decode(&row)).transpose())?
+        self.guard(Some(&store), || {
+            store.db.get(order.0.to_be_bytes())?.map(|row| decode(&row)).transpose()
+        })?
     }
 
     /// Adds the orders of a file. Only one thread may do this at a time.
@@ -102,7 +117,9 @@ impl OrderCache {
                 if number.is_multiple_of(ROWS_PER_CHECK) {
                     self.check_size(&store)?;
                 }
-                store.db.insert(order.id.0.to_be_bytes(), encode(file, &PastOrder::of(sale, order))?)?;
+                store
+                    .db
+                    .insert(order.id.0.to_be_bytes(), encode(file, &PastOrder::of(sale, order))?)?;
             }
             store.db.flush()?;
             store.filled.lock().insert(file);
@@ -116,9 +133,17 @@ impl OrderCache {
         }
         // Each store has its own directory, because a reader may still have the previous one open.
         let dir = self.dir.join(self.resets.load(Relaxed).to_string());
-        let config = sled::Config::new().path(&dir).create_new(true).cache_capacity(MEMORY_BYTES).flush_every_ms(None);
+        let config = sled::Config::new()
+            .path(&dir)
+            .create_new(true)
+            .cache_capacity(MEMORY_BYTES)
+            .flush_every_ms(None);
         let db = self.guard(None, || Ok(config.open()?))?;
-        Some(Arc::clone(self.store.lock().insert(Arc::new(Store { db, dir, filled: Mutex::default() }))))
+        Some(Arc::clone(self.store.lock().insert(Arc::new(Store {
+            db,
+            dir,
+            filled: Mutex::default(),
+        }))))
     }
 
     fn check_size(&self, store: &Store) -> anyhow::Result<()> {
@@ -130,7 +155,11 @@ impl OrderCache {
     }
 
     /// Runs work on a store, or opens one. After an error or a panic, the store is deleted.
-    fn guard<T>(&self, used: Option<&Arc<Store>>, work: impl FnOnce() -> anyhow::Result<T>) -> Option<T> {
+    fn guard<T>(
+        &self,
+        used: Option<&Arc<Store>>,
+        work: impl FnOnce() -> anyhow::Result<T>,
+    ) -> Option<T> {
         let error = match catch_unwind(AssertUnwindSafe(work)) {
             Ok(Ok(done)) => return Some(done),
             Ok(Err(error)) => format!("{error:#}"),
@@ -163,13 +192,24 @@ fn codec() -> impl Options {
 
 fn encode(file: ArchiveId, past: &PastOrder) -> bincode::Result<Vec<u8>> {
     let tickets = past.tickets.iter().map(|state| state.into_str()).collect();
-    codec().serialize(&Row { file: file.0, currency: past.currency.code(), order: &past.order.to_bytes(), tickets })
+    codec().serialize(&Row {
+        file: file.0,
+        currency: past.currency.code(),
+        order: &past.order.to_bytes(),
+        tickets,
+    })
 }
 
 fn decode(bytes: &[u8]) -> anyhow::Result<(ArchiveId, PastOrder)> {
     let row: Row<'_> = codec().deserialize(bytes)?;
     let currency = Currency::parse(row.currency).context("a row has an invalid currency")?;
-    let tickets = row.tickets.iter().map(|state| state.parse()).collect::<Result<_, _>>().ok().context("a row has an invalid state")?;
+    let tickets = row
+        .tickets
+        .iter()
+        .map(|state| state.parse())
+        .collect::<Result<_, _>>()
+        .ok()
+        .context("a row has an invalid state")?;
     Ok((ArchiveId(row.file), PastOrder { currency, order: Order::from_bytes(row.order)?, tickets }))
 }
 

@@ -1,8 +1,8 @@
-//! Archive files in backups. Each is stored once, under its name, for all backups of a cluster. They are never deleted.
-//! All backups depend on that one copy, so each full backup verifies it.
+//! Archive files in backups. Each is stored once, under its name, for all backups of a cluster.
+//! They are never deleted. All backups depend on that one copy, so each full backup verifies it.
 //!
-//! A file is copied before the log entry that lists it, and so are the files that an event had earlier. So a restore to any time finds the
-//! file that was the newest then.
+//! A file is copied before the log entry that lists it, and so are the files that an event had
+//! earlier. So a restore to any time finds the file that was the newest then.
 
 use std::collections::HashSet;
 
@@ -28,7 +28,8 @@ pub type Get<'a> = &'a (dyn Fn(ListedFile) -> BoxFuture<'a, Option<Bytes>> + Sen
 pub struct StoredFiles(Option<HashSet<ArchiveId>>);
 
 impl StoredFiles {
-    /// Reads all files of a target, and counts only the intact ones. So [`StoredFiles::add`] replaces the others.
+    /// Reads all files of a target, and counts only the intact ones. So [`StoredFiles::add`]
+    /// replaces the others.
     ///
     /// # Errors
     /// When the target cannot be listed.
@@ -39,14 +40,17 @@ impl StoredFiles {
             for (id, file) in ids.iter().zip(files) {
                 match file {
                     Ok(file) => intact.extend(file.map(|_| *id)),
-                    Err(error) => tracing::warn!("an archive file in the backup will be replaced: {error:#}"),
+                    Err(error) => {
+                        tracing::warn!("an archive file in the backup will be replaced: {error:#}")
+                    }
                 }
             }
         }
         Ok(Self(Some(intact)))
     }
 
-    /// Adds the files that the target does not have yet. Returns those that were not available; the next call tries them again.
+    /// Adds the files that the target does not have yet. Returns those that were not available; the
+    /// next call tries them again.
     ///
     /// # Errors
     /// When the target cannot be read or written.
@@ -63,7 +67,8 @@ impl StoredFiles {
         let new = files.filter(|listed| !stored.contains(&listed.id)).collect::<Vec<_>>();
         let mut missing = Vec::new();
         for listed in new {
-            if boxoffice_raft::testing::planted::has("backup-newest-file-only") && !listed.is_needed {
+            if boxoffice_raft::testing::planted::has("backup-newest-file-only") && !listed.is_needed
+            {
                 continue;
             }
             match get(listed).await {
@@ -89,15 +94,23 @@ async fn stored_ids(target: &Target) -> anyhow::Result<Vec<ArchiveId>> {
 pub async fn read(target: &Target, id: ArchiveId) -> anyhow::Result<Option<Bytes>> {
     let place = name::archive_file(id);
     let file = get_file(target, &place).await?;
-    ensure!(file.as_ref().is_none_or(|file| is_file(id, file)), "{place} is damaged: its content does not match its name");
+    ensure!(
+        file.as_ref().is_none_or(|file| is_file(id, file)),
+        "{place} is damaged: its content does not match its name"
+    );
     Ok(file)
 }
 
-/// Checks that the target has an intact file of every archived event. Reports the reasons to `report`.
+/// Checks that the target has an intact file of every archived event. Reports the reasons to
+/// `report`.
 ///
 /// # Errors
 /// The events whose orders could not be read after a restore.
-pub async fn check(target: &Target, files: &[ListedFile], report: &mut dyn FnMut(String)) -> anyhow::Result<()> {
+pub async fn check(
+    target: &Target,
+    files: &[ListedFile],
+    report: &mut dyn FnMut(String),
+) -> anyhow::Result<()> {
     let mut lacking: Vec<EventId> = Vec::new();
     for listed in files.iter().filter(|listed| listed.is_needed) {
         match read(target, listed.id).await {
@@ -107,7 +120,12 @@ pub async fn check(target: &Target, files: &[ListedFile], report: &mut dyn FnMut
         }
         lacking.push(listed.event);
     }
+
     let names: Vec<String> = lacking.iter().map(ToString::to_string).collect();
-    ensure!(names.is_empty(), "the backup lacks the orders of these archived events: {}", names.join(", "));
+    ensure!(
+        names.is_empty(),
+        "the backup lacks the orders of these archived events: {}",
+        names.join(", ")
+    );
     Ok(())
 }

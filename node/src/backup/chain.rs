@@ -16,7 +16,9 @@ use boxoffice_raft::storage::history::{Base, History};
 use boxoffice_raft::time::stamp::{Stamp, is_ahead};
 use prost::Message;
 
-use super::format::{BaseNote, End, Entries, Head, Logged, Manifest, Part, Round, VERSION, name, time_of};
+use super::format::{
+    BaseNote, End, Entries, Head, Logged, Manifest, Part, Round, VERSION, name, time_of,
+};
 use super::reading::{Stored, read_round};
 use super::seal::{self, Sealed};
 use super::status::{Running, SharedStatus};
@@ -67,7 +69,13 @@ impl Source for History {
         let Base { last, stamp, incarnation, digest, .. } = base;
         // The file stays readable as long as `base` exists.
         let frames = base.frames()?.chain(std::iter::once(base).filter_map(|_| None));
-        Ok(Some(Snapshot { index: last.index, incarnation, digest, stamp, frames: Box::new(frames) }))
+        Ok(Some(Snapshot {
+            index: last.index,
+            incarnation,
+            digest,
+            stamp,
+            frames: Box::new(frames),
+        }))
     }
 
     async fn log(&self, range: Range<u64>, bytes_max: usize) -> io::Result<Vec<Entry>> {
@@ -77,10 +85,15 @@ impl Source for History {
 
 #[async_trait]
 impl Source for Group {
-    /// Takes a new one. A quiet group takes none by itself, and its old snapshot and its log still have the people who were erased since.
+    /// Takes a new one. A quiet group takes none by itself, and its old snapshot and its log still
+    /// have the people who were erased since.
     async fn snapshot(&self) -> io::Result<Option<Snapshot>> {
         if let Err(error) = self.snapshot_now().await {
-            tracing::warn!(group = %self.id(), %error, "failed to take a snapshot for the backup, using the previous one");
+            tracing::warn!(
+                group = %self.id(),
+                %error,
+                "failed to take a snapshot for the backup, using the previous one"
+            );
         }
         self.history().snapshot().await
     }
@@ -99,7 +112,8 @@ pub struct GroupHistory {
     pub digest: Option<u128>,
 }
 
-/// The histories of all groups. They have every entry stamped up to `until_us`, and maybe some later ones.
+/// The histories of all groups. They have every entry stamped up to `until_us`, and maybe some
+/// later ones.
 pub struct Cut {
     /// In microseconds since the Unix epoch.
     pub until_us: u64,
@@ -111,7 +125,8 @@ pub struct Cut {
 /// A backup that can be extended.
 pub struct Chain {
     pub backup: BackupId,
-    /// When the backup was started, in microseconds since the Unix epoch. The time in its id is later if clocks were ever ahead.
+    /// When the backup was started, in microseconds since the Unix epoch. The time in its id is
+    /// later if clocks were ever ahead.
     began_us: u64,
     head: Head,
     /// The first entry of each group that the backup does not have yet.
@@ -129,11 +144,18 @@ pub struct Reading {
     pub mib_per_second: u32,
 }
 
-/// Makes a full backup: the newest snapshot of each group, and the log up to the cut. The backup exists once this returns.
+/// Makes a full backup: the newest snapshot of each group, and the log up to the cut. The backup
+/// exists once this returns.
 ///
 /// # Errors
 /// When something cannot be read or written. Then there is no such backup.
-pub async fn make(target: &Target, about: &ClusterInfo, backup: BackupId, cut: &Cut, reading: &Reading) -> anyhow::Result<Chain> {
+pub async fn make(
+    target: &Target,
+    about: &ClusterInfo,
+    backup: BackupId,
+    cut: &Cut,
+    reading: &Reading,
+) -> anyhow::Result<Chain> {
     begin(target, about, backup, cut, reading).await?.complete(target, cut).await
 }
 
@@ -155,25 +177,48 @@ impl PendingBackup {
 }
 
 /// Starts a full backup: copies the snapshots, which can take long, and the first part of the log.
-pub async fn begin(target: &Target, about: &ClusterInfo, backup: BackupId, cut: &Cut, reading: &Reading) -> anyhow::Result<PendingBackup> {
+pub async fn begin(
+    target: &Target,
+    about: &ClusterInfo,
+    backup: BackupId,
+    cut: &Cut,
+    reading: &Reading,
+) -> anyhow::Result<PendingBackup> {
     let groups = cut.groups.len() as u32;
-    reading.standing.change(|now| now.running = Some(Running { backup, groups_done: 0, groups, bytes: 0 }));
+    reading
+        .standing
+        .change(|now| now.running = Some(Running { backup, groups_done: 0, groups, bytes: 0 }));
     let mut bases = Vec::new();
     let mut next = BTreeMap::new();
     for (group, reach) in &cut.groups {
-        let base = reach.history.snapshot().await.with_context(|| format!("cannot read the snapshot of {group}"))?;
+        let base = reach
+            .history
+            .snapshot()
+            .await
+            .with_context(|| format!("cannot read the snapshot of {group}"))?;
         next.insert(*group, base.as_ref().map_or(0, |base| base.index) + 1);
         bases.push(match base {
             Some(base) => {
-                ensure!(base.incarnation == about.incarnation, "group {group} belongs to another incarnation of the cluster");
+                ensure!(
+                    base.incarnation == about.incarnation,
+                    "group {group} belongs to another incarnation of the cluster"
+                );
                 put_base(target, backup, *group, base, cut, reading).await?
             }
             None => BaseNote { group: group.0, ..BaseNote::default() },
         });
-        reading.standing.change(|now| now.running.iter_mut().for_each(|running| running.groups_done += 1));
+        reading
+            .standing
+            .change(|now| now.running.iter_mut().for_each(|running| running.groups_done += 1));
     }
-    let head = Head { version: VERSION, bytes: bases.iter().map(|base| base.bytes).sum(), ..Head::default() };
-    let mut chain = Chain { backup, began_us: cut.read_us, head, next, mib_per_second: reading.mib_per_second };
+
+    let head = Head {
+        version: VERSION,
+        bytes: bases.iter().map(|base| base.bytes).sum(),
+        ..Head::default()
+    };
+    let mut chain =
+        Chain { backup, began_us: cut.read_us, head, next, mib_per_second: reading.mib_per_second };
     let first = chain.add_round(target, cut, 0).await?;
     let manifest = Manifest {
         version: VERSION,
@@ -216,27 +261,54 @@ async fn put_base(
         Ok(())
     };
     let Sealed { bytes, hash } = target.upload(&name::snapshot(backup, group.0), fill).await?;
-    Ok(BaseNote { group: group.0, index, at_us, digest, hash: hash.to_vec(), bytes, stamp: Some(stamp) })
+    Ok(BaseNote {
+        group: group.0,
+        index,
+        at_us,
+        digest,
+        hash: hash.to_vec(),
+        bytes,
+        stamp: Some(stamp),
+    })
 }
 
 impl Chain {
-    /// Opens an existing backup to extend it; `None` if it belongs to another cluster, has an older format, or the secret has changed.
+    /// Opens an existing backup to extend it; `None` if it belongs to another cluster, has an older
+    /// format, or the secret has changed.
     ///
     /// # Errors
     /// When it cannot be read or is damaged.
-    pub async fn resume(target: &Target, about: &ClusterInfo, stored: &Stored, mib_per_second: u32) -> anyhow::Result<Option<Self>> {
+    pub async fn resume(
+        target: &Target,
+        about: &ClusterInfo,
+        stored: &Stored,
+        mib_per_second: u32,
+    ) -> anyhow::Result<Option<Self>> {
         if stored.cluster_info() != *about || stored.manifest.version != VERSION {
             return Ok(None);
         }
         let mut head = stored.head.clone();
+
         // After a crash there may be a round that the head does not know yet.
         while let Some(bytes) = target.get(&name::round(stored.backup, head.round + 1)).await? {
             let round = read_round(target, stored.backup, head.round + 1, &bytes)?.0;
-            ensure!(round.previous == head.hash, "round {} of {} does not follow the previous one", round.number, stored.backup);
+            ensure!(
+                round.previous == head.hash,
+                "round {} of {} does not follow the previous one",
+                round.number,
+                stored.backup
+            );
             head = next_head(&head, &round, &bytes, *blake3::hash(&bytes).as_bytes());
         }
+
         let next = head.ends.iter().map(|end| (GroupId(end.group), end.index + 1)).collect();
-        Ok(Some(Self { backup: stored.backup, began_us: stored.manifest.began_us, head, next, mib_per_second }))
+        Ok(Some(Self {
+            backup: stored.backup,
+            began_us: stored.manifest.began_us,
+            head,
+            next,
+            mib_per_second,
+        }))
     }
 
     /// The time up to which the backup is complete, in microseconds since the Unix epoch.
@@ -244,9 +316,11 @@ impl Chain {
         self.head.until_us
     }
 
-    /// Whether a new full backup must replace this one: it is `every_us` old, or has times from clocks that were ahead.
+    /// Whether a new full backup must replace this one: it is `every_us` old, or has times from
+    /// clocks that were ahead.
     pub fn is_outdated(&self, now_us: u64, every_us: u64) -> bool {
-        now_us >= self.began_us.saturating_add(every_us) || is_ahead(self.began_us.max(self.head.until_us), now_us)
+        now_us >= self.began_us.saturating_add(every_us)
+            || is_ahead(self.began_us.max(self.head.until_us), now_us)
     }
 
     /// Size of all objects except images.
@@ -262,8 +336,8 @@ impl Chain {
     /// Adds everything up to the cut.
     ///
     /// # Errors
-    /// When a write fails, or an entry is no longer in the log. This node cannot extend the backup any more then. What the backup has stays
-    /// valid.
+    /// When a write fails, or an entry is no longer in the log. This node cannot extend the backup
+    /// any more then. What the backup has stays valid.
     pub async fn add(&mut self, target: &Target, cut: &Cut) -> anyhow::Result<()> {
         while cut.groups.iter().any(|(group, reach)| self.next[group] <= reach.end) {
             self.add_round(target, cut, self.head.round + 1).await?;
@@ -275,7 +349,12 @@ impl Chain {
         Ok(())
     }
 
-    async fn add_round(&mut self, target: &Target, cut: &Cut, number: u64) -> anyhow::Result<Sealed> {
+    async fn add_round(
+        &mut self,
+        target: &Target,
+        cut: &Cut,
+        number: u64,
+    ) -> anyhow::Result<Sealed> {
         let (round, frames) = self.collect(cut, number).await?;
         let place = name::round(self.backup, number);
         let named = place.clone();
@@ -290,13 +369,19 @@ impl Chain {
             });
             seal::object(&named, key.as_ref(), std::iter::once(first).chain(frames))
         };
-        let (bytes, sealed) = run_in_background(seal)?.await.context("the backup thread stopped unexpectedly")??;
-        ensure!(target.create(&place, bytes.clone()).await?, "another process also writes to {}", self.backup);
+        let (bytes, sealed) =
+            run_in_background(seal)?.await.context("the backup thread stopped unexpectedly")??;
+        ensure!(
+            target.create(&place, bytes.clone()).await?,
+            "another process also writes to {}",
+            self.backup
+        );
         self.head = next_head(&self.head, &round, &bytes, sealed.hash);
         for part in &round.parts {
             self.next.insert(GroupId(part.group), part.last + 1);
         }
-        self.head.ends = self.next.iter().map(|(group, next)| End { group: group.0, index: next - 1 }).collect();
+        self.head.ends =
+            self.next.iter().map(|(group, next)| End { group: group.0, index: next - 1 }).collect();
         self.put_head(target).await?;
         Ok(sealed)
     }
@@ -309,10 +394,16 @@ impl Chain {
         let mut whole = true;
         let mut pace = Throttle::new(self.mib_per_second);
         for (group, reach) in &cut.groups {
-            let Some(&first) = self.next.get(group) else { bail!("{} has no group {group}", self.backup) };
+            let Some(&first) = self.next.get(group) else {
+                bail!("{} has no group {group}", self.backup)
+            };
             let mut next = first;
             while next <= reach.end && room > 0 {
-                let entries = reach.history.log(next..reach.end + 1, FRAME_BYTES.min(room)).await.context("cannot read the log")?;
+                let entries = reach
+                    .history
+                    .log(next..reach.end + 1, FRAME_BYTES.min(room))
+                    .await
+                    .context("cannot read the log")?;
                 let Some(last) = entries.last() else { break };
                 next = last.id.index + 1;
                 let bytes = entries.iter().map(|entry| entry.payload.len()).sum();
@@ -326,12 +417,31 @@ impl Chain {
             }
             whole &= next > reach.end;
             if next > first {
-                let digest = reach.digest.filter(|_| next > reach.end).map(|digest| digest.to_le_bytes().to_vec());
-                parts.push(Part { group: group.0, first, last: next - 1, digest: digest.unwrap_or_default() });
+                let digest = reach
+                    .digest
+                    .filter(|_| next > reach.end)
+                    .map(|digest| digest.to_le_bytes().to_vec());
+                parts.push(Part {
+                    group: group.0,
+                    first,
+                    last: next - 1,
+                    digest: digest.unwrap_or_default(),
+                });
             }
         }
-        let until_us = if whole { cut.until_us.max(self.head.until_us) } else { self.head.until_us };
-        Ok((Round { number, previous: self.head.hash.clone(), until_us, parts, read_us: cut.read_us }, frames))
+
+        let until_us =
+            if whole { cut.until_us.max(self.head.until_us) } else { self.head.until_us };
+        Ok((
+            Round {
+                number,
+                previous: self.head.hash.clone(),
+                until_us,
+                parts,
+                read_us: cut.read_us,
+            },
+            frames,
+        ))
     }
 
     async fn put_head(&self, target: &Target) -> anyhow::Result<()> {

@@ -1,7 +1,8 @@
 //! Tells a backup directory from the empty mount point that remains when its disk is not mounted.
 //!
-//! A node creates its cluster's folder in the directory only once, and notes that in its data directory. If the folder is missing later,
-//! the disk is missing. Backups then fail, instead of filling the disk below the mount point.
+//! A node creates its cluster's folder in the directory only once, and notes that in its data
+//! directory. If the folder is missing later, the disk is missing. Backups then fail, instead of
+//! filling the disk below the mount point.
 
 use std::io::ErrorKind;
 use std::os::unix::ffi::OsStrExt;
@@ -25,28 +26,42 @@ pub fn claim(dir: &Path, data_dir: &Path, cluster_id: ClusterId) -> anyhow::Resu
         return Ok(());
     }
     match std::fs::create_dir(&folder) {
-        Err(error) if error.kind() != ErrorKind::AlreadyExists => Err(error).with_context(|| format!("cannot create {}", folder.display())),
+        Err(error) if error.kind() != ErrorKind::AlreadyExists => {
+            Err(error).with_context(|| format!("cannot create {}", folder.display()))
+        }
         _ => std::fs::write(data_dir.join(NOTE), folder.as_os_str().as_bytes())
             .with_context(|| format!("cannot write {}", data_dir.join(NOTE).display())),
     }
 }
 
-/// Checks that `dir` exists, and still has the folder that this node has used there. Blocks, and changes nothing.
+/// Checks that `dir` exists, and still has the folder that this node has used there. Blocks, and
+/// changes nothing.
 ///
 /// # Errors
 /// When one of them is missing. The error says what to do.
 pub fn check(dir: &Path, data_dir: &Path) -> anyhow::Result<()> {
-    ensure!(dir.is_dir(), "the backup directory {} does not exist: mount its disk, or create it", dir.display());
-    used_folder(data_dir).filter(|folder| folder.parent() == Some(dir)).map_or(Ok(()), |folder| check_folder(&folder))
+    ensure!(
+        dir.is_dir(),
+        "the backup directory {} does not exist: mount its disk, or create it",
+        dir.display()
+    );
+    used_folder(data_dir)
+        .filter(|folder| folder.parent() == Some(dir))
+        .map_or(Ok(()), |folder| check_folder(&folder))
 }
 
 /// Checks that a cluster's folder exists. Blocks.
 pub(super) fn check_folder(folder: &Path) -> anyhow::Result<()> {
-    ensure!(folder.is_dir(), "{} is missing: mount the backup disk, or create this folder if the disk is new", folder.display());
+    ensure!(
+        folder.is_dir(),
+        "{} is missing: mount the backup disk, or create this folder if the disk is new",
+        folder.display()
+    );
     Ok(())
 }
 
-/// Whether a directory is on the node's data disk or system disk, as it is if its own disk was never mounted. Blocks.
+/// Whether a directory is on the node's data disk or system disk, as it is if its own disk was
+/// never mounted. Blocks.
 pub fn is_own(dir: &Path, data_dir: &Path) -> bool {
     is_same(dir, data_dir) || is_same(dir, Path::new("/"))
 }

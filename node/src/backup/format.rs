@@ -3,7 +3,8 @@
 use boxoffice_raft::time::stamp::{Stamp, is_ahead};
 use prost::Message;
 
-/// The format that is written. Raise it when an object gets a layout that older builds cannot read, and keep reading the old layout.
+/// The format that is written. Raise it when an object gets a layout that older builds cannot read,
+/// and keep reading the old layout.
 pub const VERSION: u32 = 7;
 /// The oldest format that is read: that of the first release.
 pub const OLDEST_VERSION: u32 = 7;
@@ -80,7 +81,8 @@ pub struct Head {
     /// Hash of that round.
     #[prost(bytes = "vec", tag = "3")]
     pub hash: Vec<u8>,
-    /// The backup has all entries of all groups stamped up to this time, in microseconds since the Unix epoch.
+    /// The backup has all entries of all groups stamped up to this time, in microseconds since the
+    /// Unix epoch.
     #[prost(uint64, tag = "4")]
     pub until_us: u64,
     /// Size of all objects except images.
@@ -115,7 +117,8 @@ pub struct Round {
     /// The groups that have entries in this round.
     #[prost(message, repeated, tag = "4")]
     pub parts: Vec<Part>,
-    /// Cluster time when the entries were read. An entry with a later stamp was written while clocks were ahead.
+    /// Cluster time when the entries were read. An entry with a later stamp was written while
+    /// clocks were ahead.
     #[prost(uint64, tag = "5")]
     pub read_us: u64,
 }
@@ -127,8 +130,8 @@ impl Round {
     }
 }
 
-/// The time of an entry that was read at `read_us`, when the log was complete up to `until_us`. An entry that was stamped ahead of time
-/// counts as `until_us`.
+/// The time of an entry that was read at `read_us`, when the log was complete up to `until_us`. An
+/// entry that was stamped ahead of time counts as `until_us`.
 pub fn time_of(stamp: Stamp, until_us: u64, read_us: u64) -> u64 {
     let at_us = stamp.clock_us();
     if is_ahead(at_us, read_us) { until_us } else { at_us }
@@ -143,7 +146,8 @@ pub struct Part {
     pub first: u64,
     #[prost(uint64, tag = "3")]
     pub last: u64,
-    /// Digest of the state after the last entry, 16 bytes, little endian; empty if the node did not have it any more.
+    /// Digest of the state after the last entry, 16 bytes, little endian; empty if the node did not
+    /// have it any more.
     #[prost(bytes = "vec", tag = "4")]
     pub digest: Vec<u8>,
 }

@@ -1,5 +1,5 @@
-//! Join lists of queues in backups. The log has the ids of people who joined after its group's snapshot. Those of earlier ones are in an
-//! object for each queue, with a frame for each tile.
+//! Join lists of queues in backups. The log has the ids of people who joined after its group's
+//! snapshot. Those of earlier ones are in an object for each queue, with a frame for each tile.
 
 use std::io;
 use std::path::Path;
@@ -46,7 +46,10 @@ pub async fn add(
         for tile in 0..tree.count().div_ceil(TILE) {
             let ids = read(tile)?;
             if !is_tile(&ids, tile, &tree) {
-                return Err(io::Error::new(io::ErrorKind::InvalidData, format!("tile {tile} of the join list is damaged")));
+                return Err(io::Error::new(
+                    io::ErrorKind::InvalidData,
+                    format!("tile {tile} of the join list is damaged"),
+                ));
             }
             let frame = pack(&ids);
             writer.frame(&frame)?;
@@ -61,25 +64,40 @@ pub async fn add(
 ///
 /// # Errors
 /// When the list there is damaged or incomplete, or cannot be written.
-pub async fn add_from_data_dir(target: &Target, backup: BackupId, queue: &Queue<'_>, data_dir: &Path) -> anyhow::Result<()> {
+pub async fn add_from_data_dir(
+    target: &Target,
+    backup: BackupId,
+    queue: &Queue<'_>,
+    data_dir: &Path,
+) -> anyhow::Result<()> {
     let mut people = JoinLists::new(data_dir).get(queue.event).read(0, queue.before())?;
     people.extend_from_slice(queue.joined);
-    let read = move |tile: u64| Ok(people.chunks(TILE as usize).nth(tile as usize).unwrap_or_default().to_vec());
+    let read = move |tile: u64| {
+        Ok(people.chunks(TILE as usize).nth(tile as usize).unwrap_or_default().to_vec())
+    };
     add(target, backup, queue.event, queue.tree.clone(), u32::MAX, read).await
 }
 
-/// The join list of a queue as a file: the ids one after the other. `None` when the backup does not have it.
+/// The join list of a queue as a file: the ids one after the other. `None` when the backup does not
+/// have it.
 ///
 /// # Errors
 /// When it is damaged.
-pub async fn read(target: &Target, backup: BackupId, queue: &Queue<'_>) -> anyhow::Result<Option<Vec<u8>>> {
+pub async fn read(
+    target: &Target,
+    backup: BackupId,
+    queue: &Queue<'_>,
+) -> anyhow::Result<Option<Vec<u8>>> {
     let place = name::join_list(backup, queue.event);
     let before = (queue.before() * ID_BYTES) as usize;
     let mut bytes = Vec::new();
     if before > 0 {
         let Some(object) = target.get(&place).await? else { return Ok(None) };
         let frames = ObjectReader::open(&place, &object, target.key())?;
-        bytes = frames.collect::<Result<Vec<_>, _>>().with_context(|| format!("cannot read {place}"))?.concat();
+        bytes = frames
+            .collect::<Result<Vec<_>, _>>()
+            .with_context(|| format!("cannot read {place}"))?
+            .concat();
         ensure!(bytes.len() >= before, "{place} is too short");
         bytes.truncate(before);
     }
@@ -108,21 +126,31 @@ mod tests {
             people[..count].iter().for_each(|&person| tree.push(person));
             tree
         };
-        let tile = |tile: u64, of: &[PersonId]| of.chunks(TILE as usize).nth(tile as usize).unwrap_or_default().to_vec();
+        let tile = |tile: u64, of: &[PersonId]| {
+            of.chunks(TILE as usize).nth(tile as usize).unwrap_or_default().to_vec()
+        };
         let most = people.len() - 40;
         let stored = people[..most].to_vec();
-        add(&target, backup, event, tree(most), 1_000, move |number| Ok(tile(number, &stored))).await.unwrap();
+        add(&target, backup, event, tree(most), 1_000, move |number| Ok(tile(number, &stored)))
+            .await
+            .unwrap();
+
         // The snapshot is older than the stored list, and the cut is later.
         let snapshot = most - 30;
         let cut = people.len() - 10;
         let queue = Queue { event, tree: &tree(cut), joined: &people[snapshot..cut] };
         assert_eq!(read(&target, backup, &queue).await.unwrap(), Some(pack(&people[..cut])));
+
         let wrong = Queue { joined: &people[snapshot + 1..=cut], ..queue };
         assert!(read(&target, backup, &wrong).await.is_err());
         let other = Queue { event: EventId(1), tree: &tree(cut), joined: &people[snapshot..cut] };
         assert_eq!(read(&target, backup, &other).await.unwrap(), None);
         let none = Queue { event: EventId(1), tree: &tree(50), joined: &people[..50] };
-        assert_eq!(read(&target, backup, &none).await.unwrap(), Some(pack(&people[..50])), "the log has everyone");
+        assert_eq!(
+            read(&target, backup, &none).await.unwrap(),
+            Some(pack(&people[..50])),
+            "the log has everyone"
+        );
         assert!(add(&target, backup, event, tree(most), 1_000, |_| Ok(Vec::new())).await.is_err());
     }
 }

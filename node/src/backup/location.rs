@@ -1,4 +1,5 @@
-//! Where backups are stored: a directory, or a bucket of an S3-compatible service. Several clusters can share it, each with its own folder.
+//! Where backups are stored: a directory, or a bucket of an S3-compatible service. Several clusters
+//! can share it, each with its own folder.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -35,10 +36,21 @@ impl Location {
     /// When one of them cannot be read.
     pub fn of_config(config: &Backup, data_dir: &Path) -> anyhow::Result<Self> {
         let Some(bucket) = &config.s3 else {
-            return Self::at(&config.dir.clone().unwrap_or_else(|| default_dir(data_dir)), config.key_file.as_deref());
+            return Self::at(
+                &config.dir.clone().unwrap_or_else(|| default_dir(data_dir)),
+                config.key_file.as_deref(),
+            );
         };
-        let name = format!("bucket {} at {}", bucket.bucket, bucket.endpoint.as_deref().unwrap_or(&bucket.region));
-        Ok(Self { root: Root::Bucket(crate::media::open_bucket(bucket)?), key: read_key(config.key_file.as_deref())?, name })
+        let name = format!(
+            "bucket {} at {}",
+            bucket.bucket,
+            bucket.endpoint.as_deref().unwrap_or(&bucket.region)
+        );
+        Ok(Self {
+            root: Root::Bucket(crate::media::open_bucket(bucket)?),
+            key: read_key(config.key_file.as_deref())?,
+            name,
+        })
     }
 
     /// A directory, and the file with the encryption key.
@@ -46,7 +58,11 @@ impl Location {
     /// # Errors
     /// When the key cannot be read.
     pub fn at(dir: &Path, key_file: Option<&Path>) -> anyhow::Result<Self> {
-        Ok(Self { root: Root::Dir(dir.to_owned()), key: read_key(key_file)?, name: dir.display().to_string() })
+        Ok(Self {
+            root: Root::Dir(dir.to_owned()),
+            key: read_key(key_file)?,
+            name: dir.display().to_string(),
+        })
     }
 
     /// The location, for people.
@@ -62,11 +78,17 @@ impl Location {
         let cannot = || format!("cannot list the backups in {}", self.name);
         let mut found: Vec<ClusterId> = match &self.root {
             Root::Dir(dir) => {
-                let entries = std::fs::read_dir(dir).and_then(Iterator::collect::<std::io::Result<Vec<_>>>).with_context(cannot)?;
-                entries.iter().filter_map(|entry| entry.file_name().to_str()?.parse().ok()).collect()
+                let entries = std::fs::read_dir(dir)
+                    .and_then(Iterator::collect::<std::io::Result<Vec<_>>>)
+                    .with_context(cannot)?;
+                entries
+                    .iter()
+                    .filter_map(|entry| entry.file_name().to_str()?.parse().ok())
+                    .collect()
             }
             Root::Bucket(objects) => {
-                let folders = objects.list_with_delimiter(None).await.with_context(cannot)?.common_prefixes;
+                let folders =
+                    objects.list_with_delimiter(None).await.with_context(cannot)?.common_prefixes;
                 folders.iter().filter_map(|folder| folder.filename()?.parse().ok()).collect()
             }
         };
@@ -82,14 +104,25 @@ impl Location {
         let key = self.key.clone();
         let name = format!("{}, folder {cluster_id}", self.name);
         match &self.root {
-            Root::Bucket(objects) => {
-                Ok(Target::new(Arc::new(PrefixStore::new(Arc::clone(objects), cluster_id.to_string())), cluster_id, key, name, None))
-            }
+            Root::Bucket(objects) => Ok(Target::new(
+                Arc::new(PrefixStore::new(Arc::clone(objects), cluster_id.to_string())),
+                cluster_id,
+                key,
+                name,
+                None,
+            )),
             Root::Dir(dir) => {
                 let folder = dir.join(cluster_id.to_string());
                 disk::check_folder(&folder)?;
-                let files = LocalFileSystem::new_with_prefix(&folder).with_context(|| format!("cannot open {}", folder.display()))?;
-                Ok(Target::new(Arc::new(files.with_fsync(true).with_automatic_cleanup(true)), cluster_id, key, name, Some(folder)))
+                let files = LocalFileSystem::new_with_prefix(&folder)
+                    .with_context(|| format!("cannot open {}", folder.display()))?;
+                Ok(Target::new(
+                    Arc::new(files.with_fsync(true).with_automatic_cleanup(true)),
+                    cluster_id,
+                    key,
+                    name,
+                    Some(folder),
+                ))
             }
         }
     }
@@ -100,7 +133,8 @@ impl Location {
     /// When it cannot be created.
     pub fn create(&self, cluster_id: ClusterId) -> anyhow::Result<Target> {
         if let Root::Dir(dir) = &self.root {
-            std::fs::create_dir_all(dir.join(cluster_id.to_string())).with_context(|| format!("cannot write to {}", dir.display()))?;
+            std::fs::create_dir_all(dir.join(cluster_id.to_string()))
+                .with_context(|| format!("cannot write to {}", dir.display()))?;
         }
         self.open(cluster_id)
     }
@@ -113,7 +147,9 @@ impl Location {
 pub fn open_own(config: &Backup, data_dir: &Path, cluster_id: ClusterId) -> anyhow::Result<Target> {
     let location = Location::of_config(config, data_dir)?;
     let target = match &config.dir {
-        Some(dir) => disk::claim(dir, data_dir, cluster_id).and_then(|()| location.open(cluster_id))?,
+        Some(dir) => {
+            disk::claim(dir, data_dir, cluster_id).and_then(|()| location.open(cluster_id))?
+        }
         None => location.create(cluster_id)?,
     };
     Ok(target.leaving_room_for(data_dir))
@@ -125,7 +161,8 @@ pub fn default_dir(data_dir: &Path) -> PathBuf {
 }
 
 fn read_key(path: Option<&Path>) -> anyhow::Result<Option<Key>> {
-    path.map(|path| secret::read(path).map(Key::new).context("cannot read the backup key")).transpose()
+    path.map(|path| secret::read(path).map(Key::new).context("cannot read the backup key"))
+        .transpose()
 }
 
 #[cfg(test)]
@@ -141,7 +178,8 @@ mod tests {
         let dir = mounts.path().join("backups");
         let away = mounts.path().join("away");
         let id = ClusterId::from_random(7);
-        let open = || open_own(&Backup { dir: Some(dir.clone()), ..Backup::default() }, data.path(), id);
+        let open =
+            || open_own(&Backup { dir: Some(dir.clone()), ..Backup::default() }, data.path(), id);
         assert!(open().is_err() && !dir.exists(), "a configured directory is never created");
         std::fs::create_dir(&dir).unwrap();
         let target = open().unwrap();
@@ -152,13 +190,17 @@ mod tests {
         assert!(target.put("a/head", Bytes::from_static(b"2")).await.is_err());
         assert!(target.create("a/round", Bytes::from_static(b"3")).await.is_err());
         assert!(target.upload("a/snapshot", |writer| writer.frame(&[4; 10])).await.is_err());
-        assert!(open().err().unwrap().to_string().contains("mount the backup disk"), "also after a restart");
+        assert!(
+            open().err().unwrap().to_string().contains("mount the backup disk"),
+            "also after a restart"
+        );
         assert!(disk::check(&dir, data.path()).is_err());
 
         // This fails unless the mount point is still empty.
         std::fs::rename(&away, &dir).unwrap();
         assert_eq!(open().unwrap().get("a/head").await.unwrap().unwrap(), "1");
         std::fs::create_dir(&away).unwrap();
-        open_own(&Backup { dir: Some(away), ..Backup::default() }, data.path(), id).expect("the operator has chosen another directory");
+        open_own(&Backup { dir: Some(away), ..Backup::default() }, data.path(), id)
+            .expect("the operator has chosen another directory");
     }
 }

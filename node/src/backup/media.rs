@@ -1,4 +1,5 @@
-//! Images in backups. Each is stored once, under its hash, for all backups of a cluster. They are never deleted.
+//! Images in backups. Each is stored once, under its hash, for all backups of a cluster. They are
+//! never deleted.
 
 use std::collections::HashSet;
 
@@ -18,12 +19,17 @@ const FRAME_BYTES: usize = 1024 * 1024;
 /// Reads an image; `None` when it is not available.
 pub type Get<'a> = &'a (dyn Fn(MediaHash) -> BoxFuture<'a, Option<Bytes>> + Send + Sync);
 
-/// Adds the images that the target does not have yet. `known` caches those that it has. Returns how many were not available; these are
-/// added another time.
+/// Adds the images that the target does not have yet. `known` caches those that it has. Returns how
+/// many were not available; these are added another time.
 ///
 /// # Errors
 /// When the target cannot be read or written.
-pub async fn add(target: &Target, images: Vec<MediaHash>, known: &mut HashSet<MediaHash>, get: Get<'_>) -> anyhow::Result<usize> {
+pub async fn add(
+    target: &Target,
+    images: Vec<MediaHash>,
+    known: &mut HashSet<MediaHash>,
+    get: Get<'_>,
+) -> anyhow::Result<usize> {
     let mut missing = 0;
     for image in images {
         if known.contains(&image) {
@@ -49,13 +55,17 @@ pub async fn add(target: &Target, images: Vec<MediaHash>, known: &mut HashSet<Me
 pub async fn read(target: &Target, image: MediaHash) -> anyhow::Result<Option<Bytes>> {
     let place = name::image(image);
     let bytes = get_file(target, &place).await?;
-    ensure!(bytes.as_ref().is_none_or(|bytes| hash_of(bytes) == image), "{place} is damaged: its content does not match its hash");
+    ensure!(
+        bytes.as_ref().is_none_or(|bytes| hash_of(bytes) == image),
+        "{place} is damaged: its content does not match its hash"
+    );
     Ok(bytes)
 }
 
 /// Stores a whole file as an object.
 pub(super) async fn put_file(target: &Target, place: &str, bytes: &[u8]) -> anyhow::Result<()> {
-    let (object, _) = seal::object(place, target.key(), bytes.chunks(FRAME_BYTES).map(<[u8]>::to_vec))?;
+    let (object, _) =
+        seal::object(place, target.key(), bytes.chunks(FRAME_BYTES).map(<[u8]>::to_vec))?;
     target.put(place, object).await
 }
 
@@ -63,6 +73,9 @@ pub(super) async fn put_file(target: &Target, place: &str, bytes: &[u8]) -> anyh
 pub(super) async fn get_file(target: &Target, place: &str) -> anyhow::Result<Option<Bytes>> {
     let Some(object) = target.get(place).await? else { return Ok(None) };
     let frames = ObjectReader::open(place, &object, target.key())?;
-    let bytes = frames.collect::<Result<Vec<_>, _>>().with_context(|| format!("cannot read {place}"))?.concat();
+    let bytes = frames
+        .collect::<Result<Vec<_>, _>>()
+        .with_context(|| format!("cannot read {place}"))?
+        .concat();
     Ok(Some(bytes.into()))
 }

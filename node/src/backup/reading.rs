@@ -1,4 +1,5 @@
-//! Reads manifests and rounds from a target. Each object is checked against the hash that refers to it.
+//! Reads manifests and rounds from a target. Each object is checked against the hash that refers to
+//! it.
 
 use std::collections::BTreeSet;
 
@@ -22,7 +23,8 @@ pub struct Stored {
     pub cluster_id: ClusterId,
     pub manifest: Manifest,
     pub head: Head,
-    /// Why the head cannot be read. `head` then sets no end, and only the rounds tell how far the backup reaches.
+    /// Why the head cannot be read. `head` then sets no end, and only the rounds tell how far the
+    /// backup reaches.
     head_damage: Option<String>,
 }
 
@@ -42,25 +44,48 @@ impl Stored {
         let manifest: Manifest = read_one(target, &name::manifest(backup)).await?;
         let version = manifest.version;
         let program = &manifest.program;
-        ensure!(version <= VERSION, "{backup} has format {version}, which is too new for this version: install {program} or newer");
-        ensure!(version >= OLDEST_VERSION, "{backup} has format {version}, which is too old for this version: restore it with {program}");
-        ensure!(manifest.backup == backup.to_string(), "the manifest of {backup} belongs to {}", manifest.backup);
+        ensure!(
+            version <= VERSION,
+            "{backup} has format {version}, which is too new for this version: install \
+             {program} or newer"
+        );
+        ensure!(
+            version >= OLDEST_VERSION,
+            "{backup} has format {version}, which is too old for this version: restore it \
+             with {program}"
+        );
+        ensure!(
+            manifest.backup == backup.to_string(),
+            "the manifest of {backup} belongs to {}",
+            manifest.backup
+        );
         let cluster_id = target.cluster_id();
-        ensure!(manifest.cluster_id == cluster_id.to_wire(), "{backup} is in the folder of cluster {cluster_id}, but belongs to another");
+        ensure!(
+            manifest.cluster_id == cluster_id.to_wire(),
+            "{backup} is in the folder of cluster {cluster_id}, but belongs to another"
+        );
         let (head, head_damage) = match read_one(target, &name::head(backup)).await {
             Ok(head) => (head, None),
-            Err(error) => (Head { round: u64::MAX, until_us: u64::MAX, ..Head::default() }, Some(format!("{error:#}"))),
+            Err(error) => (
+                Head { round: u64::MAX, until_us: u64::MAX, ..Head::default() },
+                Some(format!("{error:#}")),
+            ),
         };
         let stored = Self { backup, cluster_id, manifest, head, head_damage };
-        let listed: Vec<GroupId> = stored.manifest.bases.iter().map(|base| GroupId(base.group)).collect();
+        let listed: Vec<GroupId> =
+            stored.manifest.bases.iter().map(|base| GroupId(base.group)).collect();
         if let Some(missing) = stored.counts().all().find(|group| !listed.contains(group)) {
             bail!("{backup} lacks group {missing}, so it cannot be restored");
         }
-        ensure!(stored.counts().all().eq(listed), "the manifest of {backup} is damaged: it lists other groups than the cluster had");
+        ensure!(
+            stored.counts().all().eq(listed),
+            "the manifest of {backup} is damaged: it lists other groups than the cluster had"
+        );
         Ok(stored)
     }
 
-    /// The newest backup that can restore the state at a time: one that begins before it. `None` = the newest backup.
+    /// The newest backup that can restore the state at a time: one that begins before it. `None` =
+    /// the newest backup.
     ///
     /// # Errors
     /// When there is none, or a suitable one cannot be read. An older one is never used silently.
@@ -72,13 +97,20 @@ impl Stored {
             }
             let stored = match Self::open(target, backup).await {
                 // An older backup reaches up to the time when this one was made.
-                Err(_) if until_us.is_some_and(|until_us| until_us / 1000 < backup.made_at_ms()) => continue,
-                opened => opened.with_context(|| format!("cannot read {backup}; to use another one, give its id"))?,
+                Err(_)
+                    if until_us.is_some_and(|until_us| until_us / 1000 < backup.made_at_ms()) =>
+                {
+                    continue;
+                }
+                opened => opened.with_context(|| {
+                    format!("cannot read {backup}; to use another one, give its id")
+                })?,
             };
             if until_us.is_none_or(|until_us| stored.begins_us() <= until_us) {
                 ensure!(
                     !is_ahead(stored.head.until_us, later_end_us),
-                    "{backup} ended while clocks were ahead, and lacks what happened after that: choose a later time, or give its id"
+                    "{backup} ended while clocks were ahead, and lacks what happened after that: \
+                     choose a later time, or give its id"
                 );
                 return Ok(stored);
             }
@@ -91,7 +123,13 @@ impl Stored {
     pub fn cluster_info(&self) -> ClusterInfo {
         let cluster = ClusterName(self.manifest.cluster.clone());
         let secret = self.manifest.secret.clone();
-        ClusterInfo { cluster, cluster_id: self.cluster_id, secret, incarnation: self.manifest.incarnation, counts: self.counts() }
+        ClusterInfo {
+            cluster,
+            cluster_id: self.cluster_id,
+            secret,
+            incarnation: self.manifest.incarnation,
+            counts: self.counts(),
+        }
     }
 
     pub fn counts(&self) -> GroupCounts {
@@ -113,49 +151,86 @@ impl Stored {
         }
         let place = name::snapshot(self.backup, base.group);
         let bytes = target.get(&place).await?.with_context(|| format!("{place} is missing"))?;
-        ensure!(blake3::hash(&bytes).as_bytes()[..] == base.hash, "{place} is damaged: its hash does not match");
+        ensure!(
+            blake3::hash(&bytes).as_bytes()[..] == base.hash,
+            "{place} is damaged: its hash does not match"
+        );
         Ok(Some(bytes))
     }
 
     /// Reads the rounds. Damage after `until_us` does not matter. Reports its progress to `report`.
     ///
     /// # Errors
-    /// When a round that is needed is missing or damaged. The error names the last time that can be restored.
-    pub async fn rounds(&self, target: &Target, until_us: u64, report: &mut dyn FnMut(String)) -> anyhow::Result<Vec<StoredRound>> {
+    /// When a round that is needed is missing or damaged. The error names the last time that can be
+    /// restored.
+    pub async fn rounds(
+        &self,
+        target: &Target,
+        until_us: u64,
+        report: &mut dyn FnMut(String),
+    ) -> anyhow::Result<Vec<StoredRound>> {
         let mut rounds = Vec::new();
-        let Err(error) = self.read_rounds(target, &mut rounds, report).await else { return Ok(rounds) };
+        let Err(error) = self.read_rounds(target, &mut rounds, report).await else {
+            return Ok(rounds);
+        };
         let damage = self.head_damage.clone().unwrap_or_else(|| format!("{error:#}"));
-        let Some(good_us) = rounds.last().map(|round| round.until_us).filter(|good_us| *good_us >= self.begins_us()) else {
+        let Some(good_us) = rounds
+            .last()
+            .map(|round| round.until_us)
+            .filter(|good_us| *good_us >= self.begins_us())
+        else {
             bail!("{damage}; choose an older backup with --backup");
         };
         let good = format_time(good_us);
-        ensure!(until_us <= good_us && until_us < self.head.until_us, "{damage}; the last good time can be restored with --until {good}");
+        ensure!(
+            until_us <= good_us && until_us < self.head.until_us,
+            "{damage}; the last good time can be restored with --until {good}"
+        );
         report(format!("{damage}; this restore does not need it"));
         Ok(rounds)
     }
 
-    /// Reads all rounds, and checks that each follows the one before. After an error, `rounds` has those that are good.
-    async fn read_rounds(&self, target: &Target, rounds: &mut Vec<StoredRound>, report: &mut dyn FnMut(String)) -> anyhow::Result<()> {
+    /// Reads all rounds, and checks that each follows the one before. After an error, `rounds` has
+    /// those that are good.
+    async fn read_rounds(
+        &self,
+        target: &Target,
+        rounds: &mut Vec<StoredRound>,
+        report: &mut dyn FnMut(String),
+    ) -> anyhow::Result<()> {
         let Self { backup, manifest, head, .. } = self;
         let mut previous = Vec::new();
         for number in 0..=head.round {
             let place = name::round(*backup, number);
             let bytes = target.get(&place).await?.with_context(|| format!("{place} is missing"))?;
             let hash = blake3::hash(&bytes).as_bytes().to_vec();
-            let named = (number > 0 || hash == manifest.first_round) && (number < head.round || hash == head.hash);
+            let named = (number > 0 || hash == manifest.first_round)
+                && (number < head.round || hash == head.hash);
             ensure!(named, "{place} is damaged: its hash does not match");
             let (round, frames) = read_round(target, *backup, number, &bytes)?;
             if round.previous != previous {
                 rounds.pop();
                 bail!("{place} does not follow the previous round, which was changed");
             }
-            let groups: BTreeSet<GroupId> =
-                round.parts.iter().map(|part| part.group).chain(frames.iter().map(|entries| entries.group)).map(GroupId).collect();
-            ensure!(groups.iter().all(|group| self.counts().kind(*group).is_some()), "{place} has a group that the cluster did not have");
+            let groups: BTreeSet<GroupId> = round
+                .parts
+                .iter()
+                .map(|part| part.group)
+                .chain(frames.iter().map(|entries| entries.group))
+                .map(GroupId)
+                .collect();
+            ensure!(
+                groups.iter().all(|group| self.counts().kind(*group).is_some()),
+                "{place} has a group that the cluster did not have"
+            );
             rounds.push(StoredRound { number, until_us: round.until_us, groups, bytes });
             previous = hash;
             if number.is_multiple_of(100) || number == head.round {
-                report(if self.head_damage.is_some() { format!("round {number}") } else { format!("round {number} of {}", head.round) });
+                report(if self.head_damage.is_some() {
+                    format!("round {number}")
+                } else {
+                    format!("round {number} of {}", head.round)
+                });
             }
         }
         Ok(())
@@ -177,8 +252,16 @@ pub async fn list(target: &Target) -> anyhow::Result<Vec<Listed>> {
     let mut found = Vec::new();
     for backup in target.backups().await? {
         if target.has(&name::manifest(backup)).await? {
-            let whole = |stored: Stored| stored.head_damage.clone().map_or(Ok(stored), |damage| Err(anyhow::Error::msg(damage)));
-            found.push(Listed { backup, stored: Stored::open(target, backup).await.and_then(whole) });
+            let whole = |stored: Stored| {
+                stored
+                    .head_damage
+                    .clone()
+                    .map_or(Ok(stored), |damage| Err(anyhow::Error::msg(damage)))
+            };
+            found.push(Listed {
+                backup,
+                stored: Stored::open(target, backup).await.and_then(whole),
+            });
         }
     }
     Ok(found)
@@ -188,13 +271,20 @@ pub async fn list(target: &Target) -> anyhow::Result<Vec<Listed>> {
 ///
 /// # Errors
 /// When it is damaged.
-pub fn read_round(target: &Target, backup: BackupId, number: u64, bytes: &[u8]) -> anyhow::Result<(Round, Vec<Entries>)> {
+pub fn read_round(
+    target: &Target,
+    backup: BackupId,
+    number: u64,
+    bytes: &[u8],
+) -> anyhow::Result<(Round, Vec<Entries>)> {
     let place = name::round(backup, number);
     let mut frames = ObjectReader::open(&place, bytes, target.key())?;
     let first = frames.next().with_context(|| format!("{place} is empty"))??;
     let round = Round::decode(first.as_slice()).with_context(|| format!("{place} is damaged"))?;
     ensure!(round.number == number, "{place} contains round {}", round.number);
-    let read = |frame: std::io::Result<Vec<u8>>| Entries::decode(Bytes::from(frame?)).with_context(|| format!("{place} is damaged"));
+    let read = |frame: std::io::Result<Vec<u8>>| {
+        Entries::decode(Bytes::from(frame?)).with_context(|| format!("{place} is damaged"))
+    };
     Ok((round, frames.map(read).collect::<anyhow::Result<_>>()?))
 }
 

@@ -1,7 +1,9 @@
-//! Rebuilds the state of a cluster from a backup: loads the snapshot of each group, and applies the later log entries up to a given time.
+//! Rebuilds the state of a cluster from a backup: loads the snapshot of each group, and applies the
+//! later log entries up to a given time.
 //!
-//! No machine of a sharded cluster needs the memory for all groups, so they are replayed one at a time. Only the catalog, a summary of
-//! each other group and the compressed log stay in memory. Each round has entries of all groups, so the target is asked for it only once.
+//! No machine of a sharded cluster needs the memory for all groups, so they are replayed one at a
+//! time. Only the catalog, a summary of each other group and the compressed log stay in memory.
+//! Each round has entries of all groups, so the target is asked for it only once.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -76,29 +78,46 @@ impl<M: Machine> Group<M> {
     }
 
     /// Loads a snapshot. Fails when it is damaged, or differs from the one in the manifest.
-    fn begin(&mut self, base: &BaseNote, frames: &mut dyn Iterator<Item = io::Result<Vec<u8>>>) -> anyhow::Result<()> {
+    fn begin(
+        &mut self,
+        base: &BaseNote,
+        frames: &mut dyn Iterator<Item = io::Result<Vec<u8>>>,
+    ) -> anyhow::Result<()> {
         let mut broken = None;
-        let built = M::read_snapshot(&mut frames.map_while(|frame| frame.map_err(|error| broken = Some(error)).ok()));
+        let built = M::read_snapshot(
+            &mut frames.map_while(|frame| frame.map_err(|error| broken = Some(error)).ok()),
+        );
         if let Some(error) = broken {
             return Err(error.into());
         }
-        self.machine = built.map_err(|error| anyhow::anyhow!("cannot decode the state: {error}"))?;
+        self.machine =
+            built.map_err(|error| anyhow::anyhow!("cannot decode the state: {error}"))?;
         ensure!(frames.next().is_none(), "unexpected frames after the state");
         let digest = self.machine.digest().0;
-        ensure!(digest.to_le_bytes()[..] == base.digest, "the digest of the state does not match the backup");
+        ensure!(
+            digest.to_le_bytes()[..] == base.digest,
+            "the digest of the state does not match the backup"
+        );
         self.at.index = base.index;
         self.at.stamp = base.stamp.unwrap_or_default();
         Ok(())
     }
 
-    /// Applies the next entry, which is from this round, unless it is later than `until_us`. Fails when an entry is missing before it, or
-    /// this version does not know one of its commands.
+    /// Applies the next entry, which is from this round, unless it is later than `until_us`. Fails
+    /// when an entry is missing before it, or this version does not know one of its commands.
     fn apply_entry(&mut self, round: &Round, entry: Logged, until_us: u64) -> anyhow::Result<()> {
         if self.at.is_over {
             return Ok(());
         }
-        ensure!(entry.index == self.at.index + 1, "entry {} follows entry {}", entry.index, self.at.index);
-        if let Some((stamp, commands)) = batch_of(entry.payload).with_context(|| format!("entry {}", entry.index))? {
+        ensure!(
+            entry.index == self.at.index + 1,
+            "entry {} follows entry {}",
+            entry.index,
+            self.at.index
+        );
+        if let Some((stamp, commands)) =
+            batch_of(entry.payload).with_context(|| format!("entry {}", entry.index))?
+        {
             // The same stamp as when the entry was applied in the cluster.
             let stamp = stamp.after(self.at.stamp);
             if round.time_of(stamp) > until_us {
@@ -129,9 +148,18 @@ impl<M: Machine> Group<M> {
 
     /// Compares the state with the one that the cluster had after this round.
     fn compare(&self, group: GroupId, round: &Round) -> anyhow::Result<()> {
-        let Some(part) = round.parts.iter().find(|part| part.group == group.0 && !self.at.is_over) else { return Ok(()) };
-        ensure!(self.at.index == part.last, "it ends at entry {} instead of {}", self.at.index, part.last);
-        let same = part.digest.is_empty() || self.machine.digest().0.to_le_bytes()[..] == part.digest;
+        let Some(part) = round.parts.iter().find(|part| part.group == group.0 && !self.at.is_over)
+        else {
+            return Ok(());
+        };
+        ensure!(
+            self.at.index == part.last,
+            "it ends at entry {} instead of {}",
+            self.at.index,
+            part.last
+        );
+        let same =
+            part.digest.is_empty() || self.machine.digest().0.to_le_bytes()[..] == part.digest;
         ensure!(same, "the digest after entry {} differs from the cluster's", part.last);
         Ok(())
     }
@@ -167,27 +195,46 @@ impl Source<'_> {
         let base = self.stored.manifest.bases.iter().find(|base| base.group == group.0);
         let base = base.with_context(|| format!("{backup} lacks group {group}"))?;
         if let Some(bytes) = self.stored.base(self.target, base).await? {
-            ensure!(base.at_us <= self.until_us, "{backup} starts after the requested time: use an older backup");
-            let mut frames = ObjectReader::open(&name::snapshot(backup, base.group), &bytes, self.target.key())?;
-            replay.begin(base, &mut frames).with_context(|| format!("group {group} of {backup}"))?;
+            ensure!(
+                base.at_us <= self.until_us,
+                "{backup} starts after the requested time: use an older backup"
+            );
+            let mut frames =
+                ObjectReader::open(&name::snapshot(backup, base.group), &bytes, self.target.key())?;
+            replay
+                .begin(base, &mut frames)
+                .with_context(|| format!("group {group} of {backup}"))?;
         }
+
         for stored in self.rounds.iter().filter(|round| round.groups.contains(&group)) {
             if replay.at.is_over {
                 break;
             }
             let (round, frames) = read_round(self.target, backup, stored.number, &stored.bytes)?;
-            let mut entries = frames.into_iter().filter(|entries| entries.group == group.0).flat_map(|entries| entries.entries);
-            let applied = entries.try_for_each(|entry| replay.apply_entry(&round, entry, self.until_us));
+            let mut entries = frames
+                .into_iter()
+                .filter(|entries| entries.group == group.0)
+                .flat_map(|entries| entries.entries);
+            let applied =
+                entries.try_for_each(|entry| replay.apply_entry(&round, entry, self.until_us));
             let compared = applied.and_then(|()| replay.compare(group, &round));
-            compared.with_context(|| format!("group {group}, round {} of {backup}", round.number))?;
+            compared
+                .with_context(|| format!("group {group}, round {} of {backup}", round.number))?;
         }
         Ok(replay)
     }
 
     /// Replays a group, and checks the invariants of its ledger.
-    async fn check<M: Machine>(&self, group: GroupId, report: &mut dyn FnMut(String)) -> anyhow::Result<Group<M>> {
+    async fn check<M: Machine>(
+        &self,
+        group: GroupId,
+        report: &mut dyn FnMut(String),
+    ) -> anyhow::Result<Group<M>> {
         let replay = self.replay::<M>(group).await?;
-        replay.machine.check_invariants().map_err(|broken| anyhow::anyhow!("group {group}: {broken}"))?;
+        replay
+            .machine
+            .check_invariants()
+            .map_err(|broken| anyhow::anyhow!("group {group}: {broken}"))?;
         report(format!("group {group}: checked at entry {}", replay.at.index));
         Ok(replay)
     }
@@ -212,12 +259,24 @@ pub struct Replayed<'a> {
 }
 
 impl<'a> Replayed<'a> {
-    /// Replays exactly the entries that were stamped up to `until_us`, and checks the invariants. Reports its progress to `report`.
+    /// Replays exactly the entries that were stamped up to `until_us`, and checks the invariants.
+    /// Reports its progress to `report`.
     ///
     /// # Errors
-    /// When a part of the backup up to that time is damaged, missing or unknown, or an invariant is broken.
-    pub async fn build(target: &'a Target, stored: &'a Stored, until_us: u64, report: &mut dyn FnMut(String)) -> anyhow::Result<Self> {
-        let source = Source { target, stored, rounds: stored.rounds(target, until_us, report).await?, until_us };
+    /// When a part of the backup up to that time is damaged, missing or unknown, or an invariant is
+    /// broken.
+    pub async fn build(
+        target: &'a Target,
+        stored: &'a Stored,
+        until_us: u64,
+        report: &mut dyn FnMut(String),
+    ) -> anyhow::Result<Self> {
+        let source = Source {
+            target,
+            stored,
+            rounds: stored.rounds(target, until_us, report).await?,
+            until_us,
+        };
         let catalog = source.check::<CatalogLedger>(CATALOG, report).await?;
         let mut groups = BTreeMap::from([(CATALOG, catalog.summary())]);
         let mut archive_files = Vec::new();
@@ -226,10 +285,17 @@ impl<'a> Replayed<'a> {
             let mut seats = source.check::<SeatLedger>(group, report).await?;
             groups.insert(group, seats.summary());
             archive_files.extend(seats.machine.stubs().files());
-            for (event, queue) in seats.machine.events().filter_map(|sale| Some((sale.id(), sale.queue()?))) {
-                queues.push(QueueSummary { event, tree: queue.list().clone(), joined: seats.joined.remove(&event).unwrap_or_default() });
+            for (event, queue) in
+                seats.machine.events().filter_map(|sale| Some((sale.id(), sale.queue()?)))
+            {
+                queues.push(QueueSummary {
+                    event,
+                    tree: queue.list().clone(),
+                    joined: seats.joined.remove(&event).unwrap_or_default(),
+                });
             }
         }
+
         for group in stored.counts().user_groups() {
             groups.insert(group, source.check::<AccountLedger>(group, report).await?.summary());
         }
@@ -240,7 +306,11 @@ impl<'a> Replayed<'a> {
     ///
     /// # Errors
     /// When its snapshot can no longer be read, or the result is not the state that was checked.
-    pub async fn freeze(&self, group: GroupId, restored_at: Timestamp) -> anyhow::Result<(Summary, Box<dyn Frozen>)> {
+    pub async fn freeze(
+        &self,
+        group: GroupId,
+        restored_at: Timestamp,
+    ) -> anyhow::Result<(Summary, Box<dyn Frozen>)> {
         let (replayed, frozen) = match self.source.stored.counts().kind(group) {
             Some(GroupKind::Catalog) => return Ok(self.catalog.freeze()),
             Some(GroupKind::Events) => {
@@ -249,17 +319,27 @@ impl<'a> Replayed<'a> {
                 seats.machine.mark_restored(restored_at);
                 (replayed, seats.freeze())
             }
-            Some(GroupKind::Users) => self.source.replay::<AccountLedger>(group).await.map(|users| (users.summary(), users.freeze()))?,
+            Some(GroupKind::Users) => self
+                .source
+                .replay::<AccountLedger>(group)
+                .await
+                .map(|users| (users.summary(), users.freeze()))?,
             None => bail!("there is no group {group} in this cluster"),
         };
-        ensure!(self.groups.get(&group) == Some(&replayed), "the second replay of group {group} differs from the first");
+        ensure!(
+            self.groups.get(&group) == Some(&replayed),
+            "the second replay of group {group} differs from the first"
+        );
         Ok(frozen)
     }
 
     /// The queues whose join lists are still kept at this time.
     pub fn queues(&self, now: Timestamp) -> Vec<Queue<'_>> {
-        let kept = self.queues.iter().filter(|queue| self.catalog.machine.event(queue.event).is_none_or(|event| is_kept(event, now)));
-        kept.map(|QueueSummary { event, tree, joined }| Queue { event: *event, tree, joined }).collect()
+        let kept = self.queues.iter().filter(|queue| {
+            self.catalog.machine.event(queue.event).is_none_or(|event| is_kept(event, now))
+        });
+        kept.map(|QueueSummary { event, tree, joined }| Queue { event: *event, tree, joined })
+            .collect()
     }
 
     /// The images that events refer to.

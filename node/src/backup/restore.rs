@@ -1,4 +1,5 @@
-//! Creates a new cluster from a backup: writes the same snapshot of each group into the data directories of its holders.
+//! Creates a new cluster from a backup: writes the same snapshot of each group into the data
+//! directories of its holders.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -44,21 +45,31 @@ pub struct Plan {
 }
 
 impl Plan {
-    /// Checks that the configurations belong to one cluster, that each has its own empty data directory, and that the backup covers
-    /// the requested time.
+    /// Checks that the configurations belong to one cluster, that each has its own empty data
+    /// directory, and that the backup covers the requested time.
     ///
     /// # Errors
     /// What is wrong, for people.
-    pub fn new(stored: &Stored, configs: Vec<Config>, until_us: Option<u64>) -> anyhow::Result<Self> {
-        let Some(first) = configs.first() else { bail!("the configuration of every node of the new cluster is needed") };
+    pub fn new(
+        stored: &Stored,
+        configs: Vec<Config>,
+        until_us: Option<u64>,
+    ) -> anyhow::Result<Self> {
+        let Some(first) = configs.first() else {
+            bail!("the configuration of every node of the new cluster is needed")
+        };
         let nodes: BTreeSet<NodeId> = configs.iter().map(|config| config.node).collect();
         ensure!(nodes.len() == configs.len(), "two of the configurations belong to the same node");
         for config in &configs {
-            // Of the members, compare numbers and shards only: nodes may reach each other at different addresses.
-            let same = config.cluster == first.cluster && config.shards() == first.shards() && config.groups == first.groups;
+            // Of the members, compare numbers and shards only: nodes may reach each other at
+            // different addresses.
+            let same = config.cluster == first.cluster
+                && config.shards() == first.shards()
+                && config.groups == first.groups;
             ensure!(
                 same,
-                "the configurations of node {} and node {} differ in cluster, [[members]] or [groups]",
+                "the configurations of node {} and node {} differ in cluster, [[members]] \
+                 or [groups]",
                 first.node.0,
                 config.node.0
             );
@@ -68,50 +79,89 @@ impl Plan {
         let counts = stored.counts();
         ensure!(
             first.groups == counts,
-            "the backup has groups.events = {} and groups.users = {}: set the same values in the configurations",
+            "the backup has groups.events = {} and groups.users = {}: set the same values in the \
+             configurations",
             counts.events,
             counts.users
         );
         let cut_us = until_us.unwrap_or(stored.head.until_us);
-        ensure!(cut_us <= stored.head.until_us, "{} ends at {}: choose an earlier time", stored.backup, format_time(stored.head.until_us));
-        ensure!(stored.begins_us() <= cut_us, "{} starts at {}: use an older backup", stored.backup, format_time(stored.begins_us()));
-        // In seconds since the Unix epoch, so that each restore has a new incarnation, even of the same backup.
+        ensure!(
+            cut_us <= stored.head.until_us,
+            "{} ends at {}: choose an earlier time",
+            stored.backup,
+            format_time(stored.head.until_us)
+        );
+        ensure!(
+            stored.begins_us() <= cut_us,
+            "{} starts at {}: use an older backup",
+            stored.backup,
+            format_time(stored.begins_us())
+        );
+
+        // In seconds since the Unix epoch, so that each restore has a new incarnation, even of the
+        // same backup.
         let now_s = since_epoch().as_secs();
         let cluster_id = ClusterId::from_random(new_id::entropy() as u64);
-        Ok(Self { configs, cut_us, incarnation: now_s.max(stored.manifest.incarnation + 1), cluster_id })
+        Ok(Self {
+            configs,
+            cut_us,
+            incarnation: now_s.max(stored.manifest.incarnation + 1),
+            cluster_id,
+        })
     }
 
-    /// The nodes of the new cluster with their addresses and shards, in ascending order. `[[members]]` lists only the founders, so the
-    /// members of the old cluster at the cut say which of them were replaced, where later nodes are, and which shards those hold.
+    /// The nodes of the new cluster with their addresses and shards, in ascending order.
+    /// `[[members]]` lists only the founders, so the members of the old cluster at the cut say
+    /// which of them were replaced, where later nodes are, and which shards those hold.
     ///
     /// # Errors
-    /// When the configuration of a node is missing, the address of one is not known, or a group would have no holder.
+    /// When the configuration of a node is missing, the address of one is not known, or a group
+    /// would have no holder.
     pub fn founders(&self, old: &Members) -> anyhow::Result<Vec<Founder>> {
         let nodes: BTreeSet<u64> = self.configs.iter().map(|config| config.node.0).collect();
         let listed = self.configs.first().map(|first| first.members.as_slice()).unwrap_or_default();
-        let advice = "list exactly the nodes of the new cluster in [[members]] of every configuration";
+        let advice =
+            "list exactly the nodes of the new cluster in [[members]] of every configuration";
         for node in listed.iter().map(|member| member.node.0).filter(|node| !nodes.contains(node)) {
             // Without a higher number, the next node that joins would get this one.
-            let is_replaced = old.get(node).is_some_and(|old| old.state == MemberState::Removed) && nodes.last() > Some(&node);
-            ensure!(is_replaced, "the configuration of node {node} is missing: add it to --into, or {advice}");
+            let is_replaced = old.get(node).is_some_and(|old| old.state == MemberState::Removed)
+                && nodes.last() > Some(&node);
+            ensure!(
+                is_replaced,
+                "the configuration of node {node} is missing: add it to --into, or {advice}"
+            );
         }
+
         let founder = |node: u64| {
-            let configured =
-                listed.iter().find(|member| member.node.0 == node).map(|member| (&member.peer, &member.http, member.shard.into()));
-            let found = configured.or_else(|| old.get(node).map(|old| (&old.peer, &old.http, old.shard)));
-            let (peer, http, shard) =
-                found.with_context(|| format!("node {node} is neither in [[members]] nor in the backup: {advice}"))?;
+            let configured = listed
+                .iter()
+                .find(|member| member.node.0 == node)
+                .map(|member| (&member.peer, &member.http, member.shard.into()));
+            let found =
+                configured.or_else(|| old.get(node).map(|old| (&old.peer, &old.http, old.shard)));
+            let (peer, http, shard) = found.with_context(|| {
+                format!("node {node} is neither in [[members]] nor in the backup: {advice}")
+            })?;
             Ok(Founder { node, peer: peer.clone(), http: http.clone(), shard })
         };
         let founders = nodes.iter().copied().map(founder).collect::<anyhow::Result<Vec<_>>>()?;
         let book = book_of(&founders);
-        if let Some(group) = self.configs.iter().flat_map(|config| config.groups.all()).find(|group| book.holders(*group).is_empty()) {
-            bail!("none of the nodes would hold group {group}: add the nodes of its shard to --into, or {advice}");
+        if let Some(group) = self
+            .configs
+            .iter()
+            .flat_map(|config| config.groups.all())
+            .find(|group| book.holders(*group).is_empty())
+        {
+            bail!(
+                "none of the nodes would hold group {group}: add the nodes of its shard to --into, \
+                 or {advice}"
+            );
         }
         Ok(founders)
     }
 
-    /// Writes the data directories, one group at a time. No node starts from one before it is complete.
+    /// Writes the data directories, one group at a time. No node starts from one before it is
+    /// complete.
     ///
     /// # Errors
     /// When something cannot be written. All directories must be emptied then.
@@ -137,25 +187,48 @@ impl Plan {
         };
         state.catalog.execute(&CatalogCommand::BackupStatus(BackupCommand::Restored(recovery)));
         state.catalog.execute(&CatalogCommand::Member(MemberCommand::Found(founders)));
-        ensure!(!state.catalog.machine.members().is_empty(), "the numbers or addresses in [[members]] are not valid");
+        ensure!(
+            !state.catalog.machine.members().is_empty(),
+            "the numbers or addresses in [[members]] are not valid"
+        );
         self.configs.iter().try_for_each(|config| self.begin(config, &book))?;
         for group in stored.counts().all() {
             let (summary, mut frozen) = state.freeze(group, restored_at).await?;
             let members = book.holders(group);
-            for Config { cluster, data_dir, .. } in self.configs.iter().filter(|config| members.contains(&config.node)) {
-                let restored = NewIncarnation { cluster: cluster.clone(), incarnation: self.incarnation, members: members.clone() };
-                let written = Seed { group, stamp: summary.progress.stamp, digest: summary.digest, state: frozen.as_mut() };
-                seed(data_dir, &restored, written).with_context(|| format!("cannot write group {group} to {}", data_dir.display()))?;
+            for Config { cluster, data_dir, .. } in
+                self.configs.iter().filter(|config| members.contains(&config.node))
+            {
+                let restored = NewIncarnation {
+                    cluster: cluster.clone(),
+                    incarnation: self.incarnation,
+                    members: members.clone(),
+                };
+                let written = Seed {
+                    group,
+                    stamp: summary.progress.stamp,
+                    digest: summary.digest,
+                    state: frozen.as_mut(),
+                };
+                seed(data_dir, &restored, written).with_context(|| {
+                    format!("cannot write group {group} to {}", data_dir.display())
+                })?;
             }
             report(format!("group {group}: written for {} nodes", members.len()));
         }
+
         for config in &self.configs {
             let dir = &config.data_dir;
             let shard = book.shard_of(config.node);
             self.write_files(target, stored, state, (config, shard), report).await?;
             std::fs::remove_file(dir.join(INCOMPLETE)).context("cannot complete the restore")?;
-            std::fs::File::open(dir).and_then(|dir| dir.sync_all()).with_context(|| format!("cannot sync {}", dir.display()))?;
-            report(format!("node {}: {} is ready, with shard {shard}", config.node.0, dir.display()));
+            std::fs::File::open(dir)
+                .and_then(|dir| dir.sync_all())
+                .with_context(|| format!("cannot sync {}", dir.display()))?;
+            report(format!(
+                "node {}: {} is ready, with shard {shard}",
+                config.node.0,
+                dir.display()
+            ));
         }
         Ok(())
     }
@@ -165,14 +238,19 @@ impl Plan {
         let dir = &config.data_dir;
         let disk: Arc<dyn Disk> = Arc::new(RealDisk);
         std::fs::create_dir_all(dir).with_context(|| format!("cannot create {}", dir.display()))?;
-        std::fs::write(dir.join(INCOMPLETE), "The restore into this directory was interrupted. Empty the directory and restore again.\n")
-            .context("cannot start the restore")?;
-        prepare(&disk, dir, &config.cluster, self.cluster_id, config.node, book)
-            .with_context(|| format!("cannot write the identity of node {} to {}", config.node.0, dir.display()))
+        std::fs::write(
+            dir.join(INCOMPLETE),
+            "The restore into this directory was interrupted. Empty the directory and \
+             restore again.\n",
+        )
+        .context("cannot start the restore")?;
+        prepare(&disk, dir, &config.cluster, self.cluster_id, config.node, book).with_context(
+            || format!("cannot write the identity of node {} to {}", config.node.0, dir.display()),
+        )
     }
 
-    /// Writes all images for a node, and the archive files and join lists of its shard. The caller has checked that those archive files
-    /// are there which the operator cannot do without.
+    /// Writes all images for a node, and the archive files and join lists of its shard. The caller
+    /// has checked that those archive files are there which the operator cannot do without.
     async fn write_files(
         &self,
         target: &Target,
@@ -190,21 +268,35 @@ impl Plan {
                 Err(error) => report(format!("image {image} is left out: {error:#}")),
             }
         }
+
         let files = Files::of(dir);
-        let holds = |event: EventId| shard.holds(config.groups.of_event_slot(event.slot().number()));
-        for ListedFile { event, id, .. } in state.archive_files.iter().copied().filter(|listed| holds(listed.event)) {
+        let holds =
+            |event: EventId| shard.holds(config.groups.of_event_slot(event.slot().number()));
+        for ListedFile { event, id, .. } in
+            state.archive_files.iter().copied().filter(|listed| holds(listed.event))
+        {
             match archive::read(target, id).await {
-                Ok(Some(file)) => files.write(id, &file).with_context(|| format!("cannot write {id} to {}", dir.display()))?,
+                Ok(Some(file)) => files
+                    .write(id, &file)
+                    .with_context(|| format!("cannot write {id} to {}", dir.display()))?,
                 Ok(None) => report(format!("{id} of {event} is not in the backup")),
                 Err(error) => report(format!("{id} of {event} is lost: {error:#}")),
             }
         }
-        for queue in state.queues(Timestamp(self.cut_us)).iter().filter(|queue| holds(queue.event)) {
+
+        for queue in state.queues(Timestamp(self.cut_us)).iter().filter(|queue| holds(queue.event))
+        {
             match lists::read(target, stored.backup, queue).await {
-                Ok(Some(bytes)) => JoinLists::new(dir).restore(queue.event, &bytes).context("cannot write a join list")?,
-                Ok(None) => report(format!("the join list of {} is not in the backup", queue.event)),
+                Ok(Some(bytes)) => JoinLists::new(dir)
+                    .restore(queue.event, &bytes)
+                    .context("cannot write a join list")?,
+                Ok(None) => {
+                    report(format!("the join list of {} is not in the backup", queue.event))
+                }
                 // Everything else is more important than the order of a queue.
-                Err(error) => report(format!("the join list of {} is lost: {error:#}", queue.event)),
+                Err(error) => {
+                    report(format!("the join list of {} is lost: {error:#}", queue.event))
+                }
             }
         }
         Ok(())
@@ -217,8 +309,14 @@ fn since_epoch() -> Duration {
 
 fn book_of(founders: &[Founder]) -> AddressBook {
     AddressBook {
-        members: founders.iter().map(|founder| (NodeId(founder.node), founder.peer.clone())).collect(),
-        shards: founders.iter().map(|founder| (NodeId(founder.node), Shard::from_pair(founder.shard))).collect(),
+        members: founders
+            .iter()
+            .map(|founder| (NodeId(founder.node), founder.peer.clone()))
+            .collect(),
+        shards: founders
+            .iter()
+            .map(|founder| (NodeId(founder.node), Shard::from_pair(founder.shard)))
+            .collect(),
         ..AddressBook::default()
     }
 }
@@ -229,16 +327,27 @@ fn book_of(founders: &[Founder]) -> AddressBook {
 /// When the directory is incomplete, and must be emptied.
 pub fn check_complete(data_dir: &Path) -> anyhow::Result<()> {
     let is_incomplete = data_dir.join(INCOMPLETE).exists();
-    ensure!(!is_incomplete, "the restore into {} was interrupted: empty the directory and restore again", data_dir.display());
+    ensure!(
+        !is_incomplete,
+        "the restore into {} was interrupted: empty the directory and restore again",
+        data_dir.display()
+    );
     Ok(())
 }
 
 /// Checks that no data directory is the same as another, or inside it.
 fn check_separate(configs: &[Config]) -> anyhow::Result<()> {
-    let dirs: Vec<(u64, PathBuf)> = configs.iter().map(|config| (config.node.0, resolve(&config.data_dir))).collect();
+    let dirs: Vec<(u64, PathBuf)> =
+        configs.iter().map(|config| (config.node.0, resolve(&config.data_dir))).collect();
     for (node, dir) in &dirs {
-        if let Some((other, _)) = dirs.iter().find(|(other, inner)| other != node && inner.starts_with(dir)) {
-            bail!("nodes {node} and {other} would share {}: use --out DIR, and copy each node's folder to its machine", dir.display());
+        if let Some((other, _)) =
+            dirs.iter().find(|(other, inner)| other != node && inner.starts_with(dir))
+        {
+            bail!(
+                "nodes {node} and {other} would share {}: use --out DIR, and copy each node's \
+                 folder to its machine",
+                dir.display()
+            );
         }
     }
     Ok(())
@@ -247,19 +356,27 @@ fn check_separate(configs: &[Config]) -> anyhow::Result<()> {
 /// The absolute path without links, as far as it exists.
 fn resolve(path: &Path) -> PathBuf {
     let path = std::path::absolute(path).unwrap_or_else(|_| path.to_owned());
-    let resolved = path.ancestors().find_map(|above| Some(above.canonicalize().ok()?.join(path.strip_prefix(above).ok()?)));
+    let resolved = path
+        .ancestors()
+        .find_map(|above| Some(above.canonicalize().ok()?.join(path.strip_prefix(above).ok()?)));
     resolved.unwrap_or(path)
 }
 
 fn check_empty(dir: &Path) -> anyhow::Result<()> {
-    let is_empty = crate::process::files::is_empty_dir(dir).with_context(|| format!("cannot read {}", dir.display()))?;
-    ensure!(is_empty, "{} is not empty: stop its node, and move its files away or restore into another directory", dir.display());
+    let is_empty = crate::process::files::is_empty_dir(dir)
+        .with_context(|| format!("cannot read {}", dir.display()))?;
+    ensure!(
+        is_empty,
+        "{} is not empty: stop its node, and move its files away or restore into another directory",
+        dir.display()
+    );
     Ok(())
 }
 
 /// A time in microseconds since the Unix epoch, for people.
 pub fn format_time(at_us: u64) -> String {
-    let at = i64::try_from(at_us).ok().and_then(|at_us| jiff::Timestamp::from_microsecond(at_us).ok());
+    let at =
+        i64::try_from(at_us).ok().and_then(|at_us| jiff::Timestamp::from_microsecond(at_us).ok());
     at.map_or_else(|| at_us.to_string(), |at| at.to_string())
 }
 
@@ -283,7 +400,12 @@ mod tests {
 
     #[test]
     fn nodes_that_replaced_the_founder_keep_their_shards_and_must_cover_all_groups() {
-        let member = |(node, shard)| Founder { node, peer: format!("n{node}:7580"), http: format!("http://n{node}:7480"), shard };
+        let member = |(node, shard)| Founder {
+            node,
+            peer: format!("n{node}:7580"),
+            http: format!("http://n{node}:7480"),
+            shard,
+        };
         let members = [(1, (1, 1)), (2, (1, 2)), (3, (2, 2))].map(member);
         let mut old = Group::<CatalogLedger>::default();
         old.execute(&CatalogCommand::Member(MemberCommand::Found(members.to_vec())));
@@ -293,8 +415,12 @@ mod tests {
             groups: 12,
         }));
         let founders = |nodes: &[u64]| {
-            let configs = nodes.iter().map(|node| Config { node: NodeId(*node), ..Config::parse(CONFIG).unwrap() }).collect();
-            Plan { configs, cut_us: 0, incarnation: 1, cluster_id: ClusterId::from_random(7) }.founders(old.machine.members())
+            let configs = nodes
+                .iter()
+                .map(|node| Config { node: NodeId(*node), ..Config::parse(CONFIG).unwrap() })
+                .collect();
+            Plan { configs, cut_us: 0, incarnation: 1, cluster_id: ClusterId::from_random(7) }
+                .founders(old.machine.members())
         };
         assert_eq!(founders(&[2, 3]).unwrap(), members[1..]);
         let refusal = founders(&[2]).unwrap_err().to_string();

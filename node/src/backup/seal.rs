@@ -1,14 +1,16 @@
-//! The container format of backup objects: a sequence of frames, compressed, and encrypted if there is a key. Objects are written and read
-//! in chunks.
+//! The container format of backup objects: a sequence of frames, compressed, and encrypted if there
+//! is a key. Objects are written and read in chunks.
 //!
 //! ```text
 //! object  magic 8 | flags 1 (1 = encrypted) | salt 32 | chunk..
-//! chunk   length 4, its highest bit set for the last one | a piece of the zstd stream, encrypted: with a tag of 16 bytes
+//! chunk   length 4, its highest bit set for the last one
+//!         | a piece of the zstd stream, encrypted: with a tag of 16 bytes
 //! stream  length 4 | frame | length 4 | frame ..
 //! ```
-//! All numbers are little endian. The key of an object is derived from the backups' key and the salt, so that no two objects share one. The
-//! nonce of a chunk is its number, with a flag for the last one, so that chunks cannot be removed, reordered or cut off. The object's name
-//! is authenticated with each chunk, so that one object cannot replace another.
+//! All numbers are little endian. The key of an object is derived from the backups' key and the
+//! salt, so that no two objects share one. The nonce of a chunk is its number, with a flag for the
+//! last one, so that chunks cannot be removed, reordered or cut off. The object's name is
+//! authenticated with each chunk, so that one object cannot replace another.
 
 use std::io::{self, BufReader, ErrorKind, Read, Write};
 
@@ -42,7 +44,8 @@ impl Key {
     fn of_object(&self, salt: &[u8]) -> LessSafeKey {
         let mut hasher = blake3::Hasher::new_derive_key("boxoffice 2026-11 an object of a backup");
         hasher.update(&self.0).update(salt);
-        let key = UnboundKey::new(&AES_256_GCM, hasher.finalize().as_bytes()).expect("32 bytes are a key of AES-256");
+        let key = UnboundKey::new(&AES_256_GCM, hasher.finalize().as_bytes())
+            .expect("32 bytes are a key of AES-256");
         LessSafeKey::new(key)
     }
 }
@@ -86,7 +89,11 @@ impl Sealer<'_> {
     fn chunk(&mut self, is_last: bool) -> io::Result<()> {
         let mut body = std::mem::take(&mut self.chunk);
         if let Some(key) = &self.key {
-            let sealed = key.seal_in_place_append_tag(nonce(self.number, is_last), Aad::from(self.name.as_bytes()), &mut body);
+            let sealed = key.seal_in_place_append_tag(
+                nonce(self.number, is_last),
+                Aad::from(self.name.as_bytes()),
+                &mut body,
+            );
             sealed.map_err(|_| io::Error::other("cannot encrypt a chunk"))?;
         }
         self.number += 1;
@@ -123,11 +130,22 @@ impl<'a> ObjectWriter<'a> {
     pub fn new(name: &str, key: Option<&Key>, sink: Sink<'a>) -> io::Result<Self> {
         let mut salt = [0; SALT_BYTES];
         if key.is_some() {
-            getrandom::fill(&mut salt).map_err(|_| io::Error::other("cannot get random bytes from the operating system"))?;
+            getrandom::fill(&mut salt).map_err(|_| {
+                io::Error::other("cannot get random bytes from the operating system")
+            })?;
         }
+
         let flags = if key.is_some() { ENCRYPTED } else { 0 };
         let key = key.map(|key| key.of_object(&salt));
-        let mut sealer = Sealer { sink, name: name.to_owned(), key, chunk: Vec::new(), number: 0, hasher: blake3::Hasher::new(), bytes: 0 };
+        let mut sealer = Sealer {
+            sink,
+            name: name.to_owned(),
+            key,
+            chunk: Vec::new(),
+            number: 0,
+            hasher: blake3::Hasher::new(),
+            bytes: 0,
+        };
         sealer.put([&MAGIC[..], &[flags], &salt].concat())?;
         let mut stream = zstd::stream::write::Encoder::new(sealer, LEVEL)?;
         stream.include_checksum(true)?;
@@ -140,7 +158,10 @@ impl<'a> ObjectWriter<'a> {
     /// When it is too long, or the sink fails.
     pub fn frame(&mut self, bytes: &[u8]) -> io::Result<()> {
         if bytes.len() > FRAME_BYTES_MAX {
-            return Err(io::Error::new(ErrorKind::InvalidInput, "a frame of the backup is too long"));
+            return Err(io::Error::new(
+                ErrorKind::InvalidInput,
+                "a frame of the backup is too long",
+            ));
         }
         self.stream.write_all(&(bytes.len() as u32).to_le_bytes())?;
         self.stream.write_all(bytes)
@@ -155,7 +176,11 @@ impl<'a> ObjectWriter<'a> {
 }
 
 /// Creates an object with these frames in memory.
-pub fn object(name: &str, key: Option<&Key>, frames: impl IntoIterator<Item = Vec<u8>>) -> io::Result<(Bytes, Sealed)> {
+pub fn object(
+    name: &str,
+    key: Option<&Key>,
+    frames: impl IntoIterator<Item = Vec<u8>>,
+) -> io::Result<(Bytes, Sealed)> {
     let mut bytes = Vec::new();
     let mut sink = |piece: Bytes| {
         bytes.extend_from_slice(&piece);
@@ -180,19 +205,29 @@ struct Unsealer<'a> {
 
 impl Unsealer<'_> {
     fn next_chunk(&mut self) -> io::Result<()> {
-        let (length, rest) = self.rest.split_first_chunk::<4>().ok_or_else(|| damaged(&self.name, "it is truncated"))?;
+        let (length, rest) = self
+            .rest
+            .split_first_chunk::<4>()
+            .ok_or_else(|| damaged(&self.name, "it is truncated"))?;
         let length = u32::from_le_bytes(*length);
         let size = (length & !LAST) as usize;
         let is_last = length & LAST != 0;
         if size > CHUNK_BYTES + TAG_BYTES || size > rest.len() {
             return Err(damaged(&self.name, "a chunk is too long"));
         }
+
         let (body, rest) = rest.split_at(size);
         self.chunk.clear();
         self.chunk.extend_from_slice(body);
         if let Some(key) = &self.key {
-            let opened = key.open_in_place(nonce(self.number, is_last), Aad::from(self.name.as_bytes()), &mut self.chunk);
-            let length = opened.map_err(|_| damaged(&self.name, "it was changed, or encrypted with another key"))?.len();
+            let opened = key.open_in_place(
+                nonce(self.number, is_last),
+                Aad::from(self.name.as_bytes()),
+                &mut self.chunk,
+            );
+            let length = opened
+                .map_err(|_| damaged(&self.name, "it was changed, or encrypted with another key"))?
+                .len();
             self.chunk.truncate(length);
         }
         if is_last && !rest.is_empty() {
@@ -231,20 +266,34 @@ impl<'a> ObjectReader<'a> {
     /// # Errors
     /// When it is not an object, or the key is missing or wrong.
     pub fn open(name: &str, bytes: &'a [u8], key: Option<&Key>) -> io::Result<Self> {
-        let (head, rest) = bytes.split_at_checked(HEAD_BYTES).ok_or_else(|| damaged(name, "it is truncated"))?;
+        let (head, rest) =
+            bytes.split_at_checked(HEAD_BYTES).ok_or_else(|| damaged(name, "it is truncated"))?;
         if head[..MAGIC.len()] != MAGIC {
             return Err(damaged(name, "it is not part of a backup, or a newer version wrote it"));
         }
+
         let key = match (head[MAGIC.len()], key) {
             (0, None) if head[MAGIC.len() + 1..] == [0; SALT_BYTES] => None,
             (ENCRYPTED, Some(key)) => Some(key.of_object(&head[MAGIC.len() + 1..])),
             (ENCRYPTED, None) => return Err(unreadable(name, "it is encrypted: set the key file")),
             (0, Some(_)) => {
-                return Err(unreadable(name, "it is not encrypted although a key is set: boxoffice did not write it with this key"));
+                return Err(unreadable(
+                    name,
+                    "it is not encrypted although a key is set: boxoffice did not write it \
+                     with this key",
+                ));
             }
             _ => return Err(damaged(name, "a newer version wrote it")),
         };
-        let unsealer = Unsealer { rest, name: name.to_owned(), key, chunk: Vec::new(), at: 0, number: 0, ended: false };
+        let unsealer = Unsealer {
+            rest,
+            name: name.to_owned(),
+            key,
+            chunk: Vec::new(),
+            at: 0,
+            number: 0,
+            ended: false,
+        };
         let stream = BufReader::new(zstd::stream::read::Decoder::new(unsealer)?);
         Ok(Self { name: name.to_owned(), stream, ended: false })
     }
@@ -260,9 +309,14 @@ impl<'a> ObjectReader<'a> {
         if length > FRAME_BYTES_MAX {
             return Err(damaged(&self.name, "a frame is too long"));
         }
+
         let mut frame = Vec::new();
         self.stream.by_ref().take(length as u64).read_to_end(&mut frame)?;
-        if frame.len() < length { Err(damaged(&self.name, "a frame is truncated")) } else { Ok(Some(frame)) }
+        if frame.len() < length {
+            Err(damaged(&self.name, "a frame is truncated"))
+        } else {
+            Ok(Some(frame))
+        }
     }
 }
 
@@ -309,16 +363,27 @@ mod tests {
         let key = Key::new([9; 32]);
         for key in [None, Some(&key)] {
             let (bytes, sealed) = object("a/b", key, frames()).unwrap();
-            assert_eq!((sealed.bytes, sealed.hash), (bytes.len() as u64, *blake3::hash(&bytes).as_bytes()));
+            assert_eq!(
+                (sealed.bytes, sealed.hash),
+                (bytes.len() as u64, *blake3::hash(&bytes).as_bytes())
+            );
             assert_eq!(read("a/b", &bytes, key).unwrap(), frames());
             let (empty, _) = object("a/b", key, []).unwrap();
             assert_eq!(read("a/b", &empty, key).unwrap(), Vec::<Vec<u8>>::new());
         }
+
         let (plain, _) = object("a/b", None, frames()).unwrap();
         let (sealed, _) = object("a/b", Some(&key), frames()).unwrap();
         assert!(!sealed.windows(5).any(|window| window == b"first"));
-        assert_ne!(sealed, object("a/b", Some(&key), frames()).unwrap().0, "no two objects share a key");
-        for (bytes, key) in [(&plain, Some(&key)), (&sealed, None), (&sealed, Some(&Key::new([8; 32])))] {
+        assert_ne!(
+            sealed,
+            object("a/b", Some(&key), frames()).unwrap().0,
+            "no two objects share a key"
+        );
+
+        for (bytes, key) in
+            [(&plain, Some(&key)), (&sealed, None), (&sealed, Some(&Key::new([8; 32])))]
+        {
             assert!(read("a/b", bytes, key).is_err());
         }
         assert!(read("a/c", &sealed, Some(&key)).is_err(), "an object does not stand for another");
@@ -330,17 +395,20 @@ mod tests {
         let (sealed, _) = object("a", Some(&key), frames()).unwrap();
         let good = |bytes: &[u8]| read("a", bytes, Some(&key)).is_ok_and(|found| found == frames());
         assert!(good(&sealed));
+
         for place in (0..sealed.len()).step_by(997).chain([0, 8, 9, HEAD_BYTES, sealed.len() - 1]) {
             let mut flipped = sealed.to_vec();
             flipped[place] ^= 4;
             assert!(!good(&flipped), "a flipped bit at {place} goes unseen");
         }
+
         for end in (0..sealed.len()).step_by(1_009) {
             assert!(!good(&sealed[..end]), "an object that ends at {end} goes unseen");
         }
         assert!(!good(&[&sealed[..], b"x"].concat()));
         let first = HEAD_BYTES + 4 + CHUNK_BYTES + TAG_BYTES;
-        let swapped = [&sealed[..HEAD_BYTES], &sealed[first..], &sealed[HEAD_BYTES..first]].concat();
+        let swapped =
+            [&sealed[..HEAD_BYTES], &sealed[first..], &sealed[HEAD_BYTES..first]].concat();
         assert!(!good(&swapped) && !good(&[&sealed[..HEAD_BYTES], &sealed[first..]].concat()));
     }
 
@@ -355,7 +423,10 @@ mod tests {
             assert!(!is_wrong, "a flipped bit at {place} goes unseen");
         }
         for end in (0..plain.len()).step_by(1_009) {
-            assert!(read("a", &plain[..end], None).is_err(), "an object that ends at {end} goes unseen");
+            assert!(
+                read("a", &plain[..end], None).is_err(),
+                "an object that ends at {end} goes unseen"
+            );
         }
     }
 }

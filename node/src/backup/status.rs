@@ -1,4 +1,5 @@
-//! Status of backups on this node, for its API and its metrics. The status of the whole cluster is in the catalog.
+//! Status of backups on this node, for its API and its metrics. The status of the whole cluster is
+//! in the catalog.
 
 use boxoffice_ledger::ids::BackupId;
 use parking_lot::Mutex;
@@ -13,7 +14,8 @@ pub struct SharedStatus {
 pub struct StatusSnapshot {
     /// The backup that is being made here, with its progress.
     pub running: Option<Running>,
-    /// Since when this node makes the backups, in microseconds since the Unix epoch; `None` if another one does.
+    /// Since when this node makes the backups, in microseconds since the Unix epoch; `None` if
+    /// another one does.
     pub since_us: Option<u64>,
     /// The backup that this node extends.
     pub chain: Option<BackupId>,
@@ -27,15 +29,17 @@ pub struct StatusSnapshot {
     pub failures: u64,
     /// The last error; `None` if a later attempt succeeded.
     pub failure: Option<String>,
-    /// Why this node could not write to the configured directory, whether it makes the backups or not.
+    /// Why this node could not write to the configured directory, whether it makes the backups or
+    /// not.
     pub dir_failure: Option<String>,
     /// Whether the configured directory is on this node's data disk or system disk.
     pub is_dir_on_local_disk: bool,
 }
 
 impl StatusSnapshot {
-    /// The time from which on the backup lacks the log; `None` if another node makes it. A node that cannot reach the target has not found
-    /// the existing backup, but lacks at least what happened since then.
+    /// The time from which on the backup lacks the log; `None` if another node makes it. A node
+    /// that cannot reach the target has not found the existing backup, but lacks at least what
+    /// happened since then.
     pub fn lacks_from_us(&self) -> Option<u64> {
         self.chain.map(|_| self.until_us).or(self.since_us)
     }
@@ -80,7 +84,14 @@ mod tests {
     fn a_node_that_has_found_no_backup_yet_reports_what_is_missing() {
         let looking = StatusSnapshot { since_us: Some(70), ..StatusSnapshot::default() };
         assert_eq!(looking.lacks_from_us(), Some(70));
-        let found = StatusSnapshot { chain: Some(BackupId::new(1, Slot::new(0), 1)), until_us: 50, ..looking };
-        assert_eq!((found.lacks_from_us(), StatusSnapshot::default().lacks_from_us()), (Some(50), None));
+        let found = StatusSnapshot {
+            chain: Some(BackupId::new(1, Slot::new(0), 1)),
+            until_us: 50,
+            ..looking
+        };
+        assert_eq!(
+            (found.lacks_from_us(), StatusSnapshot::default().lacks_from_us()),
+            (Some(50), None)
+        );
     }
 }

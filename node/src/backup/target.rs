@@ -35,7 +35,8 @@ pub struct Target {
     says: String,
     /// The folder, unless it is in a bucket.
     folder: Option<PathBuf>,
-    /// The folder, if it is on the same disk as the node's data, and how many bytes must stay free there.
+    /// The folder, if it is on the same disk as the node's data, and how many bytes must stay free
+    /// there.
     leaves_free: Option<(PathBuf, u64)>,
 }
 
@@ -52,13 +53,23 @@ impl Target {
 
     /// Refuses writes that would take the space which a node with this data directory needs.
     pub(super) fn leaving_room_for(self, data_dir: &Path) -> Self {
-        let leaves_free = self.folder.clone().filter(|folder| disk::is_same(folder, data_dir)).map(|folder| (folder, LEFT_FREE));
+        let leaves_free = self
+            .folder
+            .clone()
+            .filter(|folder| disk::is_same(folder, data_dir))
+            .map(|folder| (folder, LEFT_FREE));
         Self { leaves_free, ..self }
     }
 
     #[cfg(test)]
     pub fn in_memory(key: Option<Key>) -> Self {
-        Self::new(Arc::new(object_store::memory::InMemory::new()), ClusterId::from_random(7), key, "memory".into(), None)
+        Self::new(
+            Arc::new(object_store::memory::InMemory::new()),
+            ClusterId::from_random(7),
+            key,
+            "memory".into(),
+            None,
+        )
     }
 
     /// The cluster whose backups these are.
@@ -79,13 +90,16 @@ impl Target {
     /// Reads an object; `None` when it does not exist.
     pub async fn get(&self, name: &str) -> anyhow::Result<Option<Bytes>> {
         match self.objects.get(&Place::from(name)).await {
-            Ok(found) => Ok(Some(found.bytes().await.with_context(|| format!("cannot read {name}"))?)),
+            Ok(found) => {
+                Ok(Some(found.bytes().await.with_context(|| format!("cannot read {name}"))?))
+            }
             Err(object_store::Error::NotFound { .. }) => Ok(None),
             Err(error) => Err(error).with_context(|| format!("cannot read {name}")),
         }
     }
 
-    /// Checks that the disk is still there and has room. A write would otherwise create the folder again, in the mount point.
+    /// Checks that the disk is still there and has room. A write would otherwise create the folder
+    /// again, in the mount point.
     async fn check_writable(&self) -> anyhow::Result<()> {
         if let Some(folder) = self.folder.clone() {
             // A network disk can hang.
@@ -97,17 +111,26 @@ impl Target {
     /// A backup must not take the space that its own node needs for bookings.
     fn check_room(&self) -> anyhow::Result<()> {
         let has_room = self.leaves_free.as_ref().is_none_or(|(dir, bytes)| has_free(dir, *bytes));
-        ensure!(has_room, "the disk of the node's data has no room for backups: free some space, or set backup.dir to another disk");
+        ensure!(
+            has_room,
+            "the disk of the node's data has no room for backups: free some space, or set \
+             backup.dir to another disk"
+        );
         Ok(())
     }
 
     /// Writes an object, and replaces an existing one.
     ///
     /// # Errors
-    /// When the storage fails, or would take space that the node needs. An existing object is then unchanged.
+    /// When the storage fails, or would take space that the node needs. An existing object is then
+    /// unchanged.
     pub async fn put(&self, name: &str, bytes: Bytes) -> anyhow::Result<()> {
         self.check_writable().await?;
-        self.objects.put(&Place::from(name), bytes.into()).await.map(drop).with_context(|| format!("cannot write {name}"))
+        self.objects
+            .put(&Place::from(name), bytes.into())
+            .await
+            .map(drop)
+            .with_context(|| format!("cannot write {name}"))
     }
 
     /// Writes an object unless it exists. Returns whether it did.
@@ -134,17 +157,25 @@ impl Target {
         let key = self.key.clone();
         let own_name = name.to_owned();
         let outcome = run_in_background(move || {
-            let mut sink = |piece: Bytes| pieces.blocking_send(piece).map_err(|_| io::Error::other("the upload was aborted"));
+            let mut sink = |piece: Bytes| {
+                pieces.blocking_send(piece).map_err(|_| io::Error::other("the upload was aborted"))
+            };
             ObjectWriter::new(&own_name, key.as_ref(), &mut sink).and_then(|mut writer| {
                 fill(&mut writer)?;
                 writer.finish()
             })
         })?;
-        let upload = self.objects.put_multipart(&Place::from(name)).await.with_context(|| format!("cannot write {name}"))?;
+        let upload = self
+            .objects
+            .put_multipart(&Place::from(name))
+            .await
+            .with_context(|| format!("cannot write {name}"))?;
         let mut upload = WriteMultipart::new_with_chunk_size(upload, PART_BYTES);
         let mut sent = Ok(());
         while let Some(piece) = written.recv().await {
-            sent = self.check_room().and(upload.wait_for_capacity(PARTS_AT_ONCE).await.map_err(Into::into));
+            sent = self
+                .check_room()
+                .and(upload.wait_for_capacity(PARTS_AT_ONCE).await.map_err(Into::into));
             if sent.is_err() {
                 break;
             }
@@ -167,7 +198,11 @@ impl Target {
 
     /// All backups, complete or not, oldest first.
     pub async fn backups(&self) -> anyhow::Result<Vec<BackupId>> {
-        let found = self.objects.list_with_delimiter(None).await.with_context(|| format!("cannot list {}", self.says))?;
+        let found = self
+            .objects
+            .list_with_delimiter(None)
+            .await
+            .with_context(|| format!("cannot list {}", self.says))?;
         let name = |place: Place| BackupId::parse(place.filename()?).ok();
         let mut found: Vec<BackupId> = found.common_prefixes.into_iter().filter_map(name).collect();
         found.sort();
@@ -176,19 +211,22 @@ impl Target {
 
     /// The names of the objects in a folder, without the folder.
     pub async fn names_in(&self, folder: &str) -> anyhow::Result<Vec<String>> {
-        let names =
-            self.objects.list(Some(&Place::from(folder))).map_ok(|object| object.location.filename().unwrap_or_default().to_owned());
+        let names = self
+            .objects
+            .list(Some(&Place::from(folder)))
+            .map_ok(|object| object.location.filename().unwrap_or_default().to_owned());
         names.try_collect().await.with_context(|| format!("cannot list {folder} in {}", self.says))
     }
 
-    /// The id for a backup that is made at this time, in milliseconds since the Unix epoch. It sorts after all existing ones, even if
-    /// clocks were ahead when they were made.
+    /// The id for a backup that is made at this time, in milliseconds since the Unix epoch. It
+    /// sorts after all existing ones, even if clocks were ahead when they were made.
     pub async fn next_id(&self, at_ms: u64) -> anyhow::Result<BackupId> {
         let last_ms = self.backups().await?.last().map_or(0, |last| last.made_at_ms());
         Ok(fresh_id(at_ms.max(last_ms + 1)))
     }
 
-    /// Deletes a backup. The manifest goes first, so that an incomplete backup is never taken for a complete one.
+    /// Deletes a backup. The manifest goes first, so that an incomplete backup is never taken for a
+    /// complete one.
     ///
     /// # Errors
     /// When an object cannot be deleted.
@@ -198,10 +236,19 @@ impl Target {
             Ok(()) | Err(object_store::Error::NotFound { .. }) => {}
             Err(error) => return Err(error).with_context(|| format!("cannot remove {backup}")),
         }
+
         let prefix = Place::from(backup.to_string());
-        let all: Vec<_> = self.objects.list(Some(&prefix)).try_collect().await.with_context(|| format!("cannot list {backup}"))?;
+        let all: Vec<_> = self
+            .objects
+            .list(Some(&prefix))
+            .try_collect()
+            .await
+            .with_context(|| format!("cannot list {backup}"))?;
         for object in all {
-            self.objects.delete(&object.location).await.with_context(|| format!("cannot remove {}", object.location))?;
+            self.objects
+                .delete(&object.location)
+                .await
+                .with_context(|| format!("cannot remove {}", object.location))?;
         }
         Ok(())
     }
@@ -220,14 +267,20 @@ impl Target {
 ///
 /// # Errors
 /// When no thread can be started.
-pub fn run_in_background<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> anyhow::Result<oneshot::Receiver<T>> {
+pub fn run_in_background<T: Send + 'static>(
+    work: impl FnOnce() -> T + Send + 'static,
+) -> anyhow::Result<oneshot::Receiver<T>> {
     let (done, outcome) = oneshot::channel();
     let work = move || {
-        // On Linux this changes the calling thread only. The work does not depend on it, so an error is ignored.
+        // On Linux this changes the calling thread only. The work does not depend on it, so an
+        // error is ignored.
         let _ = rustix::process::nice(NICE);
         let _ = done.send(work());
     };
-    std::thread::Builder::new().name("backup".into()).spawn(work).context("cannot start a thread for the backup")?;
+    std::thread::Builder::new()
+        .name("backup".into())
+        .spawn(work)
+        .context("cannot start a thread for the backup")?;
     Ok(outcome)
 }
 
@@ -246,7 +299,11 @@ pub struct Throttle {
 impl Throttle {
     /// Starts now.
     pub fn new(mib_per_second: u32) -> Self {
-        Self { bytes_per_second: u64::from(mib_per_second.max(1)) * 1024 * 1024, begun: Instant::now(), bytes: 0 }
+        Self {
+            bytes_per_second: u64::from(mib_per_second.max(1)) * 1024 * 1024,
+            begun: Instant::now(),
+            bytes: 0,
+        }
     }
 
     /// Records work that was done. Returns how long to wait before the next.
@@ -266,7 +323,9 @@ mod tests {
     async fn a_backup_leaves_room_on_the_disk_of_the_nodes_data() {
         let data = tempfile::tempdir().unwrap();
         let config = boxoffice_cluster_config::backup::Backup::default();
-        let target = crate::backup::location::open_own(&config, data.path(), ClusterId::from_random(7)).unwrap();
+        let target =
+            crate::backup::location::open_own(&config, data.path(), ClusterId::from_random(7))
+                .unwrap();
         let (dir, bytes) = target.leaves_free.clone().expect("by default, it is the same disk");
         assert_eq!(bytes, LEFT_FREE);
         let full = Target { leaves_free: Some((dir, u64::MAX)), ..target };

@@ -47,7 +47,12 @@ struct Shop {
 
 /// Frequent snapshots, and a log that is purged almost immediately.
 fn forgetful() -> Tuning {
-    Tuning { snapshot_every_entries: 30, keep_entries: 5, log_segment_bytes: 1 << 20, ..Tuning::default() }
+    Tuning {
+        snapshot_every_entries: 30,
+        keep_entries: 5,
+        log_segment_bytes: 1 << 20,
+        ..Tuning::default()
+    }
 }
 
 /// Retries during an election.
@@ -64,7 +69,13 @@ async fn retry<T, E: std::fmt::Debug>(attempt: impl AsyncFn(Instant) -> Result<T
 
 impl Shop {
     async fn open(dir: &Path) -> Self {
-        let shop = Self::start(dir, 1, [(NodeId(1), "n1:1".to_owned())].into(), Listen::Nowhere, forgetful());
+        let shop = Self::start(
+            dir,
+            1,
+            [(NodeId(1), "n1:1".to_owned())].into(),
+            Listen::Nowhere,
+            forgetful(),
+        );
         shop.bootstrap().await;
         shop
     }
@@ -77,7 +88,13 @@ impl Shop {
         .await;
     }
 
-    fn start(dir: &Path, node: u64, members: BTreeMap<NodeId, String>, listen: Listen, tuning: Tuning) -> Self {
+    fn start(
+        dir: &Path,
+        node: u64,
+        members: BTreeMap<NodeId, String>,
+        listen: Listen,
+        tuning: Tuning,
+    ) -> Self {
         let hub = boxoffice_api::live::Hub::new();
         let journal = Journal::open(&dir.join("changes"), COUNTS.all(), 1 << 20).unwrap();
         let lists = Arc::new(JoinLists::new(dir));
@@ -87,8 +104,10 @@ impl Shop {
             let catalog = catalog.clone();
             Arc::new(move |group: GroupId| match group.0 {
                 0 => catalog.machine(Arc::clone(&feed)),
-                1 => Replica::<boxoffice_ledger::seats::SeatLedger>::new(group).machine(Arc::clone(&feed)),
-                _ => Replica::<boxoffice_ledger::accounts::AccountLedger>::new(group).machine(Arc::clone(&feed)),
+                1 => Replica::<boxoffice_ledger::seats::SeatLedger>::new(group)
+                    .machine(Arc::clone(&feed)),
+                _ => Replica::<boxoffice_ledger::accounts::AccountLedger>::new(group)
+                    .machine(Arc::clone(&feed)),
             })
         };
         let options = RaftOptions {
@@ -117,10 +136,20 @@ impl Shop {
         for _ in 0..count {
             self.made += 1;
             let request = Request { id: RequestId(self.made), fingerprint: 1 };
-            let performer = Performer { id: PerformerId(self.made), name: "The Fakes".into(), genre: "noise".into(), version: 0 };
-            let command = Bytes::from(CatalogLedger::encode_command(&CatalogCommand::PutPerformer { request, performer }));
+            let performer = Performer {
+                id: PerformerId(self.made),
+                name: "The Fakes".into(),
+                genre: "noise".into(),
+                version: 0,
+            };
+            let command =
+                Bytes::from(CatalogLedger::encode_command(&CatalogCommand::PutPerformer {
+                    request,
+                    performer,
+                }));
             let group = self.group(CATALOG);
-            let committed = retry(async |deadline| group.propose(command.clone(), deadline).await).await;
+            let committed =
+                retry(async |deadline| group.propose(command.clone(), deadline).await).await;
             stamps.push((committed.at_us, self.catalog.read().digest().0));
         }
         stamps
@@ -133,7 +162,14 @@ impl Shop {
             let group = self.group(id);
             retry(async |deadline| group.read_barrier(deadline).await).await;
             let end = group.applied();
-            groups.insert(id, GroupHistory { history: Arc::new(group.history()), end, digest: group.digest_at(end) });
+            groups.insert(
+                id,
+                GroupHistory {
+                    history: Arc::new(group.history()),
+                    end,
+                    digest: group.digest_at(end),
+                },
+            );
         }
         Cut { until_us, read_us: self.group(CATALOG).now_us(), groups }
     }
@@ -170,7 +206,8 @@ async fn a_backup_replays_to_the_state_at_any_time() {
     for key in [None, Some(Key::new([3; 32]))] {
         let target = Target::in_memory(key);
         let mut stamps = shop.add(40).await;
-        let mut made = chain::make(&target, &about(), id(1), &shop.cut().await, &reading()).await.unwrap();
+        let mut made =
+            chain::make(&target, &about(), id(1), &shop.cut().await, &reading()).await.unwrap();
         for _ in 0..3 {
             stamps.extend(shop.add(7).await);
             made.add(&target, &shop.cut().await).await.unwrap();
@@ -193,13 +230,28 @@ async fn a_backup_replays_to_the_state_at_any_time() {
         let mut resumed = Chain::resume(&target, &about(), &stored, 1_000).await.unwrap().unwrap();
         stamps.extend(shop.add(2).await);
         resumed.add(&target, &shop.cut().await).await.unwrap();
-        assert_eq!(replayed(&target, id(1), u64::MAX).await.unwrap().digest, stamps.last().unwrap().1);
+        assert_eq!(
+            replayed(&target, id(1), u64::MAX).await.unwrap().digest,
+            stamps.last().unwrap().1
+        );
         shop.add(1).await;
-        assert!(made.add(&target, &shop.cut().await).await.is_err(), "two do not add to one backup");
+        assert!(
+            made.add(&target, &shop.cut().await).await.is_err(),
+            "two do not add to one backup"
+        );
         let other = ClusterInfo { incarnation: 5, ..about() };
-        assert!(Chain::resume(&target, &other, &stored, 1_000).await.unwrap().is_none(), "that is another incarnation");
-        for other in [ClusterInfo { cluster_id: ClusterId::from_random(8), ..about() }, ClusterInfo { secret: vec![2; 32], ..about() }] {
-            assert!(Chain::resume(&target, &other, &stored, 1_000).await.unwrap().is_none(), "{other:?}");
+        assert!(
+            Chain::resume(&target, &other, &stored, 1_000).await.unwrap().is_none(),
+            "that is another incarnation"
+        );
+        for other in [
+            ClusterInfo { cluster_id: ClusterId::from_random(8), ..about() },
+            ClusterInfo { secret: vec![2; 32], ..about() },
+        ] {
+            assert!(
+                Chain::resume(&target, &other, &stored, 1_000).await.unwrap().is_none(),
+                "{other:?}"
+            );
         }
     }
     shop.node.shutdown().await;
@@ -209,12 +261,17 @@ async fn a_backup_replays_to_the_state_at_any_time() {
 async fn a_backup_of_another_format_is_refused() {
     let target = Target::in_memory(None);
     let place = name::manifest(id(1));
-    for (version, advice) in [(OLDEST_VERSION - 1, "restore it with 1.2.3"), (VERSION + 1, "install 1.2.3 or newer")] {
+    for (version, advice) in
+        [(OLDEST_VERSION - 1, "restore it with 1.2.3"), (VERSION + 1, "install 1.2.3 or newer")]
+    {
         let manifest = Manifest { version, program: "1.2.3".into(), ..Manifest::default() };
         let (bytes, _) = super::seal::object(&place, None, [manifest.encode_to_vec()]).unwrap();
         target.put(&place, bytes).await.unwrap();
         let refusal = Stored::open(&target, id(1)).await.err().unwrap().to_string();
-        assert!(refusal.contains(&format!("has format {version}")) && refusal.ends_with(advice), "{refusal}");
+        assert!(
+            refusal.contains(&format!("has format {version}")) && refusal.ends_with(advice),
+            "{refusal}"
+        );
     }
 }
 
@@ -229,19 +286,44 @@ async fn full_backups_stay_on_schedule_after_clocks_were_far_ahead() {
     let now_us = cut.read_us;
     let ahead_us = cut.read_us + 3_650 * DAY_US;
     let wrong = Cut { until_us: ahead_us, read_us: ahead_us, ..shop.cut().await };
-    let first = chain::make(&target, &about(), target.next_id(ahead_us / 1000).await.unwrap(), &wrong, &reading()).await.unwrap();
+    let first = chain::make(
+        &target,
+        &about(),
+        target.next_id(ahead_us / 1000).await.unwrap(),
+        &wrong,
+        &reading(),
+    )
+    .await
+    .unwrap();
     assert!(first.is_outdated(now_us, DAY_US), "its times are wrong");
+
     let begins_us = Stored::open(&target, first.backup).await.unwrap().begins_us();
     shop.add(1).await;
     shop.group(CATALOG).snapshot_now().await.unwrap();
     let cut = shop.cut().await;
     let now_us = cut.read_us;
-    let second = chain::make(&target, &about(), target.next_id(now_us / 1000).await.unwrap(), &cut, &reading()).await.unwrap();
-    assert!(Stored::newest(&target, Some(begins_us)).await.is_err(), "the first one only seems to reach the second");
+    let second = chain::make(
+        &target,
+        &about(),
+        target.next_id(now_us / 1000).await.unwrap(),
+        &cut,
+        &reading(),
+    )
+    .await
+    .unwrap();
+    assert!(
+        Stored::newest(&target, Some(begins_us)).await.is_err(),
+        "the first one only seems to reach the second"
+    );
+
     let newest = Stored::newest(&target, None).await.unwrap();
     assert_eq!((newest.backup, newest.manifest.began_us), (second.backup, now_us));
-    for chain in [second, Chain::resume(&target, &about(), &newest, 1_000).await.unwrap().unwrap()] {
-        assert!(!chain.is_outdated(now_us + DAY_US - 1, DAY_US) && chain.is_outdated(now_us + DAY_US, DAY_US));
+    for chain in [second, Chain::resume(&target, &about(), &newest, 1_000).await.unwrap().unwrap()]
+    {
+        assert!(
+            !chain.is_outdated(now_us + DAY_US - 1, DAY_US)
+                && chain.is_outdated(now_us + DAY_US, DAY_US)
+        );
     }
     shop.node.shutdown().await;
 }
@@ -254,7 +336,8 @@ async fn a_full_backup_has_what_happened_while_it_was_made() {
     let target = Target::in_memory(None);
     shop.add(40).await;
     shop.group(CATALOG).keep_entries_after(Some(0));
-    let begun = chain::begin(&target, &about(), id(1), &shop.cut().await, &reading()).await.unwrap();
+    let begun =
+        chain::begin(&target, &about(), id(1), &shop.cut().await, &reading()).await.unwrap();
     assert!(list(&target).await.unwrap().is_empty(), "it is not complete yet");
     let later = shop.add(60).await;
     begun.complete(&target, &shop.cut().await).await.unwrap();
@@ -270,7 +353,8 @@ async fn damaged_missing_and_moved_objects_are_refused() {
     shop.group(CATALOG).snapshot_now().await.unwrap();
     for key in [None, Some(Key::new([3; 32]))] {
         let target = Target::in_memory(key);
-        let mut made = chain::make(&target, &about(), id(1), &shop.cut().await, &reading()).await.unwrap();
+        let mut made =
+            chain::make(&target, &about(), id(1), &shop.cut().await, &reading()).await.unwrap();
         for _ in 0..2 {
             shop.add(5).await;
             made.add(&target, &shop.cut().await).await.unwrap();
@@ -284,14 +368,17 @@ async fn damaged_missing_and_moved_objects_are_refused() {
             name::round(id(1), 2),
         ];
         for name in &names {
-            let good = target.get(name).await.unwrap().unwrap_or_else(|| panic!("there is no {name}"));
+            let good =
+                target.get(name).await.unwrap().unwrap_or_else(|| panic!("there is no {name}"));
             for place in [0, good.len() / 2, good.len() - 1] {
                 let mut bad = good.to_vec();
                 bad[place] ^= 1;
                 target.put(name, bad.into()).await.unwrap();
-                // Without a key, nothing authenticates these two objects. Their frames have a checksum, but some bits of the container have
-                // no meaning.
-                let may_say_nothing = target.key().is_none() && place > 0 && (name.ends_with("head") || name.ends_with("manifest"));
+                // Without a key, nothing authenticates these two objects. Their frames have a
+                // checksum, but some bits of the container have no meaning.
+                let may_say_nothing = target.key().is_none()
+                    && place > 0
+                    && (name.ends_with("head") || name.ends_with("manifest"));
                 let is_refused = replayed(&target, id(1), u64::MAX).await.is_err();
                 assert!(is_refused || may_say_nothing, "{name} with another bit at {place}");
             }
@@ -301,9 +388,14 @@ async fn damaged_missing_and_moved_objects_are_refused() {
         }
         let second = target.get(&names[4]).await.unwrap().unwrap();
         target.put(&names[5], second).await.unwrap();
-        assert!(replayed(&target, id(1), u64::MAX).await.is_err(), "a round in the place of another");
+        assert!(
+            replayed(&target, id(1), u64::MAX).await.is_err(),
+            "a round in the place of another"
+        );
         target.remove(id(1)).await.unwrap();
-        assert!(list(&target).await.unwrap().is_empty() && target.backups().await.unwrap().is_empty());
+        assert!(
+            list(&target).await.unwrap().is_empty() && target.backups().await.unwrap().is_empty()
+        );
     }
     shop.node.shutdown().await;
 }
@@ -313,20 +405,27 @@ async fn damage_costs_only_what_comes_after_it() {
     let dir = tempfile::tempdir().unwrap();
     let mut shop = Shop::open(dir.path()).await;
     let target = Target::in_memory(Some(Key::new([3; 32])));
-    let mut made = chain::make(&target, &about(), id(1), &shop.cut().await, &reading()).await.unwrap();
+    let mut made =
+        chain::make(&target, &about(), id(1), &shop.cut().await, &reading()).await.unwrap();
     let mut ends = Vec::new();
     for _ in 0..2 {
         let digest = shop.add(5).await.last().unwrap().1;
         made.add(&target, &shop.cut().await).await.unwrap();
         ends.push((made.until_us(), digest));
     }
-    for (name, (good_us, digest)) in [(name::round(id(1), 2), ends[0]), (name::head(id(1)), ends[1])] {
+
+    for (name, (good_us, digest)) in
+        [(name::round(id(1), 2), ends[0]), (name::head(id(1)), ends[1])]
+    {
         let good = target.get(&name).await.unwrap().unwrap();
         let mut bad = good.to_vec();
         bad[good.len() / 2] ^= 1;
         target.put(&name, bad.into()).await.unwrap();
         let refusal = replayed(&target, id(1), good_us + 1).await.unwrap_err().to_string();
-        assert!(refusal.ends_with(&format!("--until {}", super::restore::format_time(good_us))), "{refusal}");
+        assert!(
+            refusal.ends_with(&format!("--until {}", super::restore::format_time(good_us))),
+            "{refusal}"
+        );
         assert_eq!(replayed(&target, id(1), good_us).await.unwrap().digest, digest, "{name}");
         target.put(&name, good).await.unwrap();
     }

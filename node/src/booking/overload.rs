@@ -1,12 +1,14 @@
-//! Load shedding: limits the holds that wait for an event group, so that those that are accepted stay fast.
+//! Load shedding: limits the holds that wait for an event group, so that those that are accepted
+//! stay fast.
 //!
-//! There is no limit until many holds have been slow for a second, so bursts and failovers cause no refusals. This is how CoDel (Nichols
-//! and Jacobson, 2012) recognises a standing queue. It can stand in two places: before the log, or in the sockets of a node that is short
-//! of CPU time. The limit then follows from Little's law: the holds that the group commits within the target latency. It ends after a
-//! second in which it was hardly needed. Payments are never limited.
+//! There is no limit until many holds have been slow for a second, so bursts and failovers cause no
+//! refusals. This is how CoDel (Nichols and Jacobson, 2012) recognises a standing queue. It can
+//! stand in two places: before the log, or in the sockets of a node that is short of CPU time. The
+//! limit then follows from Little's law: the holds that the group commits within the target
+//! latency. It ends after a second in which it was hardly needed. Payments are never limited.
 //!
-//! While there is a limit, the node also refuses holds that may have waited too long before it could read them, and sends fewer, larger
-//! batches (`docs/decisions/0026`).
+//! While there is a limit, the node also refuses holds that may have waited too long before it
+//! could read them, and sends fewer, larger batches (`docs/decisions/0026`).
 
 use std::time::{Duration, Instant};
 
@@ -14,31 +16,37 @@ use parking_lot::Mutex;
 
 use crate::process::scheduling;
 
-/// The limit is computed after each window of this length, or of the latency without load if that is longer.
+/// The limit is computed after each window of this length, or of the latency without load if that
+/// is longer.
 const WINDOW: Duration = Duration::from_millis(100);
 const WINDOW_MAX: Duration = Duration::from_millis(750);
 /// An overload begins once there has been a backlog for this much longer than there has been none.
 const ONSET: Duration = Duration::from_secs(1);
-/// Fewer holds than this fit into the next batch. They are slow because the machine is, and refusing them would not help.
+/// Fewer holds than this fit into the next batch. They are slow because the machine is, and
+/// refusing them would not help.
 const BACKLOG_MIN: u32 = 192;
 /// The limit is renewed or ends after each period of this length.
 const PERIOD: Duration = Duration::from_secs(1);
-/// The lowest limit, except to measure the latency without load. With fewer holds, batches are too small to be efficient.
+/// The lowest limit, except to measure the latency without load. With fewer holds, batches are too
+/// small to be efficient.
 const LIMIT_MIN: u32 = 80;
-/// With at most this many holds in flight, the fastest shows the latency without load, unless its thread is catching up.
+/// With at most this many holds in flight, the fastest shows the latency without load, unless its
+/// thread is catching up.
 const FEW: u32 = 32;
 /// The lowest target for the mean latency.
 const TARGET_MIN: Duration = Duration::from_millis(10);
-/// The target is at least this many times the latency without load, so that slow disks and distant nodes are no overload.
+/// The target is at least this many times the latency without load, so that slow disks and distant
+/// nodes are no overload.
 const TARGET_FACTOR: u32 = 3;
-/// During an overload, batches are this many times the latency without load apart, but at most [`PACE_MAX`]. The target is longer
-/// by twice that time.
+/// During an overload, batches are this many times the latency without load apart, but at most
+/// [`PACE_MAX`]. The target is longer by twice that time.
 const PACE_FACTOR: u32 = 4;
 const PACE_MAX: Duration = Duration::from_millis(20);
-/// A thread that has been busy for longer than this is behind: the holds that it reads may have waited that long.
+/// A thread that has been busy for longer than this is behind: the holds that it reads may have
+/// waited that long.
 const WAIT_MAX: Duration = Duration::from_millis(40);
-/// How long a busy thread refuses all holds to catch up. If that does not help, other requests may be the cause, so it accepts holds for
-/// the rest of [`CATCH_UP_EVERY`] before it tries again.
+/// How long a busy thread refuses all holds to catch up. If that does not help, other requests may
+/// be the cause, so it accepts holds for the rest of [`CATCH_UP_EVERY`] before it tries again.
 const CATCH_UP: Duration = Duration::from_millis(375);
 const CATCH_UP_EVERY: Duration = Duration::from_millis(500);
 
@@ -73,7 +81,8 @@ struct State {
     /// Applies only during an overload.
     limit: u32,
     overload: Option<Overload>,
-    /// Windows with a backlog add their length, and others subtract it. A single fast one does not show that the backlog is gone.
+    /// Windows with a backlog add their length, and others subtract it. A single fast one does not
+    /// show that the backlog is gone.
     backlog_for: Duration,
     /// The length of the last windows in a row in which no hold met the target.
     above_target_for: Duration,
@@ -82,7 +91,8 @@ struct State {
     window: Option<Window>,
 }
 
-/// The current period of an overload. It counts arrivals instead of commits, because a thread that catches up commits nothing.
+/// The current period of an overload. It counts arrivals instead of commits, because a thread that
+/// catches up commits nothing.
 struct Overload {
     until: Instant,
     /// The holds that the group committed per period when the overload began.
@@ -134,8 +144,8 @@ impl HoldLimiter {
 }
 
 impl HoldPermit<'_> {
-    /// Records that the ledger has replied. Holds that fail in other ways say nothing about the speed of the group. Returns the pace
-    /// of batches if there is an overload.
+    /// Records that the ledger has replied. Holds that fail in other ways say nothing about the
+    /// speed of the group. Returns the pace of batches if there is an overload.
     pub fn record_commit(self, now: Instant) -> Option<Pace> {
         let mut state = self.limiter.0.lock();
         state.record(self.arrival, now);
@@ -155,11 +165,13 @@ impl Overload {
         Self { until: now + PERIOD, capacity, admitted: 0, refused: 0, in_flight_max: 0 }
     }
 
-    /// Whether the period needed the limit. If few holds arrived, they came in a burst. If few were in flight, other requests kept the
-    /// threads busy, such as holds for a sold-out event.
+    /// Whether the period needed the limit. If few holds arrived, they came in a burst. If few were
+    /// in flight, other requests kept the threads busy, such as holds for a sold-out event.
     fn was_needed(&self) -> bool {
         let arrived = self.admitted.saturating_add(self.refused);
-        self.refused > self.admitted / 10 && arrived > self.capacity / 2 && self.in_flight_max >= FEW
+        self.refused > self.admitted / 10
+            && arrived > self.capacity / 2
+            && self.in_flight_max >= FEW
     }
 }
 
@@ -184,7 +196,9 @@ impl State {
         let limit = self.limit;
         let late = arrival.busy_for.checked_sub(WAIT_MAX);
         let Some(overload) = self.overload(arrival.at) else { return false };
-        let is_catching_up = late.is_some_and(|late| late.as_millis() % CATCH_UP_EVERY.as_millis() < CATCH_UP.as_millis());
+        let is_catching_up = late.is_some_and(|late| {
+            late.as_millis() % CATCH_UP_EVERY.as_millis() < CATCH_UP.as_millis()
+        });
         let is_refused = in_flight >= limit || is_catching_up;
         overload.in_flight_max = overload.in_flight_max.max(in_flight);
         overload.refused = overload.refused.saturating_add(is_refused.into());
@@ -197,6 +211,7 @@ impl State {
         if let Some(window) = self.window.take_if(|window| now >= window.since + length) {
             self.adjust(&window, now);
         }
+
         let window = self.window.get_or_insert(Window {
             since: now,
             count: 0,
@@ -217,22 +232,41 @@ impl State {
     fn adjust(&mut self, window: &Window, now: Instant) {
         let length = now.saturating_duration_since(window.since);
         let is_overloaded = self.overload(now).is_some();
-        // During an overload, few holds are also in flight while a thread catches up, and those are slow.
+        // During an overload, few holds are also in flight while a thread catches up, and those are
+        // slow.
         let is_measurement = window.in_flight_max <= FEW && (!is_overloaded || self.limit == FEW);
-        let unloaded = self.unloaded.filter(|_| !is_measurement).map_or(window.fastest, |known| known.min(window.fastest));
+        let unloaded = self
+            .unloaded
+            .filter(|_| !is_measurement)
+            .map_or(window.fastest, |known| known.min(window.fastest));
         self.unloaded = Some(unloaded);
+
         // A hold can wait for two batches: one of its node, and one of the leader.
         let target = TARGET_MIN.max(unloaded * TARGET_FACTOR) + 2 * self.pace();
-        // If even the fastest holds stay slow, the group itself may have become slower. A window with few holds shows that.
-        self.above_target_for = if is_overloaded && window.fastest > target { self.above_target_for + length } else { Duration::ZERO };
+        // If even the fastest holds stay slow, the group itself may have become slower. A window
+        // with few holds shows that.
+        self.above_target_for = if is_overloaded && window.fastest > target {
+            self.above_target_for + length
+        } else {
+            Duration::ZERO
+        };
         let committed_in = |time: Duration| (time * window.count).div_duration_f64(length) as u32;
-        self.limit = if self.above_target_for >= ONSET { FEW } else { committed_in(target).max(LIMIT_MIN) };
-        let waits_for_log = window.in_flight_max > BACKLOG_MIN && window.total / window.count > target;
+        self.limit =
+            if self.above_target_for >= ONSET { FEW } else { committed_in(target).max(LIMIT_MIN) };
+        let waits_for_log =
+            window.in_flight_max > BACKLOG_MIN && window.total / window.count > target;
+
         // Threads that hardly pause leave most of the backlog unread.
-        let waits_in_sockets = window.in_flight_max > LIMIT_MIN && window.read_late > window.count / 2;
+        let waits_in_sockets =
+            window.in_flight_max > LIMIT_MIN && window.read_late > window.count / 2;
         // A burst drains, and a long window contains a failover.
-        let has_backlog = (waits_for_log || waits_in_sockets) && !window.has_drained && length < ONSET;
-        self.backlog_for = if has_backlog { ONSET.min(self.backlog_for + length) } else { self.backlog_for.saturating_sub(length) };
+        let has_backlog =
+            (waits_for_log || waits_in_sockets) && !window.has_drained && length < ONSET;
+        self.backlog_for = if has_backlog {
+            ONSET.min(self.backlog_for + length)
+        } else {
+            self.backlog_for.saturating_sub(length)
+        };
         if self.backlog_for == ONSET {
             self.overload.get_or_insert(Overload::new(now, committed_in(PERIOD)));
         }
@@ -245,7 +279,8 @@ mod tests {
 
     use super::*;
 
-    /// A group in simulated time. It commits holds in order, at the earliest `delay_ms` after their arrival.
+    /// A group in simulated time. It commits holds in order, at the earliest `delay_ms` after their
+    /// arrival.
     struct Group<'a> {
         limiter: &'a HoldLimiter,
         now: Instant,
@@ -268,7 +303,15 @@ mod tests {
         fn new(limiter: &'a HoldLimiter) -> Self {
             let now = Instant::now();
             let waiting = VecDeque::new();
-            Self { limiter, now, waiting, commits_per_ms: 10, delay_ms: 2, busy_for: Duration::ZERO, pace: None }
+            Self {
+                limiter,
+                now,
+                waiting,
+                commits_per_ms: 10,
+                delay_ms: 2,
+                busy_for: Duration::ZERO,
+                pace: None,
+            }
         }
 
         fn run(&mut self, ms: u32, holds_per_ms: u32) -> Counts {
@@ -281,7 +324,9 @@ mod tests {
                         None => counts.refused += 1,
                     }
                 }
-                let is_due = |permit: &&HoldPermit<'_>| permit.arrival.at + Duration::from_millis(self.delay_ms) <= self.now;
+                let is_due = |permit: &&HoldPermit<'_>| {
+                    permit.arrival.at + Duration::from_millis(self.delay_ms) <= self.now
+                };
                 let due = self.waiting.iter().take(self.commits_per_ms).take_while(is_due).count();
                 for permit in self.waiting.drain(..due) {
                     counts.committed += 1;
@@ -300,9 +345,12 @@ mod tests {
         group.run(3_000, 20);
         let counts = group.run(10_000, 20);
         assert!(
-            counts.committed == 100_000 && counts.slowest <= TARGET_MIN + (2 * PACE_FACTOR + 1) * Duration::from_millis(group.delay_ms),
+            counts.committed == 100_000
+                && counts.slowest
+                    <= TARGET_MIN + (2 * PACE_FACTOR + 1) * Duration::from_millis(group.delay_ms),
             "{counts:?}"
         );
+
         // Bursts that exceed the limit do not keep it alive.
         for _ in 0..4 {
             group.run(1, 500);
@@ -318,20 +366,28 @@ mod tests {
         assert_eq!((group.run(2_000, 5).refused, group.pace.take()), (0, None));
         group.busy_for = Duration::ZERO;
         group.run(5_000, 20);
-        assert_eq!(group.pace.as_ref().map(|pace| pace.interval), Some(PACE_FACTOR * Duration::from_millis(group.delay_ms)));
+        assert_eq!(
+            group.pace.as_ref().map(|pace| pace.interval),
+            Some(PACE_FACTOR * Duration::from_millis(group.delay_ms))
+        );
         group.busy_for = CATCH_UP / 2;
         assert_eq!(group.run(50, 1).refused, 50, "although none is in flight");
         group.busy_for = CATCH_UP_EVERY;
         assert_eq!(group.run(50, 1).refused, 0, "other requests must not take all of the time");
         group.busy_for = CATCH_UP_EVERY + CATCH_UP / 2;
         assert_eq!(group.run(50, 1).refused, 50, "the thread tries again to catch up");
+
         let mut busy_at_times = || {
             group.busy_for = Duration::ZERO;
             group.run(20, 1);
             group.busy_for = CATCH_UP / 2;
             group.run(20, 1).refused
         };
-        assert_eq!((0..100).map(|_| busy_at_times()).collect::<Vec<_>>()[99], 0, "other requests do not keep the limit alive");
+        assert_eq!(
+            (0..100).map(|_| busy_at_times()).collect::<Vec<_>>()[99],
+            0,
+            "other requests do not keep the limit alive"
+        );
     }
 
     #[test]
@@ -345,10 +401,17 @@ mod tests {
             group.busy_for = Duration::ZERO;
             group.run(10, 20);
         }
+
         // The node decides these holds by itself, so it admits none.
-        let refuses = |us| limiter.shed(Arrival { at: group.now + Duration::from_micros(us), busy_for: CATCH_UP / 2 });
+        let refuses = |us| {
+            limiter
+                .shed(Arrival { at: group.now + Duration::from_micros(us), busy_for: CATCH_UP / 2 })
+        };
         group.waiting.clear();
-        assert_eq!((0..3_000_000).step_by(50).map(refuses).collect::<Vec<_>>().last(), Some(&false));
+        assert_eq!(
+            (0..3_000_000).step_by(50).map(refuses).collect::<Vec<_>>().last(),
+            Some(&false)
+        );
     }
 
     #[test]
@@ -381,7 +444,8 @@ mod tests {
         assert!(group.run(600, 10).refused > 0);
     }
 
-    /// A load balancer has a limited number of connections, so the holds in flight do not grow without bounds.
+    /// A load balancer has a limited number of connections, so the holds in flight do not grow
+    /// without bounds.
     #[test]
     fn a_backlog_is_an_overload_although_the_thread_pauses_at_times() {
         let limiter = HoldLimiter::default();

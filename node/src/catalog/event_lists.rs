@@ -1,5 +1,6 @@
-//! Published events in each order in which they are listed, updated as the catalog changes. A page costs only the events that it reads, and
-//! filters mostly compare numbers. The order follows from the replicated catalog, so it is the same on every node.
+//! Published events in each order in which they are listed, updated as the catalog changes. A page
+//! costs only the events that it reads, and filters mostly compare numbers. The order follows from
+//! the replicated catalog, so it is the same on every node.
 
 use std::collections::{BTreeSet, HashMap};
 use std::ops::Bound::{Excluded, Unbounded};
@@ -95,7 +96,8 @@ impl FilterFields {
     }
 }
 
-/// The local time of a time zone at a moment, as if that were UTC. For a zone that this node does not know, it is UTC.
+/// The local time of a time zone at a moment, as if that were UTC. For a zone that this node does
+/// not know, it is UTC.
 pub fn local_time(at: Timestamp, time_zone: &str) -> Timestamp {
     let offset = boxoffice_api::zones::local(at, time_zone).offset();
     Timestamp(at.0.saturating_add_signed(i64::from(offset.seconds()) * 1_000_000))
@@ -112,19 +114,28 @@ pub struct Unranked {
 }
 
 impl Popular {
-    /// Brings the lists up to date with the applied catalog. Changes are taken under the lock, so that a concurrent caller finds them
-    /// applied.
-    pub fn update<C: Deref<Target = CatalogLedger>>(&self, catalog: impl FnOnce() -> C, changed: impl FnOnce() -> Unranked) {
+    /// Brings the lists up to date with the applied catalog. Changes are taken under the lock, so
+    /// that a concurrent caller finds them applied.
+    pub fn update<C: Deref<Target = CatalogLedger>>(
+        &self,
+        catalog: impl FnOnce() -> C,
+        changed: impl FnOnce() -> Unranked,
+    ) {
         let mut orders = self.orders.lock();
         let changed = changed();
-        if orders.filled && !changed.everything && changed.events.is_empty() && changed.venues.is_empty() {
+        if orders.filled
+            && !changed.everything
+            && changed.events.is_empty()
+            && changed.venues.is_empty()
+        {
             return;
         }
         orders.update(&catalog(), changed);
     }
 
-    /// The next events of an order that match the filter and for which `passes` is true. Returns one more than `limit` if there are more.
-    /// Each comes with its rank. A collapsed series may have the rank of another of its dates.
+    /// The next events of an order that match the filter and for which `passes` is true. Returns
+    /// one more than `limit` if there are more. Each comes with its rank. A collapsed series may
+    /// have the rank of another of its dates.
     pub fn page(
         &self,
         filter: &EventFilter,
@@ -135,28 +146,37 @@ impl Popular {
     ) -> Vec<(Rank, EventId)> {
         let orders = self.orders.lock();
         let Some(wanted) = Wanted::new(filter, now, &orders.words) else { return Vec::new() };
-        let of_series: Option<BTreeSet<Rank>> =
-            filter.series.as_ref().map(|key| orders.dates(key).map(|line| line.rank(filter.sort).clone()).collect());
+        let of_series: Option<BTreeSet<Rank>> = filter
+            .series
+            .as_ref()
+            .map(|key| orders.dates(key).map(|line| line.rank(filter.sort).clone()).collect());
         let order = of_series.as_ref().unwrap_or(match filter.sort {
             Sort::Popular => &orders.popular,
             Sort::Start => &orders.soonest,
             Sort::Name => &orders.named,
         });
         let mut collapsed = HashMap::new();
-        let listed = order.range((after.map_or(Unbounded, Excluded), Unbounded)).filter_map(|rank| {
-            let line = orders.lines.get(&rank.event).filter(|line| wanted.fits(line))?;
-            let Some(key) = line.series.as_deref().filter(|_| filter.collapse) else {
-                return passes(rank.event).then(|| (rank.clone(), rank.event));
-            };
-            let (ranked, shown) = (*collapsed.entry(key).or_insert_with(|| orders.collapse(key, &wanted, &passes)))?;
-            (ranked == rank.event).then(|| (rank.clone(), shown))
-        });
+        let listed =
+            order.range((after.map_or(Unbounded, Excluded), Unbounded)).filter_map(|rank| {
+                let line = orders.lines.get(&rank.event).filter(|line| wanted.fits(line))?;
+                let Some(key) = line.series.as_deref().filter(|_| filter.collapse) else {
+                    return passes(rank.event).then(|| (rank.clone(), rank.event));
+                };
+                let (ranked, shown) = (*collapsed
+                    .entry(key)
+                    .or_insert_with(|| orders.collapse(key, &wanted, &passes)))?;
+                (ranked == rank.event).then(|| (rank.clone(), shown))
+            });
         listed.take(limit + 1).collect()
     }
 
     /// The number of dates of a series that are not over, apart from one event.
     pub fn more_dates(&self, series: &str, except: EventId, now: Timestamp) -> usize {
-        self.orders.lock().dates(series).filter(|line| line.over_at > now && line.soonest.event != except).count()
+        self.orders
+            .lock()
+            .dates(series)
+            .filter(|line| line.over_at > now && line.soonest.event != except)
+            .count()
     }
 }
 
@@ -165,11 +185,20 @@ impl Orders {
         self.series.get(series).into_iter().flatten().filter_map(|id| self.lines.get(id))
     }
 
-    /// The date that gives a series its rank, and the date that is shown; `None` if none matches. They differ only by demand, where a
-    /// series ranks as its most popular date. Neither depends on the cursor, so a series is on one page only.
-    fn collapse(&self, series: &str, wanted: &Wanted<'_>, passes: impl Fn(EventId) -> bool) -> Option<(EventId, EventId)> {
-        let mut dates: Vec<&FilterFields> = self.dates(series).filter(|line| wanted.fits(line)).collect();
-        let first = |dates: &[&FilterFields]| dates.iter().map(|line| line.soonest.event).find(|id| passes(*id));
+    /// The date that gives a series its rank, and the date that is shown; `None` if none matches.
+    /// They differ only by demand, where a series ranks as its most popular date. Neither depends
+    /// on the cursor, so a series is on one page only.
+    fn collapse(
+        &self,
+        series: &str,
+        wanted: &Wanted<'_>,
+        passes: impl Fn(EventId) -> bool,
+    ) -> Option<(EventId, EventId)> {
+        let mut dates: Vec<&FilterFields> =
+            self.dates(series).filter(|line| wanted.fits(line)).collect();
+        let first = |dates: &[&FilterFields]| {
+            dates.iter().map(|line| line.soonest.event).find(|id| passes(*id))
+        };
         dates.sort_unstable_by_key(|line| line.choice(wanted.now));
         let shown = first(&dates)?;
         if wanted.filter.sort != Sort::Popular {
@@ -185,8 +214,17 @@ impl Orders {
             catalog.events().for_each(|event| self.put(catalog, event));
             return;
         }
-        let moved = self.lines.iter().filter(|(_, line)| changed.venues.contains(&line.venue)).map(|(id, _)| *id);
-        let events: BTreeSet<EventId> = if changed.venues.is_empty() { changed.events } else { moved.chain(changed.events).collect() };
+
+        let moved = self
+            .lines
+            .iter()
+            .filter(|(_, line)| changed.venues.contains(&line.venue))
+            .map(|(id, _)| *id);
+        let events: BTreeSet<EventId> = if changed.venues.is_empty() {
+            changed.events
+        } else {
+            moved.chain(changed.events).collect()
+        };
         for id in events {
             self.remove(id);
             if let Some(event) = catalog.event(id) {
@@ -218,10 +256,16 @@ impl Orders {
         let summary = catalog.summary(event.id);
         let lowest = event.terms.prices.iter().min().copied().unwrap_or(0);
         let zone = catalog.venue(event.venue).map_or("", |venue| &venue.time_zone);
+
         // An event without a date comes last, and is not found under its old one.
         let start = event.expected_start();
         let line = FilterFields {
-            popular: Rank { primary: u64::MAX - catalog.demand(event.id).0, secondary: start.0, name: String::new(), event: event.id },
+            popular: Rank {
+                primary: u64::MAX - catalog.demand(event.id).0,
+                secondary: start.0,
+                name: String::new(),
+                event: event.id,
+            },
             soonest: Rank { primary: start.0, secondary: 0, name: String::new(), event: event.id },
             named: Rank { primary: 0, secondary: 0, name: name_rank(&event.name), event: event.id },
             city: self.word(catalog.venue(event.venue).map_or("", |venue| &venue.city)),
@@ -297,8 +341,12 @@ impl<'a> Wanted<'a> {
             && (filter.from.is_some() || filter.to.is_some() || line.over_at > self.now)
             && (!filter.available || line.available)
             && filter.currency.is_none_or(|currency| currency == line.currency)
-            && filter.min_price.is_none_or(|least| line.from_price.is_some_and(|price| price >= least))
-            && filter.max_price.is_none_or(|most| line.from_price.is_some_and(|price| price <= most))
+            && filter
+                .min_price
+                .is_none_or(|least| line.from_price.is_some_and(|price| price >= least))
+            && filter
+                .max_price
+                .is_none_or(|most| line.from_price.is_some_and(|price| price <= most))
     }
 }
 

@@ -1,7 +1,9 @@
-//! Calls to customers' webhooks: their signatures, the addresses that may be called, and the request itself.
+//! Calls to customers' webhooks: their signatures, the addresses that may be called, and the
+//! request itself.
 //!
-//! The format is that of [Standard Webhooks](https://www.standardwebhooks.com): headers `webhook-id`, `webhook-timestamp` and
-//! `webhook-signature`, an HMAC-SHA256 over `id.timestamp.body`.
+//! The format is that of [Standard Webhooks](https://www.standardwebhooks.com): headers
+//! `webhook-id`, `webhook-timestamp` and `webhook-signature`, an HMAC-SHA256 over
+//! `id.timestamp.body`.
 
 mod address;
 mod sender;

@@ -1,4 +1,5 @@
-//! This node's certificates: loaded at the start, reloaded when their files change, with warnings before they expire.
+//! This node's certificates: loaded at the start, reloaded when their files change, with warnings
+//! before they expire.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -13,7 +14,8 @@ use boxoffice_tls::files::{KeyFiles, PeerFiles};
 use boxoffice_tls::now_s;
 use boxoffice_tls::peers::Peers;
 
-/// How often the files are checked, so that a replaced certificate is loaded even without a new connection.
+/// How often the files are checked, so that a replaced certificate is loaded even without a new
+/// connection.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
 /// How often the warning about a certificate is repeated.
 const LOG_INTERVAL: Duration = Duration::from_secs(12 * 3600);
@@ -28,17 +30,22 @@ pub struct Certificates {
 }
 
 impl Certificates {
-    /// Loads the files that the configuration names. An expired certificate is not an error here: the node can still serve whatever needs
-    /// no other node.
+    /// Loads the files that the configuration names. An expired certificate is not an error here:
+    /// the node can still serve whatever needs no other node.
     ///
     /// # Errors
     /// When files are missing, do not match, or belong to another node.
     pub fn open(config: &Config) -> anyhow::Result<Self> {
-        let key_files =
-            |certificate: &std::path::Path, key: &std::path::Path| KeyFiles { certificate: certificate.into(), key: key.into() };
+        let key_files = |certificate: &std::path::Path, key: &std::path::Path| KeyFiles {
+            certificate: certificate.into(),
+            key: key.into(),
+        };
         let peers = config.tls.peers.as_ref().map(|files| {
-            let files = PeerFiles { ca: files.ca.clone(), own: key_files(&files.certificate, &files.key) };
-            Peers::open(files, &peer_name(&config.cluster, config.node)).map(Arc::new).context("tls.peers")
+            let files =
+                PeerFiles { ca: files.ca.clone(), own: key_files(&files.certificate, &files.key) };
+            Peers::open(files, &peer_name(&config.cluster, config.node))
+                .map(Arc::new)
+                .context("tls.peers")
         });
         let clients = config.tls.clients.as_ref().map(|files| {
             let files = key_files(&files.certificate, &files.key);
@@ -53,7 +60,13 @@ impl Certificates {
         if let Some(peers) = &self.peers {
             shown.push(("peers", peers.certificate()));
             // While one CA replaces another, the newer one counts.
-            shown.extend(peers.authorities().into_iter().max_by_key(|ca| ca.not_after_s).map(|ca| ("ca", ca)));
+            shown.extend(
+                peers
+                    .authorities()
+                    .into_iter()
+                    .max_by_key(|ca| ca.not_after_s)
+                    .map(|ca| ("ca", ca)),
+            );
         }
         shown.extend(self.clients.as_ref().map(|clients| ("clients", clients.certificate())));
         shown
@@ -70,17 +83,31 @@ pub fn check(config: &Config) -> anyhow::Result<Vec<String>> {
     let lapsed: Vec<String> = certificates
         .current()
         .iter()
-        .filter_map(|(of, one)| one.why_invalid(now).map(|lapse| format!("the certificate of tls ({of}): {lapse}")))
+        .filter_map(|(of, one)| {
+            one.why_invalid(now).map(|lapse| format!("the certificate of tls ({of}): {lapse}"))
+        })
         .collect();
     if !lapsed.is_empty() {
         bail!("{}", lapsed.join("; "));
     }
-    let mut notes: Vec<String> = certificates.current().iter().filter_map(|(of, one)| expiry_warning(of, one, now)).collect();
-    let own = config.members.iter().find(|member| member.node == config.node).and_then(|member| host(&member.http));
+
+    let mut notes: Vec<String> = certificates
+        .current()
+        .iter()
+        .filter_map(|(of, one)| expiry_warning(of, one, now))
+        .collect();
+    let own = config
+        .members
+        .iter()
+        .find(|member| member.node == config.node)
+        .and_then(|member| host(&member.http));
     if let (Some(clients), Some(host)) = (&certificates.clients, own)
         && !clients.certificate().covers(host)
     {
-        notes.push(format!("the certificate of tls.clients does not cover {host}, the address that this node gives to clients"));
+        notes.push(format!(
+            "the certificate of tls.clients does not cover {host}, the address that this node \
+             gives to clients"
+        ));
     }
     Ok(notes)
 }
@@ -91,7 +118,9 @@ pub async fn watch(certificates: Arc<Certificates>) {
     loop {
         for (of, certificate) in certificates.current() {
             let Some(text) = expiry_warning(of, &certificate, now_s()) else { continue };
-            let known = warned.get(of).is_some_and(|(end, when)| *end == certificate.not_after_s && when.elapsed() < LOG_INTERVAL);
+            let known = warned.get(of).is_some_and(|(end, when)| {
+                *end == certificate.not_after_s && when.elapsed() < LOG_INTERVAL
+            });
             if !known {
                 tracing::warn!(of, "{text}");
                 warned.insert(of, (certificate.not_after_s, Instant::now()));
@@ -109,7 +138,8 @@ fn expiry_warning(of: &str, certificate: &Certificate, now_s: u64) -> Option<Str
     }
     let left = u64::try_from(left).ok().filter(|_| left < WARN_BEFORE_S)?;
     Some(format!(
-        "the certificate of tls ({of}) expires in {}: renew it, for example with `boxoffice cluster cert renew`",
+        "the certificate of tls ({of}) expires in {}: renew it, for example with `boxoffice \
+         cluster cert renew`",
         format_duration(left)
     ))
 }
@@ -130,15 +160,30 @@ mod tests {
     #[test]
     fn warnings_start_thirty_days_before_the_end() {
         let day = 86_400;
-        let certificate = Certificate { names: Vec::new(), addresses: Vec::new(), not_before_s: 0, not_after_s: 100 * day };
+        let certificate = Certificate {
+            names: Vec::new(),
+            addresses: Vec::new(),
+            not_before_s: 0,
+            not_after_s: 100 * day,
+        };
         assert_eq!(expiry_warning("peers", &certificate, 69 * day), None);
-        assert!(expiry_warning("peers", &certificate, 71 * day).unwrap().contains("expires in 29 days"));
-        assert!(expiry_warning("peers", &certificate, 103 * day).unwrap().contains("expired 3 days ago"));
+        assert!(
+            expiry_warning("peers", &certificate, 71 * day).unwrap().contains("expires in 29 days")
+        );
+        assert!(
+            expiry_warning("peers", &certificate, 103 * day)
+                .unwrap()
+                .contains("expired 3 days ago")
+        );
     }
 
     #[test]
     fn the_host_is_between_scheme_and_port() {
-        for (url, expected) in [("https://a.example:7480/x", "a.example"), ("http://[::1]:80", "[::1]"), ("https://b", "b")] {
+        for (url, expected) in [
+            ("https://a.example:7480/x", "a.example"),
+            ("http://[::1]:80", "[::1]"),
+            ("https://b", "b"),
+        ] {
             assert_eq!(host(url), Some(expected));
         }
     }

@@ -1,11 +1,13 @@
-//! The settings that must be the same on all nodes, as fingerprints that the nodes compare. The values never leave their node.
+//! The settings that must be the same on all nodes, as fingerprints that the nodes compare. The
+//! values never leave their node.
 
 use std::collections::BTreeMap;
 
 use boxoffice_cluster_config::file::Config;
 
-/// A node where one of these differs from the majority cannot serve clients: other nodes refuse its tokens and tickets, it looks for events
-/// in the wrong groups, or it cannot take payments. Any other difference only degrades something, and `boxoffice doctor` warns about it.
+/// A node where one of these differs from the majority cannot serve clients: other nodes refuse its
+/// tokens and tickets, it looks for events in the wrong groups, or it cannot take payments. Any
+/// other difference only degrades something, and `boxoffice doctor` warns about it.
 pub const ESSENTIAL: [&str; 3] = ["groups", "payment.provider", "secret_file"];
 
 /// The fingerprint of each setting, by its name in the configuration.
@@ -13,7 +15,9 @@ pub fn fingerprints(config: &Config, secret: &[u8; 32]) -> BTreeMap<String, u64>
     let payment = &config.payment;
     let media = &config.media;
     let backup = &config.backup;
-    let bucket = |s3: &Option<boxoffice_cluster_config::media::Bucket>| s3.as_ref().map(|s3| (s3.endpoint.clone(), s3.bucket.clone()));
+    let bucket = |s3: &Option<boxoffice_cluster_config::media::Bucket>| {
+        s3.as_ref().map(|s3| (s3.endpoint.clone(), s3.bucket.clone()))
+    };
     let values = [
         ("groups", format!("{:?}", config.groups)),
         ("secret_file", format!("{secret:?}")),
@@ -28,7 +32,16 @@ pub fn fingerprints(config: &Config, secret: &[u8; 32]) -> BTreeMap<String, u64>
         ("media.base_url", media.base().to_owned()),
         ("media.s3", format!("{:?}", bucket(&media.s3))),
         ("public_url", format!("{:?}", config.public_url)),
-        ("backup", format!("{} {} {} {:?}", backup.enabled, backup.interval_hours, backup.ship_interval_s, bucket(&backup.s3))),
+        (
+            "backup",
+            format!(
+                "{} {} {} {:?}",
+                backup.enabled,
+                backup.interval_hours,
+                backup.ship_interval_s,
+                bucket(&backup.s3)
+            ),
+        ),
         ("backup.key_file", backup.key_file.is_some().to_string()),
     ];
     values.into_iter().map(|(name, value)| (name.to_owned(), fingerprint(name, &value))).collect()
@@ -36,7 +49,8 @@ pub fn fingerprints(config: &Config, secret: &[u8; 32]) -> BTreeMap<String, u64>
 
 /// A one-way function. The secret has 256 random bits, so it cannot be found by trying.
 fn fingerprint(name: &str, value: &str) -> u64 {
-    let key = blake3::derive_key("boxoffice 2026 fingerprint of a shared setting", value.as_bytes());
+    let key =
+        blake3::derive_key("boxoffice 2026 fingerprint of a shared setting", value.as_bytes());
     let hash = blake3::keyed_hash(&key, name.as_bytes());
     hash.as_bytes().first_chunk().map_or(0, |bytes| u64::from_le_bytes(*bytes))
 }
@@ -47,7 +61,8 @@ mod tests {
 
     const EXAMPLE: &str = include_str!("../../../cluster-config/examples/three-nodes.toml");
 
-    /// If one changed, the first upgraded node would never get ready. If a `Debug` text has changed, write out the old one above.
+    /// If one changed, the first upgraded node would never get ready. If a `Debug` text has
+    /// changed, write out the old one above.
     #[test]
     fn essential_fingerprints_are_the_same_in_every_version() {
         let mut config = Config::parse(EXAMPLE).unwrap();
@@ -55,22 +70,34 @@ mod tests {
         for provider in ["None", "Sandbox", "Stripe"] {
             config.payment.provider = provider.to_lowercase().try_into().unwrap();
             let provider = format!("{provider} Some(\"https://api.stripe.com\")");
-            for (name, text) in ESSENTIAL.into_iter().zip(["GroupCounts { events: 8, users: 4 }", provider.as_str(), secret.as_str()]) {
-                assert_eq!(fingerprints(&config, &[1; 32])[name], fingerprint(name, text), "{name}");
+            for (name, text) in ESSENTIAL.into_iter().zip([
+                "GroupCounts { events: 8, users: 4 }",
+                provider.as_str(),
+                secret.as_str(),
+            ]) {
+                assert_eq!(
+                    fingerprints(&config, &[1; 32])[name],
+                    fingerprint(name, text),
+                    "{name}"
+                );
             }
         }
     }
 
     #[test]
     fn nodes_of_one_cluster_agree_and_a_different_secret_is_detected() {
-        let [one, two] = [EXAMPLE, &EXAMPLE.replacen("node = 1", "node = 2", 1)].map(|text| Config::parse(text).unwrap());
+        let [one, two] = [EXAMPLE, &EXAMPLE.replacen("node = 1", "node = 2", 1)]
+            .map(|text| Config::parse(text).unwrap());
         let expected = fingerprints(&one, &[1; 32]);
         assert_eq!(fingerprints(&two, &[1; 32]), expected);
         assert!(ESSENTIAL.iter().all(|name| expected.contains_key(*name)));
         let other = fingerprints(&one, &[2; 32]);
-        let differ: Vec<&String> = expected.keys().filter(|name| expected[*name] != other[*name]).collect();
+        let differ: Vec<&String> =
+            expected.keys().filter(|name| expected[*name] != other[*name]).collect();
         assert_eq!(differ, ["secret_file"]);
-        let free = Config::parse(EXAMPLE).map(|config| Config { payment: Default::default(), ..config }).unwrap();
+        let free = Config::parse(EXAMPLE)
+            .map(|config| Config { payment: Default::default(), ..config })
+            .unwrap();
         assert_ne!(fingerprints(&free, &[1; 32])["payment.provider"], expected["payment.provider"]);
     }
 }

@@ -1,5 +1,5 @@
-//! Writes e-mails as `.eml` files into a directory. Each file appears complete, under a name that sorts by time. The program that sends it
-//! must delete it.
+//! Writes e-mails as `.eml` files into a directory. Each file appears complete, under a name that
+//! sorts by time. The program that sends it must delete it.
 
 use std::fs::{self, File};
 use std::io::{self, Write};
@@ -28,8 +28,12 @@ impl Mailer for FileMailer {
     async fn send(&self, email: Email) -> Result<(), SendError> {
         let dir = self.dir.clone();
         let message = self.sender.message(&recipient(&email)?, &email, true)?;
-        let written = tokio::task::spawn_blocking(move || write(&dir, &message)).await.unwrap_or_else(|error| Err(io::Error::other(error)));
-        written.map_err(|error| SendError::Unavailable(format!("cannot write to {}: {error}", self.dir.display())))
+        let written = tokio::task::spawn_blocking(move || write(&dir, &message))
+            .await
+            .unwrap_or_else(|error| Err(io::Error::other(error)));
+        written.map_err(|error| {
+            SendError::Unavailable(format!("cannot write to {}: {error}", self.dir.display()))
+        })
     }
 
     async fn probe(&self) -> Result<String, SendError> {
@@ -63,12 +67,29 @@ mod tests {
         let dir = std::env::temp_dir().join(format!("boxoffice-mail-{}", new_id::entropy()));
         let mailer = FileMailer::new(
             dir.clone(),
-            Sender::new(&Mail { from: Some("tickets@example.org".into()), ..Mail::default() }, &Default::default()).unwrap(),
+            Sender::new(
+                &Mail { from: Some("tickets@example.org".into()), ..Mail::default() },
+                &Default::default(),
+            )
+            .unwrap(),
         );
-        mailer.send(english().email("ada@example.org".into(), "reset", &args!(link = "https://x/#/reset/abc"))).await.unwrap();
+        mailer
+            .send(english().email(
+                "ada@example.org".into(),
+                "reset",
+                &args!(link = "https://x/#/reset/abc"),
+            ))
+            .await
+            .unwrap();
         mailer.send(Email::new("bob@example.org".into(), "x", String::new())).await.unwrap();
-        let names: Vec<PathBuf> = fs::read_dir(&dir).unwrap().map(|entry| entry.unwrap().path()).collect();
-        assert!(names.len() == 2 && names.iter().all(|name| name.extension().is_some_and(|kind| kind == "eml")), "{names:?}");
+        let names: Vec<PathBuf> =
+            fs::read_dir(&dir).unwrap().map(|entry| entry.unwrap().path()).collect();
+        assert!(
+            names.len() == 2
+                && names.iter().all(|name| name.extension().is_some_and(|kind| kind == "eml")),
+            "{names:?}"
+        );
+
         let mut texts = names.iter().map(|name| fs::read_to_string(name).unwrap());
         let text = texts.find(|text| text.contains("To: ada@example.org\r\n")).unwrap();
         let (head, body) = text.split_once("\r\n\r\n").unwrap();

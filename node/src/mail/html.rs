@@ -1,4 +1,5 @@
-//! The HTML form of an e-mail. It is derived from the plain text, so the two cannot disagree. It loads nothing from the network.
+//! The HTML form of an e-mail. It is derived from the plain text, so the two cannot disagree. It
+//! loads nothing from the network.
 
 use askama::Template;
 use boxoffice_cluster_config::site::Site;
@@ -23,13 +24,18 @@ struct Layout<'a> {
 
 impl Layout<'_> {
     /// The style of headlines, with fonts that most devices have.
-    const HEADLINE: &'static str =
-        "font-family:'Avenir Next Condensed','Arial Narrow',sans-serif-condensed,Arial,sans-serif;font-weight:800;line-height:1";
+    const HEADLINE: &'static str = "font-family:'Avenir Next Condensed','Arial \
+                                    Narrow',sans-serif-condensed,Arial,sans-serif;font-weight:800;\
+                                    line-height:1";
 }
 
 /// `images` has the content id of each ticket's code.
 pub fn render(texts: &Texts, site: &Site, email: &Email, images: &[String]) -> String {
-    let (before, after) = match email.button.as_ref().and_then(|button| Some((button, email.text.rsplit_once(&button.url)?))) {
+    let (before, after) = match email
+        .button
+        .as_ref()
+        .and_then(|button| Some((button, email.text.rsplit_once(&button.url)?)))
+    {
         // The button replaces the line with its link, and a line that only announces it.
         Some((button, (before, after))) => {
             let before = before.rsplit_once('\n').map_or("", |(lines, _)| lines).trim_end();
@@ -41,7 +47,17 @@ pub fn render(texts: &Texts, site: &Site, email: &Email, images: &[String]) -> S
     let seller = texts.seller_lines(site);
     let legal_pages = texts.legal_pages(site);
     let code_label = texts.get("ticket-code");
-    Layout { site, email, seller, legal_pages, code_label, before: paragraphs(before), after: paragraphs(after), tickets }.to_string()
+    Layout {
+        site,
+        email,
+        seller,
+        legal_pages,
+        code_label,
+        before: paragraphs(before),
+        after: paragraphs(after),
+        tickets,
+    }
+    .to_string()
 }
 
 fn paragraphs(text: &str) -> Vec<&str> {
@@ -57,10 +73,26 @@ mod tests {
     #[test]
     fn the_link_becomes_a_button_and_text_stays_text() {
         let orders = "<b>Aida</b>\nhttps://evil.example\n\n";
-        let email = english().email("a@b".into(), "guest-tickets", &args!(reason = "", link = "https://x/#/guest/t", orders));
+        let email = english().email(
+            "a@b".into(),
+            "guest-tickets",
+            &args!(reason = "", link = "https://x/#/guest/t", orders),
+        );
         let html = render(&english(), &Site::default(), &email, &[]);
-        assert!(html.contains("<a href=\"https://x/#/guest/t\"") && html.matches("<a ").count() == 1, "{html}");
-        assert!(html.contains("Aida") && !html.contains("<b>") && html.contains("<br/>https://evil.example"), "{html}");
-        assert!(html.matches("View your tickets").count() == 1 && html.contains("Anyone with this link"), "{html}");
+        assert!(
+            html.contains("<a href=\"https://x/#/guest/t\"") && html.matches("<a ").count() == 1,
+            "{html}"
+        );
+        assert!(
+            html.contains("Aida")
+                && !html.contains("<b>")
+                && html.contains("<br/>https://evil.example"),
+            "{html}"
+        );
+        assert!(
+            html.matches("View your tickets").count() == 1
+                && html.contains("Anyone with this link"),
+            "{html}"
+        );
     }
 }

@@ -9,7 +9,13 @@ use super::Email;
 use super::notices::about_event;
 use crate::texts::{Texts, args};
 
-pub fn render(texts: &Texts, to: String, event: &EventView, incident: Incident, base_url: &str) -> Email {
+pub fn render(
+    texts: &Texts,
+    to: String,
+    event: &EventView,
+    incident: Incident,
+    base_url: &str,
+) -> Email {
     let id = match incident.kind {
         IncidentKind::RefundFailed => "incident-refund",
         IncidentKind::Dispute(DisputeState::Inquiry) => "incident-inquiry",
@@ -18,9 +24,16 @@ pub fn render(texts: &Texts, to: String, event: &EventView, incident: Incident, 
         IncidentKind::Dispute(DisputeState::Lost) => "incident-lost",
         IncidentKind::Dispute(DisputeState::Won) => "incident-won",
     };
-    let amount = texts.money(Money { amount: incident.amount, currency: event.event.terms.currency });
+    let amount =
+        texts.money(Money { amount: incident.amount, currency: event.event.terms.currency });
     let subject = texts.get(&format!("{id}.subject"));
     let text = texts.format(id, &args!(amount));
     let link = format!("{base_url}/console/e/{}/orders/{}", event.event.id, incident.order);
-    about_event(texts, to, event, "incident", args!(subject, text, link, order = incident.order.to_string()))
+    about_event(
+        texts,
+        to,
+        event,
+        "incident",
+        args!(subject, text, link, order = incident.order.to_string()),
+    )
 }

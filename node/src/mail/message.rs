@@ -28,7 +28,8 @@ impl Sender {
     /// When `from`, `reply_to` or the language is not valid.
     pub fn new(config: &Mail, site: &Site) -> anyhow::Result<Self> {
         let from = mailbox("from", config.from.as_deref().unwrap_or("boxoffice@localhost"))?;
-        let reply_to = config.reply_to.as_deref().map(|text| mailbox("reply_to", text)).transpose()?;
+        let reply_to =
+            config.reply_to.as_deref().map(|text| mailbox("reply_to", text)).transpose()?;
         Ok(Self { from, reply_to, site: site.clone(), texts: Texts::of(&site.language)? })
     }
 
@@ -37,51 +38,90 @@ impl Sender {
     }
 
     /// The complete message. `allows_8bit` says whether its text may have bytes that are not ASCII.
-    pub fn message(&self, to: &Address, email: &Email, allows_8bit: bool) -> Result<Vec<u8>, SendError> {
+    pub fn message(
+        &self,
+        to: &Address,
+        email: &Email,
+        allows_8bit: bool,
+    ) -> Result<Vec<u8>, SendError> {
         let mut message = Message::builder()
-            .envelope(Envelope::new(Some(self.address().clone()), vec![to.clone()]).map_err(undeliverable)?)
+            .envelope(
+                Envelope::new(Some(self.address().clone()), vec![to.clone()])
+                    .map_err(undeliverable)?,
+            )
             .from(self.from.clone())
             .to(to.clone().into())
             .subject(email.subject.replace(char::is_control, " "))
             .message_id(Some(format!("<{:032x}@{}>", new_id::entropy(), self.address().domain())))
-            .raw_header(HeaderValue::new(HeaderName::new_from_ascii_str("Auto-Submitted"), "auto-generated".into()));
+            .raw_header(HeaderValue::new(
+                HeaderName::new_from_ascii_str("Auto-Submitted"),
+                "auto-generated".into(),
+            ));
         if let Some(reply_to) = &self.reply_to {
             message = message.reply_to(reply_to.clone());
         }
-        let text = SinglePart::builder().header(ContentType::TEXT_PLAIN).body(body(&self.text(email), allows_8bit));
+
+        let text = SinglePart::builder()
+            .header(ContentType::TEXT_PLAIN)
+            .body(body(&self.text(email), allows_8bit));
         let forms = MultiPart::alternative().singlepart(text).multipart(self.html(email)?);
-        Ok(message.multipart(with_attachments(&self.texts, forms, email)?).map_err(undeliverable)?.formatted())
+        Ok(message
+            .multipart(with_attachments(&self.texts, forms, email)?)
+            .map_err(undeliverable)?
+            .formatted())
     }
 
     /// The plain text, with the seller and the legal pages as its signature.
     fn text(&self, email: &Email) -> String {
         let mut lines = self.texts.seller_lines(&self.site);
-        lines.extend(self.texts.legal_pages(&self.site).iter().map(|(title, url)| format!("{title}: {url}")));
-        if lines.is_empty() { email.text.clone() } else { format!("{}\n\n-- \n{}\n", email.text.trim_end(), lines.join("\n")) }
+        lines.extend(
+            self.texts.legal_pages(&self.site).iter().map(|(title, url)| format!("{title}: {url}")),
+        );
+        if lines.is_empty() {
+            email.text.clone()
+        } else {
+            format!("{}\n\n-- \n{}\n", email.text.trim_end(), lines.join("\n"))
+        }
     }
 
     /// The HTML form, with the codes of its tickets as inline images.
     fn html(&self, email: &Email) -> Result<MultiPart, SendError> {
-        let ids: Vec<String> = email.tickets.iter().map(|_| format!("{:032x}@{}", new_id::entropy(), self.address().domain())).collect();
+        let ids: Vec<String> = email
+            .tickets
+            .iter()
+            .map(|_| format!("{:032x}@{}", new_id::entropy(), self.address().domain()))
+            .collect();
         let html = SinglePart::builder().header(ContentType::TEXT_HTML);
-        let mut parts = MultiPart::related().singlepart(html.body(base64(html::render(&self.texts, &self.site, email, &ids).as_bytes())));
+        let mut parts = MultiPart::related().singlepart(
+            html.body(base64(html::render(&self.texts, &self.site, email, &ids).as_bytes())),
+        );
         for (ticket, id) in email.tickets.iter().zip(ids) {
-            parts = parts
-                .singlepart(Attachment::new_inline(id).body(base64(&ticket.png), ContentType::parse("image/png").map_err(undeliverable)?));
+            parts = parts.singlepart(Attachment::new_inline(id).body(
+                base64(&ticket.png),
+                ContentType::parse("image/png").map_err(undeliverable)?,
+            ));
         }
         Ok(parts)
     }
 }
 
-/// Attaches the pages of an e-mail's tickets. Each is a file, so that buyers can pass them on one by one.
-fn with_attachments(texts: &Texts, forms: MultiPart, email: &Email) -> Result<MultiPart, SendError> {
+/// Attaches the pages of an e-mail's tickets. Each is a file, so that buyers can pass them on one
+/// by one.
+fn with_attachments(
+    texts: &Texts,
+    forms: MultiPart,
+    email: &Email,
+) -> Result<MultiPart, SendError> {
     if email.tickets.is_empty() {
         return Ok(forms);
     }
     let mut parts = MultiPart::mixed().multipart(forms);
     for (at, ticket) in email.tickets.iter().enumerate() {
         let kind = ContentType::parse("application/pdf").map_err(undeliverable)?;
-        parts = parts.singlepart(Attachment::new(texts.format("ticket-file", &args!(number = at + 1))).body(base64(&ticket.pdf), kind));
+        parts = parts.singlepart(
+            Attachment::new(texts.format("ticket-file", &args!(number = at + 1)))
+                .body(base64(&ticket.pdf), kind),
+        );
     }
     Ok(parts)
 }
@@ -97,8 +137,16 @@ pub fn undeliverable(why: impl std::fmt::Display) -> SendError {
 }
 
 fn mailbox(setting: &str, text: &str) -> anyhow::Result<Mailbox> {
-    let parsed = text.parse::<Mailbox>().ok().and_then(|mailbox| Some(Mailbox::new(mailbox.name, with_ascii_domain(&mailbox.email)?)));
-    parsed.with_context(|| format!("mail.{setting} = {text:?}: write name@host, or Name <name@host>; put a name with a comma in quotes"))
+    let parsed = text
+        .parse::<Mailbox>()
+        .ok()
+        .and_then(|mailbox| Some(Mailbox::new(mailbox.name, with_ascii_domain(&mailbox.email)?)));
+    parsed.with_context(|| {
+        format!(
+            "mail.{setting} = {text:?}: write name@host, or Name <name@host>; put a name with a \
+             comma in quotes"
+        )
+    })
 }
 
 /// The address with its domain in punycode, which every mail server understands.
@@ -107,16 +155,26 @@ fn with_ascii_domain(address: &Address) -> Option<Address> {
 }
 
 fn base64(bytes: &[u8]) -> Body {
-    Body::new_with_encoding(bytes.to_vec(), ContentTransferEncoding::Base64).unwrap_or_else(Body::new)
+    Body::new_with_encoding(bytes.to_vec(), ContentTransferEncoding::Base64)
+        .unwrap_or_else(Body::new)
 }
 
-/// The text is encoded only if it must be. An encoding splits long lines, and people copy links from the files of a development cluster.
+/// The text is encoded only if it must be. An encoding splits long lines, and people copy links
+/// from the files of a development cluster.
 fn body(text: &str, allows_8bit: bool) -> Body {
-    let is_plain = |line: &str| line.len() <= LINE_BYTES_MAX && !line.contains(['\r', '\0']) && (allows_8bit || line.is_ascii());
+    let is_plain = |line: &str| {
+        line.len() <= LINE_BYTES_MAX
+            && !line.contains(['\r', '\0'])
+            && (allows_8bit || line.is_ascii())
+    };
     if !text.split('\n').all(is_plain) {
         return Body::new(text.to_owned());
     }
-    let encoding = if text.is_ascii() { ContentTransferEncoding::SevenBit } else { ContentTransferEncoding::EightBit };
+    let encoding = if text.is_ascii() {
+        ContentTransferEncoding::SevenBit
+    } else {
+        ContentTransferEncoding::EightBit
+    };
     Body::dangerous_pre_encoded(text.replace('\n', "\r\n").into_bytes(), encoding)
 }
 
@@ -126,15 +184,27 @@ mod tests {
 
     fn written(config: &Mail, to: &str, subject: &str, text: &str) -> Result<String, SendError> {
         let email = Email::new(to.into(), subject, text.into());
-        Ok(String::from_utf8(Sender::new(config, &Site::default()).unwrap().message(&recipient(&email)?, &email, false)?).unwrap())
+        Ok(String::from_utf8(Sender::new(config, &Site::default()).unwrap().message(
+            &recipient(&email)?,
+            &email,
+            false,
+        )?)
+        .unwrap())
     }
 
     #[test]
     fn both_forms_name_the_seller() {
-        let site = Site { seller_name: Some("Arena Ltd".into()), legal_notice_url: Some("https://x/legal".into()), ..Site::default() };
+        let site = Site {
+            seller_name: Some("Arena Ltd".into()),
+            legal_notice_url: Some("https://x/legal".into()),
+            ..Site::default()
+        };
         let email = Email::new("a@b".into(), "x", String::new());
-        for (language, seller) in [("en", "Seller: Arena Ltd"), ("de", "Verk\u{e4}ufer: Arena Ltd")] {
-            let sender = Sender::new(&Mail::default(), &Site { language: language.into(), ..site.clone() }).unwrap();
+        for (language, seller) in [("en", "Seller: Arena Ltd"), ("de", "Verk\u{e4}ufer: Arena Ltd")]
+        {
+            let sender =
+                Sender::new(&Mail::default(), &Site { language: language.into(), ..site.clone() })
+                    .unwrap();
             let html = html::render(&sender.texts, &sender.site, &email, &[]);
             assert!(html.contains(&format!("<html lang=\"{language}\">")));
             for form in [sender.text(&email), html] {
@@ -146,26 +216,48 @@ mod tests {
     #[test]
     fn headers_cannot_be_forged() {
         assert!(written(&Mail::default(), "a@b\r\nBcc: all@b", "x", "").is_err());
-        assert!(!written(&Mail::default(), "a@b", "x\r\nBcc: all@b", "").unwrap().contains("\nBcc"));
+        assert!(
+            !written(&Mail::default(), "a@b", "x\r\nBcc: all@b", "").unwrap().contains("\nBcc")
+        );
     }
 
     #[test]
     fn the_sender_has_a_name_and_replies_go_elsewhere() {
-        let config =
-            Mail { from: Some("Arena Tickets <tickets@example.net>".into()), reply_to: Some("help@example.org".into()), ..Mail::default() };
+        let config = Mail {
+            from: Some("Arena Tickets <tickets@example.net>".into()),
+            reply_to: Some("help@example.org".into()),
+            ..Mail::default()
+        };
         let message = written(&config, "a@b", "x", "").unwrap();
-        for line in ["Arena Tickets", " <tickets@example.net>\r\n", "Reply-To: help@example.org\r\n", "@example.net>\r\nAuto-Submitted"] {
+        for line in [
+            "Arena Tickets",
+            " <tickets@example.net>\r\n",
+            "Reply-To: help@example.org\r\n",
+            "@example.net>\r\nAuto-Submitted",
+        ] {
             assert!(message.contains(line), "{line} is missing in {message}");
         }
-        assert!(Sender::new(&Mail { from: Some("Arena <tickets@>".into()), ..Mail::default() }, &Site::default()).is_err());
+        assert!(
+            Sender::new(
+                &Mail { from: Some("Arena <tickets@>".into()), ..Mail::default() },
+                &Site::default()
+            )
+            .is_err()
+        );
     }
 
     #[test]
     fn a_server_without_extensions_gets_short_lines_of_ascii() {
-        let config = Mail { from: Some("B\u{fc}hne <karten@b\u{fc}hne.example>".into()), ..Mail::default() };
+        let config =
+            Mail { from: Some("B\u{fc}hne <karten@b\u{fc}hne.example>".into()), ..Mail::default() };
         for text in ["Gr\u{fc}\u{df}e".to_owned(), "long ".repeat(300)] {
-            let message = written(&config, "buyer@m\u{fc}ller.example", &"\u{4e16}".repeat(60), &text).unwrap();
-            assert!(message.is_ascii() && message.lines().all(|line| line.len() <= 78), "{message}");
+            let message =
+                written(&config, "buyer@m\u{fc}ller.example", &"\u{4e16}".repeat(60), &text)
+                    .unwrap();
+            assert!(
+                message.is_ascii() && message.lines().all(|line| line.len() <= 78),
+                "{message}"
+            );
             assert!(message.contains("To: buyer@xn--mller-kva.example\r\n"), "{message}");
         }
     }

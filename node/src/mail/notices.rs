@@ -1,4 +1,5 @@
-//! E-mails about orders, refunds, tickets and events, with the event, its date, the seats and the amount.
+//! E-mails about orders, refunds, tickets and events, with the event, its date, the seats and the
+//! amount.
 
 use boxoffice_api::backend::{EventView, SaleStage, TicketView};
 use boxoffice_api::pages::palette::{self, Colors};
@@ -21,8 +22,9 @@ use crate::tickets::{Printed, Symbol, pdf, png, type_name};
 /// The id of an e-mail's text, its own variables, and the lines that follow it.
 type Content = (&'static str, FluentArgs<'static>, String);
 
-/// The e-mail about what an account holds; `None` when there is no recipient, or another e-mail has the same news. `tickets` is the link to
-/// their tickets. `sold` is the order of a refund, from the event's group.
+/// The e-mail about what an account holds; `None` when there is no recipient, or another e-mail has
+/// the same news. `tickets` is the link to their tickets. `sold` is the order of a refund, from the
+/// event's group.
 pub fn render(
     texts: &Texts,
     notice: &Notice,
@@ -34,10 +36,17 @@ pub fn render(
     let account = ledger.user(notice.user)?;
     let is_cancelled = is_cancelled(event);
     let with_receipt = |id: &'static str, order: OrderId| -> Option<Content> {
-        Some((id, FluentArgs::new(), ordered(texts, ledger, event, &ledger.order(notice.user, order)?)))
+        Some((
+            id,
+            FluentArgs::new(),
+            ordered(texts, ledger, event, &ledger.order(notice.user, order)?),
+        ))
     };
     let with_ticket = |id: &'static str, ticket: TicketId| -> Content {
-        let place = ledger.ticket(notice.user, ticket).map(|ticket| place(texts, event, &ticket)).unwrap_or_default();
+        let place = ledger
+            .ticket(notice.user, ticket)
+            .map(|ticket| place(texts, event, &ticket))
+            .unwrap_or_default();
         (id, FluentArgs::new(), format!("{}\n{place}", facts(texts, event)))
     };
     let message = organiser_message(texts, event, &notice.news);
@@ -45,54 +54,99 @@ pub fn render(
         NoticeKind::Ordered(order) => with_receipt("ordered", order)?,
         NoticeKind::Refunded { order, amount } => {
             // A payout at the box office comes after the e-mail about the cancellation.
-            let is_cancelled = is_cancelled && !(amount > 0 && sold.is_some_and(|sold| sold.in_person.is_some()));
+            let is_cancelled =
+                is_cancelled && !(amount > 0 && sold.is_some_and(|sold| sold.in_person.is_some()));
             let order = ledger.order(notice.user, order)?;
-            let outcome = refunded(texts, event, &order, &ledger.tickets_in(notice.user, order.id), amount, sold);
-            let receipt = texts.format("receipt-number", &args!(receipt = order.receipt.to_string()));
-            (if is_cancelled { "refunded-cancelled" } else { "refunded" }, args!(outcome), format!("{}\n{receipt}", facts(texts, event)))
+            let outcome = refunded(
+                texts,
+                event,
+                &order,
+                &ledger.tickets_in(notice.user, order.id),
+                amount,
+                sold,
+            );
+            let receipt =
+                texts.format("receipt-number", &args!(receipt = order.receipt.to_string()));
+            (
+                if is_cancelled { "refunded-cancelled" } else { "refunded" },
+                args!(outcome),
+                format!("{}\n{receipt}", facts(texts, event)),
+            )
         }
         NoticeKind::RefundFailed { amount, .. } => {
             let amount = texts.money(Money { amount, currency: event.event.terms.currency });
-            let back = texts.get(if sold.is_some_and(Order::is_disputed) { "back-disputed" } else { "back-owed" });
+            let back = texts.get(if sold.is_some_and(Order::is_disputed) {
+                "back-disputed"
+            } else {
+                "back-owed"
+            });
             ("refund-failed", args!(amount, back), facts(texts, event))
         }
         NoticeKind::PaymentFailed(order) => with_receipt("payment-failed", order)?,
         NoticeKind::ChargedBack(order) => with_receipt("charged-back", order)?,
         NoticeKind::Received(ticket) => with_ticket("received", ticket),
         NoticeKind::NewCode(ticket) => with_ticket("new-code", ticket),
-        // The guest moved the ticket to their own account, which gets an e-mail at the same address.
+        // The guest moved the ticket to their own account, which gets an e-mail at the same
+        // address.
         NoticeKind::Given(_) if account.heir.is_some() => return None,
         NoticeKind::Given(ticket) => with_ticket("given", ticket),
         NoticeKind::OfferDeclined(ticket) => with_ticket("offer-declined", ticket),
-        NoticeKind::Lost(ticket) => with_ticket(if is_cancelled { "lost-cancelled" } else { "lost" }, ticket),
+        NoticeKind::Lost(ticket) => {
+            with_ticket(if is_cancelled { "lost-cancelled" } else { "lost" }, ticket)
+        }
         // A cancellation has its own notice, and so has a later start.
         NoticeKind::Changed { .. } if is_cancelled => return None,
-        NoticeKind::Changed { known_start, starts_at, is_waiting, topics } if topics.has_details && starts_at == event.event.starts_at => {
+        NoticeKind::Changed { known_start, starts_at, is_waiting, topics }
+            if topics.has_details && starts_at == event.event.starts_at =>
+        {
             changed(texts, event, known_start, is_waiting)
         }
-        NoticeKind::Changed { is_waiting: false, .. } if !message.is_empty() => ("announced", FluentArgs::new(), facts(texts, event)),
+        NoticeKind::Changed { is_waiting: false, .. } if !message.is_empty() => {
+            ("announced", FluentArgs::new(), facts(texts, event))
+        }
         // The service composes the other e-mails.
         _ => return None,
     };
     let email = about_event(texts, account.email.to_string(), event, id, args);
-    let link = texts.format(if account.role == Role::Guest { "guest-link" } else { "tickets-link" }, &args!(link = tickets));
+    let link = texts.format(
+        if account.role == Role::Guest { "guest-link" } else { "tickets-link" },
+        &args!(link = tickets),
+    );
     let button = Some(Button { label: texts.get("view-tickets"), url: tickets.to_owned() });
     Some(Email { text: format!("{}{message}\n{lines}\n\n{link}\n", email.text), button, ..email })
 }
 
-/// The paragraph with the announcement, or with the reason for a cancellation; empty if this e-mail has none.
+/// The paragraph with the announcement, or with the reason for a cancellation; empty if this e-mail
+/// has none.
 pub fn organiser_message(texts: &Texts, view: &EventView, news: &NoticeKind) -> String {
     let text = match news {
         _ if is_cancelled(view) => view.event.cancel_reason.as_str(),
-        NoticeKind::Changed { topics, .. } if topics.announcement != view.event.announcement_hash() => "",
-        NoticeKind::Changed { .. } | NoticeKind::Ordered(_) | NoticeKind::Received(_) | NoticeKind::NewCode(_) => &view.event.announcement,
+        NoticeKind::Changed { topics, .. }
+            if topics.announcement != view.event.announcement_hash() =>
+        {
+            ""
+        }
+        NoticeKind::Changed { .. }
+        | NoticeKind::Ordered(_)
+        | NoticeKind::Received(_)
+        | NoticeKind::NewCode(_) => &view.event.announcement,
         _ => "",
     };
-    if text.is_empty() { String::new() } else { format!("\n{}\n{text}\n", texts.get("from-organiser")) }
+    if text.is_empty() {
+        String::new()
+    } else {
+        format!("\n{}\n{text}\n", texts.get("from-organiser"))
+    }
 }
 
 /// An e-mail whose text also gets the event's `name`, `start` and `facts` as variables.
-pub fn about_event(texts: &Texts, to: String, event: &EventView, id: &str, mut args: FluentArgs<'_>) -> Email {
+pub fn about_event(
+    texts: &Texts,
+    to: String,
+    event: &EventView,
+    id: &str,
+    mut args: FluentArgs<'_>,
+) -> Email {
     args.set("name", event.event.name.clone());
     args.set("start", start(texts, event));
     args.set("facts", facts(texts, event));
@@ -100,19 +154,44 @@ pub fn about_event(texts: &Texts, to: String, event: &EventView, id: &str, mut a
 }
 
 /// The e-mail about an order that a restore has lost. `event` is `None` if that is lost too.
-pub fn order_lost(texts: &Texts, to: String, order: &LostOrder, event: Option<&EventView>, shop: &str) -> Email {
+pub fn order_lost(
+    texts: &Texts,
+    to: String,
+    order: &LostOrder,
+    event: Option<&EventView>,
+    shop: &str,
+) -> Email {
     let amount = texts.money(Money { amount: order.total, currency: order.currency });
     let order = order.id.to_string();
-    let Some(event) = event else { return texts.email(to, "order-lost", &args!(amount, order, link = shop, facts = "")) };
+    let Some(event) = event else {
+        return texts.email(to, "order-lost", &args!(amount, order, link = shop, facts = ""));
+    };
     let link = format!("{shop}/e/{}", event.event.id);
-    texts.email(to, "order-lost-for-event", &args!(amount, order, link, name = &event.event.name, facts = facts(texts, event) + "\n"))
+    texts.email(
+        to,
+        "order-lost-for-event",
+        &args!(amount, order, link, name = &event.event.name, facts = facts(texts, event) + "\n"),
+    )
 }
 
 /// The e-mail about seats that are held for a buyer on the waiting list.
-pub fn seats_held(texts: &Texts, to: String, event: &EventView, hold: &HoldInfo, link: &str) -> Email {
-    let count = hold.seats.len() as u64 + hold.areas.iter().map(|(_, count)| u64::from(*count)).sum::<u64>();
+pub fn seats_held(
+    texts: &Texts,
+    to: String,
+    event: &EventView,
+    hold: &HoldInfo,
+    link: &str,
+) -> Email {
+    let count = hold.seats.len() as u64
+        + hold.areas.iter().map(|(_, count)| u64::from(*count)).sum::<u64>();
     let total = texts.money(Money { amount: hold.total, currency: hold.currency });
-    about_event(texts, to, event, "seats-held", args!(count, total, link, until = date(texts, event, hold.expires_at)))
+    about_event(
+        texts,
+        to,
+        event,
+        "seats-held",
+        args!(count, total, link, until = date(texts, event, hold.expires_at)),
+    )
 }
 
 /// The e-mail to a person on a waiting list whose offer was revoked.
@@ -121,14 +200,19 @@ pub fn seats_revoked(texts: &Texts, to: String, event: &EventView) -> Email {
     about_event(texts, to, event, "seats-revoked", args!(why))
 }
 
-/// The sale is cancelled first. If the node crashes then, the catalog shows the event as cancelled only after another request.
+/// The sale is cancelled first. If the node crashes then, the catalog shows the event as cancelled
+/// only after another request.
 fn is_cancelled(event: &EventView) -> bool {
-    event.event.status == EventStatus::Cancelled || event.sale.as_ref().is_some_and(|sale| sale.stage == SaleStage::Cancelled)
+    event.event.status == EventStatus::Cancelled
+        || event.sale.as_ref().is_some_and(|sale| sale.stage == SaleStage::Cancelled)
 }
 
 /// A change of an event. `known_start` is the start that the recipient knew.
 fn changed(texts: &Texts, event: &EventView, known_start: Timestamp, is_waiting: bool) -> Content {
-    let args = args!(before = date(texts, event, known_start), stays = texts.get(if is_waiting { "stays-waiting" } else { "stays-valid" }));
+    let args = args!(
+        before = date(texts, event, known_start),
+        stays = texts.get(if is_waiting { "stays-waiting" } else { "stays-valid" })
+    );
     if event.event.is_undated {
         return ("postponed", args, facts(texts, event));
     }
@@ -165,18 +249,35 @@ fn details(texts: &Texts, view: &EventView) -> String {
 }
 
 /// What happens to the buyer's money, and which of the order's tickets are still valid.
-fn refunded(texts: &Texts, event: &EventView, order: &OrderRecord, tickets: &[TicketRecord], amount: u64, sold: Option<&Order>) -> String {
+fn refunded(
+    texts: &Texts,
+    event: &EventView,
+    order: &OrderRecord,
+    tickets: &[TicketRecord],
+    amount: u64,
+    sold: Option<&Order>,
+) -> String {
     let money = |amount| texts.money(Money { amount, currency: order.currency });
-    let (is_in_person, owed) = sold.map_or((false, 0), |sold| (sold.in_person.is_some(), sold.owed()));
+    let (is_in_person, owed) =
+        sold.map_or((false, 0), |sold| (sold.in_person.is_some(), sold.owed()));
     // The refund of a cancelled event is not part of `amount` if the provider cannot pay it.
-    let unpaid = sold.and_then(|sold| sold.refunds.iter().find(|refund| refund.by == Actor::System && refund.amount > 0));
+    let unpaid = sold.and_then(|sold| {
+        sold.refunds.iter().find(|refund| refund.by == Actor::System && refund.amount > 0)
+    });
     let back = match (amount, unpaid) {
         (0, _) if order.total == 0 => texts.get("back-free"),
-        (0, Some(refund)) if is_in_person => texts.format("back-collect", &args!(amount = money(refund.amount))),
+        (0, Some(refund)) if is_in_person => {
+            texts.format("back-collect", &args!(amount = money(refund.amount)))
+        }
         (0, Some(refund)) if &*refund.code == "charge_disputed" => texts.get("back-disputed"),
         (0, _) => texts.get("back-nothing"),
-        _ if is_in_person && owed > 0 => texts.format("back-partly", &args!(amount = money(amount), owed = money(owed))),
-        _ => texts.format(if is_in_person { "back-in-person" } else { "back-online" }, &args!(amount = money(amount))),
+        _ if is_in_person && owed > 0 => {
+            texts.format("back-partly", &args!(amount = money(amount), owed = money(owed)))
+        }
+        _ => texts.format(
+            if is_in_person { "back-in-person" } else { "back-online" },
+            &args!(amount = money(amount)),
+        ),
     };
     let void = tickets.iter().filter(|ticket| ticket.void).count();
     let moved = tickets.iter().any(|ticket| ticket.moved);
@@ -185,6 +286,7 @@ fn refunded(texts: &Texts, event: &EventView, order: &OrderRecord, tickets: &[Ti
         void if void == tickets.len() => return texts.format("returned-all", &args!(back)),
         _ => {}
     }
+
     let line = |ticket: &TicketRecord| {
         let state = match (ticket.void, ticket.moved) {
             (true, _) => "state-returned",
@@ -193,30 +295,59 @@ fn refunded(texts: &Texts, event: &EventView, order: &OrderRecord, tickets: &[Ti
         };
         texts.format(state, &args!(place = place(texts, event, ticket)))
     };
-    format!("{}\n\n{}", texts.format("returned-some", &args!(back)), Vec::from_iter(tickets.iter().map(line)).join("\n"))
+    format!(
+        "{}\n\n{}",
+        texts.format("returned-some", &args!(back)),
+        Vec::from_iter(tickets.iter().map(line)).join("\n")
+    )
 }
 
 /// The receipt of an order. The footer of its e-mail names the seller.
-pub fn ordered(texts: &Texts, ledger: &AccountLedger, event: &EventView, order: &OrderRecord) -> String {
-    let OrderRecord { id, user, total, discount, tax, receipt, confirmed_at, currency, .. } = *order;
+pub fn ordered(
+    texts: &Texts,
+    ledger: &AccountLedger,
+    event: &EventView,
+    order: &OrderRecord,
+) -> String {
+    let OrderRecord { id, user, total, discount, tax, receipt, confirmed_at, currency, .. } =
+        *order;
     let money = |amount| texts.money(Money { amount, currency });
-    let line = |ticket: &TicketRecord| format!("{}: {}", place(texts, event, ticket), money(ticket.price));
+    let line =
+        |ticket: &TicketRecord| format!("{}: {}", place(texts, event, ticket), money(ticket.price));
     let mut lines = vec![facts(texts, event)];
-    lines.extend(event.event.organiser.as_ref().map(|who| texts.format("organiser", &args!(name = &*who.name, email = &*who.email))));
+    lines.extend(
+        event
+            .event
+            .organiser
+            .as_ref()
+            .map(|who| texts.format("organiser", &args!(name = &*who.name, email = &*who.email))),
+    );
     lines.push(String::new());
     lines.extend(ledger.tickets_in(user, id).iter().map(line));
     lines.push(if tax.ppm().is_some() && total > 0 {
         let percent = texts.decimal(tax.to_string().trim_end_matches('%'));
-        texts.format("total-with-tax", &args!(total = money(total), tax = money(tax.included_in(total)), percent))
+        texts.format(
+            "total-with-tax",
+            &args!(total = money(total), tax = money(tax.included_in(total)), percent),
+        )
     } else {
         texts.format("total", &args!(total = money(total)))
     });
-    lines.extend((discount > 0).then(|| texts.format("discount", &args!(amount = money(discount)))));
-    let day = texts.day(confirmed_at, event.event.past_zone_at(confirmed_at).unwrap_or(&event.venue.time_zone));
-    format!("{}\n\n{}", lines.join("\n"), texts.format("receipt", &args!(receipt = receipt.to_string(), day, order = id.to_string())))
+    lines
+        .extend((discount > 0).then(|| texts.format("discount", &args!(amount = money(discount)))));
+    let day = texts.day(
+        confirmed_at,
+        event.event.past_zone_at(confirmed_at).unwrap_or(&event.venue.time_zone),
+    );
+    format!(
+        "{}\n\n{}",
+        lines.join("\n"),
+        texts.format("receipt", &args!(receipt = receipt.to_string(), day, order = id.to_string()))
+    )
 }
 
-/// Who offers a ticket. Anybody can register with any address, so only a proved one is named. Guests have proved theirs with their link.
+/// Who offers a ticket. Anybody can register with any address, so only a proved one is named.
+/// Guests have proved theirs with their link.
 pub fn sender(account: &Account) -> String {
     match (&*account.name, account.email_confirmed || account.role == Role::Guest) {
         ("", _) => account.email.to_string(),
@@ -225,11 +356,27 @@ pub fn sender(account: &Account) -> String {
     }
 }
 
-/// A ticket for an e-mail; `None` if it has no code. Drawing takes a while, so call this in the background.
-pub fn mailed(texts: &Texts, view: TicketView, plan: &Plan, seller: &[String]) -> Option<MailedTicket> {
+/// A ticket for an e-mail; `None` if it has no code. Drawing takes a while, so call this in the
+/// background.
+pub fn mailed(
+    texts: &Texts,
+    view: TicketView,
+    plan: &Plan,
+    seller: &[String],
+) -> Option<MailedTicket> {
     let event = view.event?;
     let symbol = &Symbol::of(&view.code?)?;
-    let page = pdf::draw(&Printed { texts, ticket: &view.ticket, event: &event.event, venue: &event.venue, plan, symbol }, seller)?;
+    let page = pdf::draw(
+        &Printed {
+            texts,
+            ticket: &view.ticket,
+            event: &event.event,
+            venue: &event.venue,
+            plan,
+            symbol,
+        },
+        seller,
+    )?;
     Some(MailedTicket {
         event: event.event.name.clone(),
         when_and_where: format!("{}, {}", start(texts, &event), event.venue.name),
@@ -250,7 +397,11 @@ fn facts(texts: &Texts, event: &EventView) -> String {
 
 /// When an event starts. A cancelled one gets no new date, so people recognise it by its old one.
 fn start(texts: &Texts, event: &EventView) -> String {
-    if event.event.is_undated && !is_cancelled(event) { texts.get("no-date") } else { date(texts, event, event.event.starts_at) }
+    if event.event.is_undated && !is_cancelled(event) {
+        texts.get("no-date")
+    } else {
+        date(texts, event, event.event.starts_at)
+    }
 }
 
 /// A moment in the local time of the event's venue.
@@ -260,10 +411,17 @@ fn date(texts: &Texts, event: &EventView, at: Timestamp) -> String {
 
 /// Section, row and seat of a ticket, and its type.
 fn place(texts: &Texts, event: &EventView, ticket: &TicketRecord) -> String {
-    let parts = [("place-row", &ticket.row), ("place-seat", &ticket.seat_name)].into_iter().filter(|(_, name)| !name.is_empty());
-    let parts: String = parts.map(|(id, name)| format!(", {}", texts.format(id, &args!(name = name.as_str())))).collect();
+    let parts = [("place-row", &ticket.row), ("place-seat", &ticket.seat_name)]
+        .into_iter()
+        .filter(|(_, name)| !name.is_empty());
+    let parts: String = parts
+        .map(|(id, name)| format!(", {}", texts.format(id, &args!(name = name.as_str()))))
+        .collect();
     let section = texts.section(&ticket.section);
-    format!("{section}{parts}{}", type_name(ticket, &event.event).map(|name| format!(" ({name})")).unwrap_or_default())
+    format!(
+        "{section}{parts}{}",
+        type_name(ticket, &event.event).map(|name| format!(" ({name})")).unwrap_or_default()
+    )
 }
 
 #[cfg(test)]
@@ -277,7 +435,13 @@ mod tests {
     use crate::tickets::tests::{child_ticket, venue};
 
     fn view(event: Event) -> EventView {
-        EventView { event: Arc::new(event), venue: Arc::new(venue()), performers: Vec::new(), sale: None, media_base: "".into() }
+        EventView {
+            event: Arc::new(event),
+            venue: Arc::new(venue()),
+            performers: Vec::new(),
+            sale: None,
+            media_base: "".into(),
+        }
     }
 
     /// The subject and text about a change.
@@ -289,7 +453,8 @@ mod tests {
 
     #[test]
     fn news_in_german_has_german_dates() {
-        let (subject, text) = news(&Texts::of("de").unwrap(), &view(child_ticket().1), Timestamp(0));
+        let (subject, text) =
+            news(&Texts::of("de").unwrap(), &view(child_ticket().1), Timestamp(0));
         assert_eq!(subject, "Neuer Termin: Tosca, Donnerstag, 1. Juli 2027, 21:30 Uhr");
         assert_no_english(&text);
     }
@@ -297,10 +462,27 @@ mod tests {
     #[test]
     fn a_notice_reports_its_announcement_after_a_move_but_not_after_a_replacement() {
         let event = Event { announcement: "Bring a coat.".into(), ..child_ticket().1 };
-        let topics = boxoffice_ledger::command::Topics { has_details: false, announcement: event.announcement_hash() };
-        let news = NoticeKind::Changed { known_start: Timestamp(0), starts_at: Timestamp(0), is_waiting: false, topics };
-        assert!(organiser_message(&english(), &view(event.clone()), &news).contains("Bring a coat."));
-        assert_eq!(organiser_message(&english(), &view(Event { announcement: "Other".into(), ..event }), &news), "");
+        let topics = boxoffice_ledger::command::Topics {
+            has_details: false,
+            announcement: event.announcement_hash(),
+        };
+        let news = NoticeKind::Changed {
+            known_start: Timestamp(0),
+            starts_at: Timestamp(0),
+            is_waiting: false,
+            topics,
+        };
+        assert!(
+            organiser_message(&english(), &view(event.clone()), &news).contains("Bring a coat.")
+        );
+        assert_eq!(
+            organiser_message(
+                &english(),
+                &view(Event { announcement: "Other".into(), ..event }),
+                &news
+            ),
+            ""
+        );
     }
 
     #[test]
@@ -308,7 +490,10 @@ mod tests {
         let (ticket, event) = child_ticket();
         let event = view(event);
         assert_eq!(place(&english(), &event, &ticket), "Stalls, row 12, seat 7 (Child)");
-        assert_eq!(place(&english(), &event, &TicketRecord { ticket_type: None, ..ticket }), "Stalls, row 12, seat 7");
+        assert_eq!(
+            place(&english(), &event, &TicketRecord { ticket_type: None, ..ticket }),
+            "Stalls, row 12, seat 7"
+        );
     }
 
     #[test]
@@ -320,11 +505,17 @@ mod tests {
         let (subject, text) = news(&english(), &undated, known_start);
         assert_eq!(subject, "Postponed: Tosca, Thursday, 1 July 2027, 21:30");
         assert!(text.contains("does not take place on Thursday, 1 July 2027, 21:30"), "{text}");
-        assert!(facts(&english(), &undated).contains("to be announced") && !facts(&english(), &undated).contains("2027"));
+        assert!(
+            facts(&english(), &undated).contains("to be announced")
+                && !facts(&english(), &undated).contains("2027")
+        );
 
         event.move_start(Timestamp(known_start.0 + 86_400_000_000));
         let (subject, text) = news(&english(), &view(event), known_start);
         assert_eq!(subject, "New date: Tosca, Friday, 2 July 2027, 21:30");
-        assert!(text.contains("Friday, 2 July 2027, 21:30") && !text.contains("to be announced"), "{text}");
+        assert!(
+            text.contains("Friday, 2 July 2027, 21:30") && !text.contains("to be announced"),
+            "{text}"
+        );
     }
 }

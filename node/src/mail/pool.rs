@@ -1,4 +1,5 @@
-//! The connections of a node to the mail server. The server may allow fewer than are configured, and counts those of all nodes.
+//! The connections of a node to the mail server. The server may allow fewer than are configured,
+//! and counts those of all nodes.
 
 use std::time::{Duration, Instant};
 
@@ -29,7 +30,9 @@ struct State {
 
 impl State {
     fn size(&self) -> usize {
-        self.shrunk.filter(|(_, at)| at.elapsed() < SHRUNK_TIME).map_or(self.configured, |(size, _)| size)
+        self.shrunk
+            .filter(|(_, at)| at.elapsed() < SHRUNK_TIME)
+            .map_or(self.configured, |(size, _)| size)
     }
 }
 
@@ -53,22 +56,31 @@ impl Pool {
     pub async fn lease(&self) -> Lease<'_> {
         let _first = self.line.lock().await;
         loop {
-            if let Some(mut state) = Some(self.state.lock()).filter(|state| state.leased < state.size()) {
+            if let Some(mut state) =
+                Some(self.state.lock()).filter(|state| state.leased < state.size())
+            {
                 state.leased += 1;
-                return Lease { pool: self, connection: state.idle.pop().map(|(connection, _)| connection) };
+                return Lease {
+                    pool: self,
+                    connection: state.idle.pop().map(|(connection, _)| connection),
+                };
             }
             self.released.notified().await;
         }
     }
 
     pub fn close_idle(&self) {
-        self.state.lock().idle.extract_if(.., |(_, since)| since.elapsed() > IDLE_TIME).for_each(|(connection, _)| close(connection));
+        self.state
+            .lock()
+            .idle
+            .extract_if(.., |(_, since)| since.elapsed() > IDLE_TIME)
+            .for_each(|(connection, _)| close(connection));
     }
 }
 
 impl Lease<'_> {
-    /// Ends a lease whose connection could not be opened. Returns whether there are others to wait for. The pool gives up one of those too,
-    /// so that no node keeps the other nodes out.
+    /// Ends a lease whose connection could not be opened. Returns whether there are others to wait
+    /// for. The pool gives up one of those too, so that no node keeps the other nodes out.
     pub fn refused(self) -> bool {
         let mut state = self.pool.state.lock();
         let others = state.leased - 1 + state.idle.len();
@@ -82,7 +94,9 @@ impl Drop for Lease<'_> {
         let mut state = self.pool.state.lock();
         state.leased -= 1;
         match self.connection.take() {
-            Some(connection) if state.leased + state.idle.len() < state.size() => state.idle.push((connection, Instant::now())),
+            Some(connection) if state.leased + state.idle.len() < state.size() => {
+                state.idle.push((connection, Instant::now()))
+            }
             surplus => surplus.into_iter().for_each(close),
         }
         self.pool.released.notify_one();

@@ -1,7 +1,7 @@
 //! Sends e-mails by SMTP to the configured mail server.
 //!
-//! This uses lettre's connection instead of its transport, which does not say at which step an e-mail was refused, and waits for a reply
-//! without a time limit.
+//! This uses lettre's connection instead of its transport, which does not say at which step an
+//! e-mail was refused, and waits for a reply without a time limit.
 
 use std::net::IpAddr;
 use std::time::Duration;
@@ -38,14 +38,21 @@ impl SmtpMailer {
     ///
     /// # Errors
     /// When the password file or the machine's root certificates cannot be read.
-    pub fn new(server: MailServer, config: &Mail, public_url: Option<&str>, sender: Sender) -> anyhow::Result<Self> {
+    pub fn new(
+        server: MailServer,
+        config: &Mail,
+        public_url: Option<&str>,
+        sender: Sender,
+    ) -> anyhow::Result<Self> {
         let mut credentials = None;
         if let (Some(user), Some(file)) = (&config.smtp_user, &config.smtp_password_file) {
-            let password =
-                std::fs::read_to_string(file).with_context(|| format!("cannot read mail.smtp_password_file {}", file.display()))?;
+            let password = std::fs::read_to_string(file).with_context(|| {
+                format!("cannot read mail.smtp_password_file {}", file.display())
+            })?;
             credentials = Some(Credentials::new(user.clone(), password.trim_end().to_owned()));
         }
-        let tls = (server.encryption != Encryption::None).then(|| TlsParameters::new(server.host.clone()));
+        let tls = (server.encryption != Encryption::None)
+            .then(|| TlsParameters::new(server.host.clone()));
         let tls = tls.transpose().context("cannot set up TLS for mail.smtp")?;
         let name = server.hello_name.clone().or_else(|| public_url.and_then(public_host));
         let hello = ClientId::Domain(name.unwrap_or_else(|| sender.address().domain().to_owned()));
@@ -53,7 +60,10 @@ impl SmtpMailer {
     }
 
     /// Sends an e-mail whose transaction has started.
-    async fn transmit(connection: &mut AsyncSmtpConnection, message: &[u8]) -> Result<(), SendError> {
+    async fn transmit(
+        connection: &mut AsyncSmtpConnection,
+        message: &[u8],
+    ) -> Result<(), SendError> {
         connection.command(commands::Data).await.map_err(|error| refused("the e-mail", &error))?;
         connection.message(message).await.map(drop).map_err(|error| refused("the e-mail", &error))
     }
@@ -61,11 +71,22 @@ impl SmtpMailer {
     async fn connect(&self) -> Result<AsyncSmtpConnection, SendError> {
         let MailServer { host, port, encryption, .. } = &self.server;
         let tls = self.tls.clone().filter(|_| *encryption == Encryption::Tls);
-        let connected = AsyncSmtpConnection::connect_tokio1((host.as_str(), *port), Some(TIMEOUT), &self.hello, tls, None).await;
-        let mut connection = connected.map_err(|error| unavailable(&format!("cannot connect to {host}:{port}"), &error))?;
+        let connected = AsyncSmtpConnection::connect_tokio1(
+            (host.as_str(), *port),
+            Some(TIMEOUT),
+            &self.hello,
+            tls,
+            None,
+        )
+        .await;
+        let mut connection = connected
+            .map_err(|error| unavailable(&format!("cannot connect to {host}:{port}"), &error))?;
         let upgrades = *encryption == Encryption::StartTls || connection.can_starttls();
         if let Some(tls) = self.tls.clone().filter(|_| upgrades) {
-            connection.starttls(tls, &self.hello).await.map_err(|error| unavailable("cannot start TLS", &error))?;
+            connection
+                .starttls(tls, &self.hello)
+                .await
+                .map_err(|error| unavailable("cannot start TLS", &error))?;
         }
         if let Some(credentials) = &self.credentials {
             let accepted = connection.auth(DEFAULT_MECHANISMS, credentials).await;
@@ -75,36 +96,63 @@ impl SmtpMailer {
     }
 
     /// Names the sender and the recipient.
-    async fn start_transaction(&self, connection: &mut AsyncSmtpConnection, to: Address, is_8bit: bool) -> Result<(), SendError> {
+    async fn start_transaction(
+        &self,
+        connection: &mut AsyncSmtpConnection,
+        to: Address,
+        is_8bit: bool,
+    ) -> Result<(), SendError> {
         let from = self.sender.address();
         let has = |extension| connection.server_info().supports_feature(extension);
         let mut parameters = Vec::new();
         if !from.user().is_ascii() || !to.user().is_ascii() {
-            const WHY: &str = "the mail server has no SMTPUTF8, which an address that is not ASCII needs";
+            const WHY: &str =
+                "the mail server has no SMTPUTF8, which an address that is not ASCII needs";
             if !has(Extension::SmtpUtfEight) {
-                return Err(if from.user().is_ascii() { undeliverable(WHY) } else { SendError::Unavailable(WHY.into()) });
+                return Err(if from.user().is_ascii() {
+                    undeliverable(WHY)
+                } else {
+                    SendError::Unavailable(WHY.into())
+                });
             }
             parameters.push(MailParameter::SmtpUtfEight);
         }
         if is_8bit && has(Extension::EightBitMime) {
             parameters.push(MailParameter::Body(MailBodyParameter::EightBitMime));
         }
-        let accepted = connection.command(commands::Mail::new(Some(from.clone()), parameters)).await;
+
+        let accepted =
+            connection.command(commands::Mail::new(Some(from.clone()), parameters)).await;
         accepted.map_err(|error| unavailable("the mail server refuses the sender", &error))?;
-        connection.command(commands::Rcpt::new(to, Vec::new())).await.map(drop).map_err(|error| refused("the recipient", &error))
+        connection
+            .command(commands::Rcpt::new(to, Vec::new()))
+            .await
+            .map(drop)
+            .map_err(|error| refused("the recipient", &error))
     }
 
-    /// Starts an e-mail to the sender, because many servers check the sender and the greeting only when they know the recipient.
+    /// Starts an e-mail to the sender, because many servers check the sender and the greeting only
+    /// when they know the recipient.
     async fn try_transaction(&self) -> Result<String, SendError> {
         let mut connection = self.connect().await?;
         match self.start_transaction(&mut connection, self.sender.address().clone(), false).await {
             // The sender need not have a mailbox.
-            Ok(()) | Err(SendError::Refused(_, Refusal::Undeliverable | Refusal::Permanent | Refusal::Temporary)) => {}
+            Ok(())
+            | Err(SendError::Refused(
+                _,
+                Refusal::Undeliverable | Refusal::Permanent | Refusal::Temporary,
+            )) => {}
             Err(error) => return Err(error),
         }
+
         let tls = if connection.is_encrypted() { "with" } else { "without" };
         connection.abort().await;
-        Ok(format!("{}:{} accepts e-mails from {}, {tls} TLS", self.server.host, self.server.port, self.sender.address()))
+        Ok(format!(
+            "{}:{} accepts e-mails from {}, {tls} TLS",
+            self.server.host,
+            self.server.port,
+            self.sender.address()
+        ))
     }
 }
 
@@ -124,8 +172,17 @@ impl Mailer for SmtpMailer {
                     }
                 },
             };
-            let message = self.sender.message(&to, &email, connection.server_info().supports_feature(Extension::EightBitMime))?;
-            match in_time(TIMEOUT, self.start_transaction(&mut connection, to.clone(), !message.is_ascii())).await {
+            let message = self.sender.message(
+                &to,
+                &email,
+                connection.server_info().supports_feature(Extension::EightBitMime),
+            )?;
+            match in_time(
+                TIMEOUT,
+                self.start_transaction(&mut connection, to.clone(), !message.is_ascii()),
+            )
+            .await
+            {
                 // Servers end a connection after some time, or some e-mails.
                 Err(SendError::Unavailable(_)) if is_reused => continue,
                 started => started?,
@@ -149,15 +206,26 @@ impl Mailer for SmtpMailer {
     }
 }
 
-async fn in_time<T>(limit: Duration, work: impl Future<Output = Result<T, SendError>>) -> Result<T, SendError> {
-    let late = |_| Err(SendError::Unavailable(format!("the mail server did not respond within {} s", limit.as_secs())));
+async fn in_time<T>(
+    limit: Duration,
+    work: impl Future<Output = Result<T, SendError>>,
+) -> Result<T, SendError> {
+    let late = |_| {
+        Err(SendError::Unavailable(format!(
+            "the mail server did not respond within {} s",
+            limit.as_secs()
+        )))
+    };
     tokio::time::timeout(limit, work).await.unwrap_or_else(late)
 }
 
-/// The host of a URL, if it is a name in the DNS. Large mail servers refuse a greeting with any other.
+/// The host of a URL, if it is a name in the DNS. Large mail servers refuse a greeting with any
+/// other.
 fn public_host(url: &str) -> Option<String> {
     let host = url.split_once("://")?.1.split(['/', ':']).next()?;
-    idna::domain_to_ascii(host).ok().filter(|host| host.contains('.') && host.parse::<IpAddr>().is_err())
+    idna::domain_to_ascii(host)
+        .ok()
+        .filter(|host| host.contains('.') && host.parse::<IpAddr>().is_err())
 }
 
 fn unavailable(what: &str, error: &Error) -> SendError {
@@ -166,16 +234,24 @@ fn unavailable(what: &str, error: &Error) -> SendError {
 
 /// The error of a step at which the server knows the recipient.
 fn refused(what: &str, error: &Error) -> SendError {
-    let Some(code) = error.status().map(u16::from) else { return unavailable("the connection to the mail server failed", error) };
+    let Some(code) = error.status().map(u16::from) else {
+        return unavailable("the connection to the mail server failed", error);
+    };
     let reply = std::error::Error::source(error).map(ToString::to_string).unwrap_or_default();
-    SendError::Refused(format!("the mail server refuses {what}: {code} {reply}"), refusal(code, &reply))
+    SendError::Refused(
+        format!("the mail server refuses {what}: {code} {reply}"),
+        refusal(code, &reply),
+    )
 }
 
-/// What a reply means. Its text usually starts with an enhanced status code (RFC 3463); Exim, for one, sends only words.
+/// What a reply means. Its text usually starts with an enhanced status code (RFC 3463); Exim, for
+/// one, sends only words.
 fn refusal(code: u16, reply: &str) -> Refusal {
     let status: Vec<&str> = reply.split(' ').next().unwrap_or_default().split('.').collect();
     let mut words = reply.split(' ').map(str::to_ascii_lowercase);
-    let blames_us = words.any(|word| ["relay", "relaying", "sender", "helo", "authentication", "quota"].contains(&word.as_str()));
+    let blames_us = words.any(|word| {
+        ["relay", "relaying", "sender", "helo", "authentication", "quota"].contains(&word.as_str())
+    });
     match status[..] {
         ["5", "1", "1" | "2" | "3" | "6" | "10"] | ["5", "2", "1"] => Refusal::Undeliverable,
         // The recipient's mailbox is full.

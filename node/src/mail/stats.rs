@@ -25,7 +25,8 @@ impl MailStats {
 
     /// The number of tries, by their result.
     pub fn tries(&self) -> [(&'static str, u64); 3] {
-        let counters = [("sent", &self.sent), ("failed", &self.failed), ("given_up", &self.given_up)];
+        let counters =
+            [("sent", &self.sent), ("failed", &self.failed), ("given_up", &self.given_up)];
         counters.map(|(result, counter)| (result, counter.load(Ordering::Relaxed)))
     }
 }

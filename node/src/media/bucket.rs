@@ -11,8 +11,11 @@ use object_store::ObjectStore;
 /// # Errors
 /// When the key files cannot be read.
 pub fn open(bucket: &Bucket) -> anyhow::Result<Arc<dyn ObjectStore>> {
-    boxoffice_tls::install(); // The HTTP client of `object_store` uses the process's default crypto provider.
-    let read = |file: &std::path::Path| std::fs::read_to_string(file).with_context(|| format!("cannot read {}", file.display()));
+    // The HTTP client of `object_store` uses the process's default crypto provider.
+    boxoffice_tls::install();
+    let read = |file: &std::path::Path| {
+        std::fs::read_to_string(file).with_context(|| format!("cannot read {}", file.display()))
+    };
     let id = read(&bucket.access_key_file)?;
     let secret = read(&bucket.secret_key_file)?;
     let mut builder = object_store::aws::AmazonS3Builder::new()
@@ -23,5 +26,7 @@ pub fn open(bucket: &Bucket) -> anyhow::Result<Arc<dyn ObjectStore>> {
     if let Some(endpoint) = &bucket.endpoint {
         builder = builder.with_endpoint(endpoint).with_allow_http(endpoint.starts_with("http://"));
     }
-    Ok(Arc::new(builder.build().with_context(|| format!("cannot open the bucket {}", bucket.bucket))?))
+    Ok(Arc::new(
+        builder.build().with_context(|| format!("cannot open the bucket {}", bucket.bucket))?,
+    ))
 }

@@ -1,4 +1,5 @@
-//! A cache of recently served images, so that concurrent readers share one copy. Bounded in bytes and in files.
+//! A cache of recently served images, so that concurrent readers share one copy. Bounded in bytes
+//! and in files.
 
 use std::collections::VecDeque;
 
@@ -27,7 +28,9 @@ impl Cache {
         let mut files = self.files.lock();
         files.retain(|(known, _)| *known != name);
         files.push_back((name, bytes));
-        while files.len() > FILES_MAX || files.iter().map(|(_, bytes)| bytes.len()).sum::<usize>() > BYTES_MAX {
+        while files.len() > FILES_MAX
+            || files.iter().map(|(_, bytes)| bytes.len()).sum::<usize>() > BYTES_MAX
+        {
             files.pop_front();
         }
     }
@@ -46,7 +49,11 @@ mod tests {
         for number in 0..10 {
             cache.put(name(number), vec![number; BYTES_MAX / 5].into());
         }
-        assert!(cache.get(name(4)).is_none() && cache.get(name(5)).is_some() && cache.get(name(9)).is_some());
+        assert!(
+            cache.get(name(4)).is_none()
+                && cache.get(name(5)).is_some()
+                && cache.get(name(9)).is_some()
+        );
         for width in 0..1000 {
             cache.put(Name { width: Some(width), ..name(1) }, Bytes::from_static(b"x"));
         }

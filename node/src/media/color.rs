@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use image::{DynamicImage, RgbImage, RgbaImage};
-use moxcms::{ColorProfile, DataColorSpace, Layout, RenderingIntent, Transform8BitExecutor, TransformOptions};
+use moxcms::{
+    ColorProfile, DataColorSpace, Layout, RenderingIntent, Transform8BitExecutor, TransformOptions,
+};
 
 /// The conversion from an image's own colours.
 pub struct ToSrgb {
@@ -13,7 +15,8 @@ pub struct ToSrgb {
 }
 
 impl ToSrgb {
-    /// The conversion for an ICC profile. `None` if the profile cannot be used: browsers then ignore it too.
+    /// The conversion for an ICC profile. `None` if the profile cannot be used: browsers then
+    /// ignore it too.
     pub fn new(profile: &[u8], has_alpha: bool) -> Option<Self> {
         let profile = ColorProfile::new_from_slice(profile).ok()?;
         let (from, to) = match (profile.color_space, has_alpha) {
@@ -28,7 +31,8 @@ impl ToSrgb {
             let options = TransformOptions { rendering_intent, ..TransformOptions::default() };
             profile.create_transform_8bit(from, &ColorProfile::new_srgb(), to, options).ok()
         };
-        let transform = with_intent(RenderingIntent::Perceptual).or_else(|| with_intent(RenderingIntent::RelativeColorimetric))?;
+        let transform = with_intent(RenderingIntent::Perceptual)
+            .or_else(|| with_intent(RenderingIntent::RelativeColorimetric))?;
         Some(Self { space: profile.color_space, has_alpha, transform })
     }
 
@@ -50,7 +54,8 @@ impl ToSrgb {
             (DataColorSpace::Gray, true) => image.into_luma_alpha8().into_raw(),
             _ => image.into_bytes(),
         };
-        let mut converted = vec![0; width as usize * height as usize * if self.has_alpha { 4 } else { 3 }];
+        let mut converted =
+            vec![0; width as usize * height as usize * if self.has_alpha { 4 } else { 3 }];
         self.transform.transform(&source, &mut converted).ok()?;
         match self.has_alpha {
             true => RgbaImage::from_raw(width, height, converted).map(Into::into),

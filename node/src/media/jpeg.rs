@@ -1,4 +1,5 @@
-//! What the `image` crate does not tell about a JPEG: whether it is complete, and the inks of one that was made for print.
+//! What the `image` crate does not tell about a JPEG: whether it is complete, and the inks of one
+//! that was made for print.
 
 use image::RgbaImage;
 use zune_jpeg::JpegDecoder;
@@ -6,7 +7,8 @@ use zune_jpeg::zune_core::bytestream::ZCursor;
 use zune_jpeg::zune_core::colorspace::ColorSpace;
 use zune_jpeg::zune_core::options::DecoderOptions;
 
-/// Whether the file has the marker that ends an image. Decoders fill the missing part of a truncated file with grey.
+/// Whether the file has the marker that ends an image. Decoders fill the missing part of a
+/// truncated file with grey.
 pub fn is_complete(mut file: &[u8]) -> bool {
     while let Some(marker) = file.iter().position(|byte| *byte == 0xff) {
         let skipped = match file[marker + 1..] {
@@ -22,10 +24,13 @@ pub fn is_complete(mut file: &[u8]) -> bool {
     false
 }
 
-/// The amounts of cyan, magenta, yellow and black, as four channels. `None` if the file has other channels or is damaged. The caller must
-/// have checked its dimensions.
+/// The amounts of cyan, magenta, yellow and black, as four channels. `None` if the file has other
+/// channels or is damaged. The caller must have checked its dimensions.
 pub fn inks(file: &[u8]) -> Option<RgbaImage> {
-    let options = DecoderOptions::default().set_strict_mode(false).set_max_width(usize::MAX).set_max_height(usize::MAX);
+    let options = DecoderOptions::default()
+        .set_strict_mode(false)
+        .set_max_width(usize::MAX)
+        .set_max_height(usize::MAX);
     let mut decoder = JpegDecoder::new_with_options(ZCursor::new(file), options);
     decoder.decode_headers().ok()?;
     let info = decoder.info()?;
@@ -35,9 +40,12 @@ pub fn inks(file: &[u8]) -> Option<RgbaImage> {
     }
     decoder.set_options(options.jpeg_set_out_colorspace(space));
     let mut samples = decoder.decode().ok()?;
-    // Adobe's convention, which all programs follow: the samples are inverted, and YCCK encodes the first three inks as if they were RGB.
+
+    // Adobe's convention, which all programs follow: the samples are inverted, and YCCK encodes the
+    // first three inks as if they were RGB.
     for pixel in samples.as_chunks_mut::<4>().0 {
-        *pixel = if space == ColorSpace::YCCK { from_ycck(*pixel) } else { pixel.map(|sample| !sample) };
+        *pixel =
+            if space == ColorSpace::YCCK { from_ycck(*pixel) } else { pixel.map(|sample| !sample) };
     }
     RgbaImage::from_raw(info.width.into(), info.height.into(), samples)
 }

@@ -1,7 +1,8 @@
 //! Checks uploaded images and re-encodes them. This is CPU-bound: never do it on an async thread.
 //!
-//! The format is detected from the content, not from a name or media type. The dimensions are read from the header before anything is
-//! decoded. Only the pixels are kept, in sRGB: metadata from cameras and programs, such as locations, names or hidden payloads, is dropped.
+//! The format is detected from the content, not from a name or media type. The dimensions are read
+//! from the header before anything is decoded. Only the pixels are kept, in sRGB: metadata from
+//! cameras and programs, such as locations, names or hidden payloads, is dropped.
 
 use std::io::Cursor;
 
@@ -52,7 +53,10 @@ pub enum Fault {
     /// It is not a JPEG, PNG or WebP.
     #[error("is not a JPEG, PNG or WebP image")]
     NotAnImage,
-    #[error("is too large an image: scale it down to at most {PIXELS_MAX} pixels, and {UPLOAD_SIDE_MAX} per side")]
+    #[error(
+        "is too large an image: scale it down to at most {PIXELS_MAX} pixels, and \
+         {UPLOAD_SIDE_MAX} per side"
+    )]
     TooManyPixels,
     /// It cannot be decoded.
     #[error("is a damaged or incomplete image: export it again")]
@@ -78,13 +82,16 @@ pub fn media_type(kept: &[u8]) -> Option<&'static str> {
     }
 }
 
-/// Re-encodes an upload: upright, in sRGB, at most 2,560 pixels wide and high, as JPEG, or as PNG if it has transparent pixels.
+/// Re-encodes an upload: upright, in sRGB, at most 2,560 pixels wide and high, as JPEG, or as PNG
+/// if it has transparent pixels.
 pub fn reencode(upload: &[u8]) -> Result<Picture, Fault> {
     let (mut drawn, orientation, to_srgb) = decode(upload)?;
     let width = drawn.width();
     let height = drawn.height();
     if width.max(height) > SIDE_MAX {
-        let scaled = |side: u32| (u64::from(side) * u64::from(SIDE_MAX) / u64::from(width.max(height))).max(1) as u32;
+        let scaled = |side: u32| {
+            (u64::from(side) * u64::from(SIDE_MAX) / u64::from(width.max(height))).max(1) as u32
+        };
         drawn = scale(&drawn, scaled(width), scaled(height));
     }
     // After scaling, because there are fewer pixels.
@@ -101,7 +108,8 @@ pub fn scale_down(kept: &[u8], width: u32) -> Result<Option<Picture>, Fault> {
     if drawn.width() <= width {
         return Ok(None);
     }
-    let height = (u64::from(drawn.height()) * u64::from(width) / u64::from(drawn.width())).max(1) as u32;
+    let height =
+        (u64::from(drawn.height()) * u64::from(width) / u64::from(drawn.width())).max(1) as u32;
     encode(&scale(&drawn, width, height)).map(Some)
 }
 
@@ -111,6 +119,7 @@ fn decode(file: &[u8]) -> Result<(DynamicImage, Orientation, Option<ToSrgb>), Fa
     if !matches!(format, ImageFormat::Jpeg | ImageFormat::Png | ImageFormat::WebP) {
         return Err(Fault::NotAnImage);
     }
+
     let mut reader = ImageReader::with_format(Cursor::new(file), format);
     let mut limits = Limits::default();
     limits.max_image_width = Some(UPLOAD_SIDE_MAX);
@@ -119,23 +128,32 @@ fn decode(file: &[u8]) -> Result<(DynamicImage, Orientation, Option<ToSrgb>), Fa
     reader.limits(limits);
     let mut decoder = reader.into_decoder()?;
     let (width, height) = decoder.dimensions();
-    if u64::from(width) * u64::from(height) > PIXELS_MAX || decoder.total_bytes() > DECODE_BYTES_MAX {
+    if u64::from(width) * u64::from(height) > PIXELS_MAX || decoder.total_bytes() > DECODE_BYTES_MAX
+    {
         return Err(Fault::TooManyPixels);
     }
     if format == ImageFormat::Jpeg && !jpeg::is_complete(file) {
         return Err(Fault::Damaged);
     }
+
     // Without a readable orientation, the image is upright as it is.
     let orientation = decoder.orientation().unwrap_or(Orientation::NoTransforms);
     let profile = decoder.icc_profile().ok().flatten();
     let color = decoder.color_type();
-    let to_srgb = profile.and_then(|profile| ToSrgb::new(&profile, color.has_alpha())).filter(|to_srgb| to_srgb.fits(color.has_color()));
+    let to_srgb = profile
+        .and_then(|profile| ToSrgb::new(&profile, color.has_alpha()))
+        .filter(|to_srgb| to_srgb.fits(color.has_color()));
     let takes_inks = to_srgb.as_ref().is_some_and(ToSrgb::takes_inks);
     if takes_inks && let Some(inks) = jpeg::inks(file) {
         return Ok((inks.into(), orientation, to_srgb));
     }
+
     let drawn = DynamicImage::from_decoder(decoder)?;
-    let drawn = if drawn.color().has_alpha() { drawn.into_rgba8().into() } else { drawn.into_rgb8().into() };
+    let drawn = if drawn.color().has_alpha() {
+        drawn.into_rgba8().into()
+    } else {
+        drawn.into_rgb8().into()
+    };
     Ok((drawn, orientation, to_srgb.filter(|_| !takes_inks)))
 }
 
@@ -149,14 +167,17 @@ fn scale(drawn: &DynamicImage, width: u32, height: u32) -> DynamicImage {
 
 fn encode(drawn: &DynamicImage) -> Result<Picture, Fault> {
     let mut bytes = Vec::new();
-    let see_through = drawn.as_rgba8().filter(|pixels| pixels.pixels().any(|pixel| pixel.0[3] < u8::MAX));
+    let see_through =
+        drawn.as_rgba8().filter(|pixels| pixels.pixels().any(|pixel| pixel.0[3] < u8::MAX));
     let media_type = match see_through {
         Some(pixels) => {
             pixels.write_with_encoder(PngEncoder::new(&mut bytes))?;
             PNG
         }
         None => {
-            drawn.to_rgb8().write_with_encoder(JpegEncoder::new_with_quality(&mut bytes, JPEG_QUALITY))?;
+            drawn
+                .to_rgb8()
+                .write_with_encoder(JpegEncoder::new_with_quality(&mut bytes, JPEG_QUALITY))?;
             JPEG
         }
     };
@@ -192,7 +213,8 @@ mod tests {
 
     /// A JPEG with an EXIF block that says "rotated by 90 degrees" and contains a location.
     fn turned(image: &RgbImage) -> Vec<u8> {
-        let mut exif = b"Exif\0\0II*\0\x08\0\0\0\x01\0\x12\x01\x03\0\x01\0\0\0\x06\0\0\0\0\0\0\0".to_vec();
+        let mut exif =
+            b"Exif\0\0II*\0\x08\0\0\0\x01\0\x12\x01\x03\0\x01\0\0\0\x06\0\0\0\0\0\0\0".to_vec();
         exif.extend_from_slice(b"GPS 52.5200 13.4050");
         let plain = jpeg(image);
         let length = (exif.len() as u16 + 2).to_be_bytes();
@@ -205,7 +227,10 @@ mod tests {
         assert!(upload.windows(3).any(|bytes| bytes == b"GPS"));
         let kept = reencode(&upload).unwrap();
         assert_eq!((kept.width, kept.height, kept.media_type), (40, 80, JPEG));
-        assert!(!kept.bytes.windows(3).any(|bytes| bytes == b"GPS") && !kept.bytes.windows(4).any(|bytes| bytes == b"Exif"));
+        assert!(
+            !kept.bytes.windows(3).any(|bytes| bytes == b"GPS")
+                && !kept.bytes.windows(4).any(|bytes| bytes == b"Exif")
+        );
         assert_eq!(reencode(&upload).unwrap().bytes, kept.bytes, "the same every time");
         assert_eq!(media_type(&kept.bytes), Some(JPEG));
     }
@@ -225,10 +250,18 @@ mod tests {
         assert!(scale_down(&half.bytes, 1280).unwrap().is_none());
     }
 
-    /// Asserts the colour of the first pixel that is stored for an upload, within the error of JPEG.
+    /// Asserts the colour of the first pixel that is stored for an upload, within the error of
+    /// JPEG.
     fn assert_stored_as(upload: &[u8], expected: [u8; 3]) {
-        let stored = image::load_from_memory(&reencode(upload).unwrap().bytes).unwrap().into_rgb8().get_pixel(0, 0).0;
-        assert!(stored.iter().zip(expected).all(|(stored, expected)| stored.abs_diff(expected) <= 4), "{stored:?} is not {expected:?}");
+        let stored = image::load_from_memory(&reencode(upload).unwrap().bytes)
+            .unwrap()
+            .into_rgb8()
+            .get_pixel(0, 0)
+            .0;
+        assert!(
+            stored.iter().zip(expected).all(|(stored, expected)| stored.abs_diff(expected) <= 4),
+            "{stored:?} is not {expected:?}"
+        );
     }
 
     #[test]
@@ -242,12 +275,20 @@ mod tests {
         };
         let blue = || DynamicImage::from(RgbImage::from_pixel(8, 8, Rgb([131, 141, 192])));
         let linear_gray = || ColorProfile::new_gray_with_gamma(1.0).encode().unwrap();
-        assert_stored_as(&with_profile(blue(), ColorProfile::new_pro_photo_rgb().encode().unwrap()), [117, 160, 210]);
-        assert_stored_as(&with_profile(GrayImage::from_pixel(8, 8, Luma([128])).into(), linear_gray()), [188; 3]);
+        assert_stored_as(
+            &with_profile(blue(), ColorProfile::new_pro_photo_rgb().encode().unwrap()),
+            [117, 160, 210],
+        );
+        assert_stored_as(
+            &with_profile(GrayImage::from_pixel(8, 8, Luma([128])).into(), linear_gray()),
+            [188; 3],
+        );
         for unusable in [b"no profile".to_vec(), linear_gray()] {
             assert_stored_as(&with_profile(blue(), unusable), [131, 141, 192]);
         }
-        // Magenta, with a minimal CMYK profile. The expected value is that of Little CMS. Without the profile, it is 255, 55, 255.
+
+        // Magenta, with a minimal CMYK profile. The expected value is that of Little CMS. Without
+        // the profile, it is 255, 55, 255.
         assert_stored_as(include_bytes!("samples/inks.jpg"), [230, 93, 149]);
     }
 
@@ -255,18 +296,37 @@ mod tests {
     fn a_truncated_jpeg_is_refused_also_if_it_has_a_thumbnail() {
         let plain = jpeg(&photo(200, 200));
         let thumbnail = jpeg(&photo(8, 8));
-        let whole = [&plain[..2], &[0xff, 0xed], &(thumbnail.len() as u16 + 2).to_be_bytes(), &thumbnail, &plain[2..]].concat();
+        let whole = [
+            &plain[..2],
+            &[0xff, 0xed],
+            &(thumbnail.len() as u16 + 2).to_be_bytes(),
+            &thumbnail,
+            &plain[2..],
+        ]
+        .concat();
         assert!(reencode(&[&whole[..], b"a video that a phone appended"].concat()).is_ok());
+
         for missing in [1, 100, plain.len() / 2] {
-            assert_eq!(reencode(&whole[..whole.len() - missing]).unwrap_err(), Fault::Damaged, "{missing}");
+            assert_eq!(
+                reencode(&whole[..whole.len() - missing]).unwrap_err(),
+                Fault::Damaged,
+                "{missing}"
+            );
         }
     }
 
     #[test]
     fn files_that_are_not_images_are_refused() {
-        for text in [&b""[..], b"<html><script>alert(1)</script>", b"%PDF-1.7", b"GIF89a\x01\0\x01\0", b"<svg xmlns='x'/>"] {
+        for text in [
+            &b""[..],
+            b"<html><script>alert(1)</script>",
+            b"%PDF-1.7",
+            b"GIF89a\x01\0\x01\0",
+            b"<svg xmlns='x'/>",
+        ] {
             assert_eq!(reencode(text).unwrap_err(), Fault::NotAnImage);
         }
+
         let whole = png(&photo(64, 64).into());
         assert_eq!(reencode(&whole[..whole.len() / 2]).unwrap_err(), Fault::Damaged);
         for place in (0..whole.len()).step_by(97) {
@@ -297,7 +357,9 @@ mod tests {
     /// The CRC-32 of a PNG chunk.
     fn crc(bytes: &[u8]) -> u32 {
         let step = |crc: u32, byte: &u8| {
-            (0..8).fold(crc ^ u32::from(*byte), |crc, _| if crc & 1 == 1 { crc >> 1 ^ 0xedb8_8320 } else { crc >> 1 })
+            (0..8).fold(crc ^ u32::from(*byte), |crc, _| {
+                if crc & 1 == 1 { crc >> 1 ^ 0xedb8_8320 } else { crc >> 1 }
+            })
         };
         !bytes.iter().fold(u32::MAX, step)
     }

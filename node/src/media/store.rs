@@ -1,4 +1,5 @@
-//! Storage of image files: a directory of this node, or a bucket that all nodes share. A write is complete and durable, or has no effect.
+//! Storage of image files: a directory of this node, or a bucket that all nodes share. A write is
+//! complete and durable, or has no effect.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -26,7 +27,8 @@ pub struct Name {
 }
 
 impl fmt::Display for Name {
-    /// The path of the file. Its folder is the first two digits of the hash, so that no folder has too many files.
+    /// The path of the file. Its folder is the first two digits of the hash, so that no folder has
+    /// too many files.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let text = self.hash.to_string();
         let digits = text.trim_start_matches("img_");
@@ -53,11 +55,18 @@ impl Store {
     /// When the directory cannot be created, or the bucket's keys cannot be read.
     pub fn open(config: &Media, data_dir: &Path) -> anyhow::Result<Self> {
         if let Some(bucket) = &config.s3 {
-            return Ok(Self { objects: super::bucket::open(bucket)?, dir: None, standby: Standby::default() });
+            return Ok(Self {
+                objects: super::bucket::open(bucket)?,
+                dir: None,
+                standby: Standby::default(),
+            });
         }
         let dir = config.dir.clone().unwrap_or_else(|| data_dir.join("media"));
-        std::fs::create_dir_all(&dir).with_context(|| format!("cannot create the image directory {}", dir.display()))?;
-        let files = LocalFileSystem::new_with_prefix(&dir).with_context(|| format!("cannot open {}", dir.display()))?.with_fsync(true);
+        std::fs::create_dir_all(&dir)
+            .with_context(|| format!("cannot create the image directory {}", dir.display()))?;
+        let files = LocalFileSystem::new_with_prefix(&dir)
+            .with_context(|| format!("cannot open {}", dir.display()))?
+            .with_fsync(true);
         Ok(Self { objects: Arc::new(files), dir: Some(dir), standby: Standby::default() })
     }
 
@@ -87,22 +96,32 @@ impl Store {
         let Some(dir) = self.dir.clone() else { return Vec::new() };
         let entries = |dir: PathBuf| std::fs::read_dir(dir).into_iter().flatten().flatten();
         // The name of a smaller version is no hash.
-        let hash_of = |file: std::fs::DirEntry| format!("img_{}", file.file_name().to_str()?).parse().ok();
-        blocking(move || Ok(entries(dir).flat_map(|folder| entries(folder.path())).filter_map(hash_of).collect())).await.unwrap_or_default()
+        let hash_of =
+            |file: std::fs::DirEntry| format!("img_{}", file.file_name().to_str()?).parse().ok();
+        blocking(move || {
+            Ok(entries(dir).flat_map(|folder| entries(folder.path())).filter_map(hash_of).collect())
+        })
+        .await
+        .unwrap_or_default()
     }
 
     /// Reads a part of a file; `None` when it does not exist or cannot be read.
     pub async fn piece(&self, name: Name, offset: u64, bytes_max: u32) -> Option<Piece> {
         let total = self.objects.head(&path(name)).await.ok()?.size;
         let end = total.min(offset.saturating_add(bytes_max.into()));
-        let data = if offset < end { self.objects.get_range(&path(name), offset..end).await.ok()? } else { Bytes::new() };
+        let data = if offset < end {
+            self.objects.get_range(&path(name), offset..end).await.ok()?
+        } else {
+            Bytes::new()
+        };
         Some(Piece { total, data })
     }
 
     /// Writes a file. It is durable when this returns.
     ///
     /// # Errors
-    /// When the disk is nearly full, the write fails, or a cluster on standby would change a bucket. An existing file is then unchanged.
+    /// When the disk is nearly full, the write fails, or a cluster on standby would change a
+    /// bucket. An existing file is then unchanged.
     pub async fn write(&self, name: Name, bytes: Bytes) -> Result<(), NotWritten> {
         if self.is_shared() && self.standby.is_on() {
             return Err(NotWritten);
@@ -123,7 +142,11 @@ impl Store {
     /// In memory, and shared.
     #[cfg(test)]
     pub fn in_memory() -> Self {
-        Self { objects: Arc::new(object_store::memory::InMemory::new()), dir: None, standby: Standby::default() }
+        Self {
+            objects: Arc::new(object_store::memory::InMemory::new()),
+            dir: None,
+            standby: Standby::default(),
+        }
     }
 }
 
@@ -148,13 +171,22 @@ mod tests {
         let config = Media { dir: Some(folder.path().join("images")), ..Media::default() };
         let store = Store::open(&config, folder.path()).unwrap();
         let name = Name { hash: MediaHash([0xab; 32]), width: Some(320) };
-        assert!(store.read(name).await.is_none() && !store.has(name).await && store.piece(name, 0, 9).await.is_none());
+        assert!(
+            store.read(name).await.is_none()
+                && !store.has(name).await
+                && store.piece(name, 0, 9).await.is_none()
+        );
         store.write(name, Bytes::from_static(b"0123456789")).await.unwrap();
         store.write(name, Bytes::from_static(b"0123456789")).await.unwrap();
         assert_eq!(store.read(name).await.as_deref(), Some(&b"0123456789"[..]));
+
         for (offset, piece) in [(0, "0123"), (8, "89"), (10, ""), (99, "")] {
-            assert_eq!(store.piece(name, offset, 4).await, Some(Piece { total: 10, data: piece.into() }));
+            assert_eq!(
+                store.piece(name, offset, 4).await,
+                Some(Piece { total: 10, data: piece.into() })
+            );
         }
+
         let there = folder.path().join("images/ab").join(format!("{}-320", "ab".repeat(32)));
         assert_eq!(std::fs::read(there).unwrap(), b"0123456789");
         let again = Store::open(&config, folder.path()).unwrap();

@@ -1,4 +1,5 @@
-//! Events at the payment provider. Each arrives as a webhook, which may be lost, and in the provider's list of events.
+//! Events at the payment provider. Each arrives as a webhook, which may be lost, and in the
+//! provider's list of events.
 
 use boxoffice_ledger::model::orders::RefundReport;
 
@@ -11,7 +12,8 @@ pub struct ProviderEvent {
     pub id: String,
     /// The provider's id of the payment.
     pub reference: String,
-    /// The payment's origin, if the event has it. If not, the payment may also be another cluster's.
+    /// The payment's origin, if the event has it. If not, the payment may also be another
+    /// cluster's.
     pub origin: Option<Origin>,
     pub about: Subject,
 }

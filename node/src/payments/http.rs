@@ -1,4 +1,5 @@
-//! The HTTP client for the payment provider, for the servers of drand and, in the sandbox provider, for webhooks.
+//! The HTTP client for the payment provider, for the servers of drand and, in the sandbox provider,
+//! for webhooks.
 
 use std::time::Duration;
 
@@ -14,7 +15,10 @@ const RESPONSE_MAX: Duration = Duration::from_secs(10);
 /// When TLS cannot be set up, such as on a machine without root certificates.
 pub fn client(urls: &[String]) -> reqwest::Result<reqwest::Client> {
     let builder = boxoffice_api::client::http();
-    let builder = builder.connect_timeout(CONNECT_MAX).timeout(RESPONSE_MAX).redirect(reqwest::redirect::Policy::none());
+    let builder = builder
+        .connect_timeout(CONNECT_MAX)
+        .timeout(RESPONSE_MAX)
+        .redirect(reqwest::redirect::Policy::none());
     // Root certificates are only loaded for https URLs.
     let needs_roots = urls.iter().any(|url| url.starts_with("https://"));
     if needs_roots { builder.build() } else { builder.tls_certs_only([]).build() }

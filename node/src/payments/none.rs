@@ -1,5 +1,5 @@
-//! No provider: a cluster without `[payment]` in its configuration sells free tickets only. Captures and refunds that an earlier
-//! configuration left open stay open.
+//! No provider: a cluster without `[payment]` in its configuration sells free tickets only.
+//! Captures and refunds that an earlier configuration left open stay open.
 
 use boxoffice_ledger::model::orders::RefundReport;
 use boxoffice_macros::async_trait;
@@ -7,7 +7,8 @@ use boxoffice_macros::async_trait;
 use super::events::{Events, ProviderEvent};
 use super::signature::Refused;
 use super::{
-    Charge, DisputeReport, NewRefund, NoResponse, PaymentProvider, Payments, ProviderAttempt, ProviderPayment, ProviderStatus, Refunding,
+    Charge, DisputeReport, NewRefund, NoResponse, PaymentProvider, Payments, ProviderAttempt,
+    ProviderPayment, ProviderStatus, Refunding,
 };
 
 pub struct NoProvider;
@@ -58,7 +59,12 @@ impl PaymentProvider for NoProvider {
         Err(NoResponse)
     }
 
-    fn receive(&self, _body: &[u8], _signature: &str, _now_s: u64) -> Result<Option<ProviderEvent>, Refused> {
+    fn receive(
+        &self,
+        _body: &[u8],
+        _signature: &str,
+        _now_s: u64,
+    ) -> Result<Option<ProviderEvent>, Refused> {
         Err(Refused::Forged)
     }
 }

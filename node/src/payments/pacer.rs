@@ -1,8 +1,10 @@
-//! Keeps the requests to the payment provider within its rate limits: one for the account, and one for each endpoint.
+//! Keeps the requests to the payment provider within its rate limits: one for the account, and one
+//! for each endpoint.
 //!
-//! A request reserves the time at which it is sent (the generic cell rate algorithm of ITU-T I.371). One node keeps these reservations for
-//! the whole cluster, so any node can use all of the rate. If the provider still refuses a request with 429, the node that sent it slows
-//! down for that endpoint, and then speeds up gradually.
+//! A request reserves the time at which it is sent (the generic cell rate algorithm of ITU-T
+//! I.371). One node keeps these reservations for the whole cluster, so any node can use all of the
+//! rate. If the provider still refuses a request with 429, the node that sent it slows down for
+//! that endpoint, and then speeds up gradually.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicU64;
@@ -15,7 +17,8 @@ use boxoffice_macros::async_trait;
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
 
-/// How far ahead requests may reserve. Those that buyers wait for reach further, so they go first when the account's limit is reached.
+/// How far ahead requests may reserve. Those that buyers wait for reach further, so they go first
+/// when the account's limit is reached.
 const URGENT_AHEAD: Duration = Duration::from_millis(750);
 const BACKGROUND_AHEAD: Duration = Duration::from_millis(400);
 
@@ -25,7 +28,8 @@ pub const PAUSE: Duration = Duration::from_millis(150);
 /// The part of a limit that is used. Requests do not arrive as evenly as they are sent.
 const USED_SHARE: f64 = 0.96;
 
-/// After a 429, the rate is this part of what the provider has accepted lately. It then doubles within about this many seconds.
+/// After a 429, the rate is this part of what the provider has accepted lately. It then doubles
+/// within about this many seconds.
 const BACKOFF_SHARE: f64 = 0.8;
 const DOUBLING_S: f64 = 10.0;
 
@@ -76,7 +80,8 @@ struct Endpoint {
     shared: Schedule,
     /// This node's own, after a 429.
     throttled: Schedule,
-    /// Requests per second that the provider accepted from this node, as a moving average at this time.
+    /// Requests per second that the provider accepted from this node, as a moving average at this
+    /// time.
     accepted: Option<(f64, Instant)>,
     /// The rate after the last 429, and its time.
     backoff: Option<(f64, Instant)>,
@@ -86,7 +91,10 @@ struct Endpoint {
 
 impl Endpoint {
     fn count_accepted(&mut self, change: f64) -> f64 {
-        let rate = (self.accepted.map_or(0.0, |(rate, at)| rate * (-at.elapsed().as_secs_f64()).exp()) + change).max(0.0);
+        let rate =
+            (self.accepted.map_or(0.0, |(rate, at)| rate * (-at.elapsed().as_secs_f64()).exp())
+                + change)
+                .max(0.0);
         self.accepted = Some((rate, Instant::now()));
         rate
     }
@@ -110,19 +118,23 @@ impl Pacer {
         Limited { refused: self.refused.load(Relaxed), postponed: self.postponed.load(Relaxed) }
     }
 
-    /// Reserves a request within the configured limits, and returns the time until it may be sent. `None` if that is more than `ahead`.
+    /// Reserves a request within the configured limits, and returns the time until it may be sent.
+    /// `None` if that is more than `ahead`.
     pub fn reserve(&self, endpoint: &str, ahead: Duration) -> Option<Duration> {
-        let rate = |limit: Option<u32>| limit.map_or(f64::INFINITY, |limit| f64::from(limit) * USED_SHARE);
+        let rate =
+            |limit: Option<u32>| limit.map_or(f64::INFINITY, |limit| f64::from(limit) * USED_SHARE);
         let mut account = self.account.lock();
         self.with_endpoint(endpoint, |endpoint| {
-            let wait = Some(account.wait().max(endpoint.shared.wait())).filter(|wait| *wait <= ahead)?;
+            let wait =
+                Some(account.wait().max(endpoint.shared.wait())).filter(|wait| *wait <= ahead)?;
             account.advance(rate(self.limits.account));
             endpoint.shared.advance(rate(self.limits.endpoint));
             Some(wait)
         })
     }
 
-    /// Waits until a request may be sent. Returns false at once if that is not soon: do not send it then.
+    /// Waits until a request may be sent. Returns false at once if that is not soon: do not send it
+    /// then.
     pub async fn try_acquire(&self, endpoint: &str) -> bool {
         let Some(wait) = self.reserve_everywhere(endpoint, URGENT_AHEAD).await else {
             self.postponed.fetch_add(1, Relaxed);
@@ -134,9 +146,16 @@ impl Pacer {
 
     /// Waits until a request may be sent, however long that takes.
     pub async fn acquire(&self, endpoint: &str, is_urgent: bool) {
-        let first = self.with_endpoint(endpoint, |endpoint| Arc::clone(&endpoint.line)).lock_owned().await;
+        let first =
+            self.with_endpoint(endpoint, |endpoint| Arc::clone(&endpoint.line)).lock_owned().await;
         loop {
-            if let Some(wait) = self.reserve_everywhere(endpoint, if is_urgent { URGENT_AHEAD } else { BACKGROUND_AHEAD }).await {
+            if let Some(wait) = self
+                .reserve_everywhere(
+                    endpoint,
+                    if is_urgent { URGENT_AHEAD } else { BACKGROUND_AHEAD },
+                )
+                .await
+            {
                 drop(first);
                 return self.begin(endpoint, wait).await;
             }
@@ -148,13 +167,19 @@ impl Pacer {
     pub fn back_off(&self, endpoint: &str) {
         self.refused.fetch_add(1, Relaxed);
         self.with_endpoint(endpoint, |endpoint| {
-            endpoint.backoff = Some(((endpoint.count_accepted(-1.0) * BACKOFF_SHARE).max(1.0), Instant::now()));
+            endpoint.backoff =
+                Some(((endpoint.count_accepted(-1.0) * BACKOFF_SHARE).max(1.0), Instant::now()));
         });
     }
 
     async fn reserve_everywhere(&self, endpoint: &str, ahead: Duration) -> Option<Duration> {
         let own = self.with_endpoint(endpoint, |endpoint| endpoint.reserve_throttled(ahead))?;
-        let shared = match self.global_limiter.get().filter(|_| self.limits != RateLimits::default()).and_then(Weak::upgrade) {
+        let shared = match self
+            .global_limiter
+            .get()
+            .filter(|_| self.limits != RateLimits::default())
+            .and_then(Weak::upgrade)
+        {
             Some(limiter) => limiter.reserve(endpoint, ahead).await?,
             None => self.reserve(endpoint, ahead)?,
         };
@@ -184,7 +209,10 @@ mod tests {
         for (endpoints, seconds) in [(1, 40), (2, 20), (8, 10)] {
             let pacer = Pacer::new(RateLimits::STRIPE);
             let begun = Instant::now();
-            let captures = join_all((0..970).map(async |number| pacer.acquire(&(number % endpoints).to_string(), false).await));
+            let captures =
+                join_all((0..970).map(async |number| {
+                    pacer.acquire(&(number % endpoints).to_string(), false).await
+                }));
             let buyer = async {
                 sleep(Duration::from_secs(3)).await;
                 pacer.try_acquire("create").await
@@ -206,6 +234,11 @@ mod tests {
                 _ => accepted.push(Instant::now()),
             }
         }
-        assert!(accepted.len() > 60 * 20 && pacer.limited().refused < 60, "{} accepted, {:?}", accepted.len(), pacer.limited());
+        assert!(
+            accepted.len() > 60 * 20 && pacer.limited().refused < 60,
+            "{} accepted, {:?}",
+            accepted.len(),
+            pacer.limited()
+        );
     }
 }

@@ -1,4 +1,5 @@
-//! The signature of Stripe's webhooks, `Stripe-Signature: t=UNIX,v1=HEX`: an HMAC-SHA256 over the time, a full stop and the raw body.
+//! The signature of Stripe's webhooks, `Stripe-Signature: t=UNIX,v1=HEX`: an HMAC-SHA256 over the
+//! time, a full stop and the raw body.
 
 use boxoffice_ledger::ids::{Hex, hex_bytes};
 use ring::hmac;
@@ -32,7 +33,8 @@ pub fn sign(secret: &[u8], at_s: u64, body: &[u8]) -> String {
     format!("t={at_s},v1={}", Hex(tag.as_ref()))
 }
 
-/// Verifies a header against the raw body. Any of the secrets may match, so that a secret can be replaced without an interruption.
+/// Verifies a header against the raw body. Any of the secrets may match, so that a secret can be
+/// replaced without an interruption.
 pub fn verify(secrets: &[Vec<u8>], header: &str, body: &[u8], now_s: u64) -> Result<(), Refused> {
     let mut at_s = None;
     let mut given: Vec<[u8; 32]> = Vec::new();
@@ -40,10 +42,13 @@ pub fn verify(secrets: &[Vec<u8>], header: &str, body: &[u8], now_s: u64) -> Res
         match part.trim().split_once('=') {
             Some(("t", text)) if at_s.is_none() => at_s = Some(seconds(text)?),
             Some(("t", _)) | None => return Err(Refused::Malformed),
-            Some(("v1", digits)) if given.len() < SIGNATURES_MAX => given.extend(hex_bytes::<32>(&digits.to_ascii_lowercase())),
+            Some(("v1", digits)) if given.len() < SIGNATURES_MAX => {
+                given.extend(hex_bytes::<32>(&digits.to_ascii_lowercase()))
+            }
             Some(_) => {} // Other signature schemes are ignored.
         }
     }
+
     let at_s = at_s.ok_or(Refused::Malformed)?;
     let mut is_ours = false;
     let signed = signed(at_s, body);
@@ -66,9 +71,12 @@ fn signed(at_s: u64, body: &[u8]) -> Vec<u8> {
     [at_s.to_string().as_bytes(), b".", body].concat()
 }
 
-/// Accepts plain digits only. The signature covers the number, so each number must have a single spelling.
+/// Accepts plain digits only. The signature covers the number, so each number must have a single
+/// spelling.
 fn seconds(text: &str) -> Result<u64, Refused> {
-    let is_plain = !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit()) && (text == "0" || !text.starts_with('0'));
+    let is_plain = !text.is_empty()
+        && text.bytes().all(|byte| byte.is_ascii_digit())
+        && (text == "0" || !text.starts_with('0'));
     is_plain.then(|| text.parse().ok()).flatten().ok_or(Refused::Malformed)
 }
 
@@ -85,7 +93,8 @@ mod tests {
     #[test]
     fn the_signature_matches_that_of_openssl() {
         // printf '1700000000.{"id":"evt_1"}' | openssl dgst -sha256 -hmac whsec_test
-        let expected = "t=1700000000,v1=c89214b5b5da833daed6f0b8c5bb6bd58cea9022bd80ccc78230f3942d632925";
+        let expected =
+            "t=1700000000,v1=c89214b5b5da833daed6f0b8c5bb6bd58cea9022bd80ccc78230f3942d632925";
         assert_eq!(sign(b"whsec_test", 1_700_000_000, BODY), expected);
     }
 
@@ -105,7 +114,10 @@ mod tests {
         assert_eq!(verify(&secrets(&["other"]), &header, BODY, 1000), Err(Refused::Forged));
         assert_eq!(verify(&[], &header, BODY, 1000), Err(Refused::Forged));
         assert_eq!(verify(&known, &header, br#"{"id":"evt_2"}"#, 1000), Err(Refused::Forged));
-        assert_eq!(verify(&known, &header.replace("t=1000", "t=1001"), BODY, 1000), Err(Refused::Forged));
+        assert_eq!(
+            verify(&known, &header.replace("t=1000", "t=1001"), BODY, 1000),
+            Err(Refused::Forged)
+        );
         assert_eq!(verify(&known, "t=1000", BODY, 1000), Err(Refused::Forged));
         assert_eq!(verify(&known, &header, BODY, 1000 + WINDOW_S), Ok(()));
         assert_eq!(verify(&known, &header, BODY, 1001 + WINDOW_S), Err(Refused::Stale));
@@ -114,20 +126,43 @@ mod tests {
 
     #[test]
     fn other_texts_are_malformed_headers() {
-        for bad in ["", "t", "t=", "t=-1", "t=01", "t=1,t=1", "v1=00", "t=99999999999999999999", "t=1;v1=0"] {
-            assert_eq!(verify(&secrets(&["secret"]), bad, BODY, 1), Err(Refused::Malformed), "{bad}");
+        for bad in [
+            "",
+            "t",
+            "t=",
+            "t=-1",
+            "t=01",
+            "t=1,t=1",
+            "v1=00",
+            "t=99999999999999999999",
+            "t=1;v1=0",
+        ] {
+            assert_eq!(
+                verify(&secrets(&["secret"]), bad, BODY, 1),
+                Err(Refused::Malformed),
+                "{bad}"
+            );
         }
     }
 
     proptest::proptest! {
         #[test]
-        fn no_header_and_no_body_panics_or_passes(header in ".{0,200}", body in proptest::collection::vec(0_u8.., 0..200), now in 0_u64..) {
+        fn no_header_and_no_body_panics_or_passes(
+            header in ".{0,200}",
+            body in proptest::collection::vec(0_u8.., 0..200),
+            now in 0_u64..,
+        ) {
             assert!(verify(&secrets(&["secret"]), &header, &body, now).is_err());
         }
 
         #[test]
-        fn nothing_like_a_signature_passes(digits in "[0-9a-fA-F]{62,66}", now in 0_u64..2_000_000_000) {
-            assert!(verify(&secrets(&["secret"]), &format!("t={now},v1={digits}"), BODY, now).is_err());
+        fn nothing_like_a_signature_passes(
+            digits in "[0-9a-fA-F]{62,66}",
+            now in 0_u64..2_000_000_000,
+        ) {
+            assert!(
+                verify(&secrets(&["secret"]), &format!("t={now},v1={digits}"), BODY, now).is_err()
+            );
         }
     }
 }

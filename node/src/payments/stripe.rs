@@ -1,7 +1,8 @@
 //! The adapter for Stripe, and for the sandbox provider, which has the same API at another address.
 //!
-//! The idempotency key of a creation is the attempt's id, that of a refund its id and amount. Captures and cancellations have no key: they
-//! cannot happen twice, and Stripe repeats a stored failure under the same key for a day, which would hide that they have become possible.
+//! The idempotency key of a creation is the attempt's id, that of a refund its id and amount.
+//! Captures and cancellations have no key: they cannot happen twice, and Stripe repeats a stored
+//! failure under the same key for a day, which would hide that they have become possible.
 //! `docs/payments.md` lists the behaviour of Stripe that this relies on.
 
 mod amounts;
@@ -33,8 +34,8 @@ use super::health::Requests;
 use super::pacer::Pacer;
 use super::signature::Refused;
 use super::{
-    Charge, DisputeReport, NewRefund, NoResponse, Origin, Payable, PaymentProvider, Payments, ProviderAttempt, ProviderPayment,
-    ProviderStatus, Refunding,
+    Charge, DisputeReport, NewRefund, NoResponse, Origin, Payable, PaymentProvider, Payments,
+    ProviderAttempt, ProviderPayment, ProviderStatus, Refunding,
 };
 use crate::standby::Standby;
 
@@ -42,20 +43,24 @@ const INTENTS: &str = "/v1/payment_intents";
 const REFUNDS: &str = "/v1/refunds";
 const DISPUTES: &str = "/v1/disputes";
 
-/// The start of the id of a confirmation token, which Stripe.js creates from what the buyer entered.
+/// The start of the id of a confirmation token, which Stripe.js creates from what the buyer
+/// entered.
 const CONFIRMATION_TOKEN: &str = "ctoken_";
 
-/// The search for an attempt reads at most this many pages of intents, back to this many seconds before it began. If it misses the intent,
-/// the key still prevents a second one. And if the key is forgotten too, one of the two is cancelled when its event arrives.
+/// The search for an attempt reads at most this many pages of intents, back to this many seconds
+/// before it began. If it misses the intent, the key still prevents a second one. And if the key is
+/// forgotten too, one of the two is cancelled when its event arrives.
 const SEARCH_PAGES_MAX: usize = 5;
 const SEARCH_MARGIN_S: u64 = 15;
 
-/// The most concurrent searches. Further ones are skipped, and count as a miss. A search costs far more than a payment, so the searches
-/// after a crash during a large sale would slow the provider down, which leaves yet more attempts to search for.
+/// The most concurrent searches. Further ones are skipped, and count as a miss. A search costs far
+/// more than a payment, so the searches after a crash during a large sale would slow the provider
+/// down, which leaves yet more attempts to search for.
 const SEARCHES_MAX: usize = 4;
 
-/// The most pages of that search once Stripe refuses the key, as it does if the event was renamed since the first try. A miss then fails
-/// the payment, so the search covers far more intents than Stripe's rate limit allows in the 30 s of an attempt.
+/// The most pages of that search once Stripe refuses the key, as it does if the event was renamed
+/// since the first try. A miss then fails the payment, so the search covers far more intents than
+/// Stripe's rate limit allows in the 30 s of an attempt.
 const SPENT_KEY_PAGES_MAX: usize = 100;
 
 /// The most pages of refunds or disputes of one payment.
@@ -101,7 +106,13 @@ impl StripeProvider {
     pub fn new(access: Access) -> anyhow::Result<Self> {
         let wire = Wire::new(&access.base_url, &access.key, access.pacer, access.standby)?;
         let webhook_secrets = access.webhook_secrets.into_iter().map(String::into_bytes).collect();
-        Ok(Self { wire, return_url: access.return_url, cluster: access.cluster, webhook_secrets, searches: Semaphore::new(SEARCHES_MAX) })
+        Ok(Self {
+            wire,
+            return_url: access.return_url,
+            cluster: access.cluster,
+            webhook_secrets,
+            searches: Semaphore::new(SEARCHES_MAX),
+        })
     }
 
     /// The metadata from which [`reading::origin`] reads.
@@ -116,7 +127,11 @@ impl StripeProvider {
 
     /// The intent with this reference; `None` when the provider has none.
     async fn intent(&self, reference: &str) -> Result<Option<Value>, NoResponse> {
-        if is_reference(reference) { self.wire.get(&format!("{INTENTS}/{reference}"), &[EXPAND]).await } else { Ok(None) }
+        if is_reference(reference) {
+            self.wire.get(&format!("{INTENTS}/{reference}"), &[EXPAND]).await
+        } else {
+            Ok(None)
+        }
     }
 
     /// Cancels or captures an intent. Returns its state afterwards, whether that worked or not.
@@ -124,14 +139,18 @@ impl StripeProvider {
         if !is_reference(reference) {
             return Err(NoResponse);
         }
-        let intent = match self.wire.post(&format!("{INTENTS}/{reference}/{verb}"), None, &[EXPAND]).await {
-            Ok(ApiResponse::Object { object, .. }) => object,
-            // On standby nothing was sent, but the original cluster has usually taken this step.
-            Ok(ApiResponse::Denied(_) | ApiResponse::RateLimited) | Err(NoResponse) if !self.wire.standby.is_on() => {
-                return Err(NoResponse);
-            }
-            _ => self.intent(reference).await?.ok_or(NoResponse)?,
-        };
+        let intent =
+            match self.wire.post(&format!("{INTENTS}/{reference}/{verb}"), None, &[EXPAND]).await {
+                Ok(ApiResponse::Object { object, .. }) => object,
+                // On standby nothing was sent, but the original cluster has usually taken this
+                // step.
+                Ok(ApiResponse::Denied(_) | ApiResponse::RateLimited) | Err(NoResponse)
+                    if !self.wire.standby.is_on() =>
+                {
+                    return Err(NoResponse);
+                }
+                _ => self.intent(reference).await?.ok_or(NoResponse)?,
+            };
         reading::payment_status(&intent).ok_or(NoResponse)
     }
 
@@ -140,9 +159,16 @@ impl StripeProvider {
         let mut all = Vec::new();
         let mut after = None;
         for _ in 0..PAGES_MAX {
-            let Some(page) = self.wire.list(path, &[("payment_intent", reference)], after.as_deref()).await? else {
-                // A payment that was made with earlier keys has none here. So its refund is refused, and does not wait for ever.
-                return if self.intent(reference).await?.is_none() { Ok(Vec::new()) } else { Err(NoResponse) };
+            let Some(page) =
+                self.wire.list(path, &[("payment_intent", reference)], after.as_deref()).await?
+            else {
+                // A payment that was made with earlier keys has none here. So its refund is
+                // refused, and does not wait for ever.
+                return if self.intent(reference).await?.is_none() {
+                    Ok(Vec::new())
+                } else {
+                    Err(NoResponse)
+                };
             };
             all.extend(page.objects);
             after = page.next;
@@ -155,13 +181,23 @@ impl StripeProvider {
     }
 
     /// Looks for the intent of an attempt among the newest `pages_max` pages.
-    async fn search(&self, charge: &Charge, pages_max: usize) -> Result<Option<ProviderAttempt>, NoResponse> {
+    async fn search(
+        &self,
+        charge: &Charge,
+        pages_max: usize,
+    ) -> Result<Option<ProviderAttempt>, NoResponse> {
         let attempt = charge.origin.attempt.to_string();
         let since = charge.begun_s.saturating_sub(SEARCH_MARGIN_S).to_string();
         let mut after = None;
         for _ in 0..pages_max {
-            let page = self.wire.list(INTENTS, &[("created[gte]", &since), EXPAND_LIST], after.as_deref()).await?.ok_or(NoResponse)?;
-            if let Some(found) = page.objects.iter().rfind(|intent| intent["metadata"]["attempt"] == attempt) {
+            let page = self
+                .wire
+                .list(INTENTS, &[("created[gte]", &since), EXPAND_LIST], after.as_deref())
+                .await?
+                .ok_or(NoResponse)?;
+            if let Some(found) =
+                page.objects.iter().rfind(|intent| intent["metadata"]["attempt"] == attempt)
+            {
                 return reading::attempt(found).map(Some);
             }
             after = page.next;
@@ -179,18 +215,28 @@ impl StripeProvider {
         match code.as_str() {
             failure::PROVIDER_ERROR => self.wire.record_account_error(INTENTS, error),
             failure::UNKNOWN_METHOD => {
-                tracing::warn!(%attempt, "the provider does not know a payment method: check the checkout page's key");
+                tracing::warn!(
+                    %attempt,
+                    "the provider does not know a payment method: check the checkout page's key"
+                );
             }
             _ => self.wire.clear_account_error(),
         }
-        (ProviderStatus::Declined { code }, reading::id(&error["payment_intent"]).unwrap_or_default().to_owned())
+        (
+            ProviderStatus::Declined { code },
+            reading::id(&error["payment_intent"]).unwrap_or_default().to_owned(),
+        )
     }
 }
 
-/// The address to which the bank sends the buyer of this order. It is the same for every retry, as the idempotency key requires.
+/// The address to which the bank sends the buyer of this order. It is the same for every retry, as
+/// the idempotency key requires.
 fn return_url(base: &str, Origin { order, event, .. }: Origin) -> String {
     let (page, fragment) = base.split_at(base.find('#').unwrap_or(base.len()));
-    format!("{page}{}order={order}&event={event}{fragment}", if page.contains('?') { '&' } else { '?' })
+    format!(
+        "{page}{}order={order}&event={event}{fragment}",
+        if page.contains('?') { '&' } else { '?' }
+    )
 }
 
 #[async_trait]
@@ -209,18 +255,24 @@ impl PaymentProvider for StripeProvider {
         let currency = charge.total.currency.code().to_ascii_lowercase();
         let metadata = self.metadata(charge.origin);
         let return_url = return_url(&self.return_url, charge.origin);
-        let method = if charge.method.starts_with(CONFIRMATION_TOKEN) { "confirmation_token" } else { "payment_method" };
+        let method = if charge.method.starts_with(CONFIRMATION_TOKEN) {
+            "confirmation_token"
+        } else {
+            "payment_method"
+        };
         let description = descriptions::description(charge);
         let suffix = descriptions::statement_suffix(&charge.event_name);
         let mut form = vec![
             ("amount", amount.as_str()),
             ("currency", &currency),
             (method, &charge.method),
-            // Wallets are cards too. The checkout page must give Stripe.js the same types and the same capture method.
+            // Wallets are cards too. The checkout page must give Stripe.js the same types and the
+            // same capture method.
             ("payment_method_types[]", "card"),
             ("confirm", "true"),
             ("capture_method", "manual"),
-            // Together, these make the next action a redirect. With a token, Stripe may otherwise ask for one that only Stripe.js can run.
+            // Together, these make the next action a redirect. With a token, Stripe may otherwise
+            // ask for one that only Stripe.js can run.
             ("use_stripe_sdk", "false"),
             ("return_url", &return_url),
             ("description", &description),
@@ -229,12 +281,20 @@ impl PaymentProvider for StripeProvider {
         form.extend(charge.email.as_deref().map(|email| ("metadata[email]", email)));
         form.extend(suffix.as_deref().map(|suffix| ("statement_descriptor_suffix", suffix)));
         form.extend(metadata.iter().map(|(name, value)| (*name, value.as_str())));
-        let provider_error = || (ProviderStatus::Declined { code: failure::PROVIDER_ERROR.into() }, String::new());
+        let provider_error =
+            || (ProviderStatus::Declined { code: failure::PROVIDER_ERROR.into() }, String::new());
         match self.wire.post(INTENTS, Some(&key), &form).await? {
-            // A replayed response has the state at creation. If the current one is not available, the reference is still worth returning.
+            // A replayed response has the state at creation. If the current one is not available,
+            // the reference is still worth returning.
             ApiResponse::Object { object, replayed: true } => {
                 let reference = reading::id(&object)?;
-                let current = self.intent(reference).await.ok().flatten().as_ref().and_then(reading::payment_status);
+                let current = self
+                    .intent(reference)
+                    .await
+                    .ok()
+                    .flatten()
+                    .as_ref()
+                    .and_then(reading::payment_status);
                 Ok((current.unwrap_or(ProviderStatus::Processing), reference.to_owned()))
             }
             ApiResponse::Object { object, .. } => {
@@ -244,7 +304,9 @@ impl PaymentProvider for StripeProvider {
             ApiResponse::Refused(error) => Ok(self.refused_attempt(charge, &error)),
             ApiResponse::RateLimited => Ok((ProviderStatus::RateLimited, String::new())),
             ApiResponse::Denied(_) => Ok(provider_error()),
-            ApiResponse::KeySpent => Ok(self.search(charge, SPENT_KEY_PAGES_MAX).await?.unwrap_or_else(provider_error)),
+            ApiResponse::KeySpent => {
+                Ok(self.search(charge, SPENT_KEY_PAGES_MAX).await?.unwrap_or_else(provider_error))
+            }
         }
     }
 
@@ -254,7 +316,10 @@ impl PaymentProvider for StripeProvider {
     }
 
     async fn payment(&self, reference: &str) -> Result<Option<ProviderPayment>, NoResponse> {
-        self.intent(reference).await?.and_then(|intent| reading::payment(&intent, &self.cluster)).transpose()
+        self.intent(reference)
+            .await?
+            .and_then(|intent| reading::payment(&intent, &self.cluster))
+            .transpose()
     }
 
     async fn cancel(&self, reference: &str) -> Result<ProviderStatus, NoResponse> {
@@ -274,8 +339,16 @@ impl PaymentProvider for StripeProvider {
         let amount = amounts::write(refund.amount);
         let tickets = refund.tickets.iter().map(u16::to_string).collect::<Vec<_>>().join(",");
         let metadata = self.metadata(refund.origin);
-        let mut form = vec![("payment_intent", refund.reference), ("amount", &amount), ("metadata[refund]", &id)];
-        form.extend((1..=METADATA_MAX).contains(&tickets.len()).then_some(("metadata[tickets]", tickets.as_str())));
+        let mut form = vec![
+            ("payment_intent", refund.reference),
+            ("amount", &amount),
+            ("metadata[refund]", &id),
+        ];
+        form.extend(
+            (1..=METADATA_MAX)
+                .contains(&tickets.len())
+                .then_some(("metadata[tickets]", tickets.as_str())),
+        );
         form.extend(metadata.iter().map(|(name, value)| (*name, value.as_str())));
         match self.wire.post(REFUNDS, Some(&format!("{id}-{amount}")), &form).await? {
             ApiResponse::Object { object, .. } => reading::refund(&object).map(Refunding::Created),
@@ -297,7 +370,11 @@ impl PaymentProvider for StripeProvider {
         let since = since_s.to_string();
         let query = [("created[gte]", since.as_str()), EXPAND_LIST];
         let page = self.wire.list(INTENTS, &query, after).await?.ok_or(NoResponse)?;
-        let payments = page.objects.iter().filter_map(|intent| reading::payment(intent, &self.cluster)).collect::<Result<_, _>>()?;
+        let payments = page
+            .objects
+            .iter()
+            .filter_map(|intent| reading::payment(intent, &self.cluster))
+            .collect::<Result<_, _>>()?;
         Ok(Payments { payments, next: page.next })
     }
 
@@ -305,7 +382,12 @@ impl PaymentProvider for StripeProvider {
         events::after(&self.wire, &self.cluster, cursor, since_s).await
     }
 
-    fn receive(&self, body: &[u8], signature: &str, now_s: u64) -> Result<Option<ProviderEvent>, Refused> {
+    fn receive(
+        &self,
+        body: &[u8],
+        signature: &str,
+        now_s: u64,
+    ) -> Result<Option<ProviderEvent>, Refused> {
         receive(&self.webhook_secrets, &self.cluster, body, signature, now_s)
     }
 

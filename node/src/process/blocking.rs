@@ -22,7 +22,9 @@ pub fn begin_simulation() {
 ///
 /// # Errors
 /// The errors of `work`, or `Other` if it panicked.
-pub async fn blocking<T: Send + 'static>(work: impl FnOnce() -> io::Result<T> + Send + 'static) -> io::Result<T> {
+pub async fn blocking<T: Send + 'static>(
+    work: impl FnOnce() -> io::Result<T> + Send + 'static,
+) -> io::Result<T> {
     if IS_SIMULATION.get() {
         return work();
     }
@@ -33,7 +35,9 @@ pub async fn blocking<T: Send + 'static>(work: impl FnOnce() -> io::Result<T> + 
 ///
 /// # Errors
 /// `Other` if `work` panicked, or the threads cannot be set up.
-pub async fn in_background<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> io::Result<T> {
+pub async fn in_background<T: Send + 'static>(
+    work: impl FnOnce() -> T + Send + 'static,
+) -> io::Result<T> {
     static THREADS: LazyLock<io::Result<Runtime>> = LazyLock::new(|| {
         // On Linux this changes the calling thread only. The work does not depend on it.
         let lower = || _ = rustix::process::nice(NICE);

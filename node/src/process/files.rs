@@ -1,12 +1,13 @@
-//! Files: how many of them and of sockets this process may have open, and which directories count as empty.
+//! Files: how many of them and of sockets this process may have open, and which directories count
+//! as empty.
 
 use std::io;
 use std::path::Path;
 
 use rustix::process::{Resource, getrlimit, setrlimit};
 
-/// Raises the soft limit to the hard limit. Each live map needs a socket, and the usual soft limit is too low for that. If the system
-/// refuses, the limit is unchanged.
+/// Raises the soft limit to the hard limit. Each live map needs a socket, and the usual soft limit
+/// is too low for that. If the system refuses, the limit is unchanged.
 pub fn raise_limit() {
     let mut limit = getrlimit(Resource::Nofile);
     limit.current = limit.maximum;
@@ -18,8 +19,9 @@ pub fn raise_limit() {
 /// File descriptors reserved for the log, snapshots, the index and connections to other nodes.
 const KEPT: u64 = 4_096;
 
-/// The limits on client connections and live sockets: those configured, reduced if the node could otherwise run out of open files.
-/// If the process may open few files, half of them are kept for the node itself.
+/// The limits on client connections and live sockets: those configured, reduced if the node could
+/// otherwise run out of open files. If the process may open few files, half of them are kept for
+/// the node itself.
 pub fn for_clients(wanted: [usize; 2]) -> [usize; 2] {
     let Some(limit) = getrlimit(Resource::Nofile).current else { return wanted };
     let room = usize::try_from(limit - KEPT.min(limit / 2)).unwrap_or(usize::MAX);
@@ -38,13 +40,16 @@ pub fn most() -> Option<u64> {
     getrlimit(Resource::Nofile).current
 }
 
-/// Whether a directory is missing or empty. `lost+found` does not count, because a new volume has it.
+/// Whether a directory is missing or empty. `lost+found` does not count, because a new volume has
+/// it.
 ///
 /// # Errors
 /// When it exists but cannot be read.
 pub fn is_empty_dir(dir: &Path) -> io::Result<bool> {
     match std::fs::read_dir(dir) {
-        Ok(mut entries) => Ok(entries.all(|entry| entry.is_ok_and(|entry| entry.file_name() == "lost+found"))),
+        Ok(mut entries) => {
+            Ok(entries.all(|entry| entry.is_ok_and(|entry| entry.file_name() == "lost+found")))
+        }
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(true),
         Err(error) => Err(error),
     }

@@ -1,5 +1,6 @@
-//! Standard error of a server. Lines wait in a bounded queue, and a thread of their own writes them. So a pipe that is full or closed stops
-//! nothing but that thread. Lines that do not fit or cannot be written are dropped and counted.
+//! Standard error of a server. Lines wait in a bounded queue, and a thread of their own writes
+//! them. So a pipe that is full or closed stops nothing but that thread. Lines that do not fit or
+//! cannot be written are dropped and counted.
 
 use std::collections::VecDeque;
 use std::io::{self, Write};
@@ -15,7 +16,8 @@ const FLUSH_MAX: Duration = Duration::from_secs(1);
 
 static QUEUE: LazyLock<Queue> = LazyLock::new(|| {
     // Without the thread, the queue fills up, and lines are counted as dropped.
-    let _ = std::thread::Builder::new().name("stderr".into()).spawn(|| QUEUE.write_to(io::stderr()));
+    let _ =
+        std::thread::Builder::new().name("stderr".into()).spawn(|| QUEUE.write_to(io::stderr()));
     Queue::default()
 });
 
@@ -88,7 +90,10 @@ impl Queue {
             drop(state);
             self.changed.notify_all();
             if is_written && is_empty && dropped > reported {
-                tracing::warn!(count = dropped - reported, "log lines dropped, standard error was not writable");
+                tracing::warn!(
+                    count = dropped - reported,
+                    "log lines dropped, standard error was not writable"
+                );
                 reported = dropped;
             }
         }

@@ -1,4 +1,5 @@
-//! Logs to stderr: text on a terminal, JSON otherwise. `BOXOFFICE_LOG` sets the filter, such as `info,boxoffice_raft=debug`.
+//! Logs to stderr: text on a terminal, JSON otherwise. `BOXOFFICE_LOG` sets the filter, such as
+//! `info,boxoffice_raft=debug`.
 
 use std::backtrace::{Backtrace, BacktraceStatus};
 use std::io::IsTerminal;
@@ -10,13 +11,15 @@ use tracing_subscriber::{EnvFilter, Layer, Registry};
 
 use super::stderr;
 
-const USUAL: &str = "warn,boxoffice=info,boxoffice_node=info,boxoffice_sandbox=info,boxoffice_api=info,boxoffice_raft=info,\
-    boxoffice_search=info,boxoffice_tls=info";
+const USUAL: &str = "warn,boxoffice=info,boxoffice_node=info,boxoffice_sandbox=info,\
+                     boxoffice_api=info,boxoffice_raft=info,boxoffice_search=info,\
+                     boxoffice_tls=info";
 
 /// A further receiver of spans and events, with its own filter.
 pub type Exporter = Box<dyn Layer<Registry> + Send + Sync>;
 
-/// Starts the log of a server, and makes a panic of its background work end the process. No output blocks or fails from then on.
+/// Starts the log of a server, and makes a panic of its background work end the process. No output
+/// blocks or fails from then on.
 pub fn start(exporter: Option<Exporter>) {
     std::panic::set_hook(Box::new(|panic| {
         let thread = std::thread::current();
@@ -35,6 +38,7 @@ pub fn start(exporter: Option<Exporter>) {
     let filter = said.or_else(|| filter(USUAL).ok()).unwrap_or_default();
     let log = tracing_subscriber::fmt::layer().with_writer(|| stderr::Lines);
     let log = if std::io::stderr().is_terminal() { log.boxed() } else { log.json().boxed() };
-    let layers: Vec<Exporter> = exporter.into_iter().chain([log.with_filter(filter).boxed()]).collect();
+    let layers: Vec<Exporter> =
+        exporter.into_iter().chain([log.with_filter(filter).boxed()]).collect();
     tracing_subscriber::registry().with(layers).init();
 }

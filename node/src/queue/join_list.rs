@@ -1,11 +1,15 @@
-//! Join lists of queues: the ids of everyone who joined, in order. The ledger has only their number and the hashes of their tiles.
+//! Join lists of queues: the ids of everyone who joined, in order. The ledger has only their number
+//! and the hashes of their tiles.
 //!
 //! ```text
-//! apply --> tail, index (memory)                                        never waits for the disk
-//!            '--> file: 16 bytes for each id, at 16 * its number        once a second, and before a snapshot of the group is written
-//! start, snapshot of a peer --> compare the file with the ledger's hashes --> fetch wrong tiles from other nodes --> index
+//! apply --> tail, index (memory)                 never waits for the disk
+//!            '--> file: 16 bytes for each id,    once a second, and before a snapshot
+//!                 at 16 * its number             of the group is written
+//! start, snapshot of a peer --> compare the file with the ledger's hashes
+//!                           --> fetch wrong tiles from other nodes --> index
 //! ```
-//! What a crash loses is in the log that follows the last snapshot, and apply adds it again. `join_lists_worker.rs` does the rest.
+//! What a crash loses is in the log that follows the last snapshot, and apply adds it again.
+//! `join_lists_worker.rs` does the rest.
 
 mod index;
 mod proofs;
@@ -69,7 +73,13 @@ impl JoinLists {
         let open = RwLock::default();
         let blocks = Blocks::default();
         let sending = TileCache::default();
-        Self { dir: data_dir.join(DIR), open, blocks, sending, reads: Semaphore::new(READS_AT_ONCE) }
+        Self {
+            dir: data_dir.join(DIR),
+            open,
+            blocks,
+            sending,
+            reads: Semaphore::new(READS_AT_ONCE),
+        }
     }
 
     /// Writes a list from a backup. Blocks.
@@ -86,13 +96,16 @@ impl JoinLists {
         self.open(group, event, first).add(first, people);
     }
 
-    /// The list of an event. If it is new here, apply has added nothing to it since the group was opened, and it had `count` people then.
+    /// The list of an event. If it is new here, apply has added nothing to it since the group was
+    /// opened, and it had `count` people then.
     pub fn open(&self, group: GroupId, event: EventId, count: u64) -> Arc<JoinList> {
         if let Some(list) = self.open.read().get(&event) {
             return Arc::clone(list);
         }
         let mut open = self.open.write();
-        Arc::clone(open.entry(event).or_insert_with(|| Arc::new(JoinList::new(Some(group), self.dir.join(event.to_string()), count))))
+        Arc::clone(open.entry(event).or_insert_with(|| {
+            Arc::new(JoinList::new(Some(group), self.dir.join(event.to_string()), count))
+        }))
     }
 
     /// The list of an event, to read it. One that is not open finds nobody.
@@ -107,7 +120,8 @@ impl JoinLists {
         Arc::new(list)
     }
 
-    /// Whether this node has the whole list, of `count` people. A list is closed only after it was verified.
+    /// Whether this node has the whole list, of `count` people. A list is closed only after it was
+    /// verified.
     pub fn is_complete(&self, event: EventId, count: u64) -> bool {
         let open = self.open.read().get(&event).cloned();
         open.map_or_else(|| self.get(event).count() >= count, |list| list.is_verified())
@@ -146,7 +160,8 @@ impl JoinLists {
 
     /// Writes what apply has added since the last call. Blocks.
     pub fn write(&self) {
-        let lists: Vec<_> = self.open.read().iter().map(|(event, list)| (*event, Arc::clone(list))).collect();
+        let lists: Vec<_> =
+            self.open.read().iter().map(|(event, list)| (*event, Arc::clone(list))).collect();
         for (event, list) in lists {
             if let Err(error) = list.write() {
                 tracing::warn!(%event, %error, "failed to write a join list, retrying");
@@ -154,24 +169,34 @@ impl JoinLists {
         }
     }
 
-    /// Makes the lists of a group durable. Call it before a snapshot of the group is written, on a thread that may block.
+    /// Makes the lists of a group durable. Call it before a snapshot of the group is written, on a
+    /// thread that may block.
     ///
     /// # Errors
     /// When the disk is full. The log has to keep the entries with these people.
     pub fn sync(&self, group: GroupId) -> io::Result<()> {
-        let lists: Vec<_> = self.open.read().values().filter(|list| list.group == Some(group)).cloned().collect();
+        let lists: Vec<_> =
+            self.open.read().values().filter(|list| list.group == Some(group)).cloned().collect();
         for list in lists {
             match list.sync() {
                 Ok(()) => {}
                 Err(error) if is_full(&error) => return Err(error),
-                // The node compares the list with the ledger after its next start, and fetches what is missing.
-                Err(error) => tracing::error!(%error, file = %list.path.display(), "failed to sync a join list"),
+                // The node compares the list with the ledger after its next start, and fetches what
+                // is missing.
+                Err(error) => {
+                    tracing::error!(
+                        %error,
+                        file = %list.path.display(),
+                        "failed to sync a join list"
+                    )
+                }
             }
         }
         Ok(())
     }
 
-    /// The ids in a tile, 16 bytes each. An incomplete tile may lack those who joined in the last second. Blocks.
+    /// The ids in a tile, 16 bytes each. An incomplete tile may lack those who joined in the last
+    /// second. Blocks.
     ///
     /// # Errors
     /// When this node does not have the ids of the ledger's tree.
@@ -185,12 +210,18 @@ impl JoinLists {
         Ok(self.sending.add(event, tile, pack(&list.read(tile * TILE, len)?)))
     }
 
-    /// The person with a number, and the hashes that lead from there to the root of the list of the first `count` people. `tree` has at
-    /// least these. Blocks.
+    /// The person with a number, and the hashes that lead from there to the root of the list of the
+    /// first `count` people. `tree` has at least these. Blocks.
     ///
     /// # Errors
     /// When this node does not have the ids.
-    pub fn proof(&self, event: EventId, tree: &Tree, number: u64, count: u64) -> io::Result<(PersonId, Vec<Hash>)> {
+    pub fn proof(
+        &self,
+        event: EventId,
+        tree: &Tree,
+        number: u64,
+        count: u64,
+    ) -> io::Result<(PersonId, Vec<Hash>)> {
         self.blocks.proof(event, &self.get(event), tree, number, count)
     }
 }
@@ -248,7 +279,13 @@ impl State {
 
 impl JoinList {
     fn new(group: Option<GroupId>, path: PathBuf, count: u64) -> Self {
-        Self { group, path, state: Mutex::new(State::new(count)), writing: Mutex::default(), syncing: Mutex::default() }
+        Self {
+            group,
+            path,
+            state: Mutex::new(State::new(count)),
+            writing: Mutex::default(),
+            syncing: Mutex::default(),
+        }
     }
 
     fn add(&self, first: u64, people: &[PersonId]) {
@@ -277,7 +314,8 @@ impl JoinList {
         !self.state.lock().lost.is_empty()
     }
 
-    /// Lets the worker compare the list with the ledger again. If parts are lost, that would change nothing.
+    /// Lets the worker compare the list with the ledger again. If parts are lost, that would change
+    /// nothing.
     fn request_recheck(&self) {
         let mut state = self.state.lock();
         state.is_whole &= !state.lost.is_empty();
@@ -289,8 +327,8 @@ impl JoinList {
         state.is_whole && state.before.find(person).chain(state.added.find(person)).next().is_none()
     }
 
-    /// The numbers of a person, ascending. `None` if this node cannot read the list, or has not checked all of it yet: there may be lower
-    /// ones. Blocks.
+    /// The numbers of a person, ascending. `None` if this node cannot read the list, or has not
+    /// checked all of it yet: there may be lower ones. Blocks.
     pub fn numbers(&self, person: PersonId) -> Option<Vec<u64>> {
         Some(self.find_all(&[person])?.numbers)
     }
@@ -313,6 +351,7 @@ impl JoinList {
                 }
             }
         }
+
         for (at, number) in in_file {
             if self.read(number, 1).inspect_err(|_| self.request_recheck()).ok()? == [people[at]] {
                 found.push((at, number));
@@ -331,8 +370,13 @@ impl JoinList {
         let end = first.saturating_add(count);
         let (written, mut tail) = {
             let state = self.state.lock();
-            let place = |number: u64| (number.clamp(state.tail_from, state.end()) - state.tail_from) as usize;
-            (end.min(state.tail_from).saturating_sub(first), state.tail[place(first)..place(end)].to_vec())
+            let place = |number: u64| {
+                (number.clamp(state.tail_from, state.end()) - state.tail_from) as usize
+            };
+            (
+                end.min(state.tail_from).saturating_sub(first),
+                state.tail[place(first)..place(end)].to_vec(),
+            )
         };
         let mut ids = Vec::new();
         if written > 0 {
@@ -357,7 +401,8 @@ impl JoinList {
         self.tile(tile, tree.count()).is_ok_and(|ids| is_tile(&ids, tile, tree))
     }
 
-    /// Replaces the ids of a tile by those that another node sent. Returns false if they are not those of the ledger's tree.
+    /// Replaces the ids of a tile by those that another node sent. Returns false if they are not
+    /// those of the ledger's tree.
     pub fn put_tile(&self, tile: u64, tree: &Tree, bytes: &[u8]) -> io::Result<bool> {
         let wanted = (tile_len(tile, tree.count()) * ID_BYTES) as usize;
         let Some(ids) = bytes.get(..wanted).and_then(unpack) else { return Ok(false) };
@@ -370,8 +415,9 @@ impl JoinList {
         Ok(true)
     }
 
-    /// Makes the numbers of all people findable, once the tiles of the first `checked` people were compared with the ledger, except for
-    /// those in `lost` tiles. Blocks for about a second for ten million people.
+    /// Makes the numbers of all people findable, once the tiles of the first `checked` people were
+    /// compared with the ledger, except for those in `lost` tiles. Blocks for about a second for
+    /// ten million people.
     pub fn complete(&self, checked: u64, lost: BTreeSet<u64>) -> io::Result<()> {
         let count = self.state.lock().added_from;
         let mut before = Index::default();
@@ -379,6 +425,7 @@ impl JoinList {
             // A snapshot has replaced the ledger since.
             return Ok(());
         }
+
         for tile in (0..count.div_ceil(TILE)).filter(|tile| !lost.contains(tile)) {
             before.add(tile * TILE, &self.tile(tile, count)?);
         }
@@ -391,8 +438,8 @@ impl JoinList {
         Ok(())
     }
 
-    /// The number of different people among the first `count`. Those in lost tiles count as different. Blocks for some seconds for ten
-    /// million people.
+    /// The number of different people among the first `count`. Those in lost tiles count as
+    /// different. Blocks for some seconds for ten million people.
     pub fn distinct(&self, count: u64) -> io::Result<u64> {
         let mut people = Vec::with_capacity(count as usize);
         let mut unknown = 0;
@@ -441,7 +488,9 @@ impl JoinList {
         }
         let synced = self.write().and_then(|()| File::open(&self.path)?.sync_data());
         // The directory of the lists can be as new as the file.
-        let synced = synced.and_then(|()| self.path.ancestors().skip(1).take(2).try_for_each(|dir| File::open(dir)?.sync_all()));
+        let synced = synced.and_then(|()| {
+            self.path.ancestors().skip(1).take(2).try_for_each(|dir| File::open(dir)?.sync_all())
+        });
         if synced.is_err() {
             self.state.lock().is_synced = false;
         }
@@ -460,7 +509,8 @@ pub struct FoundNumbers {
 impl FoundNumbers {
     /// The numbers of the person with this index, ascending.
     pub fn of(&self, at: usize) -> &[u64] {
-        &self.numbers[self.owners.partition_point(|owner| *owner < at)..self.owners.partition_point(|owner| *owner <= at)]
+        &self.numbers[self.owners.partition_point(|owner| *owner < at)
+            ..self.owners.partition_point(|owner| *owner <= at)]
     }
 }
 

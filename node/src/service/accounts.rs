@@ -39,9 +39,16 @@ pub struct State {
 
 impl State {
     pub fn new(config: &Config, passwords: Arc<Passwords>) -> Self {
-        let guests_kept_for = Millis::from_mins(u64::from(config.accounts.erase_guests_after_days) * 24 * 60);
+        let guests_kept_for =
+            Millis::from_mins(u64::from(config.accounts.erase_guests_after_days) * 24 * 60);
         let requires_second_factor = config.accounts.require_second_factor;
         let issuer = config.site.name.replace(':', " ");
-        Self { passwords, address_locks: AddressLocks::default(), guests_kept_for, requires_second_factor, issuer }
+        Self {
+            passwords,
+            address_locks: AddressLocks::default(),
+            guests_kept_for,
+            requires_second_factor,
+            issuer,
+        }
     }
 }

@@ -16,7 +16,8 @@ pub struct State {
     files: Arc<Archive>,
     /// How long a finished event stays in memory.
     after_days: u16,
-    /// An event is recalled under one of these, so that requests for it do not send the same pieces.
+    /// An event is recalled under one of these, so that requests for it do not send the same
+    /// pieces.
     recalling: [Mutex<()>; 8],
 }
 

@@ -1,4 +1,5 @@
-//! When backups are made, and what a cluster does after a restore. The format is in [`crate::backup`].
+//! When backups are made, and what a cluster does after a restore. The format is in
+//! [`crate::backup`].
 
 mod after_restore;
 pub mod after_restore_worker;
@@ -25,7 +26,13 @@ pub struct State {
 
 impl State {
     pub fn new(config: Backup, data_dir: PathBuf, secret: &[u8; 32]) -> Self {
-        Self { config, data_dir, status: Arc::default(), secret: fingerprint(secret), selling: Default::default() }
+        Self {
+            config,
+            data_dir,
+            status: Arc::default(),
+            secret: fingerprint(secret),
+            selling: Default::default(),
+        }
     }
 
     /// Opens the directory or bucket with the backups.

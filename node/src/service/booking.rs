@@ -26,8 +26,14 @@ pub struct State {
 impl State {
     pub fn new(event_groups: &[GroupId]) -> Self {
         Self {
-            hold_limiters: event_groups.iter().map(|&group| (group, HoldLimiter::default())).collect(),
-            sold_out_holds: event_groups.iter().map(|&group| (group, Semaphore::new(hold::SOLD_OUT_HOLDS_MAX))).collect(),
+            hold_limiters: event_groups
+                .iter()
+                .map(|&group| (group, HoldLimiter::default()))
+                .collect(),
+            sold_out_holds: event_groups
+                .iter()
+                .map(|&group| (group, Semaphore::new(hold::SOLD_OUT_HOLDS_MAX)))
+                .collect(),
         }
     }
 

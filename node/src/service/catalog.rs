@@ -26,7 +26,11 @@ pub struct State {
 
 impl State {
     pub fn new(index: boxoffice_search::Index) -> Self {
-        Self { popular: Popular::default(), search: SearchIndex::new(index), names: Mutex::default() }
+        Self {
+            popular: Popular::default(),
+            search: SearchIndex::new(index),
+            names: Mutex::default(),
+        }
     }
 
     /// For the readiness and the metrics of this node, which include the lag of the index.

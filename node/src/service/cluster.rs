@@ -36,8 +36,20 @@ pub struct State {
 }
 
 impl State {
-    pub fn new(name: ClusterName, founders: Vec<Founder>, certificates: Arc<Certificates>, shared_files: SharedFiles) -> Self {
-        Self { name, founders, certificates, shared_files, settling: Mutex::default(), retention: Mutex::default() }
+    pub fn new(
+        name: ClusterName,
+        founders: Vec<Founder>,
+        certificates: Arc<Certificates>,
+        shared_files: SharedFiles,
+    ) -> Self {
+        Self {
+            name,
+            founders,
+            certificates,
+            shared_files,
+            settling: Mutex::default(),
+            retention: Mutex::default(),
+        }
     }
 
     pub fn name(&self) -> &ClusterName {

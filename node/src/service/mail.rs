@@ -36,17 +36,33 @@ impl State {
     /// # Errors
     /// When the language has no texts.
     pub fn new(config: &Config, mailer: Arc<dyn Mailer>, standby: Standby) -> anyhow::Result<Self> {
-        let interval = config.mail.emails_per_minute.and_then(|count| Duration::from_secs(60).checked_div(count)).unwrap_or_default();
+        let interval = config
+            .mail
+            .emails_per_minute
+            .and_then(|count| Duration::from_secs(60).checked_div(count))
+            .unwrap_or_default();
         let (stats, links, link_added) = Default::default();
         let texts = Texts::of(&config.site.language)?;
         let seller = texts.seller_lines(&config.site).into();
-        Ok(Self { mailer, standby, stats, interval, base_url: config.public_url_base(), texts, seller, links, link_added })
+        Ok(Self {
+            mailer,
+            standby,
+            stats,
+            interval,
+            base_url: config.public_url_base(),
+            texts,
+            seller,
+            links,
+            link_added,
+        })
     }
 
     /// Every e-mail of this node leaves here. Returns whether there was one. See [`Mailer::send`].
     async fn send(&self, email: Option<Email>) -> Result<bool, SendError> {
         match email {
-            Some(_) if self.standby.is_on() => Err(SendError::Unavailable("the cluster is on standby after a restore".into())),
+            Some(_) if self.standby.is_on() => {
+                Err(SendError::Unavailable("the cluster is on standby after a restore".into()))
+            }
             Some(email) => self.mailer.send(email).await.map(|()| true),
             None => Ok(false),
         }

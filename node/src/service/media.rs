@@ -6,7 +6,9 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use boxoffice_api::backend::{BackendResult, Caller, Context, MediaFile, MediaLibrary, StoredMedia};
+use boxoffice_api::backend::{
+    BackendResult, Caller, Context, MediaFile, MediaLibrary, StoredMedia,
+};
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::MediaHash;
 use boxoffice_macros::async_trait;
@@ -36,23 +38,46 @@ impl State {
 
 #[async_trait]
 impl MediaLibrary for Service {
-    async fn put_media(&self, cx: Context, caller: Caller, upload: Bytes) -> BackendResult<StoredMedia> {
+    async fn put_media(
+        &self,
+        cx: Context,
+        caller: Caller,
+        upload: Bytes,
+    ) -> BackendResult<StoredMedia> {
         check_role(caller, Role::Coordinator)?;
-        let stored = self.media.library.add(cx.deadline.max(Instant::now() + DRAW_TIMEOUT), upload).await?;
-        tracing::info!(user = %caller.user, image = %stored.hash, bytes = stored.bytes, "image uploaded");
+        let stored =
+            self.media.library.add(cx.deadline.max(Instant::now() + DRAW_TIMEOUT), upload).await?;
+        tracing::info!(
+            user = %caller.user,
+            image = %stored.hash,
+            bytes = stored.bytes,
+            "image uploaded"
+        );
         Ok(stored)
     }
 
-    async fn media(&self, cx: Context, hash: MediaHash, width: Option<u32>) -> BackendResult<MediaFile> {
+    async fn media(
+        &self,
+        cx: Context,
+        hash: MediaHash,
+        width: Option<u32>,
+    ) -> BackendResult<MediaFile> {
         self.media.library.get(cx.deadline, hash, width).await
     }
 }
 
 impl Service {
-    /// Which of these images and of those of events this node still lacks, after fetching them until the deadline.
+    /// Which of these images and of those of events this node still lacks, after fetching them
+    /// until the deadline.
     pub async fn missing_images(&self, more: Vec<MediaHash>, deadline: Instant) -> Vec<MediaHash> {
-        let images: BTreeSet<MediaHash> =
-            self.replicas.catalog.read().events().flat_map(|event| event.images.iter().copied()).chain(more).collect();
+        let images: BTreeSet<MediaHash> = self
+            .replicas
+            .catalog
+            .read()
+            .events()
+            .flat_map(|event| event.images.iter().copied())
+            .chain(more)
+            .collect();
         let library = &self.media.library;
         let mut missing = Vec::new();
         for image in images {
@@ -68,7 +93,11 @@ impl Service {
     pub(super) async fn check_images(&self, images: &[MediaHash]) -> BackendResult<()> {
         for (place, image) in images.iter().enumerate() {
             if !self.media.library.ensure(*image).await? {
-                return Err(invalid(&format!("/images/{place}"), "no_such_image", "upload it first: POST /media"));
+                return Err(invalid(
+                    &format!("/images/{place}"),
+                    "no_such_image",
+                    "upload it first: POST /media",
+                ));
             }
         }
         Ok(())

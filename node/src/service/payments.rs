@@ -28,14 +28,16 @@ use crate::payments::pacer::{GlobalLimiter, Pacer};
 use crate::payments::{NoResponse, PaymentProvider, Payments};
 use crate::service::{Service, context_of_system};
 
-/// How long a node waits for a reservation from the catalog's leader. After that, it paces by itself.
+/// How long a node waits for a reservation from the catalog's leader. After that, it paces by
+/// itself.
 const RESERVATION_TIME: Duration = Duration::from_millis(300);
 
 pub struct State {
     provider: Arc<dyn PaymentProvider>,
     pacer: Arc<Pacer>,
     event_stats: EventStats,
-    /// When the provider was last asked about each attempt at a bank. Locked while it is asked; see `bank.rs`.
+    /// When the provider was last asked about each attempt at a bank. Locked while it is asked; see
+    /// `bank.rs`.
     bank_checks: Cache<AttemptId, Arc<Mutex<Option<Instant>>>>,
     /// How long buyers may take at their bank.
     bank_time_ms: u64,
@@ -46,7 +48,14 @@ pub struct State {
 impl State {
     pub fn new(provider: Arc<dyn PaymentProvider>, pacer: Arc<Pacer>, bank_time_ms: u64) -> Self {
         let sale_scans = Arc::new(Semaphore::new(records::SCANS_MAX));
-        Self { provider, pacer, event_stats: EventStats::default(), bank_checks: Cache::new(bank::CHECKS_MAX), bank_time_ms, sale_scans }
+        Self {
+            provider,
+            pacer,
+            event_stats: EventStats::default(),
+            bank_checks: Cache::new(bank::CHECKS_MAX),
+            bank_time_ms,
+            sale_scans,
+        }
     }
 
     /// False without a payment provider.
@@ -61,7 +70,11 @@ impl State {
 
     /// See [`PaymentProvider::list`]. Without a provider, the list is empty.
     pub async fn list(&self, since_s: u64, after: Option<&str>) -> Result<Payments, NoResponse> {
-        if self.takes_payments() { self.provider.list(since_s, after).await } else { Ok(Payments::default()) }
+        if self.takes_payments() {
+            self.provider.list(since_s, after).await
+        } else {
+            Ok(Payments::default())
+        }
     }
 }
 
@@ -69,7 +82,8 @@ impl State {
 impl GlobalLimiter for Service {
     async fn reserve(&self, endpoint: &str, ahead: Duration) -> Option<Duration> {
         let cx = Context { deadline: Instant::now() + RESERVATION_TIME, ..context_of_system() };
-        let reserved = self.ask_leader(cx, CATALOG).reserve_provider_call(endpoint.to_owned(), ahead).await;
+        let reserved =
+            self.ask_leader(cx, CATALOG).reserve_provider_call(endpoint.to_owned(), ahead).await;
         reserved.map_or_else(|_| self.payments.pacer.reserve(endpoint, ahead), |wait| wait.value)
     }
 }

@@ -24,6 +24,9 @@ pub struct State {
 
 impl State {
     pub fn new(event_groups: &[GroupId], beacon: Beacon) -> Self {
-        Self { joins: event_groups.iter().map(|&group| (group, Joins::default())).collect(), beacon }
+        Self {
+            joins: event_groups.iter().map(|&group| (group, Joins::default())).collect(),
+            beacon,
+        }
     }
 }

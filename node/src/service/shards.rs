@@ -1,7 +1,9 @@
-//! The groups that other nodes have. The API forwards a request to a holder of its group. What a handler or a worker needs from further
-//! groups, it gets by [`Service::ask`], which works in the same way whether this node has the group or not.
+//! The groups that other nodes have. The API forwards a request to a holder of its group. What a
+//! handler or a worker needs from further groups, it gets by [`Service::ask`], which works in the
+//! same way whether this node has the group or not.
 //!
-//! `queries.rs` lists what can be asked. The files `of_*.rs` answer it from this node's replicas, and `wire.rs` encodes it.
+//! `queries.rs` lists what can be asked. The files `of_*.rs` answer it from this node's replicas,
+//! and `wire.rs` encodes it.
 
 mod of_events;
 mod of_groups;
@@ -16,7 +18,8 @@ use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{
-    BackendResult, Context, Failure, ForwardedRequest, ForwardedResponse, Freshness, Headers, Metric, Owner, Shards,
+    BackendResult, Context, Failure, ForwardedRequest, ForwardedResponse, Freshness, Headers,
+    Metric, Owner, Shards,
 };
 use boxoffice_api::server::api::Api;
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
@@ -31,7 +34,10 @@ use minicbor::{Decode, Encode};
 
 use super::Service;
 use super::cluster::readiness::of_replica;
-pub use of_events::{CurrentTerms, Figures, FoundOrder, Grants, KeptList, OrderBatch, PendingRefund, TicketEpoch, TypedTicket};
+pub use of_events::{
+    CurrentTerms, Figures, FoundOrder, Grants, KeptList, OrderBatch, PendingRefund, TicketEpoch,
+    TypedTicket,
+};
 pub use of_groups::{GroupMembers, JournalRange, RemoteHistory, blocking_messages};
 pub use of_users::{AccountState, AddressChange, AddressOwner, TokenState};
 use wire::Streamed;
@@ -76,18 +82,25 @@ pub fn linearizable(cx: Context) -> Context {
 
 /// The context of a read whose failure must leave time for the rest of the request.
 pub fn with_half_the_time(cx: Context) -> Context {
-    Context { deadline: cx.deadline - cx.deadline.saturating_duration_since(Instant::now()) / 2, ..cx }
+    Context {
+        deadline: cx.deadline - cx.deadline.saturating_duration_since(Instant::now()) / 2,
+        ..cx
+    }
 }
 
 /// Sorts items by their group, so that each group is asked once.
-pub fn by_group<T>(items: impl IntoIterator<Item = T>, group_of: impl Fn(&T) -> GroupId) -> BTreeMap<GroupId, Vec<T>> {
+pub fn by_group<T>(
+    items: impl IntoIterator<Item = T>,
+    group_of: impl Fn(&T) -> GroupId,
+) -> BTreeMap<GroupId, Vec<T>> {
     let mut groups = BTreeMap::<GroupId, Vec<T>>::new();
     items.into_iter().for_each(|item| groups.entry(group_of(&item)).or_default().push(item));
     groups
 }
 
 impl Service {
-    /// Starts a query. Its answer is as fresh as the context requires, and fails with `NoQuorum` if no holder responds.
+    /// Starts a query. Its answer is as fresh as the context requires, and fails with `NoQuorum` if
+    /// no holder responds.
     pub fn ask(&self, cx: Context, group: GroupId) -> Ask<'_> {
         Ask { service: self, cx, group, node: None }
     }
@@ -99,7 +112,12 @@ impl Service {
 
     /// Starts a query to the leader of a group if this node knows it, and else to any holder.
     pub fn ask_leader(&self, cx: Context, group: GroupId) -> Ask<'_> {
-        Ask { service: self, cx, group, node: self.groups.get(&group).and_then(|group| group.leader()) }
+        Ask {
+            service: self,
+            cx,
+            group,
+            node: self.groups.get(&group).and_then(|group| group.leader()),
+        }
     }
 
     /// Starts a query to the group of an event.
@@ -117,12 +135,17 @@ impl Service {
         self.groups.contains_key(&group)
     }
 
-    /// Reports the bug that code has expected a group here. It is counted even if that code goes on to ignore the failure.
+    /// Reports the bug that code has expected a group here. It is counted even if that code goes on
+    /// to ignore the failure.
     #[cold]
     #[track_caller]
     pub(super) fn misrouted(&self, group: GroupId) -> Failure {
         self.sharding.misrouted.fetch_add(1, Relaxed);
-        tracing::error!(%group, at = %std::panic::Location::caller(), "a group of another shard was expected on this node");
+        tracing::error!(
+            %group,
+            at = %std::panic::Location::caller(),
+            "a group of another shard was expected on this node"
+        );
         Failure::Misrouted
     }
 
@@ -131,7 +154,8 @@ impl Service {
         self.sharding.misrouted.load(Relaxed)
     }
 
-    /// Waits for the answers to other shards. Call it once this node is stopping, and so accepts no more calls.
+    /// Waits for the answers to other shards. Call it once this node is stopping, and so accepts no
+    /// more calls.
     pub async fn finish_answers(&self) {
         let _ = tokio::time::timeout(DRAIN_TIME.0, self.sharding.answering.write()).await;
         tokio::time::sleep(DRAIN_TIME.1).await;
@@ -139,8 +163,16 @@ impl Service {
 
     pub(super) fn of_shards(&self) -> [Metric; 2] {
         [
-            Metric::counter("shard_calls", "Calls of this node to holders of groups in other shards", self.raft.calls().sent()),
-            Metric::counter("shard_misrouted_calls", "Uses of a group that this node does not have; a bug", self.misrouted_count()),
+            Metric::counter(
+                "shard_calls",
+                "Calls of this node to holders of groups in other shards",
+                self.raft.calls().sent(),
+            ),
+            Metric::counter(
+                "shard_misrouted_calls",
+                "Uses of a group that this node does not have; a bug",
+                self.misrouted_count(),
+            ),
         ]
     }
 
@@ -161,11 +193,17 @@ impl Shards for Service {
         self.shard.holds(group) || self.counts.kind(group).is_none()
     }
 
-    async fn forward(&self, cx: Context, owner: Owner, request: ForwardedRequest) -> BackendResult<ForwardedResponse> {
+    async fn forward(
+        &self,
+        cx: Context,
+        owner: Owner,
+        request: ForwardedRequest,
+    ) -> BackendResult<ForwardedResponse> {
         let ForwardedRequest { method, target, headers, body } = request;
         let ask = self.ask(cx, self.group_of(owner));
         let from = cx.from.map(|from| from.to_string()).unwrap_or_default();
-        let Streamed { head: ResponseHead { status, headers, body }, more } = match method.as_str() {
+        let Streamed { head: ResponseHead { status, headers, body }, more } = match method.as_str()
+        {
             "GET" => ask.http_read(from, target, to_wire(headers)).await?,
             _ => ask.http_write(from, target, to_wire(headers), method, body.into()).await?,
         };
@@ -197,7 +235,12 @@ fn from_wire(headers: WireHeaders) -> Headers {
 }
 
 impl Local<'_> {
-    async fn http_read(self, from: String, target: String, headers: WireHeaders) -> BackendResult<WireResponse> {
+    async fn http_read(
+        self,
+        from: String,
+        target: String,
+        headers: WireHeaders,
+    ) -> BackendResult<WireResponse> {
         self.http_write(from, target, headers, "GET".into(), Vec::new().into()).await
     }
 
@@ -209,24 +252,45 @@ impl Local<'_> {
         method: String,
         body: ByteVec,
     ) -> BackendResult<WireResponse> {
-        let (api, from) = self.service.sharding.api.get().zip(from.parse::<IpAddr>().ok()).ok_or(Failure::NoQuorum(1000))?;
-        let request = ForwardedRequest { method, target, headers: from_wire(headers), body: body.into() };
-        let ForwardedResponse { status, headers, body, stream } = api.respond_to_peer(request, from).await.ok_or(Failure::Unknown)?;
-        let more = stream.map(|stream| stream.map_err(|_| boxoffice_raft::peers::calls::CallFailure::Lost).boxed());
-        Ok(Streamed { head: ResponseHead { status, headers: to_wire(headers), body: body.into() }, more })
+        let (api, from) = self
+            .service
+            .sharding
+            .api
+            .get()
+            .zip(from.parse::<IpAddr>().ok())
+            .ok_or(Failure::NoQuorum(1000))?;
+        let request =
+            ForwardedRequest { method, target, headers: from_wire(headers), body: body.into() };
+        let ForwardedResponse { status, headers, body, stream } =
+            api.respond_to_peer(request, from).await.ok_or(Failure::Unknown)?;
+        let more = stream.map(|stream| {
+            stream.map_err(|_| boxoffice_raft::peers::calls::CallFailure::Lost).boxed()
+        });
+        Ok(Streamed {
+            head: ResponseHead { status, headers: to_wire(headers), body: body.into() },
+            more,
+        })
     }
 }
 
 #[async_trait]
 impl Holder for Service {
-    /// A node that is joining may lack data, and one that is removed may stop getting it. One that is drained is the last choice.
+    /// A node that is joining may lack data, and one that is removed may stop getting it. One that
+    /// is drained is the last choice.
     fn accepts(&self, group: GroupId, insists: bool) -> bool {
-        let Some(handle) = self.groups.get(&group).filter(|_| !self.raft.is_stopping()) else { return false };
+        let Some(handle) = self.groups.get(&group).filter(|_| !self.raft.is_stopping()) else {
+            return false;
+        };
         let is_member = match self.replicas.catalog.read().members().get(self.node.0) {
-            Some(member) => member.state == MemberState::Active || (member.state == MemberState::Draining && insists),
+            Some(member) => {
+                member.state == MemberState::Active
+                    || (member.state == MemberState::Draining && insists)
+            }
             None => self.cluster.is_founder(),
         };
-        is_member && (handle.age_ms() <= READY_AGE_MS || (insists && of_replica(&handle.status()).is_ok()))
+        is_member
+            && (handle.age_ms() <= READY_AGE_MS
+                || (insists && of_replica(&handle.status()).is_ok()))
     }
 
     async fn answer(self: Arc<Self>, group: GroupId, request: Bytes) -> Answer {

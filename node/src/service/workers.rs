@@ -1,5 +1,6 @@
-//! Background loops. Those of a group run on its leader only. Every step may run twice, such as during a change of leader: receivers
-//! identify commands by a natural key, so a repeat changes nothing.
+//! Background loops. Those of a group run on its leader only. Every step may run twice, such as
+//! during a change of leader: receivers identify commands by a natural key, so a repeat changes
+//! nothing.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -13,7 +14,10 @@ use boxoffice_ledger::machine::Machine;
 use tokio::task::{JoinError, JoinSet};
 
 use super::{Applied, Service};
-use super::{accounts, archive, backup, booking, catalog, changes, cluster, mail, media, payments, queue, tickets};
+use super::{
+    accounts, archive, backup, booking, catalog, changes, cluster, mail, media, payments, queue,
+    tickets,
+};
 
 /// The pause after a failure, and the polling interval without a notification.
 pub(super) const PAUSE: Duration = Duration::from_millis(500);
@@ -37,7 +41,8 @@ pub fn start(service: &Arc<Service>) {
     tokio::spawn(critical::task(pass_on_panics(workers)));
 }
 
-/// Starts the workers that only use ledgers, their files and the payment provider. They have no threads or connections of their own.
+/// Starts the workers that only use ledgers, their files and the payment provider. They have no
+/// threads or connections of their own.
 pub fn of_ledgers(service: &Arc<Service>) -> JoinSet<()> {
     let mut workers = JoinSet::new();
     workers.spawn(cluster::members_worker::run(Arc::clone(service)));
@@ -83,8 +88,13 @@ pub(super) fn context() -> Context {
     }
 }
 
-/// Writes a command that follows from what this node has read in any group. It gets a later timestamp than that.
-pub(super) async fn write<M: Machine>(service: &Service, group: GroupId, command: &M::Command) -> BackendResult<Applied<M::Outcome>> {
+/// Writes a command that follows from what this node has read in any group. It gets a later
+/// timestamp than that.
+pub(super) async fn write<M: Machine>(
+    service: &Service,
+    group: GroupId,
+    command: &M::Command,
+) -> BackendResult<Applied<M::Outcome>> {
     service.catch_up().await;
     service.write::<M>(context(), group, command).await
 }

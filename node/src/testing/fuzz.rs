@@ -1,5 +1,6 @@
-//! Entry points for fuzzers. Each function parses bytes as they come from a gate, a mailed link, a payment provider or a backup's storage.
-//! It returns whether they were accepted, and panics when a value does not survive a round trip. [`seeds`] returns valid inputs.
+//! Entry points for fuzzers. Each function parses bytes as they come from a gate, a mailed link, a
+//! payment provider or a backup's storage. It returns whether they were accepted, and panics when a
+//! value does not survive a round trip. [`seeds`] returns valid inputs.
 
 use boxoffice_cluster_config::file::TicketKeys;
 use boxoffice_ledger::ids::{EventId, Slot, TicketId, UserId};
@@ -17,7 +18,11 @@ const NOW_S: u64 = 1_790_000_000;
 
 /// The code of a ticket, as a gate scans it.
 pub fn ticket_code(bytes: &[u8]) -> bool {
-    let (Ok(text), Ok(keys)) = (std::str::from_utf8(bytes), Keyring::new(&SECRET, &TicketKeys::default())) else { return false };
+    let (Ok(text), Ok(keys)) =
+        (std::str::from_utf8(bytes), Keyring::new(&SECRET, &TicketKeys::default()))
+    else {
+        return false;
+    };
     let Some(pass) = keys.verify(text) else { return false };
     assert_eq!(keys.sign(&pass), text, "a pass has one code");
     true
@@ -62,12 +67,19 @@ pub fn seeds() -> anyhow::Result<Vec<(&'static str, Vec<u8>)>> {
     let named = Named { user: UserId::new(1, slot, 5), object: 77 };
     let credentials = Credentials::new(&SECRET);
     let message = |kind: &str, object: &str| {
-        format!(r#"{{"id":"evt_1","type":"{kind}","created":1790000000,"data":{{"object":{object}}}}}"#).into_bytes()
+        format!(
+            r#"{{"id":"evt_1","type":"{kind}","created":1790000000,"data":{{"object":{object}}}}}"#
+        )
+        .into_bytes()
     };
-    let refund = r#"{"object":"refund","amount":5,"status":"succeeded","payment_intent":"pi_1","metadata":{"refund":"x"}}"#;
+    let refund = concat!(
+        r#"{"object":"refund","amount":5,"status":"succeeded","payment_intent":"pi_1","#,
+        r#""metadata":{"refund":"x"}}"#
+    );
     let refund = message("refund.updated", refund);
     let message = message("charge.succeeded", r#"{"object":"charge","payment_intent":"pi_1"}"#);
-    let signed = [signature::sign(b"whsec_1", NOW_S, &message).as_bytes(), b"\n", &message[..]].concat();
+    let signed =
+        [signature::sign(b"whsec_1", NOW_S, &message).as_bytes(), b"\n", &message[..]].concat();
     let mut all = vec![
         ("ticket_code", Keyring::new(&SECRET, &TicketKeys::default())?.sign(&pass).into_bytes()),
         ("credential", credentials.draw(Kind::Join, named).into_bytes()),

@@ -1,5 +1,5 @@
-//! The bugs of [`boxoffice_raft::testing::planted`] that concern ledgers and money, in wrappers around the state machines and the payment
-//! provider.
+//! The bugs of [`boxoffice_raft::testing::planted`] that concern ledgers and money, in wrappers
+//! around the state machines and the payment provider.
 //!
 //! No wrapper can cause the following ones. Each has a switch at the rule that it breaks.
 //!
@@ -30,7 +30,11 @@ use crate::replica::Replicas;
 use provider::PlantedProvider;
 
 /// Wraps the state machines of a node and its payment provider.
-pub fn plant(replicas: &Replicas, machines: Machines, provider: Arc<dyn PaymentProvider>) -> (Machines, Arc<dyn PaymentProvider>) {
+pub fn plant(
+    replicas: &Replicas,
+    machines: Machines,
+    provider: Arc<dyn PaymentProvider>,
+) -> (Machines, Arc<dyn PaymentProvider>) {
     if !boxoffice_raft::testing::planted::is_enabled() {
         return (machines, provider);
     }
@@ -43,5 +47,6 @@ pub fn plant(replicas: &Replicas, machines: Machines, provider: Arc<dyn PaymentP
 /// Whether the bug `cached-session` is planted, and this session was checked before.
 pub fn is_cached(session: Option<SessionId>) -> bool {
     static CHECKED: Mutex<BTreeSet<SessionId>> = Mutex::new(BTreeSet::new());
-    boxoffice_raft::testing::planted::has("cached-session") && session.is_some_and(|session| !CHECKED.lock().insert(session))
+    boxoffice_raft::testing::planted::has("cached-session")
+        && session.is_some_and(|session| !CHECKED.lock().insert(session))
 }

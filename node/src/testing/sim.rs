@@ -1,8 +1,9 @@
 //! A node for simulations: the real Raft, ledgers, service and workers, in the caller's thread.
 //!
-//! Parts that have their own threads or files do not run: the HTTP server, the change journal, the search indexer, images, e-mails,
-//! webhooks, backups and the cache of past orders. Simulations must not log in either, because passwords are hashed on threads. Join lists
-//! are real files, which survive every crash. Archive files are on the simulated disk.
+//! Parts that have their own threads or files do not run: the HTTP server, the change journal, the
+//! search indexer, images, e-mails, webhooks, backups and the cache of past orders. Simulations
+//! must not log in either, because passwords are hashed on threads. Join lists are real files,
+//! which survive every crash. Archive files are on the simulated disk.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -39,7 +40,8 @@ use crate::tickets::keys::Keyring;
 /// The cluster's secret. A simulation has no outside that could misuse it.
 const SECRET: [u8; 32] = [7; 32];
 
-/// Parts of the service that have their own threads. All nodes of a simulation share them, and none uses them.
+/// Parts of the service that have their own threads. All nodes of a simulation share them, and none
+/// uses them.
 pub struct Idle {
     index: boxoffice_search::Index,
     passwords: Arc<Passwords>,
@@ -53,7 +55,11 @@ impl Idle {
     /// When one of them cannot be created.
     pub fn new(dir: &std::path::Path) -> anyhow::Result<Self> {
         let index = boxoffice_search::Index::open(&dir.join("search"))?;
-        Ok(Self { index, passwords: Arc::new(Passwords::new()?), webhook_sender: Arc::new(WebhookSender::new(true)?) })
+        Ok(Self {
+            index,
+            passwords: Arc::new(Passwords::new()?),
+            webhook_sender: Arc::new(WebhookSender::new(true)?),
+        })
     }
 }
 
@@ -79,7 +85,8 @@ impl Node {
         crate::process::blocking::begin_simulation();
         let journal = Journal::open(&config.data_dir.join("changes"), std::iter::empty(), 0)?;
         let lists = Arc::new(JoinLists::new(&config.data_dir));
-        let feed = Arc::new(Feed::new(Hub::new(), journal, lists, config.groups.of_shard(options.shard)));
+        let feed =
+            Arc::new(Feed::new(Hub::new(), journal, lists, config.groups.of_shard(options.shard)));
         let replicas = Replicas::new(config.groups, options.shard);
         let machines = replicas.machines(&feed);
         let (machines, provider) = super::planted::plant(&replicas, machines, provider);
@@ -117,7 +124,11 @@ impl Node {
     }
 
     /// Reads the account ledger of a group.
-    pub fn accounts<T>(&self, group: GroupId, select: impl FnOnce(&AccountLedger) -> T) -> Option<T> {
+    pub fn accounts<T>(
+        &self,
+        group: GroupId,
+        select: impl FnOnce(&AccountLedger) -> T,
+    ) -> Option<T> {
         self.service.replicas.users.get(&group).map(|replica| select(&replica.read()))
     }
 
@@ -129,8 +140,10 @@ impl Node {
     /// The first broken invariant of each ledger, as text.
     pub fn broken_invariants(&self) -> Vec<String> {
         let service = &self.service;
-        let seats = service.replicas.events.iter().filter_map(|(group, replica)| broken(*group, replica));
-        let users = service.replicas.users.iter().filter_map(|(group, replica)| broken(*group, replica));
+        let seats =
+            service.replicas.events.iter().filter_map(|(group, replica)| broken(*group, replica));
+        let users =
+            service.replicas.users.iter().filter_map(|(group, replica)| broken(*group, replica));
         seats.chain(users).chain(broken(GroupId(0), &service.replicas.catalog)).collect()
     }
 
@@ -139,7 +152,8 @@ impl Node {
         self.service.misrouted_count()
     }
 
-    /// Makes this node shed the holds of an event group for an hour. Its limiter sees a backlog that never ends.
+    /// Makes this node shed the holds of an event group for an hour. Its limiter sees a backlog
+    /// that never ends.
     pub fn overload(&self, group: GroupId) {
         let Some(limiter) = self.service.booking.hold_limiter(group) else { return };
         let admit = || limiter.admit(Arrival::now());

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::*;
 
 /// Words of both languages.
-const SHARED: &str = "a an api april august bank code codes e in link links mail mails november pdf pdfs person qr september \
-    shop text ticket tickets url webhook";
+const SHARED: &str = "a an api april august bank code codes e in link links mail mails november \
+                      pdf pdfs person qr september shop text ticket tickets url webhook";
 
 pub fn english() -> Texts {
     Texts::of("en").unwrap()
@@ -25,12 +25,16 @@ fn outline(source: &str) -> BTreeMap<String, BTreeSet<&str>> {
         } else if name.starts_with('.') {
             id = format!("{message}{name}");
         }
-        found.entry(id.clone()).or_default().extend(line.split('$').skip(1).filter_map(|rest| rest.split([' ', '}']).next()));
+        found
+            .entry(id.clone())
+            .or_default()
+            .extend(line.split('$').skip(1).filter_map(|rest| rest.split([' ', '}']).next()));
     }
     found
 }
 
-/// All texts of a language, with each number up to 12 for all variables. That selects every month and plural.
+/// All texts of a language, with each number up to 12 for all variables. That selects every month
+/// and plural.
 fn rendered(language: &str) -> String {
     let texts = Texts::of(language).unwrap();
     let files = translations(FILE);
@@ -46,7 +50,10 @@ fn rendered(language: &str) -> String {
 #[track_caller]
 pub fn assert_no_english(german: &str) {
     let words = |text: &str| -> BTreeSet<String> {
-        text.split(|letter: char| !letter.is_alphabetic()).filter(|word| !word.is_empty()).map(str::to_lowercase).collect()
+        text.split(|letter: char| !letter.is_alphabetic())
+            .filter(|word| !word.is_empty())
+            .map(str::to_lowercase)
+            .collect()
     };
     assert_eq!(&(&words(german) & &words(&rendered("en"))) - &words(SHARED), BTreeSet::new());
 }
@@ -54,11 +61,17 @@ pub fn assert_no_english(german: &str) {
 #[test]
 fn every_language_has_the_texts_and_variables_of_english() {
     let files = translations(FILE);
-    assert!(translations("site.ftl").keys().all(|language| files.contains_key(language)), "a language of the shop has no {FILE}");
+    assert!(
+        translations("site.ftl").keys().all(|language| files.contains_key(language)),
+        "a language of the shop has no {FILE}"
+    );
     for (language, source) in &files {
         let own = outline(source);
         let original = outline(&files["en"]);
-        original.keys().chain(own.keys()).for_each(|id| assert_eq!(own.get(id), original.get(id), "{language}: {id}"));
+        original
+            .keys()
+            .chain(own.keys())
+            .for_each(|id| assert_eq!(own.get(id), original.get(id), "{language}: {id}"));
         assert!(!rendered(language).contains('{'));
     }
 }
@@ -66,7 +79,10 @@ fn every_language_has_the_texts_and_variables_of_english() {
 #[test]
 fn no_german_text_has_an_english_word() {
     assert_no_english(&rendered("de"));
-    assert_eq!(["Standing", "Rang"].map(|name| Texts::of("de").unwrap().section(name)), ["Stehplatz", "Rang"]);
+    assert_eq!(
+        ["Standing", "Rang"].map(|name| Texts::of("de").unwrap().section(name)),
+        ["Stehplatz", "Rang"]
+    );
 }
 
 #[test]
@@ -79,18 +95,28 @@ fn the_code_has_no_words_of_its_own_and_names_only_texts_that_exist() {
         include_str!("../tickets.rs"),
         include_str!("../tickets/pdf.rs"),
     ];
-    let lines = sources.into_iter().flat_map(|source| source.lines().take_while(|line| !line.ends_with("(test)]")));
+    let lines = sources
+        .into_iter()
+        .flat_map(|source| source.lines().take_while(|line| !line.ends_with("(test)]")));
     let code = lines.filter(|line| !line.trim().starts_with("//") && !line.contains(".expect("));
     for literal in code.flat_map(|line| line.split('"').skip(1).step_by(2)) {
-        let own: String = literal.replace("\\n", "").replace("\\u", "").split(['{', '}']).step_by(2).collect();
-        let is_name =
-            own.starts_with(['/', '%']) || [".subject", "name", "start", "facts", "charge_disputed", "boxoffice"].contains(&own.as_str());
-        assert!(!own.contains(char::is_alphabetic) || is_name || texts.0.has_message(literal), "{literal:?} is no text of {FILE}");
+        let own: String =
+            literal.replace("\\n", "").replace("\\u", "").split(['{', '}']).step_by(2).collect();
+        let is_name = own.starts_with(['/', '%'])
+            || [".subject", "name", "start", "facts", "charge_disputed", "boxoffice"]
+                .contains(&own.as_str());
+        assert!(
+            !own.contains(char::is_alphabetic) || is_name || texts.0.has_message(literal),
+            "{literal:?} is no text of {FILE}"
+        );
     }
 }
 
 #[test]
 fn an_unknown_language_is_refused_with_the_known_ones() {
     let error = Texts::of("german").err().unwrap().to_string();
-    assert!(error.starts_with("site.language = \"german\": write one of ") && error.contains("de, "), "{error}");
+    assert!(
+        error.starts_with("site.language = \"german\": write one of ") && error.contains("de, "),
+        "{error}"
+    );
 }

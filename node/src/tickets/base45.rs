@@ -1,5 +1,5 @@
-//! Base 45 (RFC 9285): encodes bytes with the 45 characters that a QR symbol stores most compactly. A code of 117 bytes fits into a symbol
-//! of 45 by 45 modules this way; base 64 would need 53.
+//! Base 45 (RFC 9285): encodes bytes with the 45 characters that a QR symbol stores most compactly.
+//! A code of 117 bytes fits into a symbol of 45 by 45 modules this way; base 64 would need 53.
 
 const ALPHABET: &[u8; 45] = b"0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ $%*+-./:";
 
@@ -44,7 +44,13 @@ mod tests {
     /// The examples of RFC 9285, section 4.
     #[test]
     fn the_examples_of_the_rfc() {
-        for (plain, coded) in [("AB", "BB8"), ("Hello!!", "%69 VD92EX0"), ("base-45", "UJCLQE7W581"), ("ietf!", "QED8WEX0"), ("", "")] {
+        for (plain, coded) in [
+            ("AB", "BB8"),
+            ("Hello!!", "%69 VD92EX0"),
+            ("base-45", "UJCLQE7W581"),
+            ("ietf!", "QED8WEX0"),
+            ("", ""),
+        ] {
             assert_eq!(encode(plain.as_bytes()), coded);
             assert_eq!(decode(coded).as_deref(), Some(plain.as_bytes()));
         }

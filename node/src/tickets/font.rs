@@ -1,5 +1,5 @@
-//! The fonts of a PDF, which `scripts/vendor-pdf-fonts` makes. A PDF embeds only the letters that it shows. There is no shaping, so the
-//! fonts have no scripts that need it.
+//! The fonts of a PDF, which `scripts/vendor-pdf-fonts` makes. A PDF embeds only the letters that
+//! it shows. There is no shaping, so the fonts have no scripts that need it.
 
 use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -20,12 +20,14 @@ pub static BOLD: Font = Font {
 };
 
 /// Texts name glyphs by their numbers in the embedded font.
-const IDENTITY: SystemInfo<'static> = SystemInfo { registry: Str(b"Adobe"), ordering: Str(b"Identity"), supplement: 0 };
+const IDENTITY: SystemInfo<'static> =
+    SystemInfo { registry: Str(b"Adobe"), ordering: Str(b"Identity"), supplement: 0 };
 
 pub struct Font {
     pub name: &'static str,
     file: &'static [u8],
-    /// The fields of a [`Glyph`] for each letter, ascending, as three big-endian numbers of 16 bits.
+    /// The fields of a [`Glyph`] for each letter, ascending, as three big-endian numbers of 16
+    /// bits.
     glyphs: &'static [u8],
 }
 
@@ -44,13 +46,18 @@ impl Font {
     }
 
     fn glyph(&self, letter: char) -> Glyph {
-        self.find(letter).or_else(|| self.find(if letter.is_whitespace() { ' ' } else { char::REPLACEMENT_CHARACTER })).unwrap_or_default()
+        self.find(letter)
+            .or_else(|| {
+                self.find(if letter.is_whitespace() { ' ' } else { char::REPLACEMENT_CHARACTER })
+            })
+            .unwrap_or_default()
     }
 
     fn find(&self, letter: char) -> Option<Glyph> {
         let (rows, _) = self.glyphs.as_chunks::<6>();
         let field = |row: &[u8; 6], at: usize| u16::from_be_bytes([row[at], row[at + 1]]);
-        let row = &rows[rows.binary_search_by_key(&u16::try_from(letter).ok()?, |row| field(row, 0)).ok()?];
+        let row = &rows
+            [rows.binary_search_by_key(&u16::try_from(letter).ok()?, |row| field(row, 0)).ok()?];
         Some(Glyph { letter, id: field(row, 2), width: field(row, 4) })
     }
 }
@@ -89,17 +96,30 @@ impl Subset {
         let [font, descendant, descriptor, file, letters] = [(); 5].map(|()| next.bump());
         let name = format!("{}+{}", self.tag(), self.font.name);
         let name = Name(name.as_bytes());
-        pdf.type0_font(font).base_font(name).encoding_predefined(Name(b"Identity-H")).descendant_font(descendant).to_unicode(letters);
+        pdf.type0_font(font)
+            .base_font(name)
+            .encoding_predefined(Name(b"Identity-H"))
+            .descendant_font(descendant)
+            .to_unicode(letters);
         let mut glyphs = pdf.cid_font(descendant);
-        glyphs.subtype(CidFontType::Type2).base_font(name).system_info(IDENTITY).font_descriptor(descriptor);
+        glyphs
+            .subtype(CidFontType::Type2)
+            .base_font(name)
+            .system_info(IDENTITY)
+            .font_descriptor(descriptor);
         glyphs.cid_to_gid_map_predefined(Name(b"Identity"));
         glyphs.widths().consecutive(1, self.glyphs.values().map(|glyph| f32::from(glyph.width)));
         glyphs.finish();
         let mut metrics = pdf.font_descriptor(descriptor);
-        metrics.name(name).flags(FontFlags::SYMBOLIC).bbox(Rect::new(-963.0, -463.0, 1778.0, 1233.0)).italic_angle(0.0);
+        metrics
+            .name(name)
+            .flags(FontFlags::SYMBOLIC)
+            .bbox(Rect::new(-963.0, -463.0, 1778.0, 1233.0))
+            .italic_angle(0.0);
         metrics.ascent(928.0).descent(-236.0).cap_height(729.0).stem_v(90.0).font_file2(file);
         metrics.finish();
         let subset = subsetter::subset(self.font.file, 0, &self.numbers).ok()?;
+
         // Compression would double the time that a PDF takes, and save little.
         pdf.stream(file, &subset).pair(Name(b"Length1"), subset.len() as i32);
         // With this map, people can copy the text or have it read aloud.
@@ -113,6 +133,9 @@ impl Subset {
     fn tag(&self) -> String {
         let mut hasher = DefaultHasher::new();
         self.glyphs.hash(&mut hasher);
-        Hasher::finish(&hasher).to_le_bytes()[..6].iter().map(|byte| char::from(b'A' + byte % 26)).collect()
+        Hasher::finish(&hasher).to_le_bytes()[..6]
+            .iter()
+            .map(|byte| char::from(b'A' + byte % 26))
+            .collect()
     }
 }

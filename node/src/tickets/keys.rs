@@ -1,8 +1,9 @@
-//! The keys that sign tickets. There is one per epoch, derived from the cluster's secret, so that every node has the same. Verifiers get
-//! only the public keys.
+//! The keys that sign tickets. There is one per epoch, derived from the cluster's secret, so that
+//! every node has the same. Verifiers get only the public keys.
 //!
-//! To change the key, raise `tickets.signing_epoch` on one node after the other: every node already accepts codes of the next epoch. Codes
-//! of old epochs stay valid until `tickets.oldest_epoch` is raised past them.
+//! To change the key, raise `tickets.signing_epoch` on one node after the other: every node already
+//! accepts codes of the next epoch. Codes of old epochs stay valid until `tickets.oldest_epoch` is
+//! raised past them.
 
 use boxoffice_cluster_config::file::TicketKeys;
 use boxoffice_ledger::ids::Hex;
@@ -46,7 +47,8 @@ impl Keyring {
     pub fn new(secret: &[u8; 32], epochs: &TicketKeys) -> Result<Self, KeyError> {
         let range = epochs.oldest_epoch..=epochs.signing_epoch.saturating_add(1);
         let keys = range.map(|epoch| Key::of(secret, epoch)).collect::<Result<Vec<_>, _>>()?;
-        let signing = epochs.signing_epoch.checked_sub(epochs.oldest_epoch).ok_or(KeyError)? as usize;
+        let signing =
+            epochs.signing_epoch.checked_sub(epochs.oldest_epoch).ok_or(KeyError)? as usize;
         Ok(Self { keys, signing })
     }
 
@@ -80,8 +82,9 @@ impl Keyring {
     }
 }
 
-/// Extracts the code from a scanner's keyboard input. The input may end with a new line or a tab, and is in lower case while caps lock is
-/// on. All codes have the same length and none ends with a space, so leading spaces of the code can be told from additional ones.
+/// Extracts the code from a scanner's keyboard input. The input may end with a new line or a tab,
+/// and is in lower case while caps lock is on. All codes have the same length and none ends with a
+/// space, so leading spaces of the code can be told from additional ones.
 pub fn from_keyboard_input(text: &str) -> String {
     let text = text.trim_start_matches(|one: char| one.is_control() || one == '\u{FEFF}');
     // Some scanners send the type of the symbol first, such as `]Q3`.
@@ -94,7 +97,10 @@ pub fn from_keyboard_input(text: &str) -> String {
 
 impl Key {
     fn of(secret: &[u8; 32], epoch: u32) -> Result<Self, KeyError> {
-        let seed = blake3::derive_key("boxoffice 2026 ticket code ed25519 seed", &[&secret[..], &epoch.to_be_bytes()[..]].concat());
+        let seed = blake3::derive_key(
+            "boxoffice 2026 ticket code ed25519 seed",
+            &[&secret[..], &epoch.to_be_bytes()[..]].concat(),
+        );
         let pair = Ed25519KeyPair::from_seed_unchecked(&seed).map_err(|_| KeyError)?;
         let public: [u8; 32] = pair.public_key().as_ref().try_into().map_err(|_| KeyError)?;
         let hash = blake3::hash(&public);

@@ -28,16 +28,26 @@ pub fn around(plan: &Plan, ticket: &TicketRecord) -> Option<Excerpt> {
         (None, None) => return None,
     };
     let far = |point: Point| offset(point, at).map(i64::abs).into_iter().max().unwrap_or(0);
+
     // Reading every seat of a stadium would take longer than all the rest of the page.
     keep_least(&mut rows, ROWS_MAX, |row| nearest_point(row, at).map_or(i64::MAX, far));
-    let mut seats: Vec<Point> = rows.iter().flat_map(|row| &row.seats).map(|seat| seat.at).filter(|point| *point != at).collect();
+    let mut seats: Vec<Point> = rows
+        .iter()
+        .flat_map(|row| &row.seats)
+        .map(|seat| seat.at)
+        .filter(|point| *point != at)
+        .collect();
     keep_least(&mut seats, SEATS_MAX, |point| far(*point));
     let reach = seats.iter().map(|point| far(*point)).max().unwrap_or(0).max(1) as f32;
     let scaled = |point: Point| {
         let [x, y] = offset(point, at).map(|distance| distance as f32 / reach * 0.46 + 0.5);
         (x, y)
     };
-    let nearest = seats.iter().map(|point| length(offset(*point, at))).filter(|far| *far > 0.0).fold(f32::INFINITY, f32::min);
+    let nearest = seats
+        .iter()
+        .map(|point| length(offset(*point, at)))
+        .filter(|far| *far > 0.0)
+        .fold(f32::INFINITY, f32::min);
     let radius = (nearest / reach * 0.46 * 0.4).clamp(0.004, 0.02);
     let towards = offset(plan.focal, at);
     let length = length(towards);
@@ -51,8 +61,12 @@ pub fn around(plan: &Plan, ticket: &TicketRecord) -> Option<Excerpt> {
 
 /// The nearest point of the rectangle around the ends and the middle of a row.
 fn nearest_point(row: &Row, to: Point) -> Option<Point> {
-    let [a, b, c] = [row.seats.first()?, row.seats.get(row.seats.len() / 2)?, row.seats.last()?].map(|seat| seat.at);
-    Some(Point { x: to.x.clamp(a.x.min(b.x).min(c.x), a.x.max(b.x).max(c.x)), y: to.y.clamp(a.y.min(b.y).min(c.y), a.y.max(b.y).max(c.y)) })
+    let [a, b, c] = [row.seats.first()?, row.seats.get(row.seats.len() / 2)?, row.seats.last()?]
+        .map(|seat| seat.at);
+    Some(Point {
+        x: to.x.clamp(a.x.min(b.x).min(c.x), a.x.max(b.x).max(c.x)),
+        y: to.y.clamp(a.y.min(b.y).min(c.y), a.y.max(b.y).max(c.y)),
+    })
 }
 
 fn keep_least<T>(items: &mut Vec<T>, count: usize, key: impl Fn(&T) -> i64) {

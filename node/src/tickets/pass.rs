@@ -5,9 +5,9 @@
 //!  version key id   event      ticket      epoch    place     not       not        Ed25519
 //!  (1)     (4)      (16)       (16)        (4)      (4)       before(4) after (4)  (64)
 //! ```
-//! Times are in seconds since the Unix epoch: the opening times of the doors when the code was created. A gate that knows the event's
-//! current times uses those; one that only knows the keys uses the times in the code. The highest bit of the place distinguishes an area
-//! from a seat.
+//! Times are in seconds since the Unix epoch: the opening times of the doors when the code was
+//! created. A gate that knows the event's current times uses those; one that only knows the keys
+//! uses the times in the code. The highest bit of the place distinguishes an area from a seat.
 
 use boxoffice_ledger::ids::{EventId, TicketId};
 use boxoffice_ledger::model::tickets::{Doors, TicketRecord};
@@ -26,7 +26,8 @@ const IN_AREA: u32 = 1 << 31;
 pub struct Pass {
     pub event: EventId,
     pub ticket: TicketId,
-    /// The ticket's epoch. A transfer or refund raises it, and codes with an older epoch are no longer valid.
+    /// The ticket's epoch. A transfer or refund raises it, and codes with an older epoch are no
+    /// longer valid.
     pub epoch: u32,
     /// Index of the seat, or of the area with the highest bit set.
     pub place: u32,
@@ -68,7 +69,8 @@ impl Pass {
         body
     }
 
-    /// Decodes a pass and the id of its key; `None` for an unknown version. Does not verify the signature.
+    /// Decodes a pass and the id of its key; `None` for an unknown version. Does not verify the
+    /// signature.
     pub fn read(body: &[u8; BODY_BYTES]) -> Option<([u8; 4], Self)> {
         let number = |from: usize| body[from..from + 4].try_into().map(u32::from_be_bytes).ok();
         let id = |from: usize| body[from..from + 16].try_into().map(u128::from_be_bytes).ok();

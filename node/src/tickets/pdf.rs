@@ -1,5 +1,5 @@
-//! A ticket as an A4 page for printers. It has no images: the code is drawn as shapes, so that it is sharp at any size. It states no tax,
-//! because the e-mail about the order is the receipt.
+//! A ticket as an A4 page for printers. It has no images: the code is drawn as shapes, so that it
+//! is sharp at any size. It states no tax, because the e-mail about the order is the receipt.
 
 use std::collections::BTreeMap;
 use std::io::Write as _;
@@ -47,14 +47,19 @@ impl Page {
         let y = self.paragraph(&BOLD, 24.0, 780.0, &printed.event.name);
         let y = self.paragraph(&PLAIN, 13.0, y + 4.0, &printed.starts());
         let venue = printed.venue;
-        let place: Vec<&str> = [&*venue.name, &venue.city, &venue.country].into_iter().filter(|part| !part.is_empty()).collect();
+        let place: Vec<&str> = [&*venue.name, &venue.city, &venue.country]
+            .into_iter()
+            .filter(|part| !part.is_empty())
+            .collect();
         let y = self.paragraph(&PLAIN, 13.0, y, &place.join(", "));
-        let y = venue.address.as_ref().map_or(y, |address| self.paragraph(&PLAIN, 10.0, y, address));
+        let y =
+            venue.address.as_ref().map_or(y, |address| self.paragraph(&PLAIN, 10.0, y, address));
         self.rule(y);
         self.place(printed, y - 26.0);
         let mut y = y - 76.0;
         if !printed.event.announcement.is_empty() {
-            let text = format!("{} {}", printed.texts.get("from-organiser"), printed.event.announcement);
+            let text =
+                format!("{} {}", printed.texts.get("from-organiser"), printed.event.announcement);
             for line in wrap(&BOLD, &text, 10.0, RIGHT - LEFT, 8) {
                 self.line(&BOLD, 10.0, LEFT, y, &line);
                 y -= 13.0;
@@ -68,7 +73,11 @@ impl Page {
         let ticket = printed.ticket;
         let section = printed.texts.section(&ticket.section);
         let fields = if ticket.seat.is_some() {
-            vec![("ticket-section", section.as_str()), ("ticket-row", ticket.row.as_str()), ("ticket-seat", ticket.seat_name.as_str())]
+            vec![
+                ("ticket-section", section.as_str()),
+                ("ticket-row", ticket.row.as_str()),
+                ("ticket-seat", ticket.seat_name.as_str()),
+            ]
         } else {
             vec![("ticket-area", section.as_str())]
         };
@@ -84,24 +93,44 @@ impl Page {
     }
 
     fn symbol(&mut self, symbol: &Symbol, x: f32, y: f32, side: f32) {
-        // The quiet zone has two modules within the square. The rest is outside, where the page is empty.
+        // The quiet zone has two modules within the square. The rest is outside, where the page is
+        // empty.
         let unit = side / (symbol.width + 4) as f32;
         // Whole numbers are short, and quick to write.
-        self.content.save_state().set_fill_gray(0.0).transform([unit, 0.0, 0.0, -unit, x + 2.0 * unit, y + side - 2.0 * unit]);
-        symbol.runs().for_each(|run| _ = self.content.rect(run.x as f32, run.y as f32, run.length as f32, 1.0));
+        self.content.save_state().set_fill_gray(0.0).transform([
+            unit,
+            0.0,
+            0.0,
+            -unit,
+            x + 2.0 * unit,
+            y + side - 2.0 * unit,
+        ]);
+        symbol.runs().for_each(|run| {
+            _ = self.content.rect(run.x as f32, run.y as f32, run.length as f32, 1.0)
+        });
         self.content.fill_nonzero().restore_state();
     }
 
-    /// The surrounding seats, the ticket's own place, and the direction of the stage. The page has the same orientation as the plan.
+    /// The surrounding seats, the ticket's own place, and the direction of the stage. The page has
+    /// the same orientation as the plan.
     fn map(&mut self, texts: &Texts, excerpt: &Excerpt, x: f32, y: f32, side: f32) {
         self.content.set_stroke_gray(0.75).set_line_width(0.8).rect(x, y, side, side).stroke();
         let on_page = |(right, down): (f32, f32)| (x + right * side, y + (1.0 - down) * side);
         self.content.set_fill_gray(0.72);
         let radius = excerpt.radius * side;
         let whole = |share: f32| (share * 1000.0).round();
-        self.content.save_state().transform([side / 1000.0, 0.0, 0.0, -side / 1000.0, x - radius, y + side + radius]);
+        self.content.save_state().transform([
+            side / 1000.0,
+            0.0,
+            0.0,
+            -side / 1000.0,
+            x - radius,
+            y + side + radius,
+        ]);
         let size = whole(2.0 * excerpt.radius);
-        excerpt.seats.iter().for_each(|&(right, down)| _ = self.content.rect(whole(right), whole(down), size, size));
+        excerpt.seats.iter().for_each(|&(right, down)| {
+            _ = self.content.rect(whole(right), whole(down), size, size)
+        });
         self.content.fill_nonzero().restore_state();
         let (cx, cy) = on_page(excerpt.place);
         self.content.set_fill_rgb(0.8, 0.05, 0.15);
@@ -151,11 +180,21 @@ impl Page {
 
     fn line(&mut self, font: &'static Font, size: f32, x: f32, y: f32, text: &str) {
         let bytes = self.fonts.entry(font.name).or_insert_with(|| Subset::new(font)).encode(text);
-        self.content.begin_text().set_font(Name(font.name.as_bytes()), size).next_line(x, y).show(Str(&bytes)).end_text();
+        self.content
+            .begin_text()
+            .set_font(Name(font.name.as_bytes()), size)
+            .next_line(x, y)
+            .show(Str(&bytes))
+            .end_text();
     }
 
     fn rule(&mut self, y: f32) {
-        self.content.set_stroke_gray(0.8).set_line_width(0.8).move_to(LEFT, y).line_to(RIGHT, y).stroke();
+        self.content
+            .set_stroke_gray(0.8)
+            .set_line_width(0.8)
+            .move_to(LEFT, y)
+            .line_to(RIGHT, y)
+            .stroke();
     }
 
     /// Writes the PDF file.
@@ -163,7 +202,9 @@ impl Page {
         let mut pdf = Pdf::new();
         let mut next = Ref::new(1);
         let [catalog, pages, page, content, info] = [(); 5].map(|()| next.bump());
-        let fonts = self.fonts.iter().map(|(name, subset)| Some((Name(name.as_bytes()), subset.embed(&mut pdf, &mut next)?)));
+        let fonts = self.fonts.iter().map(|(name, subset)| {
+            Some((Name(name.as_bytes()), subset.embed(&mut pdf, &mut next)?))
+        });
         let fonts: Vec<_> = fonts.collect::<Option<_>>()?;
         let mut root = pdf.catalog(catalog);
         root.pages(pages).lang(TextStr(&printed.texts.language()));
@@ -177,7 +218,9 @@ impl Page {
         let mut encoder = ZlibEncoder::new(Vec::new(), Compression::fast());
         encoder.write_all(&self.content.finish()).ok()?;
         pdf.stream(content, &encoder.finish().ok()?).filter(Filter::FlateDecode);
-        let title = printed.texts.format("ticket-title", &args!(name = &printed.event.name, place = printed.place()));
+        let title = printed
+            .texts
+            .format("ticket-title", &args!(name = &printed.event.name, place = printed.place()));
         pdf.document_info(info).title(TextStr(&title)).creator(TextStr("boxoffice"));
         Some(pdf.finish())
     }
@@ -194,10 +237,17 @@ pub(super) fn details(printed: &Printed<'_>) -> Vec<String> {
     }
     lines.extend(type_name(ticket, event).map(|name| texts.format("ticket-type", &args!(name))));
     let price = texts.money(Money { amount: ticket.price, currency: ticket.currency });
-    lines.push(texts.format(if ticket.price == 0 { "ticket-free" } else { "ticket-price" }, &args!(price)));
+    lines.push(
+        texts.format(if ticket.price == 0 { "ticket-free" } else { "ticket-price" }, &args!(price)),
+    );
     lines.push(texts.format("ticket-id", &args!(id = ticket.id.to_string(), issue = ticket.epoch)));
     lines.push(texts.format("ticket-order", &args!(id = ticket.order.to_string())));
-    lines.extend(event.organiser.as_ref().map(|who| texts.format("organiser", &args!(name = &*who.name, email = &*who.email))));
+    lines.extend(
+        event
+            .organiser
+            .as_ref()
+            .map(|who| texts.format("organiser", &args!(name = &*who.name, email = &*who.email))),
+    );
     lines
 }
 
@@ -229,7 +279,8 @@ fn fit(text: &str, size: f32, room: f32) -> f32 {
     if needed > room { size * room / needed } else { size }
 }
 
-/// Breaks a text between words into lines of at most `room`. If it needs more than `most` lines, the last one ends with an ellipsis.
+/// Breaks a text between words into lines of at most `room`. If it needs more than `most` lines,
+/// the last one ends with an ellipsis.
 fn wrap(font: &Font, text: &str, size: f32, room: f32, most: usize) -> Vec<String> {
     let fits = |line: &str| font.width(line) * size <= room;
     let mut lines: Vec<String> = vec![String::new()];
@@ -242,6 +293,7 @@ fn wrap(font: &Font, text: &str, size: f32, room: f32, most: usize) -> Vec<Strin
             lines.push(word.to_owned());
         }
     }
+
     let cut = lines.len() > most;
     lines.truncate(most);
     let count = lines.len();

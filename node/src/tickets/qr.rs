@@ -17,13 +17,18 @@ pub struct Run {
 }
 
 impl Symbol {
-    /// The symbol of a text, which stays readable when about 15 % of its area is damaged. `None` when the text is too long.
+    /// The symbol of a text, which stays readable when about 15 % of its area is damaged. `None`
+    /// when the text is too long.
     pub fn of(text: &str) -> Option<Self> {
         let code = QRBuilder::new(text).ecl(ECL::M).build().ok()?;
-        Some(Self { width: code.size, dark: code.data[..code.size * code.size].iter().map(|module| module.value()).collect() })
+        Some(Self {
+            width: code.size,
+            dark: code.data[..code.size * code.size].iter().map(|module| module.value()).collect(),
+        })
     }
 
-    /// Runs of dark modules. These are fewer shapes than single modules, and leave no thin lines between them.
+    /// Runs of dark modules. These are fewer shapes than single modules, and leave no thin lines
+    /// between them.
     pub fn runs(&self) -> impl Iterator<Item = Run> + '_ {
         self.dark.chunks(self.width).enumerate().flat_map(|(y, row)| {
             let mut x = 0;

@@ -5,7 +5,9 @@ use std::collections::BTreeSet;
 use boxoffice_cluster_config::file::TicketKeys;
 use boxoffice_ledger::command::{Event, EventStatus, SaleTerms, Venue};
 use boxoffice_ledger::ids::{EventId, OrderId, PlanHash, Slot, TicketId, UserId, VenueId};
-use boxoffice_ledger::model::plan::{Area, AreaIndex, Level, LevelIndex, Plan, Point, Row, Seat, SeatIndex, SeatKind, Section};
+use boxoffice_ledger::model::plan::{
+    Area, AreaIndex, Level, LevelIndex, Plan, Point, Row, Seat, SeatIndex, SeatKind, Section,
+};
 use boxoffice_ledger::model::ticket_types::{TicketType, TypeNumber, TypePrice};
 use boxoffice_ledger::model::tickets::{Doors, EntryTerms, TicketRecord};
 use boxoffice_ledger::money::Currency;
@@ -55,7 +57,9 @@ fn keyring(signing_epoch: u32, oldest_epoch: u32) -> Keyring {
 fn event() -> Event {
     Event {
         id: ticket().event,
-        name: "Ein Abend mit Dvo\u{159}\u{e1}k, Jan\u{e1}\u{10d}ek und der Tschechischen Philharmonie (\u{97f3}\u{697d})".into(),
+        name: "Ein Abend mit Dvo\u{159}\u{e1}k, Jan\u{e1}\u{10d}ek und der Tschechischen \
+               Philharmonie (\u{97f3}\u{697d})"
+            .into(),
         description: String::new(),
         category: "concert".into(),
         venue: VenueId(1),
@@ -71,7 +75,11 @@ fn event() -> Event {
         topics: boxoffice_ledger::command::Topics::default(),
         duration: None,
         plan: PlanHash([0; 32]),
-        terms: SaleTerms { per_user_limit: 0, abandoned_holds_max: 0, ..SaleTerms::new(Currency::parse("EUR").unwrap(), vec![12_550]) },
+        terms: SaleTerms {
+            per_user_limit: 0,
+            abandoned_holds_max: 0,
+            ..SaleTerms::new(Currency::parse("EUR").unwrap(), vec![12_550])
+        },
         owner: UserId(2),
         status: EventStatus::Published,
         provisioned: true,
@@ -98,7 +106,15 @@ pub fn child_ticket() -> (TicketRecord, Event) {
         gate_note: String::new(),
         is_active: true,
     });
-    (TicketRecord { section: "Stalls".into(), price: 1_190, ticket_type: TypeNumber::at(0), ..ticket() }, event)
+    (
+        TicketRecord {
+            section: "Stalls".into(),
+            price: 1_190,
+            ticket_type: TypeNumber::at(0),
+            ..ticket()
+        },
+        event,
+    )
 }
 
 pub fn venue() -> Venue {
@@ -123,12 +139,20 @@ fn plan() -> Plan {
         at: Point { x: 50 * seat, y: 90 * row + (seat - 15) * (seat - 15) / 4 },
         kind: SeatKind::Standard,
     };
-    let rows = (0..30).map(|row| Row { name: row.to_string(), seats: (0..30).map(|number| seat(row, number)).collect() });
+    let rows = (0..30).map(|row| Row {
+        name: row.to_string(),
+        seats: (0..30).map(|number| seat(row, number)).collect(),
+    });
     Plan {
         name: "Hall".into(),
         levels: vec![Level { name: "One".into(), color: 0 }],
         sections: vec![Section { name: "Parkett".into(), rows: rows.collect() }],
-        areas: vec![Area { name: "Floor".into(), capacity: 10, level: LevelIndex(0), at: Point { x: 700, y: -200 } }],
+        areas: vec![Area {
+            name: "Floor".into(),
+            capacity: 10,
+            level: LevelIndex(0),
+            at: Point { x: 700, y: -200 },
+        }],
         focal: Point { x: 750, y: -600 },
     }
 }
@@ -140,7 +164,10 @@ fn a_code_has_the_signed_content_and_fits_a_small_symbol() {
     let code = keys.sign(&pass);
     assert_eq!(keys.verify(&code), Some(pass));
     assert_eq!((code.len(), Symbol::of(&code).unwrap().width), (176, 45));
-    assert_eq!((pass.not_before, pass.not_after), (Timestamp(STARTS.0 - 21_600_000_000), Timestamp(STARTS.0 + 43_200_000_000)));
+    assert_eq!(
+        (pass.not_before, pass.not_after),
+        (Timestamp(STARTS.0 - 21_600_000_000), Timestamp(STARTS.0 + 43_200_000_000))
+    );
     let standing = TicketRecord { seat: None, area: Some(AreaIndex(3)), ..ticket() };
     assert_eq!(Pass::of(&standing, Doors { open: STARTS, close: STARTS }).place, 1 << 31 | 3);
 }
@@ -155,12 +182,21 @@ fn a_code_with_any_changed_bit_is_invalid() {
         altered[bit / 8] ^= 1 << (bit % 8);
         assert_eq!(keys.verify(&base45::encode(&altered)), None, "bit {bit}");
     }
+
     for length in [0, 1, 52, 53, 116] {
         assert_eq!(keys.verify(&base45::encode(&bytes[..length])), None);
     }
     let longer = [&bytes[..], &[0, 0]].concat();
     assert_eq!(keys.verify(&base45::encode(&longer)), None);
-    for nonsense in ["", "A", "tkt_00000000000000000000000000", &"0".repeat(176), &"A".repeat(100_000), "\u{1f3ab}"] {
+
+    for nonsense in [
+        "",
+        "A",
+        "tkt_00000000000000000000000000",
+        &"0".repeat(176),
+        &"A".repeat(100_000),
+        "\u{1f3ab}",
+    ] {
         assert_eq!(keys.verify(nonsense), None);
     }
 }
@@ -182,8 +218,16 @@ fn keys_change_by_epoch() {
     let first = keyring(1, 1);
     let second = keyring(2, 1);
     let third = keyring(3, 3);
-    assert_eq!(first.verify(&second.sign(&pass())), Some(pass()), "codes of the next epoch are accepted in advance");
-    assert_eq!(second.verify(&first.sign(&pass())), Some(pass()), "codes of the previous epoch stay valid");
+    assert_eq!(
+        first.verify(&second.sign(&pass())),
+        Some(pass()),
+        "codes of the next epoch are accepted in advance"
+    );
+    assert_eq!(
+        second.verify(&first.sign(&pass())),
+        Some(pass()),
+        "codes of the previous epoch stay valid"
+    );
     assert_eq!(third.verify(&second.sign(&pass())), None, "codes of a removed epoch are invalid");
     let ids: BTreeSet<String> = second.public().map(|(id, _)| id).collect();
     assert_eq!((ids.len(), first.public().count(), third.public().count()), (3, 2, 2));
@@ -191,7 +235,8 @@ fn keys_change_by_epoch() {
 
 /// The dark modules in the path of a drawing.
 fn squares(svg: &str) -> (usize, BTreeSet<(usize, usize)>) {
-    let side: usize = svg.split("viewBox=\"0 0 ").nth(1).unwrap().split(' ').next().unwrap().parse().unwrap();
+    let side: usize =
+        svg.split("viewBox=\"0 0 ").nth(1).unwrap().split(' ').next().unwrap().parse().unwrap();
     let path = svg.rsplit(" d=\"").next().unwrap().split('"').next().unwrap();
     let mut dark = BTreeSet::new();
     for run in path.split('M').skip(1) {
@@ -213,11 +258,26 @@ fn an_independent_reader_reads_the_drawing() {
     let venue = venue();
     let plan = plan();
     let code = keyring(1, 1).sign(&pass());
-    let printed =
-        Printed { texts: &english(), ticket: &ticket, event: &event, venue: &venue, plan: &plan, symbol: &Symbol::of(&code).unwrap() };
+    let printed = Printed {
+        texts: &english(),
+        ticket: &ticket,
+        event: &event,
+        venue: &venue,
+        plan: &plan,
+        symbol: &Symbol::of(&code).unwrap(),
+    };
     let svg = svg::draw(&printed).unwrap();
-    assert!(svg.contains("Parkett \u{201e}links\u{201c} &#38; &#60;Mitte&#62;, row 12, seat 7") && !svg.contains("<Mitte>"), "{svg}");
-    assert!(svg.contains("role=\"img\" aria-labelledby=\"t\"") && svg.contains("1 July 2027, 21:30 CEST"), "{svg}");
+    assert!(
+        svg.contains("Parkett \u{201e}links\u{201c} &#38; &#60;Mitte&#62;, row 12, seat 7")
+            && !svg.contains("<Mitte>"),
+        "{svg}"
+    );
+    assert!(
+        svg.contains("role=\"img\" aria-labelledby=\"t\"")
+            && svg.contains("1 July 2027, 21:30 CEST"),
+        "{svg}"
+    );
+
     let (side, dark) = squares(&svg);
     const SCALE: usize = 4;
     let shade = |x: usize, y: usize| if dark.contains(&(x / SCALE, y / SCALE)) { 0 } else { 255 };
@@ -231,8 +291,10 @@ fn an_independent_reader_reads_the_drawing() {
 fn the_fonts_have_latin_greek_and_cyrillic_and_replace_other_letters() {
     for font in [&font::PLAIN, &font::BOLD] {
         let mut subset = font::Subset::new(font);
-        subset
-            .encode("E\u{266d} F\u{266f} H\u{e0} N\u{1ed9}i \u{3a9}\u{3b4}\u{3ae} \u{427}\u{439} \u{159}\u{2011}\u{200b}\u{3000}\u{20ac}");
+        subset.encode(
+            "E\u{266d} F\u{266f} H\u{e0} N\u{1ed9}i \u{3a9}\u{3b4}\u{3ae} \u{427}\u{439} \
+             \u{159}\u{2011}\u{200b}\u{3000}\u{20ac}",
+        );
         assert!(!subset.has_replacements());
         assert_eq!(subset.encode("\u{97f3}\u{1f3ab}"), subset.encode("\u{fffd}\u{fffd}"));
         assert!(subset.has_replacements());
@@ -245,9 +307,28 @@ fn any_name_and_any_place_give_a_small_page() {
     let plan = &plan();
     let symbol = &Symbol::of(&keyring(1, 1).sign(&pass())).unwrap();
     let standing = |area| TicketRecord { seat: None, area: Some(AreaIndex(area)), ..ticket() };
-    for (ticket, name) in [(&ticket(), event().name), (&standing(0), "\u{1f3ab}\0".into()), (&standing(9), "W".repeat(200))] {
-        let page = pdf::draw(&Printed { texts: &english(), ticket, event: &Event { name, ..event() }, venue, plan, symbol }, &[]).unwrap();
-        assert!(page.starts_with(b"%PDF-1.7") && page.ends_with(b"%%EOF") && page.len() < 24_000, "{}", page.len());
+    for (ticket, name) in [
+        (&ticket(), event().name),
+        (&standing(0), "\u{1f3ab}\0".into()),
+        (&standing(9), "W".repeat(200)),
+    ] {
+        let page = pdf::draw(
+            &Printed {
+                texts: &english(),
+                ticket,
+                event: &Event { name, ..event() },
+                venue,
+                plan,
+                symbol,
+            },
+            &[],
+        )
+        .unwrap();
+        assert!(
+            page.starts_with(b"%PDF-1.7") && page.ends_with(b"%%EOF") && page.len() < 24_000,
+            "{}",
+            page.len()
+        );
     }
 }
 
@@ -257,28 +338,52 @@ fn a_page_has_the_type_and_the_price_and_no_date_that_is_unknown() {
     let venue = venue();
     let plan = plan();
     let page = |texts: &Texts, event: &Event| {
-        let printed = Printed { texts, ticket: &ticket, event, venue: &venue, plan: &plan, symbol: &Symbol::of("code").unwrap() };
+        let printed = Printed {
+            texts,
+            ticket: &ticket,
+            event,
+            venue: &venue,
+            plan: &plan,
+            symbol: &Symbol::of("code").unwrap(),
+        };
         printed.starts() + &pdf::details(&printed).join("\n")
     };
     let dated = page(&english(), &event);
     for words in ["Ticket type: Child", "Price: 11.90 EUR\n", "Doors open", "July 2027"] {
         assert!(dated.contains(words), "{words} is missing");
     }
+
     let german = page(&Texts::of("de").unwrap(), &event);
-    assert!(german.contains("1. Juli 2027, 21:30 Uhr MESZ") && german.contains("Preis: 11,90 \u{20ac}"), "{german}");
+    assert!(
+        german.contains("1. Juli 2027, 21:30 Uhr MESZ") && german.contains("Preis: 11,90 \u{20ac}"),
+        "{german}"
+    );
     assert_no_english(&german);
     let undated = page(&english(), &Event { is_undated: true, ..event });
-    assert!(undated.contains("to be announced") && !undated.contains("July 2027") && !undated.contains("Doors open"));
+    assert!(
+        undated.contains("to be announced")
+            && !undated.contains("July 2027")
+            && !undated.contains("Doors open")
+    );
 }
 
 #[test]
 fn a_code_is_read_as_scanners_type_it() {
     let keys = keyring(1, 1);
     let code = keys.sign(&pass());
-    for text in [format!("{code}\r\n"), format!("{code}\t"), format!("  {code} \n"), code.to_lowercase(), format!("\u{2}{code}\u{3}")] {
+    for text in [
+        format!("{code}\r\n"),
+        format!("{code}\t"),
+        format!("  {code} \n"),
+        code.to_lowercase(),
+        format!("\u{2}{code}\u{3}"),
+    ] {
         assert_eq!(keys.verify(&from_keyboard_input(&text)), Some(pass()), "{text:?}");
     }
-    for bad in [format!("0{code}"), format!("{code}0"), code[1..].to_owned(), format!("{code}{code}")] {
+
+    for bad in
+        [format!("0{code}"), format!("{code}0"), code[1..].to_owned(), format!("{code}{code}")]
+    {
         assert_eq!(keys.verify(&from_keyboard_input(&bad)), None, "{bad:?}");
     }
 }
@@ -286,8 +391,12 @@ fn a_code_is_read_as_scanners_type_it() {
 #[test]
 fn the_picture_for_emails_can_be_scanned() {
     let code = keyring(1, 1).sign(&pass());
-    let picture = image::load_from_memory(&super::png::draw(&Symbol::of(&code).unwrap()).unwrap()).unwrap().into_luma8();
+    let picture = image::load_from_memory(&super::png::draw(&Symbol::of(&code).unwrap()).unwrap())
+        .unwrap()
+        .into_luma8();
     let side = picture.width() as usize;
-    let mut scanned = rqrr::PreparedImage::prepare_from_greyscale(side, side, |x, y| picture.get_pixel(x as u32, y as u32).0[0]);
+    let mut scanned = rqrr::PreparedImage::prepare_from_greyscale(side, side, |x, y| {
+        picture.get_pixel(x as u32, y as u32).0[0]
+    });
     assert_eq!(scanned.detect_grids()[0].decode().unwrap().1, code);
 }

@@ -31,7 +31,9 @@ pub fn read_checked(disk: &dyn Disk, path: &Path) -> io::Result<Vec<u8>> {
     let read = file.read_at(0, &mut bytes)?;
     bytes.truncate(read);
     match bytes.split_first_chunk::<4>() {
-        Some((checksum, rest)) if u32::from_le_bytes(*checksum) == crc32c(rest) => Ok(rest.to_vec()),
+        Some((checksum, rest)) if u32::from_le_bytes(*checksum) == crc32c(rest) => {
+            Ok(rest.to_vec())
+        }
         _ => Err(io::Error::new(ErrorKind::InvalidData, "checksum mismatch")),
     }
 }

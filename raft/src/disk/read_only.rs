@@ -48,14 +48,19 @@ impl Disk for ReadOnlyDisk {
 
     /// Succeeds if the directory exists.
     fn create_dir_all(&self, dir: &Path) -> io::Result<()> {
-        if dir.is_dir() { Ok(()) } else { Err(io::Error::new(ErrorKind::NotFound, "no such directory")) }
+        if dir.is_dir() {
+            Ok(())
+        } else {
+            Err(io::Error::new(ErrorKind::NotFound, "no such directory"))
+        }
     }
 
     fn free_bytes(&self, dir: &Path) -> io::Result<u64> {
         RealDisk.free_bytes(dir)
     }
 
-    /// Takes a shared lock: readers exclude a writer, but not each other. A copy without a lock file needs no lock.
+    /// Takes a shared lock: readers exclude a writer, but not each other. A copy without a lock
+    /// file needs no lock.
     fn lock(&self, path: &Path) -> io::Result<Box<dyn Any + Send + Sync>> {
         let file = match OpenOptions::new().read(true).open(path) {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Box::new(())),
@@ -63,7 +68,9 @@ impl Disk for ReadOnlyDisk {
         };
         match file.try_lock_shared() {
             Ok(()) => Ok(Box::new(file)),
-            Err(TryLockError::WouldBlock) => Err(io::Error::new(ErrorKind::WouldBlock, "another process holds the lock file")),
+            Err(TryLockError::WouldBlock) => {
+                Err(io::Error::new(ErrorKind::WouldBlock, "another process holds the lock file"))
+            }
             Err(TryLockError::Error(error)) => Err(error),
         }
     }

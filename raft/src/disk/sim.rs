@@ -1,8 +1,11 @@
-//! A simulated disk for tests. Synced data survives a crash; unsynced data is kept, lost or torn at random, under a seed.
+//! A simulated disk for tests. Synced data survives a crash; unsynced data is kept, lost or torn at
+//! random, under a seed.
 //!
-//! A file consists of its durable bytes and the ordered operations since the last sync; a directory likewise. On a power failure, each of
-//! these operations is independently kept, lost or (a write) torn at sectors of 512 bytes, so that a later one may survive an earlier one.
-//! A failed sync drops the operations that it should have written, as Linux does. Faults are injected by count, never at random.
+//! A file consists of its durable bytes and the ordered operations since the last sync; a directory
+//! likewise. On a power failure, each of these operations is independently kept, lost or (a write)
+//! torn at sectors of 512 bytes, so that a later one may survive an earlier one. A failed sync
+//! drops the operations that it should have written, as Linux does. Faults are injected by count,
+//! never at random.
 
 mod random;
 
@@ -77,7 +80,8 @@ impl SimDisk {
         Self { state: Arc::new(Mutex::new(self.state.lock().clone())) }
     }
 
-    /// Replaces all files by those of another disk, as when a copy is restored. The disk is down until `restart`.
+    /// Replaces all files by those of another disk, as when a copy is restored. The disk is down
+    /// until `restart`.
     pub fn replace(&self, with: &Self) {
         let copy = with.state.lock().clone();
         let mut state = self.state.lock();
@@ -86,7 +90,8 @@ impl SimDisk {
         state.stop();
     }
 
-    /// Simulates a power failure: unsynced data is kept, lost or torn, by `seed`. Handles become invalid, calls fail until `restart`.
+    /// Simulates a power failure: unsynced data is kept, lost or torn, by `seed`. Handles become
+    /// invalid, calls fail until `restart`.
     pub fn crash(&self, seed: u64) {
         let mut random = Random(seed);
         let mut state = self.state.lock();
@@ -95,6 +100,7 @@ impl SimDisk {
                 apply_name(&mut state.names_durable, &op);
             }
         }
+
         for file in state.files.values_mut() {
             for op in std::mem::take(&mut file.pending) {
                 match random.below(3) {
@@ -125,8 +131,9 @@ impl SimDisk {
         state.fail_writes = false;
     }
 
-    /// Makes the `n`-th modifying operation from now on (counted from 1) fail, and all calls after it until `crash` and `restart`. A write
-    /// or name change that fails this way may still reach the disk; a sync does not.
+    /// Makes the `n`-th modifying operation from now on (counted from 1) fail, and all calls after
+    /// it until `crash` and `restart`. A write or name change that fails this way may still reach
+    /// the disk; a sync does not.
     pub fn crash_at(&self, n: u64) {
         let mut state = self.state.lock();
         state.crash_at = Some(state.operations + n);
@@ -148,7 +155,8 @@ impl SimDisk {
         self.state.lock().fail_writes = on;
     }
 
-    /// Sets the size of the disk in bytes of file content. `None`: unlimited. Only growing a file needs room.
+    /// Sets the size of the disk in bytes of file content. `None`: unlimited. Only growing a file
+    /// needs room.
     pub fn set_capacity(&self, bytes: Option<u64>) {
         self.state.lock().capacity = bytes;
     }
@@ -168,10 +176,14 @@ impl SimDisk {
         self.state.lock().syncs
     }
 
-    /// Flips the bits of `mask` in one byte of a file, durably and in the page cache. False if there is no such byte.
+    /// Flips the bits of `mask` in one byte of a file, durably and in the page cache. False if
+    /// there is no such byte.
     pub fn flip(&self, path: &Path, offset: u64, mask: u8) -> bool {
         let mut state = self.state.lock();
-        let Some(file) = state.names.get(path).copied().and_then(|id| state.files.get_mut(&id)) else { return false };
+        let Some(file) = state.names.get(path).copied().and_then(|id| state.files.get_mut(&id))
+        else {
+            return false;
+        };
         let at = usize::try_from(offset).unwrap_or(usize::MAX);
         for bytes in [&mut file.live, &mut file.durable] {
             match bytes.get_mut(at) {
@@ -191,7 +203,11 @@ impl SimDisk {
     /// The content of a file that survives every power failure; `None` if its name was not synced.
     pub fn durable_content(&self, path: &Path) -> Option<Vec<u8>> {
         let state = self.state.lock();
-        state.names_durable.get(path).and_then(|id| state.files.get(id)).map(|file| file.durable.clone())
+        state
+            .names_durable
+            .get(path)
+            .and_then(|id| state.files.get(id))
+            .map(|file| file.durable.clone())
     }
 
     fn change<T>(&self, act: impl FnOnce(&mut State) -> io::Result<T>) -> io::Result<T> {
@@ -232,7 +248,11 @@ impl State {
     }
 
     fn used(&self) -> u64 {
-        self.names.values().filter_map(|file| self.files.get(file)).map(|file| file.live.len() as u64).sum()
+        self.names
+            .values()
+            .filter_map(|file| self.files.get(file))
+            .map(|file| file.live.len() as u64)
+            .sum()
     }
 
     fn lookup(&self, path: &Path) -> io::Result<u64> {
@@ -284,8 +304,9 @@ impl Disk for SimDisk {
             if state.is_crash_due() {
                 return Ok(());
             }
-            let (inside, outside): (Vec<_>, Vec<_>) =
-                std::mem::take(&mut state.names_pending).into_iter().partition(|op| op.path().parent() == Some(dir));
+            let (inside, outside): (Vec<_>, Vec<_>) = std::mem::take(&mut state.names_pending)
+                .into_iter()
+                .partition(|op| op.path().parent() == Some(dir));
             for op in &inside {
                 apply_name(&mut state.names_durable, op);
             }
@@ -394,7 +415,8 @@ impl DiskFile for SimFile {
             let used = state.used();
             let room = state.capacity.map_or(u64::MAX, |capacity| capacity.saturating_sub(used));
             let file = state.files.entry(self.file).or_default();
-            let end_max = file.live.len().saturating_add(usize::try_from(room).unwrap_or(usize::MAX));
+            let end_max =
+                file.live.len().saturating_add(usize::try_from(room).unwrap_or(usize::MAX));
             let fits = bytes.len().min(end_max.saturating_sub(offset));
             let op = FileOp::Write { offset, bytes: bytes[..fits].to_vec() };
             op.apply(&mut file.live);
@@ -440,7 +462,8 @@ impl FileOp {
         }
     }
 
-    /// Applies a write sector by sector, each kept or lost at random. Other operations are applied entirely or not at all.
+    /// Applies a write sector by sector, each kept or lost at random. Other operations are applied
+    /// entirely or not at all.
     fn tear(&self, content: &mut Vec<u8>, random: &mut Random) {
         let Self::Write { offset, bytes } = self else {
             if random.below(2) == 0 {

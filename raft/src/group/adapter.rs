@@ -1,5 +1,5 @@
-//! openraft's state machine on top of a [`StateMachine`]: applies batches in order, responds to their proposers, builds and installs
-//! snapshots.
+//! openraft's state machine on top of a [`StateMachine`]: applies batches in order, responds to
+//! their proposers, builds and installs snapshots.
 
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -55,8 +55,8 @@ pub struct GroupContext {
 /// The state machine of one group, as openraft uses it.
 pub struct Adapter {
     context: GroupContext,
-    /// `None` only while the machine is being restored on another thread, or after that failed. Never locked: the mutex only makes the type
-    /// shareable.
+    /// `None` only while the machine is being restored on another thread, or after that failed.
+    /// Never locked: the mutex only makes the type shareable.
     machine: Mutex<Option<Box<dyn StateMachine>>>,
     last: Option<LogId>,
     membership: StoredMembership,
@@ -69,7 +69,13 @@ impl Adapter {
     pub fn new(machine: Box<dyn StateMachine>, context: GroupContext) -> Self {
         context.progress.machine_replaced(0, None, None);
         context.progress.set_pulse(machine.pulse());
-        Self { context, machine: Mutex::new(Some(machine)), last: None, membership: StoredMembership::default(), stamp: Stamp::default() }
+        Self {
+            context,
+            machine: Mutex::new(Some(machine)),
+            last: None,
+            membership: StoredMembership::default(),
+            stamp: Stamp::default(),
+        }
     }
 
     fn halt(&self, index: u64, reason: &str) -> io::Error {
@@ -79,15 +85,28 @@ impl Adapter {
         io::Error::other(format!("group {group} halted at index {index}: {reason}"))
     }
 
-    fn apply_batch(&mut self, index: u64, batch: &Batch, awaited: bool) -> io::Result<(Replies, u64)> {
-        let (stamp, commands) = decode_batch(batch).map_err(|error| self.halt(index, &error.to_string()))?;
+    fn apply_batch(
+        &mut self,
+        index: u64,
+        batch: &Batch,
+        awaited: bool,
+    ) -> io::Result<(Replies, u64)> {
+        let (stamp, commands) =
+            decode_batch(batch).map_err(|error| self.halt(index, &error.to_string()))?;
         let stamp = stamp.after(self.stamp);
-        let position = Position { incarnation: self.context.incarnation.number(), group: self.context.group, index };
+        let position = Position {
+            incarnation: self.context.incarnation.number(),
+            group: self.context.group,
+            index,
+        };
         let machine = self.machine.get_mut().as_mut().ok_or_else(lost)?;
+
         // A panic halts the group. Otherwise it would repeat after every reopening.
         let mut replies = Vec::with_capacity(if awaited { commands.len() } else { 0 });
         let begun = Instant::now();
-        let applied = catch_unwind(AssertUnwindSafe(|| machine.apply(position, stamp, &commands, awaited.then_some(&mut replies))));
+        let applied = catch_unwind(AssertUnwindSafe(|| {
+            machine.apply(position, stamp, &commands, awaited.then_some(&mut replies))
+        }));
         match applied {
             Ok(Ok(())) if !awaited || replies.len() == commands.len() => {}
             Ok(Ok(())) => {
@@ -95,13 +114,21 @@ impl Adapter {
                 return Err(self.halt(index, &reason));
             }
             Ok(Err(halt)) => return Err(self.halt(index, &halt.reason)),
-            Err(panic) => return Err(self.halt(index, &format!("the state machine panicked: {}", panic_text(panic.as_ref())))),
+            Err(panic) => {
+                return Err(self.halt(
+                    index,
+                    &format!("the state machine panicked: {}", panic_text(panic.as_ref())),
+                ));
+            }
         }
         self.stamp = stamp;
         self.context.progress.applies.count(begun.elapsed());
         self.context.progress.clock.note(stamp);
         self.context.time.observe(stamp.at_us);
-        Ok((Replies { at_us: stamp.at_us, replies }, commands.iter().map(|command| command.len() as u64).sum()))
+        Ok((
+            Replies { at_us: stamp.at_us, replies },
+            commands.iter().map(|command| command.len() as u64).sum(),
+        ))
     }
 
     /// Applies one entry. `awaited`: a caller on this node waits for the replies.
@@ -120,7 +147,12 @@ impl Adapter {
         };
         self.last = Some(id);
         let machine = self.machine.get_mut().as_ref().ok_or_else(lost)?;
-        self.context.progress.entry_applied(id.index, bytes, machine.digest(), machine.deadline_us());
+        self.context.progress.entry_applied(
+            id.index,
+            bytes,
+            machine.digest(),
+            machine.deadline_us(),
+        );
         Ok(replies)
     }
 
@@ -140,7 +172,12 @@ impl Adapter {
 
     fn builder(&mut self, permit: Option<OwnedSemaphorePermit>) -> Option<Builder> {
         let frozen = self.machine.get_mut().as_ref()?.freeze();
-        Some(Builder { context: self.context.clone(), head: self.head()?, frozen: Mutex::new(Some(frozen)), _permit: permit })
+        Some(Builder {
+            context: self.context.clone(),
+            head: self.head()?,
+            frozen: Mutex::new(Some(frozen)),
+            _permit: permit,
+        })
     }
 
     /// Ensures that the snapshot is in this group's store, even if it comes from another one.
@@ -202,7 +239,11 @@ impl RaftStateMachine<Config> for Adapter {
             return None;
         }
         match self.context.building.clone().try_acquire_owned() {
-            Ok(permit) if force || (self.context.log.writable() && self.context.snapshots.has_room()) => self.builder(Some(permit)),
+            Ok(permit)
+                if force || (self.context.log.writable() && self.context.snapshots.has_room()) =>
+            {
+                self.builder(Some(permit))
+            }
             _ if force => self.builder(None),
             _ => None,
         }
@@ -212,7 +253,11 @@ impl RaftStateMachine<Config> for Adapter {
         self.builder(None).expect("openraft asks a running machine only")
     }
 
-    async fn install_snapshot(&mut self, meta: &SnapshotMeta, snapshot: Snapshot) -> Result<(), io::Error> {
+    async fn install_snapshot(
+        &mut self,
+        meta: &SnapshotMeta,
+        snapshot: Snapshot,
+    ) -> Result<(), io::Error> {
         let snapshot = self.ensure_stored(snapshot).await?;
         // Readers of the restored state need to know the incarnation that it belongs to.
         self.context.incarnation.set_once(snapshot.head.incarnation);
@@ -222,7 +267,10 @@ impl RaftStateMachine<Config> for Adapter {
             let mut frames = source.read()?;
             machine.restore(source.last.index, &mut frames)?;
             if frames.next().is_some() {
-                return Err(io::Error::new(io::ErrorKind::InvalidData, "the state machine did not read all frames of the snapshot"));
+                return Err(io::Error::new(
+                    io::ErrorKind::InvalidData,
+                    "the state machine did not read all frames of the snapshot",
+                ));
             }
             Ok(machine)
         })
@@ -234,14 +282,21 @@ impl RaftStateMachine<Config> for Adapter {
         let digest = machine.digest();
         let expected = <[u8; 16]>::try_from(snapshot.head.digest.as_ref()).map(u128::from_le_bytes);
         if expected.ok() != Some(digest) {
-            return Err(self.halt(snapshot.last.index, "the digest of the restored state does not match that of the snapshot"));
+            return Err(self.halt(
+                snapshot.last.index,
+                "the digest of the restored state does not match that of the snapshot",
+            ));
         }
         self.stamp = snapshot.head.stamp.unwrap_or_default();
         self.context.progress.clock.note(self.stamp);
         self.context.time.observe(self.stamp.at_us);
         self.last = meta.last_log_id;
         self.membership = meta.last_membership.clone();
-        self.context.progress.machine_replaced(snapshot.last.index, Some(digest), machine.deadline_us());
+        self.context.progress.machine_replaced(
+            snapshot.last.index,
+            Some(digest),
+            machine.deadline_us(),
+        );
         self.machine = Mutex::new(Some(machine));
         Ok(())
     }
@@ -265,16 +320,29 @@ impl RaftSnapshotBuilder<Config> for Builder {
 
     async fn build_snapshot(&mut self) -> Result<RaftSnapshot, io::Error> {
         let head = self.head.clone();
-        let mut frozen = self.frozen.get_mut().take().ok_or_else(|| io::Error::other("the snapshot builder was already used"))?;
+        let mut frozen = self
+            .frozen
+            .get_mut()
+            .take()
+            .ok_or_else(|| io::Error::other("the snapshot builder was already used"))?;
         let store = self.context.snapshots.clone();
-        let created = blocking(self.context.inline, move || store.create(head, frozen.as_mut())).await;
+        let created =
+            blocking(self.context.inline, move || store.create(head, frozen.as_mut())).await;
         let snapshot = match (created, self.context.snapshots.newest()) {
-            // An error would stop the group. The log still has everything after the newest snapshot.
-            (Err(error), Some(newest)) if is_full(&error) => return Ok(RaftSnapshot { meta: newest.meta()?, snapshot: newest }),
+            // An error would stop the group. The log still has everything after the newest
+            // snapshot.
+            (Err(error), Some(newest)) if is_full(&error) => {
+                return Ok(RaftSnapshot { meta: newest.meta()?, snapshot: newest });
+            }
             (created, _) => created?,
         };
         self.context.progress.snapshot_taken(snapshot.last.index);
-        tracing::info!(group = %self.context.group, index = snapshot.last.index, bytes = snapshot.bytes, "snapshot taken");
+        tracing::info!(
+            group = %self.context.group,
+            index = snapshot.last.index,
+            bytes = snapshot.bytes,
+            "snapshot taken"
+        );
         Ok(RaftSnapshot { meta: snapshot.meta()?, snapshot })
     }
 }

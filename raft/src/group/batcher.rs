@@ -1,7 +1,8 @@
-//! Batches waiting commands. The leader writes each batch as one log entry; other nodes forward it to the leader in one call. Each group
-//! has its own task.
+//! Batches waiting commands. The leader writes each batch as one log entry; other nodes forward it
+//! to the leader in one call. Each group has its own task.
 //!
-//! A batch contains the commands that arrived while earlier batches were in flight. Only during an overload does it wait for more.
+//! A batch contains the commands that arrived while earlier batches were in flight. Only during an
+//! overload does it wait for more.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
@@ -39,7 +40,8 @@ enum Route {
 
 /// Runs until the node stops.
 pub async fn run(core: Arc<GroupCore>) {
-    let max = BatchMax { commands: core.tuning.batch_commands_max, bytes: core.tuning.batch_bytes_max };
+    let max =
+        BatchMax { commands: core.tuning.batch_commands_max, bytes: core.tuning.batch_bytes_max };
     loop {
         match step(&core, max).await {
             Action::Again => {}
@@ -69,14 +71,19 @@ async fn step(core: &Arc<GroupCore>, max: BatchMax) -> Action {
     if matches!(route, Route::Nowhere) || !core.queue.has_free_slot() {
         return Action::Wait;
     }
-    if matches!(route, Route::Here(_)) && !core.time.is_agreed() && !core.time.agree_among_voters(core.voters().len()) {
-        // A node that has just started knows only its own clock. If that is wrong, its stamps would let holds expire too early.
+    if matches!(route, Route::Here(_))
+        && !core.time.is_agreed()
+        && !core.time.agree_among_voters(core.voters().len())
+    {
+        // A node that has just started knows only its own clock. If that is wrong, its stamps would
+        // let holds expire too early.
         return Action::WaitUntil(Instant::now() + RETRY);
     }
     if matches!(route, Route::Here(_)) && !(core.log.writable() && core.has_room()) {
         core.queue.refuse_all(ProposeError::DiskFull, false);
         return Action::Wait;
     }
+
     let commands = match core.queue.drain(max, Instant::now()) {
         Drained::Nothing => return Action::Wait,
         Drained::Held(until) => return Action::WaitUntil(until),
@@ -100,7 +107,8 @@ fn route(core: &GroupCore) -> Route {
     }
 }
 
-/// A batch in flight. If it is dropped without a response, the outcome of its commands is `Unknown`.
+/// A batch in flight. If it is dropped without a response, the outcome of its commands is
+/// `Unknown`.
 struct InFlight {
     core: Arc<GroupCore>,
     begun: Instant,
@@ -122,17 +130,30 @@ impl InFlight {
     fn complete(mut self, result: WriteResult) {
         match result {
             Ok(response) => {
-                let position = Position { incarnation: self.core.incarnation(), group: self.core.id, index: response.log_id.index };
+                let position = Position {
+                    incarnation: self.core.incarnation(),
+                    group: self.core.id,
+                    index: response.log_id.index,
+                };
                 self.spans.drain(..).for_each(|span| _ = span.record("index", position.index));
                 let at_us = response.data.at_us;
                 let replies = response.data.replies.into_iter();
                 self.core.batches.count(self.begun.elapsed());
                 self.core.batched.fetch_add(self.commands.len() as u64, Relaxed);
-                for (ordinal, (pending, reply)) in (0u32..).zip(self.commands.drain(..).zip(replies)) {
+                for (ordinal, (pending, reply)) in
+                    (0u32..).zip(self.commands.drain(..).zip(replies))
+                {
                     let group = self.core.id;
                     let index = position.index;
                     let request_id = pending.request;
-                    tracing::debug!(target: LOG_TARGET, %group, index, ordinal, %request_id, "committed");
+                    tracing::debug!(
+                        target: LOG_TARGET,
+                        %group,
+                        index,
+                        ordinal,
+                        %request_id,
+                        "committed"
+                    );
                     pending.complete(Ok(Committed { position, ordinal, at_us, reply }));
                 }
             }
@@ -140,13 +161,15 @@ impl InFlight {
                 let commands = std::mem::take(&mut self.commands);
                 put_back(&self.core, commands);
             }
-            // A new leader has removed the entry from this log, but other nodes may have it: `drop` returns `Unknown`.
+            // A new leader has removed the entry from this log, but other nodes may have it: `drop`
+            // returns `Unknown`.
             Err(_) => {}
         }
     }
 }
 
-/// Returns commands that were certainly not executed: own ones to the queue for a retry, forwarded ones to the node that sent them.
+/// Returns commands that were certainly not executed: own ones to the queue for a retry, forwarded
+/// ones to the node that sent them.
 fn put_back(core: &GroupCore, commands: Vec<Pending>) {
     let (forwarded, own): (Vec<_>, Vec<_>) = commands.into_iter().partition(Pending::is_forwarded);
     forwarded.into_iter().for_each(|pending| pending.complete(Err(ProposeError::NoLeader)));
@@ -160,32 +183,68 @@ async fn propose(core: &Arc<GroupCore>, raft: &Raft, commands: Vec<Pending>, slo
     if commands.iter().any(|pending| pending.resets_time) {
         core.progress.clock.reset(now_us);
     }
+
     // Later than everything that these commands can depend on, in any group.
     let stamp = core.progress.clock.next(now_us.max(core.time.observed_us() + 1));
-    let batch = encode_batch(stamp, commands.iter().map(|pending| pending.command.clone()).collect());
+    let batch =
+        encode_batch(stamp, commands.iter().map(|pending| pending.command.clone()).collect());
     let traced = commands.iter().filter(|pending| !pending.span.is_disabled());
     let batch_size = commands.len();
     let index = tracing::field::Empty;
-    let spans = traced.map(|pending| debug_span!(target: LOG_TARGET, parent: &pending.span, "commit", batch_size, index)).collect();
-    let flight = InFlight { core: core.clone(), begun: Instant::now(), commands, spans, _slot: slot };
+    let spans = traced
+        .map(|pending| {
+            debug_span!(
+                target: LOG_TARGET,
+                parent: &pending.span,
+                "commit",
+                batch_size,
+                index
+            )
+        })
+        .collect();
+    let flight =
+        InFlight { core: core.clone(), begun: Instant::now(), commands, spans, _slot: slot };
     let callback = Callback::new(move |result| flight.complete(result));
+
     // If the core has stopped, the responder is dropped with the call and has reported `Unknown`.
     if let Err(fatal) = raft.client_write_ff(batch, Some(callback)).await {
-        tracing::debug!(group = %core.id, %fatal, "failed to propose a batch, the group's core has stopped");
+        tracing::debug!(
+            group = %core.id,
+            %fatal,
+            "failed to propose a batch, the group's core has stopped"
+        );
     }
 }
 
-/// Sends commands to the leader in one call. This runs in a separate task, so that further batches can follow.
+/// Sends commands to the leader in one call. This runs in a separate task, so that further batches
+/// can follow.
 fn forward(core: &Arc<GroupCore>, leader: u64, commands: Vec<Pending>, slot: BatchSlot) {
     let now = Instant::now();
-    let left_ms = |pending: &Pending| u32::try_from(pending.deadline.saturating_duration_since(now).as_millis()).unwrap_or(u32::MAX);
+    let left_ms = |pending: &Pending| {
+        u32::try_from(pending.deadline.saturating_duration_since(now).as_millis())
+            .unwrap_or(u32::MAX)
+    };
     let mut spans = Vec::new();
     let forwarded = commands
         .iter()
         .map(|pending| {
-            tracing::debug!(target: LOG_TARGET, group = %core.id, to = leader, request_id = %pending.request, "forwarded to the leader");
+            tracing::debug!(
+                target: LOG_TARGET,
+                group = %core.id,
+                to = leader,
+                request_id = %pending.request,
+                "forwarded to the leader"
+            );
             let [request_high, request_low] = pending.request.halves();
-            let span = pending.span.id().map(|id| debug_span!(target: LOG_TARGET, parent: id, "forward", otel.kind = "client", leader));
+            let span = pending.span.id().map(|id| {
+                debug_span!(
+                    target: LOG_TARGET,
+                    parent: id,
+                    "forward",
+                    otel.kind = "client",
+                    leader
+                )
+            });
             let trace_parent = span.as_ref().map(trace::parent_for_peer).unwrap_or_default();
             spans.extend(span);
             proto::ForwardedCommand {
@@ -198,11 +257,20 @@ fn forward(core: &Arc<GroupCore>, leader: u64, commands: Vec<Pending>, slot: Bat
             }
         })
         .collect();
-    let timeout = commands.iter().map(|pending| pending.deadline).max().unwrap_or(now).saturating_duration_since(now);
-    let flight = InFlight { core: core.clone(), begun: Instant::now(), commands, spans, _slot: slot };
+    let timeout = commands
+        .iter()
+        .map(|pending| pending.deadline)
+        .max()
+        .unwrap_or(now)
+        .saturating_duration_since(now);
+    let flight =
+        InFlight { core: core.clone(), begun: Instant::now(), commands, spans, _slot: slot };
     core.runtime.spawn(async move {
         let core = flight.core.clone();
-        let body = request::Body::Forward(proto::Forward { commands: forwarded, after_us: core.time.observed_us() });
+        let body = request::Body::Forward(proto::Forward {
+            commands: forwarded,
+            after_us: core.time.observed_us(),
+        });
         let response = core.peers.call(leader, core.id.0, Lane::Data, body, timeout).await;
         complete_forward(flight, response);
     });
@@ -222,7 +290,10 @@ fn complete_forward(mut flight: InFlight, response: Result<reply::Body, CallErro
             put_back(&core, again);
         }
         Err(CallError::Refused(Reason::DiskFull, _)) => {
-            flight.commands.drain(..).for_each(|pending| pending.complete(Err(ProposeError::DiskFull)));
+            flight
+                .commands
+                .drain(..)
+                .for_each(|pending| pending.complete(Err(ProposeError::DiskFull)));
         }
         Err(CallError::NotSent(_) | CallError::Refused(..)) => {
             let commands = std::mem::take(&mut flight.commands);
@@ -237,9 +308,15 @@ fn outcome_of(core: &GroupCore, outcome: proto::ForwardOutcome) -> Outcome {
     use forward_outcome::Result as Kind;
     Err(match outcome.result() {
         Kind::Committed => {
-            let position = Position { incarnation: core.incarnation(), group: core.id, index: outcome.index };
+            let position =
+                Position { incarnation: core.incarnation(), group: core.id, index: outcome.index };
             core.time.observe(outcome.at_us);
-            return Ok(Committed { position, ordinal: outcome.ordinal, at_us: outcome.at_us, reply: outcome.reply });
+            return Ok(Committed {
+                position,
+                ordinal: outcome.ordinal,
+                at_us: outcome.at_us,
+                reply: outcome.reply,
+            });
         }
         Kind::NoLeader => ProposeError::NoLeader,
         Kind::Overloaded => ProposeError::Overloaded,

@@ -32,7 +32,8 @@ use crate::types::{entry_id, vote};
 
 /// How long a leader that an operator chose is exempt from balancing.
 const MANUAL_LEADER_TTL: Duration = Duration::from_secs(600);
-/// Without a leader that a quorum follows, the group counts as lost on this node after this time. An ordinary election takes less.
+/// Without a leader that a quorum follows, the group counts as lost on this node after this time.
+/// An ordinary election takes less.
 const LOST_AFTER: Duration = Duration::from_secs(2);
 
 /// How long a peer's report about its disk is valid.
@@ -68,7 +69,8 @@ pub struct GroupCore {
     pub reads: ReadRounds,
     /// The runtime for the tasks of this group.
     pub runtime: Handle,
-    /// The snapshot that is being received. It is kept between attempts, so that a retry resumes it.
+    /// The snapshot that is being received. It is kept between attempts, so that a retry resumes
+    /// it.
     pub arriving: tokio::sync::Mutex<Option<IncomingSnapshot>>,
     /// The last entry that each follower has applied, from its responses to this leader.
     pub followers_applied: Mutex<BTreeMap<u64, u64>>,
@@ -108,12 +110,17 @@ pub struct Parts {
 impl GroupCore {
     /// The running core, or the refusal for a peer while the group does not run here.
     pub fn running(&self) -> Result<Raft, proto::Refused> {
-        self.raft().ok_or_else(|| refusal(Reason::NotReady, "the group is not running on this node"))
+        self.raft()
+            .ok_or_else(|| refusal(Reason::NotReady, "the group is not running on this node"))
     }
 
     pub fn new(parts: Parts) -> Self {
         let Parts { id, node, tuning, founders, context, peers, runtime } = parts;
-        let queue = Arc::new(Queue::new(tuning.waiting_max, tuning.batch_bytes_max, tuning.in_flight_batches));
+        let queue = Arc::new(Queue::new(
+            tuning.waiting_max,
+            tuning.batch_bytes_max,
+            tuning.in_flight_batches,
+        ));
         Self {
             id,
             node,
@@ -159,9 +166,14 @@ impl GroupCore {
         self.backed_up.store(index, Relaxed);
     }
 
-    /// The last entry that may be purged as far as the backup is concerned. When free space runs short, the backup sets no limit.
+    /// The last entry that may be purged as far as the backup is concerned. When free space runs
+    /// short, the backup sets no limit.
     pub fn purge_max(&self) -> u64 {
-        if self.log.free_bytes() < self.tuning.backup_free_bytes_min { u64::MAX } else { self.backed_up.load(Relaxed) }
+        if self.log.free_bytes() < self.tuning.backup_free_bytes_min {
+            u64::MAX
+        } else {
+            self.backed_up.load(Relaxed)
+        }
     }
 
     /// The last entry that may be purged, regardless of the backup.
@@ -170,7 +182,8 @@ impl GroupCore {
         self.snapshots.purge_bound().unwrap_or(0).min(last.saturating_sub(self.tuning.keep_entries))
     }
 
-    /// A follower that received a snapshot needs the log after this entry. `u64::MAX`: none does, or the disk has no room to keep it.
+    /// A follower that received a snapshot needs the log after this entry. `u64::MAX`: none does,
+    /// or the disk has no room to keep it.
     pub fn needed_after(&self) -> u64 {
         self.snapshots.needed_after().filter(|_| !self.log.is_full()).unwrap_or(u64::MAX)
     }
@@ -252,19 +265,26 @@ impl GroupCore {
 
     /// Records this node's own report, if it leads.
     pub fn note_own_report(&self) {
-        if let Some(report) = self.leadership().is_leader.then(|| self.raft()).flatten().and_then(|raft| own_report(&raft)) {
+        if let Some(report) = self
+            .leadership()
+            .is_leader
+            .then(|| self.raft())
+            .flatten()
+            .and_then(|raft| own_report(&raft))
+        {
             self.note_report(report);
         }
     }
 
-    /// Time since a quorum was last known to follow the leader. `None` if there was no such moment since the start.
+    /// Time since a quorum was last known to follow the leader. `None` if there was no such moment
+    /// since the start.
     pub fn contact_age(&self) -> Option<Duration> {
         self.note_own_report();
         self.freshness.confirmed().map(|at| at.elapsed())
     }
 
-    /// Staleness of this node's state: it includes every entry that was committed this long ago. `None` if that is not known since the
-    /// start.
+    /// Staleness of this node's state: it includes every entry that was committed this long ago.
+    /// `None` if that is not known since the start.
     pub fn data_age(&self) -> Option<Duration> {
         self.note_own_report();
         self.freshness.current_at(self.progress.applied()).map(|at| at.elapsed())
@@ -281,7 +301,8 @@ impl GroupCore {
         self.leadership().leader.filter(|_| followed && self.progress.halted().is_none())
     }
 
-    /// Whether enough voters have room on their disks to commit an entry, as far as this node knows.
+    /// Whether enough voters have room on their disks to commit an entry, as far as this node
+    /// knows.
     pub fn has_room(&self) -> bool {
         let is_writable = self.log.writable();
         if is_writable && !self.peers.has_full_peer() {
@@ -289,7 +310,9 @@ impl GroupCore {
         }
         let has_room = |voter: &u64| match *voter == self.node.0 {
             true => is_writable,
-            false => self.peers.health(*voter, DISK_REPORT_TTL).is_some_and(|health| health.writable),
+            false => {
+                self.peers.health(*voter, DISK_REPORT_TTL).is_some_and(|health| health.writable)
+            }
         };
         let voters = self.voters();
         voters.iter().filter(|voter| has_room(voter)).count() > voters.len() / 2
@@ -320,7 +343,8 @@ impl GroupCore {
         }
     }
 
-    /// Pauses replication to a follower until then, so that the log can be purged and the follower gets a snapshot instead.
+    /// Pauses replication to a follower until then, so that the log can be purged and the follower
+    /// gets a snapshot instead.
     pub fn pause_replication(&self, follower: u64, until: Instant) {
         self.cut_off.lock().insert(follower, until);
     }
@@ -351,7 +375,8 @@ impl GroupCore {
         self.by_hand.load(Relaxed)
     }
 
-    /// Exempts this group from balancing for a while, because an operator chose this node as its leader.
+    /// Exempts this group from balancing for a while, because an operator chose this node as its
+    /// leader.
     pub fn pause_balancing(&self) {
         *self.stays_until.lock() = Some(Instant::now() + MANUAL_LEADER_TTL);
     }
@@ -371,12 +396,14 @@ impl GroupCore {
         if voters.is_empty() { self.founders.clone() } else { voters.into_iter().collect() }
     }
 
-    /// The voter that leads this group when all nodes are healthy, so that leaders are spread evenly. `None` without voters.
+    /// The voter that leads this group when all nodes are healthy, so that leaders are spread
+    /// evenly. `None` without voters.
     pub fn preferred_leader(&self) -> Option<u64> {
         let voters = self.voters();
         // The groups of shard `i/n` are `n` apart.
         let book = self.peers.book().current();
-        let apart = voters.iter().map(|voter| book.shard_of(NodeId(*voter)).count()).max().unwrap_or(1);
+        let apart =
+            voters.iter().map(|voter| book.shard_of(NodeId(*voter)).count()).max().unwrap_or(1);
         voters.get((self.id.0 / apart) as usize % voters.len().max(1)).copied()
     }
 }
@@ -395,6 +422,7 @@ fn own_report(raft: &Raft) -> Option<Report> {
     };
     let vote = vote(&metrics.vote);
     let committed = metrics.local_committed.as_ref().map(entry_id);
-    let committed = committed.filter(|committed| (committed.term, committed.node) == (vote.term, vote.node));
+    let committed =
+        committed.filter(|committed| (committed.term, committed.node) == (vote.term, vote.node));
     Some(Report { confirmed, committed: committed.map(|committed| committed.index) })
 }

@@ -1,4 +1,5 @@
-//! How stale this node's state of a group is, and when a quorum was last known to follow the group's leader.
+//! How stale this node's state of a group is, and when a quorum was last known to follow the
+//! group's leader.
 
 use parking_lot::Mutex;
 use tokio::time::Instant;
@@ -8,7 +9,8 @@ use tokio::time::Instant;
 pub struct Report {
     /// A quorum followed the leader at this moment, so no other node had committed anything.
     pub confirmed: Instant,
-    /// The last entry committed by then. A new leader does not know it until it has committed an entry itself.
+    /// The last entry committed by then. A new leader does not know it until it has committed an
+    /// entry itself.
     pub committed: Option<u64>,
 }
 
@@ -31,9 +33,13 @@ impl Freshness {
         state.confirmed = state.confirmed.max(Some(report.confirmed));
         state.reach(applied);
         match report.committed {
-            Some(committed) if committed <= applied => state.current_at = state.current_at.max(Some(report.confirmed)),
+            Some(committed) if committed <= applied => {
+                state.current_at = state.current_at.max(Some(report.confirmed))
+            }
             // Keep the entry that is already awaited: it is applied first.
-            Some(committed) if state.awaited.is_none() => state.awaited = Some((report.confirmed, committed)),
+            Some(committed) if state.awaited.is_none() => {
+                state.awaited = Some((report.confirmed, committed))
+            }
             _ => {}
         }
     }
@@ -43,7 +49,8 @@ impl Freshness {
         self.0.lock().confirmed
     }
 
-    /// The latest moment whose committed entries are all applied here. `None` if that is not known since the start.
+    /// The latest moment whose committed entries are all applied here. `None` if that is not known
+    /// since the start.
     pub fn current_at(&self, applied: u64) -> Option<Instant> {
         let mut state = self.0.lock();
         state.reach(applied);
@@ -72,13 +79,22 @@ mod tests {
         let report = |second, committed| Report { confirmed: at(second), committed };
         let freshness = Freshness::default();
         freshness.record_report(report(1, None), 5);
-        assert_eq!((freshness.confirmed(), freshness.current_at(5)), (Some(at(1)), None), "a new leader does not know what is committed");
+        assert_eq!(
+            (freshness.confirmed(), freshness.current_at(5)),
+            (Some(at(1)), None),
+            "a new leader does not know what is committed"
+        );
         freshness.record_report(report(2, Some(5)), 5);
         assert_eq!(freshness.current_at(5), Some(at(2)));
+
         for second in 3..9 {
             freshness.record_report(report(second, Some(second * 10)), 5);
         }
-        assert_eq!((freshness.confirmed(), freshness.current_at(5)), (Some(at(8)), Some(at(2))), "contact alone makes nothing fresh");
+        assert_eq!(
+            (freshness.confirmed(), freshness.current_at(5)),
+            (Some(at(8)), Some(at(2))),
+            "contact alone makes nothing fresh"
+        );
         assert_eq!(freshness.current_at(30), Some(at(3)), "the entry of second 3 was applied");
         freshness.record_report(report(9, Some(90)), 90);
         assert_eq!(freshness.current_at(90), Some(at(9)));

@@ -1,4 +1,5 @@
-//! openraft's log storage on one group of the durable log. All writes go through the log's queue, in order.
+//! openraft's log storage on one group of the durable log. All writes go through the log's queue,
+//! in order.
 
 use std::fmt::Debug;
 use std::io;
@@ -26,11 +27,17 @@ pub struct LogStore {
 }
 
 impl LogStore {
-    pub fn new(log: GroupLog, progress: Arc<Progress>, synced: Arc<SyncedGroup>, read_bytes_max: usize) -> Self {
+    pub fn new(
+        log: GroupLog,
+        progress: Arc<Progress>,
+        synced: Arc<SyncedGroup>,
+        read_bytes_max: usize,
+    ) -> Self {
         Self { log, progress, synced, read_bytes_max }
     }
 
-    /// Advances the group's clock, so that new entries get a later stamp than every entry in the log, applied or not.
+    /// Advances the group's clock, so that new entries get a later stamp than every entry in the
+    /// log, applied or not.
     pub fn note_stamps(&self) -> io::Result<()> {
         let state = self.log.state();
         let Some(last) = state.last else { return Ok(()) };
@@ -39,7 +46,9 @@ impl LogStore {
         while end > first {
             let start = end.saturating_sub(64).max(first);
             let entries = self.read_all(start, end)?;
-            if let Some(stamp) = entries.iter().rev().find_map(|entry| codec::stamp_of(&entry.payload)) {
+            if let Some(stamp) =
+                entries.iter().rev().find_map(|entry| codec::stamp_of(&entry.payload))
+            {
                 self.progress.clock.note(stamp);
                 return Ok(());
             }
@@ -97,7 +106,11 @@ impl RaftLogReader<Config> for LogStore {
         Ok(self.log.state().vote.map(raft_vote))
     }
 
-    async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> Result<Vec<RaftEntry>, io::Error> {
+    async fn limited_get_log_entries(
+        &mut self,
+        start: u64,
+        end: u64,
+    ) -> Result<Vec<RaftEntry>, io::Error> {
         decode(self.log.read(start..end, self.read_bytes_max).map_err(to_io)?)
     }
 }
@@ -107,7 +120,10 @@ impl RaftLogStorage<Config> for LogStore {
 
     async fn get_log_state(&mut self) -> Result<LogState<Config>, io::Error> {
         let state = self.log.state();
-        Ok(LogState { last_purged_log_id: state.purged.map(log_id), last_log_id: state.last.map(log_id) })
+        Ok(LogState {
+            last_purged_log_id: state.purged.map(log_id),
+            last_log_id: state.last.map(log_id),
+        })
     }
 
     async fn get_log_reader(&mut self) -> Self {
@@ -128,7 +144,10 @@ impl RaftLogStorage<Config> for LogStore {
                 let _ = done.send(result);
             }),
         );
-        saved.await.map_err(|_| io::Error::other("the log stopped before it stored the vote"))?.map_err(to_io)
+        saved
+            .await
+            .map_err(|_| io::Error::other("the log stopped before it stored the vote"))?
+            .map_err(to_io)
     }
 
     async fn save_committed(&mut self, committed: Option<LogId>) -> Result<(), io::Error> {
@@ -149,10 +168,13 @@ impl RaftLogStorage<Config> for LogStore {
         I::IntoIter: OptionalSend,
     {
         let entries: Vec<Entry> = entries.into_iter().map(codec::to_log).collect();
-        if let Some(stamp) = entries.iter().rev().find_map(|entry| codec::stamp_of(&entry.payload)) {
+        if let Some(stamp) = entries.iter().rev().find_map(|entry| codec::stamp_of(&entry.payload))
+        {
             self.progress.clock.note(stamp);
         }
-        // The entries come from the leader that the saved vote is for, or from this node if there is no vote yet.
+
+        // The entries come from the leader that the saved vote is for, or from this node if there
+        // is no vote yet.
         let vote = self.log.state().vote;
         let last = entries.last().map(|entry| entry.id);
         let synced = self.synced.clone();

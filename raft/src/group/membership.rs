@@ -1,6 +1,8 @@
-//! Changes the members of a group to a target, one step at a time, on the group's leader. Each step starts from the current members, so the
-//! change continues after a crash or an election. Learners are added first. Once they have caught up, they become voters by joint
-//! consensus. Surplus members are removed last. The voters change only if a majority of the new ones is reachable and has caught up.
+//! Changes the members of a group to a target, one step at a time, on the group's leader. Each step
+//! starts from the current members, so the change continues after a crash or an election. Learners
+//! are added first. Once they have caught up, they become voters by joint consensus. Surplus
+//! members are removed last. The voters change only if a majority of the new ones is reachable and
+//! has caught up.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
@@ -26,7 +28,8 @@ use crate::types::{Config, LogId, entry_id};
 const ALIVE: Duration = Duration::from_secs(3);
 /// A follower that lacks at most this many entries has caught up: the rest arrives soon.
 const BEHIND_MAX: u64 = 1_000;
-/// Timeout for the commit of one change. It may still be committed later, which the next step checks.
+/// Timeout for the commit of one change. It may still be committed later, which the next step
+/// checks.
 const CHANGE_MAX: Duration = Duration::from_secs(5);
 /// How long a leader may take to confirm that it leads.
 const CONFIRM_MAX: Duration = Duration::from_secs(2);
@@ -36,8 +39,10 @@ const STEP_MAX: Duration = Duration::from_secs(8);
 /// The target members of a group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TargetMembers {
-    /// The membership that a step starts from: [`GroupStatus::membership`](super::status::GroupStatus::membership). Read it *before* the
-    /// data that the target follows from. The leader refuses a step from another one, so an outdated target cannot undo a newer one.
+    /// The membership that a step starts from:
+    /// [`GroupStatus::membership`](super::status::GroupStatus::membership). Read it *before* the
+    /// data that the target follows from. The leader refuses a step from another one, so an
+    /// outdated target cannot undo a newer one.
     pub from: EntryId,
     /// The voters. Must not be empty.
     pub voters: BTreeSet<NodeId>,
@@ -74,12 +79,16 @@ impl Group {
     ///
     /// # Errors
     /// See [`MembershipError`]. It is always safe to retry.
-    pub async fn change_members(&self, shape: &TargetMembers) -> Result<MembershipStep, MembershipError> {
+    pub async fn change_members(
+        &self,
+        shape: &TargetMembers,
+    ) -> Result<MembershipStep, MembershipError> {
         let core = &self.core;
         let leader = core.leadership();
         if leader.is_leader {
             return step(core, shape).await.map_err(MembershipError::Failed);
         }
+
         let ids = |nodes: &BTreeSet<NodeId>| nodes.iter().map(|node| node.0).collect();
         let body = request::Body::ChangeMembers(proto::ChangeMembers {
             voters: ids(&shape.voters),
@@ -88,18 +97,22 @@ impl Group {
         });
         match ask(core, leader.leader, body).await? {
             reply::Body::MembersChanged(members_changed) => Ok(match members_changed.result() {
-                proto::members_changed::Result::Done => {
-                    MembershipStep::Done { behind: members_changed.behind.into_iter().map(NodeId).collect() }
+                proto::members_changed::Result::Done => MembershipStep::Done {
+                    behind: members_changed.behind.into_iter().map(NodeId).collect(),
+                },
+                proto::members_changed::Result::Stepped => {
+                    MembershipStep::Stepped(members_changed.detail)
                 }
-                proto::members_changed::Result::Stepped => MembershipStep::Stepped(members_changed.detail),
-                proto::members_changed::Result::Waiting => MembershipStep::Waiting(members_changed.detail),
+                proto::members_changed::Result::Waiting => {
+                    MembershipStep::Waiting(members_changed.detail)
+                }
             }),
             _ => Err(MembershipError::NoLeader),
         }
     }
 
-    /// Transfers leadership to the node `to`, wherever the current leader is. With `stays`, the group is then exempt from balancing for a
-    /// while.
+    /// Transfers leadership to the node `to`, wherever the current leader is. With `stays`, the
+    /// group is then exempt from balancing for a while.
     pub async fn hand_over(&self, to: NodeId, stays: bool) -> Result<(), MembershipError> {
         let core = &self.core;
         let leader = core.leadership();
@@ -109,7 +122,9 @@ impl Group {
         if leader.leader == Some(to) {
             return Ok(());
         }
-        ask(core, leader.leader, request::Body::HandOver(proto::HandOver { to: to.0, stays })).await.map(drop)
+        ask(core, leader.leader, request::Body::HandOver(proto::HandOver { to: to.0, stays }))
+            .await
+            .map(drop)
     }
 
     async fn hand_over_here(&self, to: NodeId, stays: bool) -> Result<(), String> {
@@ -128,40 +143,69 @@ impl Group {
     }
 }
 
-async fn ask(core: &Arc<GroupCore>, leader: Option<NodeId>, body: request::Body) -> Result<reply::Body, MembershipError> {
+async fn ask(
+    core: &Arc<GroupCore>,
+    leader: Option<NodeId>,
+    body: request::Body,
+) -> Result<reply::Body, MembershipError> {
     let leader = leader.filter(|leader| *leader != core.node).ok_or(MembershipError::NoLeader)?;
     match core.peers.call(leader.0, core.id.0, Lane::Data, body, STEP_MAX).await {
         Ok(body) => Ok(body),
         Err(CallError::Refused(Reason::Failed, detail)) => Err(MembershipError::Failed(detail)),
-        Err(CallError::Refused(..) | CallError::NotSent(_) | CallError::Lost(_)) => Err(MembershipError::NoLeader),
+        Err(CallError::Refused(..) | CallError::NotSent(_) | CallError::Lost(_)) => {
+            Err(MembershipError::NoLeader)
+        }
     }
 }
 
 /// Handles a peer's request for a step of a membership change.
-pub async fn handle_change(core: &Arc<GroupCore>, asked: proto::ChangeMembers) -> Result<reply::Body, proto::Refused> {
+pub async fn handle_change(
+    core: &Arc<GroupCore>,
+    asked: proto::ChangeMembers,
+) -> Result<reply::Body, proto::Refused> {
     check_leader(core)?;
     let ids = |nodes: Vec<u64>| nodes.into_iter().map(NodeId).collect();
-    let shape = TargetMembers { from: asked.from.unwrap_or_default().into(), voters: ids(asked.voters), members: ids(asked.members) };
+    let shape = TargetMembers {
+        from: asked.from.unwrap_or_default().into(),
+        voters: ids(asked.voters),
+        members: ids(asked.members),
+    };
     let step = step(core, &shape).await.map_err(|error| refusal(Reason::Failed, &error))?;
     let (result, detail, behind) = match step {
-        MembershipStep::Done { behind } => (proto::members_changed::Result::Done, String::new(), behind),
-        MembershipStep::Stepped(detail) => (proto::members_changed::Result::Stepped, detail, BTreeSet::new()),
-        MembershipStep::Waiting(detail) => (proto::members_changed::Result::Waiting, detail, BTreeSet::new()),
+        MembershipStep::Done { behind } => {
+            (proto::members_changed::Result::Done, String::new(), behind)
+        }
+        MembershipStep::Stepped(detail) => {
+            (proto::members_changed::Result::Stepped, detail, BTreeSet::new())
+        }
+        MembershipStep::Waiting(detail) => {
+            (proto::members_changed::Result::Waiting, detail, BTreeSet::new())
+        }
     };
     let behind = behind.into_iter().map(|node| node.0).collect();
     Ok(reply::Body::MembersChanged(proto::MembersChanged { result: result.into(), detail, behind }))
 }
 
 /// Handles a peer's request to transfer leadership.
-pub async fn handle_hand_over(core: &Arc<GroupCore>, asked: proto::HandOver) -> Result<reply::Body, proto::Refused> {
+pub async fn handle_hand_over(
+    core: &Arc<GroupCore>,
+    asked: proto::HandOver,
+) -> Result<reply::Body, proto::Refused> {
     check_leader(core)?;
     let group = Group { core: core.clone() };
-    group.hand_over_here(NodeId(asked.to), asked.stays).await.map_err(|error| refusal(Reason::Failed, &error))?;
+    group
+        .hand_over_here(NodeId(asked.to), asked.stays)
+        .await
+        .map_err(|error| refusal(Reason::Failed, &error))?;
     Ok(reply::Body::HandedOver(proto::HandedOver {}))
 }
 
 fn check_leader(core: &GroupCore) -> Result<(), proto::Refused> {
-    if core.leadership().is_leader { Ok(()) } else { Err(refusal(Reason::NotLeader, "this node does not lead the group")) }
+    if core.leadership().is_leader {
+        Ok(())
+    } else {
+        Err(refusal(Reason::NotLeader, "this node does not lead the group"))
+    }
 }
 
 /// The members of a group, as its leader sees them.
@@ -183,10 +227,15 @@ impl View {
         let last = metrics.last_log_index.unwrap_or(0);
         let nodes: BTreeSet<u64> = stored.nodes().map(|(node, _)| *node).collect();
         let matched = |node: u64| {
-            let matched = metrics.replication.as_ref().and_then(|all| all.get(&node)).and_then(Option::as_ref);
+            let matched = metrics
+                .replication
+                .as_ref()
+                .and_then(|all| all.get(&node))
+                .and_then(Option::as_ref);
             matched.map_or(0, |matched| matched.index)
         };
-        let lag = |node: u64| if node == core.node.0 { 0 } else { last.saturating_sub(matched(node)) };
+        let lag =
+            |node: u64| if node == core.node.0 { 0 } else { last.saturating_sub(matched(node)) };
         Self {
             at: *stored.log_id(),
             is_committed: stored.log_id() == metrics.committed_membership_config.log_id(),
@@ -203,9 +252,13 @@ async fn step(core: &Arc<GroupCore>, shape: &TargetMembers) -> Result<Membership
         return Err("a group needs at least one voter, and every voter must be a member".to_owned());
     }
     let raft = core.raft().ok_or("the group is not running on this node")?;
+
     // A leader that was deposed must not report its outdated members as done.
     let group = Group { core: core.clone() };
-    group.read_barrier(tokio::time::Instant::now() + CONFIRM_MAX).await.map_err(|error| error.to_string())?;
+    group
+        .read_barrier(tokio::time::Instant::now() + CONFIRM_MAX)
+        .await
+        .map_err(|error| error.to_string())?;
     let view = View::of(core, &raft);
     if view.at.as_ref().map(entry_id).unwrap_or_default() != shape.from {
         return Ok(MembershipStep::Waiting("the members have changed meanwhile".to_owned()));
@@ -215,13 +268,22 @@ async fn step(core: &Arc<GroupCore>, shape: &TargetMembers) -> Result<Membership
     }
     if view.is_joint {
         change(&raft, &view, ChangeMembers::AddVoterIds(BTreeSet::new())).await?;
-        return Ok(MembershipStep::Stepped("completed an interrupted membership change".to_owned()));
+        return Ok(MembershipStep::Stepped(
+            "completed an interrupted membership change".to_owned(),
+        ));
     }
+
     let wanted: BTreeSet<u64> = shape.members.iter().map(|node| node.0).collect();
     if let Some(missing) = wanted.difference(&view.nodes).next().copied() {
-        change(&raft, &view, ChangeMembers::AddNodes(BTreeMap::from([(missing, EmptyNode::new())]))).await?;
+        change(
+            &raft,
+            &view,
+            ChangeMembers::AddNodes(BTreeMap::from([(missing, EmptyNode::new())])),
+        )
+        .await?;
         return Ok(MembershipStep::Stepped(format!("added a replica on n{missing}")));
     }
+
     let voters: BTreeSet<u64> = shape.voters.iter().map(|node| node.0).collect();
     if voters != view.voters {
         return change_voters(core, &raft, &view, voters).await;
@@ -236,27 +298,51 @@ async fn step(core: &Arc<GroupCore>, shape: &TargetMembers) -> Result<Membership
     Ok(MembershipStep::Done { behind: behind.map(|node| NodeId(*node)).collect() })
 }
 
-async fn change_voters(core: &Arc<GroupCore>, raft: &Raft, view: &View, wanted: BTreeSet<u64>) -> Result<MembershipStep, String> {
-    if let Some(why) = wanted.difference(&view.voters).find_map(|node| why_not_ready(core, view, *node)) {
+async fn change_voters(
+    core: &Arc<GroupCore>,
+    raft: &Raft,
+    view: &View,
+    wanted: BTreeSet<u64>,
+) -> Result<MembershipStep, String> {
+    if let Some(why) =
+        wanted.difference(&view.voters).find_map(|node| why_not_ready(core, view, *node))
+    {
         return Ok(MembershipStep::Waiting(why));
     }
-    let absent: Vec<String> = wanted.iter().filter_map(|node| why_not_ready(core, view, *node)).collect();
+
+    let absent: Vec<String> =
+        wanted.iter().filter_map(|node| why_not_ready(core, view, *node)).collect();
     if absent.len() * 2 >= wanted.len() {
-        return Ok(MembershipStep::Waiting(format!("a majority of the new voters is not ready: {}", absent.join(", "))));
+        return Ok(MembershipStep::Waiting(format!(
+            "a majority of the new voters is not ready: {}",
+            absent.join(", ")
+        )));
     }
+
     let me = core.node.0;
     let mut voters = wanted.clone();
     if !wanted.contains(&me) {
-        let heir = view.voters.intersection(&wanted).copied().filter(|node| why_not_ready(core, view, *node).is_none());
+        let heir = view
+            .voters
+            .intersection(&wanted)
+            .copied()
+            .filter(|node| why_not_ready(core, view, *node).is_none());
         let heirs = core.peers.without_slow(heir.collect());
         if let Some(heir) = heirs.get(core.id.0 as usize % heirs.len().max(1)).copied() {
             let group = Group { core: core.clone() };
-            group.transfer_leader(NodeId(heir)).await.map_err(|error| format!("leadership transfer to n{heir} failed: {error}"))?;
-            return Ok(MembershipStep::Stepped(format!("transferred leadership from n{me} to n{heir}")));
+            group
+                .transfer_leader(NodeId(heir))
+                .await
+                .map_err(|error| format!("leadership transfer to n{heir} failed: {error}"))?;
+            return Ok(MembershipStep::Stepped(format!(
+                "transferred leadership from n{me} to n{heir}"
+            )));
         }
-        // No voter can take over yet. Add the new voters first, and transfer leadership to one of them afterwards.
+        // No voter can take over yet. Add the new voters first, and transfer leadership to one of
+        // them afterwards.
         voters.insert(me);
     }
+
     let names = names(&voters);
     change(raft, view, ChangeMembers::ReplaceAllVoters(voters)).await?;
     Ok(MembershipStep::Stepped(format!("changed the voters to {names}")))
@@ -272,7 +358,11 @@ fn why_not_ready(core: &GroupCore, view: &View, node: u64) -> Option<String> {
 }
 
 /// Commits a change, if the members are still those of the view. A former voter stays as a learner.
-async fn change(raft: &Raft, view: &View, change: ChangeMembers<u64, EmptyNode>) -> Result<(), String> {
+async fn change(
+    raft: &Raft,
+    view: &View,
+    change: ChangeMembers<u64, EmptyNode>,
+) -> Result<(), String> {
     let condition = Precondition::<Config>::LastMembershipLogId { last_membership_log_id: view.at };
     match timeout(CHANGE_MAX, raft.change_membership_if(change, true, [condition])).await {
         Ok(Ok(_)) => Ok(()),

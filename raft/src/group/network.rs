@@ -7,7 +7,9 @@ use std::time::Duration;
 use openraft::OptionalSend;
 use openraft::errors::{RPCError, ReplicationClosed, StreamingError, Unreachable};
 use openraft::network::{Backoff, RPCOption, RaftNetworkFactory, RaftNetworkV2};
-use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, VoteRequest, VoteResponse};
+use openraft::raft::{
+    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, VoteRequest, VoteResponse,
+};
 use openraft::raft::{TransferLeaderError, TransferLeaderRequest, TransferLeaderResponse};
 
 use super::core::GroupCore;
@@ -48,11 +50,19 @@ impl RaftNetworkFactory<Config> for Network {
         self.to(target, Lane::Data)
     }
 
-    async fn new_heartbeat_client(&mut self, target: u64, _node: &openraft::impls::EmptyNode) -> Connection {
+    async fn new_heartbeat_client(
+        &mut self,
+        target: u64,
+        _node: &openraft::impls::EmptyNode,
+    ) -> Connection {
         self.to(target, Lane::Heartbeat)
     }
 
-    async fn new_snapshot_client(&mut self, target: u64, _node: &openraft::impls::EmptyNode) -> Connection {
+    async fn new_snapshot_client(
+        &mut self,
+        target: u64,
+        _node: &openraft::impls::EmptyNode,
+    ) -> Connection {
         self.to(target, Lane::Snapshot)
     }
 }
@@ -62,7 +72,8 @@ pub struct Connection {
     core: Arc<GroupCore>,
     target: u64,
     lane: Lane,
-    /// The last entry of the last append, if that succeeded. The follower is known to have the same content, see `reverts`.
+    /// The last entry of the last append, if that succeeded. The follower is known to have the same
+    /// content, see `reverts`.
     acknowledged: Option<EntryId>,
 }
 
@@ -75,11 +86,25 @@ fn wrong_response() -> RpcError {
 }
 
 impl Connection {
-    async fn call(&self, lane: Lane, body: request::Body, timeout: Duration) -> Result<reply::Body, RpcError> {
-        self.core.peers.call(self.target, self.core.id.0, lane, body, timeout).await.map_err(|error| unreachable_peer(&error))
+    async fn call(
+        &self,
+        lane: Lane,
+        body: request::Body,
+        timeout: Duration,
+    ) -> Result<reply::Body, RpcError> {
+        self.core
+            .peers
+            .call(self.target, self.core.id.0, lane, body, timeout)
+            .await
+            .map_err(|error| unreachable_peer(&error))
     }
 
-    async fn ask_vote(&self, ask: VoteRequest<Config>, option: RPCOption, before: bool) -> Result<VoteResponse<Config>, RpcError> {
+    async fn ask_vote(
+        &self,
+        ask: VoteRequest<Config>,
+        option: RPCOption,
+        before: bool,
+    ) -> Result<VoteResponse<Config>, RpcError> {
         let ask = proto::AskVote {
             vote: Some((&ask.vote).into()),
             last: ask.last_log_id.as_ref().map(Into::into),
@@ -105,38 +130,62 @@ impl RaftNetworkV2<Config> for Connection {
         option: RPCOption,
     ) -> Result<AppendEntriesResponse<Config>, RpcError> {
         if self.lane == Lane::Data && self.core.is_replication_paused(self.target) {
-            return Err(RPCError::Unreachable(Unreachable::from_string("replication is paused: the follower is too far behind")));
+            return Err(RPCError::Unreachable(Unreachable::from_string(
+                "replication is paused: the follower is too far behind",
+            )));
         }
-        let timeout = if self.lane == Lane::Heartbeat { option.hard_ttl() } else { option.hard_ttl().max(APPEND_MAX) };
+
+        let timeout = if self.lane == Lane::Heartbeat {
+            option.hard_ttl()
+        } else {
+            option.hard_ttl().max(APPEND_MAX)
+        };
         let quorum_age = self.core.contact_age().unwrap_or(Duration::MAX);
         let previous = append.prev_log_id.as_ref().map(entry_id);
         let last = append.entries.last().map(|entry| entry_id(&entry.log_id)).or(previous);
+
         // Heartbeats follow an entry that the follower has acknowledged on the other lane.
-        let uncompared = previous.filter(|_| self.lane == Lane::Data && previous != self.acknowledged);
+        let uncompared =
+            previous.filter(|_| self.lane == Lane::Data && previous != self.acknowledged);
         let body = request::Body::Append(proto::Append {
             vote: Some((&append.vote).into()),
             previous: previous.map(Into::into),
-            previous_checksum: uncompared.and_then(|id| reverts::checksum(&self.core.group_log, id)),
+            previous_checksum: uncompared
+                .and_then(|id| reverts::checksum(&self.core.group_log, id)),
             entries: append.entries.into_iter().map(codec::to_peer).collect(),
             committed: append.leader_commit.as_ref().map(Into::into),
             quorum_age_ms: u32::try_from(quorum_age.as_millis()).unwrap_or(u32::MAX),
         });
-        let reply::Body::Appended(appended) = self.call(self.lane, body, timeout).await? else { return Err(wrong_response()) };
+        let reply::Body::Appended(appended) = self.call(self.lane, body, timeout).await? else {
+            return Err(wrong_response());
+        };
         self.core.followers_applied.lock().insert(self.target, appended.applied);
         self.acknowledged = last.filter(|_| appended.result() == appended::Result::Success);
         Ok(match appended.result() {
             appended::Result::Success => AppendEntriesResponse::Success,
-            appended::Result::Partial => AppendEntriesResponse::PartialSuccess(appended.matched.map(Into::into)),
+            appended::Result::Partial => {
+                AppendEntriesResponse::PartialSuccess(appended.matched.map(Into::into))
+            }
             appended::Result::Conflict => AppendEntriesResponse::Conflict,
-            appended::Result::HigherVote => AppendEntriesResponse::HigherVote(appended.higher.unwrap_or_default().into()),
+            appended::Result::HigherVote => {
+                AppendEntriesResponse::HigherVote(appended.higher.unwrap_or_default().into())
+            }
         })
     }
 
-    async fn vote(&mut self, ask: VoteRequest<Config>, option: RPCOption) -> Result<VoteResponse<Config>, RpcError> {
+    async fn vote(
+        &mut self,
+        ask: VoteRequest<Config>,
+        option: RPCOption,
+    ) -> Result<VoteResponse<Config>, RpcError> {
         self.ask_vote(ask, option, false).await
     }
 
-    async fn pre_vote(&mut self, ask: VoteRequest<Config>, option: RPCOption) -> Result<VoteResponse<Config>, RpcError> {
+    async fn pre_vote(
+        &mut self,
+        ask: VoteRequest<Config>,
+        option: RPCOption,
+    ) -> Result<VoteResponse<Config>, RpcError> {
         self.ask_vote(ask, option, true).await
     }
 
@@ -148,9 +197,13 @@ impl RaftNetworkV2<Config> for Connection {
         option: RPCOption,
     ) -> Result<SnapshotResponse<Config>, StreamingError<Config>> {
         let offer = snapshot.snapshot.offer();
-        // After a timeout, openraft offers the same snapshot again, and the follower resumes the transfer.
+        // After a timeout, openraft offers the same snapshot again, and the follower resumes the
+        // transfer.
         self.core.snapshots.mark_offered(&snapshot.snapshot);
-        let body = request::Body::Install(proto::InstallSnapshot { vote: Some((&vote).into()), offer: Some(offer) });
+        let body = request::Body::Install(proto::InstallSnapshot {
+            vote: Some((&vote).into()),
+            offer: Some(offer),
+        });
         let call = self.call(Lane::Snapshot, body, option.hard_ttl());
         let response = tokio::select! {
             biased;
@@ -158,7 +211,9 @@ impl RaftNetworkV2<Config> for Connection {
             response = call => response,
         };
         match response {
-            Ok(reply::Body::Installed(installed)) => Ok(SnapshotResponse::new(installed.vote.unwrap_or_default().into())),
+            Ok(reply::Body::Installed(installed)) => {
+                Ok(SnapshotResponse::new(installed.vote.unwrap_or_default().into()))
+            }
             Ok(_) => Err(wrong_response().into()),
             Err(error) => Err(error.into()),
         }
@@ -175,14 +230,19 @@ impl RaftNetworkV2<Config> for Connection {
             last: transfer.last_log_id().map(Into::into),
             by_hand: self.core.is_manual_transfer(),
         });
-        let reply::Body::Transferred(response) = self.call(Lane::Heartbeat, body, option.hard_ttl()).await? else {
+        let reply::Body::Transferred(response) =
+            self.call(Lane::Heartbeat, body, option.hard_ttl()).await?
+        else {
             return Err(wrong_response());
         };
         if response.accepted {
             return Ok(Ok(()));
         }
         Ok(Err(match (response.vote_expected, response.vote_actual) {
-            (Some(expected), Some(actual)) => TransferLeaderError::VoteChanged { expected: expected.into(), actual: actual.into() },
+            (Some(expected), Some(actual)) => TransferLeaderError::VoteChanged {
+                expected: expected.into(),
+                actual: actual.into(),
+            },
             _ => TransferLeaderError::LogNotFlushed {
                 expected: response.log_expected.map(Into::into),
                 actual: response.log_actual.map(Into::into),

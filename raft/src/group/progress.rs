@@ -1,4 +1,5 @@
-//! The progress of a group on this node, for everything outside its apply task: applied index, digests, due work and waiters.
+//! The progress of a group on this node, for everything outside its apply task: applied index,
+//! digests, due work and waiters.
 
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
@@ -71,7 +72,11 @@ pub struct SnapshotEvery {
 }
 
 impl Progress {
-    pub fn new(every: SnapshotEvery, digests_kept: usize, housekeeping: std::sync::Arc<Notify>) -> Self {
+    pub fn new(
+        every: SnapshotEvery,
+        digests_kept: usize,
+        housekeeping: std::sync::Arc<Notify>,
+    ) -> Self {
         Self {
             applied: AtomicU64::new(0),
             applies: Meter::default(),
@@ -97,7 +102,8 @@ impl Progress {
         self.applied.load(Ordering::Acquire)
     }
 
-    /// Records an applied entry: `bytes` of commands, and the machine's digest and next deadline afterwards.
+    /// Records an applied entry: `bytes` of commands, and the machine's digest and next deadline
+    /// afterwards.
     pub fn entry_applied(&self, index: u64, bytes: u64, digest: u128, deadline_us: Option<u64>) {
         self.deadline_us.store(deadline_us.unwrap_or(u64::MAX), Ordering::Relaxed);
         self.remember_digest(index, digest);
@@ -142,7 +148,9 @@ impl Progress {
 
     /// Whether the group needs a pulse now.
     pub fn pulse_due(&self) -> bool {
-        Some(self.deadline_us.load(Ordering::Relaxed)).filter(|due| *due != u64::MAX).is_some_and(|due| self.clock.needs_entry(due))
+        Some(self.deadline_us.load(Ordering::Relaxed))
+            .filter(|due| *due != u64::MAX)
+            .is_some_and(|due| self.clock.needs_entry(due))
     }
 
     /// Sets the command that only advances time. Only the first call has an effect.
@@ -178,7 +186,8 @@ impl Progress {
         self.digests.lock().iter().copied().collect()
     }
 
-    /// `None` if `index` is already applied, otherwise a receiver that resolves when it is. The receiver fails if the group halts.
+    /// `None` if `index` is already applied, otherwise a receiver that resolves when it is. The
+    /// receiver fails if the group halts.
     pub fn subscribe_applied(&self, index: u64) -> Option<oneshot::Receiver<()>> {
         if self.applied.load(Ordering::SeqCst) >= index {
             return None;
@@ -188,7 +197,8 @@ impl Progress {
         waiters.push(Waiter { index: Reverse(index), reached });
         self.waiting.store(waiters.len() as u64, Ordering::SeqCst);
         drop(waiters);
-        // The entry may have been applied between the first check and the push, when no waiter was visible yet.
+        // The entry may have been applied between the first check and the push, when no waiter was
+        // visible yet.
         self.wake_waiters(self.applied.load(Ordering::SeqCst));
         Some(waiter)
     }
@@ -198,7 +208,10 @@ impl Progress {
             return;
         }
         let mut waiters = self.waiters.lock();
-        while waiters.peek().is_some_and(|waiter| waiter.index.0 <= index || waiter.reached.is_closed()) {
+        while waiters
+            .peek()
+            .is_some_and(|waiter| waiter.index.0 <= index || waiter.reached.is_closed())
+        {
             if let Some(waiter) = waiters.pop() {
                 let _ = waiter.reached.send(());
             }
@@ -208,7 +221,8 @@ impl Progress {
 
     fn remember_digest(&self, index: u64, digest: u128) {
         let mut digests = self.digests.lock();
-        // A machine that was restored from an older snapshot replays entries whose digests are already kept.
+        // A machine that was restored from an older snapshot replays entries whose digests are
+        // already kept.
         while digests.back().is_some_and(|(last, _)| *last >= index) {
             digests.pop_back();
         }

@@ -1,4 +1,5 @@
-//! Commands that wait for a batch. The queue is bounded: commands that do not fit are refused at once.
+//! Commands that wait for a batch. The queue is bounded: commands that do not fit are refused at
+//! once.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -92,11 +93,17 @@ struct Outcomes {
 }
 
 impl Collector {
-    /// Creates a collector for `count` commands. The receiver resolves when the last outcome has arrived.
+    /// Creates a collector for `count` commands. The receiver resolves when the last outcome has
+    /// arrived.
     pub fn new(count: usize) -> (Arc<Self>, oneshot::Receiver<()>) {
         let (complete, completed) = oneshot::channel();
         let outcomes = (0..count).map(|_| None).collect();
-        (Arc::new(Self { inner: Mutex::new(Outcomes { outcomes, missing: count, complete: Some(complete) }) }), completed)
+        (
+            Arc::new(Self {
+                inner: Mutex::new(Outcomes { outcomes, missing: count, complete: Some(complete) }),
+            }),
+            completed,
+        )
     }
 
     fn put(&self, place: usize, outcome: Outcome) {
@@ -161,7 +168,13 @@ pub struct BatchMax {
 
 impl Queue {
     pub fn new(waiting_max: usize, command_bytes_max: usize, in_flight_max: usize) -> Self {
-        let waiting = WaitingCommands { commands: VecDeque::new(), next_sequence: 0, closed: None, hold_until: None, pace: None };
+        let waiting = WaitingCommands {
+            commands: VecDeque::new(),
+            next_sequence: 0,
+            closed: None,
+            hold_until: None,
+            pace: None,
+        };
         Self {
             inner: Mutex::new(waiting),
             waiting_max,
@@ -176,7 +189,10 @@ impl Queue {
     ///
     /// # Errors
     /// All errors are definite.
-    pub fn push(&self, proposal: Proposal) -> Result<(u64, oneshot::Receiver<Outcome>), ProposeError> {
+    pub fn push(
+        &self,
+        proposal: Proposal,
+    ) -> Result<(u64, oneshot::Receiver<Outcome>), ProposeError> {
         let (caller, receiver) = oneshot::channel();
         let (sequence, is_held_with_others) = self.insert(proposal, ReplyTo::Caller(caller))?;
         // The batcher sets a timer for the first command that is held back.
@@ -202,6 +218,7 @@ impl Queue {
         if command.len() > self.command_bytes_max {
             return Err(ProposeError::TooLarge);
         }
+
         let mut inner = self.inner.lock();
         if let Some(closed) = inner.closed {
             return Err(closed);
@@ -209,9 +226,18 @@ impl Queue {
         if inner.commands.len() >= self.waiting_max {
             return Err(ProposeError::Overloaded);
         }
+
         let sequence = inner.next_sequence;
         inner.next_sequence += 1;
-        inner.commands.push_back(Pending { sequence, command, deadline, request, span, resets_time, reply });
+        inner.commands.push_back(Pending {
+            sequence,
+            command,
+            deadline,
+            request,
+            span,
+            resets_time,
+            reply,
+        });
         Ok((sequence, inner.hold_until.is_some() && inner.commands.len() > 1))
     }
 
@@ -231,7 +257,8 @@ impl Queue {
         }
     }
 
-    /// Returns commands to the queue that were certainly not executed. Nothing is sent before `hold_until`.
+    /// Returns commands to the queue that were certainly not executed. Nothing is sent before
+    /// `hold_until`.
     pub fn put_back(&self, commands: Vec<Pending>, hold_until: Instant) {
         let mut inner = self.inner.lock();
         if let Some(closed) = inner.closed {
@@ -240,7 +267,8 @@ impl Queue {
             return;
         }
         for pending in commands.into_iter().rev() {
-            let place = inner.commands.partition_point(|waiting| waiting.sequence < pending.sequence);
+            let place =
+                inner.commands.partition_point(|waiting| waiting.sequence < pending.sequence);
             inner.commands.insert(place, pending);
         }
         inner.hold_until = Some(hold_until);
@@ -253,7 +281,8 @@ impl Queue {
         self.inner.lock().hold_until = Some(until);
     }
 
-    /// Leaves at least `interval` between two batches until this time, unless the first leaves commands behind.
+    /// Leaves at least `interval` between two batches until this time, unless the first leaves
+    /// commands behind.
     pub fn pace(&self, interval: Duration, until: Instant) {
         self.inner.lock().pace = Some((interval, until));
     }
@@ -264,7 +293,8 @@ impl Queue {
         self.wake.notify_one();
     }
 
-    /// Takes the commands for one batch. Fails commands whose deadline has passed, and drops those whose caller has given up.
+    /// Takes the commands for one batch. Fails commands whose deadline has passed, and drops those
+    /// whose caller has given up.
     pub fn drain(&self, max: BatchMax, now: Instant) -> Drained {
         let mut expired = Vec::new();
         let mut inner = self.inner.lock();
@@ -296,20 +326,23 @@ impl Queue {
             }
         }
         if inner.commands.is_empty() && !taken.is_empty() {
-            inner.hold_until = inner.pace.filter(|(_, until)| *until > now).map(|(interval, _)| now + interval);
+            inner.hold_until =
+                inner.pace.filter(|(_, until)| *until > now).map(|(interval, _)| now + interval);
         }
         drop(inner);
         expired.into_iter().for_each(|pending| pending.complete(Err(ProposeError::Overloaded)));
         if taken.is_empty() { Drained::Nothing } else { Drained::Commands(taken) }
     }
 
-    /// Refuses all forwarded commands: this node cannot execute them, and must not forward them again.
+    /// Refuses all forwarded commands: this node cannot execute them, and must not forward them
+    /// again.
     pub fn refuse_forwarded(&self, error: ProposeError) {
         let mut inner = self.inner.lock();
         if !inner.commands.iter().any(Pending::is_forwarded) {
             return;
         }
-        let (forwarded, own): (VecDeque<_>, VecDeque<_>) = inner.commands.drain(..).partition(Pending::is_forwarded);
+        let (forwarded, own): (VecDeque<_>, VecDeque<_>) =
+            inner.commands.drain(..).partition(Pending::is_forwarded);
         inner.commands = own;
         drop(inner);
         forwarded.into_iter().for_each(|pending| pending.complete(Err(error)));
@@ -383,13 +416,20 @@ mod tests {
 
     fn proposal() -> Proposal {
         let deadline = Instant::now() + Duration::from_secs(60);
-        Proposal { command: Bytes::new(), deadline, request: RequestTag::NONE, span: Span::none(), resets_time: false }
+        Proposal {
+            command: Bytes::new(),
+            deadline,
+            request: RequestTag::NONE,
+            span: Span::none(),
+            resets_time: false,
+        }
     }
 
     #[test]
     fn the_first_command_that_is_held_back_wakes_the_batcher() {
         let queue = Queue::new(9, 9, 2);
-        let wakes = || queue.push(proposal()).is_ok() && queue.wake.notified().now_or_never().is_some();
+        let wakes =
+            || queue.push(proposal()).is_ok() && queue.wake.notified().now_or_never().is_some();
         queue.hold(proposal().deadline);
         assert_eq!([wakes(), wakes()], [true, false]);
         queue.refuse_all(ProposeError::DiskFull, false);
@@ -402,6 +442,7 @@ mod tests {
         let start = Instant::now();
         let at = |ms| start + Duration::from_millis(ms);
         let mut callers = Vec::new();
+
         // Adds commands. Returns the size of the next batch, or the time for which it waits.
         let mut next = |commands, ms| {
             callers.extend((0..commands).map(|_| queue.push(proposal()).unwrap()));

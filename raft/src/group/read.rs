@@ -1,5 +1,5 @@
-//! Linearizable read points. Each group runs one round at a time. A round serves all reads that were waiting when it started, and none that
-//! came later.
+//! Linearizable read points. Each group runs one round at a time. A round serves all reads that
+//! were waiting when it started, and none that came later.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,7 +24,8 @@ const LEADER_WAIT: Duration = Duration::from_millis(100);
 /// Maximum number of requests that a round names to the leader.
 pub const READERS_NAMED_MAX: usize = 64;
 
-/// Returns an index. Once it is applied on this node, the state includes everything that was acknowledged before this call.
+/// Returns an index. Once it is applied on this node, the state includes everything that was
+/// acknowledged before this call.
 pub async fn read_point(core: &Arc<GroupCore>, request: RequestTag) -> ReadPoint {
     let (sender, point) = oneshot::channel();
     let start = {
@@ -94,7 +95,11 @@ async fn ask_leader(core: &Arc<GroupCore>, leader: u64, readers: &[Reader]) -> R
 }
 
 /// Waits until this node has applied `index`.
-pub async fn wait_until_applied(core: &GroupCore, index: u64, deadline: Instant) -> Result<(), ReadError> {
+pub async fn wait_until_applied(
+    core: &GroupCore,
+    index: u64,
+    deadline: Instant,
+) -> Result<(), ReadError> {
     let Some(reached) = core.progress.subscribe_applied(index) else { return Ok(()) };
     if core.progress.halted().is_some() {
         return Err(ReadError::Halted);

@@ -44,7 +44,8 @@ pub struct GroupStatus {
     pub role: Role,
     /// The leader, if a quorum is known to follow it. Without one, nothing can be written.
     pub leader: Option<NodeId>,
-    /// Whether this node can forward commands to the leader. Entries of the leader may arrive even if it does not respond.
+    /// Whether this node can forward commands to the leader. Entries of the leader may arrive even
+    /// if it does not respond.
     pub leader_responds: bool,
     /// The current term of this node.
     pub term: u64,
@@ -62,8 +63,8 @@ pub struct GroupStatus {
     pub committed_index: u64,
     /// Last entry applied to the machine.
     pub applied_index: u64,
-    /// Staleness of this node's state: it includes every entry that was committed this long ago. `None` if that is not known since the
-    /// start.
+    /// Staleness of this node's state: it includes every entry that was committed this long ago.
+    /// `None` if that is not known since the start.
     pub age: Option<Duration>,
     /// Last entry of the newest snapshot.
     pub snapshot_index: u64,
@@ -85,9 +86,11 @@ pub struct GroupStatus {
     pub batched: u64,
     /// Durations of applying a batch.
     pub applies: Durations,
-    /// How far the group's wall time is ahead of cluster time, in microseconds. 0 unless clocks were fast. An operator can reset it.
+    /// How far the group's wall time is ahead of cluster time, in microseconds. 0 unless clocks
+    /// were fast. An operator can reset it.
     pub ahead_us: u64,
-    /// Whether enough voters have room on their disks to commit an entry, as far as this node knows.
+    /// Whether enough voters have room on their disks to commit an entry, as far as this node
+    /// knows.
     pub has_room: bool,
     /// How many comparisons found a difference to a peer's replica.
     pub digest_mismatches: u64,
@@ -105,8 +108,8 @@ pub struct NodeStatus {
     pub log: LogStats,
     /// Whether its disk has room.
     pub writable: bool,
-    /// Why this node may no longer take part, if that is so: it was removed, its build is too old, or its data directory was lost or is an
-    /// old copy.
+    /// Why this node may no longer take part, if that is so: it was removed, its build is too old,
+    /// or its data directory was lost or is an old copy.
     pub expelled: Option<String>,
     /// Peers that responded recently.
     pub reachable: Vec<NodeId>,
@@ -116,7 +119,8 @@ pub struct NodeStatus {
     pub refused: RefusalCounts,
     /// The newest feature level that each node's build supports, as far as it is known.
     pub levels: BTreeMap<NodeId, u32>,
-    /// How far this node's clock is ahead of the cluster's time, in microseconds; negative when it is behind.
+    /// How far this node's clock is ahead of the cluster's time, in microseconds; negative when it
+    /// is behind.
     pub clock_offset_us: i64,
     /// Number of stamps that were refused because they were too far ahead of cluster time.
     pub stamps_refused: u64,
@@ -167,12 +171,16 @@ pub fn of_group(core: &GroupCore) -> GroupStatus {
         ServerState::Shutdown => Role::Stopped,
     };
     let membership = metrics.membership_config.membership();
-    status.voters = membership.voter_ids().collect::<BTreeSet<_>>().into_iter().map(NodeId).collect();
+    status.voters =
+        membership.voter_ids().collect::<BTreeSet<_>>().into_iter().map(NodeId).collect();
     status.learners = membership.learner_ids().map(NodeId).collect();
-    status.membership = metrics.membership_config.log_id().as_ref().map(entry_id).unwrap_or_default();
+    status.membership =
+        metrics.membership_config.log_id().as_ref().map(entry_id).unwrap_or_default();
     status.is_joint = membership.get_joint_config().len() > 1;
     status.committed_index = metrics.local_committed.map_or(0, |id| id.index);
-    for (node, matched) in metrics.replication.iter().flatten().filter(|(node, _)| **node != core.node.0) {
+    for (node, matched) in
+        metrics.replication.iter().flatten().filter(|(node, _)| **node != core.node.0)
+    {
         let matched = matched.as_ref().map_or(0, |id| id.index);
         status.follower_lag.insert(NodeId(*node), status.last_index.saturating_sub(matched));
     }

@@ -1,4 +1,5 @@
-//! Opens a group, monitors its core, and reopens the group when the core has died. Each group has its own task.
+//! Opens a group, monitors its core, and reopens the group when the core has died. Each group has
+//! its own task.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -37,11 +38,16 @@ pub struct Opener {
     pub config: Arc<openraft::Config>,
 }
 
-/// openraft's settings. `enable_leader_restore` is off unless a test resumes a node, because a restarted leader would reuse log ids.
+/// openraft's settings. `enable_leader_restore` is off unless a test resumes a node, because a
+/// restarted leader would reuse log ids.
 ///
 /// # Errors
 /// If the intervals contradict each other.
-pub fn raft_config(tuning: &Tuning, cluster: &str, env: &Env) -> Result<Arc<openraft::Config>, String> {
+pub fn raft_config(
+    tuning: &Tuning,
+    cluster: &str,
+    env: &Env,
+) -> Result<Arc<openraft::Config>, String> {
     let config = openraft::Config {
         cluster_name: cluster.to_owned(),
         heartbeat_interval: tuning.heartbeat_ms,
@@ -75,37 +81,60 @@ pub fn raft_config(tuning: &Tuning, cluster: &str, env: &Env) -> Result<Arc<open
 /// If log or snapshots cannot be read, or the state machine refuses them.
 pub async fn open(core: &Arc<GroupCore>, opener: &Opener) -> io::Result<Raft> {
     reconcile(core).await?;
-    let log = LogStore::new(core.group_log.clone(), core.progress.clone(), core.synced.clone(), core.tuning.replicate_bytes_max);
+    let log = LogStore::new(
+        core.group_log.clone(),
+        core.progress.clone(),
+        core.synced.clone(),
+        core.tuning.replicate_bytes_max,
+    );
     log.note_stamps()?;
     let machine = Adapter::new((opener.machines)(core.id), core.context.clone());
     let network = Network::new(core.clone());
     let start = Raft::new(core.node.0, opener.config.clone(), network, log, machine);
-    let raft = DeterministicRng::<Aligned>::scope(opener.random.next_u64(), start).await.map_err(io::Error::other)?;
+    let raft = DeterministicRng::<Aligned>::scope(opener.random.next_u64(), start)
+        .await
+        .map_err(io::Error::other)?;
     core.note_role(&raft);
     core.set_raft(Some(raft.clone()));
     core.queue.reopen();
     Ok(raft)
 }
 
-/// Makes log and snapshots consistent. If a snapshot was installed just before a crash, the log may still have conflicting entries, which
-/// are discarded. If no intact snapshot covers the purged part of the log, one is fetched from a peer.
+/// Makes log and snapshots consistent. If a snapshot was installed just before a crash, the log may
+/// still have conflicting entries, which are discarded. If no intact snapshot covers the purged
+/// part of the log, one is fetched from a peer.
 async fn reconcile(core: &Arc<GroupCore>) -> io::Result<()> {
     let state = core.group_log.state();
     let covered = core.snapshots.newest().map(|snapshot| snapshot.last);
     if let Some(purged) = state.purged
         && covered.is_none_or(|covered| covered.index < purged.index)
     {
-        tracing::error!(group = %core.id, purged = purged.index, "no usable snapshot covers the purged log, asking peers");
+        tracing::error!(
+            group = %core.id,
+            purged = purged.index,
+            "no usable snapshot covers the purged log, asking peers"
+        );
         fetch_from_any(core, purged.index).await;
     }
+
     let Some(snapshot) = core.snapshots.newest() else { return Ok(()) };
     let Some(last) = state.last else { return Ok(()) };
-    if last.index < snapshot.last.index || state.purged.is_some_and(|purged| purged.index >= snapshot.last.index) {
+    if last.index < snapshot.last.index
+        || state.purged.is_some_and(|purged| purged.index >= snapshot.last.index)
+    {
         return Ok(());
     }
-    let found = core.group_log.read(snapshot.last.index..snapshot.last.index + 1, usize::MAX).map_err(io::Error::other)?;
+
+    let found = core
+        .group_log
+        .read(snapshot.last.index..snapshot.last.index + 1, usize::MAX)
+        .map_err(io::Error::other)?;
     if found.first().is_none_or(|entry| entry.id != snapshot.last) {
-        tracing::warn!(group = %core.id, index = snapshot.last.index, "log conflicts with an installed snapshot, discarding the log");
+        tracing::warn!(
+            group = %core.id,
+            index = snapshot.last.index,
+            "log conflicts with an installed snapshot, discarding the log"
+        );
         core.group_log.truncate_after(state.purged.map(|purged| purged.index));
         core.group_log.purge(entry_id(&log_id(snapshot.last)));
     }
@@ -121,17 +150,31 @@ pub async fn watch(core: Arc<GroupCore>, opener: Opener, mut raft: Raft) {
         // The core may be dead already. After this, its tasks have ended.
         let _ = timeout(Duration::from_secs(5), raft.shutdown()).await;
         if let Some(reason) = core.progress.halted() {
-            tracing::error!(group = %core.id, reason, "the group stays halted on this node until an operator intervenes");
+            tracing::error!(
+                group = %core.id,
+                reason,
+                "the group stays halted on this node until an operator intervenes"
+            );
             core.queue.refuse_all(ProposeError::Halted, true);
             return;
         }
         let count = core.count_reopening();
-        tracing::error!(group = %core.id, count, "the group's core died, reopening it from the log");
+        tracing::error!(
+            group = %core.id,
+            count,
+            "the group's core died, reopening it from the log"
+        );
         raft = loop {
             sleep(Duration::from_millis(100 * count.min(20))).await;
             match open(&core, &opener).await {
                 Ok(raft) => break raft,
-                Err(error) => tracing::error!(group = %core.id, %error, "failed to reopen the group, retrying"),
+                Err(error) => {
+                    tracing::error!(
+                        group = %core.id,
+                        %error,
+                        "failed to reopen the group, retrying"
+                    )
+                }
             }
             if core.progress.halted().is_some() {
                 core.queue.refuse_all(ProposeError::Halted, true);
@@ -165,25 +208,32 @@ async fn found_and_follow(core: &Arc<GroupCore>, raft: &Raft) {
     }
 }
 
-/// Initializes the membership of a new group. Any founder can do this, because all of them propose the same one. The preferred leader goes
-/// first, once all founders respond; after a while, a majority is enough. `since` is when the group was opened, or the cluster
-/// bootstrapped. Returns whether the group is initialized.
+/// Initializes the membership of a new group. Any founder can do this, because all of them propose
+/// the same one. The preferred leader goes first, once all founders respond; after a while, a
+/// majority is enough. `since` is when the group was opened, or the cluster bootstrapped. Returns
+/// whether the group is initialized.
 async fn found(core: &GroupCore, raft: &Raft, since: Instant) -> bool {
     if raft.is_initialized().await.unwrap_or(true) {
         return true;
     }
     // The groups of a node that joined later or was restored exist already.
-    if !core.founders.contains(&core.node.0) || core.peers.identity().founding().is_none_or(|founding| founding.directories.is_empty()) {
+    if !core.founders.contains(&core.node.0)
+        || core.peers.identity().founding().is_none_or(|founding| founding.directories.is_empty())
+    {
         return false;
     }
+
     // A node that lost its data learns from the others that it must not found the group again.
-    let there = core.founders.iter().filter(|founder| core.peers.is_alive(**founder, ALIVE)).count();
+    let there =
+        core.founders.iter().filter(|founder| core.peers.is_alive(**founder, ALIVE)).count();
     let first = core.preferred_leader() == Some(core.node.0) && there == core.founders.len();
     let has_waited = since.elapsed() >= ALIVE && there > core.founders.len() / 2;
     if core.peers.expelled().is_some() || !(first || has_waited) {
         return false;
     }
-    let members: BTreeMap<u64, EmptyNode> = core.founders.iter().map(|member| (*member, EmptyNode::new())).collect();
+
+    let members: BTreeMap<u64, EmptyNode> =
+        core.founders.iter().map(|member| (*member, EmptyNode::new())).collect();
     if let Err(error) = raft.initialize(members).await {
         tracing::debug!(group = %core.id, %error, "the group was initialized by another node");
     }

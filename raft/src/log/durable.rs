@@ -1,5 +1,5 @@
-//! The durable state of each group. The writer and recovery update it record by record. It provides the checkpoints, and shows which
-//! segments still contain live entries.
+//! The durable state of each group. The writer and recovery update it record by record. It provides
+//! the checkpoints, and shows which segments still contain live entries.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -58,7 +58,13 @@ impl Durable {
     /// The group's state for a checkpoint.
     pub fn checkpoint(&self) -> GroupCheckpoint {
         let first = self.extents.front().map(|extent| extent.first);
-        GroupCheckpoint { vote: self.vote, first, purged: self.purged, last: self.last(), committed: self.committed }
+        GroupCheckpoint {
+            vote: self.vote,
+            first,
+            purged: self.purged,
+            last: self.last(),
+            committed: self.committed,
+        }
     }
 
     /// The extents of the live entries.
@@ -68,7 +74,10 @@ impl Durable {
 
     /// Adds `count` entries of one leader, starting with `first`, after the last one.
     pub fn append(&mut self, segment: u64, first: EntryId, count: u64, bytes: u64) {
-        assert!(self.extents.back().is_none_or(|back| back.last + 1 == first.index), "entries are contiguous");
+        assert!(
+            self.extents.back().is_none_or(|back| back.last + 1 == first.index),
+            "entries are contiguous"
+        );
         if self.extents.is_empty() {
             self.runs.clear();
         }
@@ -152,7 +161,10 @@ mod tests {
     }
 
     fn places(group: &Durable) -> Vec<(u64, u64, u64)> {
-        group.extents().map(|Extent { segment, first, last, .. }| (*segment, *first, *last)).collect()
+        group
+            .extents()
+            .map(|Extent { segment, first, last, .. }| (*segment, *first, *last))
+            .collect()
     }
 
     #[test]

@@ -1,21 +1,25 @@
 //! The bytes of the log: frames and the records in them. Pure encoding and decoding, no I/O.
 //!
 //! ```text
-//! segment  = frame*                 each frame starts at a multiple of 64 bytes; the first one is a checkpoint, the last one a seal
+//! segment  = frame*                 each frame starts at a multiple of 64 bytes;
+//!                                   the first one is a checkpoint, the last one a seal
 //! frame    = header body padding
-//! header   = magic u32 | body length u32 | segment u64 | sequence u64 | kind u32 | body crc u32 | crc of these 32 bytes u32
+//! header   = magic u32 | body length u32 | segment u64 | sequence u64 | kind u32 | body crc u32
+//!            | crc of these 32 bytes u32
 //! body     = record*                the crc is seeded with segment and sequence
 //! record   = kind u8 | group u32 | ...
-//!   1 entries, 2 moved entries      term u64 | node u64 | first index u64 | count u32 | bytes u32 | (length u32 | crc u32 | payload)*
+//!   1 entries, 2 moved entries      term u64 | node u64 | first index u64 | count u32 | bytes u32
+//!                                   | (length u32 | crc u32 | payload)*
 //!   3 vote                          term u64 | node u64 | committed u8
 //!   4 truncate                      first index removed u64
 //!   5 purge, 6 committed            term u64 | node u64 | index u64
 //!   7 drop
-//!   8 checkpoint of a group         bits u8 | vote (1), first live index u64 (2), purged (4), last (8), committed (16)
-//!                                   those whose bit is set
+//!   8 checkpoint of a group         bits u8 | vote (1), first live index u64 (2), purged (4),
+//!                                   last (8), committed (16): those whose bit is set
 //! ```
-//! All integers are little endian, all checksums are CRC-32C. The checksum of an entry is seeded with segment, group and index. Sequence
-//! numbers are dense over all segments. Every checksum depends on the segment number, so the old bytes of a recycled segment never verify.
+//! All integers are little endian, all checksums are CRC-32C. The checksum of an entry is seeded
+//! with segment, group and index. Sequence numbers are dense over all segments. Every checksum
+//! depends on the segment number, so the old bytes of a recycled segment never verify.
 
 use super::types::{Entry, EntryId, Vote};
 
@@ -44,7 +48,8 @@ const MAGIC: u32 = u32::from_le_bytes(*b"BXL1");
 pub(super) enum FrameKind {
     /// The state of all groups, first in each segment.
     Checkpoint = 1,
-    /// Records in the order in which they were queued. An empty frame marks that the log was opened or closed.
+    /// Records in the order in which they were queued. An empty frame marks that the log was opened
+    /// or closed.
     Records = 2,
     /// The log continues in the next segment, whose name is durable. Empty, last in its segment.
     Seal = 3,
@@ -65,9 +70,13 @@ impl Header {
     pub fn decode(bytes: &[u8]) -> Option<Self> {
         let bytes: &[u8; HEADER] = bytes.get(..HEADER)?.try_into().ok()?;
         let mut reader = Reader { bytes, at: 0 };
-        if reader.u32()? != MAGIC || crc32c::crc32c(&bytes[..HEADER - 4]) != u32::from_le_bytes(bytes[HEADER - 4..].try_into().ok()?) {
+        if reader.u32()? != MAGIC
+            || crc32c::crc32c(&bytes[..HEADER - 4])
+                != u32::from_le_bytes(bytes[HEADER - 4..].try_into().ok()?)
+        {
             return None;
         }
+
         let body_bytes = reader.u32()?;
         let segment = reader.u64()?;
         let sequence = reader.u64()?;
@@ -82,7 +91,8 @@ impl Header {
 
     /// Whether these bytes are the body of this frame, by length and checksum.
     pub fn matches(&self, body: &[u8]) -> bool {
-        body.len() == self.body_bytes as usize && body_crc(self.segment, self.sequence, body) == self.body_crc
+        body.len() == self.body_bytes as usize
+            && body_crc(self.segment, self.sequence, body) == self.body_crc
     }
 
     /// Bytes from this frame's start to the next one's.
@@ -158,7 +168,10 @@ impl FrameBuilder {
         self.u32(u32::try_from(entries.len()).expect("a frame holds fewer entries"));
         self.u32(u32::try_from(bytes).expect("a frame is smaller than 4 GiB"));
         for (index, entry) in (first.index..).zip(entries) {
-            debug_assert_eq!((entry.id.index, entry.id.term, entry.id.node), (index, first.term, first.node));
+            debug_assert_eq!(
+                (entry.id.index, entry.id.term, entry.id.node),
+                (index, first.term, first.node)
+            );
             self.u32(u32::try_from(entry.payload.len()).expect("the size of an entry was checked"));
             self.u32(entry_crc(self.segment, group, index, &entry.payload));
             self.buffer.extend_from_slice(&entry.payload);
@@ -196,7 +209,10 @@ impl FrameBuilder {
         self.begin(8, group);
         let ids = [state.purged, state.last, state.committed];
         let bits = u8::from(state.vote.is_some()) | u8::from(state.first.is_some()) << 1;
-        let bits = ids.iter().enumerate().fold(bits, |bits, (at, id)| bits | u8::from(id.is_some()) << (at + 2));
+        let bits = ids
+            .iter()
+            .enumerate()
+            .fold(bits, |bits, (at, id)| bits | u8::from(id.is_some()) << (at + 2));
         self.buffer.push(bits);
         if let Some(vote) = state.vote {
             self.vote_fields(vote);
@@ -212,11 +228,15 @@ impl FrameBuilder {
         let body = self.buffer.len() - HEADER;
         let mut header = Vec::with_capacity(HEADER);
         header.extend_from_slice(&MAGIC.to_le_bytes());
-        header.extend_from_slice(&u32::try_from(body).expect("a frame is smaller than 4 GiB").to_le_bytes());
+        header.extend_from_slice(
+            &u32::try_from(body).expect("a frame is smaller than 4 GiB").to_le_bytes(),
+        );
         header.extend_from_slice(&self.segment.to_le_bytes());
         header.extend_from_slice(&sequence.to_le_bytes());
         header.extend_from_slice(&(kind as u32).to_le_bytes());
-        header.extend_from_slice(&body_crc(self.segment, sequence, &self.buffer[HEADER..]).to_le_bytes());
+        header.extend_from_slice(
+            &body_crc(self.segment, sequence, &self.buffer[HEADER..]).to_le_bytes(),
+        );
         let crc = crc32c::crc32c(&header);
         header.extend_from_slice(&crc.to_le_bytes());
         self.buffer[..HEADER].copy_from_slice(&header);
@@ -302,7 +322,8 @@ pub(super) fn records(body: &[u8]) -> Option<Vec<Record>> {
     Some(found)
 }
 
-/// Payload length of the entry whose header is at `at` in the body. `records` has already checked it.
+/// Payload length of the entry whose header is at `at` in the body. `records` has already checked
+/// it.
 pub(super) fn entry_length(body: &[u8], at: usize) -> Option<u32> {
     Reader { bytes: body, at }.u32()
 }
@@ -339,7 +360,9 @@ fn record(reader: &mut Reader<'_>) -> Option<Record> {
             if bits & 2 != 0 {
                 state.first = Some(reader.u64()?);
             }
-            for (bit, id) in [(4, &mut state.purged), (8, &mut state.last), (16, &mut state.committed)] {
+            for (bit, id) in
+                [(4, &mut state.purged), (8, &mut state.last), (16, &mut state.committed)]
+            {
                 if bits & bit != 0 {
                     *id = Some(reader.id()?);
                 }

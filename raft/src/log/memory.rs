@@ -1,7 +1,8 @@
-//! The in-memory state of one group: its marks, the location of each entry on the disk, and the recent entries themselves.
+//! The in-memory state of one group: its marks, the location of each entry on the disk, and the
+//! recent entries themselves.
 //!
-//! Readers see this state. It is ahead of the disk: a change is visible as soon as it is queued, except for a vote, which must be durable
-//! first.
+//! Readers see this state. It is ahead of the disk: a change is visible as soon as it is queued,
+//! except for a vote, which must be durable first.
 
 use std::collections::VecDeque;
 use std::ops::Range;
@@ -18,10 +19,12 @@ pub(super) struct Cell {
     pub memory: Mutex<Memory>,
 }
 
-/// The location of an entry on the disk, or a mark that it is not written yet. Only 12 bytes, because every live entry has one.
+/// The location of an entry on the disk, or a mark that it is not written yet. Only 12 bytes,
+/// because every live entry has one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Slot {
-    /// Number of the segment. 0: not written yet, and the other two fields contain the serial number of the append.
+    /// Number of the segment. 0: not written yet, and the other two fields contain the serial
+    /// number of the append.
     segment: u32,
     /// Offset of the entry's header in the segment file, in bytes.
     offset: u32,
@@ -30,15 +33,18 @@ pub(super) struct Slot {
 }
 
 impl Slot {
-    /// A location on the disk. Segment numbers and offsets always fit: recovery and rotation refuse larger ones.
+    /// A location on the disk. Segment numbers and offsets always fit: recovery and rotation refuse
+    /// larger ones.
     pub fn on_disk(segment: u64, offset: u64, length: usize) -> Self {
         let fit = "segments are numbered and sized below 2^32";
-        let [offset, length] = [offset, length as u64].map(|value| u32::try_from(value).expect(fit));
+        let [offset, length] =
+            [offset, length as u64].map(|value| u32::try_from(value).expect(fit));
         Self { segment: u32::try_from(segment).expect(fit), offset, length }
     }
 
     fn pending(serial: u64) -> Self {
-        let [low, high] = [serial & u64::from(u32::MAX), serial >> 32].map(|half| u32::try_from(half).expect("half of a u64"));
+        let [low, high] = [serial & u64::from(u32::MAX), serial >> 32]
+            .map(|half| u32::try_from(half).expect("half of a u64"));
         Self { segment: 0, offset: low, length: high }
     }
 
@@ -89,7 +95,8 @@ pub(super) struct Memory {
     /// The most recent entries, including all that are not written yet.
     recent: VecDeque<Entry>,
     recent_bytes: usize,
-    /// Serial number of the last append. It keeps the location of an append from being recorded for a later entry with the same index.
+    /// Serial number of the last append. It keeps the location of an append from being recorded for
+    /// a later entry with the same index.
     serial: u64,
     /// Rises when the group is dropped, so that a vote from before has no effect.
     generation: u64,
@@ -98,14 +105,24 @@ pub(super) struct Memory {
 impl Memory {
     /// A group as recovered from the disk. Slots and runs start at `first`.
     pub fn recovered(state: &GroupState, first: u64, slots: VecDeque<Slot>, runs: Runs) -> Self {
-        Self { vote: state.vote, purged: state.purged, committed: state.committed, first, slots, runs, ..Self::default() }
+        Self {
+            vote: state.vote,
+            purged: state.purged,
+            committed: state.committed,
+            first,
+            slots,
+            runs,
+            ..Self::default()
+        }
     }
 
     /// The state of the group, as readers see it.
     pub fn state(&self) -> GroupState {
         let last = self.last();
         let committed = match (self.committed, last) {
-            (Some(committed), Some(last)) => Some(if committed.index > last.index { last } else { committed }),
+            (Some(committed), Some(last)) => {
+                Some(if committed.index > last.index { last } else { committed })
+            }
             _ => None,
         };
         GroupState { vote: self.vote, purged: self.purged, last, committed }
@@ -124,7 +141,10 @@ impl Memory {
 
     /// Whether the group has no state at all.
     pub fn is_empty(&self) -> bool {
-        self.vote.is_none() && self.purged.is_none() && self.committed.is_none() && self.slots.is_empty()
+        self.vote.is_none()
+            && self.purged.is_none()
+            && self.committed.is_none()
+            && self.slots.is_empty()
     }
 
     /// Changes when the group is dropped.
@@ -150,7 +170,11 @@ impl Memory {
                 self.first = entry.id.index;
                 self.runs.clear();
             }
-            assert_eq!(self.first + self.slots.len() as u64, entry.id.index, "entries are contiguous");
+            assert_eq!(
+                self.first + self.slots.len() as u64,
+                entry.id.index,
+                "entries are contiguous"
+            );
             self.slots.push_back(Slot::pending(self.serial));
             self.runs.push(entry.id);
             self.recent_bytes += entry.payload.len();
@@ -159,7 +183,8 @@ impl Memory {
         self.serial
     }
 
-    /// Records the locations of an append's entries, except for those that were removed or replaced in the meantime.
+    /// Records the locations of an append's entries, except for those that were removed or replaced
+    /// in the meantime.
     pub fn set_locations(&mut self, serial: u64, first: u64, places: impl Iterator<Item = Slot>) {
         let pending = Slot::pending(serial);
         for (index, place) in (first..).zip(places) {
@@ -169,7 +194,8 @@ impl Memory {
         }
     }
 
-    /// Records the new location of a moved entry, unless it was removed or replaced in the meantime.
+    /// Records the new location of a moved entry, unless it was removed or replaced in the
+    /// meantime.
     pub fn replace(&mut self, index: u64, old: Slot, new: Slot) {
         if let Some(slot) = self.slot_mut(index).filter(|slot| **slot == old) {
             *slot = new;
@@ -181,7 +207,8 @@ impl Memory {
         self.slots.get_mut(at)
     }
 
-    /// Drops the oldest recent entries until the rest fits into the limit. Entries that are not written yet stay.
+    /// Drops the oldest recent entries until the rest fits into the limit. Entries that are not
+    /// written yet stay.
     pub fn trim(&mut self, bytes_max: usize) {
         while self.recent_bytes > bytes_max {
             let at = self.slots.len() - self.recent.len();
@@ -229,7 +256,8 @@ impl Memory {
         Some(Truncated { from, committed: self.committed.filter(|_| beyond) })
     }
 
-    /// Removes the entries up to `upto` and sets the purge mark. False if the mark is already there or beyond.
+    /// Removes the entries up to `upto` and sets the purge mark. False if the mark is already there
+    /// or beyond.
     pub fn purge(&mut self, upto: EntryId) -> bool {
         if self.purged.is_some_and(|purged| purged.index >= upto.index) {
             return false;
@@ -253,13 +281,15 @@ impl Memory {
         *self = Self { serial: self.serial, generation: self.generation + 1, ..Self::default() };
     }
 
-    /// Looks up the first entries of the range, up to `bytes_max` of payload, but at least one if there is any.
+    /// Looks up the first entries of the range, up to `bytes_max` of payload, but at least one if
+    /// there is any.
     pub fn find(&self, range: &Range<u64>, bytes_max: usize) -> Lookup {
         let start = range.start.max(self.first);
         let end = range.end.min(self.end().unwrap_or(0));
         if start >= end {
             return Lookup::Entries(Vec::new());
         }
+
         let recent_first = self.first + (self.slots.len() - self.recent.len()) as u64;
         let mut bytes = 0;
         let mut fits = |length: usize, is_first: bool| {
@@ -267,12 +297,17 @@ impl Memory {
             is_first || bytes <= bytes_max
         };
         if start >= recent_first {
-            let [skip, count] = [start - recent_first, end - start].map(|value| usize::try_from(value).expect("entries are in memory"));
+            let [skip, count] = [start - recent_first, end - start]
+                .map(|value| usize::try_from(value).expect("entries are in memory"));
             let wanted = self.recent.range(skip..skip + count).enumerate();
             return Lookup::Entries(
-                wanted.take_while(|(at, entry)| fits(entry.payload.len(), *at == 0)).map(|(_, entry)| entry.clone()).collect(),
+                wanted
+                    .take_while(|(at, entry)| fits(entry.payload.len(), *at == 0))
+                    .map(|(_, entry)| entry.clone())
+                    .collect(),
             );
         }
+
         let indexes = start..end.min(recent_first);
         let places = indexes.map(|index| (index, self.slots[(index - self.first) as usize]));
         let places = places.take_while(|(index, slot)| fits(slot.length(), *index == start));
@@ -281,7 +316,8 @@ impl Memory {
 
     /// Whether the entry is still at this location.
     pub fn is_at(&self, index: u64, place: Slot) -> bool {
-        index.checked_sub(self.first).and_then(|at| self.slots.get(usize::try_from(at).ok()?)) == Some(&place)
+        index.checked_sub(self.first).and_then(|at| self.slots.get(usize::try_from(at).ok()?))
+            == Some(&place)
     }
 
     /// The entries of the index range that are in this segment.
@@ -289,7 +325,10 @@ impl Memory {
         let Some(end) = self.end() else { return Vec::new() };
         let indexes = first.max(self.first)..last.saturating_add(1).min(end);
         let places = indexes.map(|index| (index, self.slots[(index - self.first) as usize]));
-        places.filter(|(_, slot)| slot.segment() == segment).map(|(index, slot)| (self.runs.id(index), slot)).collect()
+        places
+            .filter(|(_, slot)| slot.segment() == segment)
+            .map(|(index, slot)| (self.runs.id(index), slot))
+            .collect()
     }
 }
 

@@ -1,5 +1,5 @@
-//! The preallocator does the work that the writer must not wait for: it creates spare segments of zeros, recycles old ones, and checks the
-//! free space.
+//! The preallocator does the work that the writer must not wait for: it creates spare segments of
+//! zeros, recycles old ones, and checks the free space.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
@@ -61,7 +61,11 @@ impl Preallocator {
                 if error.is_full() {
                     self.shared.set_full(true);
                 } else {
-                    tracing::warn!(%error, cause = ?std::error::Error::source(&error), "failed to prepare a log segment, retrying");
+                    tracing::warn!(
+                        %error,
+                        cause = ?std::error::Error::source(&error),
+                        "failed to prepare a log segment, retrying"
+                    );
                 }
                 Next::Wait
             }
@@ -74,12 +78,19 @@ impl Preallocator {
             self.shared.work.notify_one();
             return Ok(Next::After(Duration::ZERO));
         }
-        let free = self.shared.disk.free_bytes(&options.dir).map_err(|error| LogError::io("measure", &options.dir, error))?;
+
+        let free = self
+            .shared
+            .disk
+            .free_bytes(&options.dir)
+            .map_err(|error| LogError::io("measure", &options.dir, error))?;
         self.shared.stats.free_bytes.store(free, Relaxed);
         self.shared.set_full(free < options.free_bytes_min);
         let Some(mut making) = self.making.take() else {
             let spares = self.shared.segments.totals().spares;
-            if spares < SPARES && free >= options.free_bytes_min.saturating_add(options.segment_bytes) {
+            if spares < SPARES
+                && free >= options.free_bytes_min.saturating_add(options.segment_bytes)
+            {
                 self.making = Some(self.shared.segments.make(options.segment_bytes)?);
                 return Ok(Next::After(Duration::ZERO));
             }
@@ -94,7 +105,9 @@ impl Preallocator {
         } else {
             self.making = Some(making);
         }
-        let nanos = (PIECE as u64 * 1_000_000_000).checked_div(options.zero_rate).unwrap_or(1_000_000_000);
+
+        let nanos =
+            (PIECE as u64 * 1_000_000_000).checked_div(options.zero_rate).unwrap_or(1_000_000_000);
         Ok(Next::After(Duration::from_nanos(nanos)))
     }
 }

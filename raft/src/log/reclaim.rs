@@ -1,7 +1,9 @@
-//! Frees old segments. The writer retires the oldest segment when it contains no live entry, and moves a few live entries that pin it.
+//! Frees old segments. The writer retires the oldest segment when it contains no live entry, and
+//! moves a few live entries that pin it.
 //!
-//! Only durable state counts, so that recovery never looks for an entry whose purge was lost. A segment is retired only when a newer one
-//! has a frame after its checkpoint: only then can damage to that checkpoint be distinguished from a torn tail.
+//! Only durable state counts, so that recovery never looks for an entry whose purge was lost. A
+//! segment is retired only when a newer one has a frame after its checkpoint: only then can damage
+//! to that checkpoint be distinguished from a torn tail.
 
 use super::format::{self, ENTRIES_HEADER, ENTRY_HEADER, FrameKind};
 use super::memory::Slot;
@@ -35,15 +37,22 @@ impl Writer {
         if retired {
             self.shared.preallocate.notify_one();
         }
+
         let bytes = segments.totals().live_bytes;
         let over = bytes > self.shared.options.reclaim_bytes;
         self.relocation = over;
         let oldest = segments.oldest().filter(|oldest| over && *oldest != self.active.number);
-        let pins = |segment: u64| self.groups.iter().filter(move |(_, durable)| durable.extents().any(|extent| extent.segment == segment));
-        *self.shared.pinning.lock() = oldest.into_iter().flat_map(pins).map(|(group, _)| *group).collect();
+        let pins = |segment: u64| {
+            self.groups.iter().filter(move |(_, durable)| {
+                durable.extents().any(|extent| extent.segment == segment)
+            })
+        };
+        *self.shared.pinning.lock() =
+            oldest.into_iter().flat_map(pins).map(|(group, _)| *group).collect();
     }
 
-    /// Size of a segment's live entries in bytes, including their headers, so that it is 0 only if there are none.
+    /// Size of a segment's live entries in bytes, including their headers, so that it is 0 only if
+    /// there are none.
     fn live_bytes(&self, segment: u64) -> u64 {
         let extents = self.groups.values().flat_map(|durable| durable.extents());
         extents
@@ -52,11 +61,12 @@ impl Writer {
             .sum()
     }
 
-    /// Moves one frame of live entries from the oldest segment to the head, if that is due and worthwhile. True if it did.
+    /// Moves one frame of live entries from the oldest segment to the head, if that is due and
+    /// worthwhile. True if it did.
     ///
-    /// Due: the log exceeds the limit by a quarter, and by at least one segment, so groups had time to take snapshots. Worthwhile: at most
-    /// half of the segment is live, or all live entries together take at most half of the limit. So moving costs at most as much as it
-    /// frees.
+    /// Due: the log exceeds the limit by a quarter, and by at least one segment, so groups had time
+    /// to take snapshots. Worthwhile: at most half of the segment is live, or all live entries
+    /// together take at most half of the limit. So moving costs at most as much as it frees.
     pub(super) fn relocate(&mut self) -> Result<bool, LogError> {
         if !std::mem::take(&mut self.relocation) {
             return Ok(false);
@@ -64,13 +74,23 @@ impl Writer {
         let options = &self.shared.options;
         let bytes = self.shared.segments.totals().live_bytes;
         let slack = (options.reclaim_bytes / 4).max(options.segment_bytes);
-        let Some(oldest) = self.shared.segments.oldest().filter(|oldest| *oldest != self.active.number) else { return Ok(false) };
+        let Some(oldest) =
+            self.shared.segments.oldest().filter(|oldest| *oldest != self.active.number)
+        else {
+            return Ok(false);
+        };
         let size = self.shared.segments.get(oldest).map_or(0, |segment| segment.bytes);
-        let alive: u64 = self.groups.values().flat_map(|durable| durable.extents()).map(|extent| extent.bytes).sum();
+        let alive: u64 = self
+            .groups
+            .values()
+            .flat_map(|durable| durable.extents())
+            .map(|extent| extent.bytes)
+            .sum();
         let helps = self.live_bytes(oldest) <= size / 2 || alive <= options.reclaim_bytes / 2;
         if bytes <= options.reclaim_bytes + slack || !helps {
             return Ok(false);
         }
+
         let moves = self.gather(oldest);
         if moves.is_empty() {
             return Ok(false);
@@ -88,23 +108,36 @@ impl Writer {
         for (group, durable) in &self.groups {
             let cell = self.shared.cell(*group);
             for extent in durable.extents().filter(|extent| extent.segment == segment) {
-                let mut places = cell.memory.lock().locations_in(segment, extent.first, extent.last);
+                let mut places =
+                    cell.memory.lock().locations_in(segment, extent.first, extent.last);
                 let fits = places.iter().take_while(|(_, place)| {
                     bytes += place.length() + ENTRY_HEADER;
-                    bytes <= bytes_max || (moves.is_empty() && bytes == place.length() + ENTRY_HEADER)
+                    bytes <= bytes_max
+                        || (moves.is_empty() && bytes == place.length() + ENTRY_HEADER)
                 });
                 let count = fits.count();
                 places.truncate(count);
                 let entries = match read_locations(&self.shared, *group, &places) {
                     Ok(entries) => entries,
                     Err(UnreadableEntry { index, error, .. }) => {
-                        tracing::error!(%error, group, index, "failed to move an old log entry, keeping its segment");
+                        tracing::error!(
+                            %error,
+                            group,
+                            index,
+                            "failed to move an old log entry, keeping its segment"
+                        );
                         continue;
                     }
                 };
                 let mut at = 0;
-                for run in entries.chunk_by(|a, b| (a.id.term, a.id.node, a.id.index + 1) == (b.id.term, b.id.node, b.id.index)) {
-                    moves.push(Move { group: *group, entries: run.to_vec(), places: places[at..at + run.len()].to_vec() });
+                for run in entries.chunk_by(|a, b| {
+                    (a.id.term, a.id.node, a.id.index + 1) == (b.id.term, b.id.node, b.id.index)
+                }) {
+                    moves.push(Move {
+                        group: *group,
+                        entries: run.to_vec(),
+                        places: places[at..at + run.len()].to_vec(),
+                    });
                     at += run.len();
                 }
                 if bytes > bytes_max {
@@ -132,7 +165,11 @@ impl Writer {
             let cell = self.shared.cell(*group);
             let mut memory = cell.memory.lock();
             for (entry, (_, old)) in entries.iter().zip(places) {
-                memory.replace(entry.id.index, *old, Slot::on_disk(segment, at, entry.payload.len()));
+                memory.replace(
+                    entry.id.index,
+                    *old,
+                    Slot::on_disk(segment, at, entry.payload.len()),
+                );
                 at += (ENTRY_HEADER + entry.payload.len()) as u64;
             }
             add(&self.shared.stats.moved_entries, entries.len() as u64);

@@ -1,4 +1,5 @@
-//! Term and node of a group's entries. They rarely change, so they are stored as runs instead of per entry.
+//! Term and node of a group's entries. They rarely change, so they are stored as runs instead of
+//! per entry.
 
 use std::collections::VecDeque;
 
@@ -22,7 +23,10 @@ impl Runs {
     /// The id of the entry at `index`, which must be in the owner's range.
     pub fn id(&self, index: u64) -> EntryId {
         let after = self.starts.partition_point(|start| start.index <= index);
-        let start = after.checked_sub(1).and_then(|at| self.starts.get(at)).expect("the index is in the range of the runs");
+        let start = after
+            .checked_sub(1)
+            .and_then(|at| self.starts.get(at))
+            .expect("the index is in the range of the runs");
         EntryId { index, ..*start }
     }
 

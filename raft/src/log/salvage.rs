@@ -1,5 +1,5 @@
-//! Reads the intact entries of a stopped node's log, even if the log is damaged. `rescue` merges several such logs. Nothing is written, and
-//! frames that do not verify are skipped.
+//! Reads the intact entries of a stopped node's log, even if the log is damaged. `rescue` merges
+//! several such logs. Nothing is written, and frames that do not verify are skipped.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -13,8 +13,9 @@ use super::shared::Shared;
 use super::types::{Entry, EntryId, LogError, LogOptions};
 use crate::disk::Disk;
 
-/// The entries that can be read. The node may have removed some of them later: of two entries with one index, the one of the later leader
-/// is valid, and entries of earlier leaders that follow it are not.
+/// The entries that can be read. The node may have removed some of them later: of two entries with
+/// one index, the one of the later leader is valid, and entries of earlier leaders that follow it
+/// are not.
 pub struct Salvage {
     shared: Shared,
     groups: BTreeMap<u32, BTreeMap<u64, EntryLocation>>,
@@ -43,7 +44,8 @@ impl Salvage {
             if let Some((header, body)) = window.frame(at)? {
                 for record in format::records(body).unwrap_or_default() {
                     if let Record::Entries { group, first, count, start, .. } = record {
-                        let found = locations(body, start, count, number, at, first).unwrap_or_default();
+                        let found =
+                            locations(body, start, count, number, at, first).unwrap_or_default();
                         self.keep(group, first.index, &found);
                     }
                 }
@@ -59,7 +61,8 @@ impl Salvage {
     fn keep(&mut self, group: u32, first: u64, found: &[EntryLocation]) {
         let known = self.groups.entry(group).or_default();
         for (index, place) in (first..).zip(found) {
-            let is_older = |known: &EntryLocation| (place.term, place.node) < (known.term, known.node);
+            let is_older =
+                |known: &EntryLocation| (place.term, place.node) < (known.term, known.node);
             if !known.get(&index).is_some_and(is_older) {
                 known.insert(index, *place);
             }
@@ -81,11 +84,17 @@ impl Salvage {
         self.groups.get(&group).and_then(|known| known.keys().next_back().copied()).unwrap_or(0)
     }
 
-    /// Reads consecutive entries of the range, as many as fit into `bytes_max`, but at least the first one.
+    /// Reads consecutive entries of the range, as many as fit into `bytes_max`, but at least the
+    /// first one.
     ///
     /// # Errors
     /// `Damaged` if the bytes have changed since the log was opened, or `Io`.
-    pub fn read(&self, group: u32, range: std::ops::Range<u64>, bytes_max: usize) -> Result<Vec<Entry>, LogError> {
+    pub fn read(
+        &self,
+        group: u32,
+        range: std::ops::Range<u64>,
+        bytes_max: usize,
+    ) -> Result<Vec<Entry>, LogError> {
         let Some(known) = self.groups.get(&group) else { return Ok(Vec::new()) };
         let mut bytes = 0;
         let mut next = range.start;

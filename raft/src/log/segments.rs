@@ -1,7 +1,9 @@
-//! The files of the log: live segments by number, spares for new segments, and retired segments that wait to be recycled.
+//! The files of the log: live segments by number, spares for new segments, and retired segments
+//! that wait to be recycled.
 //!
-//! A name is synced before its file is used: a spare is complete and synced before it gets its name, and a segment is written to only after
-//! `sync_names`. Segments are retired one at a time, the oldest first, so that a crash never leaves a gap in the numbers.
+//! A name is synced before its file is used: a spare is complete and synced before it gets its
+//! name, and a segment is written to only after `sync_names`. Segments are retired one at a time,
+//! the oldest first, so that a crash never leaves a gap in the numbers.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::io;
@@ -62,9 +64,11 @@ impl Segments {
         self.dir.join(format!("{number:016x}.log"))
     }
 
-    /// Scans the directory, deletes incomplete files, and returns the segments by number. Does not read their contents.
+    /// Scans the directory, deletes incomplete files, and returns the segments by number. Does not
+    /// read their contents.
     pub fn scan(&self, spare_bytes: u64) -> Result<BTreeMap<u64, Segment>, LogError> {
-        let names = self.disk.list(&self.dir).map_err(|error| LogError::io("list", &self.dir, error))?;
+        let names =
+            self.disk.list(&self.dir).map_err(|error| LogError::io("list", &self.dir, error))?;
         let mut inner = self.inner.lock();
         for name in names {
             let path = self.dir.join(&name);
@@ -76,7 +80,9 @@ impl Segments {
                 if segment.bytes == spare_bytes && inner.spares.len() < SPARES_MAX {
                     inner.spares.push(Spare { path, segment });
                 } else {
-                    self.disk.remove(&path).map_err(|error| LogError::io("remove", &path, error))?;
+                    self.disk
+                        .remove(&path)
+                        .map_err(|error| LogError::io("remove", &path, error))?;
                 }
             } else if let Some(number) = number(&name, "") {
                 let segment = self.open(&path)?;
@@ -88,16 +94,21 @@ impl Segments {
 
     /// The live segments, for read-only access: nothing is deleted.
     pub fn list_read_only(&self) -> Result<BTreeMap<u64, Segment>, LogError> {
-        let names = self.disk.list(&self.dir).map_err(|error| LogError::io("list", &self.dir, error))?;
-        let live: Result<BTreeMap<u64, Segment>, LogError> =
-            names.iter().filter_map(|name| number(name, "")).map(|number| Ok((number, self.open(&self.path(number))?))).collect();
+        let names =
+            self.disk.list(&self.dir).map_err(|error| LogError::io("list", &self.dir, error))?;
+        let live: Result<BTreeMap<u64, Segment>, LogError> = names
+            .iter()
+            .filter_map(|name| number(name, ""))
+            .map(|number| Ok((number, self.open(&self.path(number))?)))
+            .collect();
         let live = live?;
         self.inner.lock().live.clone_from(&live);
         Ok(live)
     }
 
     fn open(&self, path: &Path) -> Result<Segment, LogError> {
-        let file: Arc<dyn DiskFile> = Arc::from(self.disk.open(path).map_err(|error| LogError::io("open", path, error))?);
+        let file: Arc<dyn DiskFile> =
+            Arc::from(self.disk.open(path).map_err(|error| LogError::io("open", path, error))?);
         let bytes = file.size().map_err(|error| LogError::io("measure", path, error))?;
         Ok(Segment { file, bytes })
     }
@@ -129,9 +140,15 @@ impl Segments {
         self.sync_names()
     }
 
-    /// Adds a live segment with this number: a spare of at least `bytes_min`, or else a new file of `short_bytes` (or `bytes_min`, if that
-    /// is more). Its name is durable only after `sync_names`.
-    pub fn start(&self, number: u64, bytes_min: u64, short_bytes: u64) -> Result<Segment, LogError> {
+    /// Adds a live segment with this number: a spare of at least `bytes_min`, or else a new file of
+    /// `short_bytes` (or `bytes_min`, if that is more). Its name is durable only after
+    /// `sync_names`.
+    pub fn start(
+        &self,
+        number: u64,
+        bytes_min: u64,
+        short_bytes: u64,
+    ) -> Result<Segment, LogError> {
         let path = self.path(number);
         while let Some(spare) = self.take_spare(bytes_min) {
             match self.disk.rename(&spare.path, &path) {
@@ -146,6 +163,7 @@ impl Segments {
                 }
             }
         }
+
         let mut making = self.make(short_bytes.max(bytes_min.next_multiple_of(4096)))?;
         while !making.step()? {}
         let segment = making.finish(&path)?;
@@ -177,7 +195,8 @@ impl Segments {
         }
     }
 
-    /// Turns one retired segment into a spare, or deletes it if it has another size or there are enough spares. False if there is none.
+    /// Turns one retired segment into a spare, or deletes it if it has another size or there are
+    /// enough spares. False if there is none.
     pub fn recycle(&self, spare_bytes: u64) -> Result<bool, LogError> {
         let (number, segment, keep, spare_path) = {
             let mut inner = self.inner.lock();
@@ -189,7 +208,9 @@ impl Segments {
         let path = self.path(number);
         let act = if keep { self.disk.rename(&path, &spare_path) } else { self.disk.remove(&path) };
         match act {
-            Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(LogError::io("recycle", &path, error)),
+            Err(error) if error.kind() != io::ErrorKind::NotFound => {
+                return Err(LogError::io("recycle", &path, error));
+            }
             _ => {}
         }
         self.sync_names()?;
@@ -210,7 +231,13 @@ impl Segments {
     pub fn make(&self, bytes: u64) -> Result<PendingSegment, LogError> {
         let path = self.spare_path(&mut self.inner.lock()).with_extension("tmp");
         let file = self.disk.create(&path).map_err(|error| LogError::io("create", &path, error))?;
-        Ok(PendingSegment { disk: Arc::clone(&self.disk), path, file: Some(file), written: 0, bytes })
+        Ok(PendingSegment {
+            disk: Arc::clone(&self.disk),
+            path,
+            file: Some(file),
+            written: 0,
+            bytes,
+        })
     }
 
     /// Completes a file of zeros and adds it as a spare.
@@ -233,12 +260,13 @@ pub(super) struct PendingSegment {
 }
 
 impl PendingSegment {
-    /// Writes the next piece. True when the file is complete. Every eighth piece is synced, so that the kernel never has much to write at
-    /// once.
+    /// Writes the next piece. True when the file is complete. Every eighth piece is synced, so that
+    /// the kernel never has much to write at once.
     pub fn step(&mut self) -> Result<bool, LogError> {
         let Some(file) = &self.file else { return Ok(true) };
         let piece = (self.bytes - self.written).min(PIECE as u64);
-        file.write_at(self.written, &vec![0; piece as usize]).map_err(|error| LogError::io("write zeros to", &self.path, error))?;
+        file.write_at(self.written, &vec![0; piece as usize])
+            .map_err(|error| LogError::io("write zeros to", &self.path, error))?;
         self.written += piece;
         if self.written.is_multiple_of(8 * PIECE as u64) {
             file.sync_data().map_err(|error| LogError::io("sync", &self.path, error))?;
@@ -254,7 +282,9 @@ impl PendingSegment {
     fn finish(mut self, path: &Path) -> Result<Segment, LogError> {
         let file = self.file.as_ref().expect("a file is finished once");
         file.sync_all().map_err(|error| LogError::io("sync", &self.path, error))?;
-        self.disk.rename(&self.path, path).map_err(|error| LogError::io("rename", &self.path, error))?;
+        self.disk
+            .rename(&self.path, path)
+            .map_err(|error| LogError::io("rename", &self.path, error))?;
         let file = self.file.take().expect("a file is finished once");
         Ok(Segment { file: Arc::from(file), bytes: self.bytes })
     }
@@ -265,7 +295,11 @@ impl Drop for PendingSegment {
         if self.file.is_some()
             && let Err(error) = self.disk.remove(&self.path)
         {
-            tracing::debug!(%error, path = %self.path.display(), "failed to remove an incomplete segment; the next start removes it");
+            tracing::debug!(
+                %error,
+                path = %self.path.display(),
+                "failed to remove an incomplete segment; the next start removes it"
+            );
         }
     }
 }

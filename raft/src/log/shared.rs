@@ -1,5 +1,5 @@
-//! State shared by the handles, the writer and the preallocator of a log: the groups in memory, the queue to the writer, the files and the
-//! counters.
+//! State shared by the handles, the writer and the preallocator of a log: the groups in memory, the
+//! queue to the writer, the files and the counters.
 //!
 //! Locks are taken in the order group, queue; none is held during I/O or while a callback runs.
 
@@ -56,9 +56,13 @@ pub(super) enum OpKind {
 }
 
 impl Op {
-    /// Whether the operation may be held back until there is something else to write: it has no callback.
+    /// Whether the operation may be held back until there is something else to write: it has no
+    /// callback.
     pub fn can_wait(&self) -> bool {
-        matches!(self.kind, OpKind::Truncate { .. } | OpKind::Purge { .. } | OpKind::Committed { .. })
+        matches!(
+            self.kind,
+            OpKind::Truncate { .. } | OpKind::Purge { .. } | OpKind::Committed { .. }
+        )
     }
 
     /// The callback, if there is one.
@@ -72,7 +76,9 @@ impl Op {
 
     fn bytes(&self) -> usize {
         match &self.kind {
-            OpKind::Entries { entries, .. } => entries.iter().map(|entry| entry.payload.len() + OP_BYTES).sum(),
+            OpKind::Entries { entries, .. } => {
+                entries.iter().map(|entry| entry.payload.len() + OP_BYTES).sum()
+            }
             _ => OP_BYTES,
         }
     }
@@ -165,7 +171,9 @@ impl Shared {
         if let Some(cell) = self.groups.read().get(&group) {
             return Arc::clone(cell);
         }
-        Arc::clone(self.groups.write().entry(group).or_insert_with(|| cell(group, Memory::default())))
+        Arc::clone(
+            self.groups.write().entry(group).or_insert_with(|| cell(group, Memory::default())),
+        )
     }
 
     /// Sets the groups that recovery found.
@@ -226,8 +234,8 @@ impl Shared {
         taken
     }
 
-    /// Refuses all further operations. With `drain`, this replaces an earlier reason, and the queued operations are returned. Otherwise the
-    /// writer still writes them.
+    /// Refuses all further operations. With `drain`, this replaces an earlier reason, and the
+    /// queued operations are returned. Otherwise the writer still writes them.
     pub fn close_with(&self, why: LogError, drain: bool) -> VecDeque<Op> {
         let mut queue = self.queue.lock();
         if queue.shut.is_none() || drain {
@@ -246,7 +254,11 @@ impl Shared {
     /// Sets whether the disk is too full for new entries.
     pub fn set_full(&self, full: bool) {
         if self.full.swap(full, Relaxed) != full {
-            tracing::warn!(full, dir = %self.options.dir.display(), "log disk changed between full and writable");
+            tracing::warn!(
+                full,
+                dir = %self.options.dir.display(),
+                "log disk changed between full and writable"
+            );
         }
     }
 

@@ -12,7 +12,11 @@ pub trait Spawn {
     ///
     /// # Errors
     /// If the loop could not be started.
-    fn spawn(&self, name: &'static str, work: Pin<Box<dyn Future<Output = ()> + Send>>) -> io::Result<()>;
+    fn spawn(
+        &self,
+        name: &'static str,
+        work: Pin<Box<dyn Future<Output = ()> + Send>>,
+    ) -> io::Result<()>;
 }
 
 /// One thread per loop: an fdatasync must not delay anything else.
@@ -20,9 +24,15 @@ pub trait Spawn {
 pub struct Threads;
 
 impl Spawn for Threads {
-    fn spawn(&self, name: &'static str, work: Pin<Box<dyn Future<Output = ()> + Send>>) -> io::Result<()> {
+    fn spawn(
+        &self,
+        name: &'static str,
+        work: Pin<Box<dyn Future<Output = ()> + Send>>,
+    ) -> io::Result<()> {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build()?;
-        thread::Builder::new().name(name.into()).spawn(move || runtime.block_on(critical::task(work)))?;
+        thread::Builder::new()
+            .name(name.into())
+            .spawn(move || runtime.block_on(critical::task(work)))?;
         Ok(())
     }
 }

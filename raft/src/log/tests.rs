@@ -1,8 +1,10 @@
 //! Tests of the log on the simulated disk, and of its threads on the real one.
 //!
-//! Each guarantee in `log.rs` has a test: `crash` cuts the power at every operation of a random workload, `damage` changes every byte
-//! of a log (only a change in the very last frame can go unnoticed, because it looks like a torn tail; after a clean close, that frame is
-//! empty), `full` fills the disk, `reclaim` tests the reuse of old segments, and `model` compares the log with a simple map.
+//! Each guarantee in `log.rs` has a test: `crash` cuts the power at every operation of a random
+//! workload, `damage` changes every byte of a log (only a change in the very last frame can go
+//! unnoticed, because it looks like a torn tail; after a clean close, that frame is empty), `full`
+//! fills the disk, `reclaim` tests the reuse of old segments, and `model` compares the log with a
+//! simple map.
 
 mod basics;
 mod crash;
@@ -38,7 +40,13 @@ struct TestLog {
 
 /// Small segments, so that tests see many of them.
 fn options() -> LogOptions {
-    LogOptions { segment_bytes: 16 << 10, short_segment_bytes: 16 << 10, free_bytes_min: 0, memory_bytes: 1 << 10, ..LogOptions::new(DIR) }
+    LogOptions {
+        segment_bytes: 16 << 10,
+        short_segment_bytes: 16 << 10,
+        free_bytes_min: 0,
+        memory_bytes: 1 << 10,
+        ..LogOptions::new(DIR)
+    }
 }
 
 impl TestLog {
@@ -49,7 +57,10 @@ impl TestLog {
     fn open(disk: &SimDisk, options: LogOptions) -> Result<Self, LogError> {
         let fatal = Arc::new(Mutex::new(Vec::new()));
         let seen = Arc::clone(&fatal);
-        let options = LogOptions { on_fatal: Arc::new(move |error| seen.lock().push(error.to_string())), ..options };
+        let options = LogOptions {
+            on_fatal: Arc::new(move |error| seen.lock().push(error.to_string())),
+            ..options
+        };
         let (log, writer, preallocator) = Log::open_parts(Arc::new(disk.clone()), options)?;
         Ok(Self { disk: disk.clone(), log, writer, preallocator, fatal })
     }
@@ -112,7 +123,12 @@ impl<T: Clone + Send + 'static> Acks<T> {
     }
 
     fn ok(&self) -> Vec<T> {
-        self.seen.lock().iter().filter(|(_, result)| result.is_ok()).map(|(what, _)| what.clone()).collect()
+        self.seen
+            .lock()
+            .iter()
+            .filter(|(_, result)| result.is_ok())
+            .map(|(what, _)| what.clone())
+            .collect()
     }
 
     fn errors(&self) -> Vec<LogError> {
@@ -150,5 +166,9 @@ fn read_all(group: &GroupLog) -> Vec<Entry> {
 
 fn segment_paths(disk: &SimDisk) -> Vec<PathBuf> {
     let names = disk.list(Path::new(DIR)).unwrap();
-    names.into_iter().filter(|name| name.ends_with(".log") && !name.starts_with("spare")).map(|name| Path::new(DIR).join(name)).collect()
+    names
+        .into_iter()
+        .filter(|name| name.ends_with(".log") && !name.starts_with("spare"))
+        .map(|name| Path::new(DIR).join(name))
+        .collect()
 }

@@ -10,7 +10,8 @@ use bytes::Bytes;
 
 use crate::histogram::Durations;
 
-/// The id of an entry, unique within its group: two entries with the same id contain the same bytes.
+/// The id of an entry, unique within its group: two entries with the same id contain the same
+/// bytes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct EntryId {
     /// Term of the leader that created the entry.
@@ -25,7 +26,8 @@ pub struct EntryId {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
     pub id: EntryId,
-    /// Opaque to the log. A recent entry keeps this buffer, so a slice of a larger buffer keeps that alive.
+    /// Opaque to the log. A recent entry keeps this buffer, so a slice of a larger buffer keeps
+    /// that alive.
     pub payload: Bytes,
 }
 
@@ -53,11 +55,12 @@ pub struct GroupState {
     pub committed: Option<EntryId>,
 }
 
-/// Called exactly once: on the log's thread, or at once on the caller's thread if the call is refused. It must be fast and must not block.
-/// It may call any method of the log.
+/// Called exactly once: on the log's thread, or at once on the caller's thread if the call is
+/// refused. It must be fast and must not block. It may call any method of the log.
 pub type Done = Box<dyn FnOnce(Result<(), LogError>) + Send>;
 
-/// Called when it is unknown what is on the disk. The default logs the error and aborts the process.
+/// Called when it is unknown what is on the disk. The default logs the error and aborts the
+/// process.
 pub type OnFatal = Arc<dyn Fn(&LogError) + Send + Sync>;
 
 /// Default of [`LogOptions::free_bytes_min`].
@@ -68,29 +71,37 @@ pub const FREE_BYTES_MIN: u64 = 256 << 20;
 pub struct LogOptions {
     /// Directory of the segments. Nothing else may write to it.
     pub dir: PathBuf,
-    /// Size of a segment, default 64 MiB, between 4 KiB and 2 GiB. An entry may be at most a quarter of it. Segments of another size are
-    /// read but not reused.
+    /// Size of a segment, default 64 MiB, between 4 KiB and 2 GiB. An entry may be at most a
+    /// quarter of it. Segments of another size are read but not reused.
     pub segment_bytes: u64,
-    /// Size of the segments that are created on demand: the very first one, and those needed before a spare is ready. Default 4 MiB.
+    /// Size of the segments that are created on demand: the very first one, and those needed before
+    /// a spare is ready. Default 4 MiB.
     pub short_segment_bytes: u64,
-    /// Maximum size of a frame (one write, one fdatasync), default 4 MiB, limited to a quarter of `segment_bytes`.
+    /// Maximum size of a frame (one write, one fdatasync), default 4 MiB, limited to a quarter of
+    /// `segment_bytes`.
     pub frame_bytes: usize,
-    /// `writable` is false while more payload bytes than this are queued, default 64 MiB. Appends are still accepted, because consensus
-    /// relies on them.
+    /// `writable` is false while more payload bytes than this are queued, default 64 MiB. Appends
+    /// are still accepted, because consensus relies on them.
     pub queue_bytes: usize,
-    /// Payload bytes of recent entries that each group keeps in memory, default 8 MiB. Entries that are not written yet are always kept.
+    /// Payload bytes of recent entries that each group keeps in memory, default 8 MiB. Entries that
+    /// are not written yet are always kept.
     pub memory_bytes: usize,
-    /// While the live segments are larger than this, `pinning_groups` names the groups that pin the oldest one, default 1 GiB.
+    /// While the live segments are larger than this, `pinning_groups` names the groups that pin the
+    /// oldest one, default 1 GiB.
     pub reclaim_bytes: u64,
     /// `writable` is false while less than this is free on the file system, default 256 MiB.
     pub free_bytes_min: u64,
-    /// Bytes per second at which spare segments are zeroed, in pieces of 1 MiB, default 200 MB. Zero means one piece per second.
+    /// Bytes per second at which spare segments are zeroed, in pieces of 1 MiB, default 200 MB.
+    /// Zero means one piece per second.
     pub zero_rate: u64,
-    /// How long a truncation, purge or committed index is held back for the next write before it is written on its own, default 200 ms.
+    /// How long a truncation, purge or committed index is held back for the next write before it is
+    /// written on its own, default 200 ms.
     pub held: Duration,
-    /// `writable` is false while the disk has not completed a write or its sync for this long, default 10 s.
+    /// `writable` is false while the disk has not completed a write or its sync for this long,
+    /// default 10 s.
     pub stalled_after: Duration,
-    /// How often free space is checked, and how long a write waits before it is retried on a full disk, default 250 ms.
+    /// How often free space is checked, and how long a write waits before it is retried on a full
+    /// disk, default 250 ms.
     pub space_check: Duration,
     /// Called after a failed write or fdatasync.
     pub on_fatal: OnFatal,
@@ -167,8 +178,9 @@ pub enum LogError {
     },
     /// Durable bytes are missing or changed. Nothing was changed on the disk.
     #[error(
-        "log damaged in segment {segment} at byte {offset}: {detail}; groups with state here: {groups:?}. The node must not continue with \
-         an incomplete log, because it may have forgotten a vote: restore the undamaged file, or replace the node with `boxoffice cluster \
+        "log damaged in segment {segment} at byte {offset}: {detail}; groups with state here: \
+         {groups:?}. The node must not continue with an incomplete log, because it may have \
+         forgotten a vote: restore the undamaged file, or replace the node with `boxoffice cluster \
          remove` and `boxoffice cluster add`"
     )]
     Damaged {
@@ -195,7 +207,8 @@ pub enum LogError {
     /// Another process (or another handle) has this log open.
     #[error("the log in {} is in use", dir.display())]
     InUse { dir: PathBuf },
-    /// The log stopped after a failed write or fdatasync. It is unknown whether this operation took effect.
+    /// The log stopped after a failed write or fdatasync. It is unknown whether this operation took
+    /// effect.
     #[error("the log has stopped: {reason}")]
     Failed {
         /// The first error.

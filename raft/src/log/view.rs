@@ -1,5 +1,5 @@
-//! Read-only access to the log of a stopped node. Nothing is written, truncated or repaired. As at a start, a damaged log is refused and a
-//! torn tail is ignored.
+//! Read-only access to the log of a stopped node. Nothing is written, truncated or repaired. As at
+//! a start, a damaged log is refused and a torn tail is ignored.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -24,7 +24,9 @@ impl LogView {
     /// `InUse` while the node is running, `Damaged` as at a start, or `Io`.
     pub fn open(disk: Arc<dyn Disk>, dir: &Path) -> Result<Self, LogError> {
         let shared = Shared::new(disk, LogOptions::new(dir))?;
-        let groups = recovery::recover(&shared.segments.list_read_only()?)?.map(|recovered| recovered.groups).unwrap_or_default();
+        let groups = recovery::recover(&shared.segments.list_read_only()?)?
+            .map(|recovered| recovered.groups)
+            .unwrap_or_default();
         Ok(Self { shared, groups })
     }
 
@@ -36,15 +38,26 @@ impl LogView {
     /// The state of a group; empty if the log does not know the group.
     pub fn state(&self, group: u32) -> GroupState {
         let Some(known) = self.groups.get(&group) else { return GroupState::default() };
-        GroupState { vote: known.vote, purged: known.purged, last: known.last(), committed: known.committed }
+        GroupState {
+            vote: known.vote,
+            purged: known.purged,
+            last: known.last(),
+            committed: known.committed,
+        }
     }
 
-    /// Reads entries of a group in order, starting at `from` or at the first that is not purged: at most `count`, and about `bytes_max`
-    /// bytes, but at least one if there is any.
+    /// Reads entries of a group in order, starting at `from` or at the first that is not purged: at
+    /// most `count`, and about `bytes_max` bytes, but at least one if there is any.
     ///
     /// # Errors
     /// `Damaged` if the bytes are not the ones that were written, `Io` if they cannot be read.
-    pub fn read(&self, group: u32, from: u64, count: usize, bytes_max: usize) -> Result<Vec<Entry>, LogError> {
+    pub fn read(
+        &self,
+        group: u32,
+        from: u64,
+        count: usize,
+        bytes_max: usize,
+    ) -> Result<Vec<Entry>, LogError> {
         let Some(known) = self.groups.get(&group) else { return Ok(Vec::new()) };
         let mut bytes = 0;
         let fits = |place: &(_, super::memory::Slot)| {

@@ -1,8 +1,10 @@
-//! The writer takes the queued operations of all groups, writes them as one frame, syncs once, and then calls all callbacks.
+//! The writer takes the queued operations of all groups, writes them as one frame, syncs once, and
+//! then calls all callbacks.
 //!
-//! Invariants: at most one frame is not synced at any time, because a frame is written only after the sync of the previous one. This lets
-//! recovery distinguish a torn tail from damage. Purges, truncations and committed indexes alone do not cause a frame. They are held back,
-//! merged to at most one of each per group, until something else is written or `LogOptions::held` has passed.
+//! Invariants: at most one frame is not synced at any time, because a frame is written only after
+//! the sync of the previous one. This lets recovery distinguish a torn tail from damage. Purges,
+//! truncations and committed indexes alone do not cause a frame. They are held back, merged to at
+//! most one of each per group, until something else is written or `LogOptions::held` has passed.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -72,12 +74,29 @@ pub(super) enum Step {
 
 impl Writer {
     /// A writer that continues at the end of `active`.
-    pub fn new(shared: Arc<Shared>, groups: DurableGroups, active: ActiveSegment, sequence: u64) -> Self {
+    pub fn new(
+        shared: Arc<Shared>,
+        groups: DurableGroups,
+        active: ActiveSegment,
+        sequence: u64,
+    ) -> Self {
         let batch = VecDeque::new();
         let held = BTreeMap::new();
         let builder = FrameBuilder::default();
         let running = shared.loop_guard();
-        Self { shared, groups, active, next: None, sequence, batch, held, builder, relocation: true, stopped: false, _running: running }
+        Self {
+            shared,
+            groups,
+            active,
+            next: None,
+            sequence,
+            batch,
+            held,
+            builder,
+            relocation: true,
+            stopped: false,
+            _running: running,
+        }
     }
 
     /// Runs until the log is closed.
@@ -90,7 +109,11 @@ impl Writer {
             match step {
                 Step::Worked => tokio::task::yield_now().await,
                 Step::Idle { held: false } => shared.work.notified().await,
-                Step::Idle { held: true } => flush = tokio::time::timeout(shared.options.held, shared.work.notified()).await.is_err(),
+                Step::Idle { held: true } => {
+                    flush = tokio::time::timeout(shared.options.held, shared.work.notified())
+                        .await
+                        .is_err()
+                }
                 Step::Blocked => tokio::time::sleep(shared.options.space_check).await,
                 Step::Stopped => break,
             }
@@ -118,6 +141,7 @@ impl Writer {
             Ok(()) => self.commit(),
             Err(error) => return self.handle_write_error(error, closing),
         }
+
         // Also here, because a busy log is never idle.
         match self.relocate() {
             Ok(_) => Step::Worked,
@@ -154,12 +178,15 @@ impl Writer {
             return Step::Blocked;
         }
         self.stopped = true;
-        let cause = std::error::Error::source(&error).map(|source| format!(": {source}")).unwrap_or_default();
+        let cause = std::error::Error::source(&error)
+            .map(|source| format!(": {source}"))
+            .unwrap_or_default();
         let failed = LogError::Failed { reason: format!("{error}{cause}") };
         let queued = self.shared.close_with(failed.clone(), true);
         if !error.is_full() {
             (self.shared.options.on_fatal)(&failed);
         }
+
         for done in self.batch.drain(..).chain(queued).filter_map(Op::into_done) {
             done(Err(failed.clone()));
         }
@@ -172,7 +199,13 @@ impl Writer {
             return;
         }
         for Op { cell, kind } in self.batch.drain(..) {
-            let new = || HeldChanges { cell: Arc::clone(&cell), committed_before: None, truncate: None, purge: None, committed: None };
+            let new = || HeldChanges {
+                cell: Arc::clone(&cell),
+                committed_before: None,
+                truncate: None,
+                purge: None,
+                committed: None,
+            };
             let held = self.held.entry(cell.group).or_insert_with(new);
             match kind {
                 OpKind::Truncate { from } => {
@@ -188,7 +221,8 @@ impl Writer {
 
     /// Writes the held changes and the batch as one frame.
     fn write(&mut self) -> Result<(), LogError> {
-        // The held changes come before the batch, so both become one list of operations. After a failure, the whole list is tried again.
+        // The held changes come before the batch, so both become one list of operations. After a
+        // failure, the whole list is tried again.
         let held = std::mem::take(&mut self.held);
         let mut ops: VecDeque<Op> = held.into_values().flat_map(HeldChanges::into_ops).collect();
         ops.append(&mut self.batch);
@@ -221,7 +255,8 @@ impl Writer {
         let options = &self.shared.options;
         if self.next.is_none() {
             let bytes_min = self.checkpoint_bytes() + bytes + ALIGN;
-            let segment = self.shared.segments.start(number, bytes_min, options.short_segment_bytes)?;
+            let segment =
+                self.shared.segments.start(number, bytes_min, options.short_segment_bytes)?;
             if segment.bytes != options.segment_bytes {
                 add(&self.shared.stats.zero_bytes, segment.bytes);
             }
@@ -258,9 +293,13 @@ impl Writer {
         format::frame_bytes(self.groups.len() * format::CHECKPOINT_RECORD)
     }
 
-    /// Writes an empty frame, if it fits. If the frame before it is damaged later, that can no longer be mistaken for a torn tail.
+    /// Writes an empty frame, if it fits. If the frame before it is damaged later, that can no
+    /// longer be mistaken for a torn tail.
     pub(super) fn mark(&mut self) -> Result<(), LogError> {
-        if self.active.frames > 0 && !self.active.sealed && self.active.offset + 2 * ALIGN <= self.active.segment.bytes {
+        if self.active.frames > 0
+            && !self.active.sealed
+            && self.active.offset + 2 * ALIGN <= self.active.segment.bytes
+        {
             self.builder.start(self.active.number);
             self.put(FrameKind::Records)?;
         }
@@ -274,10 +313,18 @@ impl Writer {
         let frame = self.builder.finish(self.sequence, kind);
         let path = || self.shared.segments.path(active.number);
         crash_point!("log.before_write");
-        active.segment.file.write_at(active.offset, frame).map_err(|error| LogError::io("write", &path(), error))?;
+        active
+            .segment
+            .file
+            .write_at(active.offset, frame)
+            .map_err(|error| LogError::io("write", &path(), error))?;
         crash_point!("log.after_write");
         let start = tokio::time::Instant::now();
-        active.segment.file.sync_data().map_err(|error| LogError::io("sync", &path(), as_fatal(error)))?;
+        active
+            .segment
+            .file
+            .sync_data()
+            .map_err(|error| LogError::io("sync", &path(), as_fatal(error)))?;
         stats.fsync.count(start.elapsed());
         crash_point!("log.after_sync");
         add(&stats.frames, 1);
@@ -313,7 +360,8 @@ impl Writer {
         }
     }
 
-    /// Records one operation whose record starts at `offset` in the active segment. True if this may have freed a segment.
+    /// Records one operation whose record starts at `offset` in the active segment. True if this
+    /// may have freed a segment.
     fn record_op(&mut self, op: &Op, offset: u64) -> bool {
         let segment = self.active.number;
         let cell = &op.cell;
@@ -324,6 +372,7 @@ impl Writer {
             self.groups.remove(&cell.group);
             return true;
         }
+
         let durable: &mut Durable = self.groups.entry(cell.group).or_default();
         match &op.kind {
             OpKind::Entries { entries, serial, .. } => {
@@ -360,7 +409,8 @@ impl HeldChanges {
     fn into_ops(self) -> Vec<Op> {
         let truncate = self.truncate.map(|from| OpKind::Truncate { from });
         let purge = self.purge.map(|upto| OpKind::Purge { upto });
-        let [before, committed] = [self.committed_before, self.committed].map(|id| id.map(|id| OpKind::Committed { id }));
+        let [before, committed] =
+            [self.committed_before, self.committed].map(|id| id.map(|id| OpKind::Committed { id }));
         let kinds = [before, truncate, purge, committed];
         kinds.into_iter().flatten().map(|kind| Op { cell: Arc::clone(&self.cell), kind }).collect()
     }

@@ -64,7 +64,9 @@ impl PeerService for Handler {
 
 impl Handler {
     async fn dispatch(&self, request: proto::Request) -> HandlerResult {
-        let Some(body) = request.body else { return Err(refusal(Reason::Other, "unknown kind of request")) };
+        let Some(body) = request.body else {
+            return Err(refusal(Reason::Other, "unknown kind of request"));
+        };
         if let request::Body::Ping(ping) = &body {
             // A node that was away for long may not know the address of the current leader.
             let book = self.peers.book().current();
@@ -78,11 +80,14 @@ impl Handler {
                 introduction: Some(self.peers.introduction()),
                 settings: self.peers.settings().announced(),
                 digests: digests::requested_digests(&self.groups, &ping.compare),
-                knows_caller: self.peers.records().admission(request.from, request.from_start) == Admission::Yes,
+                knows_caller: self.peers.records().admission(request.from, request.from_start)
+                    == Admission::Yes,
             }));
         }
         match body {
-            request::Body::Discover(_) => return Ok(reply::Body::Discovered(self.bootstrap.describe())),
+            request::Body::Discover(_) => {
+                return Ok(reply::Body::Discovered(self.bootstrap.describe()));
+            }
             request::Body::Bootstrap(_) => return self.bootstrap.handle().await,
             request::Body::Call(call) => return self.calls.handle(call).await,
             _ => {}
@@ -90,8 +95,12 @@ impl Handler {
         if let Some(response) = self.blobs.handle(request.from, &body).await {
             return response;
         }
+
         let Some(core) = self.groups.get(&GroupId(request.group)) else {
-            return Err(refusal(Reason::UnknownGroup, &format!("group {} does not exist on this node", request.group)));
+            return Err(refusal(
+                Reason::UnknownGroup,
+                &format!("group {} does not exist on this node", request.group),
+            ));
         };
         match body {
             request::Body::Append(append) => self.append(core, append).await,
@@ -110,7 +119,9 @@ impl Handler {
             | request::Body::ReadBlob(_)
             | request::Body::KeepBlob(_)
             | request::Body::Discover(_)
-            | request::Body::Bootstrap(_) => Err(refusal(Reason::Other, "the request concerns no group")),
+            | request::Body::Bootstrap(_) => {
+                Err(refusal(Reason::Other, "the request concerns no group"))
+            }
         }
     }
 
@@ -128,19 +139,35 @@ impl Handler {
             entries: entries.map_err(|error| refusal(Reason::Other, &error.to_string()))?,
             leader_commit: append.committed.map(Into::into),
         };
-        let response = raft.append_entries(request).await.map_err(|error| refusal(Reason::NotReady, &error.to_string()))?;
-        if matches!(response, AppendEntriesResponse::Success | AppendEntriesResponse::PartialSuccess(_)) {
+        let response = raft
+            .append_entries(request)
+            .await
+            .map_err(|error| refusal(Reason::NotReady, &error.to_string()))?;
+        if matches!(
+            response,
+            AppendEntriesResponse::Success | AppendEntriesResponse::PartialSuccess(_)
+        ) {
             report.into_iter().for_each(|report| core.note_report(report));
         }
+
         let (result, matched, higher) = match response {
             AppendEntriesResponse::Success => (appended::Result::Success, None, None),
-            AppendEntriesResponse::PartialSuccess(matched) => (appended::Result::Partial, matched, None),
+            AppendEntriesResponse::PartialSuccess(matched) => {
+                (appended::Result::Partial, matched, None)
+            }
             AppendEntriesResponse::Conflict => (appended::Result::Conflict, None, None),
-            AppendEntriesResponse::HigherVote(vote) => (appended::Result::HigherVote, None, Some(vote)),
+            AppendEntriesResponse::HigherVote(vote) => {
+                (appended::Result::HigherVote, None, Some(vote))
+            }
         };
         let matched = matched.as_ref().map(Into::into);
         let higher = higher.as_ref().map(Into::into);
-        Ok(reply::Body::Appended(proto::Appended { result: result.into(), matched, higher, applied: core.progress.applied() }))
+        Ok(reply::Body::Appended(proto::Appended {
+            result: result.into(),
+            matched,
+            higher,
+            applied: core.progress.applied(),
+        }))
     }
 
     async fn vote(&self, core: &GroupCore, ask: proto::AskVote, before: bool) -> HandlerResult {
@@ -148,7 +175,10 @@ impl Handler {
             return Err(refusal(Reason::DiskFull, "the disk is full"));
         }
         let raft = core.running()?;
-        let mut request = VoteRequest::<Config>::new(ask.vote.unwrap_or_default().into(), ask.last.map(Into::into));
+        let mut request = VoteRequest::<Config>::new(
+            ask.vote.unwrap_or_default().into(),
+            ask.last.map(Into::into),
+        );
         request.leadership_transfer = ask.leadership_transfer;
         let response = if before { raft.pre_vote(request).await } else { raft.vote(request).await };
         let response = response.map_err(|error| refusal(Reason::NotReady, &error.to_string()))?;
@@ -162,25 +192,34 @@ impl Handler {
 
 /// The report that a leader sends with each append.
 fn report_of(append: &proto::Append) -> Option<Report> {
-    let confirmed = Instant::now().checked_sub(Duration::from_millis(append.quorum_age_ms.into()))?;
+    let confirmed =
+        Instant::now().checked_sub(Duration::from_millis(append.quorum_age_ms.into()))?;
     let vote = append.vote.unwrap_or_default();
-    let committed = append.committed.filter(|committed| (committed.term, committed.node) == (vote.term, vote.node));
+    let committed = append
+        .committed
+        .filter(|committed| (committed.term, committed.node) == (vote.term, vote.node));
     Some(Report { confirmed, committed: committed.map(|committed| committed.index) })
 }
 
 async fn transfer_leader(core: &GroupCore, transfer: proto::TransferLeader) -> HandlerResult {
     let raft = core.running()?;
     let from = transfer.from.unwrap_or_default().into();
-    let request = TransferLeaderRequest::<Config>::new(from, transfer.to, transfer.last.map(Into::into));
-    let response = raft.handle_transfer_leader(request).await.map_err(|error| refusal(Reason::NotReady, &error.to_string()))?;
+    let request =
+        TransferLeaderRequest::<Config>::new(from, transfer.to, transfer.last.map(Into::into));
+    let response = raft
+        .handle_transfer_leader(request)
+        .await
+        .map_err(|error| refusal(Reason::NotReady, &error.to_string()))?;
     if response.is_ok() && transfer.by_hand && transfer.to == core.node.0 {
         core.pause_balancing();
     }
     Ok(reply::Body::Transferred(match response {
         Ok(()) => proto::TransferResponse { accepted: true, ..Default::default() },
-        Err(TransferLeaderError::VoteChanged { expected, actual }) => {
-            proto::TransferResponse { vote_expected: Some((&expected).into()), vote_actual: Some((&actual).into()), ..Default::default() }
-        }
+        Err(TransferLeaderError::VoteChanged { expected, actual }) => proto::TransferResponse {
+            vote_expected: Some((&expected).into()),
+            vote_actual: Some((&actual).into()),
+            ..Default::default()
+        },
         Err(TransferLeaderError::LogNotFlushed { expected, actual }) => proto::TransferResponse {
             log_expected: expected.as_ref().map(Into::into),
             log_actual: actual.as_ref().map(Into::into),
@@ -189,11 +228,16 @@ async fn transfer_leader(core: &GroupCore, transfer: proto::TransferLeader) -> H
     }))
 }
 
-/// Executes forwarded commands if this node leads, and refuses them otherwise. Commands are never forwarded twice.
+/// Executes forwarded commands if this node leads, and refuses them otherwise. Commands are never
+/// forwarded twice.
 async fn handle_forwarded(core: &GroupCore, from: u64, forward: proto::Forward) -> HandlerResult {
     if !core.time.observe(forward.after_us) {
-        return Err(refusal(Reason::TimeAhead, "the forwarded commands depend on an entry that is ahead of cluster time"));
+        return Err(refusal(
+            Reason::TimeAhead,
+            "the forwarded commands depend on an entry that is ahead of cluster time",
+        ));
     }
+
     let now = Instant::now();
     let count = forward.commands.len();
     let outcomes = if core.progress.halted().is_some() {
@@ -202,11 +246,24 @@ async fn handle_forwarded(core: &GroupCore, from: u64, forward: proto::Forward) 
         let (collector, completed) = Collector::new(count);
         let asked = |one: proto::ForwardedCommand| {
             let request = RequestTag::from_halves(one.request_high, one.request_low);
-            tracing::debug!(target: LOG_TARGET, group = %core.id, from, request_id = %request, "received a forwarded command");
+            tracing::debug!(
+                target: LOG_TARGET,
+                group = %core.id,
+                from,
+                request_id = %request,
+                "received a forwarded command"
+            );
             let deadline = now + Duration::from_millis(one.deadline_ms.into());
             let mut span = Span::none();
             if !one.trace_parent.is_empty() {
-                span = debug_span!(target: LOG_TARGET, parent: None, "forwarded command", otel.kind = "server", group = core.id.0, from);
+                span = debug_span!(
+                    target: LOG_TARGET,
+                    parent: None,
+                    "forwarded command",
+                    otel.kind = "server",
+                    group = core.id.0,
+                    from
+                );
                 trace::continue_from(&span, &one.trace_parent);
             }
             Proposal { command: one.command, deadline, request, span, resets_time: one.resets_time }
@@ -220,13 +277,21 @@ async fn handle_forwarded(core: &GroupCore, from: u64, forward: proto::Forward) 
     } else {
         (0..count).map(|_| Err(ProposeError::NoLeader)).collect()
     };
-    Ok(reply::Body::Forwarded(proto::Forwarded { outcomes: outcomes.into_iter().map(to_wire).collect() }))
+    Ok(reply::Body::Forwarded(proto::Forwarded {
+        outcomes: outcomes.into_iter().map(to_wire).collect(),
+    }))
 }
 
 async fn read_index(core: &Arc<GroupCore>, from: u64, read: &proto::ReadIndex) -> HandlerResult {
     for pair in read.requests.chunks_exact(2).take(READERS_NAMED_MAX) {
         let request = RequestTag::from_halves(pair[0], pair[1]);
-        tracing::debug!(target: LOG_TARGET, group = %core.id, from, request_id = %request, "received a read index request");
+        tracing::debug!(
+            target: LOG_TARGET,
+            group = %core.id,
+            from,
+            request_id = %request,
+            "received a read index request"
+        );
     }
     if !core.leadership().is_leader {
         return Err(refusal(Reason::NotLeader, "this node does not lead the group"));

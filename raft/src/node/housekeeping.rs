@@ -1,4 +1,5 @@
-//! Periodic work of a node: heartbeats, pings, snapshots, purges, pulses, and pausing replication to followers that lag too far behind.
+//! Periodic work of a node: heartbeats, pings, snapshots, purges, pulses, and pausing replication
+//! to followers that lag too far behind.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
@@ -32,7 +33,8 @@ const SLOW_PING: Duration = Duration::from_millis(150);
 const SLOW_SYNC_US: u64 = 50_000;
 /// Pause between two rounds of pings to nodes whose start is not checked yet.
 const CHECK_PAUSE: Duration = Duration::from_millis(20);
-/// How often the acknowledgements of peers are saved. At most one second of them may be missing on disk.
+/// How often the acknowledgements of peers are saved. At most one second of them may be missing on
+/// disk.
 const SAVE_EVERY: Duration = Duration::from_millis(900);
 const ROUND_EVERY: Duration = Duration::from_millis(200);
 const PULSE_EVERY: Duration = Duration::from_millis(50);
@@ -40,7 +42,8 @@ const PULSE_EVERY: Duration = Duration::from_millis(50);
 const PULSE_MAX: Duration = Duration::from_secs(5);
 /// A follower that responded within this time counts as alive.
 const ALIVE: Duration = Duration::from_secs(3);
-/// How long replication to a lagging follower is paused: long enough for a purge, short enough to resume soon.
+/// How long replication to a lagging follower is paused: long enough for a purge, short enough to
+/// resume soon.
 const CUT_OFF: Duration = Duration::from_secs(3);
 
 /// Asks every peer for its clock, health and digests.
@@ -69,8 +72,12 @@ pub async fn ping(peers: Arc<PeerClient>, time: Arc<ClusterTime>, groups: Vec<Ar
         for (peer, response) in futures::future::join_all(calls).await {
             let node = NodeId(peer);
             match (log.record_ping(peer, response.is_ok()), &response) {
-                (Some(Change::Gone), Err(error)) => tracing::warn!(%node, %error, "node unreachable"),
-                (Some(Change::Back(after)), _) => tracing::info!(%node, after_s = after.as_secs(), "node reachable again"),
+                (Some(Change::Gone), Err(error)) => {
+                    tracing::warn!(%node, %error, "node unreachable")
+                }
+                (Some(Change::Back(after)), _) => {
+                    tracing::info!(%node, after_s = after.as_secs(), "node reachable again")
+                }
                 _ => {}
             }
             responses.extend(response.ok().map(|digests| (peer, digests)));
@@ -93,9 +100,12 @@ async fn ping_one(
     let revision = peers.book().current().revision;
     let ping = proto::Ping { revision, synced: peers.synced().all(), compare: own.to_vec() };
     let response = peers.call(peer, 0, Lane::Heartbeat, request::Body::Ping(ping), PING_MAX).await;
-    if sent.elapsed() > SLOW_PING || matches!(&response, Ok(reply::Body::Pong(pong)) if pong.has_slow_disk) {
+    if sent.elapsed() > SLOW_PING
+        || matches!(&response, Ok(reply::Body::Pong(pong)) if pong.has_slow_disk)
+    {
         peers.record_slow(peer);
     }
+
     let reply::Body::Pong(pong) = response? else { return Ok(Vec::new()) };
     let is_known = peers.check_start(peer, &pong).await;
     if let Some(book) = pong.book.clone() {
@@ -106,7 +116,8 @@ async fn ping_one(
     }
     time.report(peer, pong.wall_us, pong.cluster_us, sent.elapsed());
     if !time.is_agreed() {
-        // A leader waits until time is agreed. It must not wait for a peer that does not respond as well.
+        // A leader waits until time is agreed. It must not wait for a peer that does not respond as
+        // well.
         time.correct();
     }
     peers.record_pong(peer, &pong);
@@ -114,7 +125,8 @@ async fn ping_one(
     Ok(pong.digests)
 }
 
-/// Pings nodes whose start is not checked yet, without waiting for the next round: they cannot take part until then.
+/// Pings nodes whose start is not checked yet, without waiting for the next round: they cannot take
+/// part until then.
 pub async fn check_starts(peers: Arc<PeerClient>, time: Arc<ClusterTime>) {
     let mut pings = FuturesUnordered::new();
     let mut next_at = Instant::now();
@@ -154,7 +166,8 @@ pub async fn save_records(peers: Arc<PeerClient>) {
     }
 }
 
-/// Sends the heartbeats of all groups that this node leads at the same moment, so that they share frames and wake-ups.
+/// Sends the heartbeats of all groups that this node leads at the same moment, so that they share
+/// frames and wake-ups.
 pub async fn heartbeat(groups: Vec<Arc<GroupCore>>, every: Duration) {
     let mut ticks = interval(every);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -162,23 +175,28 @@ pub async fn heartbeat(groups: Vec<Arc<GroupCore>>, every: Duration) {
         ticks.tick().await;
         groups.iter().for_each(|core| switch_election_timer(core));
         let led = groups.iter().filter(|core| core.leadership().is_leader);
-        let beats = led.filter_map(|core| core.raft()).map(|raft| async move { raft.trigger().heartbeat().await });
+        let beats = led
+            .filter_map(|core| core.raft())
+            .map(|raft| async move { raft.trigger().heartbeat().await });
         // A stopped core needs no heartbeat, and a stuck one must not delay the others.
         let _ = timeout(every / 4, futures::future::join_all(beats)).await;
     }
 }
 
-/// Lets a core check its election timeout only if that could expire before the next call. Other checks would find nothing. The lease is not
-/// taken into account, because a leadership transfer ends it.
+/// Lets a core check its election timeout only if that could expire before the next call. Other
+/// checks would find nothing. The lease is not taken into account, because a leadership transfer
+/// ends it.
 fn switch_election_timer(core: &GroupCore) {
-    let early = Duration::from_millis(core.tuning.election_min_ms.saturating_sub(core.tuning.heartbeat_ms));
+    let early =
+        Duration::from_millis(core.tuning.election_min_ms.saturating_sub(core.tuning.heartbeat_ms));
     let could_expire = core.contact_age().is_none_or(|age| age > early);
     if let Some(raft) = core.raft() {
         raft.runtime_config().tick(could_expire);
     }
 }
 
-/// Proposes a pulse in every group that this node leads, if something waits for a deadline and no other command advances the time.
+/// Proposes a pulse in every group that this node leads, if something waits for a deadline and no
+/// other command advances the time.
 pub async fn pulse(groups: Vec<Arc<GroupCore>>) {
     let mut ticks = interval(PULSE_EVERY);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -205,7 +223,12 @@ pub async fn pulse(groups: Vec<Arc<GroupCore>>) {
 }
 
 /// Takes snapshots, one at a time, and purges the entries that they cover.
-pub async fn snapshots(groups: Vec<Arc<GroupCore>>, log: Log, building: Arc<Semaphore>, wake: Arc<Notify>) {
+pub async fn snapshots(
+    groups: Vec<Arc<GroupCore>>,
+    log: Log,
+    building: Arc<Semaphore>,
+    wake: Arc<Notify>,
+) {
     loop {
         // A missed notification only delays the work until the next round.
         let _ = timeout(ROUND_EVERY, wake.notified()).await;
@@ -215,8 +238,13 @@ pub async fn snapshots(groups: Vec<Arc<GroupCore>>, log: Log, building: Arc<Sema
             let purged = core.group_log.state().purged.map_or(0, |purged| purged.index);
             // As long as the backup needs the entries, another snapshot frees no space.
             let pins = pinning.contains(&core.id.0) && core.purge_max() > purged;
-            let wanted = core.progress.snapshot_due() || (pins && core.progress.entries_since_snapshot() > 0);
-            if wanted && log.writable() && core.snapshots.has_room() && building.available_permits() > 0 {
+            let wanted = core.progress.snapshot_due()
+                || (pins && core.progress.entries_since_snapshot() > 0);
+            if wanted
+                && log.writable()
+                && core.snapshots.has_room()
+                && building.available_permits() > 0
+            {
                 build(core, &raft).await;
             }
             purge(core, &raft, purged, pins).await;
@@ -231,7 +259,9 @@ async fn build(core: &GroupCore, raft: &Raft) {
         return;
     }
     let begun = Instant::now();
-    while core.snapshots.newest().map(|snapshot| snapshot.last) == before && begun.elapsed() < Duration::from_secs(10) {
+    while core.snapshots.newest().map(|snapshot| snapshot.last) == before
+        && begun.elapsed() < Duration::from_secs(10)
+    {
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
 }
@@ -244,7 +274,13 @@ async fn purge(core: &GroupCore, raft: &Raft, purged: u64, pins: bool) {
         // After this purge, the older snapshot is of no use. Verify the newer one first.
         match blocking(core.context.inline, move || store.verify_newest()).await {
             Ok(newest) => bound = bound.max(newest.unwrap_or(0)),
-            Err(error) => tracing::error!(group = %core.id, %error, "newest snapshot unreadable, keeping the log"),
+            Err(error) => {
+                tracing::error!(
+                    group = %core.id,
+                    %error,
+                    "newest snapshot unreadable, keeping the log"
+                )
+            }
         }
     }
     track_catch_up(core, raft);
@@ -257,38 +293,56 @@ async fn purge(core: &GroupCore, raft: &Raft, purged: u64, pins: bool) {
     }
 }
 
-/// A follower that received a snapshot needs the log after it, until it lags by no more than `keep_entries`.
+/// A follower that received a snapshot needs the log after it, until it lags by no more than
+/// `keep_entries`.
 fn track_catch_up(core: &GroupCore, raft: &Raft) {
     let Some(sent) = core.snapshots.needed_after() else { return };
     let last = core.group_log.state().last.map_or(0, |last| last.index);
     let kept = last.saturating_sub(core.tuning.keep_entries);
     let receiver = raft.metrics();
     let metrics = receiver.borrow_watched();
-    let matched = metrics.replication.iter().flatten().filter(|(follower, _)| **follower != core.node.0);
-    let matched: Vec<(u64, u64)> = matched.map(|(follower, id)| (*follower, id.as_ref().map_or(0, |id| id.index))).collect();
+    let matched =
+        metrics.replication.iter().flatten().filter(|(follower, _)| **follower != core.node.0);
+    let matched: Vec<(u64, u64)> =
+        matched.map(|(follower, id)| (*follower, id.as_ref().map_or(0, |id| id.index))).collect();
     if matched.iter().all(|(_, matched)| *matched >= kept) {
         core.snapshots.mark_caught_up();
-    } else if matched.iter().any(|(follower, matched)| (sent..kept).contains(matched) && core.peers.is_alive(*follower, ALIVE)) {
+    } else if matched.iter().any(|(follower, matched)| {
+        (sent..kept).contains(matched) && core.peers.is_alive(*follower, ALIVE)
+    }) {
         core.snapshots.mark_installed();
     }
 }
 
-/// Pauses replication to followers that lag too far behind while the disk is full, because they keep this leader from purging. They get a
-/// snapshot afterwards.
+/// Pauses replication to followers that lag too far behind while the disk is full, because they
+/// keep this leader from purging. They get a snapshot afterwards.
 fn pause_lagging_followers(core: &GroupCore, raft: &Raft, bound: u64) {
     if !core.log.is_full() {
         return;
     }
     let receiver = raft.metrics();
     let metrics = receiver.borrow_watched();
-    let (Some(replication), Some(last)) = (&metrics.replication, metrics.last_log_index) else { return };
+    let (Some(replication), Some(last)) = (&metrics.replication, metrics.last_log_index) else {
+        return;
+    };
     for (follower, matched) in replication {
         let matched = matched.as_ref().map_or(0, |id| id.index);
         let lags = last.saturating_sub(matched) > core.tuning.lag_entries_max;
-        if *follower != core.node.0 && lags && matched < bound && !core.is_replication_paused(*follower) {
-            // An unreachable follower always lags. That was already logged when it became unreachable.
+        if *follower != core.node.0
+            && lags
+            && matched < bound
+            && !core.is_replication_paused(*follower)
+        {
+            // An unreachable follower always lags. That was already logged when it became
+            // unreachable.
             if core.peers.health(*follower, PING_EVERY * 3).is_some() {
-                tracing::warn!(group = %core.id, follower, matched, last, "follower too far behind, replication paused");
+                tracing::warn!(
+                    group = %core.id,
+                    follower,
+                    matched,
+                    last,
+                    "follower too far behind, replication paused"
+                );
             }
             core.pause_replication(*follower, Instant::now() + CUT_OFF);
         }

@@ -1,6 +1,7 @@
-//! The address book of a node: the members of the cluster, the addresses of their peer services, and the removed nodes, whose numbers are
-//! never reused. It starts with the configuration and then follows the cluster's registry. It is stored in the data directory, so that a
-//! restarted node finds its peers at once.
+//! The address book of a node: the members of the cluster, the addresses of their peer services,
+//! and the removed nodes, whose numbers are never reused. It starts with the configuration and then
+//! follows the cluster's registry. It is stored in the data directory, so that a restarted node
+//! finds its peers at once.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, ErrorKind};
@@ -38,7 +39,8 @@ impl AddressBook {
         self.shards.get(&node).copied().unwrap_or_default()
     }
 
-    /// The members whose shard has a group, ascending. Those that are joining or leaving may lack its data.
+    /// The members whose shard has a group, ascending. Those that are joining or leaving may lack
+    /// its data.
     pub fn holders(&self, group: GroupId) -> Vec<NodeId> {
         self.members.keys().copied().filter(|node| self.shard_of(*node).holds(group)).collect()
     }
@@ -60,10 +62,18 @@ impl From<proto::ShardId> for Shard {
 ///
 /// # Errors
 /// `AlreadyExists` if the directory already belongs to a node, or any I/O error.
-pub(crate) fn prepare(disk: &dyn Disk, dir: &Path, cluster: &ClusterName, book: &AddressBook) -> io::Result<()> {
+pub(crate) fn prepare(
+    disk: &dyn Disk,
+    dir: &Path,
+    cluster: &ClusterName,
+    book: &AddressBook,
+) -> io::Result<()> {
     disk.create_dir_all(dir)?;
     if is_taken(disk, dir) {
-        return Err(io::Error::new(ErrorKind::AlreadyExists, "the data directory already belongs to a node"));
+        return Err(io::Error::new(
+            ErrorKind::AlreadyExists,
+            "the data directory already belongs to a node",
+        ));
     }
     write(disk, dir, cluster, book)
 }
@@ -73,17 +83,21 @@ pub fn is_taken(disk: &dyn Disk, dir: &Path) -> bool {
     is_claimed(disk, dir) || is_prepared(disk, dir)
 }
 
-/// Whether a data directory contains an address book: its node is or was a member of a cluster, or is about to join one.
+/// Whether a data directory contains an address book: its node is or was a member of a cluster, or
+/// is about to join one.
 pub fn is_prepared(disk: &dyn Disk, dir: &Path) -> bool {
     disk.exists(&dir.join(BOOK_FILE))
 }
 
-/// Checks that a build which supports feature levels up to `known` may use a data directory. It only reads.
+/// Checks that a build which supports feature levels up to `known` may use a data directory. It
+/// only reads.
 ///
 /// # Errors
 /// What the operator has to do, if not. A damaged book is reported when it is opened.
 pub fn check_level(disk: &dyn Disk, dir: &Path, known: u32) -> Result<(), String> {
-    let book = read_checked(disk, &dir.join(BOOK_FILE)).ok().and_then(|bytes| proto::PeerBook::decode(bytes.as_slice()).ok());
+    let book = read_checked(disk, &dir.join(BOOK_FILE))
+        .ok()
+        .and_then(|bytes| proto::PeerBook::decode(bytes.as_slice()).ok());
     book.map_or(Ok(()), |book| super::builds::check(known, book.level))
 }
 
@@ -96,7 +110,13 @@ impl From<&AddressBook> for proto::PeerBook {
         };
         let members = book.members.iter().map(line).collect();
         let removed = book.removed.iter().map(|node| node.0).collect();
-        Self { cluster: String::new(), members, removed, revision: book.revision, level: book.level }
+        Self {
+            cluster: String::new(),
+            members,
+            removed,
+            revision: book.revision,
+            level: book.level,
+        }
     }
 }
 
@@ -104,8 +124,16 @@ impl From<proto::PeerBook> for AddressBook {
     fn from(book: proto::PeerBook) -> Self {
         Self {
             revision: book.revision,
-            shards: book.members.iter().filter_map(|line| Some((NodeId(line.node), line.shard?.into()))).collect(),
-            members: book.members.into_iter().map(|line| (NodeId(line.node), line.address)).collect(),
+            shards: book
+                .members
+                .iter()
+                .filter_map(|line| Some((NodeId(line.node), line.shard?.into())))
+                .collect(),
+            members: book
+                .members
+                .into_iter()
+                .map(|line| (NodeId(line.node), line.address))
+                .collect(),
             removed: book.removed.into_iter().map(NodeId).collect(),
             level: book.level,
         }
@@ -123,9 +151,13 @@ fn read(disk: &dyn Disk, dir: &Path, cluster: &ClusterName) -> io::Result<Option
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
         Err(error) => return Err(error),
     };
-    let stored = proto::PeerBook::decode(bytes.as_slice()).map_err(|error| io::Error::new(ErrorKind::InvalidData, error))?;
+    let stored = proto::PeerBook::decode(bytes.as_slice())
+        .map_err(|error| io::Error::new(ErrorKind::InvalidData, error))?;
     if stored.cluster != cluster.0 {
-        return Err(io::Error::new(ErrorKind::InvalidData, format!("the address book belongs to cluster {}", stored.cluster)));
+        return Err(io::Error::new(
+            ErrorKind::InvalidData,
+            format!("the address book belongs to cluster {}", stored.cluster),
+        ));
     }
     Ok(Some(stored.into()))
 }
@@ -135,8 +167,8 @@ pub struct StoredAddressBook {
     disk: Arc<dyn Disk>,
     dir: PathBuf,
     cluster: ClusterName,
-    /// Addresses from the configuration. They take precedence over those of the registry, so that an operator can move nodes to other
-    /// addresses while there is no quorum.
+    /// Addresses from the configuration. They take precedence over those of the registry, so that
+    /// an operator can move nodes to other addresses while there is no quorum.
     given: BTreeMap<NodeId, String>,
     book: RwLock<Arc<AddressBook>>,
 }
@@ -146,9 +178,17 @@ impl StoredAddressBook {
     ///
     /// # Errors
     /// Any I/O error. A damaged file is an error too.
-    pub fn open(disk: Arc<dyn Disk>, dir: &Path, cluster: &ClusterName, configured: AddressBook) -> io::Result<Self> {
+    pub fn open(
+        disk: Arc<dyn Disk>,
+        dir: &Path,
+        cluster: &ClusterName,
+        configured: AddressBook,
+    ) -> io::Result<Self> {
         let given = configured.members.clone();
-        let book = RwLock::new(Arc::new(corrected(read(disk.as_ref(), dir, cluster)?.unwrap_or(configured), &given)));
+        let book = RwLock::new(Arc::new(corrected(
+            read(disk.as_ref(), dir, cluster)?.unwrap_or(configured),
+            &given,
+        )));
         Ok(Self { disk, dir: dir.to_owned(), cluster: cluster.clone(), given, book })
     }
 
@@ -157,7 +197,8 @@ impl StoredAddressBook {
         self.book.read().clone()
     }
 
-    /// Replaces the book by one that is not older, and stores it. Returns whether anything changed. A failed write is only logged.
+    /// Replaces the book by one that is not older, and stores it. Returns whether anything changed.
+    /// A failed write is only logged.
     pub fn replace(&self, book: AddressBook) -> bool {
         let book = corrected(book, &self.given);
         let mut known = self.book.write();
@@ -187,8 +228,14 @@ mod tests {
     use crate::disk::RealDisk;
 
     fn book(revision: u64, members: &[(u64, &str)], removed: &[u64]) -> AddressBook {
-        let members = members.iter().map(|(node, address)| (NodeId(*node), (*address).to_owned())).collect();
-        AddressBook { revision, members, removed: removed.iter().copied().map(NodeId).collect(), ..AddressBook::default() }
+        let members =
+            members.iter().map(|(node, address)| (NodeId(*node), (*address).to_owned())).collect();
+        AddressBook {
+            revision,
+            members,
+            removed: removed.iter().copied().map(NodeId).collect(),
+            ..AddressBook::default()
+        }
     }
 
     #[test]
@@ -197,14 +244,22 @@ mod tests {
         let cluster = ClusterName("a".to_owned());
         let given = book(0, &[(1, "one:1"), (2, "two:1")], &[]).members;
         let configured = || AddressBook { members: given.clone(), ..AddressBook::default() };
-        let open = || StoredAddressBook::open(Arc::new(RealDisk), dir.path(), &cluster, configured()).unwrap();
+        let open = || {
+            StoredAddressBook::open(Arc::new(RealDisk), dir.path(), &cluster, configured()).unwrap()
+        };
         let first = open();
         assert_eq!(*first.current(), book(0, &[(1, "one:1"), (2, "two:1")], &[]));
         assert!(first.replace(book(2, &[(1, "old:1"), (4, "four:1")], &[2])));
         assert!(!first.replace(book(2, &[(1, "older:1"), (4, "four:1")], &[2])));
         assert!(!first.replace(book(1, &[(1, "one:1")], &[])), "an old one");
         assert_eq!(*open().current(), book(2, &[(1, "one:1"), (4, "four:1")], &[2]));
-        let foreign = StoredAddressBook::open(Arc::new(RealDisk), dir.path(), &ClusterName("b".to_owned()), configured());
+
+        let foreign = StoredAddressBook::open(
+            Arc::new(RealDisk),
+            dir.path(),
+            &ClusterName("b".to_owned()),
+            configured(),
+        );
         assert!(foreign.is_err(), "the book of another cluster");
     }
 

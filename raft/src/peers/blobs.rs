@@ -1,5 +1,5 @@
-//! Exchange of files that are stored outside the groups. The implementation of [`Blobs`] decides what the files are and where they are
-//! stored. The requesting node checks what it gets.
+//! Exchange of files that are stored outside the groups. The implementation of [`Blobs`] decides
+//! what the files are and where they are stored. The requesting node checks what it gets.
 
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
@@ -33,11 +33,12 @@ pub struct NoResponse;
 /// The files of this node, as its peers request them.
 #[async_trait]
 pub trait Blobs: Send + Sync + 'static {
-    /// Reads a piece of a local file, starting at `offset`. `None` if this node does not have the file. Nothing is verified: the requesting
-    /// node does that.
+    /// Reads a piece of a local file, starting at `offset`. `None` if this node does not have the
+    /// file. Nothing is verified: the requesting node does that.
     async fn read(&self, hash: BlobHash, offset: u64, bytes_max: u32) -> Option<Piece>;
 
-    /// Stores a file durably. Fetches it from this peer if it is missing. Returns whether this node has the file now.
+    /// Stores a file durably. Fetches it from this peer if it is missing. Returns whether this node
+    /// has the file now.
     async fn keep(&self, from: NodeId, hash: BlobHash) -> bool;
 }
 
@@ -57,14 +58,27 @@ impl BlobPeers {
         self.peers.quorum()
     }
 
-    /// Reads a piece of at most [`PIECE_BYTES_MAX`] bytes from a peer. `None` if the peer does not have the file.
+    /// Reads a piece of at most [`PIECE_BYTES_MAX`] bytes from a peer. `None` if the peer does not
+    /// have the file.
     ///
     /// # Errors
     /// If the peer does not respond within `timeout`, or refuses.
-    pub async fn read(&self, peer: NodeId, hash: BlobHash, offset: u64, timeout: Duration) -> Result<Option<Piece>, NoResponse> {
-        let ask = proto::ReadBlob { hash: Bytes::copy_from_slice(&hash), offset, bytes_max: PIECE_BYTES_MAX };
+    pub async fn read(
+        &self,
+        peer: NodeId,
+        hash: BlobHash,
+        offset: u64,
+        timeout: Duration,
+    ) -> Result<Option<Piece>, NoResponse> {
+        let ask = proto::ReadBlob {
+            hash: Bytes::copy_from_slice(&hash),
+            offset,
+            bytes_max: PIECE_BYTES_MAX,
+        };
         match self.call(peer, request::Body::ReadBlob(ask), timeout).await {
-            Ok(reply::Body::BlobPiece(piece)) => Ok(Some(Piece { total: piece.total, data: piece.data })),
+            Ok(reply::Body::BlobPiece(piece)) => {
+                Ok(Some(Piece { total: piece.total, data: piece.data }))
+            }
             Err(CallError::Refused(Reason::NotFound, _)) => Ok(None),
             _ => Err(NoResponse),
         }
@@ -74,22 +88,42 @@ impl BlobPeers {
     ///
     /// # Errors
     /// Why the peer did not send it, for people.
-    pub async fn read_small(&self, peer: NodeId, hash: BlobHash, timeout: Duration) -> Result<Bytes, String> {
-        let ask = proto::ReadBlob { hash: Bytes::copy_from_slice(&hash), offset: 0, bytes_max: PIECE_BYTES_MAX };
+    pub async fn read_small(
+        &self,
+        peer: NodeId,
+        hash: BlobHash,
+        timeout: Duration,
+    ) -> Result<Bytes, String> {
+        let ask = proto::ReadBlob {
+            hash: Bytes::copy_from_slice(&hash),
+            offset: 0,
+            bytes_max: PIECE_BYTES_MAX,
+        };
         match self.call(peer, request::Body::ReadBlob(ask), timeout).await {
             Ok(reply::Body::BlobPiece(piece)) => Ok(piece.data),
             Ok(_) => Err("unexpected response".to_owned()),
-            Err(CallError::NotSent(why) | CallError::Lost(why) | CallError::Refused(_, why)) => Err(why),
+            Err(CallError::NotSent(why) | CallError::Lost(why) | CallError::Refused(_, why)) => {
+                Err(why)
+            }
         }
     }
 
-    /// Asks a peer to fetch a file from this node and store it. Returns whether the peer confirmed within `timeout` that it has the file.
+    /// Asks a peer to fetch a file from this node and store it. Returns whether the peer confirmed
+    /// within `timeout` that it has the file.
     pub async fn keep(&self, peer: NodeId, hash: BlobHash, timeout: Duration) -> bool {
         let ask = proto::KeepBlob { hash: Bytes::copy_from_slice(&hash) };
-        matches!(self.call(peer, request::Body::KeepBlob(ask), timeout).await, Ok(reply::Body::BlobKept(_)))
+        matches!(
+            self.call(peer, request::Body::KeepBlob(ask), timeout).await,
+            Ok(reply::Body::BlobKept(_))
+        )
     }
 
-    async fn call(&self, peer: NodeId, body: request::Body, timeout: Duration) -> Result<reply::Body, CallError> {
+    async fn call(
+        &self,
+        peer: NodeId,
+        body: request::Body,
+        timeout: Duration,
+    ) -> Result<reply::Body, CallError> {
         let response = self.peers.call(peer.0, 0, Lane::Snapshot, body, timeout).await;
         if let Err(error) = &response {
             tracing::debug!(%peer, %error, "file request to a peer failed");
@@ -111,7 +145,11 @@ impl BlobServer {
     }
 
     /// Responds to a peer. `None` if the call does not concern files.
-    pub async fn handle(&self, from: u64, body: &request::Body) -> Option<Result<reply::Body, proto::Refused>> {
+    pub async fn handle(
+        &self,
+        from: u64,
+        body: &request::Body,
+    ) -> Option<Result<reply::Body, proto::Refused>> {
         match body {
             request::Body::ReadBlob(ask) => Some(self.read(ask).await),
             request::Body::KeepBlob(ask) => Some(self.keep(from, ask).await),
@@ -122,7 +160,10 @@ impl BlobServer {
     async fn read(&self, ask: &proto::ReadBlob) -> Result<reply::Body, proto::Refused> {
         let (blobs, hash) = self.parse_request(&ask.hash)?;
         match blobs.read(hash, ask.offset, ask.bytes_max.min(PIECE_BYTES_MAX)).await {
-            Some(piece) => Ok(reply::Body::BlobPiece(proto::BlobPiece { total: piece.total, data: piece.data })),
+            Some(piece) => Ok(reply::Body::BlobPiece(proto::BlobPiece {
+                total: piece.total,
+                data: piece.data,
+            })),
             None => Err(refusal(Reason::NotFound, "the file does not exist on this node")),
         }
     }
@@ -136,8 +177,11 @@ impl BlobServer {
     }
 
     fn parse_request(&self, hash: &Bytes) -> Result<(Arc<dyn Blobs>, BlobHash), proto::Refused> {
-        let blobs =
-            self.blobs.get().and_then(Weak::upgrade).ok_or_else(|| refusal(Reason::NotReady, "this node does not serve files yet"))?;
+        let blobs = self
+            .blobs
+            .get()
+            .and_then(Weak::upgrade)
+            .ok_or_else(|| refusal(Reason::NotReady, "this node does not serve files yet"))?;
         let hash = hash.as_ref().try_into().map_err(|_| refusal(Reason::Other, "invalid hash"))?;
         Ok((blobs, hash))
     }

@@ -1,5 +1,6 @@
-//! Admission of builds by feature level. A build supports all levels up to its newest one, and the address book contains the level that it
-//! must support. Only the state machines know what a level means.
+//! Admission of builds by feature level. A build supports all levels up to its newest one, and the
+//! address book contains the level that it must support. Only the state machines know what a level
+//! means.
 
 use std::collections::BTreeMap;
 
@@ -45,6 +46,7 @@ pub fn check(known: u32, needed: u32) -> Result<(), String> {
         return Ok(());
     }
     Err(format!(
-        "the cluster is at feature level {needed}, but the build of this node supports only level {known}: install a newer version"
+        "the cluster is at feature level {needed}, but the build of this node supports only level \
+         {known}: install a newer version"
     ))
 }

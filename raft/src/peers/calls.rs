@@ -1,8 +1,10 @@
-//! Calls between shards: a node sends a request to any holder of a group that it does not have. Only the application knows the content.
+//! Calls between shards: a node sends a request to any holder of a group that it does not have.
+//! Only the application knows the content.
 //!
-//! An answer is a sequence of messages of any size. The caller pulls it piece by piece, so an export or a snapshot needs little memory.
-//! Every call and every piece carries the latest stamp that its sender has seen. So an effect in one shard gets a later stamp than its
-//! cause in another, which a restore relies on (decision 0019).
+//! An answer is a sequence of messages of any size. The caller pulls it piece by piece, so an
+//! export or a snapshot needs little memory. Every call and every piece carries the latest stamp
+//! that its sender has seen. So an effect in one shard gets a later stamp than its cause in
+//! another, which a restore relies on (decision 0019).
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
@@ -25,11 +27,13 @@ use crate::time::ClusterTime;
 
 /// The largest piece of an answer, in bytes.
 const PIECE_BYTES_MAX: usize = 1024 * 1024;
-/// How long a holder may take for a further piece, and how long it keeps an answer that nobody continues.
+/// How long a holder may take for a further piece, and how long it keeps an answer that nobody
+/// continues.
 const PIECE_TIME: Duration = Duration::from_secs(60);
 /// The most unfinished answers that a holder keeps. Further ones replace the oldest.
 const UNFINISHED_MAX: usize = 256;
-/// A holder that has not responded to pings for this long is tried last, and a call to it is given up after [`PATIENCE`].
+/// A holder that has not responded to pings for this long is tried last, and a call to it is given
+/// up after [`PATIENCE`].
 const ALIVE: Duration = Duration::from_millis(2_200);
 const PATIENCE: Duration = Duration::from_millis(700);
 
@@ -56,7 +60,8 @@ pub struct Answer {
 /// Answers the calls of other shards.
 #[async_trait]
 pub trait Holder: Send + Sync + 'static {
-    /// Whether this node should answer for a group now. Unless the caller `insists`, it may still try other holders.
+    /// Whether this node should answer for a group now. Unless the caller `insists`, it may still
+    /// try other holders.
     fn accepts(&self, group: GroupId, insists: bool) -> bool;
 
     async fn answer(self: Arc<Self>, group: GroupId, request: Bytes) -> Answer;
@@ -75,10 +80,18 @@ pub struct Calls {
 
 impl Calls {
     pub(crate) fn new(peers: Arc<PeerClient>, time: Arc<ClusterTime>) -> Self {
-        Self { peers, time, holder: OnceLock::new(), unfinished: Mutex::default(), last_answer: 0.into(), sent: 0.into() }
+        Self {
+            peers,
+            time,
+            holder: OnceLock::new(),
+            unfinished: Mutex::default(),
+            last_answer: 0.into(),
+            sent: 0.into(),
+        }
     }
 
-    /// Answers calls with `holder`, as long as it exists. It runs on the caller's runtime, so that it cannot delay heartbeats.
+    /// Answers calls with `holder`, as long as it exists. It runs on the caller's runtime, so that
+    /// it cannot delay heartbeats.
     pub fn serve(&self, holder: Weak<dyn Holder>) {
         let _ = self.holder.set((holder, Handle::current()));
     }
@@ -88,9 +101,9 @@ impl Calls {
         self.sent.load(Relaxed)
     }
 
-    /// Sends a request to another holder of a group, and to the next one if it is refused. If it is lost, that is only done if it
-    /// `can_repeat`. A node keeps to one holder as long as that responds quickly, and nodes spread over the holders. With `only`, no
-    /// other holder is tried.
+    /// Sends a request to another holder of a group, and to the next one if it is refused. If it is
+    /// lost, that is only done if it `can_repeat`. A node keeps to one holder as long as that
+    /// responds quickly, and nodes spread over the holders. With `only`, no other holder is tried.
     pub async fn call(
         self: &Arc<Self>,
         group: GroupId,
@@ -101,26 +114,49 @@ impl Calls {
     ) -> Result<Answer, CallFailure> {
         let own = self.peers.identity().node;
         let book = self.peers.book().current();
-        let mut holders: Vec<u64> = book.holders(group).into_iter().filter(|node| *node != own).map(|node| node.0).collect();
-        let place = book.members.keys().filter(|node| **node < own && !book.shard_of(**node).holds(group)).count();
+        let mut holders: Vec<u64> = book
+            .holders(group)
+            .into_iter()
+            .filter(|node| *node != own)
+            .map(|node| node.0)
+            .collect();
+        let place = book
+            .members
+            .keys()
+            .filter(|node| **node < own && !book.shard_of(**node).holds(group))
+            .count();
         let first = place % holders.len().max(1);
         holders.rotate_left(first);
         holders.retain(|node| only.is_none_or(|only| only.0 == *node));
         holders.sort_by_cached_key(|node| self.peers.is_slow(*node));
-        let (alive, silent): (Vec<u64>, Vec<u64>) = holders.into_iter().partition(|node| self.peers.is_alive(*node, ALIVE));
-        let tries = alive.iter().map(|node| (*node, false)).chain(alive.iter().chain(&silent).map(|node| (*node, true)));
+        let (alive, silent): (Vec<u64>, Vec<u64>) =
+            holders.into_iter().partition(|node| self.peers.is_alive(*node, ALIVE));
+        let tries = alive
+            .iter()
+            .map(|node| (*node, false))
+            .chain(alive.iter().chain(&silent).map(|node| (*node, true)));
         for (node, insists) in tries.collect::<Vec<_>>() {
             if Instant::now() >= deadline {
                 break;
             }
-            let call = proto::Call { group: group.0, request: request.clone(), insists, ..proto::Call::default() };
+            let call = proto::Call {
+                group: group.0,
+                request: request.clone(),
+                insists,
+                ..proto::Call::default()
+            };
             let answer = match self.send(node, call, deadline).await {
                 Ok(piece) => self.complete(node, piece).await,
                 Err(CallError::NotSent(_) | CallError::Refused(..)) => continue,
                 Err(CallError::Lost(_)) => Err(CallFailure::Lost),
             };
             match answer {
-                Ok((first, rest)) => return Ok(Answer { first, more: (rest != 0).then(|| self.messages(node, rest).boxed()) }),
+                Ok((first, rest)) => {
+                    return Ok(Answer {
+                        first,
+                        more: (rest != 0).then(|| self.messages(node, rest).boxed()),
+                    });
+                }
                 Err(_) if can_repeat => {}
                 Err(_) if crate::testing::planted::has("lost-write-is-503") => break,
                 Err(failure) => return Err(failure),
@@ -129,9 +165,15 @@ impl Calls {
         Err(CallFailure::NoHolder)
     }
 
-    async fn send(&self, node: u64, call: proto::Call, deadline: Instant) -> Result<proto::CallPiece, CallError> {
+    async fn send(
+        &self,
+        node: u64,
+        call: proto::Call,
+        deadline: Instant,
+    ) -> Result<proto::CallPiece, CallError> {
         self.sent.fetch_add(1, Relaxed);
-        let body = request::Body::Call(proto::Call { observed_us: self.time.observed_us(), ..call });
+        let body =
+            request::Body::Call(proto::Call { observed_us: self.time.observed_us(), ..call });
         let silence = async {
             sleep(PATIENCE).await;
             while self.peers.is_alive(node, ALIVE) {
@@ -140,10 +182,20 @@ impl Calls {
         };
         let reply = tokio::select! {
             biased;
-            reply = self.peers.call(node, 0, Lane::Calls, body, deadline.saturating_duration_since(Instant::now())) => reply?,
-            () = silence => return Err(CallError::Lost("the holder responds to no pings".to_owned())),
+            reply = self.peers.call(
+                node,
+                0,
+                Lane::Calls,
+                body,
+                deadline.saturating_duration_since(Instant::now()),
+            ) => reply?,
+            () = silence => {
+                return Err(CallError::Lost("the holder responds to no pings".to_owned()));
+            }
         };
-        let reply::Body::CallPiece(piece) = reply else { return Err(CallError::Lost("unexpected kind of response".to_owned())) };
+        let reply::Body::CallPiece(piece) = reply else {
+            return Err(CallError::Lost("unexpected kind of response".to_owned()));
+        };
         self.time.observe(piece.observed_us);
         Ok(piece)
     }
@@ -154,16 +206,27 @@ impl Calls {
     }
 
     /// The message that starts with this piece, and the number of what follows it.
-    async fn complete(&self, node: u64, mut piece: proto::CallPiece) -> Result<(Bytes, u64), CallFailure> {
+    async fn complete(
+        &self,
+        node: u64,
+        mut piece: proto::CallPiece,
+    ) -> Result<(Bytes, u64), CallFailure> {
         let mut start = Vec::new();
         while !piece.ends_message {
             start.extend_from_slice(&piece.data);
             piece = self.next_piece(node, piece.rest).await?;
         }
-        Ok((if start.is_empty() { piece.data } else { [&start[..], &piece.data].concat().into() }, piece.rest))
+        Ok((
+            if start.is_empty() { piece.data } else { [&start[..], &piece.data].concat().into() },
+            piece.rest,
+        ))
     }
 
-    fn messages(self: &Arc<Self>, node: u64, rest: u64) -> impl Stream<Item = Result<Bytes, CallFailure>> + use<> {
+    fn messages(
+        self: &Arc<Self>,
+        node: u64,
+        rest: u64,
+    ) -> impl Stream<Item = Result<Bytes, CallFailure>> + use<> {
         futures::stream::try_unfold((self.clone(), rest), move |(calls, rest)| async move {
             let piece = calls.next_piece(node, rest).await?;
             let (message, rest) = calls.complete(node, piece).await?;
@@ -178,7 +241,10 @@ impl Calls {
         let (holder, runtime) = self.holder.get().ok_or_else(not_ready)?;
         self.time.observe(call.observed_us);
         let (answer, is_first) = if call.continues == 0 {
-            let holder = holder.upgrade().filter(|holder| holder.accepts(GroupId(call.group), call.insists)).ok_or_else(not_ready)?;
+            let holder = holder
+                .upgrade()
+                .filter(|holder| holder.accepts(GroupId(call.group), call.insists))
+                .ok_or_else(not_ready)?;
             (runtime.spawn(holder.answer(GroupId(call.group), call.request)).await.ok(), true)
         } else {
             let rest = self.unfinished.lock().remove(&call.continues).ok_or_else(not_ready)?.0;
@@ -186,7 +252,8 @@ impl Calls {
         };
         let mut piece = match answer {
             Some(answer) => self.first_piece(answer),
-            // The request may have had effects, so it must not be refused. Without an end, the caller takes the answer for lost.
+            // The request may have had effects, so it must not be refused. Without an end, the
+            // caller takes the answer for lost.
             None if is_first => proto::CallPiece { rest: u64::MAX, ..proto::CallPiece::default() },
             None => return Err(refusal(Reason::Failed, "the answer cannot be completed")),
         };
@@ -197,7 +264,8 @@ impl Calls {
         Ok(reply::Body::CallPiece(piece))
     }
 
-    /// Takes a piece off an answer, and keeps the rest under a new number. So a repeated call for a piece fails, and skips none.
+    /// Takes a piece off an answer, and keeps the rest under a new number. So a repeated call for a
+    /// piece fails, and skips none.
     fn first_piece(&self, mut answer: Answer) -> proto::CallPiece {
         let data = answer.first.split_to(answer.first.len().min(PIECE_BYTES_MAX));
         let ends_message = answer.first.is_empty();
@@ -216,9 +284,12 @@ impl Calls {
     }
 }
 
-/// The rest of an answer, starting with what is left of its present message, or else the next one. `None` if that has failed.
+/// The rest of an answer, starting with what is left of its present message, or else the next one.
+/// `None` if that has failed.
 async fn next_message(mut rest: Answer) -> Option<Answer> {
-    let Some(more) = rest.more.as_mut().filter(|_| rest.first.is_empty()) else { return Some(rest) };
+    let Some(more) = rest.more.as_mut().filter(|_| rest.first.is_empty()) else {
+        return Some(rest);
+    };
     match more.next().await {
         Some(message) => Some(Answer { first: message.ok()?, ..rest }),
         None => Some(Answer { more: None, ..rest }),

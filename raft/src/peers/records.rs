@@ -1,31 +1,39 @@
 //! Records of the peers, so that no node comes back with less than it had acknowledged.
 //!
-//! The decision of a quorum holds because each of its nodes remembers it. A node that forgot (its disk was lost, an old copy of its data
-//! directory was restored, its virtual machine was rolled back) would let another quorum decide the opposite, so it must never take part
-//! again.
+//! The decision of a quorum holds because each of its nodes remembers it. A node that forgot (its
+//! disk was lost, an old copy of its data directory was restored, its virtual machine was rolled
+//! back) would let another quorum decide the opposite, so it must never take part again.
 //!
-//! **What is recorded** for each node: the random id of its data directory, its last start, and for each group the greatest pair *(vote,
-//! last entry under that vote)* that it reported as synced. Nodes report this with every message, before any other node relies on it.
+//! **What is recorded** for each node: the random id of its data directory, its last start, and for
+//! each group the greatest pair *(vote, last entry under that vote)* that it reported as synced.
+//! Nodes report this with every message, before any other node relies on it.
 //!
-//! **When it is checked**: a start of a node takes part only after each peer has checked it. A call names the start of the caller and the
-//! start that it is meant for. If the receiver does not know the first or is not the second, it does nothing and returns `UnknownStart`.
-//! The node that does not know the other one's start then pings it *at its address* and gets its introduction: the id of the directory, the
-//! number of the start, and the vote and last entry of each group as they were on the disk. So of two processes with copies of one
-//! directory, only the one at the node's address takes part. `reverts` describes the checks of a node that is already running.
+//! **When it is checked**: a start of a node takes part only after each peer has checked it. A call
+//! names the start of the caller and the start that it is meant for. If the receiver does not know
+//! the first or is not the second, it does nothing and returns `UnknownStart`. The node that does
+//! not know the other one's start then pings it *at its address* and gets its introduction: the id
+//! of the directory, the number of the start, and the vote and last entry of each group as they
+//! were on the disk. So of two processes with copies of one directory, only the one at the node's
+//! address takes part. `reverts` describes the checks of a node that is already running.
 //!
-//! **What is refused**: another directory; a start whose number is not greater than that of the last one (two starts from the same copy);
-//! and a group with a smaller pair than the recorded one.
+//! **What is refused**: another directory; a start whose number is not greater than that of the
+//! last one (two starts from the same copy); and a group with a smaller pair than the recorded one.
 //!
-//! **Why the pairs are sufficient**: pairs compare by vote first. All writes of a group go through one queue, in order (`log`). So a crash
-//! leaves a state between two writes, and each disk that has a vote also has everything that was synced before it. Votes only grow:
-//! openraft saves only greater ones, and (term, node, not committed) is less than (term, node, committed). Under one vote, a log loses
-//! entries only where it differs from that vote's leader. A pair names entries that this leader has: appended under the vote, committed, or
-//! part of a snapshot. They stay until a greater vote is saved. Neither a purge nor an installed snapshot lowers the last entry: a purge
-//! keeps the mark of the last entry that it removed, and a snapshot is durable before it replaces the log, and counts as its last entry. So
-//! an undamaged node never has a smaller pair than it reported, and a node with an equal or greater pair lacks nothing that it reported.
-//! Learners do not vote, but they save the vote of the leader that they follow, so the same holds for them.
+//! **Why the pairs are sufficient**: pairs compare by vote first. All writes of a group go through
+//! one queue, in order (`log`). So a crash leaves a state between two writes, and each disk that
+//! has a vote also has everything that was synced before it. Votes only grow: openraft saves only
+//! greater ones, and (term, node, not committed) is less than (term, node, committed). Under one
+//! vote, a log loses entries only where it differs from that vote's leader. A pair names entries
+//! that this leader has: appended under the vote, committed, or part of a snapshot. They stay until
+//! a greater vote is saved. Neither a purge nor an installed snapshot lowers the last entry: a
+//! purge keeps the mark of the last entry that it removed, and a snapshot is durable before it
+//! replaces the log, and counts as its last entry. So an undamaged node never has a smaller pair
+//! than it reported, and a node with an equal or greater pair lacks nothing that it reported.
+//! Learners do not vote, but they save the vote of the leader that they follow, so the same holds
+//! for them.
 //!
-//! **On disk**: the start of a node is stored before it takes part, the pairs at most a second later.
+//! **On disk**: the start of a node is stored before it takes part, the pairs at most a second
+//! later.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, ErrorKind};
@@ -91,7 +99,8 @@ impl PeerRecords {
     /// Loads the stored records.
     ///
     /// # Errors
-    /// Any I/O error. A damaged file is an error too, because it protects the cluster from old copies.
+    /// Any I/O error. A damaged file is an error too, because it protects the cluster from old
+    /// copies.
     pub fn open(disk: Arc<dyn Disk>, dir: &Path, inline: bool) -> io::Result<Self> {
         let records = match read_checked(disk.as_ref(), &dir.join(RECORDS_FILE)) {
             Ok(bytes) => decode(&bytes)?,
@@ -100,7 +109,14 @@ impl PeerRecords {
         };
         let admitted = records.iter().map(|(node, record)| (*node, record.boot.nonce)).collect();
         let state = Mutex::new(State { records, admitted, ..State::default() });
-        Ok(Self { disk, dir: dir.to_owned(), inline, state, writing: Mutex::new(()), unknown: Notify::new() })
+        Ok(Self {
+            disk,
+            dir: dir.to_owned(),
+            inline,
+            state,
+            writing: Mutex::new(()),
+            unknown: Notify::new(),
+        })
     }
 
     /// The start of a node that may take part, if there is one.
@@ -137,10 +153,18 @@ impl PeerRecords {
     }
 
     /// Records what this start of a node reported as synced.
-    pub fn record_synced(&self, node: u64, start: u64, synced: impl Iterator<Item = (u32, Synced)>) {
+    pub fn record_synced(
+        &self,
+        node: u64,
+        start: u64,
+        synced: impl Iterator<Item = (u32, Synced)>,
+    ) {
         let mut guard = self.state.lock();
         let state = &mut *guard;
-        let Some(record) = state.records.get_mut(&node).filter(|record| record.boot.nonce == start) else { return };
+        let Some(record) = state.records.get_mut(&node).filter(|record| record.boot.nonce == start)
+        else {
+            return;
+        };
         for (group, synced) in synced {
             let known = record.synced.entry(group).or_default();
             if synced > *known {
@@ -161,7 +185,11 @@ impl PeerRecords {
     ///
     /// # Errors
     /// `PermissionDenied` if the start is refused, or any I/O error.
-    pub async fn check(self: &Arc<Self>, node: u64, introduction: &proto::Introduction) -> io::Result<()> {
+    pub async fn check(
+        self: &Arc<Self>,
+        node: u64,
+        introduction: &proto::Introduction,
+    ) -> io::Result<()> {
         let boot = Boot { number: introduction.boot, nonce: introduction.nonce };
         {
             let mut guard = self.state.lock();
@@ -214,7 +242,8 @@ impl Record {
     fn compare(&self, introduction: &proto::Introduction) -> Result<(), String> {
         let boot = Boot { number: introduction.boot, nonce: introduction.nonce };
         if introduction.directory != self.directory {
-            return Err("this is not the node's data directory: the original was lost or replaced".to_owned());
+            return Err("this is not the node's data directory: the original was lost or replaced"
+                .to_owned());
         }
         if boot == self.boot {
             return Ok(());
@@ -222,14 +251,21 @@ impl Record {
         if boot.number <= self.boot.number {
             let number = boot.number;
             let last = self.boot.number;
-            return Err(format!("the data directory is a copy: this is start {number}, but start {last} of the node already took part"));
+            return Err(format!(
+                "the data directory is a copy: this is start {number}, but start {last} of the \
+                 node already took part"
+            ));
         }
+
         let found: BTreeMap<u32, Synced> = from_wire(&introduction.groups).collect();
-        let lacks = |(group, known): &(&u32, &Synced)| found.get(group).copied().unwrap_or_default() < **known;
+        let lacks = |(group, known): &(&u32, &Synced)| {
+            found.get(group).copied().unwrap_or_default() < **known
+        };
         match self.synced.iter().find(lacks) {
-            Some((group, _)) => {
-                Err(format!("the data directory is an old copy: g{group} lacks votes or entries that the node acknowledged"))
-            }
+            Some((group, _)) => Err(format!(
+                "the data directory is an old copy: g{group} lacks votes or entries that the node \
+                 acknowledged"
+            )),
             None => Ok(()),
         }
     }
@@ -247,10 +283,14 @@ fn encode(records: &BTreeMap<u64, Record>) -> Vec<u8> {
 }
 
 fn decode(bytes: &[u8]) -> io::Result<BTreeMap<u64, Record>> {
-    let records = proto::PeerRecords::decode(bytes).map_err(|error| io::Error::new(ErrorKind::InvalidData, error))?;
+    let records = proto::PeerRecords::decode(bytes)
+        .map_err(|error| io::Error::new(ErrorKind::InvalidData, error))?;
     let record = |peer: proto::PeerRecord| {
         let boot = Boot { number: peer.boot, nonce: peer.nonce };
-        (peer.node, Record { directory: peer.directory, boot, synced: from_wire(&peer.groups).collect() })
+        (
+            peer.node,
+            Record { directory: peer.directory, boot, synced: from_wire(&peer.groups).collect() },
+        )
     };
     Ok(records.peers.into_iter().map(record).collect())
 }
@@ -291,7 +331,10 @@ mod tests {
         let later_vote = start(DIRECTORY, 6, 60, pair((8, false), (7, 95)));
         let bad = [
             ("another directory", start(DIRECTORY + 1, 6, 61, pair((9, true), (9, 900)))),
-            ("a second start after the same one", start(DIRECTORY, 5, 61, pair((9, true), (9, 900)))),
+            (
+                "a second start after the same one",
+                start(DIRECTORY, 5, 61, pair((9, true), (9, 900))),
+            ),
             ("an earlier start", start(DIRECTORY, 4, 61, pair((9, true), (9, 900)))),
             ("an entry is missing", start(DIRECTORY, 6, 61, pair((7, true), (7, 99)))),
             ("the vote was not committed yet", start(DIRECTORY, 6, 61, pair((7, false), (7, 100)))),
@@ -302,15 +345,26 @@ mod tests {
             for (what, start) in &bad {
                 let records = open(&disk);
                 let refused = records.check(2, start).await.unwrap_err();
-                assert_eq!(refused.kind(), ErrorKind::PermissionDenied, "{what}, after {restarts} restarts");
-                assert!(matches!(records.admission(2, start.nonce), Admission::Refused(_)), "{what}");
+                assert_eq!(
+                    refused.kind(),
+                    ErrorKind::PermissionDenied,
+                    "{what}, after {restarts} restarts"
+                );
+                assert!(
+                    matches!(records.admission(2, start.nonce), Admission::Refused(_)),
+                    "{what}"
+                );
                 assert_eq!(records.admission(2, 50), Admission::Yes, "the good start goes on");
             }
         }
+
         for start in [good, later_vote] {
             let records = open(&disk.fork());
             records.check(2, &start).await.unwrap();
-            assert_eq!((records.admission(2, 50), records.admission(2, 60)), (Admission::NotYet, Admission::Yes));
+            assert_eq!(
+                (records.admission(2, 50), records.admission(2, 60)),
+                (Admission::NotYet, Admission::Yes)
+            );
         }
     }
 

@@ -13,10 +13,11 @@ const LOG_INTERVAL: Duration = Duration::from_secs(10);
 /// Refusals since the start.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct RefusalCounts {
-    /// Failed TLS handshakes, incoming and outgoing: no TLS, no certificate of the CA, an expired one, or one of another node than the one
-    /// that was called.
+    /// Failed TLS handshakes, incoming and outgoing: no TLS, no certificate of the CA, an expired
+    /// one, or one of another node than the one that was called.
     pub handshakes: u64,
-    /// Connections and calls from senders that do not belong to this cluster, or are not the node that they claim to be.
+    /// Connections and calls from senders that do not belong to this cluster, or are not the node
+    /// that they claim to be.
     pub identities: u64,
 }
 
@@ -48,7 +49,10 @@ impl Refusals {
     }
 
     pub fn counts(&self) -> RefusalCounts {
-        RefusalCounts { handshakes: self.handshakes.count.load(Relaxed), identities: self.identities.count.load(Relaxed) }
+        RefusalCounts {
+            handshakes: self.handshakes.count.load(Relaxed),
+            identities: self.identities.count.load(Relaxed),
+        }
     }
 }
 

@@ -1,4 +1,5 @@
-//! Settings that must be the same on all nodes. Nodes exchange fingerprints of them, so that every node detects where it differs.
+//! Settings that must be the same on all nodes. Nodes exchange fingerprints of them, so that every
+//! node detects where it differs.
 
 use std::collections::BTreeMap;
 
@@ -39,12 +40,21 @@ impl Settings {
 
     /// The settings to send to peers.
     pub fn announced(&self) -> Vec<proto::Setting> {
-        self.0.lock().own.iter().map(|(name, fingerprint)| proto::Setting { name: name.clone(), fingerprint: *fingerprint }).collect()
+        self.0
+            .lock()
+            .own
+            .iter()
+            .map(|(name, fingerprint)| proto::Setting {
+                name: name.clone(),
+                fingerprint: *fingerprint,
+            })
+            .collect()
     }
 
     /// Records the settings of a peer.
     pub fn record_peer(&self, peer: u64, settings: Vec<proto::Setting>) {
-        let settings = settings.into_iter().map(|setting| (setting.name, setting.fingerprint)).collect();
+        let settings =
+            settings.into_iter().map(|setting| (setting.name, setting.fingerprint)).collect();
         self.0.lock().peers.insert(peer, settings);
     }
 
@@ -52,8 +62,11 @@ impl Settings {
     pub fn compare(&self, members: &[NodeId]) -> Vec<Comparison> {
         let state = self.0.lock();
         let compare = |(name, own): (&String, &u64)| {
-            let known = members.iter().filter_map(|member| Some((*member, *state.peers.get(&member.0)?.get(name)?)));
-            let (same, differ): (Vec<_>, Vec<_>) = known.partition(|(_, fingerprint)| fingerprint == own);
+            let known = members
+                .iter()
+                .filter_map(|member| Some((*member, *state.peers.get(&member.0)?.get(name)?)));
+            let (same, differ): (Vec<_>, Vec<_>) =
+                known.partition(|(_, fingerprint)| fingerprint == own);
             let quorum = members.len().div_ceil(2) + 1;
             Comparison {
                 setting: name.clone(),
@@ -78,13 +91,19 @@ mod tests {
         let view = |own: u64, peers: &[(u64, u64)], members: [u64; 2]| {
             let settings = Settings::default();
             settings.set_own(BTreeMap::from([("secret".to_owned(), own)]));
-            peers.iter().for_each(|(peer, fingerprint)| settings.record_peer(*peer, reported(*fingerprint)));
+            peers.iter().for_each(|(peer, fingerprint)| {
+                settings.record_peer(*peer, reported(*fingerprint))
+            });
             let found = settings.compare(&members.map(NodeId)).remove(0);
             (found.differ.iter().map(|node| node.0).collect::<Vec<_>>(), found.has_majority)
         };
         assert_eq!(view(7, &[(2, 7), (3, 9)], [2, 3]), (vec![3], true));
         assert_eq!(view(9, &[(1, 7), (2, 7)], [1, 2]), (vec![1, 2], false));
         assert_eq!(view(9, &[(1, 7)], [1, 2]), (vec![1], false), "nobody is known to agree");
-        assert_eq!(view(7, &[(4, 9)], [2, 3]), (vec![], false), "a node that was removed does not count");
+        assert_eq!(
+            view(7, &[(4, 9)], [2, 3]),
+            (vec![], false),
+            "a node that was removed does not count"
+        );
     }
 }

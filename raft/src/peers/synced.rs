@@ -1,4 +1,5 @@
-//! How far the log of a group is synced on a node. Every message to a peer contains this; `peers::records` describes its use.
+//! How far the log of a group is synced on a node. Every message to a peer contains this;
+//! `peers::records` describes its use.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,12 +9,14 @@ use parking_lot::Mutex;
 use crate::log::{EntryId, GroupState, Vote};
 use crate::proto;
 
-/// A vote, and the last entry under that vote. Later states of a disk compare as greater, see `peers::records`.
+/// A vote, and the last entry under that vote. Later states of a disk compare as greater, see
+/// `peers::records`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Synced {
     /// The saved vote.
     pub vote: Option<Vote>,
-    /// An entry that the vote's leader also has. Entries that a new leader may still remove do not count.
+    /// An entry that the vote's leader also has. Entries that a new leader may still remove do not
+    /// count.
     pub last: Option<EntryId>,
 }
 
@@ -26,7 +29,8 @@ pub struct SyncedGroup {
 }
 
 impl SyncedGroup {
-    /// The state of log and newest snapshot at the start. An installed snapshot may be ahead of the log.
+    /// The state of log and newest snapshot at the start. An installed snapshot may be ahead of the
+    /// log.
     pub fn found(state: &GroupState, snapshot: Option<EntryId>) -> Self {
         let at_start = Synced { vote: state.vote, last: state.last.max(snapshot) };
         Self { at_start, now: Mutex::new(Synced { vote: state.vote, last: state.committed }) }
@@ -80,14 +84,22 @@ pub fn from_wire(groups: &[proto::GroupSynced]) -> impl Iterator<Item = (u32, Sy
 
 impl From<Synced> for proto::Synced {
     fn from(synced: Synced) -> Self {
-        let vote = synced.vote.map(|vote| proto::Vote { term: vote.term, node: vote.node, committed: vote.committed });
+        let vote = synced.vote.map(|vote| proto::Vote {
+            term: vote.term,
+            node: vote.node,
+            committed: vote.committed,
+        });
         Self { vote, last: synced.last.map(Into::into) }
     }
 }
 
 impl From<proto::Synced> for Synced {
     fn from(synced: proto::Synced) -> Self {
-        let vote = synced.vote.map(|vote| Vote { term: vote.term, node: vote.node, committed: vote.committed });
+        let vote = synced.vote.map(|vote| Vote {
+            term: vote.term,
+            node: vote.node,
+            committed: vote.committed,
+        });
         Self { vote, last: synced.last.map(Into::into) }
     }
 }

@@ -30,7 +30,13 @@ pub struct Writer<'a> {
 
 impl<'a> Writer<'a> {
     pub fn new(file: &'a dyn DiskFile, head: &SnapshotHead) -> io::Result<Self> {
-        let mut writer = Self { file, buffer: Vec::with_capacity(BUFFER_BYTES), offset: 0, frames: 0, checksum: 0 };
+        let mut writer = Self {
+            file,
+            buffer: Vec::with_capacity(BUFFER_BYTES),
+            offset: 0,
+            frames: 0,
+            checksum: 0,
+        };
         writer.buffer.extend_from_slice(&MAGIC);
         writer.frame(&head.encode_to_vec())?;
         Ok(writer)
@@ -72,7 +78,8 @@ impl<'a> Writer<'a> {
     }
 }
 
-/// Reads the state machine's frames in order and verifies every byte. The iterator ends after the footer, or after the first error.
+/// Reads the state machine's frames in order and verifies every byte. The iterator ends after the
+/// footer, or after the first error.
 pub struct Reader {
     file: std::sync::Arc<dyn DiskFile>,
     head: SnapshotHead,
@@ -87,12 +94,23 @@ pub struct Reader {
 impl Reader {
     pub fn open(file: std::sync::Arc<dyn DiskFile>) -> io::Result<Self> {
         let head = SnapshotHead::default();
-        let mut reader = Self { file, head, buffer: Vec::new(), at: 0, offset: 0, frames: 0, checksum: 0, ended: false };
+        let mut reader = Self {
+            file,
+            head,
+            buffer: Vec::new(),
+            at: 0,
+            offset: 0,
+            frames: 0,
+            checksum: 0,
+            ended: false,
+        };
         if reader.take_bytes(MAGIC.len())? != MAGIC {
             return Err(damaged("not a snapshot file, or an unsupported version"));
         }
+
         let head = reader.read_frame()?.ok_or_else(|| damaged("the header is missing"))?;
-        reader.head = SnapshotHead::decode(head.as_slice()).map_err(|_| damaged("the header is malformed"))?;
+        reader.head = SnapshotHead::decode(head.as_slice())
+            .map_err(|_| damaged("the header is malformed"))?;
         Ok(reader)
     }
 
@@ -116,6 +134,7 @@ impl Reader {
         if length as usize > FRAME_BYTES_MAX {
             return Err(damaged("a frame is too long"));
         }
+
         let bytes = self.take_bytes(length as usize)?;
         if crc32c(&bytes) != expected {
             return Err(damaged("checksum mismatch of a frame"));

@@ -1,10 +1,12 @@
 //! The snapshots of one group: creates new ones, receives them from peers, and deletes old ones.
 //!
-//! A follower that lacks purged entries gets a snapshot, and then the log after it. With a few GB, this takes longer than the interval
-//! between two snapshots. So the snapshot that a follower reads stays the one that is sent, and the log after it is kept, as long as the
-//! follower makes progress. The total time does not matter.
+//! A follower that lacks purged entries gets a snapshot, and then the log after it. With a few GB,
+//! this takes longer than the interval between two snapshots. So the snapshot that a follower reads
+//! stays the one that is sent, and the log after it is kept, as long as the follower makes
+//! progress. The total time does not matter.
 //!
-//! Snapshots leave enough free space for the log. Otherwise a single large one would stop all groups of the node.
+//! Snapshots leave enough free space for the log. Otherwise a single large one would stop all
+//! groups of the node.
 
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
@@ -41,7 +43,8 @@ pub struct Snapshot {
 impl Snapshot {
     /// The metadata for openraft.
     pub fn meta(&self) -> io::Result<SnapshotMeta> {
-        let last_membership = stored_membership(self.head.membership.clone(), self.head.membership_at)?;
+        let last_membership =
+            stored_membership(self.head.membership.clone(), self.head.membership_at)?;
         Ok(SnapshotMeta { last_log_id: self.head.last.map(Into::into), last_membership })
     }
 
@@ -96,7 +99,10 @@ impl IncomingSnapshot {
 
     fn add(&mut self, chunk: &[u8]) -> io::Result<()> {
         if chunk.is_empty() || self.received + chunk.len() as u64 > self.bytes {
-            return Err(io::Error::new(ErrorKind::InvalidData, "a chunk of a snapshot has the wrong length"));
+            return Err(io::Error::new(
+                ErrorKind::InvalidData,
+                "a chunk of a snapshot has the wrong length",
+            ));
         }
         self.file.write_at(self.received, chunk)?;
         self.received += chunk.len() as u64;
@@ -104,14 +110,23 @@ impl IncomingSnapshot {
     }
 }
 
-/// The intact snapshots of a group, the oldest first, for read-only access. Damaged ones are skipped.
-pub fn list_read_only(disk: &Arc<dyn Disk>, dir: &Path, cluster: &ClusterName, group: GroupId) -> io::Result<Vec<Snapshot>> {
+/// The intact snapshots of a group, the oldest first, for read-only access. Damaged ones are
+/// skipped.
+pub fn list_read_only(
+    disk: &Arc<dyn Disk>,
+    dir: &Path,
+    cluster: &ClusterName,
+    group: GroupId,
+) -> io::Result<Vec<Snapshot>> {
     if !disk.exists(dir) {
         return Ok(Vec::new());
     }
     let store = Store::empty(Arc::clone(disk), dir, cluster, group);
     let prefix = format!("{group}-");
-    let names = disk.list(dir)?.into_iter().filter(|name| name.starts_with(&prefix) && name.ends_with(".snap"));
+    let names = disk
+        .list(dir)?
+        .into_iter()
+        .filter(|name| name.starts_with(&prefix) && name.ends_with(".snap"));
     let mut found: Vec<Snapshot> = names.filter_map(|name| store.load(name).ok()).collect();
     found.sort_by_key(|snapshot| snapshot.last);
     Ok(found)
@@ -135,7 +150,12 @@ pub struct Store {
 
 impl Store {
     /// Opens all snapshots of the group. A damaged file is renamed and logged.
-    pub fn open(disk: Arc<dyn Disk>, dir: &Path, cluster: &ClusterName, group: GroupId) -> io::Result<Self> {
+    pub fn open(
+        disk: Arc<dyn Disk>,
+        dir: &Path,
+        cluster: &ClusterName,
+        group: GroupId,
+    ) -> io::Result<Self> {
         let store = Self::empty(disk, dir, cluster, group);
         let prefix = format!("{group}-");
         let names = store.disk.list(dir)?.into_iter().filter(|name| name.starts_with(&prefix));
@@ -148,7 +168,12 @@ impl Store {
                 match store.load(name.clone()) {
                     Ok(snapshot) => kept.push(snapshot),
                     Err(error) => {
-                        tracing::error!(%group, file = name, %error, "snapshot damaged, moved aside");
+                        tracing::error!(
+                            %group,
+                            file = name,
+                            %error,
+                            "snapshot damaged, moved aside"
+                        );
                         store.disk.rename(&path, &dir.join(format!("{name}.damaged")))?;
                     }
                 }
@@ -163,7 +188,16 @@ impl Store {
         let kept = Mutex::new(Vec::new());
         let sending = Mutex::new(None);
         let lack_logged = Mutex::new(None);
-        Self { disk, dir: dir.to_owned(), cluster: cluster.clone(), group, kept, sending, idle_max: Duration::ZERO, lack_logged }
+        Self {
+            disk,
+            dir: dir.to_owned(),
+            cluster: cluster.clone(),
+            group,
+            kept,
+            sending,
+            idle_max: Duration::ZERO,
+            lack_logged,
+        }
     }
 
     /// Sets how long the store waits for followers that read nothing.
@@ -202,7 +236,9 @@ impl Store {
     /// The snapshot that a peer reads. Each read prolongs the time for which it is kept.
     pub fn read_by_peer(&self, last: EntryId) -> Option<Snapshot> {
         let mut sending = self.sending.lock();
-        if let Some((snapshot, read_at)) = sending.as_mut().filter(|(snapshot, _)| snapshot.last == last) {
+        if let Some((snapshot, read_at)) =
+            sending.as_mut().filter(|(snapshot, _)| snapshot.last == last)
+        {
             *read_at = Instant::now();
             return Some(snapshot.clone());
         }
@@ -233,7 +269,8 @@ impl Store {
         if kept.len() < KEPT { None } else { kept.first().map(|snapshot| snapshot.last.index) }
     }
 
-    /// Verifies the newest snapshot on the disk. After that, the log may be purged up to its last entry.
+    /// Verifies the newest snapshot on the disk. After that, the log may be purged up to its last
+    /// entry.
     pub fn verify_newest(&self) -> io::Result<Option<u64>> {
         let Some(newest) = self.newest() else { return Ok(None) };
         verify(newest.file.clone())?;
@@ -256,12 +293,14 @@ impl Store {
         kept.first().filter(|_| kept.len() == KEPT).map_or(0, |older| older.bytes)
     }
 
-    /// How much free space is missing if this many bytes are written, and the log must still accept entries.
+    /// How much free space is missing if this many bytes are written, and the log must still accept
+    /// entries.
     fn missing_bytes(&self, bytes: u64) -> io::Result<u64> {
         Ok(bytes.saturating_add(FREE_BYTES_MIN).saturating_sub(self.disk.free_bytes(&self.dir)?))
     }
 
-    /// Makes room for a snapshot of this size. If that helps, the older of the two files is deleted early.
+    /// Makes room for a snapshot of this size. If that helps, the older of the two files is deleted
+    /// early.
     fn make_room(&self, bytes: u64) -> io::Result<()> {
         let lacking = self.missing_bytes(bytes)?;
         if lacking == 0 {
@@ -316,7 +355,10 @@ impl Store {
     /// # Errors
     /// `StorageFull` if the disk has no room for it, or any other I/O error.
     pub fn begin_receive(&self, offer: &SnapshotOffer) -> io::Result<IncomingSnapshot> {
-        let last: EntryId = offer.last.ok_or_else(|| io::Error::new(ErrorKind::InvalidInput, "the offer has no snapshot"))?.into();
+        let last: EntryId = offer
+            .last
+            .ok_or_else(|| io::Error::new(ErrorKind::InvalidInput, "the offer has no snapshot"))?
+            .into();
         self.make_room(offer.bytes)?;
         let path = self.temporary(last, "arrive");
         let file: Arc<dyn DiskFile> = self.disk.create(&path)?.into();
@@ -343,7 +385,8 @@ impl Store {
 
     /// Verifies a received snapshot and adds it to the store. It is durable when this returns.
     pub fn finish_receive(&self, arriving: IncomingSnapshot) -> io::Result<Snapshot> {
-        let checked = verify(arriving.file.clone()).and_then(|head| self.check_head(&head, arriving.last));
+        let checked =
+            verify(arriving.file.clone()).and_then(|head| self.check_head(&head, arriving.last));
         if let Err(error) = checked {
             let _ = self.disk.remove(&arriving.path);
             return Err(error);
@@ -365,7 +408,12 @@ impl Store {
         while kept.len() > KEPT {
             let old = kept.remove(0);
             if let Err(error) = self.disk.remove(&self.dir.join(&old.name)) {
-                tracing::warn!(group = %self.group, file = old.name, %error, "failed to remove an old snapshot");
+                tracing::warn!(
+                    group = %self.group,
+                    file = old.name,
+                    %error,
+                    "failed to remove an old snapshot"
+                );
             }
         }
         Ok(snapshot)
@@ -389,7 +437,10 @@ impl Store {
     fn check_head(&self, head: &SnapshotHead, last: EntryId) -> io::Result<()> {
         let of_this_group = head.cluster == self.cluster.0 && head.group == self.group.0;
         if !of_this_group || EntryId::from(head.last.unwrap_or_default()) != last {
-            return Err(io::Error::new(ErrorKind::InvalidData, "the snapshot belongs to another group, cluster or index"));
+            return Err(io::Error::new(
+                ErrorKind::InvalidData,
+                "the snapshot belongs to another group, cluster or index",
+            ));
         }
         Ok(())
     }

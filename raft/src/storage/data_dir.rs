@@ -1,5 +1,5 @@
-//! Read-only access to the data directory of a stopped node, or a copy of it: its owner, the entries of its log, and the replay of its
-//! groups.
+//! Read-only access to the data directory of a stopped node, or a copy of it: its owner, the
+//! entries of its log, and the replay of its groups.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -59,7 +59,10 @@ pub enum DataDirError {
     #[error("cannot read an entry of the log")]
     Entry(#[from] EntriesError),
     /// Neither the log nor a snapshot reaches back to the requested point.
-    #[error("group {group} cannot be replayed up to that point: its log starts after entry {purged}, and no snapshot covers the gap")]
+    #[error(
+        "group {group} cannot be replayed up to that point: its log starts after entry {purged}, \
+         and no snapshot covers the gap"
+    )]
     Gone {
         group: u32,
         /// The last purged entry.
@@ -107,11 +110,20 @@ impl DataDir {
     /// The first entry of a group that is not purged, and the last that is known to be committed.
     pub fn range(&self, group: GroupId) -> (u64, u64) {
         let state = self.log.state(group.0);
-        (state.purged.map_or(0, |purged| purged.index + 1), state.committed.map_or(0, |committed| committed.index))
+        (
+            state.purged.map_or(0, |purged| purged.index + 1),
+            state.committed.map_or(0, |committed| committed.index),
+        )
     }
 
-    /// Reads at most `count` committed entries, starting at `from` or at the first that is not purged.
-    pub fn entries(&self, group: GroupId, from: u64, count: usize) -> Result<Vec<LogEntry>, DataDirError> {
+    /// Reads at most `count` committed entries, starting at `from` or at the first that is not
+    /// purged.
+    pub fn entries(
+        &self,
+        group: GroupId,
+        from: u64,
+        count: usize,
+    ) -> Result<Vec<LogEntry>, DataDirError> {
         let (first, committed) = self.range(group);
         let from = from.max(first);
         let left = usize::try_from((committed + 1).saturating_sub(from)).unwrap_or(usize::MAX);
@@ -122,21 +134,26 @@ impl DataDir {
     /// Starts the replay of a group.
     ///
     /// # Errors
-    /// `Gone` if neither the log nor a snapshot reaches back far enough, or another [`DataDirError`].
+    /// `Gone` if neither the log nor a snapshot reaches back far enough, or another
+    /// [`DataDirError`].
     pub fn replay(&self, group: GroupId, until: Until) -> Result<Replay<'_>, DataDirError> {
         let (first, committed) = self.range(group);
         let snapshots = self.dir.join("snapshots");
-        let found = store::list_read_only(&self.disk, &snapshots, &self.cluster, group).map_err(io_error("read the snapshots"))?;
+        let found = store::list_read_only(&self.disk, &snapshots, &self.cluster, group)
+            .map_err(io_error("read the snapshots"))?;
         let end = match until {
             Until::Committed => committed,
             Until::Index(index) => committed.min(index),
             Until::Time(at_us) => self.last_before(group, at_us)?,
         };
         let early_enough = |snapshot: &Snapshot| match until {
-            // A snapshot can be newer than the last commit that the log recorded. It contains only committed entries.
+            // A snapshot can be newer than the last commit that the log recorded. It contains only
+            // committed entries.
             Until::Committed => true,
             Until::Index(index) => snapshot.last.index <= index,
-            Until::Time(at_us) => snapshot.last.index <= end || snapshot.head.stamp.unwrap_or_default().at_us <= at_us,
+            Until::Time(at_us) => {
+                snapshot.last.index <= end || snapshot.head.stamp.unwrap_or_default().at_us <= at_us
+            }
         };
         let snapshot = found.into_iter().rev().find(early_enough);
         let next = snapshot.as_ref().map_or(0, |snapshot| snapshot.last.index + 1);
@@ -147,8 +164,8 @@ impl DataDir {
         Ok(Replay { dir: self, group, snapshot, next, end, stamp, read: Vec::new().into_iter() })
     }
 
-    /// Index of the last batch in the log with a stamp of this time or earlier; 0 if there is none. All batches before it count too, even
-    /// those with a later stamp from a fast clock.
+    /// Index of the last batch in the log with a stamp of this time or earlier; 0 if there is none.
+    /// All batches before it count too, even those with a later stamp from a fast clock.
     fn last_before(&self, group: GroupId, at_us: u64) -> Result<u64, DataDirError> {
         let mut next = self.range(group).0;
         let mut found = 0;
@@ -156,7 +173,12 @@ impl DataDir {
             let entries = self.entries(group, next, ENTRIES_AT_ONCE)?;
             let Some(last) = entries.last() else { return Ok(found) };
             next = last.index + 1;
-            let is_before = |entry: &&LogEntry| matches!(&entry.content, Content::Batch { stamp, .. } if stamp.at_us <= at_us);
+            let is_before = |entry: &&LogEntry| {
+                matches!(
+                    &entry.content,
+                    Content::Batch { stamp, .. } if stamp.at_us <= at_us
+                )
+            };
             found = entries.iter().rev().find(is_before).map_or(found, |entry| entry.index);
         }
     }
@@ -188,14 +210,18 @@ pub struct ReplayedEntry {
 impl Replay<'_> {
     /// The last entry in the snapshot, and its wall time in microseconds. Zeros without a snapshot.
     pub fn begins(&self) -> (u64, u64) {
-        self.snapshot.as_ref().map_or((0, 0), |snapshot| (snapshot.last.index, snapshot.head.stamp.unwrap_or_default().at_us))
+        self.snapshot.as_ref().map_or((0, 0), |snapshot| {
+            (snapshot.last.index, snapshot.head.stamp.unwrap_or_default().at_us)
+        })
     }
 
     /// The frames of the snapshot, if there is one. An error is always the last item.
     ///
     /// # Errors
     /// If the snapshot file cannot be read.
-    pub fn frames(&self) -> Result<Option<impl Iterator<Item = io::Result<Vec<u8>>>>, DataDirError> {
+    pub fn frames(
+        &self,
+    ) -> Result<Option<impl Iterator<Item = io::Result<Vec<u8>>>>, DataDirError> {
         let reader = self.snapshot.as_ref().map(|snapshot| snapshot.read()).transpose();
         reader.map_err(io_error("read a snapshot"))
     }
@@ -205,15 +231,21 @@ impl Replay<'_> {
         let entry = match self.read.next() {
             Some(entry) => entry,
             None => {
-                let left = usize::try_from((self.end + 1).saturating_sub(self.next)).unwrap_or(usize::MAX);
-                self.read = self.dir.entries(self.group, self.next, left.min(ENTRIES_AT_ONCE))?.into_iter();
+                let left =
+                    usize::try_from((self.end + 1).saturating_sub(self.next)).unwrap_or(usize::MAX);
+                self.read =
+                    self.dir.entries(self.group, self.next, left.min(ENTRIES_AT_ONCE))?.into_iter();
                 let Some(entry) = self.read.next() else { return Ok(None) };
                 entry
             }
         };
         self.next = entry.index + 1;
         let Content::Batch { stamp, commands } = entry.content else {
-            return Ok(Some(ReplayedEntry { index: entry.index, stamp: self.stamp, commands: Vec::new() }));
+            return Ok(Some(ReplayedEntry {
+                index: entry.index,
+                stamp: self.stamp,
+                commands: Vec::new(),
+            }));
         };
         self.stamp = stamp.after(self.stamp);
         Ok(Some(ReplayedEntry { index: entry.index, stamp: self.stamp, commands }))

@@ -1,5 +1,5 @@
-//! The history of a group, for backups: the newest snapshot of a node and the log after it. Also writes the initial state of a group in a
-//! restored cluster.
+//! The history of a group, for backups: the newest snapshot of a node and the log after it. Also
+//! writes the initial state of a group in a restored cluster.
 
 use std::collections::BTreeMap;
 use std::io::{self, ErrorKind};
@@ -81,7 +81,9 @@ impl History {
             HistorySource::Of { snapshots, .. } => snapshots.newest()?,
             HistorySource::Merged(log) => log.snapshot()?.clone(),
         };
-        let digest = <[u8; 16]>::try_from(snapshot.head.digest.as_ref()).map(u128::from_le_bytes).unwrap_or_default();
+        let digest = <[u8; 16]>::try_from(snapshot.head.digest.as_ref())
+            .map(u128::from_le_bytes)
+            .unwrap_or_default();
         Some(Base {
             last: snapshot.last,
             stamp: snapshot.head.stamp.unwrap_or_default(),
@@ -99,7 +101,8 @@ impl History {
         }
     }
 
-    /// Wall time of the last batch in the log or, without one, of the base state, in microseconds; 0 before the first.
+    /// Wall time of the last batch in the log or, without one, of the base state, in microseconds;
+    /// 0 before the first.
     ///
     /// # Errors
     /// If the log cannot be read.
@@ -122,10 +125,12 @@ impl History {
         Ok(base.map_or(0, |base| base.stamp.at_us))
     }
 
-    /// Reads the entries of a range that fit into `bytes_max`, starting with the first. Returns at least one, unless the range is empty.
+    /// Reads the entries of a range that fit into `bytes_max`, starting with the first. Returns at
+    /// least one, unless the range is empty.
     ///
     /// # Errors
-    /// `NotFound` if the first entry is no longer (or not yet) in the log, or any error of reading the log.
+    /// `NotFound` if the first entry is no longer (or not yet) in the log, or any error of reading
+    /// the log.
     pub fn entries(&self, range: Range<u64>, bytes_max: usize) -> io::Result<Vec<Entry>> {
         if range.is_empty() {
             return Ok(Vec::new());
@@ -137,7 +142,10 @@ impl History {
         };
         let entries = entries.map_err(io::Error::other)?;
         if entries.first().is_none_or(|first| first.id.index != start) {
-            return Err(io::Error::new(ErrorKind::NotFound, format!("entry {start} of {} is no longer in the log", self.group)));
+            return Err(io::Error::new(
+                ErrorKind::NotFound,
+                format!("entry {start} of {} is no longer in the log", self.group),
+            ));
         }
         Ok(entries)
     }
@@ -148,9 +156,12 @@ impl History {
 /// # Errors
 /// `InvalidData` if the payload is not a valid entry.
 pub fn batch_of(payload: Bytes) -> io::Result<Option<(Stamp, Vec<Bytes>)>> {
-    let entry = codec::entry_of(crate::types::log_id(EntryId::default()), payload).map_err(io::Error::from)?;
+    let entry = codec::entry_of(crate::types::log_id(EntryId::default()), payload)
+        .map_err(io::Error::from)?;
     match entry.payload {
-        openraft::EntryPayload::Normal(Batch(bytes)) => Ok(Some(codec::decode_batch(&Batch(bytes)).map_err(io::Error::from)?)),
+        openraft::EntryPayload::Normal(Batch(bytes)) => {
+            Ok(Some(codec::decode_batch(&Batch(bytes)).map_err(io::Error::from)?))
+        }
         openraft::EntryPayload::Blank | openraft::EntryPayload::Membership(_) => Ok(None),
     }
 }
@@ -169,14 +180,20 @@ impl StoppedNode {
     ///
     /// # Errors
     /// If the directory is in use, damaged, or does not belong to a node.
-    pub fn open(data_dir: &Path, groups: impl Iterator<Item = GroupId>) -> Result<Self, StartError> {
+    pub fn open(
+        data_dir: &Path,
+        groups: impl Iterator<Item = GroupId>,
+    ) -> Result<Self, StartError> {
         let disk: Arc<dyn Disk> = Arc::new(RealDisk);
         let identity::Owner { cluster, cluster_id, node, .. } =
-            identity::owner(disk.as_ref(), data_dir).map_err(StartError::io("read the node's identity"))?;
-        let log = Log::open(disk.clone(), LogOptions::new(log_dir(data_dir))).map_err(StartError::Log)?;
+            identity::owner(disk.as_ref(), data_dir)
+                .map_err(StartError::io("read the node's identity"))?;
+        let log =
+            Log::open(disk.clone(), LogOptions::new(log_dir(data_dir))).map_err(StartError::Log)?;
         let snapshot_dir = snapshot_dir(data_dir);
         let open = |group: GroupId| {
-            let store = Store::open(disk.clone(), &snapshot_dir, &cluster, group).map_err(StartError::io("read the snapshots"))?;
+            let store = Store::open(disk.clone(), &snapshot_dir, &cluster, group)
+                .map_err(StartError::io("read the snapshots"))?;
             Ok((group, History::of(group, Arc::new(store), log.group(group.0))))
         };
         let groups = groups.map(open).collect::<Result<_, StartError>>()?;
@@ -188,14 +205,16 @@ impl StoppedNode {
 #[derive(Clone, Debug)]
 pub struct NewIncarnation {
     pub cluster: ClusterName,
-    /// The number of the new incarnation. No other restore of the same cluster may use the same number.
+    /// The number of the new incarnation. No other restore of the same cluster may use the same
+    /// number.
     pub incarnation: u64,
     /// The voters of every group.
     pub members: Vec<NodeId>,
 }
 
-/// Index of the state that an incarnation starts with. The incarnations of a cluster use separate ranges of indexes: incarnations are Unix
-/// times in seconds, so an incarnation would have to write more than a million entries a second to reach the next range.
+/// Index of the state that an incarnation starts with. The incarnations of a cluster use separate
+/// ranges of indexes: incarnations are Unix times in seconds, so an incarnation would have to write
+/// more than a million entries a second to reach the next range.
 pub fn first_index(incarnation: u64) -> u64 {
     incarnation << 20
 }
@@ -209,13 +228,19 @@ pub struct Seed<'a> {
     pub state: &'a mut dyn Frozen,
 }
 
-/// Writes the initial state of a group to a data directory that no node has used. It is durable when this returns.
+/// Writes the initial state of a group to a data directory that no node has used. It is durable
+/// when this returns.
 pub fn seed(data_dir: &Path, restored: &NewIncarnation, seed: Seed<'_>) -> io::Result<()> {
     seed_on(Arc::new(RealDisk), data_dir, restored, seed)
 }
 
 /// Like [`seed`], on another disk.
-pub fn seed_on(disk: Arc<dyn Disk>, data_dir: &Path, restored: &NewIncarnation, seed: Seed<'_>) -> io::Result<()> {
+pub fn seed_on(
+    disk: Arc<dyn Disk>,
+    data_dir: &Path,
+    restored: &NewIncarnation,
+    seed: Seed<'_>,
+) -> io::Result<()> {
     let dir = snapshot_dir(data_dir);
     disk.create_dir_all(&dir)?;
     let store = Store::open(disk, &dir, &restored.cluster, seed.group)?;
@@ -226,7 +251,10 @@ pub fn seed_on(disk: Arc<dyn Disk>, data_dir: &Path, restored: &NewIncarnation, 
         cluster: restored.cluster.0.clone(),
         group: seed.group.0,
         last,
-        membership: Some(proto::Membership { voters: vec![proto::NodeSet { nodes: nodes.clone() }], nodes }),
+        membership: Some(proto::Membership {
+            voters: vec![proto::NodeSet { nodes: nodes.clone() }],
+            nodes,
+        }),
         membership_at: last,
         stamp: Some(seed.stamp),
         incarnation: restored.incarnation,

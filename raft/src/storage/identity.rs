@@ -1,7 +1,9 @@
-//! The identity of a data directory: its cluster and node, a random id of its own, and the number of its starts.
+//! The identity of a data directory: its cluster and node, a random id of its own, and the number
+//! of its starts.
 //!
-//! If the cluster refuses the directory, the refusal is stored here too, so that it holds after a restart, whichever peers are reachable
-//! then. The checks by the peers are described in `peers::records`.
+//! If the cluster refuses the directory, the refusal is stored here too, so that it holds after a
+//! restart, whichever peers are reachable then. The checks by the peers are described in
+//! `peers::records`.
 
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
@@ -18,9 +20,10 @@ use crate::env::{Boot, Random};
 use crate::error::StartError;
 use crate::proto;
 
-/// The format of the whole data directory. Raise it when a file gets a layout that older builds cannot read, and keep reading the old
-/// layout. A start records it before it opens the log, so older builds refuse the directory from then on. Commands and records have
-/// feature levels instead.
+/// The format of the whole data directory. Raise it when a file gets a layout that older builds
+/// cannot read, and keep reading the old layout. A start records it before it opens the log, so
+/// older builds refuse the directory from then on. Commands and records have feature levels
+/// instead.
 const FORMAT: u32 = 8;
 /// The oldest format that this build reads: that of the first release.
 const OLDEST_FORMAT: u32 = 8;
@@ -29,7 +32,8 @@ const OLDEST_FORMAT: u32 = 8;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Founding {
     pub cluster_id: ClusterId,
-    /// The data directories that the cluster was bootstrapped with. Empty on a node that was restored or joined later.
+    /// The data directories that the cluster was bootstrapped with. Empty on a node that was
+    /// restored or joined later.
     pub directories: Vec<u64>,
 }
 
@@ -61,8 +65,8 @@ impl Identity {
     /// Claims the data directory for this node and counts the start. Durable when this returns.
     ///
     /// # Errors
-    /// `ForeignData` if the directory belongs to another node, cluster or shard, `NewerFormat` or `OlderFormat`,
-    /// `DamagedIdentity` if its identity cannot be read.
+    /// `ForeignData` if the directory belongs to another node, cluster or shard, `NewerFormat` or
+    /// `OlderFormat`, `DamagedIdentity` if its identity cannot be read.
     pub fn claim(
         disk: &Arc<dyn Disk>,
         dir: &Path,
@@ -72,8 +76,13 @@ impl Identity {
         random: &dyn Random,
     ) -> Result<Self, StartError> {
         let previous = match read_checked(disk.as_ref(), &dir.join(IDENTITY_FILE)) {
-            Ok(bytes) => Some(proto::Identity::decode(bytes.as_slice()).map_err(|error| StartError::DamagedIdentity(error.to_string()))?),
-            Err(error) if error.kind() == ErrorKind::NotFound && !disk.exists(&dir.join("log")) => None,
+            Ok(bytes) => Some(
+                proto::Identity::decode(bytes.as_slice())
+                    .map_err(|error| StartError::DamagedIdentity(error.to_string()))?,
+            ),
+            Err(error) if error.kind() == ErrorKind::NotFound && !disk.exists(&dir.join("log")) => {
+                None
+            }
             Err(error) if error.kind() == ErrorKind::NotFound => {
                 return Err(StartError::DamagedIdentity("found a log, but no identity".to_owned()));
             }
@@ -88,18 +97,30 @@ impl Identity {
                 expected: format!("node {} of cluster {cluster}", node.0),
             });
         }
-        if let Some(found) =
-            previous.as_ref().map(|previous| Shard::from(previous.shard.unwrap_or_default())).filter(|found| *found != shard)
+        if let Some(found) = previous
+            .as_ref()
+            .map(|previous| Shard::from(previous.shard.unwrap_or_default()))
+            .filter(|found| *found != shard)
         {
-            let expected = format!("shard {shard}: a node keeps its shard, so correct [[members]], or replace the node");
+            let expected = format!(
+                "shard {shard}: a node keeps its shard, so correct [[members]], or replace the node"
+            );
             return Err(StartError::ForeignData { found: format!("shard {found}"), expected });
         }
+
         let founding = previous.as_ref().and_then(|previous| {
-            Some(Founding { cluster_id: ClusterId::from_wire(previous.cluster_id)?, directories: previous.founders.clone() })
+            Some(Founding {
+                cluster_id: ClusterId::from_wire(previous.cluster_id)?,
+                directories: previous.founders.clone(),
+            })
         });
         let nonce = random.next_u64();
         let (directory, number, refused) = match previous {
-            Some(previous) => (previous.directory, previous.boot + 1, Some(previous.refused).filter(|reason| !reason.is_empty())),
+            Some(previous) => (
+                previous.directory,
+                previous.boot + 1,
+                Some(previous.refused).filter(|reason| !reason.is_empty()),
+            ),
             None => (random.next_u64(), 1, None),
         };
         let identity = Self {
@@ -113,7 +134,9 @@ impl Identity {
             disk: disk.clone(),
             dir: dir.to_owned(),
         };
-        identity.write(identity.founding(), refused.as_deref()).map_err(StartError::io("write the identity file"))?;
+        identity
+            .write(identity.founding(), refused.as_deref())
+            .map_err(StartError::io("write the identity file"))?;
         Ok(identity)
     }
 
@@ -122,7 +145,8 @@ impl Identity {
         self.founding.get()
     }
 
-    /// Makes the directory part of a cluster, unless it already is. Returns whether it did. Durable before anybody can see it.
+    /// Makes the directory part of a cluster, unless it already is. Returns whether it did. Durable
+    /// before anybody can see it.
     ///
     /// # Errors
     /// Any I/O error. The directory then still belongs to no cluster.
@@ -173,7 +197,8 @@ impl Identity {
 /// `NotFound` if the directory was never claimed, `InvalidData` if its identity cannot be read.
 pub fn owner(disk: &dyn Disk, dir: &Path) -> io::Result<Owner> {
     let bytes = read_checked(disk, &dir.join(IDENTITY_FILE))?;
-    let identity = proto::Identity::decode(bytes.as_slice()).map_err(|error| io::Error::new(ErrorKind::InvalidData, error))?;
+    let identity = proto::Identity::decode(bytes.as_slice())
+        .map_err(|error| io::Error::new(ErrorKind::InvalidData, error))?;
     check_identity(&identity).map_err(|error| io::Error::new(ErrorKind::InvalidData, error))?;
     Ok(Owner {
         cluster: ClusterName(identity.cluster),
@@ -183,19 +208,26 @@ pub fn owner(disk: &dyn Disk, dir: &Path) -> io::Result<Owner> {
     })
 }
 
-/// Refuses a data directory in a format that this build cannot read. It only reads, so call it before anything else opens the directory.
+/// Refuses a data directory in a format that this build cannot read. It only reads, so call it
+/// before anything else opens the directory.
 ///
 /// # Errors
-/// `NewerFormat` or `OlderFormat`. A missing or damaged identity is reported when the directory is claimed.
+/// `NewerFormat` or `OlderFormat`. A missing or damaged identity is reported when the directory is
+/// claimed.
 pub fn check_format(disk: &dyn Disk, dir: &Path) -> Result<(), StartError> {
     let bytes = read_checked(disk, &dir.join(IDENTITY_FILE)).ok();
-    bytes.and_then(|bytes| proto::Identity::decode(bytes.as_slice()).ok()).as_ref().map_or(Ok(()), check_identity)
+    bytes
+        .and_then(|bytes| proto::Identity::decode(bytes.as_slice()).ok())
+        .as_ref()
+        .map_or(Ok(()), check_identity)
 }
 
 fn check_identity(identity: &proto::Identity) -> Result<(), StartError> {
     match identity.format {
         found if found > FORMAT => Err(StartError::NewerFormat { found, newest: FORMAT }),
-        found if found < OLDEST_FORMAT => Err(StartError::OlderFormat { found, oldest: OLDEST_FORMAT }),
+        found if found < OLDEST_FORMAT => {
+            Err(StartError::OlderFormat { found, oldest: OLDEST_FORMAT })
+        }
         _ => Ok(()),
     }
 }
@@ -208,7 +240,14 @@ mod tests {
 
     fn claim(dir: &Path, cluster: &str, node: u64) -> Result<Identity, StartError> {
         let disk: Arc<dyn Disk> = Arc::new(RealDisk);
-        Identity::claim(&disk, dir, &ClusterName(cluster.to_owned()), NodeId(node), Shard::WHOLE, &SystemRandom)
+        Identity::claim(
+            &disk,
+            dir,
+            &ClusterName(cluster.to_owned()),
+            NodeId(node),
+            Shard::WHOLE,
+            &SystemRandom,
+        )
     }
 
     #[test]
@@ -231,7 +270,10 @@ mod tests {
         first.record_refusal("an old copy").unwrap();
         first.record_refusal("another reason").unwrap();
         for _ in 0..5 {
-            assert_eq!(claim(dir.path(), "a", 1).unwrap().refusal().as_deref(), Some("an old copy"));
+            assert_eq!(
+                claim(dir.path(), "a", 1).unwrap().refusal().as_deref(),
+                Some("an old copy")
+            );
         }
     }
 
@@ -253,13 +295,29 @@ mod tests {
 
     #[test]
     fn a_directory_of_another_format_is_refused_and_left_as_it_is() {
-        for (format, advice) in [(OLDEST_FORMAT - 1, "run the version that wrote it"), (FORMAT + 1, "install a newer version")] {
+        for (format, advice) in [
+            (OLDEST_FORMAT - 1, "run the version that wrote it"),
+            (FORMAT + 1, "install a newer version"),
+        ] {
             let dir = tempfile::tempdir().unwrap();
-            assert!(check_format(&RealDisk, dir.path()).is_ok(), "an empty directory has no format");
-            let other = proto::Identity { cluster: "a".into(), node: 1, boot: 3, format, ..Default::default() }.encode_to_vec();
+            assert!(
+                check_format(&RealDisk, dir.path()).is_ok(),
+                "an empty directory has no format"
+            );
+            let other = proto::Identity {
+                cluster: "a".into(),
+                node: 1,
+                boot: 3,
+                format,
+                ..Default::default()
+            }
+            .encode_to_vec();
             write_checked(&RealDisk, dir.path(), IDENTITY_FILE, &other).unwrap();
             let expected = check_format(&RealDisk, dir.path()).unwrap_err().to_string();
-            assert!(expected.contains(&format!("has format {format}")) && expected.contains(advice), "{expected}");
+            assert!(
+                expected.contains(&format!("has format {format}")) && expected.contains(advice),
+                "{expected}"
+            );
             assert_eq!(claim(dir.path(), "a", 1).err().unwrap().to_string(), expected);
             assert_eq!(owner(&RealDisk, dir.path()).err().unwrap().to_string(), expected);
             assert_eq!(read_checked(&RealDisk, &dir.path().join(IDENTITY_FILE)).unwrap(), other);

@@ -1,10 +1,11 @@
-//! The incarnation of the cluster that a node's data belongs to. A restore starts the next incarnation. Unlike cluster ids, incarnations
-//! are ordered, so that positions from before a restore can be recognized.
+//! The incarnation of the cluster that a node's data belongs to. A restore starts the next
+//! incarnation. Unlike cluster ids, incarnations are ordered, so that positions from before a
+//! restore can be recognized.
 
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
-/// The incarnation of this node's data, once there is any. A snapshot contains it; a log without a snapshot belongs to the first
-/// incarnation.
+/// The incarnation of this node's data, once there is any. A snapshot contains it; a log without a
+/// snapshot belongs to the first incarnation.
 #[derive(Debug, Default)]
 pub struct Incarnation {
     /// The incarnation plus one, as it is sent to peers. 0: there is no data yet.
@@ -17,8 +18,8 @@ impl Incarnation {
         let _ = self.wire.compare_exchange(0, incarnation.saturating_add(1), Relaxed, Relaxed);
     }
 
-    /// Adopts the incarnation that a peer sent if it is that of a restored cluster, unless this node has data. So a node that joins knows
-    /// it before its first snapshot.
+    /// Adopts the incarnation that a peer sent if it is that of a restored cluster, unless this
+    /// node has data. So a node that joins knows it before its first snapshot.
     pub fn adopt(&self, wire: u64) {
         if wire > 1 {
             self.set_once(wire - 1);

@@ -33,7 +33,9 @@ impl MergedLog {
     pub fn entries(&self, range: Range<u64>, bytes_max: usize) -> Result<Vec<Entry>, LogError> {
         let at = |index: u64| self.from.get(usize::try_from(index.checked_sub(self.first)?).ok()?);
         let Some(&log) = at(range.start) else { return Ok(Vec::new()) };
-        let count = range.clone().take(ENTRIES_MAX).take_while(|index| at(*index) == Some(&log)).count() as u64;
+        let count =
+            range.clone().take(ENTRIES_MAX).take_while(|index| at(*index) == Some(&log)).count()
+                as u64;
         self.logs[log].read(self.group, range.start..range.start + count, bytes_max)
     }
 }

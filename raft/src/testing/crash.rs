@@ -1,9 +1,11 @@
 //! Named points at which a test can abort the process: `crash_point!("log.after_write")`.
 //!
-//! `BOXOFFICE_CRASH=log.after_write:7` aborts the process on the 7th hit of that point (`:1` may be omitted). With `BOXOFFICE_CRASH=@FILE`,
-//! each hit reads the point from that file, so that a running process can be armed. The file is removed before the process aborts.
+//! `BOXOFFICE_CRASH=log.after_write:7` aborts the process on the 7th hit of that point (`:1` may be
+//! omitted). With `BOXOFFICE_CRASH=@FILE`, each hit reads the point from that file, so that a
+//! running process can be armed. The file is removed before the process aborts.
 //!
-//! Only test programs read that variable and call [`arm`]. Without debug assertions, the points compile to nothing.
+//! Only test programs read that variable and call [`arm`]. Without debug assertions, the points
+//! compile to nothing.
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -23,14 +25,20 @@ pub fn arm(setting: String) {
     let _ = SETTING.set(setting);
 }
 
-/// Counts a hit of the point `name` and aborts if it is the armed one. Called by [`crash_point!`](crate::crash_point).
+/// Counts a hit of the point `name` and aborts if it is the armed one. Called by
+/// [`crash_point!`](crate::crash_point).
 #[inline]
 pub fn hit(name: &str) {
     static HITS: AtomicU64 = AtomicU64::new(0);
     let Some(setting) = cfg!(debug_assertions).then(|| SETTING.get()).flatten() else { return };
     let is_due = match setting.strip_prefix('@') {
-        Some(file) => std::fs::read_to_string(file).is_ok_and(|point| point == name) && std::fs::remove_file(file).is_ok(),
-        None => parse(setting).is_some_and(|(armed, on_hit)| armed == name && HITS.fetch_add(1, Ordering::Relaxed) + 1 == on_hit),
+        Some(file) => {
+            std::fs::read_to_string(file).is_ok_and(|point| point == name)
+                && std::fs::remove_file(file).is_ok()
+        }
+        None => parse(setting).is_some_and(|(armed, on_hit)| {
+            armed == name && HITS.fetch_add(1, Ordering::Relaxed) + 1 == on_hit
+        }),
     };
     if is_due {
         tracing::error!(point = name, "crash point reached, aborting");

@@ -1,10 +1,12 @@
-//! Bugs that a test build can be told to have, so that the fault tests themselves can be tested: what finds nothing in a broken server
-//! proves nothing about a good one.
+//! Bugs that a test build can be told to have, so that the fault tests themselves can be tested:
+//! what finds nothing in a broken server proves nothing about a good one.
 //!
-//! `BOXOFFICE_PLANTED=skip-fsync,stale-reads` switches them on. Most are in a wrapper around a trait: here those around the disk and the
-//! transport to the peers, in `node` those around the state machines and the payment provider.
+//! `BOXOFFICE_PLANTED=skip-fsync,stale-reads` switches them on. Most are in a wrapper around a
+//! trait: here those around the disk and the transport to the peers, in `node` those around the
+//! state machines and the payment provider.
 //!
-//! Only test programs read that variable and call [`enable`]. Without debug assertions, the bugs compile to nothing.
+//! Only test programs read that variable and call [`enable`]. Without debug assertions, the bugs
+//! compile to nothing.
 
 mod disk;
 mod peers;
@@ -18,7 +20,8 @@ use peers::PlantedPeers;
 
 static BUGS: OnceLock<Vec<String>> = OnceLock::new();
 
-/// Gives this process the bugs in a comma-separated list, which may be empty. Call it once, before a node starts.
+/// Gives this process the bugs in a comma-separated list, which may be empty. Call it once, before
+/// a node starts.
 pub fn enable(bugs: &str) {
     let _ = BUGS.set(bugs.split(',').map(str::to_owned).collect());
 }
@@ -32,7 +35,8 @@ pub fn is_enabled() -> bool {
 /// Whether this process has this bug.
 #[inline]
 pub fn has(bug: &str) -> bool {
-    cfg!(debug_assertions) && BUGS.get().is_some_and(|bugs| bugs.iter().any(|planted| planted == bug))
+    cfg!(debug_assertions)
+        && BUGS.get().is_some_and(|bugs| bugs.iter().any(|planted| planted == bug))
 }
 
 /// Wraps a disk that is used outside Raft.

@@ -1,8 +1,9 @@
 //! The timestamps of log entries, and the clock that a group's leader creates them with.
 //!
-//! Wall time is for points in time: a sale opens at ten. It follows cluster time, so it can jump ahead, but it never goes back by itself:
-//! after fast clocks are corrected, it stops until an operator resets it. Steady time is for durations: a hold lasts two minutes. It
-//! advances with the leader's monotonic clock, and stops while the whole group is down.
+//! Wall time is for points in time: a sale opens at ten. It follows cluster time, so it can jump
+//! ahead, but it never goes back by itself: after fast clocks are corrected, it stops until an
+//! operator resets it. Steady time is for durations: a hold lasts two minutes. It advances with the
+//! leader's monotonic clock, and stops while the whole group is down.
 
 use std::cmp::Ordering;
 
@@ -11,8 +12,8 @@ use tokio::time::Instant;
 
 pub use crate::proto::Stamp;
 
-/// Steady time is written to the log at least this often while something waits for it. A restart of all nodes prolongs the wait by no more
-/// than this.
+/// Steady time is written to the log at least this often while something waits for it. A restart of
+/// all nodes prolongs the wait by no more than this.
 const WRITE_EVERY_US: u64 = 5_000_000;
 
 /// How far a stamp can normally be ahead of cluster time: nodes do not agree to the microsecond.
@@ -24,8 +25,9 @@ pub fn is_ahead(at_us: u64, now_us: u64) -> bool {
 }
 
 impl Stamp {
-    /// The stamp with which a batch is applied, after one that was applied at `last`. A leader that lost and regained leadership may have
-    /// created its stamp before it saw the entries of other leaders.
+    /// The stamp with which a batch is applied, after one that was applied at `last`. A leader that
+    /// lost and regained leadership may have created its stamp before it saw the entries of other
+    /// leaders.
     pub fn after(self, last: Self) -> Self {
         let next_us = last.at_us.saturating_add(1);
         let at_us = match self.resets.cmp(&last.resets) {
@@ -33,11 +35,18 @@ impl Stamp {
             Ordering::Equal => self.at_us.max(next_us),
             Ordering::Greater => self.at_us,
         };
-        let clock_us = Some(self.clock_us()).filter(|clock_us| is_ahead(at_us, *clock_us)).unwrap_or(0);
-        Self { at_us, clock_us, steady_us: self.steady_us.max(last.steady_us), resets: self.resets.max(last.resets) }
+        let clock_us =
+            Some(self.clock_us()).filter(|clock_us| is_ahead(at_us, *clock_us)).unwrap_or(0);
+        Self {
+            at_us,
+            clock_us,
+            steady_us: self.steady_us.max(last.steady_us),
+            resets: self.resets.max(last.resets),
+        }
     }
 
-    /// Cluster time when the leader wrote the entry. It decides whether a point in time has been reached, so that nothing opens early.
+    /// Cluster time when the leader wrote the entry. It decides whether a point in time has been
+    /// reached, so that nothing opens early.
     pub fn clock_us(&self) -> u64 {
         if self.clock_us == 0 { self.at_us } else { self.clock_us }
     }
@@ -53,8 +62,8 @@ pub struct GroupClock {
 struct ClockState {
     /// The latest stamp of any entry in the log, applied or not.
     newest: Stamp,
-    /// Steady time minus this node's monotonic time; `None` before the first entry. Entries arrive with a delay, so the largest difference
-    /// so far is the most accurate one.
+    /// Steady time minus this node's monotonic time; `None` before the first entry. Entries arrive
+    /// with a delay, so the largest difference so far is the most accurate one.
     steady_offset_us: Option<i64>,
 }
 
@@ -76,7 +85,8 @@ impl GroupClock {
         let mono_us = self.mono_us();
         let mut known = self.known.lock();
         let steady_us = known.steady_us(mono_us).unwrap_or(now_us);
-        let stamp = Stamp { at_us: now_us, steady_us, resets: known.newest.resets, clock_us: 0 }.after(known.newest);
+        let stamp = Stamp { at_us: now_us, steady_us, resets: known.newest.resets, clock_us: 0 }
+            .after(known.newest);
         known.note(stamp, mono_us);
         stamp
     }
@@ -85,7 +95,11 @@ impl GroupClock {
     pub fn reset(&self, now_us: u64) {
         let mut known = self.known.lock();
         if known.newest.at_us > now_us {
-            known.newest = Stamp { at_us: now_us, resets: known.newest.resets.saturating_add(1), ..known.newest };
+            known.newest = Stamp {
+                at_us: now_us,
+                resets: known.newest.resets.saturating_add(1),
+                ..known.newest
+            };
         }
     }
 
@@ -101,7 +115,8 @@ impl GroupClock {
         self.known.lock().steady_us(mono_us).unwrap_or(0)
     }
 
-    /// Whether the group needs an entry only to advance its time, if something is due at this steady time.
+    /// Whether the group needs an entry only to advance its time, if something is due at this
+    /// steady time.
     pub fn needs_entry(&self, deadline_us: u64) -> bool {
         let mono_us = self.mono_us();
         let known = self.known.lock();
@@ -124,7 +139,8 @@ impl ClockState {
     }
 
     fn steady_us(&self, mono_us: i64) -> Option<u64> {
-        self.steady_offset_us.map(|offset_us| u64::try_from(offset_us.saturating_add(mono_us)).unwrap_or(0))
+        self.steady_offset_us
+            .map(|offset_us| u64::try_from(offset_us.saturating_add(mono_us)).unwrap_or(0))
     }
 }
 
@@ -157,7 +173,10 @@ mod tests {
         assert_eq!(clock.next(17 * HOUR_US), stamp(17 * HOUR_US, 9 * HOUR_US + 2_000_000, 0));
         tokio::time::advance(Duration::from_secs(3)).await;
         let stands_still = clock.next(9 * HOUR_US);
-        assert_eq!(stands_still, Stamp { clock_us: 9 * HOUR_US, ..stamp(17 * HOUR_US + 1, 9 * HOUR_US + 5_000_000, 0) });
+        assert_eq!(
+            stands_still,
+            Stamp { clock_us: 9 * HOUR_US, ..stamp(17 * HOUR_US + 1, 9 * HOUR_US + 5_000_000, 0) }
+        );
     }
 
     #[tokio::test(start_paused = true)]
@@ -189,10 +208,17 @@ mod tests {
         let last = stamp(100, 50, 1);
         assert_eq!(stamp(90, 40, 1).after(last), stamp(101, 50, 1));
         assert_eq!(stamp(200, 60, 1).after(last), stamp(200, 60, 1));
-        assert_eq!(stamp(9000, 60, 0).after(last), stamp(101, 60, 1), "stamped before the reset, written after it");
+        assert_eq!(
+            stamp(9000, 60, 0).after(last),
+            stamp(101, 60, 1),
+            "stamped before the reset, written after it"
+        );
         assert_eq!(stamp(20, 60, 2).after(last), stamp(20, 60, 2));
         let ahead = stamp(HOUR_US, 50, 1);
-        assert_eq!(stamp(90, 60, 1).after(ahead), Stamp { clock_us: 90, ..stamp(HOUR_US + 1, 60, 1) });
+        assert_eq!(
+            stamp(90, 60, 1).after(ahead),
+            Stamp { clock_us: 90, ..stamp(HOUR_US + 1, 60, 1) }
+        );
         assert_eq!(stamp(90, 60, 1).after(ahead).after(ahead).clock_us(), 90);
     }
 }

@@ -62,13 +62,16 @@ async fn a_leader_begins_with_the_earliest_clock_of_its_quorum_if_most_members_s
     tokio::time::advance(QUORUM_WAIT).await;
     time.report(2, 5 * DAY_US, 0, Duration::ZERO);
     time.correct();
-    assert!(!time.is_agreed() && !time.agree_among_voters(5), "two are no quorum of nine or of five");
+    assert!(
+        !time.is_agreed() && !time.agree_among_voters(5),
+        "two are no quorum of nine or of five"
+    );
     assert_eq!((time.agree_among_voters(3), time.now_us()), (true, 5 * DAY_US));
 }
 
 /// Otherwise the two remaining nodes of three would refuse each other's timestamps for good.
 #[tokio::test(start_paused = true)]
-async fn a_restarted_node_uses_the_time_of_the_others_although_a_clock_is_wrong_and_a_node_is_missing() {
+async fn a_restarted_node_uses_the_others_time_despite_a_wrong_clock_and_a_missing_node() {
     for own_us in [4 * DAY_US, 6 * DAY_US] {
         let time = ClusterTime::new(Arc::new(SetClock(AtomicU64::new(own_us))), 3);
         tokio::time::advance(STARTUP_WAIT).await;
@@ -79,7 +82,8 @@ async fn a_restarted_node_uses_the_time_of_the_others_although_a_clock_is_wrong_
     }
 }
 
-/// All clocks of a paused machine stand still, and it may take hours until they are corrected. The third node is away.
+/// All clocks of a paused machine stand still, and it may take hours until they are corrected. The
+/// third node is away.
 #[tokio::test(start_paused = true)]
 async fn of_two_nodes_the_one_that_was_paused_catches_up_with_the_other() {
     const PAUSE_US: i64 = 600_000_000;
@@ -137,7 +141,8 @@ impl Members {
         (10 * DAY_US) as i64 + self.begun.elapsed().as_micros() as i64
     }
 
-    /// Runs one round of pings per second. `clocks` are the offsets of the members' clocks from the real time, in microseconds.
+    /// Runs one round of pings per second. `clocks` are the offsets of the members' clocks from the
+    /// real time, in microseconds.
     async fn pings(&self, seconds: u64, clocks: &[i64]) {
         for _ in 0..seconds {
             tokio::time::advance(Duration::from_secs(1)).await;
@@ -157,7 +162,9 @@ impl Members {
 
 #[tokio::test(start_paused = true)]
 async fn time_follows_corrected_clocks_within_a_minute_in_both_directions() {
-    for wrong_us in [8 * HOUR_US as i64, -(8 * HOUR_US as i64), 40 * DAY_US as i64, 3_000_000, -900_000] {
+    for wrong_us in
+        [8 * HOUR_US as i64, -(8 * HOUR_US as i64), 40 * DAY_US as i64, 3_000_000, -900_000]
+    {
         for members in [1, 2, 3, 5] {
             let cluster = Members::new(members);
             cluster.pings(3, &vec![wrong_us; members]).await;
@@ -215,7 +222,8 @@ async fn a_stamp_far_ahead_is_refused_and_others_are_remembered() {
     assert_eq!(cluster.time.observed_us(), now_us);
 }
 
-/// While clocks are corrected, the effect of an entry in another group waits until it can get a later stamp.
+/// While clocks are corrected, the effect of an entry in another group waits until it can get a
+/// later stamp.
 #[tokio::test(start_paused = true)]
 async fn a_node_catches_up_with_a_stamp_that_was_a_little_ahead() {
     let cluster = Members::new(1);
@@ -225,6 +233,9 @@ async fn a_node_catches_up_with_a_stamp_that_was_a_little_ahead() {
         let cause_us = cluster.time.now_us() + ahead_us;
         assert!(!cluster.time.observe(cause_us));
         cluster.time.catch_up().await;
-        assert_eq!((cluster.time.observed_us() == cause_us, begun.elapsed() > SLEW_MAX), (is_seen, is_seen));
+        assert_eq!(
+            (cluster.time.observed_us() == cause_us, begun.elapsed() > SLEW_MAX),
+            (is_seen, is_seen)
+        );
     }
 }

@@ -42,14 +42,20 @@ impl Security {
         Self { tls, cluster: cluster.clone(), names: Arc::default() }
     }
 
-    /// Sets the nodes that may connect. They include removed nodes, so that these learn of their removal.
+    /// Sets the nodes that may connect. They include removed nodes, so that these learn of their
+    /// removal.
     pub fn update_members(&self, nodes: impl IntoIterator<Item = NodeId>) {
-        *self.names.write() = nodes.into_iter().map(|node| (node.0, peer_name(&self.cluster, node))).collect();
+        *self.names.write() =
+            nodes.into_iter().map(|node| (node.0, peer_name(&self.cluster, node))).collect();
     }
 
     /// The identity that a node must prove when it is called.
     pub fn expected(&self, node: NodeId, refusals: &Arc<Refusals>) -> Expected {
-        Expected { tls: self.tls.clone(), name: peer_name(&self.cluster, node), refusals: refusals.clone() }
+        Expected {
+            tls: self.tls.clone(),
+            name: peer_name(&self.cluster, node),
+            refusals: refusals.clone(),
+        }
     }
 }
 
@@ -81,7 +87,10 @@ impl Caller {
 
 impl PeerAcceptor {
     /// The accepted connections. Refused ones are counted and closed.
-    pub fn inbound(self, listener: TcpListener) -> impl futures::Stream<Item = io::Result<Inbound>> {
+    pub fn inbound(
+        self,
+        listener: TcpListener,
+    ) -> impl futures::Stream<Item = io::Result<Inbound>> {
         let arrivals = futures::stream::unfold(listener, |listener| async {
             loop {
                 match listener.accept().await {
@@ -94,28 +103,37 @@ impl PeerAcceptor {
             }
         });
         let handshakes = arrivals.map(move |(stream, from)| self.clone().admit(stream, from));
-        handshakes.buffer_unordered(HANDSHAKES_MAX).filter_map(|guest| std::future::ready(guest.map(Ok)))
+        handshakes
+            .buffer_unordered(HANDSHAKES_MAX)
+            .filter_map(|guest| std::future::ready(guest.map(Ok)))
     }
 
     async fn admit(self, stream: TcpStream, from: SocketAddr) -> Option<Inbound> {
         stream.set_nodelay(true).ok()?;
-        let Some(security) = &self.security else { return Some(Inbound { stream: Stream::Plain(stream), caller: Caller::Anyone }) };
-        let (stream, shown) = match tokio::time::timeout(HANDSHAKE_MAX, security.tls.accept(stream)).await {
-            Ok(Ok(accepted)) => accepted,
-            Ok(Err(error)) => {
-                self.refusals.count_handshake(&from, &error);
-                return None;
-            }
-            Err(_) => {
-                self.refusals.count_handshake(&from, &"the handshake timed out");
-                return None;
-            }
+        let Some(security) = &self.security else {
+            return Some(Inbound { stream: Stream::Plain(stream), caller: Caller::Anyone });
         };
+        let (stream, shown) =
+            match tokio::time::timeout(HANDSHAKE_MAX, security.tls.accept(stream)).await {
+                Ok(Ok(accepted)) => accepted,
+                Ok(Err(error)) => {
+                    self.refusals.count_handshake(&from, &error);
+                    return None;
+                }
+                Err(_) => {
+                    self.refusals.count_handshake(&from, &"the handshake timed out");
+                    return None;
+                }
+            };
         let is_shown = |(_, name): &(&u64, &String)| shown.certificate.has_name(name);
-        let nodes: BTreeSet<u64> = security.names.read().iter().filter(is_shown).map(|(node, _)| *node).collect();
+        let nodes: BTreeSet<u64> =
+            security.names.read().iter().filter(is_shown).map(|(node, _)| *node).collect();
         if nodes.is_empty() {
             let names = shown.certificate.names.join(", ");
-            self.refusals.count_identity(&from, &format!("its certificate is for {names}, which is not a member of this cluster"));
+            self.refusals.count_identity(
+                &from,
+                &format!("its certificate is for {names}, which is not a member of this cluster"),
+            );
             return None;
         }
         Some(Inbound { stream, caller: Caller::Members { nodes: Arc::new(nodes), shown, from } })
@@ -137,13 +155,21 @@ impl Connected for Inbound {
 }
 
 impl AsyncRead for Inbound {
-    fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
+    fn poll_read(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        buffer: &mut ReadBuf<'_>,
+    ) -> Poll<io::Result<()>> {
         Pin::new(&mut self.stream).poll_read(cx, buffer)
     }
 }
 
 impl AsyncWrite for Inbound {
-    fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
+    fn poll_write(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        bytes: &[u8],
+    ) -> Poll<io::Result<usize>> {
         Pin::new(&mut self.stream).poll_write(cx, bytes)
     }
 
@@ -155,7 +181,11 @@ impl AsyncWrite for Inbound {
         Pin::new(&mut self.stream).poll_shutdown(cx)
     }
 
-    fn poll_write_vectored(mut self: Pin<&mut Self>, cx: &mut Context<'_>, slices: &[io::IoSlice<'_>]) -> Poll<io::Result<usize>> {
+    fn poll_write_vectored(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        slices: &[io::IoSlice<'_>],
+    ) -> Poll<io::Result<usize>> {
         Pin::new(&mut self.stream).poll_write_vectored(cx, slices)
     }
 

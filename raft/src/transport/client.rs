@@ -1,4 +1,5 @@
-//! The client side: one link per peer and lane. It connects when it is first used, and reconnects after a failure.
+//! The client side: one link per peer and lane. It connects when it is first used, and reconnects
+//! after a failure.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
@@ -43,7 +44,8 @@ struct Link {
     next_call: AtomicU64,
     /// Notified when the link is no longer needed.
     over: Notify,
-    /// On the lane of heartbeats, which is always in use: the peer, and where to report whether it refuses connections.
+    /// On the lane of heartbeats, which is always in use: the peer, and where to report whether it
+    /// refuses connections.
     watched: Option<(NodeId, watch::Sender<BTreeSet<NodeId>>)>,
 }
 
@@ -61,13 +63,24 @@ struct Session {
 }
 
 impl GrpcPeers {
-    /// Has no peers before `meet` is called. The acceptor's settings determine the expected certificates.
+    /// Has no peers before `meet` is called. The acceptor's settings determine the expected
+    /// certificates.
     pub fn new(own: NodeId, acceptor: PeerAcceptor, runtime: Handle) -> Self {
-        Self { own, acceptor, links: RwLock::default(), refusing: watch::Sender::default(), runtime }
+        Self {
+            own,
+            acceptor,
+            links: RwLock::default(),
+            refusing: watch::Sender::default(),
+            runtime,
+        }
     }
 
     fn connector(&self, node: NodeId, address: &str) -> PeerConnector {
-        let security = self.acceptor.security.as_ref().map(|security| security.expected(node, &self.acceptor.refusals));
+        let security = self
+            .acceptor
+            .security
+            .as_ref()
+            .map(|security| security.expected(node, &self.acceptor.refusals));
         PeerConnector { address: address.to_owned(), security }
     }
 }
@@ -85,7 +98,10 @@ impl Peers for GrpcPeers {
         session.waiting.lock().insert(call, sender);
         let waiting = CallGuard { session: session.clone(), call };
         let frame = proto::Frame { call, request: Some(request.0), reply: None };
-        session.frames.try_send(frame).map_err(|_| PeerError::NotSent("the stream is full or closed".to_owned()))?;
+        session
+            .frames
+            .try_send(frame)
+            .map_err(|_| PeerError::NotSent("the stream is full or closed".to_owned()))?;
         let reply = receiver.await.map_err(|_| PeerError::Lost("the stream broke".to_owned()))?;
         drop(waiting);
         Ok(PeerReply(reply))
@@ -100,9 +116,15 @@ impl Peers for GrpcPeers {
         let mut old = std::mem::take(&mut *links);
         for (node, address) in book.members.iter().filter(|(node, _)| **node != self.own) {
             for lane in [Lane::Data, Lane::Heartbeat, Lane::Snapshot, Lane::Calls] {
-                let kept = old.remove(&(*node, lane)).filter(|link| link.connector.address == *address);
+                let kept =
+                    old.remove(&(*node, lane)).filter(|link| link.connector.address == *address);
                 let watched = (lane == Lane::Heartbeat).then(|| (*node, self.refusing.clone()));
-                links.insert((*node, lane), kept.unwrap_or_else(|| Arc::new(Link::new(self.connector(*node, address), watched))));
+                links.insert(
+                    (*node, lane),
+                    kept.unwrap_or_else(|| {
+                        Arc::new(Link::new(self.connector(*node, address), watched))
+                    }),
+                );
             }
         }
         old.into_values().for_each(|link| link.over.notify_one());
@@ -126,7 +148,10 @@ impl Drop for CallGuard {
 }
 
 impl Link {
-    fn new(connector: PeerConnector, watched: Option<(NodeId, watch::Sender<BTreeSet<NodeId>>)>) -> Self {
+    fn new(
+        connector: PeerConnector,
+        watched: Option<(NodeId, watch::Sender<BTreeSet<NodeId>>)>,
+    ) -> Self {
         Self {
             connector,
             state: watch::Sender::new(State::Down("not connected yet".to_owned())),
@@ -137,7 +162,8 @@ impl Link {
         }
     }
 
-    /// Returns the open stream. Starts to connect if no attempt is in progress, and waits for the result.
+    /// Returns the open stream. Starts to connect if no attempt is in progress, and waits for the
+    /// result.
     async fn session(self: &Arc<Self>, runtime: &Handle) -> Result<Arc<Session>, PeerError> {
         let mut changes = self.state.subscribe();
         if let State::Up(session) = &*changes.borrow_and_update() {
@@ -148,6 +174,7 @@ impl Link {
             let link = self.clone();
             runtime.spawn(critical::task(link.run()));
         }
+
         loop {
             match &*changes.borrow_and_update() {
                 State::Up(session) => return Ok(session.clone()),
@@ -160,8 +187,9 @@ impl Link {
         }
     }
 
-    /// Runs one connection: connects, reads responses until the stream breaks, and pauses. After the certificates are renewed, the next
-    /// connection can start at once, while this one still reads the responses to earlier calls.
+    /// Runs one connection: connects, reads responses until the stream breaks, and pauses. After
+    /// the certificates are renewed, the next connection can start at once, while this one still
+    /// reads the responses to earlier calls.
     async fn run(self: Arc<Self>) {
         let renewals = self.connector.security.as_ref().map(|security| security.tls.renewals());
         let renewed = async move {
@@ -178,13 +206,16 @@ impl Link {
                         self.clone().probe();
                         Some(reason)
                     }
-                    () = self.over.notified() => Some("the peer was removed, or its address changed".to_owned()),
+                    () = self.over.notified() => Some("the peer was removed, or its \
+                        address changed".to_owned()),
                     () = renewed => None,
                 };
                 let Some(reason) = broken else {
                     self.connecting.store(false, Ordering::SeqCst);
-                    self.state.send_replace(State::Down("the certificates were renewed".to_owned()));
-                    let _ = tokio::time::timeout(LAST_RESPONSES, session.read(&mut responses)).await;
+                    self.state
+                        .send_replace(State::Down("the certificates were renewed".to_owned()));
+                    let _ =
+                        tokio::time::timeout(LAST_RESPONSES, session.read(&mut responses)).await;
                     session.waiting.lock().clear();
                     return;
                 };
@@ -205,19 +236,23 @@ impl Link {
         }
     }
 
-    /// Any failure before the timeout counts as a refusal: a proxy in front of a dead process accepts the connection, and then closes it.
+    /// Any failure before the timeout counts as a refusal: a proxy in front of a dead process
+    /// accepts the connection, and then closes it.
     async fn open(&self) -> Result<(Arc<Session>, tonic::Streaming<proto::Frame>), String> {
         let begun = tokio::time::Instant::now();
         let opened = self.connect().await;
         if let Some((node, refusing)) = &self.watched {
             let is_refused = opened.is_err() && begun.elapsed() < CONNECT_MAX;
-            refusing.send_if_modified(|nodes| if is_refused { nodes.insert(*node) } else { nodes.remove(node) });
+            refusing.send_if_modified(|nodes| {
+                if is_refused { nodes.insert(*node) } else { nodes.remove(node) }
+            });
         }
         opened
     }
 
     async fn connect(&self) -> Result<(Arc<Session>, tonic::Streaming<proto::Frame>), String> {
-        let endpoint = Endpoint::from_shared(format!("http://{}", self.connector.address)).map_err(|error| error.to_string())?;
+        let endpoint = Endpoint::from_shared(format!("http://{}", self.connector.address))
+            .map_err(|error| error.to_string())?;
         let endpoint = endpoint
             .connect_timeout(CONNECT_MAX)
             .initial_stream_window_size(WINDOW_BYTES)
@@ -226,12 +261,18 @@ impl Link {
             .keep_alive_timeout(Duration::from_secs(3))
             .keep_alive_while_idle(true);
         let channel = endpoint.connect_with_connector(self.connector.clone()).await;
-        let channel = channel.map_err(|error| format!("cannot connect to {}: {}", self.connector.address, error_chain(&error)))?;
-        let mut stub = Stub::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX).max_encoding_message_size(MESSAGE_BYTES_MAX);
+        let channel = channel.map_err(|error| {
+            format!("cannot connect to {}: {}", self.connector.address, error_chain(&error))
+        })?;
+        let mut stub = Stub::new(channel)
+            .max_decoding_message_size(MESSAGE_BYTES_MAX)
+            .max_encoding_message_size(MESSAGE_BYTES_MAX);
         let (frames, mut outgoing) = mpsc::channel(CALLS_MAX);
         let outgoing = futures::stream::poll_fn(move |context| outgoing.poll_recv(context));
         let opened = tokio::time::timeout(CONNECT_MAX, stub.exchange(outgoing)).await;
-        let responses = opened.map_err(|_| "the peer does not respond".to_owned())?.map_err(|status| status.to_string())?;
+        let responses = opened
+            .map_err(|_| "the peer does not respond".to_owned())?
+            .map_err(|status| status.to_string())?;
         let session = Session { frames, waiting: Mutex::new(HashMap::new()) };
         Ok((Arc::new(session), responses.into_inner()))
     }

@@ -40,7 +40,9 @@ impl PeerConnector {
         let Some(expected) = &self.security else { return Ok(Stream::Plain(stream)) };
         let connected = expected.tls.connect(stream, &expected.name).await;
         if let Err(error) = &connected {
-            expected.refusals.count_handshake(&format!("{} at {}", expected.name, self.address), error);
+            expected
+                .refusals
+                .count_handshake(&format!("{} at {}", expected.name, self.address), error);
         }
         connected
     }

@@ -1,4 +1,5 @@
-//! The server side: reads calls from each stream and responds to them as they complete, in any order.
+//! The server side: reads calls from each stream and responds to them as they complete, in any
+//! order.
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -27,7 +28,9 @@ pub async fn serve(
     stop: impl Future<Output = ()>,
 ) -> Result<(), tonic::transport::Error> {
     let exchange = Exchange { service, acceptor: acceptor.clone() };
-    let service = PeerServer::new(exchange).max_decoding_message_size(MESSAGE_BYTES_MAX).max_encoding_message_size(MESSAGE_BYTES_MAX);
+    let service = PeerServer::new(exchange)
+        .max_decoding_message_size(MESSAGE_BYTES_MAX)
+        .max_encoding_message_size(MESSAGE_BYTES_MAX);
     Server::builder()
         .initial_stream_window_size(WINDOW_BYTES)
         .initial_connection_window_size(WINDOW_BYTES)
@@ -47,13 +50,27 @@ struct Exchange {
 impl Peer for Exchange {
     type ExchangeStream = Pin<Box<dyn Stream<Item = Result<proto::Frame, Status>> + Send>>;
 
-    async fn exchange(&self, request: Request<Streaming<proto::Frame>>) -> Result<Response<Self::ExchangeStream>, Status> {
-        let caller = request.extensions().get::<Caller>().cloned().ok_or_else(|| Status::unauthenticated("the caller is unknown"))?;
+    async fn exchange(
+        &self,
+        request: Request<Streaming<proto::Frame>>,
+    ) -> Result<Response<Self::ExchangeStream>, Status> {
+        let caller = request
+            .extensions()
+            .get::<Caller>()
+            .cloned()
+            .ok_or_else(|| Status::unauthenticated("the caller is unknown"))?;
         let (responses, mut outgoing) = mpsc::channel(CALLS_MAX);
-        let line = CallStream { caller, acceptor: self.acceptor.clone(), service: self.service.clone(), responses };
+        let line = CallStream {
+            caller,
+            acceptor: self.acceptor.clone(),
+            service: self.service.clone(),
+            responses,
+        };
         line.check_trust()?;
         tokio::spawn(line.read(request.into_inner()));
-        Ok(Response::new(Box::pin(futures::stream::poll_fn(move |context| outgoing.poll_recv(context)))))
+        Ok(Response::new(Box::pin(futures::stream::poll_fn(move |context| {
+            outgoing.poll_recv(context)
+        }))))
     }
 }
 
@@ -66,7 +83,8 @@ struct CallStream {
 }
 
 impl CallStream {
-    /// Reads calls until the peer closes the stream, the stream breaks, or the peer is no longer trusted.
+    /// Reads calls until the peer closes the stream, the stream breaks, or the peer is no longer
+    /// trusted.
     async fn read(self, mut calls: Streaming<proto::Frame>) {
         let room = Arc::new(Semaphore::new(CALLS_MAX));
         let mut renewals = self.acceptor.security.as_ref().map(|security| security.tls.renewals());
@@ -105,13 +123,20 @@ impl CallStream {
         }
         let Caller::Members { shown, from, .. } = &self.caller else { return Ok(()) };
         let names = shown.certificate.names.join(", ");
-        self.acceptor.refusals.count_identity(from, &format!("it claims to be n{node}, but its certificate is for {names}"));
+        self.acceptor.refusals.count_identity(
+            from,
+            &format!("it claims to be n{node}, but its certificate is for {names}"),
+        );
         Err(Status::permission_denied(format!("this connection does not belong to n{node}")))
     }
 
     /// Checks whether the caller's certificate would still be accepted.
     fn check_trust(&self) -> Result<(), Status> {
-        let (Caller::Members { shown, from, .. }, Some(security)) = (&self.caller, &self.acceptor.security) else { return Ok(()) };
+        let (Caller::Members { shown, from, .. }, Some(security)) =
+            (&self.caller, &self.acceptor.security)
+        else {
+            return Ok(());
+        };
         if security.tls.still_trusts(shown) {
             return Ok(());
         }

@@ -6,7 +6,9 @@ use std::time::Duration;
 
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_macros::async_trait;
-use boxoffice_raft::peers::blobs::{BlobHash, BlobPeers, Blobs, NoResponse, PIECE_BYTES_MAX, Piece};
+use boxoffice_raft::peers::blobs::{
+    BlobHash, BlobPeers, Blobs, NoResponse, PIECE_BYTES_MAX, Piece,
+};
 use bytes::Bytes;
 use parking_lot::Mutex;
 
@@ -55,7 +57,10 @@ async fn a_file_is_stored_on_other_nodes_and_fetched_from_them() {
     let cluster = Cluster::new(1, quick()).await;
     let stores: Vec<Arc<BlobFiles>> = (1..=3)
         .map(|node| {
-            let store = Arc::new(BlobFiles { files: Mutex::default(), peers: cluster.nodes[&node].blob_peers() });
+            let store = Arc::new(BlobFiles {
+                files: Mutex::default(),
+                peers: cluster.nodes[&node].blob_peers(),
+            });
             let weak: Weak<BlobFiles> = Arc::downgrade(&store);
             if node < 3 {
                 cluster.nodes[&node].serve_blobs(weak);
@@ -75,5 +80,8 @@ async fn a_file_is_stored_on_other_nodes_and_fetched_from_them() {
     assert_eq!(peers.read(NodeId(2), [8; 32], 0, SOON).await, Ok(None));
     assert_eq!(peers.read(NodeId(3), [8; 32], 0, SOON).await, Err(NoResponse));
     cluster.wires.isolate(2);
-    assert_eq!(stores[2].peers.read(NodeId(2), HASH, 0, Duration::from_secs(1)).await, Err(NoResponse));
+    assert_eq!(
+        stores[2].peers.read(NodeId(2), HASH, 0, Duration::from_secs(1)).await,
+        Err(NoResponse)
+    );
 }

@@ -30,7 +30,8 @@ use super::counter::{Counter, State};
 /// How long a test waits for something that must happen.
 pub const SOON: Duration = Duration::from_secs(60);
 
-/// Connects nodes by function calls. All messages are encoded and decoded. The number is that of the node which uses this clone.
+/// Connects nodes by function calls. All messages are encoded and decoded. The number is that of
+/// the node which uses this clone.
 #[derive(Clone, Default)]
 pub struct Wires(Arc<Mutex<WireState>>, u64);
 
@@ -78,7 +79,12 @@ impl Wires {
 
     /// Makes a node believe that a peer refuses its connections, or that none does.
     pub fn report_refusal(&self, node: u64, peer: Option<u64>) {
-        self.0.lock().refusing.entry(node).or_default().send_replace(peer.map(NodeId).into_iter().collect());
+        self.0
+            .lock()
+            .refusing
+            .entry(node)
+            .or_default()
+            .send_replace(peer.map(NodeId).into_iter().collect());
     }
 
     pub fn pre_votes(&self) -> u64 {
@@ -120,17 +126,23 @@ impl Peers for Wires {
             let piece_takes = self.0.lock().piece_takes;
             tokio::time::sleep(piece_takes).await;
         }
+
         let service = {
             let mut state = self.0.lock();
-            state.read_calls += u64::from(matches!(request.0.body, Some(proto::request::Body::ReadIndex(_))));
-            state.pre_votes += u64::from(matches!(request.0.body, Some(proto::request::Body::PreVote(_))));
+            state.read_calls +=
+                u64::from(matches!(request.0.body, Some(proto::request::Body::ReadIndex(_))));
+            state.pre_votes +=
+                u64::from(matches!(request.0.body, Some(proto::request::Body::PreVote(_))));
             if state.cut.contains(&way) || state.refuse.is_some_and(|refuse| refuse(&request.0)) {
                 return Err(PeerError::NotSent("cut".to_owned()));
             }
             state.services.get(&way.1).cloned()
         };
-        let Some(service) = service else { return Err(PeerError::NotSent("nobody there".to_owned())) };
-        let decoded = proto::Request::decode(request.0.encode_to_vec().as_slice()).expect("it was just encoded");
+        let Some(service) = service else {
+            return Err(PeerError::NotSent("nobody there".to_owned()));
+        };
+        let decoded = proto::Request::decode(request.0.encode_to_vec().as_slice())
+            .expect("it was just encoded");
         let reply = service.handle(PeerRequest(decoded)).await;
         let (deaf, back) = {
             let state = self.0.lock();
@@ -139,7 +151,9 @@ impl Peers for Wires {
         if deaf || back {
             return Err(PeerError::Lost("the response was lost".to_owned()));
         }
-        let decoded = proto::Reply::decode(reply.0.encode_to_vec().as_slice()).expect("it was just encoded");
+
+        let decoded =
+            proto::Reply::decode(reply.0.encode_to_vec().as_slice()).expect("it was just encoded");
         Ok(PeerReply(decoded))
     }
 }
@@ -177,7 +191,8 @@ pub fn cluster_name() -> ClusterName {
 
 /// An address book of these nodes.
 pub fn book(members: &[u64], removed: &[u64]) -> AddressBook {
-    let members: BTreeMap<_, _> = members.iter().map(|node| (NodeId(*node), format!("n{node}:1"))).collect();
+    let members: BTreeMap<_, _> =
+        members.iter().map(|node| (NodeId(*node), format!("n{node}:1"))).collect();
     AddressBook {
         revision: members.len() as u64 + 10 * removed.len() as u64,
         members,
@@ -190,12 +205,16 @@ pub fn book(members: &[u64], removed: &[u64]) -> AddressBook {
 pub const DATA_DIR: &str = "/data";
 
 impl Cluster {
-    /// Starts the nodes and waits until each of them has heard from both others. Two nodes can elect a leader before that, and a fault that
-    /// begins so early can keep the third one from ever verifying its peers.
+    /// Starts the nodes and waits until each of them has heard from both others. Two nodes can
+    /// elect a leader before that, and a fault that begins so early can keep the third one from
+    /// ever verifying its peers.
     pub async fn new(groups: u32, tuning: Tuning) -> Self {
         let cluster = Self::waiting(groups, tuning);
         bootstrap(&cluster.nodes[&1]).await;
-        eventually("all nodes to hear from each other", || cluster.nodes.values().all(|node| node.status().reachable.len() == 2)).await;
+        eventually("all nodes to hear from each other", || {
+            cluster.nodes.values().all(|node| node.status().reachable.len() == 2)
+        })
+        .await;
         cluster
     }
 
@@ -204,7 +223,8 @@ impl Cluster {
         let groups = (0..groups).map(GroupId).collect();
         let disks = (1..=3).map(|node| (node, SimDisk::new())).collect();
         let (nodes, shards, views) = Default::default();
-        let mut cluster = Self { wires: Wires::default(), nodes, disks, groups, tuning, level: 0, shards, views };
+        let mut cluster =
+            Self { wires: Wires::default(), nodes, disks, groups, tuning, level: 0, shards, views };
         for node in 1..=3 {
             cluster.start(node);
         }
@@ -241,7 +261,15 @@ impl Cluster {
         let disk = SimDisk::new();
         let members: Vec<u64> = self.nodes.keys().copied().chain([node]).collect();
         let shared: Arc<dyn Disk> = Arc::new(disk.clone());
-        prepare(&shared, DATA_DIR.as_ref(), &cluster_name(), self.id(), NodeId(node), &book(&members, &[])).expect("an empty directory");
+        prepare(
+            &shared,
+            DATA_DIR.as_ref(),
+            &cluster_name(),
+            self.id(),
+            NodeId(node),
+            &book(&members, &[]),
+        )
+        .expect("an empty directory");
         self.disks.insert(node, disk);
         self.start(node);
         self.meet(&members, &[]);
@@ -263,8 +291,10 @@ impl Cluster {
         for group in &self.groups {
             self.views.entry((node, *group)).or_default();
         }
+
         let views = self.views.clone();
-        let machines: Machines = Arc::new(move |group| Box::new(Counter::shown_in(views[&(node, group)].clone())));
+        let machines: Machines =
+            Arc::new(move |group| Box::new(Counter::shown_in(views[&(node, group)].clone())));
         let started = RaftNode::start(self.options(node), env, machines)?;
         self.wires.plug(node, started.peer_service());
         self.nodes.insert(node, started);
@@ -272,10 +302,12 @@ impl Cluster {
     }
 
     pub fn start(&mut self, node: u64) {
-        self.try_start(node).unwrap_or_else(|error| panic!("node {node} does not start: {error:?}"));
+        self.try_start(node)
+            .unwrap_or_else(|error| panic!("node {node} does not start: {error:?}"));
     }
 
-    /// Kills the process of a node: no leadership is transferred, nothing is flushed, but written data stays.
+    /// Kills the process of a node: no leadership is transferred, nothing is flushed, but written
+    /// data stays.
     pub fn kill(&mut self, node: u64) {
         self.wires.unplug(node);
         self.disks[&node].kill();
@@ -308,10 +340,19 @@ impl Cluster {
     /// Waits for a node that leads and that a majority regards as the leader.
     pub async fn leader(&self, group: u32) -> u64 {
         let find = || {
-            let views: Vec<_> = self.nodes.keys().map(|node| *self.group(*node, group).leadership().borrow()).collect();
+            let views: Vec<_> = self
+                .nodes
+                .keys()
+                .map(|node| *self.group(*node, group).leadership().borrow())
+                .collect();
             self.nodes.keys().copied().find(|node| {
                 let own = *self.group(*node, group).leadership().borrow();
-                own.is_leader && views.iter().filter(|view| view.term == own.term && view.leader == Some(NodeId(*node))).count() >= 2
+                own.is_leader
+                    && views
+                        .iter()
+                        .filter(|view| view.term == own.term && view.leader == Some(NodeId(*node)))
+                        .count()
+                        >= 2
             })
         };
         let found = std::cell::Cell::new(None);
@@ -325,16 +366,26 @@ impl Cluster {
 
     /// The highest term of a group on any node.
     pub fn term(&self, group: u32) -> u64 {
-        self.nodes.keys().map(|node| self.group(*node, group).leadership().borrow().term).max().unwrap_or(0)
+        self.nodes
+            .keys()
+            .map(|node| self.group(*node, group).leadership().borrow().term)
+            .max()
+            .unwrap_or(0)
     }
 
     pub async fn add(&self, node: u64, group: u32, number: u64) -> Result<Committed, ProposeError> {
         add_once(&self.group(node, group), number).await
     }
 
-    /// Waits until all running nodes have applied the same entries, and checks that they agree on every digest that they still have.
+    /// Waits until all running nodes have applied the same entries, and checks that they agree on
+    /// every digest that they still have.
     pub async fn converge(&self, group: u32) -> u64 {
-        let applied = || self.nodes.keys().map(|node| self.group(*node, group).applied()).collect::<BTreeSet<_>>();
+        let applied = || {
+            self.nodes
+                .keys()
+                .map(|node| self.group(*node, group).applied())
+                .collect::<BTreeSet<_>>()
+        };
         eventually("all nodes to apply the same", || applied().len() == 1).await;
         let mut seen: BTreeMap<u64, u128> = BTreeMap::new();
         for node in self.nodes.keys() {
@@ -362,21 +413,23 @@ pub async fn add_once(group: &Group, number: u64) -> Result<Committed, ProposeEr
     retry(group, format!("+{number} {}", KEYS.fetch_add(1, Ordering::SeqCst))).await
 }
 
-/// Retries a command while there is no leader, or if its outcome is unknown. On a machine that stalls, there are elections without a fault,
-/// and a leader briefly does not know which disks have room.
+/// Retries a command while there is no leader, or if its outcome is unknown. On a machine that
+/// stalls, there are elections without a fault, and a leader briefly does not know which disks have
+/// room.
 pub async fn retry(group: &Group, command: String) -> Result<Committed, ProposeError> {
     let begun = Instant::now();
     loop {
         match group.propose(Bytes::from(command.clone()), Instant::now() + SOON).await {
-            Err(ProposeError::Unknown | ProposeError::NoLeader | ProposeError::DiskFull) if begun.elapsed() < SOON => {}
+            Err(ProposeError::Unknown | ProposeError::NoLeader | ProposeError::DiskFull)
+                if begun.elapsed() < SOON => {}
             outcome => return outcome,
         }
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
 }
 
-/// Runs a scenario that needs one leader throughout. It is repeated on another cluster after an election, which a stalling machine can
-/// cause.
+/// Runs a scenario that needs one leader throughout. It is repeated on another cluster after an
+/// election, which a stalling machine can cause.
 pub async fn undisturbed<T>(groups: u32, scene: impl AsyncFn(&Cluster) -> T) -> T {
     const TRIES: usize = 20;
     for _ in 0..TRIES {
@@ -402,7 +455,8 @@ pub struct Writers {
 impl Writers {
     /// Starts two writers on each of these nodes.
     pub fn start(cluster: &Cluster, group: u32, nodes: &[u64]) -> Self {
-        let mut writers = Self { stop: Arc::default(), tasks: JoinSet::new(), acknowledged: Arc::default() };
+        let mut writers =
+            Self { stop: Arc::default(), tasks: JoinSet::new(), acknowledged: Arc::default() };
         for (place, node) in nodes.iter().chain(nodes).enumerate() {
             let group = cluster.group(*node, group);
             let stop = writers.stop.clone();
@@ -422,7 +476,9 @@ impl Writers {
                             acknowledged.fetch_add(1, Ordering::SeqCst);
                         }
                         Err(ProposeError::ShuttingDown) => break,
-                        Err(error) if error.is_definite() => tokio::time::sleep(Duration::from_millis(5)).await,
+                        Err(error) if error.is_definite() => {
+                            tokio::time::sleep(Duration::from_millis(5)).await
+                        }
                         Err(_) => drop(unknown.insert(number)),
                     }
                 }
@@ -435,7 +491,8 @@ impl Writers {
     /// Waits until this many more numbers are acknowledged.
     pub async fn progress(&self, more: u64) {
         let wanted = self.acknowledged.load(Ordering::SeqCst) + more;
-        eventually("writers to get on", || self.acknowledged.load(Ordering::SeqCst) >= wanted).await;
+        eventually("writers to get on", || self.acknowledged.load(Ordering::SeqCst) >= wanted)
+            .await;
     }
 
     /// Stops the writers and returns the outcomes.

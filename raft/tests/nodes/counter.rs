@@ -24,8 +24,9 @@ pub struct State {
     bulk: Vec<u8>,
 }
 
-/// Commands are text: `+7` adds, `+7 3` adds once for the key 3, `due 5` sets a deadline 5 milliseconds after its batch, `pulse` does
-/// nothing, `halt` halts, `panic` panics, `bulk 1000` adds 1000 bytes to the state. Tests can access the state.
+/// Commands are text: `+7` adds, `+7 3` adds once for the key 3, `due 5` sets a deadline 5
+/// milliseconds after its batch, `pulse` does nothing, `halt` halts, `panic` panics, `bulk 1000`
+/// adds 1000 bytes to the state. Tests can access the state.
 pub struct Counter(pub Arc<Mutex<State>>);
 
 impl Counter {
@@ -42,8 +43,12 @@ impl State {
             self.due_us = None;
         }
         match command.split_once(' ') {
-            Some(("due", ms)) => self.due_us = Some(steady_us + ms.parse::<u64>().unwrap_or(0) * 1000),
-            Some(("bulk", bytes)) => self.bulk.resize(self.bulk.len() + bytes.parse::<usize>().unwrap_or(0), 7),
+            Some(("due", ms)) => {
+                self.due_us = Some(steady_us + ms.parse::<u64>().unwrap_or(0) * 1000)
+            }
+            Some(("bulk", bytes)) => {
+                self.bulk.resize(self.bulk.len() + bytes.parse::<usize>().unwrap_or(0), 7)
+            }
             None if command == "pulse" => {}
             None if command == "halt" => return Err(Halt::new("told to halt")),
             None if command == "panic" => panic!("told to panic"),
@@ -69,19 +74,36 @@ impl State {
 }
 
 impl StateMachine for Counter {
-    fn apply(&mut self, position: Position, stamp: Stamp, commands: &[Bytes], mut replies: Option<&mut Vec<Bytes>>) -> Result<(), Halt> {
+    fn apply(
+        &mut self,
+        position: Position,
+        stamp: Stamp,
+        commands: &[Bytes],
+        mut replies: Option<&mut Vec<Bytes>>,
+    ) -> Result<(), Halt> {
         let mut state = self.0.lock();
         let last = std::mem::replace(&mut state.last, stamp);
         let at_us = stamp.at_us;
-        assert!(at_us > last.at_us || stamp.resets > last.resets, "time must move on: {stamp:?} after {last:?}");
-        assert!(stamp.steady_us >= last.steady_us, "steady time never goes back: {stamp:?} after {last:?}");
+        assert!(
+            at_us > last.at_us || stamp.resets > last.resets,
+            "time must move on: {stamp:?} after {last:?}"
+        );
+        assert!(
+            stamp.steady_us >= last.steady_us,
+            "steady time never goes back: {stamp:?} after {last:?}"
+        );
+
         for command in commands {
-            let text = std::str::from_utf8(command).map_err(|error| Halt::new(error.to_string()))?;
+            let text =
+                std::str::from_utf8(command).map_err(|error| Halt::new(error.to_string()))?;
             let reply = state.run(stamp.steady_us, text)?;
             if let Some(replies) = &mut replies {
                 replies.push(reply.into());
             }
-            let mixed = state.digest ^ position.index ^ at_us.rotate_left(32) ^ u64::from(crc32c::crc32c(command));
+            let mixed = state.digest
+                ^ position.index
+                ^ at_us.rotate_left(32)
+                ^ u64::from(crc32c::crc32c(command));
             state.digest = mixed.wrapping_mul(0x9E37_79B9_7F4A_7C15).rotate_left(17);
         }
         Ok(())
@@ -104,15 +126,26 @@ impl StateMachine for Counter {
         Box::new(self.0.lock().clone())
     }
 
-    fn restore(&mut self, _: u64, frames: &mut dyn Iterator<Item = io::Result<Vec<u8>>>) -> io::Result<()> {
+    fn restore(
+        &mut self,
+        _: u64,
+        frames: &mut dyn Iterator<Item = io::Result<Vec<u8>>>,
+    ) -> io::Result<()> {
         let mut state = State::default();
         let numbers = frames.next().ok_or(io::ErrorKind::UnexpectedEof)??;
-        let mut numbers = numbers.chunks_exact(8).map(|bytes| u64::from_le_bytes(bytes.try_into().expect("chunks of 8")));
+        let mut numbers = numbers
+            .chunks_exact(8)
+            .map(|bytes| u64::from_le_bytes(bytes.try_into().expect("chunks of 8")));
         let mut next = || numbers.next().unwrap_or(0);
         state.sum = next();
         state.count = next();
         state.digest = next();
-        state.last = Stamp { at_us: next(), steady_us: next(), resets: u32::try_from(next()).unwrap_or(0), clock_us: next() };
+        state.last = Stamp {
+            at_us: next(),
+            steady_us: next(),
+            resets: u32::try_from(next()).unwrap_or(0),
+            clock_us: next(),
+        };
         state.due_us = Some(next()).filter(|due| *due != 0);
         state.keys = (0..next()).map(|_| (next(), next())).collect();
         state.numbers = numbers.collect();
@@ -128,9 +161,16 @@ impl Frozen for State {
     fn write(&mut self, sink: &mut dyn FnMut(&[u8]) -> io::Result<()>) -> io::Result<()> {
         let Stamp { at_us, steady_us, resets, clock_us } = self.last;
         let stamp = [at_us, steady_us, resets.into(), clock_us];
-        let head = [self.sum, self.count, self.digest].into_iter().chain(stamp).chain([self.due_us.unwrap_or(0), self.keys.len() as u64]);
+        let head = [self.sum, self.count, self.digest]
+            .into_iter()
+            .chain(stamp)
+            .chain([self.due_us.unwrap_or(0), self.keys.len() as u64]);
         let keys = self.keys.iter().flat_map(|(key, sum)| [*key, *sum]);
-        let numbers: Vec<u8> = head.chain(keys).chain(self.numbers.iter().copied()).flat_map(u64::to_le_bytes).collect();
+        let numbers: Vec<u8> = head
+            .chain(keys)
+            .chain(self.numbers.iter().copied())
+            .flat_map(u64::to_le_bytes)
+            .collect();
         sink(&numbers)?;
         self.bulk.chunks(64 * 1024).try_for_each(sink)
     }

@@ -14,7 +14,8 @@ fn open(cluster: &Cluster, node: u64) -> Result<DataDir, DataDirError> {
 }
 
 fn steps(dir: &DataDir, until: Until) -> Vec<ReplayedEntry> {
-    let mut replay = dir.replay(boxoffice_cluster_config::ids::GroupId(0), until).expect("it can be replayed");
+    let mut replay =
+        dir.replay(boxoffice_cluster_config::ids::GroupId(0), until).expect("it can be replayed");
     std::iter::from_fn(|| replay.step().expect("a whole log")).collect()
 }
 
@@ -29,7 +30,10 @@ async fn a_stopped_nodes_directory_contains_the_history_of_its_group() {
     assert_eq!((alive[0].index, alive.last().map(|last| last.index)), (0, Some(applied)));
     assert!(matches!(alive[0].content, Content::Membership { .. }), "{:?}", alive[0]);
     assert_eq!(cluster.group(2, 0).entries(3, 2).expect("a whole log"), alive[3..5]);
-    assert!(matches!(open(&cluster, 2), Err(DataDirError::Log(boxoffice_raft::log::LogError::InUse { .. }))));
+    assert!(matches!(
+        open(&cluster, 2),
+        Err(DataDirError::Log(boxoffice_raft::log::LogError::InUse { .. }))
+    ));
 
     let stopped = cluster.nodes.remove(&2).expect("it runs");
     cluster.wires.unplug(2);
@@ -43,7 +47,10 @@ async fn a_stopped_nodes_directory_contains_the_history_of_its_group() {
     assert_eq!(dir.entries(group, 0, alive.len()).expect("a whole log"), alive);
 
     let all = steps(&dir, Until::Committed);
-    assert_eq!(all.iter().map(|step| step.index).collect::<Vec<_>>(), (0..=dir.range(group).1).collect::<Vec<_>>());
+    assert_eq!(
+        all.iter().map(|step| step.index).collect::<Vec<_>>(),
+        (0..=dir.range(group).1).collect::<Vec<_>>()
+    );
     let commands: Vec<_> = all.iter().flat_map(|step| &step.commands).collect();
     assert_eq!(commands.len(), 9);
     assert_eq!(steps(&dir, Until::Index(4)), all[..5]);
@@ -70,12 +77,16 @@ async fn a_replay_starts_from_a_snapshot_and_reports_purged_entries() {
     let group = dir.groups()[0];
     let (first, committed) = dir.range(group);
     assert!(first > 1);
+
     let replay = dir.replay(group, Until::Index(committed)).expect("a snapshot is there");
     assert!(replay.begins().0 + 1 >= first && replay.begins().1 > 0);
     let frames = replay.frames().expect("a whole file").expect("a snapshot");
     let frames: Vec<_> = frames.map(|frame| frame.expect("a whole frame")).collect();
     assert!(!frames.is_empty());
-    assert_eq!(steps(&dir, Until::Index(committed)).last().map_or(replay.begins().0, |step| step.index), committed);
+    assert_eq!(
+        steps(&dir, Until::Index(committed)).last().map_or(replay.begins().0, |step| step.index),
+        committed
+    );
     assert!(matches!(dir.replay(group, Until::Index(1)), Err(DataDirError::Gone { group: 0, .. })));
     assert!(matches!(DataDir::open(Path::new("/nowhere")), Err(DataDirError::NotOne(_))));
 }

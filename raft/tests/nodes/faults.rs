@@ -61,7 +61,9 @@ async fn after_a_power_failure_of_all_nodes_everything_is_back() {
         written.kept.extend(before);
         written.kept.insert(seed);
         // What an earlier round left unknown may have been executed as well.
-        written.unknown.extend(cluster.state(1, 0).numbers.iter().filter(|number| **number < 1_000_000));
+        written
+            .unknown
+            .extend(cluster.state(1, 0).numbers.iter().filter(|number| **number < 1_000_000));
         for node in 1..=3 {
             written.check(&cluster.state(node, 0));
         }
@@ -81,7 +83,11 @@ async fn an_isolated_leader_commits_nothing_and_the_majority_continues() {
     cluster.wires.isolate(old);
     let committed = cluster.add(other, 0, 2).await.expect("the majority goes on");
     assert_eq!(sum(&committed), 3);
-    let refused = cluster.group(old, 0).propose(Bytes::from_static(b"+100"), Instant::now() + Duration::from_millis(300)).await;
+
+    let refused = cluster
+        .group(old, 0)
+        .propose(Bytes::from_static(b"+100"), Instant::now() + Duration::from_millis(300))
+        .await;
     assert!(refused.is_err(), "a minority acknowledged: {refused:?}");
     cluster.wires.heal();
     cluster.converge(0).await;
@@ -99,15 +105,22 @@ async fn a_deadline_without_a_leader_never_reads_as_overload() {
     cluster.wires.isolate(lone);
     let group = cluster.group(lone, 0);
     eventually("the leader to be missed", || group.is_out_of_touch()).await;
-    // The queue checks its commands every few milliseconds, so some of these expire there and some at their caller.
+
+    // The queue checks its commands every few milliseconds, so some of these expire there and some
+    // at their caller.
     let now = Instant::now();
     let callers = (0..400).map(|turn| {
         let group = group.clone();
-        tokio::spawn(async move { group.propose(Bytes::from_static(b"+1"), now + Duration::from_millis(20 + turn)).await })
+        tokio::spawn(async move {
+            group.propose(Bytes::from_static(b"+1"), now + Duration::from_millis(20 + turn)).await
+        })
     });
     for outcome in futures::future::join_all(callers).await {
         let outcome = outcome.expect("no panic");
-        assert!(matches!(outcome, Err(ProposeError::NoLeader | ProposeError::Unknown)), "{outcome:?}");
+        assert!(
+            matches!(outcome, Err(ProposeError::NoLeader | ProposeError::Unknown)),
+            "{outcome:?}"
+        );
     }
 }
 
@@ -117,13 +130,19 @@ async fn a_group_whose_core_died_is_reopened_from_the_log() {
     cluster.add(1, 1, 5).await.expect("healthy");
     cluster.converge(1).await;
     for node in 1..=3 {
-        core_of(&cluster.group(node, 1)).raft().expect("running").shutdown().await.expect("its tasks end");
+        core_of(&cluster.group(node, 1))
+            .raft()
+            .expect("running")
+            .shutdown()
+            .await
+            .expect("its tasks end");
         eventually("the group to be reopened", || {
             let status = cluster.group(node, 1).status();
             status.reopened == 1 && status.role != Role::Stopped
         })
         .await;
     }
+
     let committed = cluster.add(2, 1, 6).await.expect("it works again");
     assert_eq!(sum(&committed), 11);
     cluster.converge(1).await;
@@ -135,18 +154,33 @@ async fn a_halt_stops_only_one_group_and_for_good() {
     for poison in ["halt", "panic"] {
         let cluster = Cluster::new(2, quick()).await;
         cluster.leader(0).await;
-        // The last node may never learn that the entry is committed, because no other node is left to report it.
-        let halted = || (1..=3).filter(|node| cluster.group(*node, 0).status().halted.is_some()).collect::<Vec<_>>();
+        // The last node may never learn that the entry is committed, because no other node is left
+        // to report it.
+        let halted = || {
+            (1..=3)
+                .filter(|node| cluster.group(*node, 0).status().halted.is_some())
+                .collect::<Vec<_>>()
+        };
         let begun = Instant::now();
         while halted().len() < 2 {
             // Send it again: an election may have lost it.
-            let outcome = cluster.group(1, 0).propose(Bytes::from_static(poison.as_bytes()), Instant::now() + Duration::from_secs(5)).await;
+            let outcome = cluster
+                .group(1, 0)
+                .propose(
+                    Bytes::from_static(poison.as_bytes()),
+                    Instant::now() + Duration::from_secs(5),
+                )
+                .await;
             assert!(outcome.is_err(), "{outcome:?}");
             assert!(begun.elapsed() < SOON, "a majority does not halt");
         }
         let node = halted()[0];
-        eventually("the group to stop", || cluster.group(node, 0).status().role == Role::Stopped).await;
-        let refused = cluster.group(node, 0).propose(Bytes::from_static(b"+1"), Instant::now() + Duration::from_millis(500)).await;
+        eventually("the group to stop", || cluster.group(node, 0).status().role == Role::Stopped)
+            .await;
+        let refused = cluster
+            .group(node, 0)
+            .propose(Bytes::from_static(b"+1"), Instant::now() + Duration::from_millis(500))
+            .await;
         assert!(refused.as_ref().is_err_and(ProposeError::is_definite), "{refused:?}");
         let read = cluster.group(node, 0).wait_applied(1000, Instant::now() + SOON).await;
         assert_eq!(read, Err(ReadError::Halted));
@@ -160,6 +194,7 @@ async fn a_node_that_shuts_down_in_order_transfers_its_groups() {
     for group in 0..3 {
         cluster.add(1, group, 1).await.expect("healthy");
     }
+
     let leader = cluster.leader(0).await;
     eventually("peers to be heard", || cluster.nodes[&leader].status().reachable.len() == 2).await;
     let stopping = cluster.nodes.remove(&leader).expect("it runs");
@@ -180,11 +215,23 @@ async fn no_node_stamps_before_the_clocks_of_a_quorum_are_known() {
     let mut cluster = Cluster::new(1, quick()).await;
     cluster.add(1, 0, 1).await.expect("healthy");
     (1..=3).for_each(|node| cluster.kill(node));
-    cluster.wires.refuse(|request| matches!(request.body, Some(boxoffice_raft::testing::internals::proto::request::Body::Ping(_))));
+    cluster.wires.refuse(|request| {
+        matches!(
+            request.body,
+            Some(boxoffice_raft::testing::internals::proto::request::Body::Ping(_))
+        )
+    });
     (1..=3).for_each(|node| cluster.start(node));
+
     // Pings exchange clocks and check starts. Without them, no node can even lead.
-    let early = cluster.group(1, 0).propose(Bytes::from_static(b"+2"), Instant::now() + Duration::from_millis(1500)).await;
-    assert!(early.as_ref().is_err_and(ProposeError::is_definite), "stamped by one clock alone: {early:?}");
+    let early = cluster
+        .group(1, 0)
+        .propose(Bytes::from_static(b"+2"), Instant::now() + Duration::from_millis(1500))
+        .await;
+    assert!(
+        early.as_ref().is_err_and(ProposeError::is_definite),
+        "stamped by one clock alone: {early:?}"
+    );
     cluster.wires.heal();
     let committed = cluster.add(1, 0, 4).await.expect("the clocks agree");
     assert_eq!(sum(&committed), 5);

@@ -12,12 +12,16 @@ use boxoffice_raft::node::RaftNode;
 use boxoffice_raft::options::{Listen, RaftOptions, Tuning};
 use boxoffice_raft::peers::bootstrap::prepare;
 use boxoffice_raft::state_machine::{Frozen, Machines, Stamp, StateMachine};
-use boxoffice_raft::storage::history::{NewIncarnation, Seed, StoppedNode, batch_of, first_index, seed, seed_on};
+use boxoffice_raft::storage::history::{
+    NewIncarnation, Seed, StoppedNode, batch_of, first_index, seed, seed_on,
+};
 use bytes::Bytes;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
-use super::cluster::{Cluster, DATA_DIR, add_once, book, bootstrap, cluster_name, eventually, quick, sum};
+use super::cluster::{
+    Cluster, DATA_DIR, add_once, book, bootstrap, cluster_name, eventually, quick, sum,
+};
 use super::counter::{Counter, State};
 
 const GROUP: GroupId = GroupId(1);
@@ -56,17 +60,24 @@ fn replayed(dir: &Path) -> (Counter, Stamp) {
     let mut next = 1;
     let mut last = Stamp::default();
     if let Some(base) = history.base() {
-        counter.restore(base.last.index, &mut base.frames().expect("readable")).expect("frames of a counter");
+        counter
+            .restore(base.last.index, &mut base.frames().expect("readable"))
+            .expect("frames of a counter");
         assert_eq!(counter.digest(), base.digest);
         next = base.last.index + 1;
         last = base.stamp;
     }
+
     while next <= history.last() {
         for entry in history.entries(next..history.last() + 1, 64).expect("they are there") {
             next = entry.id.index + 1;
             if let Some((stamp, commands)) = batch_of(entry.payload).expect("one of ours") {
                 last = stamp.after(last);
-                let position = boxoffice_raft::state_machine::Position { incarnation: 0, group: GROUP, index: entry.id.index };
+                let position = boxoffice_raft::state_machine::Position {
+                    incarnation: 0,
+                    group: GROUP,
+                    index: entry.id.index,
+                };
                 counter.apply(position, last, &commands, None).expect("numbers");
             }
         }
@@ -86,27 +97,54 @@ async fn a_group_continues_from_a_restored_state_in_a_new_incarnation() {
     for number in 1..=60 {
         assert_eq!(add(&node, number).await.0, 0);
     }
-    eventually("a snapshot", || group.history().base().is_some_and(|base| base.last.index >= 40)).await;
+    eventually("a snapshot", || group.history().base().is_some_and(|base| base.last.index >= 40))
+        .await;
     assert!(group.history().entries(4..9, usize::MAX).is_ok(), "what is not shipped is kept");
     group.keep_entries_after(None);
     let history = group.history();
-    eventually("the purge", || history.entries(4..9, usize::MAX).is_err_and(|error| error.kind() == io::ErrorKind::NotFound)).await;
+    eventually("the purge", || {
+        history
+            .entries(4..9, usize::MAX)
+            .is_err_and(|error| error.kind() == io::ErrorKind::NotFound)
+    })
+    .await;
     node.shutdown().await;
     drop(node);
     drop((group, history));
 
     let (counter, stamp) = replayed(old.path());
-    let restored = NewIncarnation { cluster: cluster_name(), incarnation: 1_700_000_000, members: vec![NodeId(1)] };
+    let restored = NewIncarnation {
+        cluster: cluster_name(),
+        incarnation: 1_700_000_000,
+        members: vec![NodeId(1)],
+    };
     let mut frozen: Box<dyn Frozen> = counter.freeze();
-    prepare(&Env::real().disk, new.path(), &cluster_name(), ClusterId::from_random(7), NodeId(1), &book(&[1], &[])).expect("it is empty");
-    seed(new.path(), &restored, Seed { group: GROUP, stamp, digest: counter.digest(), state: frozen.as_mut() }).expect("seeded");
+    prepare(
+        &Env::real().disk,
+        new.path(),
+        &cluster_name(),
+        ClusterId::from_random(7),
+        NodeId(1),
+        &book(&[1], &[]),
+    )
+    .expect("it is empty");
+    seed(
+        new.path(),
+        &restored,
+        Seed { group: GROUP, stamp, digest: counter.digest(), state: frozen.as_mut() },
+    )
+    .expect("seeded");
     let view: Arc<Mutex<State>> = Arc::default();
     for number in 61..=62 {
         // Start it twice, the first time without a log.
         let node = start(new.path(), &view);
         let (incarnation, index) = add(&node, number).await;
         assert_eq!(incarnation, restored.incarnation);
-        assert!(index > first_index(restored.incarnation) && index < first_index(restored.incarnation + 1), "{index}");
+        assert!(
+            index > first_index(restored.incarnation)
+                && index < first_index(restored.incarnation + 1),
+            "{index}"
+        );
         node.shutdown().await;
     }
     let state = view.lock();
@@ -118,12 +156,25 @@ fn restore(cluster: &mut Cluster, node: u64) {
     let disk = SimDisk::new();
     let shared: Arc<dyn Disk> = Arc::new(disk.clone());
     let id = ClusterId::from_random(7);
-    prepare(&shared, Path::new(DATA_DIR), &cluster_name(), id, NodeId(node), &book(&[1, 2, 3], &[])).expect("it is empty");
-    let restored = NewIncarnation { cluster: cluster_name(), incarnation: 1_700_000_000, members: [1, 2, 3].map(NodeId).to_vec() };
+    prepare(
+        &shared,
+        Path::new(DATA_DIR),
+        &cluster_name(),
+        id,
+        NodeId(node),
+        &book(&[1, 2, 3], &[]),
+    )
+    .expect("it is empty");
+    let restored = NewIncarnation {
+        cluster: cluster_name(),
+        incarnation: 1_700_000_000,
+        members: [1, 2, 3].map(NodeId).to_vec(),
+    };
     for group in &cluster.groups {
         let mut counter = Counter(Arc::default());
         let stamp = Stamp { at_us: 5, steady_us: 5, ..Stamp::default() };
-        let position = boxoffice_raft::state_machine::Position { incarnation: 0, group: *group, index: 1 };
+        let position =
+            boxoffice_raft::state_machine::Position { incarnation: 0, group: *group, index: 1 };
         counter.apply(position, stamp, &[Bytes::from_static(b"+100")], None).expect("a number");
         let digest = counter.digest();
         let mut frozen = counter.freeze();
@@ -133,7 +184,8 @@ fn restore(cluster: &mut Cluster, node: u64) {
     cluster.disks.insert(node, disk);
 }
 
-/// To the old node, the restored ones have lost their data. If they listened to it, they would stop for good.
+/// To the old node, the restored ones have lost their data. If they listened to it, they would stop
+/// for good.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn restored_nodes_ignore_one_that_still_runs_with_the_old_data() {
     let mut cluster = Cluster::new(1, quick()).await;
@@ -159,8 +211,14 @@ async fn empty_nodes_beside_a_restored_one_wait_for_their_own_data() {
     }
     restore(&mut cluster, 1);
     (1..=3).for_each(|node| cluster.start(node));
-    eventually("the empty nodes to say why they wait", || [2, 3].iter().all(|node| cluster.nodes[node].status().expelled.is_some())).await;
-    let early = cluster.group(2, 1).propose(Bytes::from_static(b"+1"), Instant::now() + Duration::from_secs(4)).await;
+    eventually("the empty nodes to say why they wait", || {
+        [2, 3].iter().all(|node| cluster.nodes[node].status().expelled.is_some())
+    })
+    .await;
+    let early = cluster
+        .group(2, 1)
+        .propose(Bytes::from_static(b"+1"), Instant::now() + Duration::from_secs(4))
+        .await;
     assert!(early.is_err(), "the empty nodes sell: {early:?}");
     cluster.kill(2);
     restore(&mut cluster, 2);

@@ -12,7 +12,9 @@ use super::cluster::{Cluster, SOON, eventually, quick};
 
 /// Node 1 leads, and no election timeout passes during a test.
 async fn without_timeouts() -> Cluster {
-    let cluster = Cluster::new(1, Tuning { election_min_ms: 600_000, election_max_ms: 700_000, ..quick() }).await;
+    let cluster =
+        Cluster::new(1, Tuning { election_min_ms: 600_000, election_max_ms: 700_000, ..quick() })
+            .await;
     while cluster.group(cluster.leader(0).await, 0).transfer_leader(NodeId(1)).await.is_err() {}
     cluster.add(1, 0, 1).await.expect("taken");
     cluster.converge(0).await;
@@ -27,7 +29,10 @@ async fn only_a_majority_of_refused_followers_replaces_the_leader() {
     for mistaken in [2, 3] {
         let before = cluster.wires.pre_votes();
         cluster.wires.report_refusal(mistaken, Some(1));
-        eventually("several rounds of pre-votes", || cluster.wires.pre_votes() >= before + 6 || cluster.term(0) != term).await;
+        eventually("several rounds of pre-votes", || {
+            cluster.wires.pre_votes() >= before + 6 || cluster.term(0) != term
+        })
+        .await;
         cluster.wires.report_refusal(mistaken, None);
         cluster.add(mistaken, 0, 1).await.expect("taken");
         assert_eq!(cluster.term(0), term, "n{mistaken} deposed the leader");
@@ -40,18 +45,25 @@ async fn only_a_majority_of_refused_followers_replaces_the_leader() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn writes_do_not_wait_for_a_target_that_is_behind() {
     let cluster = without_timeouts().await;
-    cluster.wires.refuse(|call| call.to == 3 && matches!(&call.body, Some(Body::Append(append)) if !append.entries.is_empty()));
+    cluster.wires.refuse(|call| {
+        call.to == 3
+            && matches!(&call.body, Some(Body::Append(append)) if !append.entries.is_empty())
+    });
     for number in 0..40 {
         cluster.add(1, 0, number).await.expect("taken");
     }
+
     let leader = cluster.group(1, 0);
     let begun = Instant::now();
     let two_writes = async || cluster.add(1, 0, 1).await.and(cluster.add(1, 0, 1).await);
-    // Writes that were held could still slip in just before the transfer gives up. A machine that stalls gets further tries.
+    // Writes that were held could still slip in just before the transfer gives up. A machine that
+    // stalls gets further tries.
     loop {
         tokio::select! {
             biased;
-            result = leader.transfer_leader(NodeId(3)) => assert_eq!(result, Err(TransferError::TargetBehind)),
+            result = leader.transfer_leader(NodeId(3)) => {
+                assert_eq!(result, Err(TransferError::TargetBehind));
+            }
             Ok(Ok(_)) = timeout(Duration::from_millis(300), two_writes()) => break,
         }
         assert!(begun.elapsed() < SOON / 4, "no write passes during a transfer");

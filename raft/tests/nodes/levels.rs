@@ -28,7 +28,10 @@ async fn a_build_that_is_too_old_takes_no_part() {
     let why = cluster.nodes[&3].status().expelled.unwrap_or_default();
     assert!(why.contains("feature level 2") && why.contains("install a newer version"), "{why}");
     cluster.kill(2);
-    let alone = cluster.group(1, 0).propose("+100".into(), Instant::now() + Duration::from_millis(1500)).await;
+    let alone = cluster
+        .group(1, 0)
+        .propose("+100".into(), Instant::now() + Duration::from_millis(1500))
+        .await;
     assert!(alone.is_err(), "an old build made a majority: {alone:?}");
 
     // Node 2 has the level in its own data directory, and does not need a peer for it.
@@ -52,14 +55,19 @@ async fn a_replica_that_differs_from_a_majority_stops() {
     }
     cluster.corrupt(3, 0);
     cluster.add(1, 0, 2).await.expect("healthy");
-    eventually("node 3 to see that it is wrong", || cluster.group(3, 0).status().halted.is_some()).await;
+    eventually("node 3 to see that it is wrong", || cluster.group(3, 0).status().halted.is_some())
+        .await;
     let status = |node: u64, group| cluster.group(node, group).status();
     assert!(status(3, 0).halted.is_some_and(|why| why.contains("differs from that of a majority")));
+
     for node in [1, 2] {
         eventually("the others to see it too", || status(node, 0).digest_mismatches > 0).await;
         assert_eq!((status(node, 0).halted, status(node, 1).digest_mismatches), (None, 0));
     }
-    eventually("a healthy node to lead", || status(1, 0).leader.is_some_and(|leader| leader.0 != 3)).await;
+    eventually("a healthy node to lead", || {
+        status(1, 0).leader.is_some_and(|leader| leader.0 != 3)
+    })
+    .await;
     cluster.add(1, 0, 3).await.expect("the others are a majority");
     cluster.add(3, 1, 4).await.expect("other groups go on");
 }

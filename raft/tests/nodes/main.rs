@@ -1,4 +1,5 @@
-//! Tests with whole nodes in one process: a counter as the state machine, a transport that can fail, and disks that lose power.
+//! Tests with whole nodes in one process: a counter as the state machine, a transport that can
+//! fail, and disks that lose power.
 
 #![allow(clippy::unwrap_used)]
 

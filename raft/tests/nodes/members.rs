@@ -1,4 +1,5 @@
-//! Nodes join and leave under load: learners catch up by snapshot, voters change, and leaders and dead nodes are removed.
+//! Nodes join and leave under load: learners catch up by snapshot, voters change, and leaders and
+//! dead nodes are removed.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +15,13 @@ use super::cluster::{Cluster, SOON, Writers, eventually, quick};
 
 /// Frequent snapshots and a short log, so that a node that joins late needs a snapshot.
 fn forgetful() -> Tuning {
-    Tuning { snapshot_every_entries: 20, keep_entries: 5, lag_entries_max: 30, chunk_bytes: 4096, ..quick() }
+    Tuning {
+        snapshot_every_entries: 20,
+        keep_entries: 5,
+        lag_entries_max: 30,
+        chunk_bytes: 4096,
+        ..quick()
+    }
 }
 
 fn ids(nodes: &[u64]) -> BTreeSet<NodeId> {
@@ -26,20 +33,32 @@ fn shape(voters: &[u64], members: &[u64]) -> TargetMembers {
 }
 
 /// One step from the membership that a node knows.
-async fn step(cluster: &Cluster, via: u64, group: u32, shape: &TargetMembers) -> Result<MembershipStep, MembershipError> {
+async fn step(
+    cluster: &Cluster,
+    via: u64,
+    group: u32,
+    shape: &TargetMembers,
+) -> Result<MembershipStep, MembershipError> {
     let group = cluster.group(via, group);
     group.change_members(&TargetMembers { from: group.status().membership, ..shape.clone() }).await
 }
 
 /// Repeats steps on a node until a group has the target members. Returns the steps.
-async fn change_members(cluster: &Cluster, via: u64, group: u32, shape: &TargetMembers) -> Vec<String> {
+async fn change_members(
+    cluster: &Cluster,
+    via: u64,
+    group: u32,
+    shape: &TargetMembers,
+) -> Vec<String> {
     let begun = Instant::now();
     let mut done = Vec::new();
     loop {
         match step(cluster, via, group, shape).await {
             Ok(MembershipStep::Done { .. }) => return done,
             Ok(MembershipStep::Stepped(what)) => done.push(what),
-            Ok(MembershipStep::Waiting(_)) | Err(_) => tokio::time::sleep(std::time::Duration::from_millis(20)).await,
+            Ok(MembershipStep::Waiting(_)) | Err(_) => {
+                tokio::time::sleep(std::time::Duration::from_millis(20)).await
+            }
         }
         assert!(begun.elapsed() < SOON, "waited too long for {shape:?}, after {done:?}");
     }
@@ -56,23 +75,41 @@ async fn a_node_joins_by_snapshot_under_load_and_replaces_another() {
     cluster.leader(0).await;
     let writers = Writers::start(&cluster, 0, &[1, 2]);
     writers.progress(60).await;
-    eventually("the log to forget its beginning", || cluster.group(1, 0).status().purged_index > 20).await;
+    eventually("the log to forget its beginning", || {
+        cluster.group(1, 0).status().purged_index > 20
+    })
+    .await;
     cluster.join(4);
-    let outdated = TargetMembers { from: cluster.group(1, 0).status().membership, ..shape(&[1, 2, 3], &[1, 2, 3]) };
+    let outdated = TargetMembers {
+        from: cluster.group(1, 0).status().membership,
+        ..shape(&[1, 2, 3], &[1, 2, 3])
+    };
     change_members(&cluster, 1, 0, &shape(&[1, 2, 3], &[1, 2, 3, 4])).await;
     let late = cluster.group(1, 0).change_members(&outdated).await;
-    assert!(matches!(late, Ok(MembershipStep::Waiting(_)) | Err(_)), "a paused reconciler removes no new replica: {late:?}");
+    assert!(
+        matches!(late, Ok(MembershipStep::Waiting(_)) | Err(_)),
+        "a paused reconciler removes no new replica: {late:?}"
+    );
     writers.progress(20).await;
     eventually("node 4 to learn", || voters(&cluster, 4, 0) == (ids(&[1, 2, 3]), ids(&[4]))).await;
     change_members(&cluster, 4, 0, &shape(&[1, 2, 4], &[1, 2, 3, 4])).await;
     writers.progress(20).await;
     let done = change_members(&cluster, 1, 0, &shape(&[1, 2, 4], &[1, 2, 4])).await;
     assert_eq!(done, ["removed the replica on n3"]);
-    // The groups do not tell node 3 that it was removed. Its peers refuse it, and it does not disturb them.
+
+    // The groups do not tell node 3 that it was removed. Its peers refuse it, and it does not
+    // disturb them.
     cluster.meet(&[1, 2, 4], &[3]);
-    eventually("node 3 to learn that it was removed", || cluster.nodes[&3].status().expelled.is_some()).await;
-    let lost = cluster.group(3, 0).propose("+1".into(), Instant::now() + std::time::Duration::from_millis(300)).await;
+    eventually("node 3 to learn that it was removed", || {
+        cluster.nodes[&3].status().expelled.is_some()
+    })
+    .await;
+    let lost = cluster
+        .group(3, 0)
+        .propose("+1".into(), Instant::now() + std::time::Duration::from_millis(300))
+        .await;
     assert!(lost.is_err(), "{lost:?}");
+
     // A stalling machine also causes elections. Then try again.
     for attempt in 1.. {
         let term = cluster.term(0);
@@ -88,6 +125,7 @@ async fn a_node_joins_by_snapshot_under_load_and_replaces_another() {
     for node in [1, 2, 4] {
         written.check(&cluster.state(node, 0));
     }
+
     // After a restart, node 4 finds the others through its own address book.
     cluster.kill(4);
     cluster.kill(1);
@@ -107,13 +145,21 @@ async fn leaders_and_dead_nodes_are_removed() {
     cluster.join(4);
     change_members(&cluster, 1, 0, &shape(&[1, 2, 3], &[1, 2, 3, 4])).await;
     cluster.converge(0).await;
+
     // The leader of group 0 loses its vote. It transfers leadership first.
     let leader = cluster.leader(0).await;
     let rest: Vec<u64> = (1..=4).filter(|node| *node != leader).collect();
     let done = change_members(&cluster, rest[0], 0, &shape(&rest, &[1, 2, 3, 4])).await;
-    assert!(done.iter().any(|what| what.contains(&format!("transferred leadership from n{leader}"))), "{done:?}");
-    eventually("the old leader to follow", || voters(&cluster, leader, 0) == (ids(&rest), ids(&[leader]))).await;
+    assert!(
+        done.iter().any(|what| what.contains(&format!("transferred leadership from n{leader}"))),
+        "{done:?}"
+    );
+    eventually("the old leader to follow", || {
+        voters(&cluster, leader, 0) == (ids(&rest), ids(&[leader]))
+    })
+    .await;
     cluster.add(leader, 0, 2).await.expect("it still forwards");
+
     // It dies, and is removed from both groups.
     cluster.kill(leader);
     for group in 0..2 {
@@ -121,7 +167,9 @@ async fn leaders_and_dead_nodes_are_removed() {
         cluster.add(4, group, 3).await.expect("healthy");
         cluster.converge(group).await;
     }
-    // Two of three nodes are left. No voter is replaced now, because the remaining node could not commit anything.
+
+    // Two of three nodes are left. No voter is replaced now, because the remaining node could not
+    // commit anything.
     let stays = rest[0];
     let dead = rest[1];
     cluster.kill(dead);
@@ -129,8 +177,13 @@ async fn leaders_and_dead_nodes_are_removed() {
     let missing = shape(&[stays, dead, 9], &[stays, dead, 9]);
     let refused = step(&cluster, stays, 0, &missing).await;
     assert!(!matches!(refused, Ok(MembershipStep::Done { .. })), "{refused:?}");
+
     let nobody = step(&cluster, stays, 0, &shape(&[], &[stays])).await;
-    assert!(matches!(nobody, Err(MembershipError::Failed(_) | MembershipError::NoLeader)), "{nobody:?}");
+    assert!(
+        matches!(nobody, Err(MembershipError::Failed(_) | MembershipError::NoLeader)),
+        "{nobody:?}"
+    );
+
     let strange = step(&cluster, stays, 0, &shape(&[dead], &[stays, dead])).await;
     assert!(!matches!(strange, Ok(MembershipStep::Done { .. })), "a dead node alone: {strange:?}");
     cluster.add(stays, 0, 4).await.expect("the others decide on");
@@ -145,16 +198,24 @@ async fn an_interrupted_change_is_completed_by_the_next_leader() {
     cluster.converge(0).await;
     let leader = cluster.leader(0).await;
     let kept: Vec<u64> = (1..=3).filter(|node| *node != leader).chain([4]).collect();
-    let nodes = (1..=4).map(|node| (node, EmptyNode::new())).collect::<std::collections::BTreeMap<_, _>>();
-    let joint = Membership::new(vec![BTreeSet::from([1, 2, 3]), kept.iter().copied().collect()], nodes).expect("sound");
+    let nodes =
+        (1..=4).map(|node| (node, EmptyNode::new())).collect::<std::collections::BTreeMap<_, _>>();
+    let joint =
+        Membership::new(vec![BTreeSet::from([1, 2, 3]), kept.iter().copied().collect()], nodes)
+            .expect("sound");
     let raft = core_of(&cluster.group(leader, 0)).raft().expect("running");
     raft.append_membership(joint, EntryPayload::Blank, []).await.expect("both sets are there");
     cluster.kill(leader);
     cluster.leader(0).await;
     let done = change_members(&cluster, 4, 0, &shape(&kept, &kept)).await;
-    assert_eq!(done.first().map(String::as_str), Some("completed an interrupted membership change"), "{done:?}");
+    assert_eq!(
+        done.first().map(String::as_str),
+        Some("completed an interrupted membership change"),
+        "{done:?}"
+    );
     cluster.add(4, 0, 2).await.expect("healthy");
-    eventually("node 4 to know the members", || voters(&cluster, 4, 0) == (ids(&kept), ids(&[]))).await;
+    eventually("node 4 to know the members", || voters(&cluster, 4, 0) == (ids(&kept), ids(&[])))
+        .await;
     cluster.converge(0).await;
 }
 

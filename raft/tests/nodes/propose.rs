@@ -21,7 +21,8 @@ async fn a_command_is_executed_through_any_node() {
     for number in 1..=10 {
         for node in 1..=3 {
             total += number;
-            let committed = cluster.add(node, 1, number).await.expect("a healthy cluster takes commands");
+            let committed =
+                cluster.add(node, 1, number).await.expect("a healthy cluster takes commands");
             assert_eq!(sum(&committed), total, "on node {node}");
             assert_eq!((committed.position.incarnation, committed.position.group.0), (0, 1));
         }
@@ -36,7 +37,10 @@ async fn commands_that_wait_together_share_an_entry_and_a_time() {
         let follower = cluster.leader(0).await % 3 + 1;
         let group = cluster.group(follower, 0);
         let deadline = Instant::now() + SOON;
-        futures::future::join_all((0..500).map(|number| group.propose(Bytes::from(format!("+{number}")), deadline))).await
+        futures::future::join_all(
+            (0..500).map(|number| group.propose(Bytes::from(format!("+{number}")), deadline)),
+        )
+        .await
     })
     .await;
     let committed: Vec<_> = outcomes.into_iter().map(|outcome| outcome.expect("taken")).collect();
@@ -45,7 +49,9 @@ async fn commands_that_wait_together_share_an_entry_and_a_time() {
     entries.dedup();
     assert!(entries.len() < 100, "500 commands at once took {} entries", entries.len());
     assert!(entries.is_sorted_by(|a, b| a.0 < b.0 && a.1 < b.1), "time strictly increases");
-    let mut places: Vec<_> = committed.iter().map(|one| (one.position.index, one.ordinal)).collect();
+
+    let mut places: Vec<_> =
+        committed.iter().map(|one| (one.position.index, one.ordinal)).collect();
     places.sort_unstable();
     places.dedup();
     assert_eq!(places.len(), 500, "every command has its own place");
@@ -54,8 +60,8 @@ async fn commands_that_wait_together_share_an_entry_and_a_time() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_full_queue_and_a_large_command_are_refused_at_once() {
     let far = Instant::now() + Duration::from_secs(3600);
-    // A leader that has lost its peers for two seconds refuses everything with `NoLeader`. If a stalling machine takes that long, try
-    // again.
+    // A leader that has lost its peers for two seconds refuses everything with `NoLeader`. If a
+    // stalling machine takes that long, try again.
     let refused = async || {
         let cluster = Cluster::new(1, Tuning { waiting_max: 4, ..quick() }).await;
         let leader = cluster.leader(0).await;
@@ -71,7 +77,8 @@ async fn a_full_queue_and_a_large_command_are_refused_at_once() {
             span: Span::none(),
             resets_time: false,
         };
-        // A leader without its peers commits nothing. Once the maximum number of batches is in flight, further commands stay in the queue.
+        // A leader without its peers commits nothing. Once the maximum number of batches is in
+        // flight, further commands stay in the queue.
         let fill = || core_of(&group).queue.push(proposal()).map(|more| waiting.lock().push(more));
         eventually("its batch slots to fill", || {
             let _ = fill();
@@ -80,7 +87,9 @@ async fn a_full_queue_and_a_large_command_are_refused_at_once() {
         .await;
         while fill().is_ok() {}
         let large = Bytes::from(vec![b'+'; cluster.tuning.batch_bytes_max + 1]);
-        let refusals = async { (group.propose(Bytes::from_static(b"+1"), far).await, group.propose(large, far).await) };
+        let refusals = async {
+            (group.propose(Bytes::from_static(b"+1"), far).await, group.propose(large, far).await)
+        };
         tokio::time::timeout(SOON, refusals).await.expect("refusals do not wait for the deadline")
     };
     let mut seen = refused().await;
@@ -101,8 +110,11 @@ async fn without_a_leader_the_deadline_gives_a_definite_refusal() {
     cluster.kill(1);
     cluster.kill(3);
     let group = cluster.group(2, 0);
-    let refuses = || group.propose(Bytes::from_static(b"+7"), Instant::now() + Duration::from_millis(100));
-    // Commands sent before the loss of the leader was noticed are unknown. Soon, all errors are definite.
+    let refuses =
+        || group.propose(Bytes::from_static(b"+7"), Instant::now() + Duration::from_millis(100));
+
+    // Commands sent before the loss of the leader was noticed are unknown. Soon, all errors are
+    // definite.
     let begun = Instant::now();
     let mut unknown = 0;
     let mut definite = 0;
@@ -123,8 +135,13 @@ async fn without_a_leader_the_deadline_gives_a_definite_refusal() {
     cluster.converge(0).await;
     let state = cluster.state(1, 0);
     assert!(state.count <= 2 + unknown, "a definite refusal was executed: {state:?}");
-    // An election without a fault adds another blank entry, and may lose the command, which is then written again.
-    assert!((2..=2 * term).contains(&written.position.index), "after the membership and the leader's blank entry: {written:?}");
+
+    // An election without a fault adds another blank entry, and may lose the command, which is then
+    // written again.
+    assert!(
+        (2..=2 * term).contains(&written.position.index),
+        "after the membership and the leader's blank entry: {written:?}"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -135,7 +152,10 @@ async fn a_forward_whose_response_is_lost_is_unknown_and_executed_once() {
             let leader = cluster.leader(0).await;
             let follower = leader % 3 + 1;
             cluster.wires.deafen(follower, leader);
-            let outcome = cluster.group(follower, 0).propose(Bytes::from_static(b"+7"), Instant::now() + SOON).await;
+            let outcome = cluster
+                .group(follower, 0)
+                .propose(Bytes::from_static(b"+7"), Instant::now() + SOON)
+                .await;
             cluster.wires.heal();
             (outcome, cluster.add(follower, 0, 1).await.expect("healed"))
         })
@@ -144,7 +164,8 @@ async fn a_forward_whose_response_is_lost_is_unknown_and_executed_once() {
             assert_eq!(outcome, Err(ProposeError::Unknown));
             return;
         }
-        // The machine stalled: the call timed out, or the follower gave up on its leader, before the leader accepted the command.
+        // The machine stalled: the call timed out, or the follower gave up on its leader, before
+        // the leader accepted the command.
         assert!(outcome.is_err());
         assert_eq!(sum(&committed), 1);
     }
@@ -165,7 +186,9 @@ async fn a_forward_lost_before_it_was_sent_is_tried_again() {
         let mut short = Err(ProposeError::Unknown);
         let begun = Instant::now();
         while short == Err(ProposeError::Unknown) && begun.elapsed() < SOON / 4 {
-            short = group.propose(Bytes::from_static(b"+100"), Instant::now() + Duration::from_millis(150)).await;
+            short = group
+                .propose(Bytes::from_static(b"+100"), Instant::now() + Duration::from_millis(150))
+                .await;
         }
         cluster.wires.heal();
         (short, waiting.await.expect("no panic"))
@@ -184,7 +207,8 @@ async fn a_deadline_of_the_machine_gets_a_pulse_without_traffic() {
         let is_set = cluster.state(cluster.leader(0).await, 0).due_us.is_some();
         // On a machine that stalls, the deadline may have passed before this check.
         let is_kept = is_set || set.as_ref().is_ok_and(|set| group.now_us() >= set.at_us + 300_000);
-        eventually("the pulse", || (1..=3).all(|node| cluster.state(node, 0).due_us.is_none())).await;
+        eventually("the pulse", || (1..=3).all(|node| cluster.state(node, 0).due_us.is_none()))
+            .await;
         (set, is_kept, group.now_us(), cluster.converge(0).await)
     })
     .await;
@@ -196,19 +220,30 @@ async fn a_deadline_of_the_machine_gets_a_pulse_without_traffic() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn leaders_are_spread_over_the_nodes() {
-    let cluster = Cluster::new(6, Tuning { spread_after: Duration::from_millis(300), ..quick() }).await;
+    let cluster =
+        Cluster::new(6, Tuning { spread_after: Duration::from_millis(300), ..quick() }).await;
     let cluster = Arc::new(cluster);
     let spread = || {
-        (0..6).all(|group| (1..=3).filter(|node| cluster.group(*node, group).is_leader()).collect::<Vec<_>>() == [u64::from(group) % 3 + 1])
+        (0..6).all(|group| {
+            (1..=3).filter(|node| cluster.group(*node, group).is_leader()).collect::<Vec<_>>()
+                == [u64::from(group) % 3 + 1]
+        })
     };
     eventually("leaders to be where they belong", spread).await;
+
     // On a machine that stalls, a transfer may time out. Then try again.
     let begun = Instant::now();
     loop {
         let led = cluster.leader(1).await;
-        match cluster.group(led, 1).transfer_leader(boxoffice_cluster_config::ids::NodeId(led % 3 + 1)).await {
+        match cluster
+            .group(led, 1)
+            .transfer_leader(boxoffice_cluster_config::ids::NodeId(led % 3 + 1))
+            .await
+        {
             Ok(()) => break,
-            Err(error) => assert!(begun.elapsed() < SOON, "a caught-up follower takes over: {error}"),
+            Err(error) => {
+                assert!(begun.elapsed() < SOON, "a caught-up follower takes over: {error}")
+            }
         }
     }
     eventually("the leader to come back", spread).await;

@@ -23,7 +23,9 @@ async fn a_read_on_any_node_shows_what_was_acknowledged_before_it() {
         async move {
             while !stop.load(Ordering::SeqCst) {
                 // A command whose outcome is unknown after an election is not acknowledged.
-                if let Ok(committed) = group.propose(Bytes::from_static(b"+1"), Instant::now() + SOON).await {
+                if let Ok(committed) =
+                    group.propose(Bytes::from_static(b"+1"), Instant::now() + SOON).await
+                {
                     acknowledged.fetch_max(committed.position.index, Ordering::SeqCst);
                 }
             }
@@ -34,7 +36,10 @@ async fn a_read_on_any_node_shows_what_was_acknowledged_before_it() {
             let group = cluster.group(node, 0);
             let before = acknowledged.load(Ordering::SeqCst);
             let index = group.read_barrier(Instant::now() + SOON).await.expect("healthy");
-            assert!(index >= before, "node {node} would show {index}, {before} was acknowledged before the read");
+            assert!(
+                index >= before,
+                "node {node} would show {index}, {before} was acknowledged before the read"
+            );
             assert!(group.applied() >= before);
         }
     }
@@ -64,11 +69,13 @@ async fn a_leader_that_is_cut_off_gives_no_read_point() {
     cluster.add(1, 0, 1).await.expect("healthy");
     let old = cluster.leader(0).await;
     cluster.wires.isolate(old);
-    let read = cluster.group(old, 0).read_barrier(Instant::now() + Duration::from_millis(700)).await;
+    let read =
+        cluster.group(old, 0).read_barrier(Instant::now() + Duration::from_millis(700)).await;
     assert!(matches!(read, Err(ReadError::NoLeader | ReadError::Deadline)), "{read:?}");
     let other = old % 3 + 1;
     let written = cluster.add(other, 0, 2).await.expect("the majority goes on").position.index;
-    let read = cluster.group(old, 0).read_barrier(Instant::now() + Duration::from_millis(300)).await;
+    let read =
+        cluster.group(old, 0).read_barrier(Instant::now() + Duration::from_millis(300)).await;
     assert!(read.is_err(), "the old leader must not respond: {read:?}");
     cluster.wires.heal();
     let read = cluster.group(old, 0).read_barrier(Instant::now() + SOON).await.expect("healed");
@@ -81,5 +88,8 @@ async fn waiting_for_an_index_ends_at_the_deadline() {
     let index = cluster.add(1, 0, 1).await.expect("healthy").position.index;
     let group = cluster.group(3, 0);
     assert_eq!(group.wait_applied(index, Instant::now() + SOON).await, Ok(()));
-    assert_eq!(group.wait_applied(index + 1000, Instant::now() + Duration::from_millis(50)).await, Err(ReadError::Deadline));
+    assert_eq!(
+        group.wait_applied(index + 1000, Instant::now() + Duration::from_millis(50)).await,
+        Err(ReadError::Deadline)
+    );
 }

@@ -24,15 +24,28 @@ fn entry(term: u64, index: u64) -> Entry {
 }
 
 fn options(dir: &Path) -> LogOptions {
-    LogOptions { segment_bytes: 64 << 10, short_segment_bytes: 64 << 10, free_bytes_min: 0, ..LogOptions::new(log_dir(dir)) }
+    LogOptions {
+        segment_bytes: 64 << 10,
+        short_segment_bytes: 64 << 10,
+        free_bytes_min: 0,
+        ..LogOptions::new(log_dir(dir))
+    }
 }
 
-/// Creates a node's data directory. Each entry of its log is written in a separate frame. An index that is already in the log first removes
-/// all entries from there on.
+/// Creates a node's data directory. Each entry of its log is written in a separate frame. An index
+/// that is already in the log first removes all entries from there on.
 fn node(number: u64, written: &[(u64, u64)]) -> TempDir {
     let dir = tempfile::tempdir().unwrap();
     let env = Env::real();
-    Identity::claim(&env.disk, dir.path(), &cluster_name(), NodeId(number), Default::default(), &*env.random).unwrap();
+    Identity::claim(
+        &env.disk,
+        dir.path(),
+        &cluster_name(),
+        NodeId(number),
+        Default::default(),
+        &*env.random,
+    )
+    .unwrap();
     let log = Log::open(Arc::new(RealDisk), options(dir.path())).unwrap();
     let group = log.group(GROUP.0);
     for &(term, index) in written {
@@ -52,9 +65,14 @@ fn damage(dir: &Path, is_meant: impl Fn(u64) -> bool) {
     for file in fs::read_dir(log_dir(dir)).unwrap() {
         let path = file.unwrap().path();
         let mut bytes = fs::read(&path).unwrap();
-        let starts: Vec<usize> = (0..bytes.len()).filter(|at| bytes[*at..].starts_with(b"entry ")).collect();
+        let starts: Vec<usize> =
+            (0..bytes.len()).filter(|at| bytes[*at..].starts_with(b"entry ")).collect();
         for at in starts {
-            let number: String = bytes[at + 6..].iter().map(|byte| char::from(*byte)).take_while(char::is_ascii_digit).collect();
+            let number: String = bytes[at + 6..]
+                .iter()
+                .map(|byte| char::from(*byte))
+                .take_while(char::is_ascii_digit)
+                .collect();
             if is_meant(number.parse().unwrap()) {
                 bytes[at + 30] ^= 4;
             }
@@ -87,17 +105,28 @@ fn three_logs_damaged_at_different_places_are_complete_together() {
     let nodes: Vec<TempDir> = (1..=3).map(|number| node(number, &written)).collect();
     for (place, dir) in nodes.iter().enumerate() {
         damage(dir.path(), |index| index % 3 == place as u64);
-        assert!(Log::open(Arc::new(RealDisk), options(dir.path())).is_err(), "it does not start with that");
+        assert!(
+            Log::open(Arc::new(RealDisk), options(dir.path())).is_err(),
+            "it does not start with that"
+        );
     }
+
     let found = together(&[&nodes[0], &nodes[1], &nodes[2]]).unwrap();
     assert_eq!(found.cluster, cluster_name());
     assert_eq!(found.nodes, [(NodeId(1), 20), (NodeId(2), 20), (NodeId(3), 20)]);
     assert_eq!(ids(&found.groups[&GROUP]), written);
-    assert!(matches!(together(&[&nodes[0], &nodes[1], &nodes[0]]), Err(RescueError::Twice { node: NodeId(1), .. })));
+    assert!(matches!(
+        together(&[&nodes[0], &nodes[1], &nodes[0]]),
+        Err(RescueError::Twice { node: NodeId(1), .. })
+    ));
+
     // Now every third entry is damaged in all three logs.
     damage(nodes[0].path(), |index| index % 3 == 1);
     damage(nodes[2].path(), |index| index % 3 == 1);
-    assert!(matches!(together(&[&nodes[0], &nodes[1], &nodes[2]]), Err(RescueError::Lost { group: 1, index: 1 })));
+    assert!(matches!(
+        together(&[&nodes[0], &nodes[1], &nodes[2]]),
+        Err(RescueError::Lost { group: 1, index: 1 })
+    ));
 }
 
 #[test]
@@ -118,21 +147,40 @@ fn of_two_entries_with_one_index_the_later_leaders_is_valid_and_removed_ones_sta
 fn directories_of_two_clusters_or_without_an_owner_are_refused() {
     let one = node(1, &[(1, 1)]);
     let nobody = tempfile::tempdir().unwrap();
-    assert!(matches!(together(&[&one, &nobody]), Err(RescueError::Io { action: "read the node's identity", .. })));
+    assert!(matches!(
+        together(&[&one, &nobody]),
+        Err(RescueError::Io { action: "read the node's identity", .. })
+    ));
+
     let other = tempfile::tempdir().unwrap();
     let name = boxoffice_cluster_config::ids::ClusterName("another".into());
     let env = Env::real();
-    Identity::claim(&env.disk, other.path(), &name, NodeId(2), Default::default(), &*env.random).unwrap();
+    Identity::claim(&env.disk, other.path(), &name, NodeId(2), Default::default(), &*env.random)
+        .unwrap();
     Log::open(Arc::new(RealDisk), options(other.path())).unwrap().close().unwrap();
     assert!(matches!(together(&[&one, &other]), Err(RescueError::OtherCluster { .. })));
+
     let namesakes = [1, 2].map(|number| {
         let dir = node(number, &[(1, 1)]);
-        let founding = Founding { cluster_id: boxoffice_cluster_config::ids::ClusterId::from_random(number), directories: Vec::new() };
-        Identity::claim(&env.disk, dir.path(), &cluster_name(), NodeId(number), Default::default(), &*env.random)
-            .unwrap()
-            .enter(founding)
-            .unwrap();
+        let founding = Founding {
+            cluster_id: boxoffice_cluster_config::ids::ClusterId::from_random(number),
+            directories: Vec::new(),
+        };
+        Identity::claim(
+            &env.disk,
+            dir.path(),
+            &cluster_name(),
+            NodeId(number),
+            Default::default(),
+            &*env.random,
+        )
+        .unwrap()
+        .enter(founding)
+        .unwrap();
         dir
     });
-    assert!(matches!(together(&[&namesakes[0], &namesakes[1]]), Err(RescueError::OtherCluster { .. })));
+    assert!(matches!(
+        together(&[&namesakes[0], &namesakes[1]]),
+        Err(RescueError::OtherCluster { .. })
+    ));
 }

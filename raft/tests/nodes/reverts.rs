@@ -1,4 +1,5 @@
-//! Nodes that are reverted while they run. Pings concern group 0, so these tests use group 1, where only the calls of Raft can notice it.
+//! Nodes that are reverted while they run. Pings concern group 0, so these tests use group 1, where
+//! only the calls of Raft can notice it.
 
 use std::time::Duration;
 
@@ -13,7 +14,8 @@ use super::cluster::{Cluster, eventually, quick};
 
 const GROUP: u32 = 1;
 
-/// Two nodes have committed the number 4, and one of them was saved before. The third node is down, and does not know the number.
+/// Two nodes have committed the number 4, and one of them was saved before. The third node is down,
+/// and does not know the number.
 struct Scenario {
     cluster: Cluster,
     saved: u64,
@@ -52,8 +54,9 @@ impl Scenario {
         self.cluster.try_resume(self.saved, Some(boot)).expect("it resumes");
     }
 
-    /// Reverts the saved leader, which has written another command in the place of the lost one before it reaches a peer. A resumed leader
-    /// has no lease and accepts no commands, so this writes into its log.
+    /// Reverts the saved leader, which has written another command in the place of the lost one
+    /// before it reaches a peer. A resumed leader has no lease and accepts no commands, so this
+    /// writes into its log.
     async fn revert_and_write(&mut self) {
         self.revert();
         let core = core_of(&self.cluster.group(self.saved, GROUP));
@@ -70,11 +73,15 @@ impl Scenario {
         self.cluster.nodes[&node].status().expelled.is_some()
     }
 
-    /// Checks that only the reverted node stops, without having committed anything, and that the others go on with what it has lost.
+    /// Checks that only the reverted node stops, without having committed anything, and that the
+    /// others go on with what it has lost.
     async fn check_refusal(mut self) {
         self.cluster.wires.heal();
         let has_committed = || self.cluster.state(self.saved, GROUP).numbers.contains(&100);
-        eventually("the reverted node to be refused", || self.is_refused(self.saved) || has_committed()).await;
+        eventually("the reverted node to be refused", || {
+            self.is_refused(self.saved) || has_committed()
+        })
+        .await;
         assert!(!has_committed(), "two commands were committed at one index");
         self.cluster.kill(self.saved);
         self.cluster.start(self.saved);
@@ -130,5 +137,8 @@ async fn a_leader_that_a_reverted_node_elected_gets_no_help_to_replace_committed
     let group = cluster.group(leader, GROUP);
     let outcome = group.propose("+100".into(), Instant::now() + Duration::from_secs(2)).await;
     assert!(outcome.is_err(), "committed with the help of a node that knows better: {outcome:?}");
-    assert!(cluster.state(knowing, GROUP).numbers.contains(&4) && cluster.nodes[&knowing].status().expelled.is_none());
+    assert!(
+        cluster.state(knowing, GROUP).numbers.contains(&4)
+            && cluster.nodes[&knowing].status().expelled.is_none()
+    );
 }

@@ -1,4 +1,5 @@
-//! Tests which connections the peer service accepts, over real sockets: request 28 of the abuse list in `docs/security.md`.
+//! Tests which connections the peer service accepts, over real sockets: request 28 of the abuse
+//! list in `docs/security.md`.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -46,7 +47,9 @@ impl Certificates {
     }
 
     fn make(&self, node: u64, name: &str) {
-        self.folder.make_node(node, &[name.to_owned()], Validity::days(NODE_DAYS), Existing::Replace).expect("a certificate");
+        self.folder
+            .make_node(node, &[name.to_owned()], Validity::days(NODE_DAYS), Existing::Replace)
+            .expect("a certificate");
     }
 
     fn open(&self, node: u64, name: &str) -> Arc<TlsPeers> {
@@ -62,7 +65,11 @@ struct PongServer(Mutex<Vec<u64>>);
 impl PeerService for PongServer {
     async fn handle(&self, request: PeerRequest) -> PeerReply {
         self.0.lock().push(request.from().0);
-        let body = Some(reply::Body::Pong(proto::Pong { wall_us: 1, writable: true, ..Default::default() }));
+        let body = Some(reply::Body::Pong(proto::Pong {
+            wall_us: 1,
+            writable: true,
+            ..Default::default()
+        }));
         PeerReply(proto::Reply { from: 1, body, ..Default::default() })
     }
 }
@@ -97,9 +104,15 @@ impl Node1 {
 
 /// A client with this certificate that calls a node, and is not a node itself.
 fn way(tls: Arc<TlsPeers>, to: u64, address: &str, refusals: &Arc<Refusals>) -> GrpcPeers {
-    let acceptor = PeerAcceptor { security: Some(Security::new(tls, &cluster_name())), refusals: refusals.clone() };
+    let acceptor = PeerAcceptor {
+        security: Some(Security::new(tls, &cluster_name())),
+        refusals: refusals.clone(),
+    };
     let peers = GrpcPeers::new(NodeId(0), acceptor, Handle::current());
-    peers.update_members(&AddressBook { members: BTreeMap::from([(NodeId(to), address.to_owned())]), ..AddressBook::default() });
+    peers.update_members(&AddressBook {
+        members: BTreeMap::from([(NodeId(to), address.to_owned())]),
+        ..AddressBook::default()
+    });
     peers
 }
 
@@ -110,8 +123,17 @@ async fn ping(peers: &GrpcPeers, from: u64) -> Result<PeerReply, PeerError> {
 
 async fn ping_node(peers: &GrpcPeers, from: u64, to: u64) -> Result<PeerReply, PeerError> {
     let body = Some(request::Body::Ping(proto::Ping::default()));
-    let request = proto::Request { cluster: cluster_name().0.into(), from, to, from_start: 9, body, ..Default::default() };
-    timeout(SOON, peers.call(Lane::Data, PeerRequest(request))).await.expect("a response or an error")
+    let request = proto::Request {
+        cluster: cluster_name().0.into(),
+        from,
+        to,
+        from_start: 9,
+        body,
+        ..Default::default()
+    };
+    timeout(SOON, peers.call(Lane::Data, PeerRequest(request)))
+        .await
+        .expect("a response or an error")
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -125,13 +147,17 @@ async fn a_node_speaks_for_itself_only() {
     assert!(ping(&two, 3).await.is_err(), "node 2 speaks for node 3");
     eventually("it to be counted", || node.refusals.counts().identities == 1).await;
     assert_eq!(*node.pong_server.0.lock(), [2], "the call of an impostor is not looked at");
-    // The certificate of a member's number in another cluster, and that of a number that is not a member.
+
+    // The certificate of a member's number in another cluster, and that of a number that is not a
+    // member.
     for (number, name) in [(4, "node-2.elsewhere".to_owned()), (9, certificates.name(9))] {
         certificates.make(number, &name);
         let before = node.refusals.counts();
         assert!(ping(&node.caller(certificates.open(number, &name)), 2).await.is_err(), "{name}");
-        eventually("it to be counted", || node.refusals.counts().identities > before.identities).await;
+        eventually("it to be counted", || node.refusals.counts().identities > before.identities)
+            .await;
     }
+
     // A client does not send anything if another node than the expected one responds.
     let refusals = Arc::new(Refusals::default());
     let tls = certificates.open(2, &certificates.name(2));
@@ -146,17 +172,21 @@ async fn strangers_do_not_get_past_the_handshake() {
     let dir = tempfile::tempdir().expect("a temporary directory");
     let certificates = Certificates::of(&dir.path().join("ours"), &cluster_name(), 1..=2);
     let node = Node1::start(&certificates).await;
-    // Unencrypted HTTP/2, as gRPC starts it. A connection that sends nothing is closed too, only later.
+    // Unencrypted HTTP/2, as gRPC starts it. A connection that sends nothing is closed too, only
+    // later.
     let mut plain = TcpStream::connect(&node.address).await.expect("the port is open");
     plain.write_all(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0").await.expect("sent");
     let mut response = Vec::new();
     let _ = timeout(SOON, plain.read_to_end(&mut response)).await.expect("it is closed");
     assert!(response.len() < 20, "a TLS alert at most: {response:?}");
     eventually("it to be counted", || node.refusals.counts().handshakes == 1).await;
-    // A foreign CA with the right names. The client accepts both CAs, so it trusts the server, but the server refuses it.
+
+    // A foreign CA with the right names. The client accepts both CAs, so it trusts the server, but
+    // the server refuses it.
     let own = Certificates::of(&dir.path().join("theirs"), &cluster_name(), 1..=2);
     let mut files = own.files(2);
-    let both = std::fs::read_to_string(&files.ca).expect("a CA") + &std::fs::read_to_string(certificates.files(1).ca).expect("a CA");
+    let both = std::fs::read_to_string(&files.ca).expect("a CA")
+        + &std::fs::read_to_string(certificates.files(1).ca).expect("a CA");
     files.ca = dir.path().join("both.pem");
     std::fs::write(&files.ca, both).expect("written");
     let stranger = Arc::new(TlsPeers::open(files, &own.name(2)).expect("they fit"));
@@ -176,21 +206,35 @@ async fn certificates_and_cas_are_replaced_while_nodes_talk() {
     let three = node.caller(tls_3);
     ping(&two, 2).await.expect("good");
     ping(&three, 3).await.expect("good");
+
     // Another CA replaces the first one. Nodes 1 and 2 get certificates from it, node 3 does not.
     let next = Certificates::of(&dir.path().join("next"), &cluster_name(), 1..=2);
     for number in 1..=2 {
         let names = [next.name(number), "next.example.net".to_owned()];
-        next.folder.make_node(number, &names, Validity::days(NODE_DAYS), Existing::Replace).expect("a certificate");
+        next.folder
+            .make_node(number, &names, Validity::days(NODE_DAYS), Existing::Replace)
+            .expect("a certificate");
     }
-    let all: BTreeMap<u64, PeerFiles> = (1..=2).map(|number| (number, certificates.files(number))).collect();
+
+    let all: BTreeMap<u64, PeerFiles> =
+        (1..=2).map(|number| (number, certificates.files(number))).collect();
     for (number, files) in &all {
         let new = next.files(*number);
-        for (from, to) in [(&new.own.key, &files.own.key), (&new.own.certificate, &files.own.certificate), (&new.ca, &files.ca)] {
+        for (from, to) in [
+            (&new.own.key, &files.own.key),
+            (&new.own.certificate, &files.own.certificate),
+            (&new.ca, &files.ca),
+        ] {
             std::fs::copy(from, to).expect("copied");
         }
     }
+
     let before = node.refusals.counts().identities;
-    eventually("both to take them up", || [&node.tls, &tls_2].iter().all(|tls| tls.certificate().has_name("next.example.net"))).await;
+    eventually("both to take them up", || {
+        [&node.tls, &tls_2].iter().all(|tls| tls.certificate().has_name("next.example.net"))
+    })
+    .await;
+
     // Node 2 reconnects with its new certificate. The open stream of node 3 is closed.
     let mut responded = false;
     for _ in 0..200 {

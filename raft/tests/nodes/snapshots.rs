@@ -11,7 +11,13 @@ use super::cluster::{Cluster, DATA_DIR, SOON, Writers, eventually, quick, retry}
 
 /// Frequent snapshots and a short log.
 fn forgetful() -> Tuning {
-    Tuning { snapshot_every_entries: 20, keep_entries: 5, lag_entries_max: 30, chunk_bytes: 4096, ..quick() }
+    Tuning {
+        snapshot_every_entries: 20,
+        keep_entries: 5,
+        lag_entries_max: 30,
+        chunk_bytes: 4096,
+        ..quick()
+    }
 }
 
 fn files(cluster: &Cluster, node: u64) -> Vec<PathBuf> {
@@ -33,7 +39,8 @@ async fn a_follower_that_missed_everything_catches_up_by_snapshot_under_load() {
         } else {
             cluster.cut_power(3, round)
         }
-        let purged = || (1..=2).all(|node| cluster.group(node, 0).status().purged_index > missing + 20);
+        let purged =
+            || (1..=2).all(|node| cluster.group(node, 0).status().purged_index > missing + 20);
         eventually("the others to forget what node 3 lacks", purged).await;
         let needed = cluster.group(1, 0).applied();
         if round % 2 == 0 {
@@ -44,6 +51,7 @@ async fn a_follower_that_missed_everything_catches_up_by_snapshot_under_load() {
         eventually("node 3 to catch up", || cluster.group(3, 0).applied() >= needed).await;
         writers.progress(20).await;
     }
+
     let written = writers.stop().await;
     cluster.converge(0).await;
     for node in 1..=3 {
@@ -61,18 +69,21 @@ async fn power_cuts_during_installs_leave_a_node_that_can_start() {
     for seed in 1..=5 {
         let missing = cluster.group(3, 0).applied();
         cluster.cut_power(3, seed);
-        let purged = || (1..=2).all(|node| cluster.group(node, 0).status().purged_index > missing + 10);
+        let purged =
+            || (1..=2).all(|node| cluster.group(node, 0).status().purged_index > missing + 10);
         eventually("the others to forget what node 3 lacks", purged).await;
         let operations = cluster.disks[&3].operations();
         cluster.start(3);
         // Cut the power between the first chunk and the end of the install.
         let disk = cluster.disks[&3].clone();
-        eventually("the install to begin", || disk.operations() > operations + 10 + seed * 15).await;
+        eventually("the install to begin", || disk.operations() > operations + 10 + seed * 15)
+            .await;
         cluster.cut_power(3, seed + 100);
         cluster.start(3);
         let needed = cluster.group(1, 0).applied();
         eventually("node 3 to catch up", || cluster.group(3, 0).applied() >= needed).await;
     }
+
     let written = writers.stop().await;
     cluster.converge(0).await;
     written.check(&cluster.state(3, 0));
@@ -110,16 +121,21 @@ async fn a_restart_replays_from_snapshot_and_log() {
     for number in 1..=120 {
         cluster.add(number % 3 + 1, 1, number).await.expect("healthy");
     }
+
     let index = cluster.converge(1).await;
     let digest = cluster.group(1, 1).digest_at(index).expect("the newest is remembered");
     for node in 1..=3 {
         cluster.kill(node);
     }
+
     for node in 1..=3 {
         cluster.start(node);
     }
     cluster.leader(1).await;
-    eventually("all to be where they were", || (1..=3).all(|node| cluster.group(node, 1).applied() >= index)).await;
+    eventually("all to be where they were", || {
+        (1..=3).all(|node| cluster.group(node, 1).applied() >= index)
+    })
+    .await;
     cluster.converge(1).await;
     for node in 1..=3 {
         assert_eq!(cluster.group(node, 1).digest_at(index), Some(digest), "node {node}");
@@ -130,18 +146,25 @@ async fn a_restart_replays_from_snapshot_and_log() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_snapshot_on_demand_and_many_groups_taking_turns() {
     let cluster = Cluster::new(8, forgetful()).await;
-    // Write until all groups have purged: a snapshot is due after a number of entries, and a log is purged up to the second newest one.
+    // Write until all groups have purged: a snapshot is due after a number of entries, and a log is
+    // purged up to the second newest one.
     let begun = Instant::now();
-    let purged = || (1..=3).all(|node| (0..8).all(|group| cluster.group(node, group).status().purged_index > 0));
+    let purged = || {
+        (1..=3).all(|node| (0..8).all(|group| cluster.group(node, group).status().purged_index > 0))
+    };
     let mut number = 0;
     while !purged() {
-        assert!(begun.elapsed() < SOON, "waited too long for every group to take snapshots and purge");
+        assert!(
+            begun.elapsed() < SOON,
+            "waited too long for every group to take snapshots and purge"
+        );
         number += 1;
         let writes = (0..8).map(|group| cluster.add(1, group, number));
         for outcome in futures::future::join_all(writes).await {
             outcome.expect("healthy");
         }
     }
+
     let index = cluster.add(2, 7, number + 1).await.expect("healthy").position.index;
     let group = cluster.group(2, 7);
     group.wait_applied(index, Instant::now() + SOON).await.expect("healthy");
@@ -157,11 +180,15 @@ async fn a_follower_catches_up_although_snapshots_are_taken_faster_than_it_reads
     cluster.kill(3);
     let purged = || (1..=2).all(|node| cluster.group(node, 0).status().purged_index > missing + 20);
     eventually("the others to forget what node 3 lacks", purged).await;
+
     // Twenty chunks take two seconds, in which dozens of snapshots are taken.
     cluster.wires.slow_snapshots(Duration::from_millis(100));
     cluster.start(3);
     let lag = || cluster.group(1, 0).applied().saturating_sub(cluster.group(3, 0).applied());
-    eventually("node 3 to be where the others are", || cluster.group(3, 0).applied() > missing && lag() < 10).await;
+    eventually("node 3 to be where the others are", || {
+        cluster.group(3, 0).applied() > missing && lag() < 10
+    })
+    .await;
     writers.progress(100).await;
     let written = writers.stop().await;
     cluster.converge(0).await;
@@ -183,17 +210,26 @@ async fn every_node_keeps_the_log_for_the_backup_until_its_disk_runs_short() {
     let writers = Writers::start(&cluster, 0, &[1, 2]);
     let is_over = || cluster.nodes.values().all(|node| node.status().log.segment_bytes > MIB);
     let status = |node| cluster.group(node, 0).status();
+
     // This takes thousands of entries, so a fixed timeout would fail on a slow machine.
     while !is_over() && (1..=3).all(|node| status(node).purged_index == 0) {
         writers.progress(20).await;
     }
-    let kept = || (1..=3).all(|node| status(node).purged_index == 0 && status(node).kept_for_backup > 0);
+    let kept =
+        || (1..=3).all(|node| status(node).purged_index == 0 && status(node).kept_for_backup > 0);
     assert!(kept(), "nothing is in the backup yet");
     (1..=3).for_each(|node| cluster.group(node, 0).keep_entries_after(Some(100)));
-    eventually("what the backup has to go", || (1..=3).all(|node| status(node).purged_index == 100)).await;
+    eventually("what the backup has to go", || {
+        (1..=3).all(|node| status(node).purged_index == 100)
+    })
+    .await;
+
     // There is still room to write, but not for the entries that wait for the backup.
     cluster.disks[&3].set_capacity(Some(cluster.disks[&3].used() + 350 * MIB));
-    eventually("node 3 to give up what it kept", || status(3).purged_index > 100 && status(3).kept_for_backup == 0).await;
+    eventually("node 3 to give up what it kept", || {
+        status(3).purged_index > 100 && status(3).kept_for_backup == 0
+    })
+    .await;
     assert_eq!((status(1).purged_index, status(2).purged_index), (100, 100));
     writers.progress(20).await;
     let written = writers.stop().await;

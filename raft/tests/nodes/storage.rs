@@ -1,4 +1,5 @@
-//! openraft's own test suite for storage, alone and while other groups write to the same log. Snapshots on a disk that is nearly full.
+//! openraft's own test suite for storage, alone and while other groups write to the same log.
+//! Snapshots on a disk that is nearly full.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -10,7 +11,9 @@ use boxoffice_raft::env::SystemClock;
 use boxoffice_raft::log::{Entry, EntryId, FREE_BYTES_MIN, Log, LogOptions, Vote};
 use boxoffice_raft::state_machine::Frozen;
 use boxoffice_raft::testing::internals::proto::{LogId, SnapshotHead, SnapshotOffer};
-use boxoffice_raft::testing::internals::{Adapter, Aligned, Config, GroupContext, LogStore, Progress, SnapshotEvery, Store};
+use boxoffice_raft::testing::internals::{
+    Adapter, Aligned, Config, GroupContext, LogStore, Progress, SnapshotEvery, Store,
+};
 use boxoffice_raft::time::ClusterTime;
 use openraft::testing::log::{StoreBuilder, Suite};
 use openraft_rt::deterministic_rng::DeterministicRng;
@@ -41,14 +44,16 @@ impl Builder {
 impl StoreBuilder<Config, LogStore, Adapter> for Builder {
     async fn build(&self) -> Result<((), LogStore, Adapter), Error> {
         let number = self.next.fetch_add(1, Ordering::SeqCst);
-        // The suite moves a snapshot from one store to another, so the stores are replicas of one group, in separate directories.
+        // The suite moves a snapshot from one store to another, so the stores are replicas of one
+        // group, in separate directories.
         let group = GroupId(1);
         let dir = format!("/snapshots/{number}");
         self.disk.create_dir_all(Path::new(&dir)).expect("there is room");
         let cluster = ClusterName("suite".to_owned());
         let every = SnapshotEvery { entries: u64::MAX, bytes: u64::MAX };
         let progress = Arc::new(Progress::new(every, 16, Arc::new(Notify::new())));
-        let snapshots = Store::open(self.disk.clone(), Path::new(&dir), &cluster, group).expect("an empty disk");
+        let snapshots = Store::open(self.disk.clone(), Path::new(&dir), &cluster, group)
+            .expect("an empty disk");
         let around = GroupContext {
             cluster,
             group,
@@ -89,10 +94,15 @@ async fn openrafts_suite_passes_while_other_groups_write() {
                 while !stop.load(Ordering::SeqCst) {
                     let (done, written) = std::sync::mpsc::channel();
                     let id = |index| EntryId { term: 1, node: 1, index };
-                    let entries = (index..index + 10).map(|index| Entry { id: id(index), payload: vec![1; 100].into() });
-                    group.append(entries.collect(), Box::new(move |result| drop(done.send(result))));
+                    let entries = (index..index + 10)
+                        .map(|index| Entry { id: id(index), payload: vec![1; 100].into() });
+                    group
+                        .append(entries.collect(), Box::new(move |result| drop(done.send(result))));
                     index += 10;
-                    group.save_vote(Vote { term: 1 + index, node: 1, committed: true }, Box::new(|_| {}));
+                    group.save_vote(
+                        Vote { term: 1 + index, node: 1, committed: true },
+                        Box::new(|_| {}),
+                    );
                     group.save_committed(id(index - 5));
                     if index % 100 == 0 {
                         group.truncate_after(Some(index - 3));
@@ -128,10 +138,16 @@ fn snapshots_leave_room_for_the_log() {
     let disk = SimDisk::new();
     disk.create_dir_all(Path::new("/snapshots")).expect("an empty disk");
     let cluster = ClusterName("test".to_owned());
-    let store = Store::open(Arc::new(disk.clone()), Path::new("/snapshots"), &cluster, GroupId(1)).expect("an empty disk");
+    let store = Store::open(Arc::new(disk.clone()), Path::new("/snapshots"), &cluster, GroupId(1))
+        .expect("an empty disk");
     let last = |index| Some(LogId { term: 1, node: 1, index });
     let create = |index, bytes: u64| {
-        let head = SnapshotHead { cluster: cluster.0.clone(), group: 1, last: last(index), ..Default::default() };
+        let head = SnapshotHead {
+            cluster: cluster.0.clone(),
+            group: 1,
+            last: last(index),
+            ..Default::default()
+        };
         store.create(head, &mut Large(bytes as usize)).map(|created| created.last.index)
     };
     let leave = |bytes| disk.set_capacity(Some(disk.used() + FREE_BYTES_MIN + bytes));
@@ -147,6 +163,9 @@ fn snapshots_leave_room_for_the_log() {
     assert!(create(4, 5 * MIB).is_err_and(|error| is_full(&error)), "it is larger than expected");
     let mut arriving = store.begin_receive(&offer(MIB / 4)).expect("it fits");
     leave(0);
-    assert!(!store.has_room() && store.add(&mut arriving, &[7; 100]).is_err_and(|error| is_full(&error)));
+    assert!(
+        !store.has_room()
+            && store.add(&mut arriving, &[7; 100]).is_err_and(|error| is_full(&error))
+    );
     assert!(free() >= FREE_BYTES_MIN, "nothing else was written");
 }

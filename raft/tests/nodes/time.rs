@@ -1,4 +1,5 @@
-//! Timestamps: an effect has a later stamp than its cause, and a group that is ahead does not affect the others.
+//! Timestamps: an effect has a later stamp than its cause, and a group that is ahead does not
+//! affect the others.
 
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_raft::env::Lane;
@@ -6,7 +7,9 @@ use boxoffice_raft::group::Group;
 use boxoffice_raft::peers::CallError;
 use boxoffice_raft::state_machine::Stamp;
 use boxoffice_raft::testing::internals::core_of;
-use boxoffice_raft::testing::internals::proto::{self, forward_outcome::Result as Outcome, refused::Reason, reply, request};
+use boxoffice_raft::testing::internals::proto::{
+    self, forward_outcome::Result as Outcome, refused::Reason, reply, request,
+};
 use bytes::Bytes;
 use tokio::time::Instant;
 
@@ -14,14 +17,21 @@ use super::cluster::{SOON, eventually, undisturbed};
 
 const HOUR_US: u64 = 3_600_000_000;
 
-/// Forwards a command to a group's leader. The command depends on an entry with this stamp. Tries again while the leader has no contact
-/// with a quorum, as after a stall.
+/// Forwards a command to a group's leader. The command depends on an entry with this stamp. Tries
+/// again while the leader has no contact with a quorum, as after a stall.
 async fn forward(group: &Group, leader: u64, after_us: u64) -> Result<reply::Body, CallError> {
-    let command = proto::ForwardedCommand { command: Bytes::from_static(b"+10"), deadline_ms: 30_000, ..Default::default() };
+    let command = proto::ForwardedCommand {
+        command: Bytes::from_static(b"+10"),
+        deadline_ms: 30_000,
+        ..Default::default()
+    };
     let body = request::Body::Forward(proto::Forward { commands: vec![command], after_us });
     loop {
-        match core_of(&group).peers.call(leader, group.id().0, Lane::Data, body.clone(), SOON).await {
-            Ok(reply::Body::Forwarded(reply)) if reply.outcomes[0].result() == Outcome::NoLeader => {
+        match core_of(&group).peers.call(leader, group.id().0, Lane::Data, body.clone(), SOON).await
+        {
+            Ok(reply::Body::Forwarded(reply))
+                if reply.outcomes[0].result() == Outcome::NoLeader =>
+            {
                 eventually("a leader with a quorum", || group.status().leader.is_some()).await;
                 if group.status().leader != Some(NodeId(leader)) {
                     return Ok(reply::Body::Forwarded(reply));
@@ -50,8 +60,8 @@ async fn a_command_is_stamped_after_its_cause_and_refused_when_that_is_ahead_of_
     assert_eq!(sum, 11, "what is refused is not executed");
 }
 
-/// An acknowledgement in one group depends on a delivery in another. A restore to any point in time must not keep the first without the
-/// second.
+/// An acknowledgement in one group depends on a delivery in another. A restore to any point in time
+/// must not keep the first without the second.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_effect_in_another_group_is_stamped_after_its_cause() {
     let mut node = 1;
@@ -60,7 +70,11 @@ async fn an_effect_in_another_group_is_stamped_after_its_cause() {
             cluster.add(node, 0, 1).await.expect("healthy");
             let leader = cluster.group(cluster.leader(0).await, 0);
             // The clock of this group's leader is a little ahead of the others.
-            let ahead = Stamp { at_us: leader.now_us() + 900_000, steady_us: leader.steady_us(), ..Stamp::default() };
+            let ahead = Stamp {
+                at_us: leader.now_us() + 900_000,
+                steady_us: leader.steady_us(),
+                ..Stamp::default()
+            };
             core_of(&leader).progress.clock.note(ahead);
             let cause = cluster.add(node, 0, 2).await;
             (cause, cluster.add(node, 1, 3).await, leader.now_us())
@@ -82,19 +96,33 @@ async fn a_group_that_is_ahead_of_cluster_time_is_reset_from_any_node() {
         let group = cluster.group(leader, 0);
         // Like an entry that was written while clocks were fast.
         let steady_us = group.steady_us();
-        core_of(&group).progress.clock.note(Stamp { at_us: group.now_us() + 8 * HOUR_US, steady_us, ..Stamp::default() });
+        core_of(&group).progress.clock.note(Stamp {
+            at_us: group.now_us() + 8 * HOUR_US,
+            steady_us,
+            ..Stamp::default()
+        });
         let ahead = cluster.add(1, 0, 2).await;
         let is_ahead = |node: u64| cluster.group(node, 0).status().ahead_us > 7 * HOUR_US;
         eventually("all nodes to see it", || (1..=3).all(is_ahead)).await;
-        let reset = cluster.group(leader % 3 + 1, 0).reset_time(Default::default(), Instant::now() + SOON).await;
+        let reset = cluster
+            .group(leader % 3 + 1, 0)
+            .reset_time(Default::default(), Instant::now() + SOON)
+            .await;
         let after = cluster.add(1, 0, 3).await;
-        eventually("no node to be ahead", || (1..=3).all(|node| cluster.group(node, 0).status().ahead_us == 0)).await;
+        eventually("no node to be ahead", || {
+            (1..=3).all(|node| cluster.group(node, 0).status().ahead_us == 0)
+        })
+        .await;
         cluster.converge(0).await;
         (ahead, reset, after, group.now_us())
     })
     .await;
     assert!(ahead.expect("taken").at_us > now_us + 7 * HOUR_US, "time does not go back by itself");
+
     let reset = reset.expect("taken");
     let after = after.expect("taken");
-    assert!(reset.at_us < after.at_us && after.at_us <= now_us + 1_000_000, "{reset:?}, {after:?}, now {now_us}");
+    assert!(
+        reset.at_us < after.at_us && after.at_us <= now_us + 1_000_000,
+        "{reset:?}, {after:?}, now {now_us}"
+    );
 }

@@ -1,4 +1,5 @@
-//! The hard parts of Stripe: forgotten keys, stored errors, refunds that change later, and disputes.
+//! The hard parts of Stripe: forgotten keys, stored errors, refunds that change later, and
+//! disputes.
 
 use std::time::{Duration, Instant};
 
@@ -39,8 +40,12 @@ async fn a_500_is_replayed_until_its_key_is_forgotten() {
         assert_eq!(json!(bench.provider.counts())[fault], 1);
         bench.set_faults(json!({})).await;
         let bench = bench.restarted();
-        let reply = bench.try_post("/v1/payment_intents", "key", &form("pm_test_ok")).await.unwrap();
-        assert_eq!((reply.status, reply.header), (500, Some(("idempotent-replayed", "true".into()))));
+        let reply =
+            bench.try_post("/v1/payment_intents", "key", &form("pm_test_ok")).await.unwrap();
+        assert_eq!(
+            (reply.status, reply.header),
+            (500, Some(("idempotent-replayed", "true".into())))
+        );
         assert_eq!(bench.ledger().await.len(), executed, "{fault}");
         bench.set_faults(json!({"key_ttl_ms": 0})).await;
         assert_eq!(bench.pay("key", "pm_test_ok").await.0, 200);
@@ -54,14 +59,17 @@ async fn a_late_request_is_executed_once_despite_restarts() {
     bench.set_faults(json!({"late_ms": 200})).await;
     assert_eq!(bench.pay("never", "pm_test_error").await.0, 500);
     assert_eq!(bench.pay("late", "pm_test_error_late").await.0, 500);
+
     let bench = bench.restarted().restarted();
     let deadline = Instant::now() + Duration::from_secs(10);
     while bench.ledger().await.is_empty() {
         assert!(Instant::now() < deadline, "the request is never executed");
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
+
     let bench = bench.restarted();
-    let reserved: Vec<Value> = bench.ledger().await.iter().map(|line| line["reserved"].clone()).collect();
+    let reserved: Vec<Value> =
+        bench.ledger().await.iter().map(|line| line["reserved"].clone()).collect();
     assert_eq!(reserved, [1200]);
     assert_eq!(bench.event_kinds().await, ["payment_intent.amount_capturable_updated"]);
     assert_eq!(bench.pay("late", "pm_test_error_late").await.0, 500);
@@ -75,13 +83,22 @@ async fn a_refund_is_pending_until_it_is_decided_and_can_fail_afterwards() {
     let refund = bench.refund(&intent, 1200).await;
     assert_eq!((&refund["status"], &refund["metadata"]), (&json!("pending"), &json!({})));
     assert_eq!(bench.refund(&intent, 1).await["error"]["code"], "charge_already_refunded");
+
     let bench = bench.restarted();
     assert_eq!(amounts(&bench).await, [0, 1200, 0]);
-    for (status, response, refunded) in [("succeeded", 200, 1200), ("failed", 200, 0), ("succeeded", 400, 0)] {
-        assert_eq!(bench.control("refund", json!({"refund": id(&refund), "status": status})).await, response);
+    for (status, response, refunded) in
+        [("succeeded", 200, 1200), ("failed", 200, 0), ("succeeded", 400, 0)]
+    {
+        assert_eq!(
+            bench.control("refund", json!({"refund": id(&refund), "status": status})).await,
+            response
+        );
         assert_eq!(amounts(&bench).await, [refunded, 0, 0]);
     }
-    assert_eq!(bench.event_kinds().await[1..], ["refund.created", "charge.refunded", "refund.updated", "refund.updated", "refund.failed"]);
+    assert_eq!(
+        bench.event_kinds().await[1..],
+        ["refund.created", "charge.refunded", "refund.updated", "refund.updated", "refund.failed"]
+    );
 }
 
 #[tokio::test]
@@ -107,13 +124,25 @@ async fn a_disputed_payment_is_refunded_only_after_the_dispute_is_won() {
         ("lost", json!("charge_disputed"), [0, 0, 1200]),
         ("won", Value::Null, [100, 0, 0]),
     ] {
-        assert_eq!(bench.control("dispute", json!({"payment_intent": intent, "status": status})).await, 200);
+        assert_eq!(
+            bench.control("dispute", json!({"payment_intent": intent, "status": status})).await,
+            200
+        );
         assert_eq!(bench.refund(&intent, 100).await["error"]["code"], code);
         assert_eq!(amounts(&bench).await, expected);
     }
-    assert_eq!(bench.event_kinds().await[1..4], ["charge.dispute.created", "charge.dispute.closed", "charge.dispute.closed"]);
+    assert_eq!(
+        bench.event_kinds().await[1..4],
+        ["charge.dispute.created", "charge.dispute.closed", "charge.dispute.closed"]
+    );
+
     let (_, authorized) = bench.pay("other", "pm_test_ok").await;
-    assert_eq!(bench.control("dispute", json!({"payment_intent": id(&authorized), "status": "lost"})).await, 400);
+    assert_eq!(
+        bench
+            .control("dispute", json!({"payment_intent": id(&authorized), "status": "lost"}))
+            .await,
+        400
+    );
 }
 
 #[tokio::test]
@@ -122,7 +151,10 @@ async fn a_misconfigured_account_refuses_every_payment() {
     bench.set_faults(json!({"account_error": "testmode_charges_only"})).await;
     let (status, body) = bench.pay("key", "pm_test_ok").await;
     let error = &body["error"];
-    assert_eq!((status, &error["type"], &error["code"]), (400, &json!("invalid_request_error"), &json!("testmode_charges_only")));
+    assert_eq!(
+        (status, &error["type"], &error["code"]),
+        (400, &json!("invalid_request_error"), &json!("testmode_charges_only"))
+    );
     assert!(bench.ledger().await.is_empty());
 }
 

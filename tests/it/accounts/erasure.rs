@@ -1,4 +1,5 @@
-//! People can leave: an account is erased when it is no longer needed, even across a crash, and guests are erased after their last event.
+//! People can leave: an account is erased when it is no longer needed, even across a crash, and
+//! guests are erased after their last event.
 
 use boxoffice_cluster_config::accounts::Accounts;
 use boxoffice_tests::cluster::{Cluster, Options};
@@ -19,14 +20,20 @@ async fn erase(person: &Client, password: &str) -> reqwest::Result<Reply> {
 
 async fn expect_refusal(person: &Client, reason: &str) {
     let is_it = |reply: &Reply| reply.status == 409 && reply.text.contains(reason);
-    shop::eventually(reason, TIMEOUT, async || erase(person, PASSWORD).await.ok().filter(is_it)).await;
+    shop::eventually(reason, TIMEOUT, async || erase(person, PASSWORD).await.ok().filter(is_it))
+        .await;
 }
 
 /// Brings an event forward, so that its doors close in two seconds.
 async fn end_soon(organiser: &Client, event: &str) {
     shop::eventually("a new start", TIMEOUT, async || {
         let soon = jiff::Timestamp::now() + jiff::SignedDuration::from_secs(2);
-        (organiser.post(&format!("/event/{event}/postpone"), &json!({"starts_at": soon.to_string()})).await.status == 200).then_some(())
+        (organiser
+            .post(&format!("/event/{event}/postpone"), &json!({"starts_at": soon.to_string()}))
+            .await
+            .status
+            == 200)
+            .then_some(())
     })
     .await;
 }
@@ -48,30 +55,54 @@ async fn people_and_guests_are_erased_and_their_orders_stay() {
     let (ada, person) = customer(&cluster, "ada").await;
     let (bob, _) = customer(&cluster, "bob").await;
     people::confirm(&cluster, &ada, &person.email).await;
-    let gus = as_person(&visitor, &visitor.post("/user/guest", &json!({"email": new_email("gus")})).await.expect(201));
+    let gus = as_person(
+        &visitor,
+        &visitor.post("/user/guest", &json!({"email": new_email("gus")})).await.expect(201),
+    );
     let kept = shop::buy(&ada, &event, 0).await;
     let returned = shop::buy(&ada, &event, 1).await;
     let of_guest = shop::buy(&gus, &event, 2).await;
-    let refund = ada.post(&format!("/order/{}/refund", id(&returned)), &json!({"reason": "Ada is ill"})).await;
+    let refund = ada
+        .post(&format!("/order/{}/refund", id(&returned)), &json!({"reason": "Ada is ill"}))
+        .await;
     assert!(refund.status < 300, "{}", refund.text);
-    let offered = format!("/user/ticket/{}", shop::buy(&bob, &later, 0).await["tickets"][0].as_str().expect("a ticket"));
-    assert!(bob.post(&format!("{offered}/transfer"), &json!({"to": person.email})).await.status < 300);
+    let offered = format!(
+        "/user/ticket/{}",
+        shop::buy(&bob, &later, 0).await["tickets"][0].as_str().expect("a ticket")
+    );
+    assert!(
+        bob.post(&format!("{offered}/transfer"), &json!({"to": person.email})).await.status < 300
+    );
     shop::eventually("the refund in the export", TIMEOUT, async || {
         let orders = ada.get("/user/order").await.expect(200);
         (orders["data"][0]["state"] == "refunded").then_some(())
     })
     .await;
     let export = ada.get("/user/export").await.expect(200);
-    assert_eq!((&export["user"]["email"], &export["refunds"][0]["reason"]), (&json!(person.email), &json!("Ada is ill")));
-    assert_eq!((&export["orders"][1]["id"], &export["tickets"][1]["id"]), (&kept["id"], &kept["tickets"][0]));
+    assert_eq!(
+        (&export["user"]["email"], &export["refunds"][0]["reason"]),
+        (&json!(person.email), &json!("Ada is ill"))
+    );
+    assert_eq!(
+        (&export["orders"][1]["id"], &export["tickets"][1]["id"]),
+        (&kept["id"], &kept["tickets"][0])
+    );
 
-    let _ = erase(&ada, "not the password").await.expect("a response").problem(401, "bad_credentials");
+    let _ =
+        erase(&ada, "not the password").await.expect("a response").problem(401, "bad_credentials");
     expect_refusal(&ada, "tickets for a coming event").await;
     expect_refusal(&olga, "You organise a coming event").await;
-    assert_eq!(bob.get(&offered).await.expect(200)["state"], "offered", "a refusal changes nothing");
+    assert_eq!(
+        bob.get(&offered).await.expect(200)["state"],
+        "offered",
+        "a refusal changes nothing"
+    );
 
     end_soon(&olga, &event).await;
-    shop::eventually("the guest's erasure", TIMEOUT, async || cluster.log(1).contains("erased guests").then_some(())).await;
+    shop::eventually("the guest's erasure", TIMEOUT, async || {
+        cluster.log(1).contains("erased guests").then_some(())
+    })
+    .await;
     assert_eq!(gus.get("/user").await.status, 401);
     cluster.arm("erasure.after_close").expect("armed");
     shop::eventually("the crash", TIMEOUT, async || erase(&ada, PASSWORD).await.err()).await;
@@ -79,15 +110,23 @@ async fn people_and_guests_are_erased_and_their_orders_stay() {
     cluster.spawn(1).and_then(|()| cluster.wait_ready()).expect("the node starts again");
     assert_eq!(ada.get("/user").await.status, 401);
     let again = json!({"email": person.email, "name": "Another Ada", "password": PASSWORD});
-    shop::eventually("the address to be free", TIMEOUT, async || (visitor.post("/user", &again).await.status == 201).then_some(())).await;
+    shop::eventually("the address to be free", TIMEOUT, async || {
+        (visitor.post("/user", &again).await.status == 201).then_some(())
+    })
+    .await;
 
     let new = as_person(&visitor, &log_in(&visitor, &person.email, PASSWORD).await.expect(201));
     assert_eq!(new.get("/user/export").await.expect(200)["orders"], json!([]));
     assert_eq!(bob.get(&offered).await.expect(200)["state"], "issued");
     let refunded = olga.get(&format!("/order/{}", id(&returned))).await.expect(200);
-    assert!(refunded["refunds"][0].is_object() && !refunded.to_string().contains("Ada is ill"), "{refunded}");
+    assert!(
+        refunded["refunds"][0].is_object() && !refunded.to_string().contains("Ada is ill"),
+        "{refunded}"
+    );
     for order in [kept, of_guest] {
-        let late = olga.post(&format!("/order/{}/refund", id(&order)), &json!({"reason": "goodwill"})).await;
+        let late = olga
+            .post(&format!("/order/{}/refund", id(&order)), &json!({"reason": "goodwill"}))
+            .await;
         assert!(late.status < 300 && late.text.contains("900"), "{}", late.text);
     }
     assert_eq!(erase(&new, PASSWORD).await.expect("a response").status, 204);

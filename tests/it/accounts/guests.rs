@@ -1,4 +1,5 @@
-//! "Buy without an account": a guest books with only an e-mail address. Only the e-mailed link gives access to the tickets.
+//! "Buy without an account": a guest books with only an e-mail address. Only the e-mailed link
+//! gives access to the tickets.
 
 use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::people::{self, PASSWORD, as_person, log_in, new_email, register, token};
@@ -12,11 +13,13 @@ fn at(node: u64) -> Client {
 }
 
 async fn guest(email: &str) -> (Client, Value) {
-    let session = at(1).post("/user/guest", &json!({"email": email, "refresh": true})).await.expect(201);
+    let session =
+        at(1).post("/user/guest", &json!({"email": email, "refresh": true})).await.expect(201);
     (as_person(&at(1), &session), session)
 }
 
-/// Waits until a guest's session has ended at this node, which learns about it slightly later. An empty hold has no effect.
+/// Waits until a guest's session has ended at this node, which learns about it slightly later. An
+/// empty hold has no effect.
 async fn session_ends(guest: &Client, event: &str) {
     shop::eventually("the guest's session to be over", TIMEOUT, async || {
         (guest.post(&format!("/event/{event}/hold"), &json!({})).await.status == 401).then_some(())
@@ -31,14 +34,24 @@ async fn guest_link(email: &str) -> String {
 
 #[tokio::test]
 async fn a_guest_buys_and_becomes_an_account() {
-    let event = shop::put_on_sale(&coordinator(), &Terms { per_user_limit: 2, ..Terms::free(6).priced(900) }).await;
+    let event = shop::put_on_sale(
+        &coordinator(),
+        &Terms { per_user_limit: 2, ..Terms::free(6).priced(900) },
+    )
+    .await;
     let email = new_email("gus");
     let (gus, session) = guest(&email).await;
-    assert_eq!((&session["user"]["role"], &session["user"]["email"]), (&json!("guest"), &json!(email)));
+    assert_eq!(
+        (&session["user"]["role"], &session["user"]["email"]),
+        (&json!("guest"), &json!(email))
+    );
     let order = shop::buy(&gus, &event, 0).await;
     let ticket = order["tickets"][0].as_str().expect("a ticket").to_owned();
     assert_eq!(gus.get(&format!("/user/ticket/{ticket}")).await.expect(200)["state"], "issued");
-    assert_eq!(gus.get(&format!("/order/{}", shop::id(&order))).await.expect(200)["total"]["amount"], 900);
+    assert_eq!(
+        gus.get(&format!("/order/{}", shop::id(&order))).await.expect(200)["total"]["amount"],
+        900
+    );
     let drawn = gus.get(&format!("/user/ticket/{ticket}.svg")).await;
     assert_eq!(drawn.status, 200, "{}", drawn.text);
     let next = people::refresh(&at(2), &session).await.expect(200);
@@ -58,28 +71,44 @@ async fn a_guest_buys_and_becomes_an_account() {
     let token = guest_link(&email).await;
     let opened = at(3).post("/user/guest/open", &json!({"token": token})).await.expect(201);
     let (found, _) = shop::tickets(&as_person(&at(3), &opened)).await;
-    assert_eq!(found.iter().map(shop::id).collect::<Vec<_>>().as_slice(), std::slice::from_ref(&ticket));
-    let _ = at(2).post("/user/guest/open", &json!({"token": format!("{token}x")})).await.problem(410, "link_expired");
+    assert_eq!(
+        found.iter().map(shop::id).collect::<Vec<_>>().as_slice(),
+        std::slice::from_ref(&ticket)
+    );
+    let _ = at(2)
+        .post("/user/guest/open", &json!({"token": format!("{token}x")}))
+        .await
+        .problem(410, "link_expired");
     // A link is valid only for its own purpose.
-    let _ = at(2).post("/user/password/reset/confirm", &json!({"token": token, "password": PASSWORD})).await.problem(410, "link_expired");
+    let _ = at(2)
+        .post("/user/password/reset/confirm", &json!({"token": token, "password": PASSWORD}))
+        .await
+        .problem(410, "link_expired");
 
     let claim = json!({"token": token, "password": PASSWORD});
     assert_eq!(at(2).post("/user/guest/claim", &claim).await.status, 204);
     let _ = at(1).post("/user/guest/claim", &claim).await.problem(410, "link_expired");
-    let _ = at(1).post("/user/guest/open", &json!({"token": token})).await.problem(410, "link_expired");
+    let _ =
+        at(1).post("/user/guest/open", &json!({"token": token})).await.problem(410, "link_expired");
     session_ends(&gus, &event).await;
     assert_eq!(shop::hold(&gus, &event, &[1]).await.status, 401, "the guest's session is over");
     let person = as_person(&at(1), &log_in(&at(1), &email, PASSWORD).await.expect(201));
     assert_eq!(person.get("/user").await.expect(200)["role"], "customer");
     assert_eq!(shop::tickets(&person).await.0.iter().map(shop::id).collect::<Vec<_>>(), [ticket]);
-    let again = at(1).post("/user", &json!({"email": email, "name": "Gus", "password": PASSWORD})).await;
+    let again =
+        at(1).post("/user", &json!({"email": email, "name": "Gus", "password": PASSWORD})).await;
     let _ = again.problem(409, "email_taken");
 }
 
 #[tokio::test]
 async fn a_guest_whose_email_has_an_account_hands_the_tickets_over() {
-    let event = shop::put_on_sale(&coordinator(), &Terms { more: json!({"entry": {"transfer": false}}), ..Terms::free(6) }).await;
+    let event = shop::put_on_sale(
+        &coordinator(),
+        &Terms { more: json!({"entry": {"transfer": false}}), ..Terms::free(6) },
+    )
+    .await;
     let ada = register(&at(1), "ada").await;
+
     // The response does not reveal that the address has an account.
     let (gus, session) = guest(&ada.email).await;
     assert_ne!(session["user"]["id"], json!(ada.id));
@@ -87,22 +116,38 @@ async fn a_guest_whose_email_has_an_account_hands_the_tickets_over() {
     let order = shop::pay(&gus, &event, &shop::id(&held)).await.expect(200);
     let token = guest_link(&ada.email).await;
     let owner = as_person(&at(2), &log_in(&at(2), &ada.email, PASSWORD).await.expect(201));
-    assert_eq!(shop::tickets(&owner).await.0, Vec::<Value>::new(), "an e-mail alone gives nobody tickets");
+    assert_eq!(
+        shop::tickets(&owner).await.0,
+        Vec::<Value>::new(),
+        "an e-mail alone gives nobody tickets"
+    );
+
     let claim = json!({"token": token, "password": "another horse battery"});
     let _ = at(1).post("/user/guest/claim", &claim).await.problem(409, "email_taken");
     // Only the account with the same e-mail address can take over the tickets.
     let stranger = register(&at(1), "eve").await;
     let eve = as_person(&at(1), &log_in(&at(1), &stranger.email, PASSWORD).await.expect(201));
-    let _ = eve.post("/user/guest/hand-over", &json!({"token": token})).await.problem(410, "link_expired");
+    let _ = eve
+        .post("/user/guest/hand-over", &json!({"token": token}))
+        .await
+        .problem(410, "link_expired");
     let hand_over = owner.request("POST", "/user/guest/hand-over").json(&json!({"token": token}));
     let done = owner.send_once(hand_over).await.expect("a response");
-    // If the outcome is unknown, a retry cannot report how many tickets the first request handed over.
+
+    // If the outcome is unknown, a retry cannot report how many tickets the first request handed
+    // over.
     assert!(done.is_undecided() || done.expect(200)["tickets"] == 2);
     let _ = owner.post("/user/guest/hand-over", &json!({"token": token})).await.expect(200);
     let again = owner.post("/user/guest/hand-over", &json!({"token": token})).await.expect(200);
     assert_eq!(again["tickets"], 0);
-    let mut expected: Vec<String> =
-        order["tickets"].as_array().expect("tickets").iter().filter_map(Value::as_str).map(Into::into).collect();
+
+    let mut expected: Vec<String> = order["tickets"]
+        .as_array()
+        .expect("tickets")
+        .iter()
+        .filter_map(Value::as_str)
+        .map(Into::into)
+        .collect();
     expected.sort_unstable();
     shop::eventually("both tickets in the account", TIMEOUT, async || {
         let mut found: Vec<String> = shop::tickets(&owner).await.0.iter().map(shop::id).collect();
@@ -110,10 +155,14 @@ async fn a_guest_whose_email_has_an_account_hands_the_tickets_over() {
         (found == expected).then_some(())
     })
     .await;
-    assert_eq!(owner.get(&format!("/user/ticket/{}", expected[0])).await.expect(200)["state"], "issued");
+    assert_eq!(
+        owner.get(&format!("/user/ticket/{}", expected[0])).await.expect(200)["state"],
+        "issued"
+    );
     session_ends(&gus, &event).await;
     assert_eq!(gus.post(&format!("/event/{event}/hold"), &json!({"seats": [3]})).await.status, 401);
-    let _ = at(1).post("/user/guest/open", &json!({"token": token})).await.problem(410, "link_expired");
+    let _ =
+        at(1).post("/user/guest/open", &json!({"token": token})).await.problem(410, "link_expired");
 }
 
 #[tokio::test]
@@ -131,15 +180,21 @@ async fn a_guest_can_request_the_link_again() {
         token
     };
     assert_eq!(at(3).post("/user/password/reset", &json!({"email": email})).await.status, 202);
+
     let again = cluster().email_with(&email, "You requested the link").await.expect("an e-mail");
     assert!(again.contains("Salome"), "{again}");
     assert_eq!(opens(&again).await, first, "the link in earlier e-mails stays good");
     // Other e-mails contain the link, too.
-    let _ = staff.post(&format!("/event/{event}/postpone"), &json!({"starts_at": "2031-06-08T17:00:00Z"})).await.expect(200);
+    let _ = staff
+        .post(&format!("/event/{event}/postpone"), &json!({"starts_at": "2031-06-08T17:00:00Z"}))
+        .await
+        .expect(200);
     opens(&cluster().email_with(&email, "New date: Salome").await.expect("an e-mail")).await;
+
     // Logging out everywhere also invalidates the link, and the guest gets a new one.
     assert_eq!(gus.delete("/session?all=true").await.status, 204);
-    let _ = at(1).post("/user/guest/open", &json!({"token": first})).await.problem(410, "link_expired");
+    let _ =
+        at(1).post("/user/guest/open", &json!({"token": first})).await.problem(410, "link_expired");
     let fresh = cluster().email_with(&email, "This is your new link").await.expect("an e-mail");
     assert_ne!(opens(&fresh).await, first);
 }
@@ -156,38 +211,74 @@ async fn a_guest_transfers_a_ticket_by_e_mail_and_is_erased() {
     let ticket = order["tickets"][0].as_str().expect("a ticket");
     let other = new_email("cat");
     let friend = new_email("ben");
-    let _ = ann.post(&format!("/user/ticket/{ticket}/transfer"), &json!({"to": other})).await.expect(201);
+    let _ = ann
+        .post(&format!("/user/ticket/{ticket}/transfer"), &json!({"to": other}))
+        .await
+        .expect(201);
     let _ = ann.delete(&format!("/user/ticket/{ticket}/transfer")).await.expect(204);
-    let withdrawn = cluster().email_with(&other, "Ticket offer withdrawn").await.expect("another e-mail");
+    let withdrawn =
+        cluster().email_with(&other, "Ticket offer withdrawn").await.expect("another e-mail");
     assert!(withdrawn.contains("You can no longer accept it"), "{withdrawn}");
-    assert!(cluster().email_with(&email, "New code for your ticket").await.expect("the new code").contains("ticket-1.pdf"));
-    let _ = ann.post(&format!("/user/ticket/{ticket}/transfer"), &json!({"to": friend})).await.expect(201);
+    assert!(
+        cluster()
+            .email_with(&email, "New code for your ticket")
+            .await
+            .expect("the new code")
+            .contains("ticket-1.pdf")
+    );
+    let _ = ann
+        .post(&format!("/user/ticket/{ticket}/transfer"), &json!({"to": friend}))
+        .await
+        .expect(201);
     let message = cluster().email_to(&friend).await.expect("an e-mail");
-    assert!(message.contains(&format!("{email} wants to transfer")) && !message.contains(ticket), "{message}");
+    assert!(
+        message.contains(&format!("{email} wants to transfer")) && !message.contains(ticket),
+        "{message}"
+    );
     // A guest with that address cannot accept the ticket. An account can.
     let (guest, _) = guest(&friend).await;
-    assert_eq!(guest.post(&format!("/user/transfer/{ticket}/accept"), &json!({})).await.status, 403);
+    assert_eq!(
+        guest.post(&format!("/user/transfer/{ticket}/accept"), &json!({})).await.status,
+        403
+    );
     let open = json!({"email": friend, "name": "Ben", "password": PASSWORD});
     let _ = at(2).post("/user", &open).await.expect(201);
     let ben = as_person(&at(2), &log_in(&at(2), &friend, PASSWORD).await.expect(201));
-    // Anyone can register with any address, so the ticket can be accepted only after the address is confirmed.
-    let _ = ben.post(&format!("/user/transfer/{ticket}/accept"), &json!({})).await.problem(403, "email_unconfirmed");
+    // Anyone can register with any address, so the ticket can be accepted only after the address is
+    // confirmed.
+    let _ = ben
+        .post(&format!("/user/transfer/{ticket}/accept"), &json!({}))
+        .await
+        .problem(403, "email_unconfirmed");
     let _ = ben.get("/user/transfer").await.problem(403, "email_unconfirmed");
     let token = token(&message, "tickets").expect("a link");
     let eve = register(&at(1), "eve").await;
     let eve = as_person(&at(1), &log_in(&at(1), &eve.email, PASSWORD).await.expect(201));
-    let _ = eve.post("/user/email/confirm", &json!({"token": token})).await.problem(410, "link_expired");
+    let _ = eve
+        .post("/user/email/confirm", &json!({"token": token}))
+        .await
+        .problem(410, "link_expired");
     let _ = ben.post("/user/email/confirm", &json!({"token": token})).await.expect(200);
     let _ = ben.post(&format!("/user/transfer/{ticket}/accept"), &json!({})).await.expect(200);
-    let received = cluster().email_with(&friend, "The ticket is now yours").await.expect("the ticket");
+    let received =
+        cluster().email_with(&friend, "The ticket is now yours").await.expect("the ticket");
     assert!(received.contains("image/png") && received.contains("ticket-1.pdf"), "{received}");
 
-    shop::eventually("the erasure", TIMEOUT, async || (at(2).post("/user/guest/erase", &link).await.status != 409).then_some(())).await;
+    shop::eventually("the erasure", TIMEOUT, async || {
+        (at(2).post("/user/guest/erase", &link).await.status != 409).then_some(())
+    })
+    .await;
     let _ = at(1).post("/user/guest/open", &link).await.problem(410, "link_expired");
     // The second guest with her address is gone too. Admins erase guests, and no accounts.
     let admin = cluster().client(1, boxoffice_ledger::command::Role::Admin);
-    for (user, status) in [(&second["user"], 404), (&ben.get("/user").await.expect(200), 409), (&guest.get("/user").await.expect(200), 204)]
-    {
-        assert_eq!(admin.post(&format!("/user/{}/erase", shop::id(user)), &json!({})).await.status, status);
+    for (user, status) in [
+        (&second["user"], 404),
+        (&ben.get("/user").await.expect(200), 409),
+        (&guest.get("/user").await.expect(200), 204),
+    ] {
+        assert_eq!(
+            admin.post(&format!("/user/{}/erase", shop::id(user)), &json!({})).await.status,
+            status
+        );
     }
 }

@@ -1,4 +1,5 @@
-//! API keys: they work on every node within their scopes, and stop working seconds after they are revoked.
+//! API keys: they work on every node within their scopes, and stop working seconds after they are
+//! revoked.
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::http::{Client, TIMEOUT, new_key};
@@ -21,7 +22,11 @@ async fn a_key_books_at_every_node_and_does_nothing_else() {
     let body = json!({"name": "Shop", "scopes": ["book"]});
     let made = person.post_with("/key", &key, &body).await.expect(201);
     let again = person.moved_to(&cluster().url(2)).post_with("/key", &key, &body).await.expect(201);
-    assert_eq!((&made["key"], &made["id"]), (&again["key"], &again["id"]), "a repeat is answered alike");
+    assert_eq!(
+        (&made["key"], &made["id"]),
+        (&again["key"], &again["id"]),
+        "a repeat is answered alike"
+    );
     let text = made["key"].as_str().expect("a key");
     assert!(text.starts_with("bo_live_"), "{text}");
     for node in 1..=3 {
@@ -47,7 +52,10 @@ async fn a_key_books_at_every_node_and_does_nothing_else() {
     assert_eq!(revoked.status, 204, "{}", revoked.text);
     for node in 1..=3 {
         let program = at(node).with_token(text);
-        shop::eventually("the key to be refused", TIMEOUT, async || (program.get("/user/ticket").await.status == 401).then_some(())).await;
+        shop::eventually("the key to be refused", TIMEOUT, async || {
+            (program.get("/user/ticket").await.status == 401).then_some(())
+        })
+        .await;
     }
 }
 
@@ -55,14 +63,23 @@ async fn a_key_books_at_every_node_and_does_nothing_else() {
 async fn invalid_keys_are_refused() {
     let ada = register(&at(1), "ada").await;
     let person = as_person(&at(1), &log_in(&at(1), &ada.email, PASSWORD).await.expect(201));
-    let made = person.post("/key", &json!({"name": "Shop", "scopes": ["tickets"]})).await.expect(201);
+    let made =
+        person.post("/key", &json!({"name": "Shop", "scopes": ["tickets"]})).await.expect(201);
     let text = made["key"].as_str().expect("a key");
     assert_eq!(at(2).with_token(text).get("/user/ticket").await.status, 200);
+
     let other = if text.ends_with('A') { "B" } else { "A" };
-    for bad in
-        [format!("{}{other}", &text[..text.len() - 1]), format!("{text}{other}"), text.replace("bo_live_", "bo_live_x"), "bo_live_".into()]
-    {
+    for bad in [
+        format!("{}{other}", &text[..text.len() - 1]),
+        format!("{text}{other}"),
+        text.replace("bo_live_", "bo_live_x"),
+        "bo_live_".into(),
+    ] {
         let reply = at(2).with_token(&bad).get("/user/ticket").await;
-        assert_eq!((reply.status, reply.header("www-authenticate")), (401, Some("Bearer")), "{bad}");
+        assert_eq!(
+            (reply.status, reply.header("www-authenticate")),
+            (401, Some("Bearer")),
+            "{bad}"
+        );
     }
 }

@@ -1,4 +1,5 @@
-//! Staff have their rights only with a second factor, which neither their password nor their mailbox removes.
+//! Staff have their rights only with a second factor, which neither their password nor their
+//! mailbox removes.
 
 use boxoffice_cluster_config::accounts::Accounts;
 use boxoffice_ledger::command::Role;
@@ -8,15 +9,27 @@ use serde_json::json;
 
 #[tokio::test]
 async fn the_factor_is_required_survives_a_reset_and_is_removed_by_an_admin() {
-    let cluster = Cluster::start(Options { nodes: 1, accounts: Accounts::default(), ..Options::default() }).expect("the node starts");
+    let cluster =
+        Cluster::start(Options { nodes: 1, accounts: Accounts::default(), ..Options::default() })
+            .expect("the node starts");
     let visitor = cluster.anonymous_client(1);
     let (first, olga) = people::organiser(&cluster, 1).await;
-    let api_key = first.post("/key", &json!({"name": "way round", "scopes": ["events"]})).await.expect(201);
+    let api_key =
+        first.post("/key", &json!({"name": "way round", "scopes": ["events"]})).await.expect(201);
     let program = visitor.with_token(api_key["key"].as_str().expect("a key"));
-    assert_eq!([first.get("/user/event").await.status, program.get("/user/event").await.status], [403; 2]);
-    let _ = first.post("/user/totp", &json!({"password": "a guess"})).await.problem(401, "bad_credentials");
+    assert_eq!(
+        [first.get("/user/event").await.status, program.get("/user/event").await.status],
+        [403; 2]
+    );
+    let _ = first
+        .post("/user/totp", &json!({"password": "a guess"}))
+        .await
+        .problem(401, "bad_credentials");
 
-    let second = people::as_person(&visitor, &people::log_in(&visitor, &olga.email, PASSWORD).await.expect(201));
+    let second = people::as_person(
+        &visitor,
+        &people::log_in(&visitor, &olga.email, PASSWORD).await.expect(201),
+    );
     let (enrolled, key) = people::enrol(&second).await;
     for (client, status) in [(&enrolled, 200), (&program, 401)] {
         assert_eq!(client.get("/user/event").await.status, status);
@@ -24,19 +37,28 @@ async fn the_factor_is_required_survives_a_reset_and_is_removed_by_an_admin() {
     assert_eq!(first.get("/user").await.status, 401);
 
     let _ = visitor.post("/user/password/reset", &json!({"email": olga.email})).await.expect(202);
-    let reset = json!({"token": people::link(&cluster, &olga.email, "reset").await, "password": PASSWORD});
+    let reset =
+        json!({"token": people::link(&cluster, &olga.email, "reset").await, "password": PASSWORD});
     let _ = visitor.post("/user/password/reset/confirm", &reset).await.expect(204);
-    let _ = people::log_in(&visitor, &olga.email, PASSWORD).await.problem(401, "second_factor_required");
+    let _ = people::log_in(&visitor, &olga.email, PASSWORD)
+        .await
+        .problem(401, "second_factor_required");
     let body = json!({"email": olga.email, "password": PASSWORD, "code": totp_code(&key, 1)});
     let _ = visitor.post("/session", &body).await.expect(201);
     let _ = visitor.post("/session", &body).await.problem(401, "wrong_code");
 
     assert!(cluster.command(&["user", "remove-totp", &olga.email]).status.success());
-    assert_eq!(cluster.client(1, Role::Admin).get("/staff").await.expect(200)["data"][0]["second_factor"], "required");
+    assert_eq!(
+        cluster.client(1, Role::Admin).get("/staff").await.expect(200)["data"][0]["second_factor"],
+        "required"
+    );
 
     let (guesser, _) = people::organiser(&cluster, 1).await;
     for guess in 0..=10 {
-        let reply = guesser.try_post("/user/totp/confirm", "guess", &json!({"code": "wrong"})).await.expect("a response");
+        let reply = guesser
+            .try_post("/user/totp/confirm", "guess", &json!({"code": "wrong"}))
+            .await
+            .expect("a response");
         assert_eq!(reply.status, if guess < 10 { 401 } else { 429 });
     }
 }

@@ -1,4 +1,5 @@
-//! The rules of the archive that concern backups and the cache, which the simulator does not run. A planted bug breaks each of them.
+//! The rules of the archive that concern backups and the cache, which the simulator does not run. A
+//! planted bug breaks each of them.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -22,8 +23,16 @@ async fn backups_and_the_cache_follow_an_event_with_two_files() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "campaign"]
 async fn planted_bugs_of_backups_and_the_cache_are_found() {
-    let found = broken_rules("cache-serves-old-row,backup-log-before-files,backup-newest-file-only").await;
-    assert_eq!(found, ["a reader misses a refund", "a backup has the log without its files", "a backup lacks an earlier file"]);
+    let found =
+        broken_rules("cache-serves-old-row,backup-log-before-files,backup-newest-file-only").await;
+    assert_eq!(
+        found,
+        [
+            "a reader misses a refund",
+            "a backup has the log without its files",
+            "a backup lacks an earlier file"
+        ]
+    );
 }
 
 /// Archives an event before and after a refund, on a node with these bugs. Returns what goes wrong.
@@ -31,16 +40,22 @@ async fn broken_rules(planted: &'static str) -> Vec<&'static str> {
     let dir = tempfile::tempdir().expect("a folder");
     let backup = Backup { enabled: false, dir: Some(dir.path().into()), ..Backup::default() };
     let groups = GroupCounts { events: 1, users: 1 };
-    let cluster = Cluster::start(Options { nodes: 1, groups, backup, planted, ..Options::default() }).expect("the node starts");
+    let cluster =
+        Cluster::start(Options { nodes: 1, groups, backup, planted, ..Options::default() })
+            .expect("the node starts");
     let staff = cluster.client(1, Role::Coordinator);
     let event = put_on_sale(&staff).await;
-    let order = format!("/order/{}", id(&shop::buy(&cluster.client(1, Role::Customer), &event, 0).await));
+    let order =
+        format!("/order/{}", id(&shop::buy(&cluster.client(1, Role::Customer), &event, 0).await));
     move_start(&staff, &event, 2).await;
     assert_eq!(back_up(&cluster).await, "done");
 
     let earlier = archive(&cluster, &event).await;
     let _ = staff.get(&order).await.expect(200);
-    eventually("the cache", TIMEOUT, async || (metric(&cluster, 1, "cache_bytes").await > 0.0).then_some(())).await;
+    eventually("the cache", TIMEOUT, async || {
+        (metric(&cluster, 1, "cache_bytes").await > 0.0).then_some(())
+    })
+    .await;
     let _ = staff.post(&format!("{order}/refund"), &json!({"amount": 700})).await.expect(201);
     let newest = archive(&cluster, &event).await;
     let has_refund = staff.get(&order).await.expect(200)["refunded"]["amount"] == 700;
@@ -50,14 +65,18 @@ async fn broken_rules(planted: &'static str) -> Vec<&'static str> {
     let files = folder.join("archive");
     fs::write(&files, "").expect("it is written");
     assert_eq!(back_up(&cluster).await, "failed");
-    let complete = inside(&folder).into_iter().filter(|backup| backup.join("manifest").exists()).count();
+    let complete =
+        inside(&folder).into_iter().filter(|backup| backup.join("manifest").exists()).count();
     fs::remove_file(&files).expect("it is there");
     assert_eq!(back_up(&cluster).await, "done");
     let intact = fs::read(files.join(&newest)).expect("the backup has the file");
     if planted.is_empty() {
         flip(&files.join(&newest));
         assert_eq!(back_up(&cluster).await, "done");
-        assert!(fs::read(files.join(&newest)).is_ok_and(|copy| copy == intact), "a full backup replaces a damaged copy");
+        assert!(
+            fs::read(files.join(&newest)).is_ok_and(|copy| copy == intact),
+            "a full backup replaces a damaged copy"
+        );
     }
 
     let rules = [
@@ -73,7 +92,10 @@ async fn back_up(cluster: &Cluster) -> String {
     let operator = cluster.client(1, Role::Operator);
     let path = format!("/backup/{}", id(&operator.post("/backup", &json!({})).await.expect(202)));
     eventually("the end of the backup", TIMEOUT, async || {
-        operator.get(&path).await.body["state"].as_str().filter(|state| ["done", "failed"].contains(state)).map(str::to_owned)
+        operator.get(&path).await.body["state"]
+            .as_str()
+            .filter(|state| ["done", "failed"].contains(state))
+            .map(str::to_owned)
     })
     .await
 }

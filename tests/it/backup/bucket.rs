@@ -1,5 +1,6 @@
-//! A restore drill against moto, an S3-compatible server of a third party. A node with its backups and images in buckets sells, loses all
-//! its data, starts again with what is in the buckets, and checks its ledgers.
+//! A restore drill against moto, an S3-compatible server of a third party. A node with its backups
+//! and images in buckets sells, loses all its data, starts again with what is in the buckets, and
+//! checks its ledgers.
 
 use std::fs;
 
@@ -14,14 +15,22 @@ use crate::media::{picture, shown, uploaded};
 async fn a_lost_node_is_restored_from_a_bucket() {
     let place = tempfile::tempdir().expect("a folder");
     let Some(moto) = Moto::start(place.path()).await else { return };
-    let backup = Backup { s3: Some(moto.create_bucket("backups").await), ship_interval_s: 1, keep: 1, ..Backup::default() };
+    let backup = Backup {
+        s3: Some(moto.create_bucket("backups").await),
+        ship_interval_s: 1,
+        keep: 1,
+        ..Backup::default()
+    };
     let media = Media { s3: Some(moto.create_bucket("images").await), ..Media::default() };
     // Snapshots are uploaded in parts, unlike the log.
     let raft = RaftTuning { snapshot_entries: 10, keep_entries: 5, ..Options::default().raft };
-    let cluster = Cluster::start(Options { nodes: 1, backup, media, raft, ..Options::default() }).expect("the node starts");
+    let cluster = Cluster::start(Options { nodes: 1, backup, media, raft, ..Options::default() })
+        .expect("the node starts");
     let staff = cluster.client(1, Role::Coordinator);
     let image = shop::id(&uploaded(&staff, "image/png", picture(64, 32, ImageFormat::Png)).await);
-    let event = shop::put_on_sale(&staff, &Terms { more: json!({"images": [image]}), ..Terms::free(13) }).await;
+    let event =
+        shop::put_on_sale(&staff, &Terms { more: json!({"images": [image]}), ..Terms::free(13) })
+            .await;
     for seat in 0..12 {
         shop::buy(&cluster.client(1, Role::Customer), &event, seat).await;
     }
@@ -34,10 +43,16 @@ async fn a_lost_node_is_restored_from_a_bucket() {
 
     let config = configs(&cluster);
     let listed = json_of(&["list", "--config", &config]);
-    assert!(listed["data"].as_array().is_some_and(|all| all.len() == 1 && all[0]["id"] == made["id"]), "the first is deleted: {listed}");
+    assert!(
+        listed["data"].as_array().is_some_and(|all| all.len() == 1 && all[0]["id"] == made["id"]),
+        "the first is deleted: {listed}"
+    );
     let verified = json_of(&["verify", "--config", &config]);
     let has_snapshot = |group: &Value| group["index"].as_u64() > group["entries"].as_u64();
-    assert!(verified["groups"].as_array().is_some_and(|groups| groups.iter().any(has_snapshot)), "{verified}");
+    assert!(
+        verified["groups"].as_array().is_some_and(|groups| groups.iter().any(has_snapshot)),
+        "{verified}"
+    );
     // The image must come from the backup.
     let media = Media { s3: Some(moto.create_bucket("other-images").await), ..Media::default() };
     write_config(&cluster.config(1), &Config { media, ..config_of(&cluster, 1) });

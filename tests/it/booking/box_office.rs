@@ -1,4 +1,5 @@
-//! An evening at a venue: ticket types, sales at the box office, finding orders, reports and exports, and stewards without accounts.
+//! An evening at a venue: ticket types, sales at the box office, finding orders, reports and
+//! exports, and stewards without accounts.
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::http::{Client, TIMEOUT, new_key};
@@ -16,13 +17,22 @@ async fn evening(staff: &Client) -> String {
         {"name": "Child", "percent_bps": 5000, "gate_note": "Under 14"},
         {"name": "Companion", "amount": 0, "per_order_max": 1, "accompanied": true},
     ]);
-    let more = json!({"starts_at": shop::in_an_hour(), "ticket_types": types, "tax_ppm": 190_000, "refunds": {"who": "buyer"}});
-    shop::put_on_sale(staff, &Terms { more, per_user_limit: 3, ..Terms::free(8).priced(2000) }).await
+    let more = json!({
+        "starts_at": shop::in_an_hour(),
+        "ticket_types": types,
+        "tax_ppm": 190_000,
+        "refunds": {"who": "buyer"},
+    });
+    shop::put_on_sale(staff, &Terms { more, per_user_limit: 3, ..Terms::free(8).priced(2000) })
+        .await
 }
 
 /// Sells seats at the box office. Returns the order.
 async fn sell(staff: &Client, event: &str, seats: &[u32], payment: Value) -> Value {
-    let hold = staff.post(&format!("/event/{event}/hold"), &json!({"seats": seats, "in_person": true})).await.expect(201);
+    let hold = staff
+        .post(&format!("/event/{event}/hold"), &json!({"seats": seats, "in_person": true}))
+        .await
+        .expect(201);
     let path = format!("/event/{event}/hold/{}/pay", id(&hold));
     let key = new_key();
     let order = staff.post_with(&path, &key, &payment).await.expect(200);
@@ -32,19 +42,31 @@ async fn sell(staff: &Client, event: &str, seats: &[u32], payment: Value) -> Val
 
 /// The rows of an export, without the header. No cell in these tests has a comma.
 async fn export(staff: &Client, path: &str) -> Vec<Vec<String>> {
-    let reply = staff.send(staff.request("GET", path).header("Accept", "text/csv")).await.expect("a response");
-    assert_eq!((reply.status, reply.header("content-type")), (200, Some("text/csv; charset=utf-8")));
+    let reply = staff
+        .send(staff.request("GET", path).header("Accept", "text/csv"))
+        .await
+        .expect("a response");
+    assert_eq!(
+        (reply.status, reply.header("content-type")),
+        (200, Some("text/csv; charset=utf-8"))
+    );
     reply.text.lines().skip(1).map(|line| line.split(',').map(str::to_owned).collect()).collect()
 }
 
-/// The actions in the audit trails of the catalog and of the event's group that concern this object.
+/// The actions in the audit trails of the catalog and of the event's group that concern this
+/// object.
 async fn audited(event: &str, object: &str) -> Vec<String> {
     let operator = cluster().client(1, Role::Operator);
     let mut found = Vec::new();
     for group in [0, cluster().group_of_event(event)] {
         found.extend(entries(&operator, group, "staff", |entry| entry["target"] == object).await);
     }
-    found.iter().filter_map(|entry| Some(format!("{} {}", entry["action"].as_str()?, entry["detail"].as_str()?))).collect()
+    found
+        .iter()
+        .filter_map(|entry| {
+            Some(format!("{} {}", entry["action"].as_str()?, entry["detail"].as_str()?))
+        })
+        .collect()
 }
 
 #[tokio::test]
@@ -56,16 +78,32 @@ async fn types_are_chosen_after_the_hold_and_keep_their_price() {
     let path = format!("/event/{event}/hold/{hold}");
     let choose = async |types: Value| fan.patch(&path, &json!({"ticket_types": types})).await;
     let _ = choose(json!(["Senior", null])).await.problem(422, "validation_failed");
-    assert_eq!(choose(json!(["Companion", "Companion"])).await.problem(409, "ticket_type_refused")["reason"], "too_many");
+    let two_companions = choose(json!(["Companion", "Companion"])).await;
+    assert_eq!(two_companions.problem(409, "ticket_type_refused")["reason"], "too_many");
     assert_eq!(fan.get(&path).await.expect(200)["tickets"][0]["type_prices"][0]["amount"], 1000);
     assert_eq!(choose(json!([null, "Child"])).await.expect(200)["total"]["amount"], 3000);
-    let changed = change(&staff, &event, json!({"ticket_types": [{"name": "Child", "percent_bps": 9000}]})).await.expect(200);
-    assert_eq!([&changed["ticket_types"][0]["active"], &changed["ticket_types"][1]["active"]], [true, false]);
-    let missing = fan.post(&format!("{path}/pay"), &json!({})).await.problem(422, "validation_failed");
+
+    let changed =
+        change(&staff, &event, json!({"ticket_types": [{"name": "Child", "percent_bps": 9000}]}))
+            .await
+            .expect(200);
+    assert_eq!(
+        [&changed["ticket_types"][0]["active"], &changed["ticket_types"][1]["active"]],
+        [true, false]
+    );
+
+    let missing =
+        fan.post(&format!("{path}/pay"), &json!({})).await.problem(422, "validation_failed");
     assert_eq!(missing["errors"][0]["pointer"], "/payment_method");
     let order = shop::pay(&fan, &event, &hold).await.expect(200);
-    let ticket = fan.get(&format!("/user/ticket/{}", order["tickets"][1].as_str().expect("an id"))).await.expect(200);
-    assert_eq!((&ticket["ticket_type"], &ticket["price"]["amount"]), (&json!("Child"), &json!(1000)));
+    let ticket = fan
+        .get(&format!("/user/ticket/{}", order["tickets"][1].as_str().expect("an id")))
+        .await
+        .expect(200);
+    assert_eq!(
+        (&ticket["ticket_type"], &ticket["price"]["amount"]),
+        (&json!("Child"), &json!(1000))
+    );
     assert_eq!(fan.get(&format!("/order/{}", id(&order))).await.expect(200)["tax"]["amount"], 479);
 }
 
@@ -75,27 +113,61 @@ async fn orders_are_sold_found_refunded_and_add_up_to_the_cent() {
     let visitor = cluster().anonymous_client(2);
     let event = evening(&staff).await;
     let email = people::register(&visitor, "lena").await.email;
-    let fan = people::as_person(&visitor, &people::log_in(&visitor, &email, PASSWORD).await.expect(201));
+    let fan =
+        people::as_person(&visitor, &people::log_in(&visitor, &email, PASSWORD).await.expect(201));
     let _ = fan.patch("/user", &json!({"name": "Lena M\u{fc}ller"})).await.expect(200);
-    let online = shop::pay(&fan, &event, &id(&shop::hold(&fan, &event, &[0, 1]).await.expect(201))).await.expect(200);
-    let _ = staff.post(&format!("/event/{event}/block"), &json!({"seats": [2], "action": "block", "reason": "house"})).await.expect(200);
+    let online = shop::pay(&fan, &event, &id(&shop::hold(&fan, &event, &[0, 1]).await.expect(201)))
+        .await
+        .expect(200);
+    let _ = staff
+        .post(
+            &format!("/event/{event}/block"),
+            &json!({"seats": [2], "action": "block", "reason": "house"}),
+        )
+        .await
+        .expect(200);
     let _ = staff.post(&format!("/event/{event}/close"), &json!({})).await.expect(200);
-    let cash = sell(&staff, &event, &[2, 3, 4, 5], json!({"in_person": "cash", "name": "=cmd|x"})).await;
+    let cash =
+        sell(&staff, &event, &[2, 3, 4, 5], json!({"in_person": "cash", "name": "=cmd|x"})).await;
     let guest = people::new_email("guest");
-    assert_eq!(sell(&staff, &event, &[6], json!({"in_person": "free", "email": guest})).await["total"]["amount"], 0);
+    let free_order = sell(&staff, &event, &[6], json!({"in_person": "free", "email": guest})).await;
+    assert_eq!(free_order["total"]["amount"], 0);
     cluster().email_with(&guest, "An Evening of Tests").await.expect("the tickets are mailed");
 
     let receipt = cash["receipt"].as_str().expect("a number");
-    for (text, order) in [(receipt, &cash), ("muller", &online), (email.as_str(), &online), ("%232", &cash), (id(&cash).as_str(), &cash)] {
+    for (text, order) in [
+        (receipt, &cash),
+        ("muller", &online),
+        (email.as_str(), &online),
+        ("%232", &cash),
+        (id(&cash).as_str(), &cash),
+    ] {
         let found = staff.get(&format!("/event/{event}/order?q={text}")).await.expect(200);
-        assert_eq!((found["data"].as_array().map(Vec::len), &found["data"][0]["id"]), (Some(1), &order["id"]), "{text}");
+        assert_eq!(
+            (found["data"].as_array().map(Vec::len), &found["data"][0]["id"]),
+            (Some(1), &order["id"]),
+            "{text}"
+        );
     }
     let first = staff.get(&format!("/event/{event}/order?limit=2")).await.expect(200);
-    let rest = staff.get(&format!("/event/{event}/order?cursor={}", first["next_cursor"].as_str().expect("a cursor"))).await.expect(200);
-    assert_eq!([&first["data"][0]["receipt"], &rest["data"][0]["receipt"]], [&json!(receipt.replace("-2", "-3")), &online["receipt"]]);
+    let rest = staff
+        .get(&format!(
+            "/event/{event}/order?cursor={}",
+            first["next_cursor"].as_str().expect("a cursor")
+        ))
+        .await
+        .expect(200);
+    assert_eq!(
+        [&first["data"][0]["receipt"], &rest["data"][0]["receipt"]],
+        [&json!(receipt.replace("-2", "-3")), &online["receipt"]]
+    );
     let refund = async |order: &Value| {
         let body = json!({"tickets": [order["tickets"][0]]});
-        let options = format!("/order/{}/options?tickets={}", id(order), order["tickets"][0].as_str().expect("an id"));
+        let options = format!(
+            "/order/{}/options?tickets={}",
+            id(order),
+            order["tickets"][0].as_str().expect("an id")
+        );
         assert_eq!(staff.get(&options).await.expect(200)["refund"]["amount"], 2000);
         let _ = buyer(1).get(&options).await.problem(404, "not_found");
         staff.post(&format!("/order/{}/refund", id(order)), &body).await.expect(201)
@@ -106,27 +178,53 @@ async fn orders_are_sold_found_refunded_and_add_up_to_the_cent() {
     assert_eq!(staff.post(&format!("/order/{}/resend", id(&online)), &json!({})).await.status, 202);
 
     let report = staff.get(&format!("/event/{event}/report")).await.expect(200);
-    let total = ["gross", "refunded", "net", "tax"].map(|name| report["total"][name].as_i64().expect("an amount"));
-    assert_eq!((total, &report["by_seller"][0]["takings"]["net"]), ([12_000, 4000, 8000, 1277], &json!(6000)));
-    assert_eq!(staff.get(&format!("/event/{event}/sale")).await.expect(200)["takings"], report["total"]);
-    assert_eq!(shop::managed_events(&staff, |one| one["id"] == event.as_str()).await[0]["revenue"]["amount"], 8000);
+    let total = ["gross", "refunded", "net", "tax"]
+        .map(|name| report["total"][name].as_i64().expect("an amount"));
+    assert_eq!(
+        (total, &report["by_seller"][0]["takings"]["net"]),
+        ([12_000, 4000, 8000, 1277], &json!(6000))
+    );
+    assert_eq!(
+        staff.get(&format!("/event/{event}/sale")).await.expect(200)["takings"],
+        report["total"]
+    );
+    let managed = shop::managed_events(&staff, |one| one["id"] == event.as_str()).await;
+    assert_eq!(managed[0]["revenue"]["amount"], 8000);
     let rows = export(&staff, &format!("/event/{event}/order")).await;
-    let sum = |column: usize| rows.iter().map(|row| row[column].replace('.', "").parse::<i64>().expect("an amount")).sum::<i64>();
+    let sum = |column: usize| {
+        rows.iter()
+            .map(|row| row[column].replace('.', "").parse::<i64>().expect("an amount"))
+            .sum::<i64>()
+    };
     assert_eq!(([10, 12, 14, 15].map(sum), &*rows[1][4]), (total, "'=cmd|x"));
     assert_eq!(export(&staff, &format!("/event/{event}/ticket?state=issued")).await.len(), 5);
     let at_provider = async || {
         let ledger = cluster().provider().ledger().await;
-        let payments: Vec<&Value> = ledger.iter().filter(|line| line.to_string().contains(&event)).collect();
-        (payments.len() == 1 && payments[0]["refunded"] == 2000).then(|| payments[0]["amount"].clone())
+        let payments: Vec<&Value> =
+            ledger.iter().filter(|line| line.to_string().contains(&event)).collect();
+        (payments.len() == 1 && payments[0]["refunded"] == 2000)
+            .then(|| payments[0]["amount"].clone())
     };
-    assert_eq!(shop::eventually("the refund at the provider", TIMEOUT, at_provider).await, report["by_payment"][0]["takings"]["gross"]);
+    assert_eq!(
+        shop::eventually("the refund at the provider", TIMEOUT, at_provider).await,
+        report["by_payment"][0]["takings"]["gross"]
+    );
     assert!(audited(&event, &event).await.contains(&"data_exported 3 orders as CSV".to_owned()));
-    assert_eq!(audited(&event, &id(&cash)).await[0], "sold_in_person 80.00 EUR for 4 tickets: cash");
+    assert_eq!(
+        audited(&event, &id(&cash)).await[0],
+        "sold_in_person 80.00 EUR for 4 tickets: cash"
+    );
 
     // The bank also takes back what was refunded already.
-    let _ =
-        cluster().provider().client().post("/sandbox/dispute", &json!({"payment_intent": rows[2][16], "status": "lost"})).await.expect(200);
-    let is_negative = async || (export(&staff, &format!("/event/{event}/order")).await[2][14] == "-20.00").then_some(());
+    let _ = cluster()
+        .provider()
+        .client()
+        .post("/sandbox/dispute", &json!({"payment_intent": rows[2][16], "status": "lost"}))
+        .await
+        .expect(200);
+    let is_negative = async || {
+        (export(&staff, &format!("/event/{event}/order")).await[2][14] == "-20.00").then_some(())
+    };
     shop::eventually("a negative amount in the export", TIMEOUT, is_negative).await;
 }
 
@@ -134,9 +232,14 @@ async fn orders_are_sold_found_refunded_and_add_up_to_the_cent() {
 async fn a_steward_without_an_account_admits_by_name_and_undoes_a_scan() {
     let staff = coordinator();
     let event = evening(&staff).await;
-    let order = id(&sell(&staff, &event, &[0], json!({"in_person": "terminal", "name": "Ada Lovelace"})).await);
-    let code = staff.post(&format!("/order/{order}/print"), &json!({})).await.expect(200)["data"][0]["code"].clone();
-    let access = staff.post(&format!("/event/{event}/gate/North/token"), &json!({})).await.expect(201);
+    let order =
+        id(&sell(&staff, &event, &[0], json!({"in_person": "terminal", "name": "Ada Lovelace"}))
+            .await);
+    let code = staff.post(&format!("/order/{order}/print"), &json!({})).await.expect(200)["data"]
+        [0]["code"]
+        .clone();
+    let access =
+        staff.post(&format!("/event/{event}/gate/North/token"), &json!({})).await.expect(201);
     let steward = staff.with_token(access["token"].as_str().expect("a token"));
     let _ = shop::hold(&steward, &event, &[1]).await.problem(403, "forbidden");
 
@@ -144,14 +247,28 @@ async fn a_steward_without_an_account_admits_by_name_and_undoes_a_scan() {
     let listed = steward.get(&door_list).await.expect(200)["data"][0].clone();
     assert_eq!((&listed["name"], listed.get("email")), (&json!("Ada Lovelace"), None));
     let scan = async |field: &str, value: &Value| {
-        steward.post("/scan", &json!({field: value, "event": event, "gate": "North", "nonce": new_key()})).await.status
+        steward
+            .post(
+                "/scan",
+                &json!({field: value, "event": event, "gate": "North", "nonce": new_key()}),
+            )
+            .await
+            .status
     };
     assert_eq!([scan("ticket", &listed["id"]).await, scan("code", &code).await], [200, 409]);
     assert_eq!(steward.get(&door_list).await.expect(200)["data"][0]["last_scan"]["manual"], true);
-    let undo = steward.post(&format!("/event/{event}/scan/undo"), &json!({"ticket": listed["id"], "gate": "North"})).await;
+    let undo = steward
+        .post(
+            &format!("/event/{event}/scan/undo"),
+            &json!({"ticket": listed["id"], "gate": "North"}),
+        )
+        .await;
     assert_eq!([undo.status, scan("code", &code).await], [204, 200]);
     assert_eq!(audited(&event, listed["id"].as_str().expect("an id")).await, ["scan_undone North"]);
     assert!(audited(&event, &event).await.contains(&"data_exported door list".to_owned()));
     assert_eq!(staff.delete(&format!("/event/{event}/gate/North")).await.status, 204);
-    let _ = steward.get(&format!("{door_list}?consistency=linearizable")).await.problem(404, "not_found");
+    let _ = steward
+        .get(&format!("{door_list}?consistency=linearizable"))
+        .await
+        .problem(404, "not_found");
 }

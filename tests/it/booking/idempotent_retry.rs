@@ -1,5 +1,5 @@
-//! "Secure transactions for purchases": a retry with the same Idempotency-Key after a timeout, a crash or a failover returns the first
-//! outcome, on any node. With another body it is refused.
+//! "Secure transactions for purchases": a retry with the same Idempotency-Key after a timeout, a
+//! crash or a failover returns the first outcome, on any node. With another body it is refused.
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::http::{TIMEOUT, new_key};
@@ -16,11 +16,19 @@ async fn the_same_key_returns_the_first_outcome_on_any_node() {
     let path = format!("/event/{event}/hold");
     let first = somebody.post_with(&path, &key, &json!({"seats": [0]})).await.expect(201);
     for node in 1..=3 {
-        let again = somebody.moved_to(&cluster().url(node)).post_with(&path, &key, &json!({"seats": [0]})).await;
+        let again = somebody
+            .moved_to(&cluster().url(node))
+            .post_with(&path, &key, &json!({"seats": [0]}))
+            .await;
         assert_eq!(again.header("idempotent-replayed"), Some("true"), "node {node}");
         let again = again.expect(201);
-        assert_eq!((&again["id"], &again["expires_at"]), (&first["id"], &first["expires_at"]), "node {node}");
+        assert_eq!(
+            (&again["id"], &again["expires_at"]),
+            (&first["id"], &first["expires_at"]),
+            "node {node}"
+        );
     }
+
     let other = somebody.post_with(&path, &key, &json!({"seats": [1]})).await;
     let _ = other.problem(422, "idempotency_key_reused");
     // Keys of different users are independent.
@@ -39,6 +47,7 @@ async fn refusals_and_empty_responses_say_that_they_are_replays() {
     let body = json!({"seats": [0]});
     let first = stranger.post_with(&path, &key, &body).await;
     assert_eq!(first.header("idempotent-replayed"), None, "{}", first.text);
+
     let again = stranger.post_with(&path, &key, &body).await;
     assert_eq!(again.header("idempotent-replayed"), Some("true"), "{}", again.text);
     let _ = again.problem(409, "seat_unavailable");
@@ -55,8 +64,10 @@ async fn refusals_and_empty_responses_say_that_they_are_replays() {
 async fn holding_and_paying_need_a_key() {
     let event = shop::put_on_sale(&coordinator(), &Terms::free(1)).await;
     let somebody = buyer(1);
-    let request = somebody.request("POST", &format!("/event/{event}/hold")).json(&json!({"seats": [0]}));
-    let _ = somebody.send(request).await.expect("a response").problem(400, "idempotency_key_required");
+    let request =
+        somebody.request("POST", &format!("/event/{event}/hold")).json(&json!({"seats": [0]}));
+    let _ =
+        somebody.send(request).await.expect("a response").problem(400, "idempotency_key_required");
 }
 
 #[tokio::test]
@@ -68,7 +79,8 @@ async fn a_double_click_pays_once() {
     let path = format!("/event/{event}/hold/{}/pay", shop::id(&held));
     let body = json!({"payment_method": shop::CARD_THAT_PAYS});
     let elsewhere = somebody.moved_to(&cluster().url(2));
-    let (one, two) = tokio::join!(somebody.try_post(&path, &key, &body), elsewhere.try_post(&path, &key, &body));
+    let (one, two) =
+        tokio::join!(somebody.try_post(&path, &key, &body), elsewhere.try_post(&path, &key, &body));
     let mut orders = std::collections::BTreeSet::new();
     for reply in [one, two] {
         let mut reply = reply.expect("a response");
@@ -104,12 +116,17 @@ async fn the_first_outcome_survives_failover_and_restart() {
     };
     cluster.kill(leader);
     let responded = lost.await.expect("the task ends").ok();
-    let alive: Vec<String> = urls.iter().filter(|url| **url != cluster.url(leader)).cloned().collect();
+    let alive: Vec<String> =
+        urls.iter().filter(|url| **url != cluster.url(leader)).cloned().collect();
     let mut outcomes = Vec::new();
     for url in &alive {
         let client = somebody.moved_to(url);
         let reply = shop::eventually("a definite response", TIMEOUT, async || {
-            client.try_post(&path, &lost_key, &json!({"seats": [1]})).await.ok().filter(|reply| !reply.is_retryable())
+            client
+                .try_post(&path, &lost_key, &json!({"seats": [1]}))
+                .await
+                .ok()
+                .filter(|reply| !reply.is_retryable())
         })
         .await;
         outcomes.push(reply.expect(201)["id"].clone());

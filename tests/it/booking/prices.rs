@@ -13,16 +13,22 @@ use serde_json::{Value, json};
 use crate::shared::{buyer, cluster, coordinator, own_cluster};
 
 async fn hold_for(buyer: &Client, event: &str, seats: &[u32], expect: u64) -> Reply {
-    buyer.post(&format!("/event/{event}/hold"), &json!({"seats": seats, "expect_total": expect})).await
+    buyer
+        .post(&format!("/event/{event}/hold"), &json!({"seats": seats, "expect_total": expect}))
+        .await
 }
 
 async fn price(client: &Client, event: &str) -> Value {
-    client.get(&format!("/event/{event}/price?consistency=linearizable")).await.expect(200)["levels"][0].clone()
+    let prices = client.get(&format!("/event/{event}/price?consistency=linearizable")).await;
+    prices.expect(200)["levels"][0].clone()
 }
 
 async fn change(staff: &Client, event: &str, policy: Value) -> Reply {
     let body = json!({"level": 0, "policy": policy, "reason": "a test"});
-    staff.send(staff.request("PATCH", &format!("/event/{event}/price")).json(&body)).await.expect("a response")
+    staff
+        .send(staff.request("PATCH", &format!("/event/{event}/price")).json(&body))
+        .await
+        .expect("a response")
 }
 
 /// Runs a command. Returns its stdout, and whether it succeeded.
@@ -36,8 +42,13 @@ fn run(args: &[&str]) -> (String, bool) {
 #[tokio::test]
 async fn an_exhausted_tier_raises_the_price_for_everybody() {
     let staff = coordinator();
-    let tiers = json!([{"type": "tiers", "tiers": [{"places": 2, "price": 1000}, {"price": 1500}]}]);
-    let event = shop::put_on_sale(&staff, &Terms { more: json!({"pricing": tiers}), ..Terms::free(6).priced(1000) }).await;
+    let tiers =
+        json!([{"type": "tiers", "tiers": [{"places": 2, "price": 1000}, {"price": 1500}]}]);
+    let event = shop::put_on_sale(
+        &staff,
+        &Terms { more: json!({"pricing": tiers}), ..Terms::free(6).priced(1000) },
+    )
+    .await;
     let ada = buyer(2);
     let bob = buyer(3);
     let before = price(&bob, &event).await;
@@ -45,38 +56,63 @@ async fn an_exhausted_tier_raises_the_price_for_everybody() {
         (&before["price"]["amount"], &before["floor"]["amount"], &before["ceiling"]["amount"]),
         (&json!(1000), &json!(1000), &json!(1500))
     );
+
     let stream = bob.request("GET", &format!("/event/{event}/seat/stream")).timeout(3 * TIMEOUT);
     let mut stream = stream.send().await.expect("the stream opens");
     let mut heard = String::new();
     let mut hear_until = async |word: &str| {
         while !heard.contains(word) {
-            let chunk = tokio::time::timeout(TIMEOUT, stream.chunk()).await.unwrap_or_else(|_| panic!("no {word} in {heard}"));
-            heard.push_str(&String::from_utf8_lossy(&chunk.expect("the stream goes on").expect("the stream does not end")));
+            let chunk = tokio::time::timeout(TIMEOUT, stream.chunk())
+                .await
+                .unwrap_or_else(|_| panic!("no {word} in {heard}"));
+            heard.push_str(&String::from_utf8_lossy(
+                &chunk.expect("the stream goes on").expect("the stream does not end"),
+            ));
         }
     };
     hear_until("\"prices\":{\"0\":1000}").await;
     let held = hold_for(&ada, &event, &[0, 1], 2000).await.expect(201);
-    hear_until("\"prices\":[{\"level\":0,\"amount\":1500,\"from\":1000,\"version\":1,\"cause\":\"tier_exhausted\"}]").await;
-    // A buyer who expects the old price is refused. One who expects a higher price pays the current one.
+    hear_until(concat!(
+        r#""prices":[{"level":0,"amount":1500,"from":1000,"#,
+        r#""version":1,"cause":"tier_exhausted"}]"#
+    ))
+    .await;
+
+    // A buyer who expects the old price is refused. One who expects a higher price pays the current
+    // one.
     let refused = hold_for(&bob, &event, &[2], 1000).await.problem(409, "price_changed");
     assert_eq!(refused["total"], json!({"amount": 1500, "currency": "EUR", "decimals": 2}));
     let other = hold_for(&bob, &event, &[2], 9999).await.expect(201);
     assert_eq!(other["total"]["amount"], 1500);
+
     let order = shop::pay(&ada, &event, &shop::id(&held)).await.expect(200);
     assert_eq!(order["total"]["amount"], 2000, "a hold keeps its quote");
     let map = bob.get(&format!("/event/{event}/seat?consistency=linearizable")).await.expect(200);
-    assert_eq!((&map["prices"][0]["price"]["amount"], &map["prices"][0]["version"]), (&json!(1500), &json!(1)));
+    assert_eq!(
+        (&map["prices"][0]["price"]["amount"], &map["prices"][0]["version"]),
+        (&json!(1500), &json!(1))
+    );
+
     let page = bob.get(&format!("/event/{event}?consistency=linearizable")).await.expect(200);
     assert_eq!(
-        (&page["prices"][0]["amount"], &page["dynamic_pricing"], &page["sale"]["from_price"]["amount"]),
+        (
+            &page["prices"][0]["amount"],
+            &page["dynamic_pricing"],
+            &page["sale"]["from_price"]["amount"]
+        ),
         (&json!(1500), &json!(true), &json!(1500))
     );
-    let history = bob.get(&format!("/event/{event}/price/history?consistency=linearizable")).await.expect(200);
+
+    let history = bob
+        .get(&format!("/event/{event}/price/history?consistency=linearizable"))
+        .await
+        .expect(200);
     let first = &history["data"][0];
     assert_eq!(
         (&first["cause"], &first["tier"], &first["taken"], &first["to"]),
         (&json!("tier_exhausted"), &json!(1), &json!(2), &json!(1500))
     );
+
     // The change feed has the price change, too.
     let received = shop::eventually("the change in the feed", TIMEOUT, async || {
         let reply = staff.get(&format!("/changes?event={event}&type=price.changed")).await;
@@ -90,13 +126,27 @@ async fn an_exhausted_tier_raises_the_price_for_everybody() {
 async fn a_price_follows_demand_and_every_step_can_be_recomputed() {
     let staff = coordinator();
     let demand = json!([{
-        "type": "demand", "curve": [{"at": "2031-01-01T00:00:00Z", "sold_bps": 0}, {"at": "2031-04-01T00:00:00Z", "sold_bps": 9000}],
-        "floor": 800, "ceiling": 2000, "step_max": 50, "interval_s": 1, "gain_bps": 10000,
+        "type": "demand",
+        "curve": [
+            {"at": "2031-01-01T00:00:00Z", "sold_bps": 0},
+            {"at": "2031-04-01T00:00:00Z", "sold_bps": 9000},
+        ],
+        "floor": 800,
+        "ceiling": 2000,
+        "step_max": 50,
+        "interval_s": 1,
+        "gain_bps": 10000,
     }]);
-    let event = shop::put_on_sale(&staff, &Terms { more: json!({"pricing": demand}), ..Terms::free(10).priced(1000) }).await;
+    let event = shop::put_on_sale(
+        &staff,
+        &Terms { more: json!({"pricing": demand}), ..Terms::free(10).priced(1000) },
+    )
+    .await;
     let ada = buyer(1);
     let mut paid = 0;
-    // A tenth is sold long before the curve expects any sales, so each step raises the price as long as there are sales.
+
+    // A tenth is sold long before the curve expects any sales, so each step raises the price as
+    // long as there are sales.
     for seat in 0..3 {
         let order = shop::buy(&ada, &event, seat).await;
         paid += order["total"]["amount"].as_u64().expect("a total");
@@ -107,6 +157,7 @@ async fn a_price_follows_demand_and_every_step_can_be_recomputed() {
         .await;
     }
     assert!(paid >= 3000, "{paid}");
+
     // Holds alone do not raise the price.
     let now = price(&ada, &event).await;
     assert_eq!((&now["price"]["amount"], &now["version"]), (&json!(1150), &json!(3)));
@@ -114,17 +165,34 @@ async fn a_price_follows_demand_and_every_step_can_be_recomputed() {
     let mut histories = Vec::new();
     for node in 1..=3 {
         let client = buyer(node);
-        histories.push(client.get(&format!("/event/{event}/price/history?limit=2&consistency=linearizable")).await.expect(200));
-        let (text, content) = run(&["price", "verify", "--endpoint", &cluster().url(node), "-o", "json", &event]);
-        assert!(content && text.contains("\"changes\":3") && text.contains("\"violations\":[]"), "{text}");
+        histories.push(
+            client
+                .get(&format!("/event/{event}/price/history?limit=2&consistency=linearizable"))
+                .await
+                .expect(200),
+        );
+        let (text, content) =
+            run(&["price", "verify", "--endpoint", &cluster().url(node), "-o", "json", &event]);
+        assert!(
+            content && text.contains("\"changes\":3") && text.contains("\"violations\":[]"),
+            "{text}"
+        );
     }
-    assert!(histories.iter().all(|page| page["data"] == histories[0]["data"] && page["has_more"] == true), "{histories:?}");
+    assert!(
+        histories
+            .iter()
+            .all(|page| page["data"] == histories[0]["data"] && page["has_more"] == true),
+        "{histories:?}"
+    );
+
     let endpoint = cluster().url(2);
     let (text, content) = run(&["price", "show", "--endpoint", &endpoint, &event]);
     assert!(content && text.contains("11.50 EUR") && text.contains("demand"), "{text}");
     let (text, content) = run(&["price", "history", "--endpoint", &endpoint, &event]);
     assert!(content && text.contains("1 of 10 sold") && text.contains("10.50 EUR"), "{text}");
-    let (_, content) = run(&["price", "show", "--endpoint", &endpoint, "evt_00000000000000000000000000"]);
+
+    let (_, content) =
+        run(&["price", "show", "--endpoint", &endpoint, "evt_00000000000000000000000000"]);
     assert!(!content);
 }
 
@@ -133,20 +201,37 @@ async fn a_policy_can_change_only_within_its_bounds() {
     let boss = cluster().new_token(Role::Coordinator);
     let staff = Client::at(&cluster().url(2)).with_token(&boss.token);
     let curve = json!([{"at": "2031-01-01T00:00:00Z", "sold_bps": 5000}]);
-    let demand =
-        |floor: u64, ceiling: u64| json!({"type": "demand", "curve": curve, "floor": floor, "ceiling": ceiling, "interval_s": 600});
+    let demand = |floor: u64, ceiling: u64| {
+        json!({
+            "type": "demand",
+            "curve": curve,
+            "floor": floor,
+            "ceiling": ceiling,
+            "interval_s": 600,
+        })
+    };
     let venue = shop::build_venue(&staff, 6).await;
     let terms = Terms { more: json!({"draft": true}), ..Terms::free(6).priced(1000) };
+
     // The policy of a draft can be changed with the draft.
     let draft = staff.post("/event", &shop::event_body(&venue, &terms)).await.expect(201);
     let event = shop::id(&draft);
     let patch = async |body: Value| {
-        let version = staff.get(&format!("/event/{event}?consistency=linearizable")).await.expect(200)["version"].to_string();
-        let request = staff.request("PATCH", &format!("/event/{event}")).header("If-Match", format!("\"{version}\"")).json(&body);
+        let version = staff
+            .get(&format!("/event/{event}?consistency=linearizable"))
+            .await
+            .expect(200)["version"]
+            .to_string();
+        let request = staff
+            .request("PATCH", &format!("/event/{event}"))
+            .header("If-Match", format!("\"{version}\""))
+            .json(&body);
         staff.send(request).await.expect("a response")
     };
-    let wrong = patch(json!({"pricing": [demand(1001, 1500)]})).await.problem(422, "validation_failed");
+    let wrong =
+        patch(json!({"pricing": [demand(1001, 1500)]})).await.problem(422, "validation_failed");
     assert_eq!(wrong["errors"][0]["pointer"], "/pricing/0/floor");
+
     let _ = patch(json!({"pricing": [demand(900, 1500)]})).await.expect(200);
     let _ = staff.post(&format!("/event/{event}/publish"), &json!({})).await.expect(200);
     let _ = patch(json!({"pricing": []})).await.problem(409, "field_frozen");
@@ -155,28 +240,61 @@ async fn a_policy_can_change_only_within_its_bounds() {
         (&seen["policy"]["type"], &seen["floor"]["amount"], &seen["ceiling"]["amount"]),
         (&json!("demand"), &json!(900), &json!(1500))
     );
+
     // Once the level has a buyer, its highest price cannot rise.
     let _ = shop::hold(&buyer(1), &event, &[0]).await.expect(201);
     let refused = change(&staff, &event, demand(900, 1600)).await.problem(409, "field_frozen");
     assert_eq!(refused["pointer"], "/policy");
     let narrow = change(&staff, &event, demand(1200, 1400)).await.expect(200);
-    assert_eq!((&narrow["levels"][0]["price"]["amount"], &narrow["levels"][0]["floor"]["amount"]), (&json!(1200), &json!(900)));
-    let history = buyer(3).get(&format!("/event/{event}/price/history?consistency=linearizable")).await.expect(200);
-    assert_eq!((&history["data"][0]["cause"], &history["data"][0]["reason"]), (&json!("policy"), &json!("a test")));
     assert_eq!(
-        buyer(1).send(buyer(1).request("PATCH", &format!("/event/{event}/price")).json(&json!({}))).await.expect("a response").status,
+        (&narrow["levels"][0]["price"]["amount"], &narrow["levels"][0]["floor"]["amount"]),
+        (&json!(1200), &json!(900))
+    );
+
+    let history = buyer(3)
+        .get(&format!("/event/{event}/price/history?consistency=linearizable"))
+        .await
+        .expect(200);
+    assert_eq!(
+        (&history["data"][0]["cause"], &history["data"][0]["reason"]),
+        (&json!("policy"), &json!("a test"))
+    );
+    assert_eq!(
+        buyer(1)
+            .send(buyer(1).request("PATCH", &format!("/event/{event}/price")).json(&json!({})))
+            .await
+            .expect("a response")
+            .status,
         403
     );
-    let sales = json!([{"at": "2031-01-01T00:00:00Z", "sold": 0}, {"at": "2031-01-02T00:00:00Z", "sold": 6}]);
-    let preview = staff.post(&format!("/event/{event}/price/preview"), &json!({"level": 0, "sales": sales})).await.expect(200);
+
+    let sales = json!([
+        {"at": "2031-01-01T00:00:00Z", "sold": 0},
+        {"at": "2031-01-02T00:00:00Z", "sold": 6},
+    ]);
+    let preview = staff
+        .post(&format!("/event/{event}/price/preview"), &json!({"level": 0, "sales": sales}))
+        .await
+        .expect(200);
     assert_eq!((&preview["sold"], &preview["policy"]["type"]), (&json!(6), &json!("demand")));
 }
 
-/// Sells this many seats, a third of an event whose price follows demand. Returns the event once every node has a price change.
+/// Sells this many seats, a third of an event whose price follows demand. Returns the event once
+/// every node has a price change.
 async fn sell_at_demand_prices(cluster: &Cluster, seats: u32) -> String {
     let now = Timestamp::now();
-    let curve = json!([{"at": format!("{now:.0}"), "sold_bps": 0}, {"at": format!("{:.0}", now + 1.minute()), "sold_bps": 10_000}]);
-    let policy = json!({"type": "demand", "curve": curve, "floor": 500, "ceiling": 2000, "step_max": 50, "interval_s": 1});
+    let curve = json!([
+        {"at": format!("{now:.0}"), "sold_bps": 0},
+        {"at": format!("{:.0}", now + 1.minute()), "sold_bps": 10_000},
+    ]);
+    let policy = json!({
+        "type": "demand",
+        "curve": curve,
+        "floor": 500,
+        "ceiling": 2000,
+        "step_max": 50,
+        "interval_s": 1,
+    });
     let terms = Terms { more: json!({"pricing": [policy]}), ..Terms::free(3 * seats).priced(1000) };
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &terms).await;
     for seat in 0..seats {
@@ -186,13 +304,16 @@ async fn sell_at_demand_prices(cluster: &Cluster, seats: u32) -> String {
     let history = format!("/event/{event}/price/history");
     for node in 1..=3 {
         let client = cluster.anonymous_client(node);
-        shop::eventually("a price change", TIMEOUT, async || client.get(&history).await.body["data"].get(0).cloned()).await;
+        shop::eventually("a price change", TIMEOUT, async || {
+            client.get(&history).await.body["data"].get(0).cloned()
+        })
+        .await;
     }
     event
 }
 
-/// A sale with demand pricing: every price is within its bounds and can be recomputed from its recorded inputs, and a replay in a
-/// new process gives the same digest.
+/// A sale with demand pricing: every price is within its bounds and can be recomputed from its
+/// recorded inputs, and a replay in a new process gives the same digest.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "campaign"]
 async fn a_sale_with_demand_pricing_can_be_verified_and_replayed() {
@@ -202,16 +323,29 @@ async fn a_sale_with_demand_pricing_can_be_verified_and_replayed() {
     // Verified at every node, from the history alone.
     let mut histories = Vec::new();
     for node in 1..=3 {
-        let (text, content) = run(&["price", "verify", "--endpoint", &cluster.url(node), "-o", "json", &event]);
-        let verified: Value = serde_json::from_str(&text).unwrap_or_else(|error| panic!("{error}: {text}"));
-        assert!(content && verified["violations"] == json!([]) && verified["changes"].as_u64() > Some(0), "{verified}");
+        let (text, content) =
+            run(&["price", "verify", "--endpoint", &cluster.url(node), "-o", "json", &event]);
+        let verified: Value =
+            serde_json::from_str(&text).unwrap_or_else(|error| panic!("{error}: {text}"));
+        assert!(
+            content
+                && verified["violations"] == json!([])
+                && verified["changes"].as_u64() > Some(0),
+            "{verified}"
+        );
         let path = format!("/event/{event}/price/history?limit=100&consistency=linearizable");
         let read = cluster.anonymous_client(node).get(&path).await.expect(200);
         histories.push(read["data"].as_array().expect("a list").clone());
     }
-    // Prices continue to change after all seats are sold, so a later read may include one more change.
+
+    // Prices continue to change after all seats are sold, so a later read may include one more
+    // change.
     let shortest = histories.iter().map(Vec::len).min().unwrap_or_default();
-    assert!(histories.iter().all(|history| history[..shortest] == histories[0][..shortest]), "{histories:?}");
+    assert!(
+        histories.iter().all(|history| history[..shortest] == histories[0][..shortest]),
+        "{histories:?}"
+    );
+
     let floor = 500;
     let ceiling = 2000;
     let step = 50;
@@ -220,6 +354,7 @@ async fn a_sale_with_demand_pricing_can_be_verified_and_replayed() {
         let to = change["to"].as_u64().expect("a price");
         assert!((floor..=ceiling).contains(&to) && from.abs_diff(to) <= step, "{change}");
     }
+
     // A replay of a stopped node's files gives the same state as on the other nodes.
     let group = cluster.group_of_event(&event).to_string();
     check::replicas_agree(&cluster).await.unwrap_or_else(|complaints| panic!("{complaints:#?}"));
@@ -228,11 +363,28 @@ async fn a_sale_with_demand_pricing_can_be_verified_and_replayed() {
     let files = ["--data-dir", &data, "--config", &config(3), "-o", "json"];
     let token = cluster.new_token(Role::Operator).token;
     for node in [1, 2] {
-        let (text, content) =
-            run(&[&["replay", "--group", &group, "--compare", "--endpoint", &cluster.url(node), "--token", &token], &files[..]].concat());
-        let replayed: Value = serde_json::from_str(&text).unwrap_or_else(|error| panic!("{error}: {text}"));
-        assert!(content && replayed["compared"]["same"] == true && replayed["holds"]["sold"] == 30, "{replayed}");
+        let (text, content) = run(&[
+            &[
+                "replay",
+                "--group",
+                &group,
+                "--compare",
+                "--endpoint",
+                &cluster.url(node),
+                "--token",
+                &token,
+            ],
+            &files[..],
+        ]
+        .concat());
+        let replayed: Value =
+            serde_json::from_str(&text).unwrap_or_else(|error| panic!("{error}: {text}"));
+        assert!(
+            content && replayed["compared"]["same"] == true && replayed["holds"]["sold"] == 30,
+            "{replayed}"
+        );
     }
+
     // This check recomputes every price in the history.
     let (text, content) = run(&[&["check", "ledger"], &files[..]].concat());
     assert!(content, "{text}");

@@ -1,5 +1,5 @@
-//! A storm of requests for a sold-out event: every node refuses holds by itself, and a refused hold never succeeds later, whatever comes
-//! back and whichever node gets a copy.
+//! A storm of requests for a sold-out event: every node refuses holds by itself, and a refused hold
+//! never succeeds later, whatever comes back and whichever node gets a copy.
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::http::{TIMEOUT, new_key};
@@ -28,14 +28,19 @@ async fn a_refused_hold_never_succeeds_later() {
         refused.push((loser, key));
     }
     assert_eq!(winner.delete(&format!("{path}/{}", shop::id(&held))).await.status, 204);
+
     let second = shop::sale_round(&buyer(1), &event).await;
     assert_ne!(first, second, "the seat is on sale again");
     for (loser, key) in &refused {
         for node in 1..=3 {
-            let copy = loser.moved_to(&cluster().url(node)).post_with(&path, key, &only_seat(&first)).await;
+            let copy = loser
+                .moved_to(&cluster().url(node))
+                .post_with(&path, key, &only_seat(&first))
+                .await;
             assert_eq!(copy.status, 409, "node {node}: {}", copy.text);
         }
     }
+
     let late = buyer(2);
     shop::eventually("node 2 to know the new round", TIMEOUT, async || {
         let refused = late.post(&path, &only_seat(&first)).await.expect(409);
@@ -56,7 +61,11 @@ async fn a_node_without_a_quorum_refuses_what_is_sold_out() {
     let round = shop::sale_round(&winner, &event).await;
     let held = winner.post_with(&path, &key, &only_seat(&round)).await.expect(201);
     let _ = loser.post(&path, &only_seat(&round)).await.problem(409, "sold_out");
-    assert_eq!(shop::seat_states(&winner, &event, 1).await, [1], "node 1 knows the end of the round");
+    assert_eq!(
+        shop::seat_states(&winner, &event, 1).await,
+        [1],
+        "node 1 knows the end of the round"
+    );
     cluster.kill(2);
     cluster.kill(3);
     shop::eventually("node 1 to notice that it is alone", TIMEOUT, async || {

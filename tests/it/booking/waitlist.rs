@@ -1,4 +1,5 @@
-//! The waiting list of a sold-out event: a ticket that comes back is offered to the first person on the list.
+//! The waiting list of a sold-out event: a ticket that comes back is offered to the first person on
+//! the list.
 
 use boxoffice_tests::http::Client;
 use boxoffice_tests::people;
@@ -15,7 +16,11 @@ async fn account(node: u64, name: &str) -> (Client, String) {
 #[tokio::test]
 async fn a_refunded_ticket_is_offered_to_the_first_person_on_the_list() {
     let staff = coordinator();
-    let event = shop::put_on_sale(&staff, &Terms { name: "Turandot".into(), ..Terms::free(1).priced(2550) }).await;
+    let event = shop::put_on_sale(
+        &staff,
+        &Terms { name: "Turandot".into(), ..Terms::free(1).priced(2550) },
+    )
+    .await;
     let path = format!("/event/{event}/waitlist");
     let (ada, email) = account(2, "ada").await;
     let (ben, bens_email) = account(3, "ben").await;
@@ -24,14 +29,21 @@ async fn a_refunded_ticket_is_offered_to_the_first_person_on_the_list() {
     let order = shop::buy(&buyer(1), &event, 0).await;
     let (tout, touts_email) = account(1, "tout").await;
     let _ = tout.post(&path, &wanted).await.expect(200);
-    cluster().json(&["user", "suspend", &touts_email, "-o", "json"]).expect("the account is suspended, and loses its place");
+    cluster()
+        .json(&["user", "suspend", &touts_email, "-o", "json"])
+        .expect("the account is suspended, and loses its place");
     assert_eq!(ada.post(&path, &wanted).await.expect(200)["position"], 1);
     assert_eq!(ben.post(&path, &wanted).await.expect(200)["position"], 2);
 
     let refund = json!({"reason": "The buyer is ill."});
     let _ = staff.post(&format!("/order/{}/refund", shop::id(&order)), &refund).await.expect(201);
-    let message = cluster().email_with(&email, "Seats for Turandot are held for you").await.expect("an e-mail about the offer");
-    for words in ["One seat is held for you", "Test Hall, Testville", "Total: 25.50 EUR", "/tickets"] {
+    let message = cluster()
+        .email_with(&email, "Seats for Turandot are held for you")
+        .await
+        .expect("an e-mail about the offer");
+    for words in
+        ["One seat is held for you", "Test Hall, Testville", "Total: 25.50 EUR", "/tickets"]
+    {
         assert!(message.contains(words), "{words:?} is missing in {message}");
     }
     let _ = shop::hold(&buyer(1), &event, &[0]).await.problem(409, "seat_unavailable");
@@ -44,12 +56,21 @@ async fn a_refunded_ticket_is_offered_to_the_first_person_on_the_list() {
     assert_eq!(shop::tickets(&ada).await.0.len(), 1);
     let _ = ada.get(&path).await.problem(404, "not_found");
 
-    let _ = staff.post(&format!("/event/{event}/postpone"), &json!({"starts_at": "2031-09-01T18:00:00Z"})).await.expect(200);
-    let message = cluster().email_with(&bens_email, "New date: Turandot, Monday, 1 September").await.expect("an e-mail about the date");
+    let _ = staff
+        .post(&format!("/event/{event}/postpone"), &json!({"starts_at": "2031-09-01T18:00:00Z"}))
+        .await
+        .expect(200);
+    let message = cluster()
+        .email_with(&bens_email, "New date: Turandot, Monday, 1 September")
+        .await
+        .expect("an e-mail about the date");
     assert!(message.contains("You keep your place"), "{message}");
     let _ = staff.post(&format!("/event/{event}/cancel"), &json!({})).await.expect(200);
     let _ = ben.get(&format!("{path}?consistency=linearizable")).await.problem(404, "not_found");
-    let message = cluster().email_with(&bens_email, "Cancelled: Turandot").await.expect("an e-mail about the cancellation");
+    let message = cluster()
+        .email_with(&bens_email, "Cancelled: Turandot")
+        .await
+        .expect("an e-mail about the cancellation");
     assert!(message.contains("no longer on its waiting list"), "{message}");
 }
 
@@ -71,7 +92,8 @@ async fn an_offer_lasts_for_hours_unless_the_organiser_chooses_its_time() {
         assert_eq!(first.delete(&format!("/event/{event}/hold/{hold}")).await.status, 204);
         let entry = ada.get(&path).await.expect(200);
         assert!(
-            (earliest..at_second(seconds + 10)).contains(&entry["offer"]["expires_at"].as_str().expect("an offer").to_owned()),
+            (earliest..at_second(seconds + 10))
+                .contains(&entry["offer"]["expires_at"].as_str().expect("an offer").to_owned()),
             "{entry}"
         );
     }
@@ -83,14 +105,28 @@ async fn an_offer_ends_with_the_sale_and_its_revocation_is_mailed() {
     let first = buyer(1);
     let (ada, email) = account(2, "ada").await;
     let more = json!({"starts_at": at_second(900)});
-    let event = shop::put_on_sale(&staff, &Terms { name: "Otello".into(), more, ..Terms::free(1) }).await;
+    let event =
+        shop::put_on_sale(&staff, &Terms { name: "Otello".into(), more, ..Terms::free(1) }).await;
     let path = format!("/event/{event}/waitlist");
     let order = shop::buy(&first, &event, 0).await;
     let _ = ada.post(&path, &json!({"quantity": 1})).await.expect(200);
-    let _ = staff.post(&format!("/order/{}/refund", shop::id(&order)), &json!({"reason": "The buyer is ill."})).await.expect(201);
+    let _ = staff
+        .post(
+            &format!("/order/{}/refund", shop::id(&order)),
+            &json!({"reason": "The buyer is ill."}),
+        )
+        .await
+        .expect(201);
     let entry = ada.get(&format!("{path}?consistency=linearizable")).await.expect(200);
-    assert!(entry["offer"]["expires_at"].as_str().is_some_and(|end| end < at_second(910).as_str()), "{entry}");
+    assert!(
+        entry["offer"]["expires_at"].as_str().is_some_and(|end| end < at_second(910).as_str()),
+        "{entry}"
+    );
+
     let _ = staff.post(&format!("/event/{event}/cancel"), &json!({})).await.expect(200);
-    let message = cluster().email_with(&email, "Seats for Otello are no longer held").await.expect("an e-mail");
+    let message = cluster()
+        .email_with(&email, "Seats for Otello are no longer held")
+        .await
+        .expect("an e-mail");
     assert!(message.contains("The event is cancelled."), "{message}");
 }

@@ -1,4 +1,5 @@
-//! "Admins or event coordinators can add events": `POST /event`. After the response 201, the event can be read and booked on every node.
+//! "Admins or event coordinators can add events": `POST /event`. After the response 201, the event
+//! can be read and booked on every node.
 
 use boxoffice_tests::http::new_key;
 use boxoffice_tests::shop::{self, Terms};
@@ -13,14 +14,32 @@ async fn a_created_event_can_be_read_and_held_at_once_on_every_node() {
     for node in 1..=3 {
         // Created at one node, and used at all of them immediately.
         let creator = owner.moved_to(&cluster().url(node));
-        let reply = shop::post_until_done(&creator, "/event", &new_key(), &shop::event_body(&venue, &Terms::free(3))).await;
-        assert!(reply.header("location").is_some_and(|place| place.starts_with("/event/evt_")), "{:?}", reply.headers);
+        let reply = shop::post_until_done(
+            &creator,
+            "/event",
+            &new_key(),
+            &shop::event_body(&venue, &Terms::free(3)),
+        )
+        .await;
+        assert!(
+            reply.header("location").is_some_and(|place| place.starts_with("/event/evt_")),
+            "{:?}",
+            reply.headers
+        );
         let event = shop::id(&reply.expect(201));
         for other in 1..=3 {
             let held = shop::hold(&buyer(other), &event, &[other as u32 - 1]).await;
-            assert_eq!(held.status, 201, "created at node {node}, held at node {other}: {}", held.text);
+            assert_eq!(
+                held.status, 201,
+                "created at node {node}, held at node {other}: {}",
+                held.text
+            );
             let shown = buyer(other).get(&format!("/event/{event}")).await;
-            assert_eq!(shown.status, 200, "created at node {node}, read at node {other}: {}", shown.text);
+            assert_eq!(
+                shown.status, 200,
+                "created at node {node}, read at node {other}: {}",
+                shown.text
+            );
         }
     }
 }
@@ -61,27 +80,61 @@ async fn seats_cannot_be_held_before_the_sale_opens() {
     let terms = Terms { more: json!({"on_sale_at": "2030-01-01T10:00:00Z"}), ..Terms::free(2) };
     let event = shop::put_on_sale(&coordinator(), &terms).await;
     let refused = shop::hold(&buyer(1), &event, &[0]).await;
-    assert_eq!((refused.status, refused.body["code"].as_str()), (409, Some("sale_not_open")), "{}", refused.text);
+    assert_eq!(
+        (refused.status, refused.body["code"].as_str()),
+        (409, Some("sale_not_open")),
+        "{}",
+        refused.text
+    );
 }
 
 #[tokio::test]
 async fn an_event_has_details_for_its_page() {
     let staff = coordinator();
     let organiser = json!({"name": "Opera North", "email": "box@example.org"});
-    let more = json!({"organiser": organiser, "palette": "petrol", "min_age": 16, "on_sale_at": "2030-01-01T10:00:00Z"});
+    let more = json!({
+        "organiser": organiser,
+        "palette": "petrol",
+        "min_age": 16,
+        "on_sale_at": "2030-01-01T10:00:00Z",
+    });
     let venue = shop::build_venue(&staff, 2).await;
-    let created = staff.post("/event", &shop::event_body(&venue, &Terms { more, ..Terms::free(2) })).await.expect(201);
-    assert_eq!((&created["colors"]["background"], &created["min_age"]), (&json!("#0b3c49"), &json!(16)));
-    let open = shop::id(&staff.post("/event", &shop::event_body(&venue, &Terms::free(2))).await.expect(201));
-    let soon = staff.get(&format!("/event?venue={venue}&sale_soon=true&consistency=linearizable")).await.expect(200);
-    assert_eq!(soon["data"].as_array().expect("a list").iter().map(shop::id).collect::<Vec<_>>(), [shop::id(&created)], "not {open}");
+    let created = staff
+        .post("/event", &shop::event_body(&venue, &Terms { more, ..Terms::free(2) }))
+        .await
+        .expect(201);
+    assert_eq!(
+        (&created["colors"]["background"], &created["min_age"]),
+        (&json!("#0b3c49"), &json!(16))
+    );
+    let open = shop::id(
+        &staff.post("/event", &shop::event_body(&venue, &Terms::free(2))).await.expect(201),
+    );
+    let soon = staff
+        .get(&format!("/event?venue={venue}&sale_soon=true&consistency=linearizable"))
+        .await
+        .expect(200);
+    assert_eq!(
+        soon["data"].as_array().expect("a list").iter().map(shop::id).collect::<Vec<_>>(),
+        [shop::id(&created)],
+        "not {open}"
+    );
 
     let change = async |path: String, body: Value| {
-        let version = staff.get(&format!("{path}?consistency=linearizable")).await.expect(200)["version"].clone();
-        let request = staff.request("PATCH", &path).header("If-Match", format!("\"{version}\"")).json(&body);
+        let version =
+            staff.get(&format!("{path}?consistency=linearizable")).await.expect(200)["version"]
+                .clone();
+        let request =
+            staff.request("PATCH", &path).header("If-Match", format!("\"{version}\"")).json(&body);
         request.send().await.expect("a response").json::<Value>().await.expect("JSON")
     };
     let changed = change(format!("/event/{}", shop::id(&created)), json!({"min_age": 0})).await;
-    assert_eq!([&changed["min_age"], &changed["organiser"], &changed["palette"]], [&Value::Null, &organiser, &json!("petrol")]);
-    assert_eq!(change(format!("/venue/{venue}"), json!({"address": "Quay 1"})).await["address"], "Quay 1");
+    assert_eq!(
+        [&changed["min_age"], &changed["organiser"], &changed["palette"]],
+        [&Value::Null, &organiser, &json!("petrol")]
+    );
+    assert_eq!(
+        change(format!("/venue/{venue}"), json!({"address": "Quay 1"})).await["address"],
+        "Quay 1"
+    );
 }

@@ -1,5 +1,5 @@
-//! "Search events (full text)": `GET /event/search/{query}` finds an event by any of its words, on every node, shortly after it was
-//! created.
+//! "Search events (full text)": `GET /event/search/{query}` finds an event by any of its words, on
+//! every node, shortly after it was created.
 
 use std::time::Duration;
 
@@ -16,11 +16,17 @@ async fn an_event_is_found_by_its_words_on_every_node() {
     for node in 1..=3 {
         let client = Client::at(&cluster().url(node));
         for query in ["quixotic", "ZEPHYR%20orchestra", "zephyr%20testville"] {
-            let found = shop::eventually(&format!("node {node} finds {query}"), TIMEOUT, async || {
-                let page = client.get(&format!("/event/search/{query}")).await.expect(200);
-                page["data"].as_array().expect("a list").iter().find(|found| found["id"] == event.as_str()).cloned()
-            })
-            .await;
+            let found =
+                shop::eventually(&format!("node {node} finds {query}"), TIMEOUT, async || {
+                    let page = client.get(&format!("/event/search/{query}")).await.expect(200);
+                    page["data"]
+                        .as_array()
+                        .expect("a list")
+                        .iter()
+                        .find(|found| found["id"] == event.as_str())
+                        .cloned()
+                })
+                .await;
             assert_eq!(found["name"], "Quixotic Zephyr Orchestra");
         }
         let none = client.get("/event/search/xylophagous").await.expect(200);
@@ -33,7 +39,11 @@ async fn one_word_too_many_still_finds_the_event() {
     let name = "Nocturnal Wireless".to_owned();
     let event = shop::put_on_sale(&coordinator(), &Terms { name, ..Terms::free(2) }).await;
     let client = Client::at(&cluster().url(2));
-    for query in ["nocturnal%20wireless%20tickets", "cheap%20nocturnal%20wireless", "nocturnal%20wirless%20seats"] {
+    for query in [
+        "nocturnal%20wireless%20tickets",
+        "cheap%20nocturnal%20wireless",
+        "nocturnal%20wirless%20seats",
+    ] {
         shop::eventually(&format!("{query} to find it first"), TIMEOUT, async || {
             let page = client.get(&format!("/event/search/{query}")).await.expect(200);
             (page["data"][0]["id"] == event.as_str()).then_some(())
@@ -45,13 +55,29 @@ async fn one_word_too_many_still_finds_the_event() {
 #[tokio::test]
 async fn days_are_in_the_time_zone_of_the_event() {
     let staff = coordinator();
-    let venue = json!({"name": "Bowl", "city": "Los Angeles", "country": "US", "time_zone": "America/Los_Angeles"});
+    let venue = json!({
+        "name": "Bowl",
+        "city": "Los Angeles",
+        "country": "US",
+        "time_zone": "America/Los_Angeles",
+    });
     let venue = shop::id(&staff.post("/venue", &venue).await.expect(201));
-    assert!(staff.post(&format!("/venue/{venue}/plan"), &boxoffice_bench::seating_plan::plan(2)).await.status < 300);
+    assert!(
+        staff
+            .post(&format!("/venue/{venue}/plan"), &boxoffice_bench::seating_plan::plan(2))
+            .await
+            .status
+            < 300
+    );
+
     // 1 May, 20:00 in Los Angeles, which is 2 May in UTC and Berlin.
     let more = json!({"name": "Pacific Dusk", "starts_at": "2031-05-02T03:00:00Z"});
     let body = shop::event_body(&venue, &Terms { more, ..Terms::free(2) });
-    let event = shop::id(&shop::post_until_done(&staff, "/event", &boxoffice_tests::http::new_key(), &body).await.expect(201));
+    let event = shop::id(
+        &shop::post_until_done(&staff, "/event", &boxoffice_tests::http::new_key(), &body)
+            .await
+            .expect(201),
+    );
     let client = Client::at(&cluster().url(3));
     let holds = async |path: &str| {
         let page = client.get(path).await.expect(200);
@@ -62,7 +88,10 @@ async fn days_are_in_the_time_zone_of_the_event() {
         assert!(holds(&format!("{path}&from=2031-05-01&to=2031-05-02")).await, "{path}");
         assert!(!holds(&format!("{path}&from=2031-05-02&to=2031-05-03")).await, "{path}");
     }
-    assert!(holds("/event/search/pacific%202031-05-01").await && !holds("/event/search/pacific%202031-05-02").await);
+    assert!(
+        holds("/event/search/pacific%202031-05-01").await
+            && !holds("/event/search/pacific%202031-05-02").await
+    );
     assert!(holds("/event/search/pacific%201.5.2031").await);
     assert!(holds("/event/search/2031-05-01?city=Los%20Angeles").await);
 }
@@ -71,7 +100,11 @@ async fn days_are_in_the_time_zone_of_the_event() {
 async fn searches_distinguish_events_on_sale() {
     let staff = coordinator();
     let put = async |name: &str, more: serde_json::Value| {
-        shop::put_on_sale(&staff, &Terms { name: format!("Obsidian {name}"), more, ..Terms::free(2) }).await
+        shop::put_on_sale(
+            &staff,
+            &Terms { name: format!("Obsidian {name}"), more, ..Terms::free(2) },
+        )
+        .await
     };
     let now = put("Now", json!({})).await;
     let later = put("Later", json!({"on_sale_at": "2031-01-01T00:00:00Z"})).await;
@@ -81,9 +114,19 @@ async fn searches_distinguish_events_on_sale() {
         let page = client.get(&format!("/event/search/obsidian?limit=50{query}")).await.expect(200);
         page["data"].as_array().expect("a list").iter().map(shop::id).collect::<Vec<_>>()
     };
-    shop::eventually("all three", TIMEOUT, async || (found("").await.len() == 3).then_some(())).await;
-    let _ = staff.post(&format!("/event/{begun}/postpone"), &json!({"starts_at": crate::tickets::scan::at_second(2)})).await.expect(200);
-    shop::eventually("the one that has begun to go", TIMEOUT, async || (!found("").await.contains(&begun)).then_some(())).await;
+    shop::eventually("all three", TIMEOUT, async || (found("").await.len() == 3).then_some(()))
+        .await;
+    let _ = staff
+        .post(
+            &format!("/event/{begun}/postpone"),
+            &json!({"starts_at": crate::tickets::scan::at_second(2)}),
+        )
+        .await
+        .expect(200);
+    shop::eventually("the one that has begun to go", TIMEOUT, async || {
+        (!found("").await.contains(&begun)).then_some(())
+    })
+    .await;
     assert_eq!(found("&on_sale=true").await, [now]);
     assert!(found("").await.contains(&later));
     let suggested = client.get("/event/suggest?q=obsidian").await.expect(200).to_string();
@@ -98,7 +141,11 @@ async fn a_series_is_listed_once_with_its_next_date_that_has_tickets() {
     let copy = async |day: &str, mut body: serde_json::Value| {
         body["copy_of"] = json!(sold_out);
         body["starts_local"] = json!(format!("2031-{day}T20:00"));
-        shop::id(&shop::post_until_done(&staff, "/event", &boxoffice_tests::http::new_key(), &body).await.expect(201))
+        shop::id(
+            &shop::post_until_done(&staff, "/event", &boxoffice_tests::http::new_key(), &body)
+                .await
+                .expect(201),
+        )
     };
     let cancelled = copy("05-02", json!({})).await;
     let _draft = copy("05-03", json!({"draft": true})).await;
@@ -109,21 +156,40 @@ async fn a_series_is_listed_once_with_its_next_date_that_has_tickets() {
     let _ = shop::hold(&staff, &sold_out, &[0]).await.expect(201);
     let _ = staff.post(&format!("/event/{cancelled}/cancel"), &json!({})).await.expect(200);
     let get = async |path: &str| staff.get(path).await.expect(200);
-    for list in ["/event?sort=start", "/event?sort=popular", "/event?sort=name", "/event/search?q=evening"] {
+    for list in
+        ["/event?sort=start", "/event?sort=popular", "/event?sort=name", "/event/search?q=evening"]
+    {
         let path = format!("{list}&category=vaudeville&collapse=series&limit=1");
         shop::eventually(&format!("two pages of {path}"), TIMEOUT, async || {
             let first = get(&path).await;
             let second = get(&format!("{path}&cursor={}", first["next_cursor"].as_str()?)).await;
-            let shown = [&first, &second].map(|page| json!([page["data"][0]["id"], page["data"][0]["more_dates"]]));
-            (shown.contains(&json!([next, 3])) && shown.contains(&json!([single, null])) && second["has_more"] == false).then_some(())
+            let shown = [&first, &second]
+                .map(|page| json!([page["data"][0]["id"], page["data"][0]["more_dates"]]));
+            (shown.contains(&json!([next, 3]))
+                && shown.contains(&json!([single, null]))
+                && second["has_more"] == false)
+                .then_some(())
         })
         .await;
-        assert_eq!(get(&format!("{path}&from=2031-06-01")).await["data"][0]["id"], june.as_str(), "{list}");
-        assert_eq!(get(&format!("{list}&series=revue")).await["data"].as_array().map(Vec::len), Some(4), "{list}");
+        assert_eq!(
+            get(&format!("{path}&from=2031-06-01")).await["data"][0]["id"],
+            june.as_str(),
+            "{list}"
+        );
+        assert_eq!(
+            get(&format!("{list}&series=revue")).await["data"].as_array().map(Vec::len),
+            Some(4),
+            "{list}"
+        );
     }
+
     let counts = get("/event/search?category=vaudeville&collapse=series&facets=month").await;
-    assert_eq!(counts["facets"][0]["values"], json!([{"value": "2031-05", "events": 2}, {"value": "2031-06", "events": 1}]));
+    assert_eq!(
+        counts["facets"][0]["values"],
+        json!([{"value": "2031-05", "events": 2}, {"value": "2031-06", "events": 1}])
+    );
     assert_eq!(get("/user/event?series=revue").await["data"].as_array().map(Vec::len), Some(6));
+
     for path in ["/event?series=a%20b", "/user/event?series=", "/event?collapse=true"] {
         assert_eq!(staff.get(path).await.status, 422, "{path}");
     }
@@ -133,7 +199,13 @@ async fn a_series_is_listed_once_with_its_next_date_that_has_tickets() {
 async fn a_search_takes_less_than_half_a_second() {
     let client = Client::at(&cluster().url(1));
     let _ = client.get("/event/search/warm").await.expect(200);
-    for query in ["evening", "test%20hall", "a%20b%20c%20d%20e", "%22%27%28%29%5B%5D%7B%7D%2B-%21%3A%5E~%2A%3F", "AND%20OR%20NOT"] {
+    for query in [
+        "evening",
+        "test%20hall",
+        "a%20b%20c%20d%20e",
+        "%22%27%28%29%5B%5D%7B%7D%2B-%21%3A%5E~%2A%3F",
+        "AND%20OR%20NOT",
+    ] {
         shop::assert_quick(query, Duration::from_millis(500), async || {
             let reply = client.get(&format!("/event/search/{query}")).await;
             assert_eq!(reply.status, 200, "{query}: {}", reply.text);

@@ -1,4 +1,5 @@
-//! The commands for events, venues, holds, tickets and accounts. They make the same calls as over HTTP, and turn errors into exit codes.
+//! The commands for events, venues, holds, tickets and accounts. They make the same calls as over
+//! HTTP, and turn errors into exit codes.
 
 use boxoffice_bench::seating_plan;
 use boxoffice_ledger::command::Role;
@@ -26,14 +27,27 @@ fn person_at(nobody: Caller, name: &str) -> (Caller, String) {
     std::fs::write(&file, format!("{PASSWORD}\n")).expect("written");
     let file = file.display().to_string();
     let email = boxoffice_tests::people::new_email(name);
-    let made = nobody.json(&["user", "create", "--email", &email, "--name", name, "--password-file", &file]);
-    let token = nobody.ok(&["user", "login", "--email", &email, "--password-file", &file]).trim().to_owned();
+    let made = nobody.json(&[
+        "user",
+        "create",
+        "--email",
+        &email,
+        "--name",
+        name,
+        "--password-file",
+        &file,
+    ]);
+    let token = nobody
+        .ok(&["user", "login", "--email", &email, "--password-file", &file])
+        .trim()
+        .to_owned();
     (Caller { token, ..nobody }, shop::id(&made))
 }
 
 #[test]
 fn an_old_token_does_not_affect_public_commands() {
-    let old = Caller { endpoint: cluster().url(2), token: "an.old.token".into(), ..Caller::default() };
+    let old =
+        Caller { endpoint: cluster().url(2), token: "an.old.token".into(), ..Caller::default() };
     old.ok(&["event", "list"]);
     old.refused(5, &["user", "get"]);
     let (ada, id) = person_at(old, "Ada");
@@ -45,7 +59,18 @@ fn an_event_is_created_and_sold_from_the_command_line() {
     let cluster = cluster();
     let coordinator = caller(cluster, Role::Coordinator);
     let buyer = person(cluster, "Berta").0;
-    let made = coordinator.json(&["venue", "create", "--name", "Hall", "--city", "Ulm", "--country", "DE", "--time-zone", "Europe/Berlin"]);
+    let made = coordinator.json(&[
+        "venue",
+        "create",
+        "--name",
+        "Hall",
+        "--city",
+        "Ulm",
+        "--country",
+        "DE",
+        "--time-zone",
+        "Europe/Berlin",
+    ]);
     same("venue-create.json", &json(&made));
     let venue = shop::id(&made);
     assert_eq!(buyer.json(&["venue", "get", &venue])["name"], "Hall");
@@ -54,11 +79,19 @@ fn an_event_is_created_and_sold_from_the_command_line() {
     std::fs::write(&plan, seating_plan::plan(4).to_string()).expect("written");
     coordinator.ok(&["import", "plan", "--venue", &venue, &plan.display().to_string()]);
     let start = ["--starts-at", "2031-05-01T19:30:00Z", "--currency", "EUR", "--prices", "0"];
-    let words = [&["event", "create", "--name", "Clasp", "--venue", &venue][..], &start, &["--category", "test"]].concat();
+    let words = [
+        &["event", "create", "--name", "Clasp", "--venue", &venue][..],
+        &start,
+        &["--category", "test"],
+    ]
+    .concat();
     let event = shop::id(&coordinator.json(&words));
     same("event-get", &table(&buyer.ok(&["event", "get", &event])));
     same("event-seats", &table(&buyer.ok(&["event", "seats", &event])));
-    same("event-seats-list", &table(&buyer.ok(&["event", "seats", &event, "--state", "available"])));
+    same(
+        "event-seats-list",
+        &table(&buyer.ok(&["event", "seats", &event, "--state", "available"])),
+    );
 
     let held = buyer.json(&["hold", "create", &event, "--best", "2"]);
     same("hold-create.json", &json(&held));
@@ -66,16 +99,27 @@ fn an_event_is_created_and_sold_from_the_command_line() {
     let other = caller(cluster, Role::Customer);
     let stderr = other.refused(4, &["hold", "create", &event, "--seat", "0", "--seat", "1"]);
     assert!(stderr.contains("seat_unavailable"), "{stderr}");
-    assert_eq!(other.refused(3, &["hold", "get", &event, &hold]).lines().count(), 1, "what is somebody else's is not found");
+    assert_eq!(
+        other.refused(3, &["hold", "get", &event, &hold]).lines().count(),
+        1,
+        "what is somebody else's is not found"
+    );
     same("hold-get", &table(&buyer.ok(&["hold", "get", &event, &hold])));
     let paid = buyer.json(&["hold", "pay", &event, &hold, "--key", "one"]);
     assert_eq!(paid["object"], "order");
-    assert_eq!(buyer.json(&["hold", "pay", &event, &hold, "--key", "one"])["id"], paid["id"], "the same attempt");
+    assert_eq!(
+        buyer.json(&["hold", "pay", &event, &hold, "--key", "one"])["id"],
+        paid["id"],
+        "the same attempt"
+    );
     let ticket = paid["tickets"][0].as_str().expect("a ticket").to_owned();
     same("ticket-list", &table(&buyer.ok(&["ticket", "list", "--event", &event])));
     assert_eq!(buyer.ok(&["ticket", "list", "--event", &event, "-o", "jsonl"]).lines().count(), 2);
     assert_eq!(buyer.json(&["ticket", "get", &ticket])["state"], "issued");
-    assert_eq!(buyer.json(&["ticket", "transfer", &ticket, "--to", "ada@example.org"])["object"], "transfer");
+    assert_eq!(
+        buyer.json(&["ticket", "transfer", &ticket, "--to", "ada@example.org"])["object"],
+        "transfer"
+    );
 
     let second = shop::id(&other.json(&["hold", "create", &event, "--best", "1"]));
     assert_eq!(other.ok(&["hold", "release", &event, &second]), "");
@@ -95,14 +139,31 @@ fn refusals_have_exit_codes() {
     let customer = caller(cluster, Role::Customer);
     let nobody = Caller { endpoint: cluster.url(1), ..Caller::default() };
     let missing = "evt_00000000000000000000000000";
-    for words in [&["event", "get", missing][..], &["venue", "get", "ven_x"], &["hold", "create", missing, "--best", "1"]] {
+    for words in [
+        &["event", "get", missing][..],
+        &["venue", "get", "ven_x"],
+        &["hold", "create", missing, "--best", "1"],
+    ] {
         let stderr = customer.refused(3, words);
         assert!(stderr.starts_with("error: "), "{stderr}");
     }
-    let words = ["venue", "create", "--name", "X", "--city", "X", "--country", "DE", "--time-zone", "Europe/Berlin"];
+
+    let words = [
+        "venue",
+        "create",
+        "--name",
+        "X",
+        "--city",
+        "X",
+        "--country",
+        "DE",
+        "--time-zone",
+        "Europe/Berlin",
+    ];
     assert!(customer.refused(5, &words).contains("forbidden"));
     assert!(nobody.refused(5, &["ticket", "list"]).contains("unauthenticated"));
     assert!(customer.refused(5, &["check", "ledger"]).contains("forbidden"));
+
     let away = Caller { endpoint: "http://127.0.0.1:1".into(), ..customer.clone() };
     assert!(away.refused(6, &["event", "list"]).contains("no endpoint is available"));
     assert!(customer.refused(1, &["event", "list", "--limit", "0"]).contains("validation_failed"));
@@ -125,10 +186,14 @@ fn events_are_listed_and_found() {
     let terms = shop::Terms { name: "Zymurgy Zealots".into(), ..shop::Terms::free(3) };
     let event = runtime.block_on(shop::put_on_sale(&cluster.client(1, Role::Coordinator), &terms));
     let anybody = Caller { endpoint: cluster.url(1), ..Caller::default() };
-    let found = runtime.block_on(shop::eventually("the event in the index", boxoffice_tests::http::TIMEOUT, async || {
-        let found = anybody.json(&["event", "search", "zymurgy"]);
-        found["data"][0]["id"].as_str().map(str::to_owned)
-    }));
+    let found = runtime.block_on(shop::eventually(
+        "the event in the index",
+        boxoffice_tests::http::TIMEOUT,
+        async || {
+            let found = anybody.json(&["event", "search", "zymurgy"]);
+            found["data"][0]["id"].as_str().map(str::to_owned)
+        },
+    ));
     assert_eq!(found, event);
     same("event-search", &table(&anybody.ok(&["event", "search", "zymurgy"])));
     let listed = anybody.run(&["event", "list", "--limit", "1"]);

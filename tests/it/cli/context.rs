@@ -21,11 +21,18 @@ fn a_command_connects_to_the_selected_context() {
     caller.ok(&["context", "set", "arena", "--endpoint", &urls, "--token-file", &place("token")]);
     let listed = caller.json(&["context", "list"]);
     let used = |name: &str| {
-        listed["data"].as_array().expect("a list").iter().find(|line| line["name"] == name).expect("a line")["current"].clone()
+        listed["data"]
+            .as_array()
+            .expect("a list")
+            .iter()
+            .find(|line| line["name"] == name)
+            .expect("a line")["current"]
+            .clone()
     };
     assert_eq!((used("gone"), used("arena")), (json!(true), json!(false)));
 
-    // Selected by option, by environment variable, and as the current context. `log show` needs the token.
+    // Selected by option, by environment variable, and as the current context. `log show` needs the
+    // token.
     let looked = ["log", "show", "--group", "0", "-o", "jsonl"];
     assert!(!caller.ok(&[&looked[..], &["--context", "arena"]].concat()).is_empty());
     caller.ok(&["context", "use", "arena"]);
@@ -42,22 +49,54 @@ fn a_command_connects_to_the_selected_context() {
     let url = cluster().url(3);
     let file = ("BOXOFFICE_CONFIG", config.as_str());
     let customer = ("BOXOFFICE_TOKEN", other.token.as_str());
-    let code = |variables: &[(&str, &str)], options: &[&str]| caller.run_with(variables, &[&looked[..], options].concat()).code;
-    assert_eq!(code(&[("BOXOFFICE_ENDPOINT", "http://127.0.0.1:1"), customer], &["--config", &config]), 0);
+    let code = |variables: &[(&str, &str)], options: &[&str]| {
+        caller.run_with(variables, &[&looked[..], options].concat()).code
+    };
+    assert_eq!(
+        code(&[("BOXOFFICE_ENDPOINT", "http://127.0.0.1:1"), customer], &["--config", &config]),
+        0
+    );
     assert_eq!(code(&[("BOXOFFICE_ENDPOINT", "http://127.0.0.1:1")], &["--context", "arena"]), 0);
-    assert_eq!([code(&[file], &[]), code(&[file, customer], &[]), code(&[file], &["--endpoint", &url])], [0, 5, 5]);
-    assert_eq!(code(&[("BOXOFFICE_CONFIG", "missing.toml"), ("BOXOFFICE_CONTEXT", "arena")], &[]), 0);
-    for (option, value, expected) in [("--endpoint", url.as_str(), 0), ("--token", other.token.as_str(), 5), ("--context", "arena", 2)] {
+    assert_eq!(
+        [code(&[file], &[]), code(&[file, customer], &[]), code(&[file], &["--endpoint", &url])],
+        [0, 5, 5]
+    );
+    assert_eq!(
+        code(&[("BOXOFFICE_CONFIG", "missing.toml"), ("BOXOFFICE_CONTEXT", "arena")], &[]),
+        0
+    );
+    for (option, value, expected) in [
+        ("--endpoint", url.as_str(), 0),
+        ("--token", other.token.as_str(), 5),
+        ("--context", "arena", 2),
+    ] {
         assert_eq!(code(&[], &["--config", &config, option, value]), expected, "{option}");
     }
     caller.ok(&["context", "use", "arena"]);
 
     let unknown = caller.refused(1, &["cluster", "members", "--context", "hall"]);
-    assert!(unknown.contains("arena, gone") && unknown.contains("boxoffice context set hall"), "{unknown}");
+    assert!(
+        unknown.contains("arena, gone") && unknown.contains("boxoffice context set hall"),
+        "{unknown}"
+    );
     caller.refused(1, &["context", "set", "a b", "--endpoint", "http://127.0.0.1:1"]);
     caller.refused(1, &["context", "set", "hall", "--endpoint", "127.0.0.1:1"]);
-    caller.refused(1, &["context", "set", "hall", "--endpoint", "http://127.0.0.1:1", "--token-file", &place("none")]);
+    caller.refused(
+        1,
+        &[
+            "context",
+            "set",
+            "hall",
+            "--endpoint",
+            "http://127.0.0.1:1",
+            "--token-file",
+            &place("none"),
+        ],
+    );
     caller.ok(&["context", "remove", "arena"]);
     let left = caller.json(&["context", "list"]);
-    assert_eq!((left["data"].as_array().map(Vec::len), &left["data"][0]["current"]), (Some(1), &json!(false)));
+    assert_eq!(
+        (left["data"].as_array().map(Vec::len), &left["data"][0]["current"]),
+        (Some(1), &json!(false))
+    );
 }

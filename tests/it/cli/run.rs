@@ -34,7 +34,9 @@ impl Caller {
     pub fn run_with(&self, variables: &[(&str, &str)], words: &[&str]) -> Done {
         let mut command = Command::new(binary::boxoffice());
         command.args(words).stdin(Stdio::null()).env("COLUMNS", "100").env("NO_COLOR", "1");
-        for (name, value) in [("BOXOFFICE_ENDPOINT", &self.endpoint), ("BOXOFFICE_TOKEN", &self.token)] {
+        for (name, value) in
+            [("BOXOFFICE_ENDPOINT", &self.endpoint), ("BOXOFFICE_TOKEN", &self.token)]
+        {
             if value.is_empty() {
                 command.env_remove(name)
             } else {
@@ -42,11 +44,16 @@ impl Caller {
             };
         }
         command.env_remove("BOXOFFICE_CONFIG").env_remove("BOXOFFICE_CONTEXT");
-        let contexts = if self.contexts.is_empty() { "/nowhere/contexts.toml" } else { &self.contexts };
+        let contexts =
+            if self.contexts.is_empty() { "/nowhere/contexts.toml" } else { &self.contexts };
         command.env("BOXOFFICE_CONTEXTS", contexts).envs(variables.iter().copied());
         let output = command.output().expect("the command can be run");
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-        Done { code: output.status.code().unwrap_or(-1), out: text(&output.stdout), err: text(&output.stderr) }
+        Done {
+            code: output.status.code().unwrap_or(-1),
+            out: text(&output.stdout),
+            err: text(&output.stderr),
+        }
     }
 
     /// Runs a command that must succeed. Returns its stdout.
@@ -60,13 +67,20 @@ impl Caller {
     pub fn json(&self, words: &[&str]) -> serde_json::Value {
         let words: Vec<&str> = words.iter().copied().chain(["-o", "json"]).collect();
         let out = self.ok(&words);
-        serde_json::from_str(&out).unwrap_or_else(|error| panic!("boxoffice {}: {error}: {out}", words.join(" ")))
+        serde_json::from_str(&out)
+            .unwrap_or_else(|error| panic!("boxoffice {}: {error}: {out}", words.join(" ")))
     }
 
     /// Runs a command that must fail with this code and an empty stdout. Returns its stderr.
     pub fn refused(&self, code: i32, words: &[&str]) -> String {
         let done = self.run(words);
-        assert_eq!((done.code, done.out.as_str()), (code, ""), "boxoffice {}: {}", words.join(" "), done.err);
+        assert_eq!(
+            (done.code, done.out.as_str()),
+            (code, ""),
+            "boxoffice {}: {}",
+            words.join(" "),
+            done.err
+        );
         done.err
     }
 }

@@ -1,4 +1,5 @@
-//! `boxoffice-bench rush --local`: a whole on-sale on nodes that the command starts itself. Its own checks decide whether it succeeded.
+//! `boxoffice-bench rush --local`: a whole on-sale on nodes that the command starts itself. Its own
+//! checks decide whether it succeeded.
 
 use std::path::Path;
 use std::process::Stdio;
@@ -11,24 +12,60 @@ use serde_json::Value;
 const PEOPLE: &str = "20000";
 const SEATS: &str = "900";
 
-const CHECKS: [&str; 12] =
-    ["joins", "draw", "admission", "threshold", "order of arrival", "seats", "payments", "touts", "sale", "replicas", "costs", "responses"];
+const CHECKS: [&str; 12] = [
+    "joins",
+    "draw",
+    "admission",
+    "threshold",
+    "order of arrival",
+    "seats",
+    "payments",
+    "touts",
+    "sale",
+    "replicas",
+    "costs",
+    "responses",
+];
 
 #[test]
 #[ignore = "campaign"]
 fn an_on_sale_passes_every_check_although_a_leader_is_killed() {
     let _permit = permit(Load::Heavy);
-    let folder = tempfile::Builder::new().prefix("rush-").tempdir_in(binary::scratch()).expect("a folder");
+    let folder =
+        tempfile::Builder::new().prefix("rush-").tempdir_in(binary::scratch()).expect("a folder");
     let report = folder.path().join("report.html");
     let fault = "kill-leader@join:50%";
-    let run = rush(folder.path(), &["--people", PEOPLE, "--seats", SEATS, "--fault", fault, "--report", &report.to_string_lossy()]);
+    let run = rush(
+        folder.path(),
+        &[
+            "--people",
+            PEOPLE,
+            "--seats",
+            SEATS,
+            "--fault",
+            fault,
+            "--report",
+            &report.to_string_lossy(),
+        ],
+    );
 
     let checks = run["checks"].as_array().expect("a list");
-    assert_eq!(checks.iter().map(|check| check["name"].as_str().unwrap_or_default()).collect::<Vec<_>>(), CHECKS);
-    assert!(checks.iter().all(|check| check["checked"].as_u64() > Some(0) && check["violated"] == 0), "{run}");
+    assert_eq!(
+        checks.iter().map(|check| check["name"].as_str().unwrap_or_default()).collect::<Vec<_>>(),
+        CHECKS
+    );
+    assert!(
+        checks.iter().all(|check| check["checked"].as_u64() > Some(0) && check["violated"] == 0),
+        "{run}"
+    );
     assert_eq!(run["sold"].as_u64(), SEATS.parse().ok());
-    let happened =
-        |text: &str| run["marks"].as_array().into_iter().flatten().any(|mark| mark["text"].as_str().unwrap_or_default().contains(text));
+    let happened = |text: &str| {
+        run["marks"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .any(|mark| mark["text"].as_str().unwrap_or_default().contains(text))
+    };
     assert!(happened("was killed") && happened("was started again"), "{run}");
     let page = std::fs::read_to_string(&report).expect("the report is written");
     assert!(page.contains("Every check passed.") && page.contains("<svg"), "{page}");
@@ -39,11 +76,17 @@ fn an_on_sale_passes_every_check_although_a_leader_is_killed() {
 #[ignore = "campaign"]
 fn touts_who_get_further_turns_stay_within_the_limit() {
     let _permit = permit(Load::Heavy);
-    let folder = tempfile::Builder::new().prefix("rush-").tempdir_in(binary::scratch()).expect("a folder");
+    let folder =
+        tempfile::Builder::new().prefix("rush-").tempdir_in(binary::scratch()).expect("a folder");
     let run = rush(folder.path(), &["--people", "200", "--seats", SEATS, "--speed", "300"]);
     let count = |name: &str| run["touts"][name].as_u64().expect("a number");
     assert_eq!(count("entered"), 8, "{run}");
-    assert!(["further_turns", "refused_holds", "refused_moves"].into_iter().all(|name| count(name) >= 8), "{run}");
+    assert!(
+        ["further_turns", "refused_holds", "refused_moves"]
+            .into_iter()
+            .all(|name| count(name) >= 8),
+        "{run}"
+    );
 }
 
 /// The result of a run that passed every check.
@@ -55,7 +98,9 @@ fn rush(folder: &Path, arguments: &[&str]) -> Value {
     command.args(["rush", "--output", "json"]).args(arguments);
     command.arg("--local").arg(folder.join("nodes")).env_remove("BOXOFFICE_CONFIG");
     command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
-    let output = process::spawn(command).and_then(std::process::Child::wait_with_output).expect("the command runs");
+    let output = process::spawn(command)
+        .and_then(std::process::Child::wait_with_output)
+        .expect("the command runs");
     let text = String::from_utf8_lossy(&output.stdout);
     assert!(output.status.success(), "{text}\n{}", String::from_utf8_lossy(&output.stderr));
     let run: Value = serde_json::from_str(&text).expect("one JSON object");

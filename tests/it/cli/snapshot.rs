@@ -13,7 +13,10 @@ pub fn same(name: &str, text: &str) {
     let expected = std::fs::read_to_string(&path).unwrap_or_default();
     if expected != text {
         let changed = expected.lines().zip(text.lines()).find(|(old, new)| old != new);
-        panic!("{name}.txt has changed; UPDATE_CLI=1 updates it if the change is intended. First difference: {changed:?}\nnow:\n{text}");
+        panic!(
+            "{name}.txt has changed; UPDATE_CLI=1 updates it if the change is intended. First \
+             difference: {changed:?}\nnow:\n{text}"
+        );
     }
 }
 
@@ -30,7 +33,9 @@ pub fn table(text: &str) -> String {
 pub fn json(value: &Value) -> String {
     fn masked(value: &Value) -> Value {
         match value {
-            Value::Object(members) => members.iter().map(|(name, value)| (name.clone(), masked(value))).collect(),
+            Value::Object(members) => {
+                members.iter().map(|(name, value)| (name.clone(), masked(value))).collect()
+            }
             Value::Array(items) => items.iter().take(1).map(masked).collect(),
             Value::String(text) => text.split(' ').map(word).collect::<Vec<_>>().join(" ").into(),
             Value::Number(_) => 0.into(),
@@ -42,7 +47,9 @@ pub fn json(value: &Value) -> String {
 
 /// Masks a word that is an id, a time or a hash, and the numbers in any other word.
 fn word(text: &str) -> String {
-    let is_id = text.len() >= 30 && text.as_bytes()[3] == b'_' && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_');
+    let is_id = text.len() >= 30
+        && text.as_bytes()[3] == b'_'
+        && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_');
     if is_id {
         return format!("{}ID", &text[..4]);
     }
@@ -53,10 +60,15 @@ fn word(text: &str) -> String {
     if text.len() >= 32 && text.bytes().all(|byte| byte.is_ascii_hexdigit()) {
         return "HASH".to_owned();
     }
-    let is_time = text.len() >= 20 && text.ends_with('Z') && text.as_bytes()[4] == b'-' && text.as_bytes()[10] == b'T';
+
+    let is_time = text.len() >= 20
+        && text.ends_with('Z')
+        && text.as_bytes()[4] == b'-'
+        && text.as_bytes()[10] == b'T';
     if is_time {
         return "TIME".to_owned();
     }
+
     let mut masked = String::new();
     for letter in text.chars() {
         match letter.is_ascii_digit() {

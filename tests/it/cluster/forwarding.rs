@@ -1,4 +1,5 @@
-//! "Used by clients via HTTP to any node": every node accepts every request, regardless of the leader.
+//! "Used by clients via HTTP to any node": every node accepts every request, regardless of the
+//! leader.
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::check;
@@ -26,7 +27,10 @@ async fn every_node_accepts_every_request() {
         assert!(matches!(paid.status, 200 | 201), "node {node}: {}", paid.text);
         let order = somebody.get(&format!("/order/{}", shop::id(&paid.body))).await.expect(200);
         assert_eq!(order["state"], "confirmed");
-        assert_eq!(cluster.client(node, Role::Coordinator).get(&format!("/event/{event}")).await.status, 200);
+        assert_eq!(
+            cluster.client(node, Role::Coordinator).get(&format!("/event/{event}")).await.status,
+            200
+        );
     }
 }
 
@@ -41,9 +45,17 @@ async fn a_write_at_one_node_can_be_read_at_the_next() {
         let _ = held.expect(201);
         // With the revision of the write, a read on any node includes it.
         let reader = cluster.client(nodes[1], Role::Customer);
-        let request = reader.request("GET", &format!("/event/{event}")).header("Boxoffice-Min-Revision", revision);
+        let request = reader
+            .request("GET", &format!("/event/{event}"))
+            .header("Boxoffice-Min-Revision", revision);
         let shown = reader.send(request).await.expect("a response").expect(200);
-        assert_eq!(shown["sale"]["held"], seat + 1, "read at node {} after a write at node {}", nodes[1], nodes[0]);
+        assert_eq!(
+            shown["sale"]["held"],
+            seat + 1,
+            "read at node {} after a write at node {}",
+            nodes[1],
+            nodes[0]
+        );
     }
 }
 
@@ -53,7 +65,9 @@ async fn all_replicas_are_equal_at_the_same_index() {
     for seat in 0..10 {
         shop::buy(&cluster().client(u64::from(seat % 3) + 1, Role::Customer), &event, seat).await;
     }
-    let agreements = check::replicas_agree(cluster()).await.unwrap_or_else(|complaints| panic!("{complaints:#?}"));
+    let agreements = check::replicas_agree(cluster())
+        .await
+        .unwrap_or_else(|complaints| panic!("{complaints:#?}"));
     assert_eq!(agreements.len(), cluster().groups().all().count());
     let _ = cluster().client(1, Role::Customer).get("/digest/1").await.problem(403, "forbidden");
 }
@@ -73,7 +87,12 @@ async fn a_request_id_is_in_the_logs_of_all_involved_nodes() {
         let edge = leader % 3 + 1;
         let somebody = cluster.client(edge, Role::Customer);
         // The id is longer than the part that is forwarded. Nodes forward only its end.
-        let nonce = somebody.get("/event").await.header("x-request-id").expect("it is named").replace('-', "");
+        let nonce = somebody
+            .get("/event")
+            .await
+            .header("x-request-id")
+            .expect("it is named")
+            .replace('-', "");
         let write = format!("a-write-of-a-caller-{nonce}");
         let read = format!("a-read-of-a-caller-{nonce}");
         let seats = json!({"seats": [0]});
@@ -87,10 +106,15 @@ async fn a_request_id_is_in_the_logs_of_all_involved_nodes() {
             )
             .await;
         let path = format!("/event/{event}?consistency=linearizable");
-        let response = somebody.send(somebody.request("GET", &path).header("X-Request-Id", &read)).await.expect("a response");
+        let response = somebody
+            .send(somebody.request("GET", &path).header("X-Request-Id", &read))
+            .await
+            .expect("a response");
         assert_eq!(response.header("x-request-id"), Some(read.as_str()));
         let [write_end, read_end] = [&write, &read].map(|id| id[id.len() - 16..].to_owned());
-        let named = |node: u64, request: &str, what: &str| lines_of(node, request).iter().any(|line| line.contains(what));
+        let named = |node: u64, request: &str, what: &str| {
+            lines_of(node, request).iter().any(|line| line.contains(what))
+        };
         let is_reported = named(edge, &write, "answered")
             && named(edge, &write_end, "forwarded to the leader")
             && named(leader, &write_end, "received a forwarded command")

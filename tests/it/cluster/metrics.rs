@@ -1,5 +1,5 @@
-//! Every node exports metrics for Prometheus. They reflect the activity of the cluster, and the alerts and the dashboard use them
-//! correctly.
+//! Every node exports metrics for Prometheus. They reflect the activity of the cluster, and the
+//! alerts and the dashboard use them correctly.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
@@ -15,7 +15,10 @@ use crate::shared::{buyer, cluster, coordinator};
 async fn scrape(node: u64) -> BTreeMap<String, f64> {
     let reply = Client::at(&cluster().url(node)).get("/metrics").await;
     assert_eq!(reply.status, 200, "{}", reply.text);
-    assert_eq!(reply.header("content-type"), Some("application/openmetrics-text; version=1.0.0; charset=utf-8"));
+    assert_eq!(
+        reply.header("content-type"),
+        Some("application/openmetrics-text; version=1.0.0; charset=utf-8")
+    );
     assert!(reply.text.ends_with("# EOF\n"));
     let line = |line: &str| {
         let (name, value) = line.rsplit_once(' ').expect("a name and a value");
@@ -36,17 +39,27 @@ async fn metrics_reflect_the_activity() {
         // Other nodes apply the sale slightly later.
         shop::eventually("the sale in the numbers", TIMEOUT, async || {
             let now = scrape(node).await;
-            let moved = |name: &str| now.get(name).copied().unwrap_or(0.0) - earlier.get(name).copied().unwrap_or(0.0);
-            (moved("boxoffice_tickets_sold_total") >= 1.0 && moved("boxoffice_holds_total{state=\"converted\"}") >= 1.0).then_some(())
+            let moved = |name: &str| {
+                now.get(name).copied().unwrap_or(0.0) - earlier.get(name).copied().unwrap_or(0.0)
+            };
+            (moved("boxoffice_tickets_sold_total") >= 1.0
+                && moved("boxoffice_holds_total{state=\"converted\"}") >= 1.0)
+                .then_some(())
         })
         .await;
     }
+
     let now = scrape(2).await;
     let refused = "boxoffice_http_errors_total{code=\"seat_unavailable\"}";
     assert!(now[refused] > before[1].get(refused).copied().unwrap_or(0.0));
-    for name in ["boxoffice_log_fsync_seconds_count", "boxoffice_apply_seconds_count", "boxoffice_process_cpu_seconds_total"] {
+    for name in [
+        "boxoffice_log_fsync_seconds_count",
+        "boxoffice_apply_seconds_count",
+        "boxoffice_process_cpu_seconds_total",
+    ] {
         assert!(now[name] > 0.0, "{name}");
     }
+
     let groups = now.keys().filter(|name| name.starts_with("boxoffice_group_has_leader{")).count();
     assert!(groups > 2, "{now:?}");
     // Each group has exactly one leader, except during an election.
@@ -54,7 +67,11 @@ async fn metrics_reflect_the_activity() {
         let mut leaders = 0.0;
         for node in 1..=3 {
             let seen = scrape(node).await;
-            leaders += seen.iter().filter(|(name, _)| name.starts_with("boxoffice_group_is_leader{")).map(|(_, is)| is).sum::<f64>();
+            leaders += seen
+                .iter()
+                .filter(|(name, _)| name.starts_with("boxoffice_group_is_leader{"))
+                .map(|(_, is)| is)
+                .sum::<f64>();
         }
         (leaders == groups as f64).then_some(())
     })
@@ -87,10 +104,13 @@ async fn the_dashboard_and_the_alerts_use_metrics_that_exist() {
             _ => vec![name.to_owned()],
         });
     }
+
     let dashboard = ops("grafana.json");
     let alerts = ops("alerts.yml");
     for (file, least) in [(&dashboard, 25), (&alerts, 15)] {
-        let expressions = file.lines().filter_map(|line| line.trim().trim_start_matches('"').strip_prefix("expr"));
+        let expressions = file
+            .lines()
+            .filter_map(|line| line.trim().trim_start_matches('"').strip_prefix("expr"));
         let used: BTreeSet<&str> = expressions.flat_map(metrics_in).collect();
         assert!(used.len() >= least, "{used:?}");
         let missing: Vec<&&str> = used.iter().filter(|name| !known.contains(**name)).collect();
@@ -104,7 +124,11 @@ fn the_alerts_fire_when_they_should() {
         return skip("promtool", "install promtool (Debian's package prometheus)");
     }
     for words in [["check", "rules", "alerts.yml"], ["test", "rules", "alerts-test.yml"]] {
-        let done = Command::new("promtool").args(words).current_dir(source_tree().join("ops")).output().expect("it runs");
+        let done = Command::new("promtool")
+            .args(words)
+            .current_dir(source_tree().join("ops"))
+            .output()
+            .expect("it runs");
         let said = String::from_utf8_lossy(&done.stdout) + String::from_utf8_lossy(&done.stderr);
         assert!(done.status.success(), "{said}");
     }
@@ -113,9 +137,18 @@ fn the_alerts_fire_when_they_should() {
 #[test]
 fn every_alert_is_explained_for_operators() {
     let alerts = ops("alerts.yml");
-    let alerts: BTreeSet<&str> = alerts.lines().filter_map(|line| line.trim().strip_prefix("- alert: ")).collect();
-    let guide = std::fs::read_to_string(source_tree().join("docs/operations.md")).expect("it is there");
-    let explained: BTreeSet<&str> = guide.lines().filter_map(|line| line.strip_prefix("| `Boxoffice")).collect();
-    let explained: BTreeSet<String> = explained.iter().filter_map(|line| Some(format!("Boxoffice{}", line.split_once('`')?.0))).collect();
-    assert_eq!(explained, alerts.iter().map(|alert| (*alert).to_owned()).collect::<BTreeSet<String>>());
+    let alerts: BTreeSet<&str> =
+        alerts.lines().filter_map(|line| line.trim().strip_prefix("- alert: ")).collect();
+    let guide =
+        std::fs::read_to_string(source_tree().join("docs/operations.md")).expect("it is there");
+    let explained: BTreeSet<&str> =
+        guide.lines().filter_map(|line| line.strip_prefix("| `Boxoffice")).collect();
+    let explained: BTreeSet<String> = explained
+        .iter()
+        .filter_map(|line| Some(format!("Boxoffice{}", line.split_once('`')?.0)))
+        .collect();
+    assert_eq!(
+        explained,
+        alerts.iter().map(|alert| (*alert).to_owned()).collect::<BTreeSet<String>>()
+    );
 }

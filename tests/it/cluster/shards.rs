@@ -1,4 +1,5 @@
-//! Shards: every node responds to every request, and a shard that is down fails only the requests that need it.
+//! Shards: every node responds to every request, and a shard that is down fails only the requests
+//! that need it.
 
 use std::time::Instant;
 
@@ -17,14 +18,21 @@ const EVENTS: u64 = 2;
 const USERS: u64 = 3;
 
 fn start(planted: &'static str) -> Cluster {
-    Cluster::start(Options { planted, ..Options::with_catalog_apart() }).expect("the cluster starts")
+    Cluster::start(Options { planted, ..Options::with_catalog_apart() })
+        .expect("the cluster starts")
 }
 
 /// A new account with a session.
 async fn fan(cluster: &Cluster, node: u64) -> (Client, String) {
     let visitor = cluster.anonymous_client(node);
     let person = people::register(&visitor, "ada").await;
-    (people::as_person(&visitor, &people::log_in(&visitor, &person.email, PASSWORD).await.expect(201)), person.id)
+    (
+        people::as_person(
+            &visitor,
+            &people::log_in(&visitor, &person.email, PASSWORD).await.expect(201),
+        ),
+        person.id,
+    )
 }
 
 /// The status of a request that is not repeated.
@@ -33,7 +41,11 @@ async fn status(client: &Client, path: &str) -> u16 {
 }
 
 async fn hold_status(buyer: &Client, event: &str) -> u16 {
-    buyer.try_post(&format!("/event/{event}/hold"), &new_key(), &json!({"best": {"quantity": 1}})).await.expect("a response").status
+    buyer
+        .try_post(&format!("/event/{event}/hold"), &new_key(), &json!({"best": {"quantity": 1}}))
+        .await
+        .expect("a response")
+        .status
 }
 
 #[tokio::test]
@@ -41,19 +53,35 @@ async fn a_shard_that_is_down_fails_only_the_requests_that_need_it() {
     let cluster = start("");
     let visitor = cluster.anonymous_client(CATALOG);
     let (ada, _) = fan(&cluster, CATALOG).await;
-    let event = shop::put_on_sale(&cluster.client(CATALOG, Role::Coordinator), &Terms::free(5).priced(2500)).await;
-    let id = TicketId::parse(shop::buy(&ada, &event, 0).await["tickets"][0].as_str().expect("a ticket")).expect("an id");
+    let event = shop::put_on_sale(
+        &cluster.client(CATALOG, Role::Coordinator),
+        &Terms::free(5).priced(2500),
+    )
+    .await;
+    let id =
+        TicketId::parse(shop::buy(&ada, &event, 0).await["tickets"][0].as_str().expect("a ticket"))
+            .expect("an id");
     let ticket = format!("/user/ticket/{id}");
-    let is_listed = async || (visitor.get("/event").await.expect(200)["data"][0]["sale"]["sold"] == 1).then_some(());
+    let is_listed = async || {
+        (visitor.get("/event").await.expect(200)["data"][0]["sale"]["sold"] == 1).then_some(())
+    };
     eventually("the sale in the catalog", TIMEOUT, is_listed).await;
-    eventually("the delivery", TIMEOUT, async || (ada.get(&ticket).await.expect(200)["pending"] != true).then_some(())).await;
+    eventually("the delivery", TIMEOUT, async || {
+        (ada.get(&ticket).await.expect(200)["pending"] != true).then_some(())
+    })
+    .await;
 
     cluster.kill(EVENTS);
     let page = eventually("a page from the catalog", TIMEOUT, async || {
-        Some(visitor.get(&format!("/event/{event}")).await.expect(200)).filter(|page| page["sale"]["sale_round"].is_null())
+        Some(visitor.get(&format!("/event/{event}")).await.expect(200))
+            .filter(|page| page["sale"]["sale_round"].is_null())
     })
     .await;
-    assert_eq!((&page["sale"]["sold"], &page["sale"]["state"]), (&json!(1), &json!("on_sale")), "{page}");
+    assert_eq!(
+        (&page["sale"]["sold"], &page["sale"]["state"]),
+        (&json!(1), &json!("on_sale")),
+        "{page}"
+    );
     for path in ["/event", "/event/search/evening", "/readyz/reads"] {
         assert_eq!(status(&visitor, path).await, 200, "{path}");
     }
@@ -62,43 +90,78 @@ async fn a_shard_that_is_down_fails_only_the_requests_that_need_it() {
     let unknown = format!("/user/ticket/{}", TicketId(id.0 + 1));
     let map = format!("/event/{event}/seat");
     let operator = cluster.client(CATALOG, Role::Operator);
-    let statuses = tokio::join!(status(&visitor, &map), hold_status(&ada, &event), status(&ada, &unknown), status(&operator, "/changes"));
+    let statuses = tokio::join!(
+        status(&visitor, &map),
+        hold_status(&ada, &event),
+        status(&ada, &unknown),
+        status(&operator, "/changes")
+    );
     assert_eq!(statuses, (503, 503, 503, 503), "what is elsewhere is not missing");
 
     cluster.spawn(EVENTS).expect("the node starts");
     cluster.wait_ready().expect("the node gets ready");
     cluster.kill(USERS);
     let at_event = ada.moved_to(&cluster.url(EVENTS));
-    assert_eq!(tokio::join!(status(&ada, "/user"), hold_status(&at_event, &event)), (503, 503), "a session needs its shard");
+    assert_eq!(
+        tokio::join!(status(&ada, "/user"), hold_status(&at_event, &event)),
+        (503, 503),
+        "a session needs its shard"
+    );
     assert_eq!(shop::seat_states(&visitor, &event, 5).await, [2, 0, 0, 0, 0]);
     // The signing keys are in the catalog.
-    let _ = cluster.client(EVENTS, Role::Admin).post("/admin/key/rotate", &json!({})).await.expect(200);
-    eventually("the end of the old key", TIMEOUT, async || (status(&operator, "/status").await == 401).then_some(())).await;
+    let _ =
+        cluster.client(EVENTS, Role::Admin).post("/admin/key/rotate", &json!({})).await.expect(200);
+    eventually("the end of the old key", TIMEOUT, async || {
+        (status(&operator, "/status").await == 401).then_some(())
+    })
+    .await;
 }
 
 /// The catalog loses its quorum too.
 #[tokio::test]
 async fn doors_and_tills_work_while_another_shard_is_down() {
-    let cluster = Cluster::start(Options { nodes: 2, shards: 2, ..Options::default() }).expect("the cluster starts");
+    let cluster = Cluster::start(Options { nodes: 2, shards: 2, ..Options::default() })
+        .expect("the cluster starts");
     let staff = cluster.client(1, Role::Coordinator);
-    let new_event = async || Some(shop::put_on_sale(&staff, &Terms::free(12)).await).filter(|event| cluster.group_of_event(event) == 1);
+    let new_event = async || {
+        Some(shop::put_on_sale(&staff, &Terms::free(12)).await)
+            .filter(|event| cluster.group_of_event(event) == 1)
+    };
     let event = eventually("an event on node 1", TIMEOUT, new_event).await;
     for (seat, group) in [(0, 3), (1, 4)] {
-        let new_fan = async || Some(fan(&cluster, 1).await).filter(|(_, id)| cluster.group_of_user(id) == group);
-        shop::buy(&eventually("an account in the group", TIMEOUT, new_fan).await.0, &event, seat).await;
+        let new_fan = async || {
+            Some(fan(&cluster, 1).await).filter(|(_, id)| cluster.group_of_user(id) == group)
+        };
+        shop::buy(&eventually("an account in the group", TIMEOUT, new_fan).await.0, &event, seat)
+            .await;
     }
     cluster.kill(2);
     let door = staff.get(&format!("/event/{event}/gate/ticket")).await.expect(200);
     assert_eq!([&door["data"][0]["name"], &door["data"][1]["name"]], ["ada", "?"], "{door}");
+
     for seat in 2..12 {
-        let hold = staff.post(&format!("/event/{event}/hold"), &json!({"seats": [seat], "in_person": true})).await.expect(201);
-        let _ = staff.post(&format!("/event/{event}/hold/{}/pay", shop::id(&hold)), &json!({"in_person": "cash"})).await.expect(200);
+        let hold = staff
+            .post(&format!("/event/{event}/hold"), &json!({"seats": [seat], "in_person": true}))
+            .await
+            .expect(201);
+        let _ = staff
+            .post(
+                &format!("/event/{event}/hold/{}/pay", shop::id(&hold)),
+                &json!({"in_person": "cash"}),
+            )
+            .await
+            .expect(200);
     }
-    assert!(String::from_utf8_lossy(&cluster.command(&["doctor"]).stdout).contains("new sales have no backup"));
+    assert!(
+        String::from_utf8_lossy(&cluster.command(&["doctor"]).stdout)
+            .contains("new sales have no backup")
+    );
+
     let _ = staff.post(&format!("/event/{event}/pause"), &json!({})).await.expect(200);
     let orders = staff.get(&format!("/event/{event}/order")).await.expect(200)["data"].take();
     assert_eq!(orders.as_array().map(Vec::len), Some(12));
-    let printed = staff.post(&format!("/order/{}/print", shop::id(&orders[0])), &json!({})).await.expect(200);
+    let printed =
+        staff.post(&format!("/order/{}/print", shop::id(&orders[0])), &json!({})).await.expect(200);
     assert!(printed["data"][0]["code"].is_string(), "{printed}");
 }
 
@@ -115,28 +178,45 @@ async fn statuses_after_log_out(cluster: &Cluster) -> Vec<u16> {
 #[tokio::test]
 async fn a_session_ends_on_all_shards_at_once() {
     assert_eq!(statuses_after_log_out(&start("")).await, [401, 401]);
-    assert_eq!(statuses_after_log_out(&start("cached-session")).await, [200, 200], "the test finds the planted bug");
+    assert_eq!(
+        statuses_after_log_out(&start("cached-session")).await,
+        [200, 200],
+        "the test finds the planted bug"
+    );
 }
 
 #[tokio::test]
 async fn a_crowd_at_another_shard_costs_few_calls_and_sees_every_change() {
     let cluster = start("");
-    let event = shop::put_on_sale(&cluster.client(CATALOG, Role::Coordinator), &Terms::free(5)).await;
+    let event =
+        shop::put_on_sale(&cluster.client(CATALOG, Role::Coordinator), &Terms::free(5)).await;
     let visitor = cluster.anonymous_client(CATALOG);
     let calls = async || {
         let text = visitor.get("/metrics").await.text;
-        text.lines().find_map(|line| line.strip_prefix("boxoffice_shard_calls_total ")?.parse::<f64>().ok()).expect("the metric")
+        text.lines()
+            .find_map(|line| line.strip_prefix("boxoffice_shard_calls_total ")?.parse::<f64>().ok())
+            .expect("the metric")
     };
     let before = calls().await;
     let since = Instant::now();
-    let open =
-        async |_| visitor.request("GET", &format!("/event/{event}/seat/stream")).timeout(3 * TIMEOUT).send().await.expect("a stream");
+    let open = async |_| {
+        visitor
+            .request("GET", &format!("/event/{event}/seat/stream"))
+            .timeout(3 * TIMEOUT)
+            .send()
+            .await
+            .expect("a stream")
+    };
     let streams = join_all((0..20).map(open)).await;
     let paths = [format!("/event/{event}"), format!("/event/{event}/seat")];
     for _ in 0..10 {
-        assert_eq!(join_all(paths.iter().cycle().take(50).map(|path| status(&visitor, path))).await, [200; 50]);
+        assert_eq!(
+            join_all(paths.iter().cycle().take(50).map(|path| status(&visitor, path))).await,
+            [200; 50]
+        );
     }
-    // Four a second for each path, five for the streams, one for each new stream, and those of workers.
+    // Four a second for each path, five for the streams, one for each new stream, and those of
+    // workers.
     let used = calls().await - before;
     let allowed = 60.0 + 20.0 * since.elapsed().as_secs_f64();
     assert!(used <= allowed, "{used} calls for 500 requests");
@@ -146,7 +226,9 @@ async fn a_crowd_at_another_shard_costs_few_calls_and_sees_every_change() {
     for mut stream in streams {
         let mut heard = String::new();
         while !heard.contains("[2,1]") {
-            heard.push_str(&String::from_utf8_lossy(&stream.chunk().await.expect("the change in time").expect("the stream goes on")));
+            heard.push_str(&String::from_utf8_lossy(
+                &stream.chunk().await.expect("the change in time").expect("the stream goes on"),
+            ));
         }
     }
 }
@@ -155,23 +237,34 @@ async fn a_crowd_at_another_shard_costs_few_calls_and_sees_every_change() {
 #[ignore = "campaign"]
 async fn the_users_of_a_shard_without_a_quorum_book_in_the_other() {
     // Nodes 1, 3 and 5 hold the groups with odd numbers.
-    let cluster = Cluster::start(Options { nodes: 6, shards: 2, ..Options::default() }).expect("the cluster starts");
+    let cluster = Cluster::start(Options { nodes: 6, shards: 2, ..Options::default() })
+        .expect("the cluster starts");
     let coordinator = cluster.client(5, Role::Coordinator);
     let in_group = async |group| {
-        let new_event =
-            async || Some(shop::put_on_sale(&coordinator, &Terms::free(5)).await).filter(|event| cluster.group_of_event(event) == group);
+        let new_event = async || {
+            Some(shop::put_on_sale(&coordinator, &Terms::free(5)).await)
+                .filter(|event| cluster.group_of_event(event) == group)
+        };
         eventually("an event in the group", TIMEOUT, new_event).await
     };
     let odd = in_group(1).await;
     let even = in_group(2).await;
-    let new_fan = async || Some(fan(&cluster, 6).await).filter(|(_, id)| cluster.group_of_user(id) == 3);
+    let new_fan =
+        async || Some(fan(&cluster, 6).await).filter(|(_, id)| cluster.group_of_user(id) == 3);
     let (ada, _) = eventually("an account in g3", TIMEOUT, new_fan).await;
 
     // One node of each shard.
     [1, 2].into_iter().for_each(|node| cluster.kill(node));
     for event in [&odd, &even] {
         let body = json!({"seats": [0]});
-        let _ = shop::post_until_definite(&ada, &[cluster.url(6)], &format!("/event/{event}/hold"), &body).await.expect(201);
+        let _ = shop::post_until_definite(
+            &ada,
+            &[cluster.url(6)],
+            &format!("/event/{event}/hold"),
+            &body,
+        )
+        .await
+        .expect(201);
     }
     cluster.spawn(2).expect("the node starts");
     cluster.wait_ready().expect("the node gets ready");
@@ -180,5 +273,8 @@ async fn the_users_of_a_shard_without_a_quorum_book_in_the_other() {
     assert!(matches!(hold_status(&ada, &odd).await, 503 | 504));
     let _ = cluster.anonymous_client(6).get(&format!("/event/{odd}/seat")).await.expect(200);
     let body = json!({"seats": [1]});
-    let _ = shop::post_until_definite(&ada, &[cluster.url(6)], &format!("/event/{even}/hold"), &body).await.expect(201);
+    let _ =
+        shop::post_until_definite(&ada, &[cluster.url(6)], &format!("/event/{even}/hold"), &body)
+            .await
+            .expect(201);
 }

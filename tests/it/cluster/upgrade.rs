@@ -1,5 +1,6 @@
-//! Rolling upgrades during sales: from an earlier binary to this one, and from this one to a build with a new command, a new field and a
-//! changed rule. None of those is used until all nodes support them, and then every node uses all of them.
+//! Rolling upgrades during sales: from an earlier binary to this one, and from this one to a build
+//! with a new command, a new field and a changed rule. None of those is used until all nodes
+//! support them, and then every node uses all of them.
 
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -38,7 +39,12 @@ impl Stage<'_> {
     }
 
     /// Sends an upgraded node a request that needs the new build.
-    async fn ask_for_new(&self, node: u64, seat: u32, reason: &str) -> boxoffice_tests::http::Reply {
+    async fn ask_for_new(
+        &self,
+        node: u64,
+        seat: u32,
+        reason: &str,
+    ) -> boxoffice_tests::http::Reply {
         let body = json!({"seats": [seat], "action": "block", "reason": reason});
         let path = format!("/event/{}/block", self.own);
         self.at(node).try_post(&path, &new_key(), &body).await.expect("a response")
@@ -61,12 +67,18 @@ impl Stage<'_> {
         for node in 1..=upgraded {
             for reason in NEW {
                 let refused = self.ask_for_new(node, 0, reason).await;
-                assert_eq!((refused.status, &refused.body["code"]), (503, &json!("upgrading")), "{}", refused.text);
+                assert_eq!(
+                    (refused.status, &refused.body["code"]),
+                    (503, &json!("upgrading")),
+                    "{}",
+                    refused.text
+                );
             }
         }
     }
 
-    /// The cluster's feature level according to a node, and the newest level that the node supports.
+    /// The cluster's feature level according to a node, and the newest level that the node
+    /// supports.
     async fn levels(&self, node: u64) -> (u64, u64) {
         let status = self.cluster.client(node, Role::Operator).get("/status").await.expect(200);
         let number = |field: &str| status[field].as_u64().expect("a level");
@@ -82,34 +94,53 @@ impl Stage<'_> {
                 (level == supported).then_some(())
             })
             .await;
-            shop::eventually("the new rule", TIMEOUT, async || self.has_new_rule(node).await.then_some(())).await;
+            shop::eventually("the new rule", TIMEOUT, async || {
+                self.has_new_rule(node).await.then_some(())
+            })
+            .await;
             for reason in NEW {
                 let done = shop::eventually("what is new", TIMEOUT, async || {
-                    Some(self.ask_for_new(node, seat, reason).await).filter(|reply| reply.status != 503)
+                    Some(self.ask_for_new(node, seat, reason).await)
+                        .filter(|reply| reply.status != 503)
                 });
                 let done = done.await;
                 assert_eq!(done.status, 200, "{}", done.text);
                 seat += 2;
             }
         }
+
         let states = shop::seat_states(&self.at(1), &self.own, seat + 1).await;
         let blocked: Vec<bool> = states.iter().map(|state| *state == 3).collect();
-        assert_eq!(blocked[..4], [true, false, true, true], "the command takes one seat, the field one more");
+        assert_eq!(
+            blocked[..4],
+            [true, false, true, true],
+            "the command takes one seat, the field one more"
+        );
     }
 }
 
-/// Runs `steps` while a buyer buys at all nodes. Its argument waits for three more purchases. Afterwards, exactly the seats that were
-/// bought must be sold, and the replicas must agree. Returns the event.
-fn during_a_sale(cluster: &Cluster, runtime: &Runtime, steps: impl FnOnce(&dyn Fn()) + Send) -> String {
-    let event = runtime.block_on(shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(SEATS)));
+/// Runs `steps` while a buyer buys at all nodes. Its argument waits for three more purchases.
+/// Afterwards, exactly the seats that were bought must be sold, and the replicas must agree.
+/// Returns the event.
+fn during_a_sale(
+    cluster: &Cluster,
+    runtime: &Runtime,
+    steps: impl FnOnce(&dyn Fn()) + Send,
+) -> String {
+    let event = runtime
+        .block_on(shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(SEATS)));
     let enough = AtomicBool::new(false);
     let bought = AtomicU64::new(0);
     let progress = || {
         let wanted = bought.load(Ordering::Relaxed) + 3;
-        runtime.block_on(shop::eventually("purchases", TIMEOUT, async || (bought.load(Ordering::Relaxed) >= wanted).then_some(())));
+        runtime.block_on(shop::eventually("purchases", TIMEOUT, async || {
+            (bought.load(Ordering::Relaxed) >= wanted).then_some(())
+        }));
     };
     std::thread::scope(|scope| {
-        let buyer = scope.spawn(|| Runtime::new().expect("a runtime").block_on(buy_on(cluster, &event, &enough, &bought)));
+        let buyer = scope.spawn(|| {
+            Runtime::new().expect("a runtime").block_on(buy_on(cluster, &event, &enough, &bought))
+        });
         let done = scope.spawn(|| steps(&progress)).join();
         enough.store(true, Ordering::Relaxed);
         buyer.join().expect("every purchase ends well");
@@ -119,14 +150,20 @@ fn during_a_sale(cluster: &Cluster, runtime: &Runtime, steps: impl FnOnce(&dyn F
     for node in 1..=cluster.size() {
         assert!(!cluster.log(node).contains("has halted"), "a group halted on node {node}");
     }
+
     let states = runtime.block_on(shop::seat_states(&cluster.anonymous_client(1), &event, SEATS));
-    assert_eq!(states.iter().filter(|state| **state != 0).count() as u64, bought.load(Ordering::Relaxed));
+    assert_eq!(
+        states.iter().filter(|state| **state != 0).count() as u64,
+        bought.load(Ordering::Relaxed)
+    );
     event
 }
 
-/// Removes the settings that have their default values from a configuration, because an earlier version may not know them.
+/// Removes the settings that have their default values from a configuration, because an earlier
+/// version may not know them.
 fn remove_defaults(file: &Path) {
-    let meaning = |lines: &[&str]| toml::to_string(&toml::from_str::<Config>(&lines.join("\n")).ok()?).ok();
+    let meaning =
+        |lines: &[&str]| toml::to_string(&toml::from_str::<Config>(&lines.join("\n")).ok()?).ok();
     let text = std::fs::read_to_string(file).expect("a configuration");
     let mut lines: Vec<&str> = text.lines().collect();
     let whole = meaning(&lines).expect("a valid configuration");
@@ -139,12 +176,14 @@ fn remove_defaults(file: &Path) {
     std::fs::write(file, lines.join("\n")).expect("the file can be written");
 }
 
-/// `UPGRADE_FROM` is the absolute path of the earlier binary, which needs no test hooks. Without it, this build plays both parts.
+/// `UPGRADE_FROM` is the absolute path of the earlier binary, which needs no test hooks. Without
+/// it, this build plays both parts.
 #[test]
 #[ignore = "campaign"]
 fn an_earlier_binary_is_replaced_during_a_sale() {
     let _permit = permit(Load::Heavy);
-    let earlier = std::env::var_os("UPGRADE_FROM").map_or_else(|| binary::boxoffice().to_owned(), PathBuf::from);
+    let earlier = std::env::var_os("UPGRADE_FROM")
+        .map_or_else(|| binary::boxoffice().to_owned(), PathBuf::from);
     let mut options = Options::default();
     options.raft.snapshot_entries = 10;
     options.raft.keep_entries = 2;
@@ -159,7 +198,8 @@ fn an_earlier_binary_is_replaced_during_a_sale() {
     let staff = cluster.client(1, Role::Coordinator);
     let buyer = cluster.client(2, Role::Customer);
     let [past, priced] = [(); 2].map(|()| runtime.block_on(archive::put_on_sale(&staff)));
-    let refund = format!("/order/{}/refund", shop::id(&runtime.block_on(shop::buy(&buyer, &past, 0))));
+    let refund =
+        format!("/order/{}/refund", shop::id(&runtime.block_on(shop::buy(&buyer, &past, 0))));
     runtime.block_on(archive::move_start(&staff, &past, 2));
     let path = format!("/event/{priced}/hold");
     let key = new_key();
@@ -177,7 +217,9 @@ fn an_earlier_binary_is_replaced_during_a_sale() {
             let _ = runtime.block_on(staff.post(&refund, &json!({"amount": 100}))).expect(201);
             let _ = runtime.block_on(shop::buy(&buyer, &priced, node as u32));
             assert_eq!(hold(), held, "a retry gets the first outcome");
-            runtime.block_on(check::replicas_agree(&cluster)).expect("both versions have the same digests");
+            runtime
+                .block_on(check::replicas_agree(&cluster))
+                .expect("both versions have the same digests");
         }
     });
     cluster.json(&["check", "ledger", "-o", "json"]).expect("the invariants hold");
@@ -189,7 +231,10 @@ fn new_features_are_used_once_all_nodes_support_them() {
     let cluster = own_cluster();
     let runtime = Runtime::new().expect("a runtime");
     let coordinator = cluster.client(1, Role::Coordinator);
-    let own = runtime.block_on(shop::put_on_sale(&coordinator, &Terms { per_user_limit: LIMIT, ..Terms::free(SEATS) }));
+    let own = runtime.block_on(shop::put_on_sale(
+        &coordinator,
+        &Terms { per_user_limit: LIMIT, ..Terms::free(SEATS) },
+    ));
     let stage = Stage { cluster: &cluster, coordinator, own };
     let event = during_a_sale(&cluster, &runtime, |progress| {
         for node in 1..=cluster.size() {
@@ -212,10 +257,21 @@ fn the_way_back_is_closed(cluster: &Cluster, runtime: &Runtime, event: &str) {
     let before = files_in(&cluster.data_dir(3));
     cluster.install(3, false);
     cluster.spawn(3).expect("it starts");
-    runtime.block_on(shop::eventually("node 3 to give up", TIMEOUT, async || cluster.has_died(3).then_some(())));
+    runtime.block_on(shop::eventually("node 3 to give up", TIMEOUT, async || {
+        cluster.has_died(3).then_some(())
+    }));
     assert!(cluster.log(3).contains("install a newer version"), "{}", cluster.log(3));
-    let checked = cluster.command(&["config", "check", "--config", cluster.config(3).to_str().expect("text")]);
-    assert!(String::from_utf8_lossy(&checked.stderr).contains("install a newer version"), "ops/install relies on it: {checked:?}");
+
+    let checked = cluster.command(&[
+        "config",
+        "check",
+        "--config",
+        cluster.config(3).to_str().expect("text"),
+    ]);
+    assert!(
+        String::from_utf8_lossy(&checked.stderr).contains("install a newer version"),
+        "ops/install relies on it: {checked:?}"
+    );
     assert!(files_in(&cluster.data_dir(3)) == before, "the old build has changed the data");
     let free = SEATS - 1;
     let _ = runtime.block_on(shop::buy(&cluster.client(1, Role::Customer), event, free));

@@ -1,5 +1,5 @@
-//! Requests to the operations of the OpenAPI document, built from separate parts so that each one can be made invalid. Sends them and
-//! checks the responses.
+//! Requests to the operations of the OpenAPI document, built from separate parts so that each one
+//! can be made invalid. Sends them and checks the responses.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -12,7 +12,8 @@ use super::rules::{ActualResponse, Operation, Rules};
 
 /// The number of attempts when the response has one of these codes, and the pause between them.
 const TRIES: usize = 5;
-const BUSY: [&str; 5] = ["no_quorum", "overloaded", "not_ready", "outcome_unknown", "request_timeout"];
+const BUSY: [&str; 5] =
+    ["no_quorum", "overloaded", "not_ready", "outcome_unknown", "request_timeout"];
 const PAUSE: Duration = Duration::from_millis(200);
 
 /// The maximum number of reported errors.
@@ -34,7 +35,11 @@ pub struct Ask {
 impl Ask {
     /// A request without parameters. It has a new idempotency key if the operation accepts one.
     pub fn new(operation: &Operation) -> Self {
-        let mut ask = Self { method: operation.method.clone(), template: operation.path.clone(), ..Self::default() };
+        let mut ask = Self {
+            method: operation.method.clone(),
+            template: operation.path.clone(),
+            ..Self::default()
+        };
         if operation.header("Idempotency-Key").is_some() {
             ask.headers.push(("Idempotency-Key".into(), new_key()));
         }
@@ -96,20 +101,26 @@ impl Ask {
         for (name, value) in &self.path {
             target = target.replace(&format!("{{{name}}}"), value);
         }
-        let query: Vec<String> = self.query.iter().map(|(name, value)| format!("{name}={value}")).collect();
+        let query: Vec<String> =
+            self.query.iter().map(|(name, value)| format!("{name}={value}")).collect();
         if query.is_empty() { target } else { format!("{target}?{}", query.join("&")) }
     }
 
     /// Whether it asks for a revision that may not exist yet.
     fn waits(&self) -> bool {
-        self.headers.iter().any(|(name, _)| name == "Boxoffice-Min-Revision") || self.query.iter().any(|(name, _)| name == "min_index")
+        self.headers.iter().any(|(name, _)| name == "Boxoffice-Min-Revision")
+            || self.query.iter().any(|(name, _)| name == "min_index")
     }
 }
 
 /// Percent-encodes all characters that are not unreserved.
 fn escaped(text: &str) -> String {
     let escape = |byte: u8| {
-        if byte.is_ascii_alphanumeric() || b"-._~".contains(&byte) { char::from(byte).to_string() } else { format!("%{byte:02X}") }
+        if byte.is_ascii_alphanumeric() || b"-._~".contains(&byte) {
+            char::from(byte).to_string()
+        } else {
+            format!("%{byte:02X}")
+        }
     };
     text.bytes().map(escape).collect()
 }
@@ -131,7 +142,12 @@ impl<'a> Checker<'a> {
     }
 
     /// Sends a request and checks the response. `None` when the request is not valid HTTP.
-    pub async fn send_checked(&mut self, who: &Client, operation: &Operation, ask: &Ask) -> Option<ActualResponse> {
+    pub async fn send_checked(
+        &mut self,
+        who: &Client,
+        operation: &Operation,
+        ask: &Ask,
+    ) -> Option<ActualResponse> {
         let response = self.send(who, operation, ask).await?;
         for complaint in self.rules.judge(operation, &response, ask.waits()) {
             self.record_error(operation, ask, &response, &complaint);
@@ -143,15 +159,33 @@ impl<'a> Checker<'a> {
     }
 
     /// Sends a request. Its response must have this status and code.
-    pub async fn expect(&mut self, who: &Client, operation: &Operation, ask: &Ask, status: u16, code: &str) {
+    pub async fn expect(
+        &mut self,
+        who: &Client,
+        operation: &Operation,
+        ask: &Ask,
+        status: u16,
+        code: &str,
+    ) {
         let Some(response) = self.send_checked(who, operation, ask).await else { return };
         if response.status != status || response.code() != code {
-            self.record_error(operation, ask, &response, &format!("this should be {status} {code}"));
+            self.record_error(
+                operation,
+                ask,
+                &response,
+                &format!("this should be {status} {code}"),
+            );
         }
     }
 
-    /// Sends a request without checking the response. Repeats it a few times while the response says that the node is busy.
-    pub async fn send(&mut self, who: &Client, operation: &Operation, ask: &Ask) -> Option<ActualResponse> {
+    /// Sends a request without checking the response. Repeats it a few times while the response
+    /// says that the node is busy.
+    pub async fn send(
+        &mut self,
+        who: &Client,
+        operation: &Operation,
+        ask: &Ask,
+    ) -> Option<ActualResponse> {
         let mut tries = 0;
         loop {
             let response = self.send_once(who, operation, ask).await?;
@@ -163,10 +197,18 @@ impl<'a> Checker<'a> {
         }
     }
 
-    async fn send_once(&mut self, who: &Client, operation: &Operation, ask: &Ask) -> Option<ActualResponse> {
+    async fn send_once(
+        &mut self,
+        who: &Client,
+        operation: &Operation,
+        ask: &Ask,
+    ) -> Option<ActualResponse> {
         let mut request = who.request(&ask.method, &ask.target());
         for (name, value) in &ask.headers {
-            request = request.header(HeaderName::from_bytes(name.as_bytes()).ok()?, HeaderValue::from_bytes(value.as_bytes()).ok()?);
+            request = request.header(
+                HeaderName::from_bytes(name.as_bytes()).ok()?,
+                HeaderValue::from_bytes(value.as_bytes()).ok()?,
+            );
         }
         if let Some(body) = &ask.body {
             if !ask.headers.iter().any(|(name, _)| name == "Content-Type") {
@@ -175,22 +217,38 @@ impl<'a> Checker<'a> {
             request = request.body(body.clone());
         }
         self.sent += 1;
-        let response = request.send().await.unwrap_or_else(|error| panic!("{}: no response to {ask:?}: {error:?}", operation.id));
+        let response = request
+            .send()
+            .await
+            .unwrap_or_else(|error| panic!("{}: no response to {ask:?}: {error:?}", operation.id));
         let status = response.status().as_u16();
         let text = |value: &HeaderValue| String::from_utf8_lossy(value.as_bytes()).into_owned();
-        let headers: BTreeMap<String, String> =
-            response.headers().iter().map(|(name, value)| (name.as_str().to_owned(), text(value))).collect();
+        let headers: BTreeMap<String, String> = response
+            .headers()
+            .iter()
+            .map(|(name, value)| (name.as_str().to_owned(), text(value)))
+            .collect();
+
         // Streams may never end, and are not a single JSON text.
         let endless = ["text/event-stream", "application/x-ndjson"];
-        let is_stream = status == 101 || headers.get("content-type").is_some_and(|kind| endless.contains(&kind.as_str()));
-        let body = if is_stream { None } else { response.bytes().await.ok().map(|bytes| bytes.to_vec()) };
+        let is_stream = status == 101
+            || headers.get("content-type").is_some_and(|kind| endless.contains(&kind.as_str()));
+        let body =
+            if is_stream { None } else { response.bytes().await.ok().map(|bytes| bytes.to_vec()) };
         Some(ActualResponse { status, headers, body })
     }
 
     /// Records an error.
-    pub fn record_error(&mut self, operation: &Operation, ask: &Ask, response: &ActualResponse, complaint: &str) {
+    pub fn record_error(
+        &mut self,
+        operation: &Operation,
+        ask: &Ask,
+        response: &ActualResponse,
+        complaint: &str,
+    ) {
         let body = String::from_utf8_lossy(ask.body.as_deref().unwrap_or_default()).into_owned();
-        let received = String::from_utf8_lossy(response.body.as_deref().unwrap_or_default()).into_owned();
+        let received =
+            String::from_utf8_lossy(response.body.as_deref().unwrap_or_default()).into_owned();
         let short = |text: &str| text.chars().take(300).collect::<String>();
         let example = format!(
             "{} {} {:?} {}\n        -> {} {}",
@@ -201,14 +259,16 @@ impl<'a> Checker<'a> {
             response.status,
             short(&received)
         );
-        let known = self.wrong.entry((operation.id.clone(), complaint.to_owned())).or_insert((example, 0));
+        let known =
+            self.wrong.entry((operation.id.clone(), complaint.to_owned())).or_insert((example, 0));
         known.1 += 1;
     }
 
     /// All errors as text.
     pub fn complaints(&self) -> Vec<String> {
-        let lines =
-            self.wrong.iter().map(|((id, complaint), (example, count))| format!("{id}: {complaint} ({count} times)\n    {example}"));
+        let lines = self.wrong.iter().map(|((id, complaint), (example, count))| {
+            format!("{id}: {complaint} ({count} times)\n    {example}")
+        });
         lines.take(REPORTED_MAX).collect()
     }
 }

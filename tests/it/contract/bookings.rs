@@ -1,4 +1,5 @@
-//! The scripted calls of an event's lifecycle: venue, event, sale, seats, holds, orders, tickets, gates.
+//! The scripted calls of an event's lifecycle: venue, event, sale, seats, holds, orders, tickets,
+//! gates.
 
 use boxoffice_bench::seating_plan;
 use boxoffice_tests::http::{Client, TIMEOUT};
@@ -14,18 +15,35 @@ impl Script<'_, '_> {
     /// Venues and performers. Returns a venue with a seating plan.
     pub async fn catalog(&mut self) -> String {
         let staff = self.coordinator.clone();
-        let venue = json!({"name": "Arena North", "city": "Bergen", "country": "NO", "time_zone": "Europe/Oslo"});
+        let venue = json!({
+            "name": "Arena North",
+            "city": "Bergen",
+            "country": "NO",
+            "time_zone": "Europe/Oslo",
+        });
         let venue = id(&self.call(&staff, "createVenue", &[], venue).await);
         self.call(&staff, "getVenue", &[("id", &venue)], Value::Null).await;
         let tag = self.tag.clone();
-        self.call(&staff, "changeVenue", &[("id", &venue), ("If-Match", &tag)], json!({"name": "Arena North West"})).await;
+        self.call(
+            &staff,
+            "changeVenue",
+            &[("id", &venue), ("If-Match", &tag)],
+            json!({"name": "Arena North West"}),
+        )
+        .await;
         self.call(&staff, "putPlan", &[("id", &venue)], seating_plan::plan(SEATS)).await;
         self.call(&staff, "listVenues", &[("limit", "1")], Value::Null).await;
         let performer = json!({"name": "The Midnight Radio", "genre": "Rock"});
         let performer = id(&self.call(&staff, "createPerformer", &[], performer).await);
         self.call(&staff, "getPerformer", &[("id", &performer)], Value::Null).await;
         let tag = self.tag.clone();
-        self.call(&staff, "changePerformer", &[("id", &performer), ("If-Match", &tag)], json!({"genre": "Folk"})).await;
+        self.call(
+            &staff,
+            "changePerformer",
+            &[("id", &performer), ("If-Match", &tag)],
+            json!({"genre": "Folk"}),
+        )
+        .await;
         self.call(&staff, "listPerformers", &[("limit", "1")], Value::Null).await;
         venue
     }
@@ -34,41 +52,99 @@ impl Script<'_, '_> {
     pub async fn events(&mut self, venue: &str) {
         let staff = self.coordinator.clone();
         let visitor = self.visitor.clone();
-        let more = json!({"draft": true, "on_sale_at": "2030-01-01T00:00:00Z", "performers": self.pool["prf_"]});
+        let more = json!({
+            "draft": true,
+            "on_sale_at": "2030-01-01T00:00:00Z",
+            "performers": self.pool["prf_"],
+        });
         let event = id(&self.event(venue, Terms { more, ..Terms::free(SEATS) }).await);
         let path = [("id", event.as_str())];
-        self.call(&staff, "getEvent", &[path[0], ("expand", "venue,performers")], Value::Null).await;
+        self.call(&staff, "getEvent", &[path[0], ("expand", "venue,performers")], Value::Null)
+            .await;
         let tag = self.tag.clone();
-        self.call(&staff, "changeEvent", &[path[0], ("If-Match", &tag)], json!({"description": "With an interval."})).await;
+        self.call(
+            &staff,
+            "changeEvent",
+            &[path[0], ("If-Match", &tag)],
+            json!({"description": "With an interval."}),
+        )
+        .await;
         self.call(&staff, "publishEvent", &path, Value::Null).await;
         for id in ["pauseSale", "resumeSale"] {
             self.call(&staff, id, &path, Value::Null).await;
         }
-        let block = json!({"seats": [0, 1], "action": "block", "reason": "The camera stands there."});
+
+        let block =
+            json!({"seats": [0, 1], "action": "block", "reason": "The camera stands there."});
         self.call(&staff, "blockSeats", &path, block).await;
         let query = [("limit", "1"), ("expand", "venue,performers")];
         self.call(&visitor, "listEvents", &query, Value::Null).await;
-        self.call(&visitor, "searchEvents", &[query[0], query[1], ("q", "evening")], Value::Null).await;
-        self.call(&visitor, "searchEventsByPath", &[query[0], query[1], ("query", "tests")], Value::Null).await;
+        self.call(&visitor, "searchEvents", &[query[0], query[1], ("q", "evening")], Value::Null)
+            .await;
+        self.call(
+            &visitor,
+            "searchEventsByPath",
+            &[query[0], query[1], ("query", "tests")],
+            Value::Null,
+        )
+        .await;
         let price = [("currency", "EUR"), ("max_price", "100000")];
-        let narrow = [("q", "evening"), ("facets", "city,venue,category,month"), ("on_sale", "true"), price[0], price[1]];
+        let narrow = [
+            ("q", "evening"),
+            ("facets", "city,venue,category,month"),
+            ("on_sale", "true"),
+            price[0],
+            price[1],
+        ];
         self.call(&visitor, "searchEvents", &narrow, Value::Null).await;
         self.call(&visitor, "suggestEvents", &[("q", "eve")], Value::Null).await;
-        let hall = json!({"name": "Old Hall", "city": "Berlin", "time_zone": "Europe/Berlin", "capacity": 50});
-        let listing = json!({"key": "contract:1", "name": "Evening", "venue": hall, "starts_at": "2031-05-01T19:30:00+02:00",
-            "performers": [{"name": "The Quartet"}], "currency": "EUR", "price": 4500});
+        let hall = json!({
+            "name": "Old Hall",
+            "city": "Berlin",
+            "time_zone": "Europe/Berlin",
+            "capacity": 50,
+        });
+        let listing = json!({
+            "key": "contract:1",
+            "name": "Evening",
+            "venue": hall,
+            "starts_at": "2031-05-01T19:30:00+02:00",
+            "performers": [{"name": "The Quartet"}],
+            "currency": "EUR",
+            "price": 4500,
+        });
         self.call(&staff, "importEvents", &[], json!({"events": [listing]})).await;
-        self.call(&visitor, "getEvent", &[path[0], ("expand", "venue,performers")], Value::Null).await;
+        self.call(&visitor, "getEvent", &[path[0], ("expand", "venue,performers")], Value::Null)
+            .await;
         for ending in [".jsonld", ".ics"] {
-            self.call(&visitor, "getEvent", &[("id", &format!("{event}{ending}"))], Value::Null).await;
+            self.call(&visitor, "getEvent", &[("id", &format!("{event}{ending}"))], Value::Null)
+                .await;
         }
         self.call(&visitor, "getAvailability", &[], json!({"events": [event]})).await;
         self.call(&staff, "countRecipients", &path, Value::Null).await;
-        self.call(&staff, "postponeEvent", &path, json!({"starts_at": "2031-09-01T19:30:00+02:00"})).await;
+        self.call(
+            &staff,
+            "postponeEvent",
+            &path,
+            json!({"starts_at": "2031-09-01T19:30:00+02:00"}),
+        )
+        .await;
         let map = self.call(&visitor, "getSeats", &path, Value::Null).await;
-        self.call(&visitor, "getSeats", &[path[0], ("state", "available"), ("limit", "3")], Value::Null).await;
+        self.call(
+            &visitor,
+            "getSeats",
+            &[path[0], ("state", "available"), ("limit", "3")],
+            Value::Null,
+        )
+        .await;
         for id in ["getLayout", "getCompactLayout"] {
-            self.call(&visitor, id, &[("hash", map["layout"].as_str().expect("a layout"))], Value::Null).await;
+            self.call(
+                &visitor,
+                id,
+                &[("hash", map["layout"].as_str().expect("a layout"))],
+                Value::Null,
+            )
+            .await;
         }
         self.call(&visitor, "watchSeats", &path, Value::Null).await;
         self.call(&visitor, "streamSeats", &path, Value::Null).await;
@@ -106,6 +182,7 @@ impl Script<'_, '_> {
         for _ in 0..4 {
             orders.push(self.order(&buyer, &event).await);
         }
+
         for order in &orders {
             captured(&buyer, &id(order)).await;
         }
@@ -116,7 +193,13 @@ impl Script<'_, '_> {
         self.call(&buyer, "getOrderOptions", &order, Value::Null).await;
         self.call(&buyer, "refundOrder", &order, json!({"reason": "We are ill."})).await;
         self.call(&buyer, "getOrder", &order, Value::Null).await;
-        self.call(&staff, "cancelOrder", &[("id", &id(&orders[1]))], json!({"reason": "Bought by a bot.", "block": true})).await;
+        self.call(
+            &staff,
+            "cancelOrder",
+            &[("id", &id(&orders[1]))],
+            json!({"reason": "Bought by a bot.", "block": true}),
+        )
+        .await;
         let ticket = orders[2]["tickets"][0].as_str().expect("a ticket");
         self.call(&buyer, "refundTicket", &[("id", ticket)], json!({})).await;
         self.call(&buyer, "createHold", &[("id", &event)], best).await;
@@ -125,10 +208,16 @@ impl Script<'_, '_> {
 
     /// Holds two seats and pays for them. Returns the order.
     pub async fn order(&mut self, buyer: &Client, event: &str) -> Value {
-        let hold = id(&self.call(buyer, "createHold", &[("id", event)], json!({"best": {"quantity": 2}})).await);
+        let hold = id(&self
+            .call(buyer, "createHold", &[("id", event)], json!({"best": {"quantity": 2}}))
+            .await);
         let card = json!({"payment_method": CARD_THAT_PAYS});
         let paid = self.call(buyer, "payHold", &[("id", event), ("hold", &hold)], card).await;
-        if paid["object"] == "order" { paid } else { captured(buyer, paid["order"].as_str().expect("an order")).await }
+        if paid["object"] == "order" {
+            paid
+        } else {
+            captured(buyer, paid["order"].as_str().expect("an order")).await
+        }
     }
 
     /// Tickets are shown, transferred, and scanned at an event whose doors are open.
@@ -141,13 +230,17 @@ impl Script<'_, '_> {
         let keys = self.call(&ada, "listKeys", &[], Value::Null).await;
         let now = keys["data"][0]["created_at"].as_str().expect("a moment");
         let soon = crate::tickets::scan::at_second(crate::tickets::scan::SOON);
-        let event = id(&self.event(venue, Terms { more: json!({"starts_at": soon}), ..Terms::free(SEATS) }).await);
+        let event = id(&self
+            .event(venue, Terms { more: json!({"starts_at": soon}), ..Terms::free(SEATS) })
+            .await);
         let order = self.order(&ada, &event).await;
         let ticket = order["tickets"][0].as_str().expect("a ticket");
         let path = [("id", ticket)];
-        self.call(&ada, "listTickets", &[("limit", "1"), ("expand", "event,venue")], Value::Null).await;
+        self.call(&ada, "listTickets", &[("limit", "1"), ("expand", "event,venue")], Value::Null)
+            .await;
         for ending in ["", ".svg", ".pdf"] {
-            self.call(&ada, "getTicket", &[("id", &format!("{ticket}{ending}"))], Value::Null).await;
+            self.call(&ada, "getTicket", &[("id", &format!("{ticket}{ending}"))], Value::Null)
+                .await;
         }
         self.call(&ada, "reissueTicket", &path, Value::Null).await;
         self.call(&ada, "offerTicket", &path, json!({"to": email})).await;
@@ -158,18 +251,34 @@ impl Script<'_, '_> {
         self.call(&bob, "changeEmail", &[], json!({"token": mailed})).await;
         self.call(&bob, "listOffers", &[], Value::Null).await;
         self.call(&bob, "acceptOffer", &path, Value::Null).await;
-        let shown = self.call(&bob, "getTicket", &[path[0], ("expand", "event,venue,performers")], Value::Null).await;
-        self.call(&staff, "setGate", &[("id", &event)], json!({"name": "North", "users": []})).await;
+        let shown = self
+            .call(&bob, "getTicket", &[path[0], ("expand", "event,venue,performers")], Value::Null)
+            .await;
+        self.call(&staff, "setGate", &[("id", &event)], json!({"name": "North", "users": []}))
+            .await;
         self.call(&staff, "getGate", &[("id", &event)], Value::Null).await;
         let scan = json!({"code": shown["code"], "gate": "North", "nonce": "n1", "event": event});
         self.call(&staff, "scanTicket", &[], scan).await;
         let scans = json!([
-            {"code": shown["code"], "nonce": "n2", "at": now}, {"code": "FORGED", "nonce": "n3", "direction": "out", "at": now},
+            {"code": shown["code"], "nonce": "n2", "at": now},
+            {"code": "FORGED", "nonce": "n3", "direction": "out", "at": now},
         ]);
-        self.call(&staff, "uploadScans", &[("id", &event)], json!({"gate": "South", "scans": scans})).await;
+        self.call(
+            &staff,
+            "uploadScans",
+            &[("id", &event)],
+            json!({"gate": "South", "scans": scans}),
+        )
+        .await;
         self.call(&staff, "closeGate", &[("id", &event), ("name", "North")], Value::Null).await;
         self.call(&staff, "getScanReport", &[("id", &event), ("limit", "1")], Value::Null).await;
-        self.call(&staff, "listEventTickets", &[("id", &event), ("state", "checked_in"), ("limit", "1")], Value::Null).await;
+        self.call(
+            &staff,
+            "listEventTickets",
+            &[("id", &event), ("state", "checked_in"), ("limit", "1")],
+            Value::Null,
+        )
+        .await;
     }
 }
 

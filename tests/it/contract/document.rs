@@ -1,4 +1,5 @@
-//! Checks of the OpenAPI document: it is valid, its schemas are well formed, and its examples match them.
+//! Checks of the OpenAPI document: it is valid, its schemas are well formed, and its examples match
+//! them.
 
 use std::process::Command;
 
@@ -8,7 +9,8 @@ use serde_json::{Value, json};
 
 /// The document that `boxoffice openapi` prints.
 pub fn printed() -> Value {
-    let output = Command::new(binary::boxoffice()).arg("openapi").output().expect("the program runs");
+    let output =
+        Command::new(binary::boxoffice()).arg("openapi").output().expect("the program runs");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     serde_json::from_slice(&output.stdout).expect("JSON")
 }
@@ -25,7 +27,10 @@ pub fn validator(document: &Value, schema: &Value) -> Validator {
 
 /// All errors of a value, as text.
 pub fn complaints(validator: &Validator, value: &Value) -> Vec<String> {
-    validator.iter_errors(value).map(|error| format!("{}: {error}", error.instance_path())).collect()
+    validator
+        .iter_errors(value)
+        .map(|error| format!("{}: {error}", error.instance_path()))
+        .collect()
 }
 
 #[test]

@@ -23,7 +23,8 @@ pub struct Generator<'a> {
 }
 
 impl Generator<'_> {
-    /// A value for a schema. It satisfies most but not all constraints, so the caller must validate it.
+    /// A value for a schema. It satisfies most but not all constraints, so the caller must validate
+    /// it.
     pub fn value(&mut self, name: &str, schema: &Value) -> Value {
         let schema = resolve(self.document, schema);
         if let Some(only) = schema.get("const") {
@@ -36,6 +37,7 @@ impl Generator<'_> {
             let choice = pick(&mut self.rng, choices).clone();
             return self.value(name, &choice);
         }
+
         let kind = match &schema["type"] {
             Value::Array(kinds) => pick(&mut self.rng, kinds).clone(),
             kind => kind.clone(),
@@ -45,7 +47,9 @@ impl Generator<'_> {
             Some("array") => {
                 let least = size(schema, "minItems", 0);
                 let most = size(schema, "maxItems", 3).min(3);
-                (0..least.max(self.rng.usize(..=most))).map(|_| self.value(name, &schema["items"])).collect()
+                (0..least.max(self.rng.usize(..=most)))
+                    .map(|_| self.value(name, &schema["items"]))
+                    .collect()
             }
             Some("integer") => self.number(schema).into(),
             Some("boolean") => self.rng.bool().into(),
@@ -65,16 +69,21 @@ impl Generator<'_> {
     /// An example of the document, with ids of existing objects.
     pub fn example(&mut self, example: &Value) -> Value {
         match example {
-            Value::String(text) if text.get(4..).is_some_and(|rest| rest == "0".repeat(26)) => self.id(&text[..4]).into(),
-            Value::Object(members) => {
-                members.iter().map(|(name, member)| (name.clone(), self.example(member))).collect::<Map<_, _>>().into()
+            Value::String(text) if text.get(4..).is_some_and(|rest| rest == "0".repeat(26)) => {
+                self.id(&text[..4]).into()
             }
+            Value::Object(members) => members
+                .iter()
+                .map(|(name, member)| (name.clone(), self.example(member)))
+                .collect::<Map<_, _>>()
+                .into(),
             other => other.clone(),
         }
     }
 
     fn object(&mut self, schema: &Value) -> Value {
-        let required: Vec<&str> = schema["required"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
+        let required: Vec<&str> =
+            schema["required"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
         let mut members = Map::new();
         for (name, member) in schema["properties"].as_object().into_iter().flatten() {
             if required.contains(&name.as_str()) || self.rng.bool() {
@@ -102,14 +111,22 @@ impl Generator<'_> {
         let most = size(schema, "maxLength", 80);
         let known: &[&str] = match (schema["format"].as_str(), name) {
             (Some("email"), _) | (_, "email") => return new_email("contract"),
-            (Some("date-time"), _) => &["2031-05-01T19:30:00Z", "2030-12-31T23:59:59.999+14:00", "1999-01-01T00:00:00-05:00"],
+            (Some("date-time"), _) => &[
+                "2031-05-01T19:30:00Z",
+                "2030-12-31T23:59:59.999+14:00",
+                "1999-01-01T00:00:00-05:00",
+            ],
             (Some("date"), _) => &["2031-05-01", "2000-02-29"],
             (_, "time_zone") => &["Europe/Oslo", "America/New_York", "Nowhere/Land"],
             (_, "payment_method") => &["pm_test_ok", "pm_test_declined", ""],
-            (_, "password" | "old_password") => &["correct horse battery", "a better one than that"],
+            (_, "password" | "old_password") => {
+                &["correct horse battery", "a better one than that"]
+            }
             (_, "section" | "area") => &["A", "B", "Nowhere"],
             (_, "Boxoffice-Min-Revision") => &["0:1", "1:1", "2:1", "9:1", "1:1:1"],
-            (_, "If-Match" | "If-None-Match") => &["\"1\"", "W/\"2\"", "*", "\"1\", \"2\"", "nonsense"],
+            (_, "If-Match" | "If-None-Match") => {
+                &["\"1\"", "W/\"2\"", "*", "\"1\", \"2\"", "nonsense"]
+            }
             (_, "expand") => &["venue", "performers", "event", "venue,performers,event"],
             (_, "Idempotency-Key") => &["one key", "~"],
             (_, "currency") => &["EUR", "USD", "XXX"],
@@ -117,16 +134,30 @@ impl Generator<'_> {
             (_, "seats") => &["A-1-1", "A-1-2", "Z-9-9"],
             _ => {
                 let pattern = schema["pattern"].as_str().unwrap_or_default();
-                if let Some(prefix) = pattern.strip_prefix('^').and_then(|rest| rest.get(..4)).filter(|rest| rest.ends_with('_')) {
+                if let Some(prefix) = pattern
+                    .strip_prefix('^')
+                    .and_then(|rest| rest.get(..4))
+                    .filter(|rest| rest.ends_with('_'))
+                {
                     return self.id(prefix);
                 }
-                &["Zo\u{eb} & S\u{f8}n <b>", "x", "\u{1f3ad} quartet", "An Evening of Tests", "0", "' OR 1=1 --", " padded ", "null"]
+                &[
+                    "Zo\u{eb} & S\u{f8}n <b>",
+                    "x",
+                    "\u{1f3ad} quartet",
+                    "An Evening of Tests",
+                    "0",
+                    "' OR 1=1 --",
+                    " padded ",
+                    "null",
+                ]
             }
         };
         let mut text = (*pick(&mut self.rng, known)).to_owned();
         if self.rng.u8(..12) == 0 {
             text = "m".repeat(most);
         }
+
         while text.chars().count() < least {
             text.push('x');
         }
@@ -138,7 +169,9 @@ impl Generator<'_> {
         let is_there = self.rng.u8(..8) > 0;
         match self.pool.get(prefix).filter(|ids| is_there && !ids.is_empty()) {
             Some(ids) => pick(&mut self.rng, ids).clone(),
-            None if prefix == "lay_" || prefix == "img_" => format!("{prefix}{:064x}", self.rng.u64(..)),
+            None if prefix == "lay_" || prefix == "img_" => {
+                format!("{prefix}{:064x}", self.rng.u64(..))
+            }
             None => format!("{prefix}{:026}", self.rng.u64(..)),
         }
     }
@@ -148,7 +181,8 @@ fn size(schema: &Value, name: &str, default: usize) -> usize {
     schema[name].as_u64().and_then(|size| usize::try_from(size).ok()).unwrap_or(default)
 }
 
-/// All variants of a value with one changed, removed or added member. Some may still be valid; the schema decides.
+/// All variants of a value with one changed, removed or added member. Some may still be valid; the
+/// schema decides.
 pub fn mutations(value: &Value) -> Vec<Value> {
     let mut all: Vec<Value> = replacements();
     // A list of an object's values is not that object.
@@ -171,6 +205,7 @@ pub fn mutations(value: &Value) -> Vec<Value> {
             all.push(changed);
         }
     }
+
     for place in places.iter().map(String::as_str).chain([""]) {
         let mut changed = value.clone();
         if let Some(Value::Object(members)) = changed.pointer_mut(place) {
@@ -201,11 +236,16 @@ fn replacements() -> Vec<Value> {
     ]
 }
 
-/// Collects the JSON pointers of all places below the root. Of lists, only the first element is included.
+/// Collects the JSON pointers of all places below the root. Of lists, only the first element is
+/// included.
 fn collect(value: &Value, at: &str, places: &mut Vec<String>) {
     let members: Vec<(String, &Value)> = match value {
-        Value::Object(members) => members.iter().map(|(name, member)| (name.clone(), member)).collect(),
-        Value::Array(items) => items.first().map(|item| ("0".to_owned(), item)).into_iter().collect(),
+        Value::Object(members) => {
+            members.iter().map(|(name, member)| (name.clone(), member)).collect()
+        }
+        Value::Array(items) => {
+            items.first().map(|item| ("0".to_owned(), item)).into_iter().collect()
+        }
         _ => Vec::new(),
     };
     for (name, member) in members {
@@ -218,24 +258,36 @@ fn collect(value: &Value, at: &str, places: &mut Vec<String>) {
 #[test]
 fn the_same_seed_makes_the_same_values() {
     let schema = json!({
-        "type": "object", "required": ["a", "b"],
-        "properties": {"a": {"type": "integer", "maximum": 9}, "b": {"type": "array", "items": {"type": "string"}}},
+        "type": "object",
+        "required": ["a", "b"],
+        "properties": {
+            "a": {"type": "integer", "maximum": 9},
+            "b": {"type": "array", "items": {"type": "string"}},
+        },
     });
     let none = Value::Null;
     let make = |seed| {
-        let mut generator = Generator { document: &none, rng: Rng::with_seed(seed), pool: BTreeMap::new() };
+        let mut generator =
+            Generator { document: &none, rng: Rng::with_seed(seed), pool: BTreeMap::new() };
         (0..9).map(|_| generator.value("", &schema)).collect::<Vec<_>>()
     };
     assert_eq!(make(7), make(7));
     assert_ne!(make(7), make(8));
-    assert!(make(7).iter().all(|value| value["a"].as_u64() <= Some(9) && value["b"].is_array()), "{:?}", make(7));
+    assert!(
+        make(7).iter().all(|value| value["a"].as_u64() <= Some(9) && value["b"].is_array()),
+        "{:?}",
+        make(7)
+    );
 }
 
 #[test]
 fn every_place_has_invalid_variants() {
     let all = mutations(&json!({"a": 1, "b": [{"c": "x"}, 2]}));
-    for one in [json!({"b": [{"c": "x"}, 2]}), json!({"a": "", "b": [{"c": "x"}, 2]}), json!({"a": 1, "b": [{"c": "x", "surprise": 1}, 2]})]
-    {
+    for one in [
+        json!({"b": [{"c": "x"}, 2]}),
+        json!({"a": "", "b": [{"c": "x"}, 2]}),
+        json!({"a": 1, "b": [{"c": "x", "surprise": 1}, 2]}),
+    ] {
         assert!(all.contains(&one), "{one}");
     }
 }

@@ -14,11 +14,21 @@ impl Script<'_, '_> {
         let admin = self.cluster.client(1, Role::Admin);
         self.call(&operator, "listMembers", &[], Value::Null).await;
         self.call(&operator, "getClusterStatus", &[], Value::Null).await;
-        let new = json!({"peer": "box2.example.net:7580", "http": "http://box2.example.net:7480", "ttl_s": 600});
+        let new = json!({
+            "peer": "box2.example.net:7580",
+            "http": "http://box2.example.net:7480",
+            "ttl_s": 600,
+        });
         let invited = self.call(&admin, "inviteMember", &[], new).await;
         let node = invited["node"].clone();
         let token = invited["token"].clone();
-        self.call(&visitor, "joinCluster", &[], json!({"node": node, "token": token, "level": Level::newest().0})).await;
+        self.call(
+            &visitor,
+            "joinCluster",
+            &[],
+            json!({"node": node, "token": token, "level": Level::newest().0}),
+        )
+        .await;
         let number = node.to_string();
         self.call(&admin, "removeMember", &[("id", &number)], Value::Null).await;
         self.call(&operator, "moveLeader", &[("group", "0")], json!({"node": 1})).await;

@@ -21,15 +21,25 @@ impl Script<'_, '_> {
         let aside = json!({"name": "Fans", "action": "add", "seats": [4, 5, 6]});
         self.call(&staff, "allocate", &path, aside).await;
         self.call(&staff, "listAllocations", &path, Value::Null).await;
-        for code in [json!({"code": "TENTH", "percent_bps": 1000, "uses_max": 500}), json!({"code": "FANS", "allocation": "Fans"})] {
+        for code in [
+            json!({"code": "TENTH", "percent_bps": 1000, "uses_max": 500}),
+            json!({"code": "FANS", "allocation": "Fans"}),
+        ] {
             self.call(&staff, "createPromo", &path, code).await;
         }
         self.call(&staff, "listPromos", &path, Value::Null).await;
         let code = [path[0], ("promo", "TENTH")];
         self.call(&buyer, "createHold", &path, json!({"seats": [1], "promo": "TENTH"})).await;
-        self.call(&buyer, "createHold", &path, json!({"best": {"quantity": 1}, "promo": "FANS"})).await;
+        self.call(&buyer, "createHold", &path, json!({"best": {"quantity": 1}, "promo": "FANS"}))
+            .await;
         self.call(&staff, "getPromo", &code, Value::Null).await;
-        self.call(&staff, "changePromo", &code, json!({"active": false, "uses_max": null, "tickets_max": 9})).await;
+        self.call(
+            &staff,
+            "changePromo",
+            &code,
+            json!({"active": false, "uses_max": null, "tickets_max": 9}),
+        )
+        .await;
         self.call(&staff, "getPromo", &code, Value::Null).await;
     }
 
@@ -37,21 +47,35 @@ impl Script<'_, '_> {
     pub async fn prices(&mut self, venue: &str) {
         let staff = self.coordinator.clone();
         let visitor = self.visitor.clone();
-        let tiers = json!([{"type": "tiers", "tiers": [{"places": 1, "price": 1000}, {"price": 1200}]}]);
-        let event = self.on_sale(venue, Terms { more: json!({"pricing": tiers}), ..Terms::free(SEATS).priced(1000) }).await;
+        let tiers =
+            json!([{"type": "tiers", "tiers": [{"places": 1, "price": 1000}, {"price": 1200}]}]);
+        let event = self
+            .on_sale(
+                venue,
+                Terms { more: json!({"pricing": tiers}), ..Terms::free(SEATS).priced(1000) },
+            )
+            .await;
         let path = [("id", event.as_str())];
         let buyer = self.buyer.clone();
         self.call(&buyer, "createHold", &path, json!({"seats": [1], "expect_total": 1000})).await;
         self.call(&visitor, "getPrices", &path, Value::Null).await;
-        let change = json!({"level": 0, "policy": {"type": "fixed"}, "reason": "The rest stays at this price."});
+        let change = json!({
+            "level": 0,
+            "policy": {"type": "fixed"},
+            "reason": "The rest stays at this price.",
+        });
         self.call(&staff, "changePrice", &path, change).await;
         self.call(&visitor, "listPriceChanges", &path, Value::Null).await;
-        let sales = json!([{"at": "2031-03-01T10:00:00Z", "sold": 0}, {"at": "2031-03-02T10:00:00Z", "sold": 20}]);
+        let sales = json!([
+            {"at": "2031-03-01T10:00:00Z", "sold": 0},
+            {"at": "2031-03-02T10:00:00Z", "sold": 20},
+        ]);
         self.call(&staff, "previewPrices", &path, json!({"level": 0, "sales": sales})).await;
         self.call(&visitor, "getSeats", &path, Value::Null).await;
     }
 
-    /// Guests: one becomes an account, one hands its tickets over to an existing account, and two are erased.
+    /// Guests: one becomes an account, one hands its tickets over to an existing account, and two
+    /// are erased.
     pub async fn guests(&mut self, venue: &str) {
         let visitor = self.visitor.clone();
         let event = self.on_sale(venue, Terms::free(SEATS)).await;
@@ -61,11 +85,18 @@ impl Script<'_, '_> {
         let (email, owner) = self.account("owner").await;
         let link = self.guest(&event, &email).await;
         self.call(&owner, "handOverGuest", &[], json!({"token": link})).await;
+
         // A guest without tickets gets a link by logging out everywhere.
         let cluster = self.cluster;
         let email = new_email("lea");
         let _ = people::guest(&visitor, &email).await.delete("/session?all=true").await.expect(204);
-        self.call(&visitor, "eraseGuestByLink", &[], json!({"token": people::link(cluster, &email, "guest").await})).await;
+        self.call(
+            &visitor,
+            "eraseGuestByLink",
+            &[],
+            json!({"token": people::link(cluster, &email, "guest").await}),
+        )
+        .await;
         let idle = self.call(&visitor, "openGuest", &[], json!({"email": new_email("ida")})).await;
         let admin = cluster.client(1, Role::Admin);
         self.call(&admin, "eraseGuest", &[("id", &id(&idle["user"]))], Value::Null).await;
@@ -78,7 +109,10 @@ impl Script<'_, '_> {
         let guest = as_person(&visitor, &session);
         self.order(&guest, event).await;
         let cluster = self.cluster;
-        shop::eventually("the e-mail with the link", TIMEOUT, async || token(&cluster.email_to(email).await.ok()?, "guest")).await
+        shop::eventually("the e-mail with the link", TIMEOUT, async || {
+            token(&cluster.email_to(email).await.ok()?, "guest")
+        })
+        .await
     }
 
     /// The queue of an event: somebody joins, enters, and holds a seat.
@@ -88,7 +122,12 @@ impl Script<'_, '_> {
         let buyer = self.buyer.clone();
         let event = self.on_sale(venue, Terms::free(SEATS)).await;
         let path = [("id", event.as_str())];
-        let terms = json!({"closes_at": "2031-04-01T09:50:00Z", "identities": ["mail", "partner"], "active_max": 100, "rate_max": 10});
+        let terms = json!({
+            "closes_at": "2031-04-01T09:50:00Z",
+            "identities": ["mail", "partner"],
+            "active_max": 100,
+            "rate_max": 10,
+        });
         self.call(&staff, "createQueue", &path, terms).await;
         let status = self.call(&staff, "getQueueStatus", &path, Value::Null).await;
         let proof = queue::proof(status["partner_key"].as_str().expect("a key"), "fan 17");
@@ -102,13 +141,32 @@ impl Script<'_, '_> {
         for step in ["pauseQueue", "resumeQueue", "drainQueue"] {
             self.call(&staff, step, &path, reason.clone()).await;
         }
-        self.call(&staff, "bypassQueue", &path, json!({"email": new_email("ida"), "reason": "Needs an assistant."})).await;
+        self.call(
+            &staff,
+            "bypassQueue",
+            &path,
+            json!({"email": new_email("ida"), "reason": "Needs an assistant."}),
+        )
+        .await;
         let session = self.call(&buyer, "enterQueue", &pass, Value::Null).await;
         let session = [path[0], ("Boxoffice-Pass", session["pass"].as_str().expect("a pass"))];
         self.call(&buyer, "createHold", &session, json!({"best": {"quantity": 1}})).await;
         let inside = self.call(&staff, "listQueueInside", &path, Value::Null).await;
-        self.call(&staff, "voidQueuePlaces", &path, json!({"people": [inside["data"][0]["person"]], "reason": "A bot."})).await;
-        for seen in ["getQueue", "getQueueDraw", "listQueueEntries", "getWaitingPage", "getPlainWaitingPage", "joinOnWaitingPage"] {
+        self.call(
+            &staff,
+            "voidQueuePlaces",
+            &path,
+            json!({"people": [inside["data"][0]["person"]], "reason": "A bot."}),
+        )
+        .await;
+        for seen in [
+            "getQueue",
+            "getQueueDraw",
+            "listQueueEntries",
+            "getWaitingPage",
+            "getPlainWaitingPage",
+            "joinOnWaitingPage",
+        ] {
             self.call(&visitor, seen, &path, Value::Null).await;
         }
         self.call(&staff, "removeQueue", &path, Value::Null).await;
@@ -125,8 +183,10 @@ impl Script<'_, '_> {
         self.call(&fan, "joinWaitlist", &path, json!({"quantity": 2})).await;
         let tout = self.cluster.new_token(Role::Customer);
         let staff = self.cluster.client(1, Role::Coordinator);
-        self.call(&fan.with_token(&tout.token), "joinWaitlist", &path, json!({"quantity": 1})).await;
-        self.call(&staff, "removeWaitingBuyer", &[path[0], ("user", &tout.user)], Value::Null).await;
+        self.call(&fan.with_token(&tout.token), "joinWaitlist", &path, json!({"quantity": 1}))
+            .await;
+        self.call(&staff, "removeWaitingBuyer", &[path[0], ("user", &tout.user)], Value::Null)
+            .await;
         self.call(&buyer, "releaseHold", &[path[0], ("hold", &hold)], Value::Null).await;
         self.call(&fan, "getWaitlistEntry", &path, Value::Null).await;
         self.call(&fan, "listWaitlists", &[], Value::Null).await;

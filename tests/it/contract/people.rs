@@ -1,8 +1,11 @@
-//! The scripted calls of accounts: the first admin, registration, sessions, API keys, roles; and of a node's status.
+//! The scripted calls of accounts: the first admin, registration, sessions, API keys, roles; and of
+//! a node's status.
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::http::{Client, TIMEOUT};
-use boxoffice_tests::people::{PASSWORD, as_person, first_admin_token, link, new_email, token, totp_code, with_role};
+use boxoffice_tests::people::{
+    PASSWORD, as_person, first_admin_token, link, new_email, token, totp_code, with_role,
+};
 use boxoffice_tests::shop::{self, id};
 use serde_json::{Value, json};
 
@@ -15,7 +18,16 @@ impl Script<'_, '_> {
     pub async fn nodes(&mut self) {
         let visitor = self.visitor.clone();
         let operator = self.cluster.client(1, Role::Operator);
-        for id in ["getDocs", "getOpenApi", "getJwks", "getTicketKeys", "getHealth", "getReadiness", "getReadReadiness", "getClaim"] {
+        for id in [
+            "getDocs",
+            "getOpenApi",
+            "getJwks",
+            "getTicketKeys",
+            "getHealth",
+            "getReadiness",
+            "getReadReadiness",
+            "getClaim",
+        ] {
             self.call(&visitor, id, &[], Value::Null).await;
         }
         self.call(&visitor, "getProblem", &[("code", "not_found")], Value::Null).await;
@@ -26,10 +38,22 @@ impl Script<'_, '_> {
         self.call(&operator, "getDigest", &[("group", "0")], Value::Null).await;
         let asked = self.call(&operator, "requestBackup", &[], Value::Null).await;
         self.call(&operator, "getBackups", &[], Value::Null).await;
-        self.call(&operator, "getBackup", &[("id", asked["id"].as_str().expect("an id"))], Value::Null).await;
+        self.call(
+            &operator,
+            "getBackup",
+            &[("id", asked["id"].as_str().expect("an id"))],
+            Value::Null,
+        )
+        .await;
         for group in ["0", "1"] {
             self.call(&operator, "checkGroup", &[("group", group)], Value::Null).await;
-            self.call(&operator, "getLog", &[("group", group), ("from", "1"), ("limit", "5")], Value::Null).await;
+            self.call(
+                &operator,
+                "getLog",
+                &[("group", group), ("from", "1"), ("limit", "5")],
+                Value::Null,
+            )
+            .await;
         }
         self.call(&operator, "listLedgerPayments", &[("limit", "1")], Value::Null).await;
         self.call(&operator, "listProviderPayments", &[], Value::Null).await;
@@ -41,12 +65,21 @@ impl Script<'_, '_> {
         let cluster = self.cluster;
         let timeout = TIMEOUT;
         let claim = first_admin_token(cluster);
-        let root = json!({"token": claim, "email": new_email("root"), "name": "Root", "password": PASSWORD});
+        let root = json!({
+            "token": claim,
+            "email": new_email("root"),
+            "name": "Root",
+            "password": PASSWORD,
+        });
         self.call(&visitor, "claimCluster", &[], root).await;
         let (email, ada) = self.account("ada").await;
         self.call(&ada, "getUser", &[], Value::Null).await;
         self.sessions(&email, &ada).await;
-        let key = json!({"name": "Shop", "scopes": ["book", "tickets"], "expires_at": "2031-01-01T00:00:00Z"});
+        let key = json!({
+            "name": "Shop",
+            "scopes": ["book", "tickets"],
+            "expires_at": "2031-01-01T00:00:00Z",
+        });
         let key = self.call(&ada, "createKey", &[], key).await;
         self.call(&ada, "listKeys", &[], Value::Null).await;
         self.call(&ada, "revokeKey", &[("id", &id(&key))], Value::Null).await;
@@ -54,16 +87,34 @@ impl Script<'_, '_> {
         let session = self.call(&ada, "changePassword", &[], change).await;
         let ada = as_person(&self.visitor, &session);
         let next = new_email("ada-moved");
-        self.call(&ada, "requestEmailChange", &[], json!({"email": next, "password": OTHER_PASSWORD})).await;
+        self.call(
+            &ada,
+            "requestEmailChange",
+            &[],
+            json!({"email": next, "password": OTHER_PASSWORD}),
+        )
+        .await;
         let mailed = link(self.cluster, &next, "email").await;
         let account = self.call(&ada, "changeEmail", &[], json!({"token": mailed})).await;
         self.call(&visitor, "requestPasswordReset", &[], json!({"email": next})).await;
-        let mailed = shop::eventually("the link to reset", timeout, async || token(&cluster.email_to(&next).await.ok()?, "reset")).await;
-        self.call(&visitor, "resetPassword", &[], json!({"token": mailed, "password": PASSWORD})).await;
-        let session = self.call(&visitor, "logIn", &[], json!({"email": next, "password": PASSWORD})).await;
-        self.call(&as_person(&self.visitor, &session), "logOut", &[("all", "true")], Value::Null).await;
+        let mailed = shop::eventually("the link to reset", timeout, async || {
+            token(&cluster.email_to(&next).await.ok()?, "reset")
+        })
+        .await;
+        self.call(&visitor, "resetPassword", &[], json!({"token": mailed, "password": PASSWORD}))
+            .await;
+        let session =
+            self.call(&visitor, "logIn", &[], json!({"email": next, "password": PASSWORD})).await;
+        self.call(&as_person(&self.visitor, &session), "logOut", &[("all", "true")], Value::Null)
+            .await;
         let mailed = link(self.cluster, &email, "undo").await;
-        self.call(&visitor, "undoEmailChange", &[], json!({"token": mailed, "password": OTHER_PASSWORD})).await;
+        self.call(
+            &visitor,
+            "undoEmailChange",
+            &[],
+            json!({"token": mailed, "password": OTHER_PASSWORD}),
+        )
+        .await;
         let admin = self.cluster.client(1, Role::Admin);
         self.call(&admin, "setRole", &[("id", &id(&account))], json!({"role": "gate"})).await;
         let (seller, person) = with_role(cluster, 1, "seller").await;
@@ -82,8 +133,21 @@ impl Script<'_, '_> {
 
     async fn sessions(&mut self, email: &str, person: &Client) {
         let visitor = self.visitor.clone();
-        let other = self.call(&visitor, "logIn", &[], json!({"email": email, "password": PASSWORD, "refresh": true})).await;
-        self.call(&visitor, "refreshSession", &[], json!({"refresh_token": other["refresh_token"]})).await;
+        let other = self
+            .call(
+                &visitor,
+                "logIn",
+                &[],
+                json!({"email": email, "password": PASSWORD, "refresh": true}),
+            )
+            .await;
+        self.call(
+            &visitor,
+            "refreshSession",
+            &[],
+            json!({"refresh_token": other["refresh_token"]}),
+        )
+        .await;
         self.call(person, "listSessions", &[], Value::Null).await;
         self.call(person, "endSession", &[("id", &id(&other))], Value::Null).await;
     }
@@ -92,8 +156,15 @@ impl Script<'_, '_> {
     pub async fn account(&mut self, name: &str) -> (String, Client) {
         let visitor = self.visitor.clone();
         let email = new_email(name);
-        self.call(&visitor, "register", &[], json!({"email": email, "name": name, "password": PASSWORD})).await;
-        let session = self.call(&visitor, "logIn", &[], json!({"email": email, "password": PASSWORD})).await;
+        self.call(
+            &visitor,
+            "register",
+            &[],
+            json!({"email": email, "name": name, "password": PASSWORD}),
+        )
+        .await;
+        let session =
+            self.call(&visitor, "logIn", &[], json!({"email": email, "password": PASSWORD})).await;
         (email, as_person(&visitor, &session))
     }
 }

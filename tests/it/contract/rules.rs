@@ -14,7 +14,8 @@ use super::document::{complaints, validator};
 pub struct Rules {
     /// The original document.
     pub document: Value,
-    /// The document with `additionalProperties: false` in every schema of a response, so that undocumented fields are errors.
+    /// The document with `additionalProperties: false` in every schema of a response, so that
+    /// undocumented fields are errors.
     closed: Value,
     pub operations: Vec<Operation>,
     /// All validators so far, by the text of their schema.
@@ -70,7 +71,9 @@ impl ActualResponse {
     }
 
     fn kind(&self) -> &str {
-        self.headers.get("content-type").map_or("", |kind| kind.split(';').next().unwrap_or_default().trim())
+        self.headers
+            .get("content-type")
+            .map_or("", |kind| kind.split(';').next().unwrap_or_default().trim())
     }
 }
 
@@ -90,46 +93,72 @@ impl Rules {
 
     /// The operation with this id.
     pub fn operation(&self, id: &str) -> &Operation {
-        self.operations.iter().find(|operation| operation.id == id).unwrap_or_else(|| panic!("no operation {id}"))
+        self.operations
+            .iter()
+            .find(|operation| operation.id == id)
+            .unwrap_or_else(|| panic!("no operation {id}"))
     }
 
     /// The methods of a path.
     pub fn methods(&self, path: &str) -> Vec<&str> {
-        self.operations.iter().filter(|operation| operation.path == path).map(|operation| operation.method.as_str()).collect()
+        self.operations
+            .iter()
+            .filter(|operation| operation.path == path)
+            .map(|operation| operation.method.as_str())
+            .collect()
     }
 
     /// Whether the document allows this body.
     pub fn allows_body(&self, operation: &Operation, body: &Value) -> bool {
-        operation.body.as_ref().is_none_or(|schema| self.validator(&self.document, "asked", schema).is_valid(body))
+        operation
+            .body
+            .as_ref()
+            .is_none_or(|schema| self.validator(&self.document, "asked", schema).is_valid(body))
     }
 
     /// Whether the document allows this text for a parameter.
     pub fn allows_text(&self, parameter: &Value, text: &str) -> bool {
         let schema = &parameter["schema"];
-        let number = if schema["type"] == "integer" { serde_json::from_str::<u64>(text).ok() } else { None };
-        self.validator(&self.document, "asked", schema).is_valid(&number.map_or_else(|| text.into(), Value::from))
+        let number =
+            if schema["type"] == "integer" { serde_json::from_str::<u64>(text).ok() } else { None };
+        self.validator(&self.document, "asked", schema)
+            .is_valid(&number.map_or_else(|| text.into(), Value::from))
     }
 
     fn validator(&self, document: &Value, which: &str, schema: &Value) -> Rc<Validator> {
         let mut known = self.validators.borrow_mut();
-        Rc::clone(known.entry(format!("{which}: {schema}")).or_insert_with(|| Rc::new(validator(document, schema))))
+        Rc::clone(
+            known
+                .entry(format!("{which}: {schema}"))
+                .or_insert_with(|| Rc::new(validator(document, schema))),
+        )
     }
 
-    /// All differences between a response and the document. Server errors count even if they are documented, except 503 and 504 for a
-    /// request that waits for a later revision (`waits`).
-    pub fn judge(&self, operation: &Operation, actual: &ActualResponse, waits: bool) -> Vec<String> {
+    /// All differences between a response and the document. Server errors count even if they are
+    /// documented, except 503 and 504 for a request that waits for a later revision (`waits`).
+    pub fn judge(
+        &self,
+        operation: &Operation,
+        actual: &ActualResponse,
+        waits: bool,
+    ) -> Vec<String> {
         let mut wrong = Vec::new();
         if actual.status >= 500 && !(waits && matches!(actual.status, 503 | 504)) {
             wrong.push("a server's error".to_owned());
         }
+
         let Some(response) = operation.responses.get(&actual.status) else {
             wrong.push("this status is not documented".to_owned());
             return wrong;
         };
         for (name, header) in &response.headers {
             match actual.headers.get(&name.to_lowercase()) {
-                None if header["required"] == true => wrong.push(format!("the header {name} is missing")),
-                Some(value) if header["schema"]["type"] == "integer" && value.parse::<u64>().is_err() => {
+                None if header["required"] == true => {
+                    wrong.push(format!("the header {name} is missing"))
+                }
+                Some(value)
+                    if header["schema"]["type"] == "integer" && value.parse::<u64>().is_err() =>
+                {
                     wrong.push(format!("the header {name} is no number: {value}"));
                 }
                 _ => {}
@@ -147,6 +176,7 @@ impl Rules {
             }
             return;
         }
+
         let Some(schema) = response.content.get(actual.kind()) else {
             wrong.push(format!("the media type {:?} is not documented", actual.kind()));
             return;
@@ -155,7 +185,9 @@ impl Rules {
             return;
         }
         match serde_json::from_slice(body) {
-            Ok(value) => wrong.extend(complaints(&self.validator(&self.closed, "answered", schema), &value)),
+            Ok(value) => {
+                wrong.extend(complaints(&self.validator(&self.closed, "answered", schema), &value))
+            }
             Err(error) => wrong.push(format!("not JSON: {error}")),
         }
     }
@@ -168,7 +200,11 @@ impl Operation {
     }
 
     fn new(document: &Value, path: &str, method: &str, spec: &Value) -> Self {
-        let role = spec["security"].as_array().into_iter().flatten().find_map(|way| way["bearer"][0].as_str());
+        let role = spec["security"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .find_map(|way| way["bearer"][0].as_str());
         let responses = spec["responses"].as_object().into_iter().flatten();
         let list = spec["parameters"].as_array().into_iter().flatten();
         Self {
@@ -180,7 +216,12 @@ impl Operation {
             body: spec["requestBody"]["content"]["application/json"].get("schema").cloned(),
             example: spec["requestBody"]["content"]["application/json"]["example"].clone(),
             responses: responses
-                .map(|(status, response)| (status.parse().expect("a status"), Response::new(document, resolve(document, response))))
+                .map(|(status, response)| {
+                    (
+                        status.parse().expect("a status"),
+                        Response::new(document, resolve(document, response)),
+                    )
+                })
                 .collect(),
         }
     }
@@ -192,7 +233,9 @@ impl Operation {
 
     /// A header parameter of the operation.
     pub fn header(&self, name: &str) -> Option<&Value> {
-        self.parameters.iter().find(|parameter| parameter["in"] == "header" && parameter["name"] == name)
+        self.parameters
+            .iter()
+            .find(|parameter| parameter["in"] == "header" && parameter["name"] == name)
     }
 }
 
@@ -201,7 +244,9 @@ impl Response {
         let headers = spec["headers"].as_object().into_iter().flatten();
         let content = spec["content"].as_object().into_iter().flatten();
         Self {
-            headers: headers.map(|(name, header)| (name.clone(), resolve(document, header).clone())).collect(),
+            headers: headers
+                .map(|(name, header)| (name.clone(), resolve(document, header).clone()))
+                .collect(),
             content: content
                 .map(|(kind, content)| {
                     let mut schema = content["schema"].clone();
@@ -216,7 +261,9 @@ impl Response {
 /// Resolves a reference within the document.
 pub fn resolve<'a>(document: &'a Value, value: &'a Value) -> &'a Value {
     match value["$ref"].as_str() {
-        Some(target) => document.pointer(target.trim_start_matches('#')).unwrap_or_else(|| panic!("{target} leads nowhere")),
+        Some(target) => document
+            .pointer(target.trim_start_matches('#'))
+            .unwrap_or_else(|| panic!("{target} leads nowhere")),
         None => value,
     }
 }
@@ -225,7 +272,9 @@ pub fn resolve<'a>(document: &'a Value, value: &'a Value) -> &'a Value {
 fn close(schema: &mut Value) {
     match schema {
         Value::Object(object) => {
-            if object.get("properties").is_some_and(Value::is_object) && !object.contains_key("additionalProperties") {
+            if object.get("properties").is_some_and(Value::is_object)
+                && !object.contains_key("additionalProperties")
+            {
                 object.insert("additionalProperties".into(), json!(false));
             }
             object.values_mut().for_each(close);
@@ -239,8 +288,16 @@ mod tests {
     use super::*;
 
     fn response(status: u16, headers: &[(&str, &str)], body: &Value) -> ActualResponse {
-        let always = [("x-request-id", "r"), ("boxoffice-revision", "1:1"), ("content-type", "application/json")];
-        let headers = always.iter().chain(headers).map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
+        let always = [
+            ("x-request-id", "r"),
+            ("boxoffice-revision", "1:1"),
+            ("content-type", "application/json"),
+        ];
+        let headers = always
+            .iter()
+            .chain(headers)
+            .map(|(name, value)| ((*name).to_owned(), (*value).to_owned()))
+            .collect();
         ActualResponse { status, headers, body: Some(body.to_string().into_bytes()) }
     }
 
@@ -252,6 +309,7 @@ mod tests {
         let right = json!({"object": "signing_key", "epoch": 3});
         let none: [&str; 0] = [];
         assert_eq!(rules.judge(key, &response(200, &[], &right), false), none);
+
         let wrong = |response: ActualResponse, word: &str| {
             let found = rules.judge(key, &response, false).join("; ");
             assert!(found.contains(word), "{word:?} is not in {found:?}");
@@ -259,19 +317,31 @@ mod tests {
         wrong(response(200, &[], &json!({"object": "signing_key"})), "epoch");
         wrong(response(200, &[], &json!({"object": "signing_key", "epoch": "3"})), "epoch");
         wrong(response(200, &[], &json!({"object": "key", "epoch": 3})), "signing_key");
-        wrong(response(200, &[], &json!({"object": "signing_key", "epoch": 3, "secret": "s"})), "secret");
+        wrong(
+            response(200, &[], &json!({"object": "signing_key", "epoch": 3, "secret": "s"})),
+            "secret",
+        );
         wrong(response(201, &[], &right), "status");
         wrong(response(418, &[], &right), "status");
         wrong(response(200, &[("content-type", "text/html")], &right), "media type");
-        wrong(ActualResponse { body: Some(b"{".to_vec()), ..response(200, &[], &right) }, "not JSON");
+        wrong(
+            ActualResponse { body: Some(b"{".to_vec()), ..response(200, &[], &right) },
+            "not JSON",
+        );
         let mut bare = response(200, &[], &right);
         bare.headers.remove("boxoffice-revision");
         wrong(bare, "Boxoffice-Revision is missing");
         let problem = |code: &str, status: u16| {
             let text = "application/problem+json";
             let body = json!({
-                "type": format!("/problem/{code}"), "title": "Not allowed for your role", "status": status, "detail": "d",
-                "instance": "/", "code": code, "request_id": "r", "retryable": false,
+                "type": format!("/problem/{code}"),
+                "title": "Not allowed for your role",
+                "status": status,
+                "detail": "d",
+                "instance": "/",
+                "code": code,
+                "request_id": "r",
+                "retryable": false,
             });
             response(status, &[("content-type", text), ("www-authenticate", "Bearer")], &body)
         };
@@ -280,8 +350,18 @@ mod tests {
         wrong(problem("internal", 500), "server's error");
         wrong(problem("overloaded", 503), "server's error");
         let release = rules.operation("releaseHold");
-        assert_eq!(rules.judge(release, &ActualResponse { body: Some(Vec::new()), ..response(204, &[], &right) }, false), none);
-        assert!(!rules.judge(release, &response(204, &[], &right), false).is_empty(), "a body after 204");
+        assert_eq!(
+            rules.judge(
+                release,
+                &ActualResponse { body: Some(Vec::new()), ..response(204, &[], &right) },
+                false
+            ),
+            none
+        );
+        assert!(
+            !rules.judge(release, &response(204, &[], &right), false).is_empty(),
+            "a body after 204"
+        );
     }
 
     #[test]
@@ -289,7 +369,13 @@ mod tests {
         let rules = Rules::new(super::super::document::printed());
         let role = rules.operation("setRole");
         assert!(rules.allows_body(role, &json!({"role": "gate"})));
-        for body in [json!({}), json!({"role": "king"}), json!({"role": 1}), json!({"role": "gate", "more": 1}), json!([])] {
+        for body in [
+            json!({}),
+            json!({"role": "king"}),
+            json!({"role": 1}),
+            json!({"role": "gate", "more": 1}),
+            json!([]),
+        ] {
             assert!(!rules.allows_body(role, &body), "{body}");
         }
         assert_eq!((role.role, role.needs_key()), (Some(Role::Admin), true));

@@ -26,13 +26,21 @@ const NEVER_DONE: [(&str, &str); 7] = [
     ("bootstrapCluster", "it succeeds once, when the cluster of this test is started"),
     ("drainMember", "the last node that decides has to stay; `members` drains one of several"),
     ("undrainMember", "as `drainMember`"),
-    ("enterQueueBeacon", "the value of a beacon counts only a minute after early joining was closed"),
-    ("openSale", "the cluster opens sales by itself, so that there is none to be opened a moment after its event is published"),
+    (
+        "enterQueueBeacon",
+        "the value of a beacon counts only a minute after early joining was closed",
+    ),
+    (
+        "openSale",
+        "the cluster opens sales by itself, so that there is none to be opened a moment after its \
+         event is published",
+    ),
     ("receivePaymentEvent", "only the provider can sign; its messages are taken in `payments`"),
 ];
 
 /// Operations that affect others. They are tested last.
-const LAST: [&str; 6] = ["closeSale", "cancelEvent", "archiveEvent", "setRole", "logOut", "rotateSigningKey"];
+const LAST: [&str; 6] =
+    ["closeSale", "cancelEvent", "archiveEvent", "setRole", "logOut", "rotateSigningKey"];
 
 /// The minimum number of requests. With fewer, a part of the test did not run.
 const REQUESTS_MIN: usize = 5000;
@@ -51,7 +59,8 @@ async fn a_node_that_holds_only_the_catalog_responds_as_documented() {
 async fn check_node_1(options: Options) {
     let _permit = permit(Load::Heavy);
     let since = Instant::now();
-    let seed = std::env::var("CONTRACT_SEED").ok().and_then(|text| text.parse().ok()).unwrap_or(SEED);
+    let seed =
+        std::env::var("CONTRACT_SEED").ok().and_then(|text| text.parse().ok()).unwrap_or(SEED);
     let cluster = Cluster::start(options).expect("the cluster starts");
     let rules = Rules::new(served(&cluster).await);
     let mut checker = Checker::new(&rules);
@@ -74,7 +83,8 @@ async fn check_node_1(options: Options) {
     stops.part("nodes that come and go", script.members()).await;
     let Script { visitor, buyer, coordinator, pool, .. } = script;
 
-    let others = [Role::Guest, Role::Gate, Role::Operator, Role::Admin].map(|role| (role, cluster.client(1, role)));
+    let others = [Role::Guest, Role::Gate, Role::Operator, Role::Admin]
+        .map(|role| (role, cluster.client(1, role)));
     let mut callers = vec![(Role::Customer, buyer), (Role::Coordinator, coordinator)];
     callers.extend(others);
     callers.sort_by_key(|(role, _)| *role);
@@ -82,10 +92,13 @@ async fn check_node_1(options: Options) {
     let mut probes = Probes { checker: &mut checker, generator, visitor, callers };
     let mut operations: Vec<&Operation> = rules.operations.iter().collect();
     operations.sort_by_key(|operation| LAST.iter().position(|last| operation.id == *last));
-    // Only the campaign has time for all operations. But with shards, nothing keeps a random request from taking away the node that this
-    // test talks to. So the single node gets those two operations.
+    // Only the campaign has time for all operations. But with shards, nothing keeps a random
+    // request from taking away the node that this test talks to. So the single node gets those two
+    // operations.
     let is_campaign = cluster.size() > 1;
-    operations.retain(|operation| is_campaign != ["removeMember", "drainMember"].contains(&operation.id.as_str()));
+    operations.retain(|operation| {
+        is_campaign != ["removeMember", "drainMember"].contains(&operation.id.as_str())
+    });
     for operation in operations {
         if operation.id == "rotateSigningKey" {
             // A rotation ends the callers' tokens, but not that of a session.
@@ -98,14 +111,24 @@ async fn check_node_1(options: Options) {
     println!("seed {seed}: {} requests in {:.1} s", checker.sent, since.elapsed().as_secs_f64());
     let mut complaints = checker.complaints();
     complaints.extend(stops.0);
-    assert!(complaints.is_empty(), "seed {seed}, {} kinds of failures:\n{}", complaints.len(), complaints.join("\n"));
+    assert!(
+        complaints.is_empty(),
+        "seed {seed}, {} kinds of failures:\n{}",
+        complaints.len(),
+        complaints.join("\n")
+    );
     if !is_campaign {
         return;
     }
     let missing = |operation: &&Operation| !checker.done.contains(&operation.id);
-    let never: Vec<&str> = rules.operations.iter().filter(missing).map(|operation| operation.id.as_str()).collect();
-    let unexpected: Vec<&&str> = never.iter().filter(|id| NEVER_DONE.iter().all(|(known, _)| known != *id)).collect();
-    assert!(unexpected.is_empty(), "operations that never responded that all is well: {unexpected:?}");
+    let never: Vec<&str> =
+        rules.operations.iter().filter(missing).map(|operation| operation.id.as_str()).collect();
+    let unexpected: Vec<&&str> =
+        never.iter().filter(|id| NEVER_DONE.iter().all(|(known, _)| known != *id)).collect();
+    assert!(
+        unexpected.is_empty(),
+        "operations that never responded that all is well: {unexpected:?}"
+    );
     assert!(never.contains(&"receivePaymentEvent"), "who can sign?");
     assert!(checker.sent > REQUESTS_MIN, "{} requests only", checker.sent);
 }
@@ -146,8 +169,14 @@ async fn a_wrong_document_is_found() {
         let operation = rules.operation(id);
         checker.send_checked(&visitor, operation, &Ask::new(operation)).await;
     }
+
     let operation = rules.operation("getUser");
     checker.expect(&visitor, operation, &Ask::new(operation), 403, "forbidden").await;
     let complaints = checker.complaints();
-    assert!(complaints.len() == 2 && complaints[0].contains("claimed") && complaints[1].contains("should be 403"), "{complaints:?}");
+    assert!(
+        complaints.len() == 2
+            && complaints[0].contains("claimed")
+            && complaints[1].contains("should be 403"),
+        "{complaints:?}"
+    );
 }

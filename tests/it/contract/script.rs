@@ -1,5 +1,5 @@
-//! The scripted part of the run: every operation is used as intended at least once and must succeed. The ids in the responses are kept for
-//! the random part.
+//! The scripted part of the run: every operation is used as intended at least once and must
+//! succeed. The ids in the responses are kept for the random part.
 
 use std::collections::BTreeMap;
 
@@ -41,11 +41,18 @@ impl<'t, 'r> Script<'t, 'r> {
         }
     }
 
-    /// Calls an operation. The document determines the place of each parameter. A null body is not sent.
+    /// Calls an operation. The document determines the place of each parameter. A null body is not
+    /// sent.
     ///
     /// # Panics
     /// When the response is not a success.
-    pub async fn call(&mut self, who: &Client, id: &str, parameters: &[(&str, &str)], body: Value) -> Value {
+    pub async fn call(
+        &mut self,
+        who: &Client,
+        id: &str,
+        parameters: &[(&str, &str)],
+        body: Value,
+    ) -> Value {
         let operation = self.checker.rules.operation(id);
         let mut ask = Ask::new(operation);
         for (name, text) in parameters {
@@ -65,14 +72,17 @@ impl<'t, 'r> Script<'t, 'r> {
             ];
             ask.headers.extend(handshake.map(|(name, value)| (name.to_owned(), value.to_owned())));
         }
-        let response = self.checker.send_checked(who, operation, &ask).await.expect("well-formed HTTP");
+
+        let response =
+            self.checker.send_checked(who, operation, &ask).await.expect("well-formed HTTP");
         let json = response.json();
         assert!(response.is_success(), "{id}: {} {json}", response.status);
         self.keep(&json);
         self.tag = response.headers.get("etag").cloned().unwrap_or_default();
         if let Some(parameter) = operation.header("If-None-Match") {
             ask.put(parameter, &self.tag);
-            let again = self.checker.send_checked(who, operation, &ask).await.expect("well-formed HTTP");
+            let again =
+                self.checker.send_checked(who, operation, &ask).await.expect("well-formed HTTP");
             assert!(matches!(again.status, 200 | 304), "{id}: {}", again.status);
         }
         json

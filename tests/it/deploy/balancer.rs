@@ -27,7 +27,10 @@ pub struct Balancer {
 pub fn is_installed(program: &str) -> bool {
     let is_there = requirements::has_program(program);
     if !is_there {
-        requirements::skip(program, &format!("install {program}, and add its folder (/usr/sbin) to PATH"));
+        requirements::skip(
+            program,
+            &format!("install {program}, and add its folder (/usr/sbin) to PATH"),
+        );
     }
     is_there
 }
@@ -41,32 +44,63 @@ impl Balancer {
         let [http, https] = [0, 1].map(|index| format!("127.0.0.1:{}", ports[index]));
         let issuer = Folder::at(folder.path(), "balancer");
         issuer.make_ca(Validity::days(2), Existing::Keep).expect("a CA");
-        issuer.make_node(1, &["127.0.0.1".into()], Validity::days(2), Existing::Keep).expect("a certificate");
+        issuer
+            .make_node(1, &["127.0.0.1".into()], Validity::days(2), Existing::Keep)
+            .expect("a certificate");
         let own = issuer.node(1).own;
         let certificate = format!("{dir}/tickets.pem");
-        fs::write(&certificate, [own.certificate, own.key].map(|file| fs::read(file).expect("a file")).concat()).expect("a file");
+        fs::write(
+            &certificate,
+            [own.certificate, own.key].map(|file| fs::read(file).expect("a file")).concat(),
+        )
+        .expect("a file");
         let has_ipv6 = TcpListener::bind("[::1]:0").is_ok();
+
         // Without IPv6, a second IPv4 address takes its place.
-        let [http6, https6] = [0, 1].map(|index| format!("{}:{}", if has_ipv6 { "[::1]" } else { "127.0.0.2" }, ports[index]));
+        let [http6, https6] = [0, 1].map(|index| {
+            format!("{}:{}", if has_ipv6 { "[::1]" } else { "127.0.0.2" }, ports[index])
+        });
         let mut command = Command::new(program);
         if program == "haproxy" {
-            let site = replace(&shipped("ops/haproxy.cfg"), ":80,[::]:80", &format!("{http},{http6}"));
-            fs::write(format!("{dir}/haproxy.cfg"), replace(&site, ":443,[::]:443", &format!("{https},{https6}"))).expect("a file");
-            command.args(["-db", "-f", &format!("{dir}/haproxy.cfg")]).env("CERTIFICATE", &certificate).env("UNPRIVILEGED", "1");
+            let site =
+                replace(&shipped("ops/haproxy.cfg"), ":80,[::]:80", &format!("{http},{http6}"));
+            fs::write(
+                format!("{dir}/haproxy.cfg"),
+                replace(&site, ":443,[::]:443", &format!("{https},{https6}")),
+            )
+            .expect("a file");
+            command
+                .args(["-db", "-f", &format!("{dir}/haproxy.cfg")])
+                .env("CERTIFICATE", &certificate)
+                .env("UNPRIVILEGED", "1");
             command.envs(["NODE1", "NODE2", "NODE3"].into_iter().zip(nodes));
         } else {
-            let mut site = replace(&shipped("ops/nginx.conf"), "listen 80", &format!("listen {http}"));
+            let mut site =
+                replace(&shipped("ops/nginx.conf"), "listen 80", &format!("listen {http}"));
             site = replace(&site, "listen 443", &format!("listen {https}"));
             site = replace(&replace(&site, "[::]:80", &http6), "[::]:443", &https6);
             for path in ["/etc/nginx", "/var/lib/nginx", "/run"] {
                 site = replace(&site, path, &dir);
             }
-            site = replace(&replace(&site, "/var/log/nginx/error.log", "stderr"), "user www-data", "daemon off; user root");
-            site = (1..).zip(nodes).fold(site, |site, (number, node)| replace(&site, &format!("10.0.0.{number}:7480"), node));
-            let paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map(|kind| format!("{kind}_temp_path {dir}/{kind};")).concat();
-            fs::write(format!("{dir}/nginx.conf"), replace(&site, "\nhttp {", &format!("\nhttp {{ {paths}"))).expect("a file");
+            site = replace(
+                &replace(&site, "/var/log/nginx/error.log", "stderr"),
+                "user www-data",
+                "daemon off; user root",
+            );
+            site = (1..).zip(nodes).fold(site, |site, (number, node)| {
+                replace(&site, &format!("10.0.0.{number}:7480"), node)
+            });
+            let paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
+                .map(|kind| format!("{kind}_temp_path {dir}/{kind};"))
+                .concat();
+            fs::write(
+                format!("{dir}/nginx.conf"),
+                replace(&site, "\nhttp {", &format!("\nhttp {{ {paths}")),
+            )
+            .expect("a file");
             command.args(["-e", "stderr", "-c", &format!("{dir}/nginx.conf")]);
         }
+
         let mut daemon = Daemon::start(command, &folder.path().join("log"));
         wait_until("the balancer to listen", || {
             daemon.assert_running();

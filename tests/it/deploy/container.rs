@@ -1,5 +1,6 @@
-//! Containers without a container engine. Each has its own network and mounts, a read-only root with this machine's programs and the
-//! binary under test, and the user, environment and entry point of the Dockerfile. No image is built.
+//! Containers without a container engine. Each has its own network and mounts, a read-only root
+//! with this machine's programs and the binary under test, and the user, environment and entry
+//! point of the Dockerfile. No image is built.
 
 use std::fs;
 use std::os::unix::fs::{MetadataExt, chown};
@@ -29,7 +30,10 @@ bind() {
 pub fn instructions(kind: &str) -> Vec<String> {
     let text = shipped("Dockerfile").replace("\\\n", "");
     let stage = text.rsplit("\nFROM ").next().unwrap_or_default();
-    stage.lines().filter_map(|line| Some(line.strip_prefix(kind)?.strip_prefix(' ')?.to_owned())).collect()
+    stage
+        .lines()
+        .filter_map(|line| Some(line.strip_prefix(kind)?.strip_prefix(' ')?.to_owned()))
+        .collect()
 }
 
 /// The words of an instruction that ends with a list, such as `ENTRYPOINT`.
@@ -69,15 +73,28 @@ pub struct Spec {
 impl Spec {
     /// What the Dockerfile says.
     pub fn of_image() -> Self {
-        let user = instructions("USER")[0].split(':').next().and_then(|user| user.parse().ok()).expect("a numeric user");
+        let user = instructions("USER")[0]
+            .split(':')
+            .next()
+            .and_then(|user| user.parse().ok())
+            .expect("a numeric user");
         assert_ne!(user, 0);
-        let target = instructions("COPY")[0].rsplit(' ').next().expect("the binary's path").to_owned();
+
+        let target =
+            instructions("COPY")[0].rsplit(' ').next().expect("the binary's path").to_owned();
         // A build for tests reads the pages from the source tree, by exactly this path.
         let pages = binary::source_tree().join("api/../web/src");
-        let mounts = vec![(binary::boxoffice().to_owned(), target, true), (pages.clone(), pages.display().to_string(), true)];
+        let mounts = vec![
+            (binary::boxoffice().to_owned(), target, true),
+            (pages.clone(), pages.display().to_string(), true),
+        ];
         let mut environment = instructions("ENV");
+
         // Few groups and slow timers, because the nodes share this machine.
-        environment.extend(["GROUPS__EVENTS=1", "GROUPS__USERS=1", "RAFT__ELECTION_MAX_MS=1500"].map(|rest| format!("BOXOFFICE_{rest}")));
+        environment.extend(
+            ["GROUPS__EVENTS=1", "GROUPS__USERS=1", "RAFT__ELECTION_MAX_MS=1500"]
+                .map(|rest| format!("BOXOFFICE_{rest}")),
+        );
         Self { mounts, environment, user }
     }
 }
@@ -93,7 +110,9 @@ impl Engine {
     /// `None` if this machine cannot run containers. The test is skipped then.
     pub fn new() -> Option<Self> {
         let is_root = fs::metadata("/proc/self").is_ok_and(|own| own.uid() == 0);
-        if !is_root || !["ip", "nsenter", "setpriv", "curl"].into_iter().all(requirements::has_program) {
+        if !is_root
+            || !["ip", "nsenter", "setpriv", "curl"].into_iter().all(requirements::has_program)
+        {
             requirements::skip("root", "containers need root, iproute2, util-linux and curl");
             return None;
         }
@@ -113,7 +132,8 @@ impl Engine {
 
     /// Sets the names that all containers can resolve, each with its address.
     pub fn set_names(&self, names: impl IntoIterator<Item = (String, String)>) {
-        let lines: String = names.into_iter().map(|(name, address)| format!("{address} {name}\n")).collect();
+        let lines: String =
+            names.into_iter().map(|(name, address)| format!("{address} {name}\n")).collect();
         fs::write(self.folder().join("hosts"), lines).expect("a file");
     }
 
@@ -122,7 +142,8 @@ impl Engine {
         let dir = self.folder().join(format!("volume-{name}"));
         if fs::create_dir(&dir).is_ok() {
             chown(&dir, Some(owner), Some(group)).expect("root can");
-            fs::set_permissions(&dir, std::os::unix::fs::PermissionsExt::from_mode(mode)).expect("root can");
+            fs::set_permissions(&dir, std::os::unix::fs::PermissionsExt::from_mode(mode))
+                .expect("root can");
         }
         dir
     }
@@ -132,20 +153,38 @@ impl Engine {
         let network = network(self.folder());
         let pid = network.child.id();
         let folder = self.folder().display();
-        configure(&self.bridge, &format!("ip link add v{pid} type veth peer name eth0 netns {pid}; ip link set v{pid} master bridge0 up"));
-        configure(&network, &format!("ip address add {address}/24 dev eth0; ip link set eth0 up; ip link set lo up"));
+        configure(
+            &self.bridge,
+            &format!(
+                "ip link add v{pid} type veth peer name eth0 netns {pid}; ip link set v{pid} \
+                 master bridge0 up"
+            ),
+        );
+        configure(
+            &network,
+            &format!(
+                "ip address add {address}/24 dev eth0; ip link set eth0 up; ip link set lo up"
+            ),
+        );
         let hosts = (self.folder().join("hosts"), "/etc/hosts".to_owned(), true);
         let bind = |(source, target, is_read_only): &(PathBuf, String, bool)| {
-            format!("bind '{}' '{target}' {}\n", source.display(), if *is_read_only { "ro" } else { "rw" })
+            format!(
+                "bind '{}' '{target}' {}\n",
+                source.display(),
+                if *is_read_only { "ro" } else { "rw" }
+            )
         };
         let binds: String = spec.mounts.iter().chain([&hosts]).map(bind).collect();
         let user = spec.user;
-        let variables = spec.environment.iter().map(|pair| format!("'{pair}' ")).collect::<String>();
+        let variables =
+            spec.environment.iter().map(|pair| format!("'{pair}' ")).collect::<String>();
         let script = format!(
-            "[ \"${{INSIDE:-}}\" ] || INSIDE=1 exec nsenter --net --target {pid} unshare --mount sh \"$0\" \"$@\"\n\
-             set -eu; umask 022; mount -t tmpfs -o mode=755 tmpfs '{folder}/root'; cd '{folder}/root'\n{ROOT}{binds}mount -o remount,ro .\n\
-             exec chroot . setpriv --reuid {user} --regid {user} --clear-groups --no-new-privs --pdeathsig KILL \
-             env -i PATH=/usr/local/bin:/usr/sbin:/usr/bin {variables}\"$@\"\n"
+            "[ \"${{INSIDE:-}}\" ] || INSIDE=1 exec nsenter --net --target {pid} unshare --mount \
+             sh \"$0\" \"$@\"\n\
+             set -eu; umask 022; mount -t tmpfs -o mode=755 tmpfs '{folder}/root'; cd \
+             '{folder}/root'\n{ROOT}{binds}mount -o remount,ro .\n\
+             exec chroot . setpriv --reuid {user} --regid {user} --clear-groups --no-new-privs \
+             --pdeathsig KILL env -i PATH=/usr/local/bin:/usr/sbin:/usr/bin {variables}\"$@\"\n"
         );
         let launcher = self.folder().join(format!("{name}.sh"));
         fs::write(&launcher, script).expect("a file");
@@ -167,7 +206,14 @@ fn network(folder: &Path) -> Daemon {
 }
 
 fn configure(network: &Daemon, script: &str) {
-    output(Command::new("nsenter").args(["--net", "--target", &network.child.id().to_string(), "sh", "-ec", script]));
+    output(Command::new("nsenter").args([
+        "--net",
+        "--target",
+        &network.child.id().to_string(),
+        "sh",
+        "-ec",
+        script,
+    ]));
 }
 
 impl Container {
@@ -197,17 +243,24 @@ impl Container {
         });
     }
 
-    /// Puts an event with this name on sale at a base URL, and buys a ticket. The container must have a node's configuration.
+    /// Puts an event with this name on sale at a base URL, and buys a ticket. The container must
+    /// have a node's configuration.
     pub fn sell(&mut self, base: &str, name: &str) {
         let event = serde_json::json!({
-            "name": name, "starts_local": "2031-05-01T21:00", "currency": "EUR", "prices": 0, "plan": {"standing": {"capacity": 9}},
+            "name": name,
+            "starts_local": "2031-05-01T21:00",
+            "currency": "EUR",
+            "prices": 0,
+            "plan": {"standing": {"capacity": 9}},
             "venue": {"name": name, "city": "Berlin", "time_zone": "Europe/Berlin"},
         });
         self.wait_for(&format!(
             r#"auth="Authorization: Bearer $(boxoffice token --role coordinator)"
-            post() {{ curl -fsS "{base}$1" -H "$auth" -H 'Content-Type: application/json' -H "Idempotency-Key: {name}" -d "$2"; }}
+            post() {{ curl -fsS "{base}$1" -H "$auth" -H 'Content-Type: application/json' \
+                -H "Idempotency-Key: {name}" -d "$2"; }}
             event=$(post /event '{event}' | grep -om1 'evt_[0-9a-z]*' | head -1)
-            hold=$(post /event/$event/hold '{{"best": {{"quantity": 1}}}}' | grep -o 'hld_[0-9a-z]*' | head -1)
+            hold=$(post /event/$event/hold '{{"best": {{"quantity": 1}}}}' \
+                | grep -o 'hld_[0-9a-z]*' | head -1)
             post /event/$event/hold/$hold/pay '{{}}' | grep -q tkt_"#
         ));
     }

@@ -1,5 +1,5 @@
-//! The commands of docs/production.md lead to a sold ticket. Here its three machines are ports on loopback, and the sandbox provider, moto
-//! and a local mail server stand in for the real ones.
+//! The commands of docs/production.md lead to a sold ticket. Here its three machines are ports on
+//! loopback, and the sandbox provider, moto and a local mail server stand in for the real ones.
 
 use std::fs;
 use std::process::Command;
@@ -20,7 +20,10 @@ use crate::cli::dev::shell_blocks;
 
 /// The guide's commands that run `boxoffice`, each on one line. Those for a node run here too.
 fn commands() -> Vec<String> {
-    let script = shell_blocks("docs/production.md").concat().replace("\\\n", "").replace("ssh root@10.0.0.1 runuser -u boxoffice -- ", "");
+    let script = shell_blocks("docs/production.md")
+        .concat()
+        .replace("\\\n", "")
+        .replace("ssh root@10.0.0.1 runuser -u boxoffice -- ", "");
     let ours = script.lines().filter(|line| line.starts_with("boxoffice "));
     ours.map(|line| line.replace("/etc/boxoffice/node.toml", "arena/n1/node.toml")).collect()
 }
@@ -29,13 +32,21 @@ fn commands() -> Vec<String> {
 fn local_init(init: &str, nodes: &[String], [public, smtp, provider, s3]: [&str; 4]) -> String {
     let mut init = replace(init, "--config-dir /etc/boxoffice --data-dir /var/lib/boxoffice", "");
     for ((number, http), peer) in (1..).zip(nodes).zip(free_ports(3).expect("ports")) {
-        init = replace(&init, &format!("--node 10.0.0.{number}"), &format!("--node 127.0.0.1:{peer},http://{http}"));
+        init = replace(
+            &init,
+            &format!("--node 10.0.0.{number}"),
+            &format!("--node 127.0.0.1:{peer},http://{http}"),
+        );
     }
+
     let changes = [
         ("--proxy 10.0.0.1", "--proxy 127.0.0.1".to_owned()),
         ("https://tickets.example.net", public.to_owned()),
         ("--s3-region eu-central-1", format!("--s3-region us-east-1 --s3-endpoint {s3}")),
-        ("smtps://mail.example.net --smtp-user tickets --smtp-password-file smtp-password", smtp.to_owned()),
+        (
+            "smtps://mail.example.net --smtp-user tickets --smtp-password-file smtp-password",
+            smtp.to_owned(),
+        ),
         ("pk_live_...", "pk_live_sandbox".to_owned()),
         ("--payment stripe", format!("--payment stripe --payment-url {provider}")),
     ];
@@ -53,21 +64,33 @@ async fn the_production_guide_leads_to_a_sold_ticket() {
     let mail = MailServer::start(0).await.expect("a mail server");
     let Some(moto) = Moto::start(folder).await else { return };
     let s3 = moto.create_bucket("tickets").await.endpoint.expect("an address");
-    let nodes: Vec<String> = free_ports(3).expect("ports").iter().map(|port| format!("127.0.0.1:{port}")).collect();
+    let nodes: Vec<String> =
+        free_ports(3).expect("ports").iter().map(|port| format!("127.0.0.1:{port}")).collect();
     let provider = Provider::start(&folder.join("provider"), Vec::new()).expect("a provider");
-    let secrets = [("stripe-key", provider.key()), ("stripe-webhook-secret", provider.webhook_secret())];
-    for (name, secret) in secrets.into_iter().chain([("s3-access-key", "id"), ("s3-secret-key", "key")]) {
+    let secrets =
+        [("stripe-key", provider.key()), ("stripe-webhook-secret", provider.webhook_secret())];
+    for (name, secret) in
+        secrets.into_iter().chain([("s3-access-key", "id"), ("s3-secret-key", "key")])
+    {
         fs::write(folder.join(name), secret).expect("a file");
     }
     let balancer = Balancer::start("haproxy", &nodes);
-    let [init, bootstrap, admin_link, doctor, status, schedule, payments] = commands().try_into().expect("the guide has these commands");
+    let [init, bootstrap, admin_link, doctor, status, schedule, payments] =
+        commands().try_into().expect("the guide has these commands");
 
-    output(&mut shell(folder, &local_init(&init, &nodes, [&balancer.url(), &mail.url(), &provider.url(), &s3])));
+    output(&mut shell(
+        folder,
+        &local_init(&init, &nodes, [&balancer.url(), &mail.url(), &provider.url(), &s3]),
+    ));
     let daemons = [1, 2, 3].map(|node| {
         let mut serve = Command::new(binary::boxoffice());
         serve.arg("serve").env("BOXOFFICE_CONFIG", folder.join(format!("arena/n{node}/node.toml")));
         // Few groups and slow timers, because the nodes share this machine.
-        serve.envs([("BOXOFFICE_GROUPS__EVENTS", "1"), ("BOXOFFICE_GROUPS__USERS", "1"), ("BOXOFFICE_RAFT__ELECTION_MAX_MS", "1500")]);
+        serve.envs([
+            ("BOXOFFICE_GROUPS__EVENTS", "1"),
+            ("BOXOFFICE_GROUPS__USERS", "1"),
+            ("BOXOFFICE_RAFT__ELECTION_MAX_MS", "1500"),
+        ]);
         Daemon::start(serve, &folder.join(format!("log{node}")))
     });
     output(&mut shell(folder, &bootstrap));
@@ -75,15 +98,36 @@ async fn the_production_guide_leads_to_a_sold_ticket() {
     assert!(link.starts_with(&balancer.url()), "{link}");
 
     let visitor = balancer.client();
-    shop::eventually("the shop", TIMEOUT, async || (visitor.get("/readyz").await.status == 200).then_some(())).await;
-    let admin = json!({"token": people::token(&link, "claim"), "email": "boss@example.net", "name": "Boss", "password": people::PASSWORD});
+    shop::eventually("the shop", TIMEOUT, async || {
+        (visitor.get("/readyz").await.status == 200).then_some(())
+    })
+    .await;
+    let admin = json!({
+        "token": people::token(&link, "claim"),
+        "email": "boss@example.net",
+        "name": "Boss",
+        "password": people::PASSWORD,
+    });
     let _ = visitor.post("/admin/claim", &admin).await.expect(201);
-    let admin = people::as_person(&visitor, &people::log_in(&visitor, "boss@example.net", people::PASSWORD).await.expect(201));
-    let event = shop::put_on_sale(&people::enrol(&admin).await.0, &Terms::free(4).priced(2500)).await;
+    let admin = people::as_person(
+        &visitor,
+        &people::log_in(&visitor, "boss@example.net", people::PASSWORD).await.expect(201),
+    );
+    let event =
+        shop::put_on_sale(&people::enrol(&admin).await.0, &Terms::free(4).priced(2500)).await;
     let order = shop::buy(&people::guest(&visitor, "ada@example.net").await, &event, 0).await;
-    assert_eq!((&order["state"], provider.ledger().await.len()), (&json!("confirmed"), 1), "{order}");
-    let has_ticket = |message: &String| message.contains("To: ada@example.net") && message.contains(&balancer.url());
-    shop::eventually("the e-mail with the ticket", TIMEOUT, async || mail.messages().iter().any(has_ticket).then_some(())).await;
+    assert_eq!(
+        (&order["state"], provider.ledger().await.len()),
+        (&json!("confirmed"), 1),
+        "{order}"
+    );
+    let has_ticket = |message: &String| {
+        message.contains("To: ada@example.net") && message.contains(&balancer.url())
+    };
+    shop::eventually("the e-mail with the ticket", TIMEOUT, async || {
+        mail.messages().iter().any(has_ticket).then_some(())
+    })
+    .await;
 
     // Its verdict on the disk depends on this machine.
     let report = shop::eventually("the first backup", TIMEOUT, async || {
@@ -100,7 +144,8 @@ async fn the_production_guide_leads_to_a_sold_ticket() {
     restore_elsewhere(folder);
 }
 
-/// Runs the restores of docs/backup.md on the operator's machine, where no file is at the path that the configurations name.
+/// Runs the restores of docs/backup.md on the operator's machine, where no file is at the path that
+/// the configurations name.
 fn restore_elsewhere(folder: &std::path::Path) {
     let laptop = folder.join("laptop");
     fs::create_dir(&laptop).expect("it is new");
@@ -108,11 +153,19 @@ fn restore_elsewhere(folder: &std::path::Path) {
     let restore = |commands: &str| {
         let mut restore = shell(&laptop, commands);
         restore.envs([("BOXOFFICE_GROUPS__EVENTS", "1"), ("BOXOFFICE_GROUPS__USERS", "1")]);
-        assert!(output(&mut restore).contains("for nodes [1, 2, 3]") && laptop.join("restored/n3/identity").exists());
+        assert!(
+            output(&mut restore).contains("for nodes [1, 2, 3]")
+                && laptop.join("restored/n3/identity").exists()
+        );
     };
-    let [from_backup, _activate, from_one_node, from_all_nodes] = &shell_blocks("docs/backup.md")[..] else { panic!("four blocks") };
+    let [from_backup, _activate, from_one_node, from_all_nodes] =
+        &shell_blocks("docs/backup.md")[..]
+    else {
+        panic!("four blocks")
+    };
     restore(from_backup);
-    let point_to_copies = r#"for n in 1 2 3; do sed -i.old "s|^data_dir.*|data_dir = 'data'|" arena/n$n/node.toml; done"#;
+    let point_to_copies = "for n in 1 2 3; do \
+        sed -i.old \"s|^data_dir.*|data_dir = 'data'|\" arena/n$n/node.toml; done";
     output(&mut shell(&laptop, &format!("rm -r restored && {point_to_copies}")));
     for commands in [from_one_node, from_all_nodes] {
         restore(commands);

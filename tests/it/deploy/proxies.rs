@@ -1,4 +1,5 @@
-//! What buyers see through real HAProxy and nginx, while nodes restart and die. The clients here never repeat a request.
+//! What buyers see through real HAProxy and nginx, while nodes restart and die. The clients here
+//! never repeat a request.
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -25,7 +26,8 @@ use super::wait_until;
 
 /// The only address that may read the metrics.
 const PROMETHEUS: &str = "127.0.0.3";
-/// How often a rolling restart is tried. On a busy machine, a node may be too slow for a request without any fault.
+/// How often a rolling restart is tried. On a busy machine, a node may be too slow for a request
+/// without any fault.
 const ROLLS: usize = 3;
 
 #[test]
@@ -44,7 +46,8 @@ fn nginx_hides_restarts_and_outages_and_caches_only_what_is_public() {
 
 #[tokio::test]
 async fn a_write_that_was_sent_is_never_repeated() {
-    // One node is down. The others pass the health checks, but die before they respond to anything else.
+    // One node is down. The others pass the health checks, but die before they respond to anything
+    // else.
     let heard = Arc::new(AtomicU32::new(0));
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let dying = listener.local_addr().expect("an address").to_string();
@@ -61,11 +64,14 @@ async fn a_write_that_was_sent_is_never_repeated() {
         }
     });
     let nodes = [format!("127.0.0.1:{}", free_ports(1).expect("a port")[0]), dying.clone(), dying];
-    for program in ["haproxy", "nginx"].into_iter().filter(|program| balancer::is_installed(program)) {
+    for program in
+        ["haproxy", "nginx"].into_iter().filter(|program| balancer::is_installed(program))
+    {
         for method in ["POST", "PATCH", "PUT", "DELETE"] {
             let balancer = Balancer::start(program, &nodes);
             // Over HTTP/2, HAProxy resets the stream, and the client itself would try again.
-            let request = client_at(&balancer, "127.0.0.1").request(method.parse().expect("a method"), balancer.url() + "/event/1");
+            let request = client_at(&balancer, "127.0.0.1")
+                .request(method.parse().expect("a method"), balancer.url() + "/event/1");
             let status = request.send().await.expect("a response").status().as_u16();
             assert_eq!((status, heard.swap(0, Relaxed)), (502, 1), "{method} through {program}");
         }
@@ -76,8 +82,13 @@ fn examine(program: &str) {
     if !balancer::is_installed(program) {
         return;
     }
-    let limits = Limits { proxies: vec!["127.0.0.1".into()], metrics_readers: vec![PROMETHEUS.into()], ..Options::default().limits };
-    let cluster = Cluster::start(Options { limits, ..Options::default() }).expect("the cluster starts");
+    let limits = Limits {
+        proxies: vec!["127.0.0.1".into()],
+        metrics_readers: vec![PROMETHEUS.into()],
+        ..Options::default().limits
+    };
+    let cluster =
+        Cluster::start(Options { limits, ..Options::default() }).expect("the cluster starts");
     let balancer = Balancer::start(program, &[1, 2, 3].map(|node| cluster.address(node)));
     let runtime = Runtime::new().expect("a runtime");
     let coordinator = balancer.client().with_token(&cluster.new_token(Role::Coordinator).token);
@@ -89,10 +100,14 @@ fn examine(program: &str) {
     });
     if program == "nginx" {
         runtime.block_on(shop::eventually("a response from the cache", TIMEOUT, async || {
-            (balancer.client().get(&format!("/event/{event}")).await.header("x-cache") == Some("HIT")).then_some(())
+            (balancer.client().get(&format!("/event/{event}")).await.header("x-cache")
+                == Some("HIT"))
+            .then_some(())
         }));
     }
-    let mut rolls = (0..ROLLS).map(|_| failures_of_a_rolling_restart(&runtime, &cluster, &balancer, &event));
+
+    let mut rolls =
+        (0..ROLLS).map(|_| failures_of_a_rolling_restart(&runtime, &cluster, &balancer, &event));
     assert!(rolls.any(|failures| failures == 0), "every rolling restart failed a request");
     runtime.block_on(reads_survive_the_loss_of_a_majority(&cluster, &balancer, &event, program));
 }
@@ -100,8 +115,13 @@ fn examine(program: &str) {
 /// A client at this address that speaks only HTTP/1.1, and follows no redirect.
 fn client_at(balancer: &Balancer, address: &str) -> reqwest::Client {
     boxoffice_tls::install();
-    let ca = reqwest::Certificate::from_pem(&std::fs::read(&balancer.ca).expect("the CA")).expect("a certificate");
-    let builder = reqwest::Client::builder().no_proxy().http1_only().redirect(reqwest::redirect::Policy::none()).tls_certs_only([ca]);
+    let ca = reqwest::Certificate::from_pem(&std::fs::read(&balancer.ca).expect("the CA"))
+        .expect("a certificate");
+    let builder = reqwest::Client::builder()
+        .no_proxy()
+        .http1_only()
+        .redirect(reqwest::redirect::Policy::none())
+        .tls_certs_only([ca]);
     builder.local_address(address.parse::<IpAddr>().expect("an address")).build().expect("a client")
 }
 
@@ -112,11 +132,16 @@ async fn clients_get_tls_and_keep_their_address(balancer: &Balancer) {
     };
     assert_eq!(status("127.0.0.2", format!("http://{}/", balancer.http)).await, 308);
     assert_eq!(status(PROMETHEUS, format!("{}/metrics", balancer.url())).await, 200);
-    assert_eq!(status("127.0.0.2", format!("{}/metrics", balancer.url())).await, 401, "the header is forged");
+    assert_eq!(
+        status("127.0.0.2", format!("{}/metrics", balancer.url())).await,
+        401,
+        "the header is forged"
+    );
 }
 
 async fn a_websocket_shows_a_hold(cluster: &Cluster, balancer: &Balancer, event: &str) {
-    let request = client_at(balancer, "127.0.0.2").get(format!("{}/event/{event}/seat/live", balancer.url()));
+    let request =
+        client_at(balancer, "127.0.0.2").get(format!("{}/event/{event}/seat/live", balancer.url()));
     let headers = [
         ("Connection", "Upgrade"),
         ("Upgrade", "websocket"),
@@ -125,13 +150,29 @@ async fn a_websocket_shows_a_hold(cluster: &Cluster, balancer: &Balancer, event:
         ("Sec-WebSocket-Key", "dGhlIHNhbXBsZSBub25jZQ=="),
         ("Sec-WebSocket-Protocol", "boxoffice.seat.v1"),
     ];
-    let response = headers.iter().fold(request, |request, (name, value)| request.header(*name, *value)).send().await.expect("a response");
+    let response = headers
+        .iter()
+        .fold(request, |request, (name, value)| request.header(*name, *value))
+        .send()
+        .await
+        .expect("a response");
     assert_eq!(response.status(), 101);
-    let mut socket = WebSocketStream::from_raw_socket(response.upgrade().await.expect("an upgrade"), AsClient, None).await;
+
+    let mut socket = WebSocketStream::from_raw_socket(
+        response.upgrade().await.expect("an upgrade"),
+        AsClient,
+        None,
+    )
+    .await;
     socket.send(r#"{"type":"subscribe"}"#.into()).await.expect("it is sent");
     let mut wait_for = async |kind: &str| {
-        let mut next =
-            async || tokio::time::timeout(TIMEOUT, socket.next()).await.expect(kind).expect("an open socket").expect("a message");
+        let mut next = async || {
+            tokio::time::timeout(TIMEOUT, socket.next())
+                .await
+                .expect(kind)
+                .expect("an open socket")
+                .expect("a message")
+        };
         while !next().await.to_string().contains(kind) {}
     };
     wait_for("snapshot").await;
@@ -143,18 +184,38 @@ async fn private_responses_are_not_shared(balancer: &Balancer) {
     let visitor = balancer.client();
     for name in ["ada", "bob"] {
         let person = people::register(&visitor, name).await;
-        let session = visitor.post("/session", &json!({"email": person.email, "password": people::PASSWORD})).await;
-        let cookies = session.headers.get_all("set-cookie").iter().filter_map(|cookie| cookie.to_str().ok()?.split(';').next());
-        let by_cookie = visitor.request("GET", "/user").header("Cookie", cookies.collect::<Vec<_>>().join("; "));
-        assert_eq!(visitor.send(by_cookie).await.expect("a response").expect(200)["email"], person.email);
+        let session = visitor
+            .post("/session", &json!({"email": person.email, "password": people::PASSWORD}))
+            .await;
+        let cookies = session
+            .headers
+            .get_all("set-cookie")
+            .iter()
+            .filter_map(|cookie| cookie.to_str().ok()?.split(';').next());
+        let by_cookie = visitor
+            .request("GET", "/user")
+            .header("Cookie", cookies.collect::<Vec<_>>().join("; "));
+        assert_eq!(
+            visitor.send(by_cookie).await.expect("a response").expect(200)["email"],
+            person.email
+        );
         let session = people::log_in(&visitor, &person.email, people::PASSWORD).await.expect(201);
-        assert_eq!(people::as_person(&visitor, &session).get("/user").await.expect(200)["email"], person.email);
+        assert_eq!(
+            people::as_person(&visitor, &session).get("/user").await.expect(200)["email"],
+            person.email
+        );
         assert_eq!(visitor.get("/user").await.status, 401);
     }
 }
 
-/// Restarts one node after the other while people buy. Returns how many requests the nodes could not decide in time.
-fn failures_of_a_rolling_restart(runtime: &Runtime, cluster: &Cluster, balancer: &Balancer, event: &str) -> u32 {
+/// Restarts one node after the other while people buy. Returns how many requests the nodes could
+/// not decide in time.
+fn failures_of_a_rolling_restart(
+    runtime: &Runtime,
+    cluster: &Cluster,
+    balancer: &Balancer,
+    event: &str,
+) -> u32 {
     let enough = AtomicBool::new(false);
     let bought = AtomicU32::new(0);
     let failures = AtomicU32::new(0);
@@ -171,7 +232,13 @@ fn failures_of_a_rolling_restart(runtime: &Runtime, cluster: &Cluster, balancer:
         while !enough.load(Relaxed) {
             succeeded(buyer.try_get(&format!("/event/{event}")).await);
             let hold = async || {
-                let held = buyer.try_post(&format!("/event/{event}/hold"), &new_key(), &json!({"best": {"quantity": 1}})).await;
+                let held = buyer
+                    .try_post(
+                        &format!("/event/{event}/hold"),
+                        &new_key(),
+                        &json!({"best": {"quantity": 1}}),
+                    )
+                    .await;
                 succeeded(held).map(|hold| format!("/event/{event}/hold/{}", shop::id(&hold)))
             };
             let Some(released) = hold().await else { continue };
@@ -183,7 +250,9 @@ fn failures_of_a_rolling_restart(runtime: &Runtime, cluster: &Cluster, balancer:
         }
     };
     std::thread::scope(|scope| {
-        let buyers = [(); 3].map(|()| buy_on(balancer.client().with_token(&cluster.new_token(Role::Customer).token)));
+        let buyers = [(); 3].map(|()| {
+            buy_on(balancer.client().with_token(&cluster.new_token(Role::Customer).token))
+        });
         let operator = scope.spawn(|| {
             let progress = || {
                 let wanted = bought.load(Relaxed) + 10;
@@ -197,18 +266,27 @@ fn failures_of_a_rolling_restart(runtime: &Runtime, cluster: &Cluster, balancer:
             }
             progress();
         });
-        let end = shop::eventually("the last restart", TIMEOUT * 3, async || operator.is_finished().then(|| enough.store(true, Relaxed)));
+        let end = shop::eventually("the last restart", TIMEOUT * 3, async || {
+            operator.is_finished().then(|| enough.store(true, Relaxed))
+        });
         runtime.block_on(futures::future::join(futures::future::join_all(buyers), end));
     });
     failures.into_inner()
 }
 
-async fn reads_survive_the_loss_of_a_majority(cluster: &Cluster, balancer: &Balancer, event: &str, program: &str) {
+async fn reads_survive_the_loss_of_a_majority(
+    cluster: &Cluster,
+    balancer: &Balancer,
+    event: &str,
+    program: &str,
+) {
     let visitor = balancer.client();
     let buyer = visitor.with_token(&cluster.new_token(Role::Customer).token);
     // The token keeps the cache out of it.
     let read = async || {
-        for path in [format!("/event/{event}"), "/event".to_owned(), "/event/search/test".to_owned()] {
+        for path in
+            [format!("/event/{event}"), "/event".to_owned(), "/event/search/test".to_owned()]
+        {
             for client in [&visitor, &buyer] {
                 let _ = client.try_get(&path).await.expect("a response").expect(200);
             }
@@ -224,9 +302,19 @@ async fn reads_survive_the_loss_of_a_majority(cluster: &Cluster, balancer: &Bala
     })
     .await;
     for _ in 0..2 {
-        assert!(buyer.try_get(&format!("/event/{event}?consistency=linearizable")).await.expect("a response").status >= 500);
+        assert!(
+            buyer
+                .try_get(&format!("/event/{event}?consistency=linearizable"))
+                .await
+                .expect("a response")
+                .status
+                >= 500
+        );
         read().await;
     }
-    let refused = buyer.try_post(&format!("/event/{event}/hold"), &new_key(), &json!({"best": {"quantity": 1}})).await;
+
+    let refused = buyer
+        .try_post(&format!("/event/{event}/hold"), &new_key(), &json!({"best": {"quantity": 1}}))
+        .await;
     let _ = refused.expect("a response").problem(503, "no_quorum");
 }

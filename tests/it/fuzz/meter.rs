@@ -1,5 +1,6 @@
 //! Measures the peak of a function's allocated memory, on the thread that calls it.
-#![allow(unsafe_code)] // The trait of allocators is unsafe. This one counts, and forwards every call.
+// The trait of allocators is unsafe. This one counts, and forwards every call.
+#![allow(unsafe_code)]
 
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::cell::Cell;

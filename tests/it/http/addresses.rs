@@ -1,5 +1,6 @@
-//! Limits per address. Behind proxies and load balancers, clients are distinguished by their own addresses. A single address gets only its
-//! share of a node's connections and of an event's seats, regardless of its number of guests.
+//! Limits per address. Behind proxies and load balancers, clients are distinguished by their own
+//! addresses. A single address gets only its share of a node's connections and of an event's seats,
+//! regardless of its number of guests.
 
 use std::net::{Ipv4Addr, SocketAddr};
 
@@ -24,18 +25,34 @@ fn start(limits: Limits) -> Cluster {
 async fn statuses(client: &Client, forwarded: &str, count: usize) -> Vec<u16> {
     let mut statuses = Vec::with_capacity(count);
     for _ in 0..count {
-        statuses.push(client.send(client.request("GET", "/event").header("X-Forwarded-For", forwarded)).await.expect("a response").status);
+        statuses.push(
+            client
+                .send(client.request("GET", "/event").header("X-Forwarded-For", forwarded))
+                .await
+                .expect("a response")
+                .status,
+        );
     }
     statuses
 }
 
 #[tokio::test]
 async fn clients_behind_a_proxy_have_limits_of_their_own() {
-    let cluster = start(Limits { address_per_minute: 60, proxies: vec!["127.0.0.0/8".into()], ..Limits::default() });
+    let cluster = start(Limits {
+        address_per_minute: 60,
+        proxies: vec!["127.0.0.0/8".into()],
+        ..Limits::default()
+    });
     let client = cluster.anonymous_client(1);
     assert!(statuses(&client, "198.51.100.1", 600).await.contains(&429));
-    assert_eq!(statuses(&client, "198.51.100.2", 10).await, [200; 10], "another client of the same proxy");
-    // An address that the client writes into the header itself comes before its real one, and has no effect.
+    assert_eq!(
+        statuses(&client, "198.51.100.2", 10).await,
+        [200; 10],
+        "another client of the same proxy"
+    );
+
+    // An address that the client writes into the header itself comes before its real one, and has
+    // no effect.
     assert!(statuses(&client, "203.0.113.9, 198.51.100.1", 10).await.contains(&429));
     // The header counts only from a proxy.
     let cluster = start(Limits { address_per_minute: 60, ..Limits::default() });
@@ -70,7 +87,12 @@ async fn through_the_balancer(node: SocketAddr, client: Ipv4Addr) -> std::io::Re
 #[tokio::test]
 async fn the_proxy_protocol_provides_the_clients_address() {
     let proxies = vec![format!("{BALANCER}/32")];
-    let cluster = start(Limits { address_per_minute: 60, proxies, proxy_protocol: true, ..Limits::default() });
+    let cluster = start(Limits {
+        address_per_minute: 60,
+        proxies,
+        proxy_protocol: true,
+        ..Limits::default()
+    });
     let node: SocketAddr = cluster.address(1).parse().expect("an address");
     let [one, other] = [1, 2].map(|last| Ipv4Addr::new(198, 51, 100, last));
     let mut first = Vec::new();
@@ -103,8 +125,16 @@ async fn idle_connections_leave_room_for_everybody_else() {
 /// An account with an unconfirmed e-mail address has the same limits as a guest.
 #[tokio::test]
 async fn unconfirmed_accounts_of_one_address_cannot_hold_all_seats() {
-    let cluster = start(Limits { proxies: vec!["127.0.0.0/8".into()], logins_per_minute: 10_000, ..Limits::default() });
-    let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms { per_user_limit: 8, ..Terms::free(200) }).await;
+    let cluster = start(Limits {
+        proxies: vec!["127.0.0.0/8".into()],
+        logins_per_minute: 10_000,
+        ..Limits::default()
+    });
+    let event = shop::put_on_sale(
+        &cluster.client(1, Role::Coordinator),
+        &Terms { per_user_limit: 8, ..Terms::free(200) },
+    )
+    .await;
     let visitor = cluster.anonymous_client(1);
     let mut refused = None;
     for first in (0..32).step_by(8) {
@@ -112,14 +142,20 @@ async fn unconfirmed_accounts_of_one_address_cannot_hold_all_seats() {
         let session = people::log_in(&visitor, &person.email, PASSWORD).await.expect(201);
         let buyer = people::as_person(&visitor, &session);
         let seats: Vec<u32> = (first..first + 8).collect();
-        let asked = buyer.request("POST", &format!("/event/{event}/hold")).header("x-forwarded-for", "198.51.100.1");
-        let reply = buyer.send(asked.header("Idempotency-Key", new_email("key")).json(&json!({"seats": seats}))).await.expect("a response");
+        let asked = buyer
+            .request("POST", &format!("/event/{event}/hold"))
+            .header("x-forwarded-for", "198.51.100.1");
+        let reply = buyer
+            .send(asked.header("Idempotency-Key", new_email("key")).json(&json!({"seats": seats})))
+            .await
+            .expect("a response");
         if reply.status != 201 {
             let _ = reply.problem(409, "address_limit");
             refused = Some((first, buyer, person.email, seats));
             break;
         }
     }
+
     let (held, buyer, email, seats) = refused.expect("a limit");
     assert_eq!(held, 24, "of 200 seats");
     people::confirm(&cluster, &buyer, &email).await;
@@ -128,8 +164,16 @@ async fn unconfirmed_accounts_of_one_address_cannot_hold_all_seats() {
 
 #[tokio::test]
 async fn guests_of_one_address_do_not_hold_the_whole_house() {
-    let cluster = start(Limits { proxies: vec!["127.0.0.0/8".into()], logins_per_minute: 10_000, ..Limits::default() });
-    let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms { per_user_limit: 4, ..Terms::free(200) }).await;
+    let cluster = start(Limits {
+        proxies: vec!["127.0.0.0/8".into()],
+        logins_per_minute: 10_000,
+        ..Limits::default()
+    });
+    let event = shop::put_on_sale(
+        &cluster.client(1, Role::Coordinator),
+        &Terms { per_user_limit: 4, ..Terms::free(200) },
+    )
+    .await;
     let visitor = cluster.anonymous_client(1);
     let hold = async |from: &str, first: u32| {
         let guest = people::guest(&visitor.at_address(from), &new_email("gus")).await;

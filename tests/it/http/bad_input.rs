@@ -1,5 +1,5 @@
-//! Invalid and hostile input is refused with a problem that points to the error, and never reaches the log: the applied index of every
-//! group is unchanged.
+//! Invalid and hostile input is refused with a problem that points to the error, and never reaches
+//! the log: the applied index of every group is unchanged.
 
 use std::time::Duration;
 
@@ -25,11 +25,23 @@ struct Case {
     pointer: &'static str,
 }
 
-fn case(what: &'static str, path: &str, body: impl Into<Vec<u8>>, status: u16, pointer: &'static str) -> Case {
+fn case(
+    what: &'static str,
+    path: &str,
+    body: impl Into<Vec<u8>>,
+    status: u16,
+    pointer: &'static str,
+) -> Case {
     Case { what, path: path.to_owned(), body: body.into(), status, pointer }
 }
 
-fn json_case(what: &'static str, path: &str, body: &Value, status: u16, pointer: &'static str) -> Case {
+fn json_case(
+    what: &'static str,
+    path: &str,
+    body: &Value,
+    status: u16,
+    pointer: &'static str,
+) -> Case {
     case(what, path, body.to_string(), status, pointer)
 }
 
@@ -47,35 +59,80 @@ fn wrong_holds(event: &str) -> Vec<Case> {
         json_case("nothing", hold, &json!({}), 422, ""),
         json_case("quantity 0", hold, &json!({"best": {"quantity": 0}}), 422, "/best/quantity"),
         json_case("quantity -1", hold, &json!({"best": {"quantity": -1}}), 422, "/best/quantity"),
-        json_case("quantity 2^31", hold, &json!({"best": {"quantity": 2_147_483_648_u64}}), 422, "/best/quantity"),
-        json_case("quantity 2^64", hold, &json!({"best": {"quantity": 1e30}}), 422, "/best/quantity"),
+        json_case(
+            "quantity 2^31",
+            hold,
+            &json!({"best": {"quantity": 2_147_483_648_u64}}),
+            422,
+            "/best/quantity",
+        ),
+        json_case(
+            "quantity 2^64",
+            hold,
+            &json!({"best": {"quantity": 1e30}}),
+            422,
+            "/best/quantity",
+        ),
         json_case("10,000 seats", hold, &json!({"seats": many}), 422, "/seats"),
         json_case("the same seat twice", hold, &json!({"seats": [1, 1]}), 422, "/seats/1"),
         json_case("a seat that is not there", hold, &json!({"seats": [0, 10]}), 422, "/seats/1"),
         json_case("a seat of another plan", hold, &json!({"seats": ["Z9-1-1"]}), 422, "/seats/0"),
         json_case("a path for a seat", hold, &json!({"seats": ["../../secret"]}), 422, "/seats/0"),
-        json_case("NUL, right-to-left, emoji", hold, &json!({"seats": ["\u{0}\u{202e}\u{1f3ab}"]}), 422, "/seats/0"),
+        json_case(
+            "NUL, right-to-left, emoji",
+            hold,
+            &json!({"seats": ["\u{0}\u{202e}\u{1f3ab}"]}),
+            422,
+            "/seats/0",
+        ),
         json_case("a fraction of a seat", hold, &json!({"seats": [0.5]}), 422, "/seats/0"),
-        json_case("another currency", hold, &json!({"seats": [0], "expect_total": {"amount": 0, "currency": "USD"}}), 422, "/expect_total"),
+        json_case(
+            "another currency",
+            hold,
+            &json!({"seats": [0], "expect_total": {"amount": 0, "currency": "USD"}}),
+            422,
+            "/expect_total",
+        ),
         json_case("an unknown field", hold, &json!({"seats": [0], "price": 0}), 422, "/price"),
         case("not JSON", hold, "{\"seats\":[0", 400, ""),
         case("not UTF-8", hold, vec![b'"', 0xff, 0xfe, b'"'], 400, ""),
         case("100,000 brackets", hold, "[".repeat(60_000), 400, ""),
         case("a megabyte", hold, format!("{{\"seats\":[\"{}\"]}}", "A".repeat(1_000_000)), 413, ""),
-        json_case("an event that is not there", "/event/evt_00000000000000000000000000/hold", &json!({"seats": [0]}), 404, ""),
-        json_case("an event's id that is none", "/event/evt_nope/hold", &json!({"seats": [0]}), 404, ""),
-        json_case("a hold of another event", &format!("{hold}/hld_00000000000000000000000000/pay"), &json!({}), 422, "/hold"),
+        json_case(
+            "an event that is not there",
+            "/event/evt_00000000000000000000000000/hold",
+            &json!({"seats": [0]}),
+            404,
+            "",
+        ),
+        json_case(
+            "an event's id that is none",
+            "/event/evt_nope/hold",
+            &json!({"seats": [0]}),
+            404,
+            "",
+        ),
+        json_case(
+            "a hold of another event",
+            &format!("{hold}/hld_00000000000000000000000000/pay"),
+            &json!({}),
+            422,
+            "/hold",
+        ),
     ]
 }
 
 #[tokio::test]
 async fn bad_input_is_refused_and_never_in_the_log() {
     // A separate cluster, so that writes of other tests do not change the indexes.
-    let cluster = Cluster::start(Options { nodes: 1, ..Options::default() }).expect("the node starts");
+    let cluster =
+        Cluster::start(Options { nodes: 1, ..Options::default() }).expect("the node starts");
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(10)).await;
     let operator = cluster.client(1, Role::Operator);
     let somebody = cluster.client(1, Role::Customer);
-    // A delayed worker may write during one round, but not in each. Input that reaches the log would do so in each.
+
+    // A delayed worker may write during one round, but not in each. Input that reaches the log
+    // would do so in each.
     let mut is_still = false;
     for _ in 0..ROUNDS {
         let before = settled(&operator).await;
@@ -86,8 +143,15 @@ async fn bad_input_is_refused_and_never_in_the_log() {
         }
     }
     assert!(is_still, "bad input reached the log");
+
     // Only the ledger knows whether a well-formed hold exists, so this request takes a log entry.
-    let case = json_case("a hold that is not there", &format!("/event/{event}/hold/{}/pay", hold_of(&event)), &json!({}), 404, "");
+    let case = json_case(
+        "a hold that is not there",
+        &format!("/event/{event}/hold/{}/pay", hold_of(&event)),
+        &json!({}),
+        404,
+        "",
+    );
     assert_problem(&case, &raw_post(&somebody, &case.path, &case.body, &new_key()).await);
     assert_eq!(shop::seat_states(&somebody, &event, 10).await, [0; 10]);
     shop::buy(&somebody, &event, 0).await;
@@ -99,11 +163,14 @@ async fn bad_input_is_refused(somebody: &Client, event: &str) {
         let reply = raw_post(somebody, &case.path, &case.body, &new_key()).await;
         assert_problem(&case, &reply);
     }
-    for (what, key) in [("no printable key", "\u{7f}"), ("a key of 300 letters", &"k".repeat(300))] {
+
+    for (what, key) in [("no printable key", "\u{7f}"), ("a key of 300 letters", &"k".repeat(300))]
+    {
         let body = json!({"seats": [0]}).to_string().into_bytes();
         let reply = raw_post(somebody, &format!("/event/{event}/hold"), &body, key).await;
         assert_eq!(reply.status, 400, "{what}: {}", reply.text);
     }
+
     for (path, statuses) in [
         ("/event?limit=-1", &[400, 422][..]),
         ("/event?limit=0", &[400, 422]),
@@ -118,13 +185,23 @@ async fn bad_input_is_refused(somebody: &Client, event: &str) {
     ] {
         let reply = somebody.get(path).await;
         assert!(statuses.contains(&reply.status), "{path}: {} {}", reply.status, reply.text);
-        assert!(reply.status == 200 || reply.header("content-type") == Some("application/problem+json"), "{path}");
+        assert!(
+            reply.status == 200 || reply.header("content-type") == Some("application/problem+json"),
+            "{path}"
+        );
     }
+
     let long = somebody.get(&format!("/event/search/{}", "q".repeat(4000))).await;
     assert!(matches!(long.status, 400 | 414 | 422), "{}", long.text);
-    let request = somebody.request("GET", &format!("/event/{event}")).header("Boxoffice-Min-Revision", "77:1");
+    let request = somebody
+        .request("GET", &format!("/event/{event}"))
+        .header("Boxoffice-Min-Revision", "77:1");
     let foreign = somebody.send(request).await.expect("a response");
-    assert!(matches!(foreign.status, 400 | 410 | 422), "a revision of a group that is not there: {}", foreign.text);
+    assert!(
+        matches!(foreign.status, 400 | 410 | 422),
+        "a revision of a group that is not there: {}",
+        foreign.text
+    );
 }
 
 #[tokio::test]
@@ -134,10 +211,12 @@ async fn broken_http_does_not_hurt_the_node() {
         &b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03"[..],
         b"GET / HTTP/9.9\r\n\r\n",
         b"POST /event HTTP/1.1\r\nHost: x\r\nContent-Length: 99999999999999999999\r\n\r\n",
-        b"POST /event HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n",
+        b"POST /event HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\n\
+          Transfer-Encoding: chunked\r\n\r\nzz\r\n",
         b"GET /event HTTP/1.1\r\nHost: x\r\nNUL: \x00\r\n\r\n",
     ] {
-        let mut stream = tokio::net::TcpStream::connect(cluster.address(1)).await.expect("a connection");
+        let mut stream =
+            tokio::net::TcpStream::connect(cluster.address(1)).await.expect("a connection");
         // The node may close the connection before it has read everything.
         let _ = stream.write_all(bytes).await;
         let _ = stream.shutdown().await;
@@ -152,7 +231,12 @@ async fn broken_http_does_not_hurt_the_node() {
 #[tokio::test]
 async fn a_plan_with_duplicate_seats_is_refused_with_the_list() {
     let coordinator = crate::shared::coordinator();
-    let venue = json!({"name": "Twice", "city": "Testville", "country": "DE", "time_zone": "Europe/Berlin"});
+    let venue = json!({
+        "name": "Twice",
+        "city": "Testville",
+        "country": "DE",
+        "time_zone": "Europe/Berlin",
+    });
     let venue = shop::id(&coordinator.post("/venue", &venue).await.expect(201));
     let mut plan = boxoffice_bench::seating_plan::plan(6);
     let seats = &mut plan["zones"][0]["rows"][0]["seats"];
@@ -166,7 +250,10 @@ async fn raw_post(client: &Client, path: &str, body: &[u8], key: &str) -> Reply 
     let request = client.request("POST", path).header("Content-Type", "application/json");
     let request = match reqwest::header::HeaderValue::from_str(key) {
         Ok(key) => request.header("Idempotency-Key", key),
-        Err(_) => request.header("Idempotency-Key", reqwest::header::HeaderValue::from_bytes(b"\xff").expect("opaque bytes")),
+        Err(_) => request.header(
+            "Idempotency-Key",
+            reqwest::header::HeaderValue::from_bytes(b"\xff").expect("opaque bytes"),
+        ),
     };
     client.send(request.body(body.to_vec())).await.unwrap_or_else(|error| panic!("{path}: {error}"))
 }
@@ -175,9 +262,16 @@ async fn raw_post(client: &Client, path: &str, body: &[u8], key: &str) -> Reply 
 fn assert_problem(case: &Case, reply: &Reply) {
     assert_eq!(reply.status, case.status, "{}: {}", case.what, reply.text);
     assert_eq!(reply.header("content-type"), Some("application/problem+json"), "{}", case.what);
-    assert!(reply.body["code"].is_string() && reply.body["request_id"].is_string(), "{}: {}", case.what, reply.text);
+    assert!(
+        reply.body["code"].is_string() && reply.body["request_id"].is_string(),
+        "{}: {}",
+        case.what,
+        reply.text
+    );
     if case.status == 422 {
-        let pointer = reply.body["errors"][0]["pointer"].as_str().unwrap_or_else(|| panic!("{}: no pointer: {}", case.what, reply.text));
+        let pointer = reply.body["errors"][0]["pointer"]
+            .as_str()
+            .unwrap_or_else(|| panic!("{}: no pointer: {}", case.what, reply.text));
         assert!(pointer.starts_with(case.pointer), "{}: {pointer}", case.what);
     }
 }
@@ -198,6 +292,13 @@ async fn settled(operator: &Client) -> std::collections::BTreeMap<u64, u64> {
 #[test]
 fn a_command_whose_reader_has_gone_ends_quietly() {
     let (_, closed) = std::io::pipe().expect("a pipe");
-    let output = std::process::Command::new(boxoffice_tests::binary::boxoffice()).arg("openapi").stdout(closed).output().expect("it runs");
-    assert_eq!((output.status.code(), String::from_utf8_lossy(&output.stderr)), (Some(1), "".into()));
+    let output = std::process::Command::new(boxoffice_tests::binary::boxoffice())
+        .arg("openapi")
+        .stdout(closed)
+        .output()
+        .expect("it runs");
+    assert_eq!(
+        (output.status.code(), String::from_utf8_lossy(&output.stderr)),
+        (Some(1), "".into())
+    );
 }

@@ -1,5 +1,5 @@
-//! Rate limits are on by default, per IP address and per account. A refused request gets a Retry-After header. IP addresses in trusted
-//! networks have no limit.
+//! Rate limits are on by default, per IP address and per account. A refused request gets a
+//! Retry-After header. IP addresses in trusted networks have no limit.
 
 use std::time::Instant;
 
@@ -15,13 +15,17 @@ fn start(limits: Limits) -> Cluster {
     Cluster::start(Options { nodes: 1, limits, ..Options::default() }).expect("the node starts")
 }
 
-/// The number of accepted requests, of `count` quick ones. Every refusal must have a Retry-After header.
+/// The number of accepted requests, of `count` quick ones. Every refusal must have a Retry-After
+/// header.
 async fn let_through(client: &Client, path: &str, count: u32) -> u32 {
     let mut passed = 0;
     for _ in 0..count {
         let reply = client.get(path).await;
         if reply.status == 429 {
-            let seconds: u64 = reply.header("retry-after").and_then(|value| value.parse().ok()).expect("Retry-After in seconds");
+            let seconds: u64 = reply
+                .header("retry-after")
+                .and_then(|value| value.parse().ok())
+                .expect("Retry-After in seconds");
             assert!((1..=120).contains(&seconds), "{seconds}");
             let _ = reply.problem(429, "rate_limited");
         } else {
@@ -43,8 +47,14 @@ async fn requests_per_address_are_limited() {
 
 #[tokio::test]
 async fn trusted_addresses_have_no_limit_but_accounts_do() {
-    let cluster = start(Limits { address_per_minute: 60, user_per_minute: 60, exempt: vec!["127.0.0.0/8".into()], ..Limits::default() });
+    let cluster = start(Limits {
+        address_per_minute: 60,
+        user_per_minute: 60,
+        exempt: vec!["127.0.0.0/8".into()],
+        ..Limits::default()
+    });
     assert_eq!(let_through(&Client::at(&cluster.url(1)), "/event", 600).await, 600);
+
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(500)).await;
     let somebody = cluster.client(1, Role::Customer);
     let mut refused = false;
@@ -68,22 +78,35 @@ async fn guessing_passwords_is_slow() {
     let since = Instant::now();
     let mut refused = 0;
     for guess in 0..20 {
-        let reply = client.post("/session", &json!({"email": "ada@example.com", "password": format!("guess number {guess}")})).await;
+        let reply = client
+            .post(
+                "/session",
+                &json!({"email": "ada@example.com", "password": format!("guess number {guess}")}),
+            )
+            .await;
         assert!(matches!(reply.status, 401 | 429), "{}", reply.text);
         refused += u32::from(reply.status == 429);
     }
+
     // One more attempt is allowed every 12 seconds.
     let refilled = u32::try_from(since.elapsed().as_secs() / 12).expect("a short time");
-    assert!(refused + refilled >= 10, "{refused} of 20 guesses were held up, {refilled} were let through for the time they took");
+    assert!(
+        refused + refilled >= 10,
+        "{refused} of 20 guesses were held up, {refilled} were let through for the time they took"
+    );
 }
 
-/// A stranger uses up the log-in attempts for an e-mail address before its owner registers. Later, two users share a browser.
+/// A stranger uses up the log-in attempts for an e-mail address before its owner registers. Later,
+/// two users share a browser.
 #[tokio::test]
 async fn a_browser_is_a_known_device_after_registration_or_log_in() {
     let at = |node| crate::shared::cluster().anonymous_client(node);
     let log_in = async |email: &str, cookie: &str, password: &str| {
         let body = json!({"email": email, "password": password});
-        at(2).send(at(2).request("POST", "/session").header("Cookie", cookie).json(&body)).await.expect("a response")
+        at(2)
+            .send(at(2).request("POST", "/session").header("Cookie", cookie).json(&body))
+            .await
+            .expect("a response")
     };
     let guess = async |email: &str| {
         let mut guesses = 0;
@@ -95,9 +118,11 @@ async fn a_browser_is_a_known_device_after_registration_or_log_in() {
     let ada = people::new_email("ada");
     let bob = people::register(&at(1), "bob").await;
     guess(&ada).await;
-    let opened = at(1).post("/user", &json!({"email": ada, "name": "Ada", "password": PASSWORD})).await;
+    let opened =
+        at(1).post("/user", &json!({"email": ada, "name": "Ada", "password": PASSWORD})).await;
     let first = log_in(&ada, &people::device(&opened), PASSWORD).await;
     assert_eq!(first.status, 201, "{}", first.text);
+
     let shared = people::device(&log_in(&bob.email, &people::device(&first), PASSWORD).await);
     guess(&bob.email).await;
     for email in [&ada, &bob.email] {
@@ -115,7 +140,11 @@ async fn a_known_device_has_its_own_limit_of_guesses() {
     let device = people::device(&session);
     let guess = async |cookie: &str, password: &str| {
         let body = json!({"email": ada.email, "password": password});
-        client.send(client.request("POST", "/session").header("Cookie", cookie).json(&body)).await.expect("a response").status
+        client
+            .send(client.request("POST", "/session").header("Cookie", cookie).json(&body))
+            .await
+            .expect("a response")
+            .status
     };
     let mut refused = 0;
     for _ in 0..20 {
@@ -138,15 +167,24 @@ async fn password_guesses_within_a_session_are_limited() {
     let session = people::log_in(&at(1), &ada.email, PASSWORD).await.expect(201);
     let mut guesses = 0;
     loop {
-        let body = json!({"old_password": "a wrong password", "password": "another horse, another staple"});
-        let reply = people::as_person(&at(guesses % 3 + 1), &session).post_with("/user/password", &new_key(), &body).await;
+        let body = json!({
+            "old_password": "a wrong password",
+            "password": "another horse, another staple",
+        });
+        let reply = people::as_person(&at(guesses % 3 + 1), &session)
+            .post_with("/user/password", &new_key(), &body)
+            .await;
         if reply.status == 429 {
             break;
         }
         guesses += 1;
         assert!(guesses < 30, "somebody guesses on and on: {}", reply.text);
     }
-    assert_eq!(people::log_in(&at(2), &ada.email, PASSWORD).await.status, 201, "log-ins are counted apart");
+    assert_eq!(
+        people::log_in(&at(2), &ada.email, PASSWORD).await.status,
+        201,
+        "log-ins are counted apart"
+    );
 }
 
 #[tokio::test]
@@ -157,7 +195,10 @@ async fn wrong_passwords_hold_up_strangers_and_not_the_owner() {
     let device = people::device(&session);
     let log_in = async |node, cookie: &str, password: &str| {
         let client = at(node);
-        let asked = client.request("POST", "/session").header("Cookie", cookie).json(&json!({"email": ada.email, "password": password}));
+        let asked = client
+            .request("POST", "/session")
+            .header("Cookie", cookie)
+            .json(&json!({"email": ada.email, "password": password}));
         client.send(asked).await.expect("a response")
     };
     let mut guesses = 0;
@@ -165,23 +206,41 @@ async fn wrong_passwords_hold_up_strangers_and_not_the_owner() {
         guesses += 1;
         assert!(guesses < 30, "somebody guesses on and on");
     }
+
     for node in 1..=3 {
         let held_up = log_in(node, "", PASSWORD).await;
         assert!(held_up.header("retry-after").is_some());
         let _ = held_up.problem(429, "rate_limited");
-        assert_eq!(log_in(node, &device, PASSWORD).await.status, 201, "the owner's device at node {node}");
+        assert_eq!(
+            log_in(node, &device, PASSWORD).await.status,
+            201,
+            "the owner's device at node {node}"
+        );
     }
+
     // The device stays known when the owner changes the password or logs out everywhere.
     let new_password = "another horse battery";
     let person = people::as_person(&at(1), &session.expect(201));
     let change = json!({"old_password": PASSWORD, "password": new_password});
-    let change = person.request("POST", "/user/password").header("Cookie", &device).header("Idempotency-Key", new_key()).json(&change);
+    let change = person
+        .request("POST", "/user/password")
+        .header("Cookie", &device)
+        .header("Idempotency-Key", new_key())
+        .json(&change);
     let changed = person.send(change).await.expect("a response");
     let device = people::device(&changed);
     assert_eq!(log_in(1, &device, new_password).await.status, 201, "after a new password");
+
     let person = people::as_person(&at(1), &changed.expect(200));
-    let end = person.request("DELETE", "/session?all=true").header("Cookie", &device).header("Idempotency-Key", new_key());
+    let end = person
+        .request("DELETE", "/session?all=true")
+        .header("Cookie", &device)
+        .header("Idempotency-Key", new_key());
     let ended = person.send(end).await.expect("a response");
     assert_eq!(ended.status, 204, "{}", ended.text);
-    assert_eq!(log_in(2, &people::device(&ended), new_password).await.status, 201, "after logging out everywhere");
+    assert_eq!(
+        log_in(2, &people::device(&ended), new_password).await.status,
+        201,
+        "after logging out everywhere"
+    );
 }

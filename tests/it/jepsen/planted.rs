@@ -4,13 +4,20 @@ use std::collections::BTreeSet;
 
 use super::*;
 
-/// Plants a bug, and expects one of these anomalies. On a busy machine, a run can miss the bug, so up to two longer ones follow.
+/// Plants a bug, and expects one of these anomalies. On a busy machine, a run can miss the bug, so
+/// up to two longer ones follow.
 async fn assert_found(workload: Workload, faults: &[Fault], bug: &str, expected: &[&str]) {
     assert_found_in(|plan| plan, workload, faults, bug, expected).await;
 }
 
 /// Like [`assert_found`], with a change of the plan.
-async fn assert_found_in(change: fn(Plan) -> Plan, workload: Workload, faults: &[Fault], bug: &str, expected: &[&str]) {
+async fn assert_found_in(
+    change: fn(Plan) -> Plan,
+    workload: Workload,
+    faults: &[Fault],
+    bug: &str,
+    expected: &[&str],
+) {
     let mut others = BTreeSet::new();
     for attempt in 1..=3_u32 {
         let (_folder, plan) = plan(workload, faults, Some(bug));
@@ -66,9 +73,17 @@ async fn stale_linearizable_reads_are_found() {
 #[ignore = "campaign"]
 async fn a_lost_write_that_is_reported_as_not_executed_is_found() {
     let _permit = permit(Load::Heavy);
-    // The links keep the forwarded holds until their senders have given up, and deliver them after the partition.
+    // The links keep the forwarded holds until their senders have given up, and deliver them after
+    // the partition.
     let on_shards = |plan| Plan { shards: 2, fault_lasts: Duration::from_secs(4), ..plan };
-    assert_found_in(on_shards, Workload::Seat, &[Fault::IsolateShard], "lost-write-is-503", &["not_linearizable"]).await;
+    assert_found_in(
+        on_shards,
+        Workload::Seat,
+        &[Fault::IsolateShard],
+        "lost-write-is-503",
+        &["not_linearizable"],
+    )
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -79,7 +94,8 @@ async fn writes_without_a_sync_are_found() {
     }
     let _permit = permit(Load::Heavy);
     let (_folder, plan) = plan(Workload::Seat, &[Fault::PowerCutAll], Some("skip-fsync"));
-    // Without its synced data, the cluster loses sales or does not start again. A failure before the first fault proves nothing.
+    // Without its synced data, the cluster loses sales or does not start again. A failure before
+    // the first fault proves nothing.
     let before_faults = ["cannot start the cluster", "cannot prepare the workload"];
     match run(&plan).await {
         Ok(outcome) => assert!(!outcome.verdict.is_valid(), "{outcome:#?}"),

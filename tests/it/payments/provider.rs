@@ -1,4 +1,5 @@
-//! The payment adapter against the sandbox provider over real connections: every payment method, crashes, random faults, webhooks.
+//! The payment adapter against the sandbox provider over real connections: every payment method,
+//! crashes, random faults, webhooks.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -12,7 +13,10 @@ use boxoffice_ledger::states::RefundState;
 use boxoffice_node::payments::events::Subject;
 use boxoffice_node::payments::pacer::{Limited, Pacer};
 use boxoffice_node::payments::stripe::{Access, StripeProvider};
-use boxoffice_node::payments::{Charge, NewRefund, NoResponse, Origin, PaymentProvider, ProviderAttempt, ProviderStatus, Refunding};
+use boxoffice_node::payments::{
+    Charge, NewRefund, NoResponse, Origin, PaymentProvider, ProviderAttempt, ProviderStatus,
+    Refunding,
+};
 use boxoffice_tests::binary;
 use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::http::TIMEOUT;
@@ -31,7 +35,10 @@ struct Bench {
 }
 
 fn bench(webhooks: Vec<String>) -> Bench {
-    let folder = tempfile::Builder::new().prefix("provider-").tempdir_in(binary::scratch()).expect("a folder");
+    let folder = tempfile::Builder::new()
+        .prefix("provider-")
+        .tempdir_in(binary::scratch())
+        .expect("a folder");
     let since = Instant::now();
     let provider = Provider::start(folder.path(), webhooks).expect("the provider starts");
     println!("the provider started in {:?}", since.elapsed());
@@ -59,7 +66,14 @@ fn charge(number: u128, method: &str) -> Charge {
     let order = OrderId::for_tickets(1, slot, number << 16);
     let total = Money { amount: TOTAL, currency: Currency::parse("EUR").expect("a currency") };
     let origin = Origin { attempt, order, event: EventId::new(1, slot, 1) };
-    Charge { origin, total, method: method.to_owned(), begun_s: 0, event_name: "Aida".into(), email: None }
+    Charge {
+        origin,
+        total,
+        method: method.to_owned(),
+        begun_s: 0,
+        event_name: "Aida".into(),
+        email: None,
+    }
 }
 
 fn declined(code: &str) -> ProviderStatus {
@@ -73,20 +87,40 @@ impl Bench {
     /// Repeats a payment until it is decided.
     async fn decided(&self, charge: &Charge) -> ProviderAttempt {
         let is_decided = |(status, _): &ProviderAttempt| *status != ProviderStatus::Processing;
-        shop::eventually("a decision of the provider", TIMEOUT, async || self.stripe.authorize(charge).await.ok().filter(is_decided)).await
+        shop::eventually("a decision of the provider", TIMEOUT, async || {
+            self.stripe.authorize(charge).await.ok().filter(is_decided)
+        })
+        .await
     }
 
     /// Authorizes and captures a payment. Returns its state afterwards.
     async fn captured(&self, charge: &Charge) -> ProviderAttempt {
         let (_, reference) = self.decided(charge).await;
-        (shop::eventually("a capture", TIMEOUT, async || self.stripe.capture(&reference).await.ok()).await, reference)
+        (
+            shop::eventually("a capture", TIMEOUT, async || {
+                self.stripe.capture(&reference).await.ok()
+            })
+            .await,
+            reference,
+        )
     }
 
     /// Refunds a captured payment. Returns the state of the refund, or the code of its refusal.
-    async fn refund(&self, charge: &Charge, number: u128, amount: u64) -> Result<RefundState, String> {
+    async fn refund(
+        &self,
+        charge: &Charge,
+        number: u128,
+        amount: u64,
+    ) -> Result<RefundState, String> {
         let reference = self.decided(charge).await.1;
         let amount = Money { amount, ..charge.total };
-        let refund = NewRefund { id: RefundId(number), origin: charge.origin, reference: &reference, amount, tickets: &[] };
+        let refund = NewRefund {
+            id: RefundId(number),
+            origin: charge.origin,
+            reference: &reference,
+            amount,
+            tickets: &[],
+        };
         match self.stripe.refund(&refund).await.expect("a response") {
             Refunding::Created(report) => Ok(report.state),
             Refunding::Refused(code) => Err(code),
@@ -127,13 +161,24 @@ async fn each_payment_method_has_its_result() {
         let (status, reference) = bench.stripe.authorize(&charge).await.expect("a response");
         assert_eq!(status, fate, "{method}");
         assert_eq!(reference.is_empty(), method == "pm_unheard_of");
-        // A repeated call and a search have the same result. A payment in progress may be decided by then.
+        // A repeated call and a search have the same result. A payment in progress may be decided
+        // by then.
         let is_same = |(status, known): ProviderAttempt| {
-            known == reference && (status == fate || (fate == ProviderStatus::Processing && status == AUTHORIZED))
+            known == reference
+                && (status == fate || (fate == ProviderStatus::Processing && status == AUTHORIZED))
         };
         assert!(bench.stripe.authorize(&charge).await.is_ok_and(is_same), "{method}");
-        assert_eq!(bench.stripe.find(&charge).await.expect("a response").is_some_and(is_same), !reference.is_empty(), "{method}");
-        let origin = bench.stripe.payment(&reference).await.expect("a response").map(|payment| payment.origin);
+        assert_eq!(
+            bench.stripe.find(&charge).await.expect("a response").is_some_and(is_same),
+            !reference.is_empty(),
+            "{method}"
+        );
+        let origin = bench
+            .stripe
+            .payment(&reference)
+            .await
+            .expect("a response")
+            .map(|payment| payment.origin);
         assert_eq!(origin, (!reference.is_empty()).then_some(charge.origin));
     }
     assert_eq!(bench.decided(&charge(8, "pm_test_processing")).await.0, AUTHORIZED);
@@ -158,7 +203,13 @@ async fn payments_are_captured_and_refunded_only_once() {
     ] {
         assert_eq!(bench.refund(&paid, refund, amount).await, result, "{refund}");
     }
-    let listed: Vec<_> = stripe.refunds(&reference).await.expect("a response").into_iter().map(|one| (one.refund, one.amount)).collect();
+    let listed: Vec<_> = stripe
+        .refunds(&reference)
+        .await
+        .expect("a response")
+        .into_iter()
+        .map(|one| (one.refund, one.amount))
+        .collect();
     assert_eq!(listed, [(Some(RefundId(1)), 1_000), (Some(RefundId(2)), 1_500)]);
 
     let (_, unwanted) = bench.decided(&charge(2, "pm_test_ok")).await;
@@ -166,7 +217,10 @@ async fn payments_are_captured_and_refunded_only_once() {
         assert_eq!(stripe.cancel(&unwanted).await, Ok(ProviderStatus::Cancelled));
     }
     assert_eq!(stripe.capture(&unwanted).await, Ok(ProviderStatus::Cancelled));
-    assert_eq!(bench.captured(&charge(3, "pm_test_capture_fails")).await.0, ProviderStatus::Cancelled);
+    assert_eq!(
+        bench.captured(&charge(3, "pm_test_capture_fails")).await.0,
+        ProviderStatus::Cancelled
+    );
     for (number, method, result) in [
         (5, "pm_test_refund_fails", Ok(RefundState::Failed)),
         (6, "pm_test_refund_pending", Ok(RefundState::Requested)),
@@ -180,12 +234,20 @@ async fn payments_are_captured_and_refunded_only_once() {
 #[tokio::test]
 async fn payments_and_refunds_have_amounts_that_stripe_accepts() {
     let bench = bench(Vec::new());
-    let money = |amount, code| Money { amount, currency: Currency::parse(code).expect("a currency") };
-    for (number, total) in [(1, money(5_000, "GHS")), (2, money(49, "EUR")), (3, money(100_000_000, "EUR"))] {
+    let money =
+        |amount, code| Money { amount, currency: Currency::parse(code).expect("a currency") };
+    for (number, total) in
+        [(1, money(5_000, "GHS")), (2, money(49, "EUR")), (3, money(100_000_000, "EUR"))]
+    {
         let refused = Charge { total, ..charge(number, "pm_test_ok") };
-        assert_eq!(bench.stripe.authorize(&refused).await, Ok((declined(failure::PROVIDER_ERROR), String::new())), "{total}");
+        assert_eq!(
+            bench.stripe.authorize(&refused).await,
+            Ok((declined(failure::PROVIDER_ERROR), String::new())),
+            "{total}"
+        );
     }
     assert!(bench.provider.ledger().await.is_empty());
+
     for (number, total, refund, refunded) in [
         (4, money(3_500, "JPY"), 1, 1),
         (5, money(50_000, "UGX"), 5, 5),
@@ -194,9 +256,17 @@ async fn payments_and_refunds_have_amounts_that_stripe_accepts() {
         (8, money(20_000, "KWD"), 13_333, 13_330),
     ] {
         let paid = Charge { total, ..charge(number, "pm_test_ok") };
-        assert_eq!(bench.captured(&paid).await.0, ProviderStatus::Captured { amount: total.amount, refunded: 0 }, "{total}");
+        assert_eq!(
+            bench.captured(&paid).await.0,
+            ProviderStatus::Captured { amount: total.amount, refunded: 0 },
+            "{total}"
+        );
         assert_eq!(bench.refund(&paid, number, refund).await, Ok(RefundState::Done), "{total}");
-        assert_eq!(bench.decided(&paid).await.0, ProviderStatus::Captured { amount: total.amount, refunded }, "{total}");
+        assert_eq!(
+            bench.decided(&paid).await.0,
+            ProviderStatus::Captured { amount: total.amount, refunded },
+            "{total}"
+        );
     }
 }
 
@@ -217,7 +287,9 @@ async fn no_event_is_skipped_even_if_the_provider_has_deleted_it() {
     bench.captured(&charge(0, "pm_test_ok")).await;
     assert_eq!(bench.refund(&charge(0, "pm_test_ok"), 1, 700).await, Ok(RefundState::Done));
     bench.provider.set_faults(&json!({"event_ttl_ms": 1})).await;
-    let has_expired = async || (bench.provider.client().get("/v1/events").await.body["data"] == json!([])).then_some(());
+    let has_expired = async || {
+        (bench.provider.client().get("/v1/events").await.body["data"] == json!([])).then_some(())
+    };
     shop::eventually("the end of all events", TIMEOUT, has_expired).await;
     let swept = bench.follow(&mut cursor).await;
     assert!(matches!(&swept[211..], [Subject::Refund(refund), Subject::Dispute(dispute)]
@@ -228,20 +300,34 @@ async fn no_event_is_skipped_even_if_the_provider_has_deleted_it() {
 #[tokio::test]
 async fn the_buyer_accepts_declines_or_abandons_a_payment() {
     let bench = bench(Vec::new());
-    for (number, word, after) in
-        [(1, Some(true), AUTHORIZED), (2, Some(false), declined("authentication_required")), (3, None, ProviderStatus::Cancelled)]
-    {
+    for (number, word, after) in [
+        (1, Some(true), AUTHORIZED),
+        (2, Some(false), declined("authentication_required")),
+        (3, None, ProviderStatus::Cancelled),
+    ] {
         let asked = charge(number, "pm_test_3ds");
-        let Ok((ProviderStatus::RequiresAction { url }, reference)) = bench.stripe.authorize(&asked).await else {
+        let Ok((ProviderStatus::RequiresAction { url }, reference)) =
+            bench.stripe.authorize(&asked).await
+        else {
             panic!("no action is asked for")
         };
         match word {
             Some(accepts) => {
                 let back = bench.provider.act(&url, accepts).await;
                 assert_eq!(back.status, 303);
-                let start = format!("http://127.0.0.1/back?order={}&event={}&payment_intent=", asked.origin.order, asked.origin.event);
-                assert!(back.header("location").is_some_and(|target| target.starts_with(&start)), "{:?}", back.header("location"));
-                assert_eq!(bench.stripe.authorize(&asked).await.map(|(status, _)| status), Ok(after));
+                let start = format!(
+                    "http://127.0.0.1/back?order={}&event={}&payment_intent=",
+                    asked.origin.order, asked.origin.event
+                );
+                assert!(
+                    back.header("location").is_some_and(|target| target.starts_with(&start)),
+                    "{:?}",
+                    back.header("location")
+                );
+                assert_eq!(
+                    bench.stripe.authorize(&asked).await.map(|(status, _)| status),
+                    Ok(after)
+                );
             }
             None => assert_eq!(bench.stripe.cancel(&reference).await, Ok(after)),
         }
@@ -263,18 +349,32 @@ async fn a_payment_without_a_response_is_found_later() {
     let waited = since.elapsed();
     println!("given up after {waited:?}");
     assert!(waited >= Duration::from_secs(9), "it is given up after 10 s: {waited:?}");
-    assert_eq!(bench.stripe.find(&slow).await.map(|found| found.map(|(status, _)| status)), Ok(Some(AUTHORIZED)));
+    assert_eq!(
+        bench.stripe.find(&slow).await.map(|found| found.map(|(status, _)| status)),
+        Ok(Some(AUTHORIZED))
+    );
 
     let stranger = adapter(&bench.provider, "sk_wrong", &bench.pacer);
-    assert_eq!(stranger.authorize(&charge(3, "pm_test_ok")).await, Ok((declined(failure::PROVIDER_ERROR), String::new())));
-    assert_eq!((stranger.find(&lost).await, stranger.requests().account_errors), (Err(NoResponse), 2), "a wrong key finds nothing");
+    assert_eq!(
+        stranger.authorize(&charge(3, "pm_test_ok")).await,
+        Ok((declined(failure::PROVIDER_ERROR), String::new()))
+    );
+    assert_eq!(
+        (stranger.find(&lost).await, stranger.requests().account_errors),
+        (Err(NoResponse), 2),
+        "a wrong key finds nothing"
+    );
     bench.provider.start_outage(Duration::from_secs(3600)).await;
     assert_eq!(bench.stripe.authorize(&charge(4, "pm_test_ok")).await, Err(NoResponse));
     bench.provider.kill();
     assert_eq!(bench.stripe.find(&lost).await, Err(NoResponse));
     bench.provider.spawn().expect("it starts again");
     bench.provider.start_outage(Duration::from_secs(1)).await;
-    assert_eq!(bench.decided(&charge(4, "pm_test_ok")).await.0, AUTHORIZED, "it comes back by itself");
+    assert_eq!(
+        bench.decided(&charge(4, "pm_test_ok")).await.0,
+        AUTHORIZED,
+        "it comes back by itself"
+    );
     assert_eq!(bench.provider.ledger().await.len(), 3);
 }
 
@@ -285,10 +385,16 @@ async fn many_payments_without_a_response_cause_few_searches() {
     for charge in &lost {
         assert_eq!(bench.stripe.authorize(charge).await, Err(NoResponse));
     }
-    let found = futures::future::try_join_all(lost.iter().map(|charge| bench.stripe.find(charge))).await.expect("responses");
+
+    let found = futures::future::try_join_all(lost.iter().map(|charge| bench.stripe.find(charge)))
+        .await
+        .expect("responses");
     assert_eq!((found.iter().flatten().count(), bench.stripe.requests().responded), (4, 4));
     for charge in &lost {
-        assert!(bench.stripe.find(charge).await.expect("a response").is_some(), "a single search is never skipped");
+        assert!(
+            bench.stripe.find(charge).await.expect("a response").is_some(),
+            "a single search is never skipped"
+        );
         assert_eq!(bench.stripe.authorize(charge).await.map(|(status, _)| status), Ok(AUTHORIZED));
     }
     assert_eq!(bench.provider.ledger().await.len(), lost.len());
@@ -299,8 +405,15 @@ async fn a_payment_that_is_refused_for_the_rate_succeeds_later() {
     let bench = bench(Vec::new());
     let paid = charge(1, "pm_test_ok");
     bench.provider.set_faults(&json!({"too_many": 1.0})).await;
-    assert_eq!(bench.stripe.authorize(&paid).await, Ok((ProviderStatus::RateLimited, String::new())));
-    assert_eq!(bench.pacer.limited(), Limited { refused: 1, postponed: 0 }, "fewer people are let in from queues");
+    assert_eq!(
+        bench.stripe.authorize(&paid).await,
+        Ok((ProviderStatus::RateLimited, String::new()))
+    );
+    assert_eq!(
+        bench.pacer.limited(),
+        Limited { refused: 1, postponed: 0 },
+        "fewer people are let in from queues"
+    );
     bench.provider.set_faults(&json!({})).await;
     assert_eq!(bench.captured(&paid).await.0, CAPTURED);
     assert_eq!(bench.pacer.limited(), Limited { refused: 1, postponed: 0 });
@@ -318,12 +431,23 @@ async fn an_attempt_with_changed_parameters_is_found_by_its_metadata() {
     assert_eq!(bench.provider.ledger().await.len(), 1);
 }
 
-/// Payments during repeated crashes of the provider, which also loses some responses. Each must be captured exactly once.
+/// Payments during repeated crashes of the provider, which also loses some responses. Each must be
+/// captured exactly once.
 #[tokio::test]
 async fn crashes_and_faults_neither_lose_nor_repeat_a_payment() {
     const ATTEMPTS: u128 = 60;
     let bench = bench(Vec::new());
-    bench.provider.set_faults(&json!({"lost_answer": 0.1, "lost_request": 0.1, "down": 0.1, "slow": 0.1, "slow_ms": 50, "seed": 7})).await;
+    bench
+        .provider
+        .set_faults(&json!({
+            "lost_answer": 0.1,
+            "lost_request": 0.1,
+            "down": 0.1,
+            "slow": 0.1,
+            "slow_ms": 50,
+            "seed": 7,
+        }))
+        .await;
     let captured = AtomicU64::new(0);
     let pay = async |numbers: std::ops::Range<u128>| {
         for number in numbers {
@@ -332,7 +456,9 @@ async fn crashes_and_faults_neither_lose_nor_repeat_a_payment() {
             captured.fetch_add(1, Ordering::Relaxed);
         }
     };
-    // The provider is killed each time some more payments are complete, while others are in progress.
+
+    // The provider is killed each time some more payments are complete, while others are in
+    // progress.
     let kills = async {
         for round in 1..10 {
             let is_time = async || (captured.load(Ordering::Relaxed) >= 6 * round).then_some(());
@@ -356,7 +482,13 @@ async fn random_faults_repeat_with_their_seed() {
         bench.provider.set_faults(&json!({"decline": 0.3, "lost_answer": 0.2, "seed": seed})).await;
         let mut run = Vec::new();
         for number in 0..30 {
-            run.push(bench.stripe.authorize(&charge(number, "pm_test_ok")).await.map(|(status, _)| status));
+            run.push(
+                bench
+                    .stripe
+                    .authorize(&charge(number, "pm_test_ok"))
+                    .await
+                    .map(|(status, _)| status),
+            );
         }
         runs.push(run);
     }
@@ -367,8 +499,15 @@ async fn random_faults_repeat_with_their_seed() {
 
 /// The content of the accepted events, each event once. Verifies their signatures.
 fn accepted(receiver: &Receiver, stripe: &StripeProvider) -> Vec<Subject> {
-    let now_s = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).expect("a time").as_secs();
-    let read = |message: Message| match stripe.receive(message.body.as_bytes(), message.header("stripe-signature"), now_s) {
+    let now_s = std::time::SystemTime::now()
+        .duration_since(std::time::UNIX_EPOCH)
+        .expect("a time")
+        .as_secs();
+    let read = |message: Message| match stripe.receive(
+        message.body.as_bytes(),
+        message.header("stripe-signature"),
+        now_s,
+    ) {
         Ok(Some(event)) => event.about,
         other => panic!("{other:?}"),
     };
@@ -387,7 +526,9 @@ async fn webhooks_are_signed_and_repeated_until_accepted_even_after_a_crash() {
     let is_repeated = async || (receiver.requests().len() >= before + 2).then_some(());
     shop::eventually("refused events to be sent again", TIMEOUT, is_repeated).await;
     receiver.set_status(200);
-    let copies = async || (receiver.requests().iter().filter(|message| message.taken).count() >= 2).then_some(());
+    let copies = async || {
+        (receiver.requests().iter().filter(|message| message.taken).count() >= 2).then_some(())
+    };
     shop::eventually("both copies of the event", TIMEOUT, copies).await;
     assert_eq!(accepted(&receiver, &bench.stripe), [Subject::Attempt(AUTHORIZED)]);
 
@@ -397,13 +538,23 @@ async fn webhooks_are_signed_and_repeated_until_accepted_even_after_a_crash() {
         Some(accepted(&receiver, &bench.stripe)).filter(|abouts| abouts.len() == 4)
     })
     .await;
-    assert!(abouts[1..].contains(&Subject::Attempt(AUTHORIZED)) && abouts[1..].contains(&Subject::Attempt(CAPTURED)), "{abouts:?}");
-    assert!(abouts.iter().any(|about| matches!(about, Subject::Dispute(dispute) if dispute.amount == TOTAL)), "{abouts:?}");
+    assert!(
+        abouts[1..].contains(&Subject::Attempt(AUTHORIZED))
+            && abouts[1..].contains(&Subject::Attempt(CAPTURED)),
+        "{abouts:?}"
+    );
+    assert!(
+        abouts
+            .iter()
+            .any(|about| matches!(about, Subject::Dispute(dispute) if dispute.amount == TOTAL)),
+        "{abouts:?}"
+    );
 }
 
 #[tokio::test]
 async fn a_cluster_without_a_provider_sells_free_tickets() {
-    let cluster = Cluster::start(Options { takes_payments: false, nodes: 1, ..Options::default() }).expect("the cluster starts");
+    let cluster = Cluster::start(Options { takes_payments: false, nodes: 1, ..Options::default() })
+        .expect("the cluster starts");
     let coordinator = cluster.client(1, Role::Coordinator);
     let buyer = cluster.client(1, Role::Customer);
     let free = shop::put_on_sale(&coordinator, &Terms::free(1)).await;
@@ -421,8 +572,11 @@ async fn a_confirmation_token_names_its_card_pays_once_and_leads_to_the_bank() {
     let bench = bench(Vec::new());
     let token = async |number: &str| {
         let form = format!("key=pk_test_sandbox&payment_method_data[card][number]={number}");
-        let request = boxoffice_tests::http::Client::at(&bench.provider.url()).request("POST", "/v1/confirmation_tokens").body(form);
-        let created: serde_json::Value = request.send().await.expect("a response").json().await.expect("JSON");
+        let request = boxoffice_tests::http::Client::at(&bench.provider.url())
+            .request("POST", "/v1/confirmation_tokens")
+            .body(form);
+        let created: serde_json::Value =
+            request.send().await.expect("a response").json().await.expect("JSON");
         created["id"].as_str().expect("a token").to_owned()
     };
     let first = token("4242424242424242").await;
@@ -430,16 +584,27 @@ async fn a_confirmation_token_names_its_card_pays_once_and_leads_to_the_bank() {
     let other = token("4000002760003184").await;
     let paid = bench.decided(&charge(1, &first)).await;
     assert_eq!(bench.decided(&charge(1, &first)).await, paid, "a retry finds the same payment");
-    assert_eq!(bench.stripe.find(&charge(1, &first)).await, Ok(Some(paid.clone())), "and so does a search");
+    assert_eq!(
+        bench.stripe.find(&charge(1, &first)).await,
+        Ok(Some(paid.clone())),
+        "and so does a search"
+    );
     assert_eq!(bench.decided(&charge(4, &again)).await.0, paid.0, "the same card");
     assert_ne!(bench.decided(&charge(5, &token("5555555555554444").await)).await.0, paid.0);
     assert_eq!(bench.decided(&charge(2, &first)).await.0, declined(failure::UNKNOWN_METHOD));
 
     let at_the_bank = charge(3, &other);
     let (status, reference) = bench.decided(&at_the_bank).await;
-    assert!(matches!(&status, ProviderStatus::RequiresAction { url } if url.ends_with(&reference)), "{status:?}");
-    let provider = boxoffice_tests::http::Client::at(&bench.provider.url()).with_token(bench.provider.key());
+    assert!(
+        matches!(&status, ProviderStatus::RequiresAction { url } if url.ends_with(&reference)),
+        "{status:?}"
+    );
+    let provider =
+        boxoffice_tests::http::Client::at(&bench.provider.url()).with_token(bench.provider.key());
     let intent = provider.get(&format!("/v1/payment_intents/{reference}")).await.expect(200);
     let Origin { order, event, .. } = at_the_bank.origin;
-    assert_eq!(intent["next_action"]["redirect_to_url"]["return_url"], format!("http://127.0.0.1/back?order={order}&event={event}"));
+    assert_eq!(
+        intent["next_action"]["redirect_to_url"]["return_url"],
+        format!("http://127.0.0.1/back?order={order}&event={event}")
+    );
 }

@@ -1,4 +1,5 @@
-//! Payments and refunds recover from a crash after any step without manual work, and buyers return from their bank.
+//! Payments and refunds recover from a crash after any step without manual work, and buyers return
+//! from their bank.
 
 mod crashes;
 mod going_live;
@@ -36,7 +37,10 @@ impl Shop {
         let cluster = Cluster::start(options).expect("the node starts");
         let coordinator = cluster.client(1, Role::Coordinator);
         let buyer = cluster.client(1, Role::Customer);
-        let terms = Terms { more: json!({"refunds": {"who": "buyer", "keep_bps": 1000}}), ..Terms::free(SEATS).priced(PRICE) };
+        let terms = Terms {
+            more: json!({"refunds": {"who": "buyer", "keep_bps": 1000}}),
+            ..Terms::free(SEATS).priced(PRICE)
+        };
         let event = shop::put_on_sale(&coordinator, &terms).await;
         Self { cluster, event, coordinator, buyer }
     }
@@ -50,7 +54,10 @@ impl Shop {
 
     /// Waits until the node has crashed, and restarts it without a crash point.
     async fn recover(&self, point: &str) {
-        shop::eventually(&format!("the crash at {point}"), TIMEOUT, async || self.cluster.has_died(1).then_some(())).await;
+        shop::eventually(&format!("the crash at {point}"), TIMEOUT, async || {
+            self.cluster.has_died(1).then_some(())
+        })
+        .await;
         self.cluster.spawn(1).expect("the node starts");
         self.cluster.wait_ready().expect("the node is ready");
     }
@@ -65,12 +72,20 @@ impl Shop {
 
     /// Pays at a node that may crash before it responds. `None` if it does.
     async fn try_pay(&self, hold: &str, method: &str, key: &str) -> Option<Reply> {
-        self.buyer.post_to_dying(&self.pay_path(hold), key, &json!({"payment_method": method})).await
+        self.buyer
+            .post_to_dying(&self.pay_path(hold), key, &json!({"payment_method": method}))
+            .await
     }
 
     /// Pays, and waits until the payment is decided or the buyer has to go to the bank.
     async fn pay(&self, hold: &str, method: &str, key: &str) -> Reply {
-        shop::post_until_done(&self.buyer, &self.pay_path(hold), key, &json!({"payment_method": method})).await
+        shop::post_until_done(
+            &self.buyer,
+            &self.pay_path(hold),
+            key,
+            &json!({"payment_method": method}),
+        )
+        .await
     }
 
     /// Holds a seat and pays for it. Returns the order's id.
@@ -78,7 +93,11 @@ impl Shop {
         let hold = self.hold(seat).await;
         let paid = self.buyer.post(&self.pay_path(&hold), &json!({"payment_method": method})).await;
         assert!(matches!(paid.status, 200 | 202), "{}", paid.text);
-        if paid.status == 200 { shop::id(&paid.body) } else { paid.body["order"].as_str().expect("an order").to_owned() }
+        if paid.status == 200 {
+            shop::id(&paid.body)
+        } else {
+            paid.body["order"].as_str().expect("an order").to_owned()
+        }
     }
 
     /// The order as staff see it, once `is_right` accepts it.
@@ -105,16 +124,33 @@ impl Shop {
         .await
     }
 
-    /// The provider's ledger entry for an order, once none of its payments is open there. Panics if the buyer was charged twice.
+    /// The provider's ledger entry for an order, once none of its payments is open there. Panics if
+    /// the buyer was charged twice.
     async fn at_provider(&self, order: &str) -> Value {
         let of_order = shop::eventually("the end of all payments", TIMEOUT, async || {
-            let lines: Vec<Value> = self.cluster.provider().ledger().await.into_iter().filter(|line| line["order"] == order).collect();
-            let has_ended = |line: &Value| line["status"] == "succeeded" || line["status"] == "canceled";
+            let lines: Vec<Value> = self
+                .cluster
+                .provider()
+                .ledger()
+                .await
+                .into_iter()
+                .filter(|line| line["order"] == order)
+                .collect();
+            let has_ended =
+                |line: &Value| line["status"] == "succeeded" || line["status"] == "canceled";
             (!lines.is_empty() && lines.iter().all(has_ended)).then_some(lines)
         })
         .await;
-        assert!(of_order.iter().filter(|line| line["captured"] != 0).count() <= 1, "charged twice: {of_order:?}");
-        of_order.iter().find(|line| line["captured"] != 0).or(of_order.last()).cloned().expect("a payment")
+        assert!(
+            of_order.iter().filter(|line| line["captured"] != 0).count() <= 1,
+            "charged twice: {of_order:?}"
+        );
+        of_order
+            .iter()
+            .find(|line| line["captured"] != 0)
+            .or(of_order.last())
+            .cloned()
+            .expect("a payment")
     }
 
     async fn seat(&self, seat: u32) -> u8 {

@@ -1,10 +1,12 @@
-//! Queue sessions and places that have ended. The nodes are those of the simulator, in real time, so that a test can overload or isolate
-//! one.
+//! Queue sessions and places that have ended. The nodes are those of the simulator, in real time,
+//! so that a test can overload or isolate one.
 
 use std::ops::Range;
 use std::sync::Arc;
 
-use boxoffice_api::backend::{Backend, Caller, Freshness, HoldInput, Payment, WaitlistInput, WriteContext};
+use boxoffice_api::backend::{
+    Backend, Caller, Freshness, HoldInput, Payment, WaitlistInput, WriteContext,
+};
 use boxoffice_ledger::command::{Choice, Role};
 use boxoffice_ledger::ids::{EventId, PersonId, Slot, UserId};
 use boxoffice_ledger::model::plan::SeatIndex;
@@ -51,9 +53,16 @@ fn in_a_cluster(test: impl AsyncFnOnce(&World) + Send + 'static) {
     let thread = std::thread::Builder::new().stack_size(STACK_BYTES).spawn(|| {
         let dir = tempfile::tempdir().expect("a folder");
         let idle = Arc::new(Idle::new(dir.path()).expect("the shared parts of the nodes"));
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().expect("a runtime");
+        let runtime =
+            tokio::runtime::Builder::new_current_thread().enable_time().build().expect("a runtime");
         runtime.block_on(async {
-            let world = World::new(options(), Trace::new(false), idle, dir.path(), tokio::sync::mpsc::unbounded_channel().0);
+            let world = World::new(
+                options(),
+                Trace::new(false),
+                idle,
+                dir.path(),
+                tokio::sync::mpsc::unbounded_channel().0,
+            );
             let world = world.expect("a cluster");
             tokio::time::timeout(2 * TIMEOUT, test(&world)).await.expect("the test ends in time");
         });
@@ -63,8 +72,24 @@ fn in_a_cluster(test: impl AsyncFnOnce(&World) + Send + 'static) {
 
 /// A cluster without faults.
 fn options() -> Options {
-    let small = Options { nodes: 3, event_groups: 1, events: 1, seats: 4, price: 0, snapshot_every: 1000, ..Options::draw(1, 0) };
-    Options { loss: 0, repeat: 0, delay_us: (50, 1_000), disk_us: 500, timers: (300, 1000, 2000), all_ahead_h: 0, ..small }
+    let small = Options {
+        nodes: 3,
+        event_groups: 1,
+        events: 1,
+        seats: 4,
+        price: 0,
+        snapshot_every: 1000,
+        ..Options::draw(1, 0)
+    };
+    Options {
+        loss: 0,
+        repeat: 0,
+        delay_us: (50, 1_000),
+        disk_us: 500,
+        timers: (300, 1000, 2000),
+        all_ahead_h: 0,
+        ..small
+    }
 }
 
 /// Starts the nodes, and returns an event that [`PERSON`] may enter.
@@ -84,16 +109,24 @@ async fn open_queue(world: &World) -> EventId {
         backend.control_queue(write, event, QueueAction::Drain, "Test.".to_owned()).await.ok()
     })
     .await;
-    eventually("a place", TIMEOUT, async || backend.join_queue(cx(), event, PERSON).await.ok()).await;
+    eventually("a place", TIMEOUT, async || backend.join_queue(cx(), event, PERSON).await.ok())
+        .await;
     event
 }
 
-/// Lets [`PERSON`] enter with an account. Their session moves to it, which ends it for the previous account.
+/// Lets [`PERSON`] enter with an account. Their session moves to it, which ends it for the previous
+/// account.
 async fn enter(world: &World, node: u64, event: EventId, user: UserId) {
     let backend = world.inspect(node, Node::backend).expect("the node runs");
     let rng = Rng::new(1, "entering");
-    let enter = async || backend.enter_queue(context(&rng, Freshness::Local), user, event, PERSON, Identity::Mail).await.ok();
-    eventually("a session", TIMEOUT, async || enter().await.filter(|session| session.user == user)).await;
+    let enter = async || {
+        backend
+            .enter_queue(context(&rng, Freshness::Local), user, event, PERSON, Identity::Mail)
+            .await
+            .ok()
+    };
+    eventually("a session", TIMEOUT, async || enter().await.filter(|session| session.user == user))
+        .await;
 }
 
 fn accounts() -> [UserId; 2] {
@@ -106,7 +139,15 @@ fn customer(user: UserId) -> Caller {
 
 fn hold_of(seats: Range<u32>) -> HoldInput {
     let choice = Choice::Chosen { seats: seats.map(SeatIndex).collect(), areas: Vec::new() };
-    HoldInput { choice, expect_total: None, promo: None, sale_round: None, has_entered: true, is_in_person: false, reservation: None }
+    HoldInput {
+        choice,
+        expect_total: None,
+        promo: None,
+        sale_round: None,
+        has_entered: true,
+        is_in_person: false,
+        reservation: None,
+    }
 }
 
 /// Lets [`PERSON`] enter with an account, and waits until node 3 knows it.
@@ -114,7 +155,10 @@ async fn enter_at_node_3(world: &World, event: EventId, user: UserId) -> Arc<dyn
     enter(world, 3, event, user).await;
     let backend = world.inspect(3, Node::backend).expect("the node runs");
     let rng = Rng::new(1, "catching up");
-    eventually("the session on node 3", TIMEOUT, async || backend.queue(context(&rng, Freshness::Linearizable), event).await.ok()).await;
+    eventually("the session on node 3", TIMEOUT, async || {
+        backend.queue(context(&rng, Freshness::Linearizable), event).await.ok()
+    })
+    .await;
     backend
 }
 
@@ -129,12 +173,20 @@ fn isolate_node_3(world: &World) {
 async fn buy_all(world: &World, event: EventId, user: UserId) {
     let backend = world.inspect(1, Node::backend).expect("the node runs");
     let rng = Rng::new(1, "buying");
-    let write = |request| WriteContext { cx: context(&rng, Freshness::Local), caller: customer(user), request };
+    let write = |request| WriteContext {
+        cx: context(&rng, Freshness::Local),
+        caller: customer(user),
+        request,
+    };
     let [holding, paying] = [(); 2].map(|()| fresh_request(&rng));
-    let hold = async || backend.hold(write(holding), event, hold_of(0..world.options.seats)).await.ok();
+    let hold =
+        async || backend.hold(write(holding), event, hold_of(0..world.options.seats)).await.ok();
     let hold = eventually("a hold", TIMEOUT, hold).await.value.hold;
     let pay = async || backend.pay(write(paying), event, hold, "card".to_owned()).await.ok();
-    eventually("a purchase", TIMEOUT, async || pay().await.filter(|paid| matches!(paid.value, Payment::Confirmed(_)))).await;
+    eventually("a purchase", TIMEOUT, async || {
+        pay().await.filter(|paid| matches!(paid.value, Payment::Confirmed(_)))
+    })
+    .await;
 }
 
 async fn enter_at_an_isolated_node(world: &World) {
@@ -143,7 +195,15 @@ async fn enter_at_an_isolated_node(world: &World) {
     let behind = enter_at_node_3(world, event, ended).await;
     isolate_node_3(world);
     enter(world, 1, event, open).await;
-    let response = behind.enter_queue(context(&Rng::new(1, "isolated"), Freshness::Local), ended, event, PERSON, Identity::Mail).await;
+    let response = behind
+        .enter_queue(
+            context(&Rng::new(1, "isolated"), Freshness::Local),
+            ended,
+            event,
+            PERSON,
+            Identity::Mail,
+        )
+        .await;
     assert!(response.is_err(), "{response:?}");
 }
 
@@ -153,7 +213,8 @@ async fn join_again_at_an_isolated_node(world: &World) {
     let behind = enter_at_node_3(world, event, user).await;
     isolate_node_3(world);
     buy_all(world, event, user).await;
-    let response = behind.join_queue(context(&Rng::new(1, "isolated"), Freshness::Local), event, PERSON).await;
+    let response =
+        behind.join_queue(context(&Rng::new(1, "isolated"), Freshness::Local), event, PERSON).await;
     assert!(response.is_err(), "{response:?}");
 }
 
@@ -163,15 +224,28 @@ async fn join_the_waiting_list_at_a_node_with_a_full_disk(world: &World) {
     let [buyer, second] = accounts();
     let behind = enter_at_node_3(world, event, buyer).await;
     world.disks[&3].set_capacity(Some(world.disks[&3].used()));
-    eventually("a full disk", TIMEOUT, async || world.inspect(3, |node| node.raft().status().writable).filter(|has_room| !has_room)).await;
+    eventually("a full disk", TIMEOUT, async || {
+        world.inspect(3, |node| node.raft().status().writable).filter(|has_room| !has_room)
+    })
+    .await;
     buy_all(world, event, buyer).await;
     let rng = Rng::new(1, "waiting list");
     let input = WaitlistInput { quantity: 1, max_price: None, person: Some(PERSON), mailbox: None };
-    let write = WriteContext { cx: context(&rng, Freshness::Local), caller: customer(second), request: fresh_request(&rng) };
+    let write = WriteContext {
+        cx: context(&rng, Freshness::Local),
+        caller: customer(second),
+        request: fresh_request(&rng),
+    };
     let response = behind.join_waitlist(write, event, input).await;
     let current = world.inspect(1, Node::backend).expect("the node runs");
-    let entries = async || current.waitlists(context(&rng, Freshness::Linearizable), customer(second)).await.ok();
-    assert_eq!(eventually("the entries of the second account", TIMEOUT, entries).await, [], "{response:?}");
+    let entries = async || {
+        current.waitlists(context(&rng, Freshness::Linearizable), customer(second)).await.ok()
+    };
+    assert_eq!(
+        eventually("the entries of the second account", TIMEOUT, entries).await,
+        [],
+        "{response:?}"
+    );
 }
 
 async fn hold_during_an_overload(world: &World) {
@@ -181,12 +255,20 @@ async fn hold_during_an_overload(world: &World) {
     enter(world, 1, event, open).await;
     let backend = world.inspect(1, Node::backend).expect("the node runs");
     let rng = Rng::new(1, "holds");
-    let write = |user, request| WriteContext { cx: context(&rng, Freshness::Local), caller: customer(user), request };
+    let write = |user, request| WriteContext {
+        cx: context(&rng, Freshness::Local),
+        caller: customer(user),
+        request,
+    };
     world.inspect(1, |node| node.overload(world.event_group(event))).expect("the node runs");
     let shed = backend.check_hold_capacity(event).expect_err("the node is overloaded");
+
     // Both accounts have a pass.
-    let hold = async |user, request, seat| backend.hold(write(user, request), event, hold_of(seat..seat + 1)).await;
+    let hold = async |user, request, seat| {
+        backend.hold(write(user, request), event, hold_of(seat..seat + 1)).await
+    };
     let request = fresh_request(&rng);
-    eventually("a hold in the open session", TIMEOUT, async || hold(open, request, 0).await.ok()).await;
+    eventually("a hold in the open session", TIMEOUT, async || hold(open, request, 0).await.ok())
+        .await;
     assert_eq!(hold(ended, fresh_request(&rng), 1).await.err(), Some(shed));
 }

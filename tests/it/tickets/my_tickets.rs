@@ -1,5 +1,6 @@
-//! "View their booked events/tickets": `GET /user/ticket`, `GET /user/ticket/{id}`. After the response to a paid order, the list has the
-//! ticket or is marked as incomplete, regardless of crashes. It is never empty and marked as complete.
+//! "View their booked events/tickets": `GET /user/ticket`, `GET /user/ticket/{id}`. After the
+//! response to a paid order, the list has the ticket or is marked as incomplete, regardless of
+//! crashes. It is never empty and marked as complete.
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::Cluster;
@@ -15,7 +16,10 @@ async fn a_ticket_can_be_read_by_its_owner_only() {
     let order = shop::buy(&somebody, &event, 1).await;
     let ticket = order["tickets"][0].as_str().expect("a ticket's id").to_owned();
     let shown = somebody.get(&format!("/user/ticket/{ticket}")).await.expect(200);
-    assert_eq!((&shown["id"], &shown["event"], &shown["price"]["amount"]), (&ticket.as_str().into(), &event.as_str().into(), &700.into()));
+    assert_eq!(
+        (&shown["id"], &shown["event"], &shown["price"]["amount"]),
+        (&ticket.as_str().into(), &event.as_str().into(), &700.into())
+    );
     assert_eq!(shown["order"], order["id"]);
     let _ = buyer(2).get(&format!("/user/ticket/{ticket}")).await.problem(404, "not_found");
     assert_eq!(shop::tickets(&buyer(2)).await, (Vec::new(), true));
@@ -45,13 +49,17 @@ async fn tickets_are_listed_page_by_page() {
     .await;
 }
 
-/// Reads the tickets of a user with one paid ticket. A node may respond with 503, with the ticket, or with an incomplete list. Only an
-/// empty list that is marked as complete is wrong.
+/// Reads the tickets of a user with one paid ticket. A node may respond with 503, with the ticket,
+/// or with an incomplete list. Only an empty list that is marked as complete is wrong.
 async fn check_ticket_is_not_denied(client: &Client, when: &str) -> bool {
     match client.try_get("/user/ticket").await {
         Ok(reply) if reply.status == 200 => {
             let shown = reply.body["data"].as_array().is_some_and(|data| !data.is_empty());
-            assert!(shown || reply.body["complete"] == false, "{when}: an empty list that looks final: {}", reply.text);
+            assert!(
+                shown || reply.body["complete"] == false,
+                "{when}: an empty list that looks final: {}",
+                reply.text
+            );
             shown
         }
         Ok(reply) => {
@@ -62,23 +70,37 @@ async fn check_ticket_is_not_denied(client: &Client, when: &str) -> bool {
     }
 }
 
-/// Buys a ticket, kills the leader of the given group right after the response, and polls every node until it has the ticket.
+/// Buys a ticket, kills the leader of the given group right after the response, and polls every
+/// node until it has the ticket.
 async fn ticket_survives_a_kill(cluster: &Cluster, event: &str, group_of: impl Fn(&str) -> u32) {
     let somebody = cluster.new_token(Role::Customer);
     let victim = cluster.leader(group_of(&somebody.user)).await.expect("a leader");
     let urls: Vec<String> = (1..=3).map(|node| cluster.url(node)).collect();
     let elsewhere = Client::at(&urls[victim as usize % 3]).with_token(&somebody.token);
-    let held =
-        shop::post_until_definite(&elsewhere, &urls, &format!("/event/{event}/hold"), &serde_json::json!({"best": {"quantity": 1}})).await;
+    let held = shop::post_until_definite(
+        &elsewhere,
+        &urls,
+        &format!("/event/{event}/hold"),
+        &serde_json::json!({"best": {"quantity": 1}}),
+    )
+    .await;
     let hold = shop::id(&held.expect(201));
     let pay = serde_json::json!({"payment_method": shop::CARD_THAT_PAYS});
-    let paid = shop::post_until_definite(&elsewhere, &urls, &format!("/event/{event}/hold/{hold}/pay"), &pay).await;
+    let paid = shop::post_until_definite(
+        &elsewhere,
+        &urls,
+        &format!("/event/{event}/hold/{hold}/pay"),
+        &pay,
+    )
+    .await;
     assert!(matches!(paid.status, 200 | 201), "{}", paid.text);
     cluster.kill(victim);
     for node in (1..=3).filter(|&node| node != victim) {
         let client = elsewhere.moved_to(&cluster.url(node));
         shop::eventually("the ticket on the nodes that live", TIMEOUT, async || {
-            check_ticket_is_not_denied(&client, &format!("node {node}, node {victim} dead")).await.then_some(())
+            check_ticket_is_not_denied(&client, &format!("node {node}, node {victim} dead"))
+                .await
+                .then_some(())
         })
         .await;
     }

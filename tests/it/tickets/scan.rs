@@ -1,5 +1,5 @@
-//! "View their booked events/tickets", and use them: a ticket's code admits once, cannot be forged, and is void after a transfer. Gates
-//! also work offline.
+//! "View their booked events/tickets", and use them: a ticket's code admits once, cannot be forged,
+//! and is void after a transfer. Gates also work offline.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -25,17 +25,25 @@ pub fn at_second(offset: i64) -> String {
     let at = now.checked_add_signed(offset).expect("a moment");
     let days = at / 86_400;
     let second = at % 86_400;
-    // Converts days since 1970 to a date: H. Hinnant, "chrono-compatible low-level date algorithms".
+
+    // Converts days since 1970 to a date: H. Hinnant, "chrono-compatible low-level date
+    // algorithms".
     let shifted = days + 719_468;
     let era = shifted / 146_097;
     let day_of_era = shifted % 146_097;
-    let year_of_era = (day_of_era - day_of_era / 1460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
+    let year_of_era =
+        (day_of_era - day_of_era / 1460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
     let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
     let month = (5 * day_of_year + 2) / 153;
     let day = day_of_year - (153 * month + 2) / 5 + 1;
     let month = if month < 10 { month + 3 } else { month - 9 };
     let year = year_of_era + era * 400 + u64::from(month <= 2);
-    format!("{year:04}-{month:02}-{day:02}T{:02}:{:02}:{:02}Z", second / 3600, second / 60 % 60, second % 60)
+    format!(
+        "{year:04}-{month:02}-{day:02}T{:02}:{:02}:{:02}Z",
+        second / 3600,
+        second / 60 % 60,
+        second % 60
+    )
 }
 
 /// Buys a seat. Returns the ticket's id.
@@ -85,7 +93,10 @@ async fn a_ticket_admits_once_and_a_retried_scan_gets_the_same_response() {
     let ticket = bought(&ada, &event, 0).await;
     let good = code(&ada, &ticket).await;
     let first = scan(&staff, &event, "North", "n1", &good).await.expect(200);
-    assert_eq!((&first["result"], &first["ticket"], &first["entries"]), (&"admitted".into(), &ticket.as_str().into(), &1.into()));
+    assert_eq!(
+        (&first["result"], &first["ticket"], &first["entries"]),
+        (&"admitted".into(), &ticket.as_str().into(), &1.into())
+    );
     assert_eq!((&first["seat"]["index"], &first["owner_initials"]), (&0.into(), &"A".into()));
     for node in 1..=3 {
         let again = scan(&staff.moved_to(&cluster().url(node)), &event, "North", "n1", &good).await;
@@ -96,15 +107,25 @@ async fn a_ticket_admits_once_and_a_retried_scan_gets_the_same_response() {
     let typed = format!(" {good}\r\n").to_lowercase();
     let used = refused(scan(&staff, &event, "South", "n2", &typed).await, "already_used");
     assert_eq!((&used["used_gate"], &used["used_at"]), (&"North".into(), &first["at"]));
-    let shown = ada.get(&format!("/user/ticket/{ticket}?consistency=linearizable")).await.expect(200);
+    let shown =
+        ada.get(&format!("/user/ticket/{ticket}?consistency=linearizable")).await.expect(200);
     assert_eq!(shown["state"], "checked_in");
 
-    let postpone = async |by| staff.post(&format!("/event/{event}/postpone"), &json!({"starts_at": at_second(by)})).await.expect(200);
+    let postpone = async |by| {
+        staff
+            .post(&format!("/event/{event}/postpone"), &json!({"starts_at": at_second(by)}))
+            .await
+            .expect(200)
+    };
     postpone(2 * SOON).await;
     refused(scan(&staff, &event, "North", "n3", &good).await, "already_used");
     postpone(30 * 86_400).await;
     postpone(SOON).await;
-    assert_eq!(scan(&staff, &event, "North", "n4", &good).await.expect(200)["entries"], 1, "a postponement takes back all entries");
+    assert_eq!(
+        scan(&staff, &event, "North", "n4", &good).await.expect(200)["entries"],
+        1,
+        "a postponement takes back all entries"
+    );
 }
 
 #[tokio::test]
@@ -113,7 +134,8 @@ async fn only_one_of_two_concurrent_scans_admits() {
     let event = shop::put_on_sale(&staff, &tonight(4)).await;
     let somebody = buyer(2);
     let good = code(&somebody, &bought(&somebody, &event, 1).await).await;
-    let gates: Vec<Client> = (0..9).map(|gate| staff.moved_to(&cluster().url(gate % 3 + 1))).collect();
+    let gates: Vec<Client> =
+        (0..9).map(|gate| staff.moved_to(&cluster().url(gate % 3 + 1))).collect();
     let scans = gates.iter().enumerate().map(|(number, gate)| {
         let event = &event;
         let good = &good;
@@ -125,7 +147,9 @@ async fn only_one_of_two_concurrent_scans_admits() {
 }
 
 /// Runs all futures concurrently and returns their results.
-async fn futures_join<T: Send + 'static>(all: impl Iterator<Item = impl Future<Output = T>>) -> Vec<T> {
+async fn futures_join<T: Send + 'static>(
+    all: impl Iterator<Item = impl Future<Output = T>>,
+) -> Vec<T> {
     let mut pending: Vec<_> = all.map(Box::pin).collect();
     let mut done: Vec<Option<T>> = pending.iter().map(|_| None).collect();
     std::future::poll_fn(|cx| {
@@ -134,7 +158,11 @@ async fn futures_join<T: Send + 'static>(all: impl Iterator<Item = impl Future<O
                 *done = Some(value);
             }
         }
-        if done.iter().all(Option::is_some) { std::task::Poll::Ready(()) } else { std::task::Poll::Pending }
+        if done.iter().all(Option::is_some) {
+            std::task::Poll::Ready(())
+        } else {
+            std::task::Poll::Pending
+        }
     })
     .await;
     done.into_iter().flatten().collect()
@@ -146,12 +174,14 @@ async fn an_invalid_code_is_refused_with_the_reason() {
     let event = shop::put_on_sale(&staff, &tonight(4)).await;
     let somebody = buyer(3);
     let good = code(&somebody, &bought(&somebody, &event, 0).await).await;
+
     // Changed: one letter of the code is different.
     for place in [0, 20, 60, 175] {
         let letter = if good.as_bytes()[place] == b'0' { "1" } else { "0" };
         let altered = format!("{}{letter}{}", &good[..place], &good[place + 1..]);
         refused(scan(&staff, &event, "North", &new_key(), &altered).await, "bad_code");
     }
+
     // Forged.
     for forged in ["", "tkt_00000000000000000000000000", &"0".repeat(176), &"A".repeat(5000)] {
         refused(scan(&staff, &event, "North", &new_key(), forged).await, "bad_code");
@@ -160,8 +190,12 @@ async fn an_invalid_code_is_refused_with_the_reason() {
     let elsewhere = shop::put_on_sale(&staff, &tonight(4)).await;
     refused(scan(&staff, &elsewhere, "North", &new_key(), &good).await, "wrong_event");
     let stranger = cluster().client(1, Role::Gate);
-    refused(scan_body(&stranger, &json!({"code": good, "gate": "North", "nonce": "x"})).await, "wrong_event");
+    refused(
+        scan_body(&stranger, &json!({"code": good, "gate": "North", "nonce": "x"})).await,
+        "wrong_event",
+    );
     let _ = scan(&stranger, &event, "North", "x", &good).await.problem(404, "not_found");
+
     // Gate staff can scan only at gates where the coordinator has registered them.
     let account = cluster().new_token(Role::Gate);
     let usher = staff.with_token(&account.token);
@@ -170,6 +204,7 @@ async fn an_invalid_code_is_refused_with_the_reason() {
     refused(scan(&usher, &elsewhere, "North", &new_key(), &good).await, "wrong_event");
     let _ = usher.get(&format!("/event/{event}/scan")).await.problem(403, "forbidden");
     let _ = scan(&somebody, &event, "North", "x", &good).await.problem(403, "forbidden");
+
     // Before the doors open.
     let later = Terms { more: json!({"starts_at": at_second(86_400)}), ..Terms::free(2) };
     let later = shop::put_on_sale(&staff, &later).await;
@@ -188,10 +223,13 @@ async fn a_refunded_ticket_is_refused() {
     let order = shop::buy(&somebody, &event, 0).await;
     let given_back = order["tickets"][0].as_str().expect("a ticket").to_owned();
     let dead = code(&somebody, &given_back).await;
-    let _ = staff.post(&format!("/order/{}/refund", shop::id(&order)), &json!({})).await.expect(201);
+    let _ =
+        staff.post(&format!("/order/{}/refund", shop::id(&order)), &json!({})).await.expect(201);
     refused(scan(&staff, &event, "North", "n1", &dead).await, "void");
-    let _ = somebody.get(&format!("/user/ticket/{given_back}.svg")).await.problem(409, "wrong_state");
-    let gate = staff.get(&format!("/event/{event}/gate?consistency=linearizable")).await.expect(200);
+    let _ =
+        somebody.get(&format!("/user/ticket/{given_back}.svg")).await.problem(409, "wrong_state");
+    let gate =
+        staff.get(&format!("/event/{event}/gate?consistency=linearizable")).await.expect(200);
     assert_eq!(gate["revoked"], json!([[given_back, null]]), "{gate}");
 }
 
@@ -208,11 +246,17 @@ async fn a_ticket_is_given_to_another_account_and_the_old_code_dies() {
     let _ = bob.post(&path, &json!({"to": own})).await.problem(404, "not_found");
 
     // The response does not depend on whether the address has an account.
-    let nobody = ada.post(&path, &json!({"to": format!("nobody-{}@example.com", new_key())})).await.expect(201);
+    let nobody = ada
+        .post(&path, &json!({"to": format!("nobody-{}@example.com", new_key())}))
+        .await
+        .expect(201);
     assert_eq!((&nobody["state"], &nobody["object"]), (&"pending".into(), &"transfer".into()));
     refused(scan(&staff, &event, "North", "n1", &old).await, "transferred");
     let shown = ada.get(&format!("/user/ticket/{ticket}")).await.expect(200);
-    assert_eq!((&shown["state"], &shown["code"], &shown["offer"]["to"]), (&"offered".into(), &Value::Null, &nobody["to"]));
+    assert_eq!(
+        (&shown["state"], &shown["code"], &shown["offer"]["to"]),
+        (&"offered".into(), &Value::Null, &nobody["to"])
+    );
     let _ = ada.get(&format!("/user/ticket/{ticket}.pdf")).await.problem(409, "wrong_state");
     let back = ada.delete(&path).await;
     assert_eq!(back.status, 204, "{}", back.text);
@@ -224,7 +268,8 @@ async fn a_ticket_is_given_to_another_account_and_the_old_code_dies() {
     confirm(cluster(), &ada, &own).await;
     confirm(cluster(), &bob, &email).await;
     let waiting = shop::eventually("the whole list of offers", TIMEOUT, async || {
-        Some(bob.get("/user/transfer").await.expect(200)).filter(|waiting| waiting["complete"] == true)
+        Some(bob.get("/user/transfer").await.expect(200))
+            .filter(|waiting| waiting["complete"] == true)
     })
     .await;
     assert_eq!(waiting["data"][0]["id"], ticket.as_str(), "{waiting}");
@@ -243,21 +288,30 @@ async fn a_ticket_is_given_to_another_account_and_the_old_code_dies() {
     assert_eq!(admitted["owner_initials"], "B");
     let _ = bob.post(&path, &json!({"to": own})).await.problem(409, "wrong_state");
     shop::eventually("both lists tell the same", TIMEOUT, async || {
-        let state =
-            |list: &[Value]| list.iter().find(|one| one["id"] == ticket.as_str()).map(|one| (one["state"].clone(), one["pending"].clone()));
+        let state = |list: &[Value]| {
+            list.iter()
+                .find(|one| one["id"] == ticket.as_str())
+                .map(|one| (one["state"].clone(), one["pending"].clone()))
+        };
         let ada = state(&shop::tickets(&ada).await.0);
         let bob = state(&shop::tickets(&bob).await.0);
-        (ada == Some(("transferred".into(), false.into())) && bob == Some(("checked_in".into(), false.into()))).then_some(())
+        (ada == Some(("transferred".into(), false.into()))
+            && bob == Some(("checked_in".into(), false.into())))
+        .then_some(())
     })
     .await;
-    let gate = staff.get(&format!("/event/{event}/gate?consistency=linearizable")).await.expect(200);
+    let gate =
+        staff.get(&format!("/event/{event}/gate?consistency=linearizable")).await.expect(200);
     assert_eq!(gate["revoked"], json!([[ticket, 5]]), "{gate}");
 }
 
 #[tokio::test]
 async fn gates_work_offline_and_upload_scans_later() {
     let staff = coordinator();
-    let more = json!({"starts_at": at_second(SOON), "entry": {"reentry": "out_then_in", "doors_before_s": 3600}});
+    let more = json!({
+        "starts_at": at_second(SOON),
+        "entry": {"reentry": "out_then_in", "doors_before_s": 3600},
+    });
     let event = shop::put_on_sale(&staff, &Terms { more, ..Terms::free(4) }).await;
     let somebody = buyer(1);
     let tickets = [bought(&somebody, &event, 0).await, bought(&somebody, &event, 1).await];
@@ -265,43 +319,99 @@ async fn gates_work_offline_and_upload_scans_later() {
 
     let gate = staff.get(&format!("/event/{event}/gate")).await;
     let tag = gate.header("etag").expect("a tag").to_owned();
-    assert!(gate.header("boxoffice-revision").is_some() && gate.header("boxoffice-age-ms").is_some());
+    assert!(
+        gate.header("boxoffice-revision").is_some() && gate.header("boxoffice-age-ms").is_some()
+    );
     let gate_body = gate.expect(200);
-    assert_eq!((&gate_body["entry"]["reentry"], &gate_body["revoked"]), (&"out_then_in".into(), &json!([])));
+    assert_eq!(
+        (&gate_body["entry"]["reentry"], &gate_body["revoked"]),
+        (&"out_then_in".into(), &json!([]))
+    );
     let keys = Client::at(&cluster().url(2)).get("/.well-known/ticket-keys.json").await.expect(200);
     assert_eq!(keys["keys"], gate_body["keys"]);
-    let same = staff.send(staff.request("GET", &format!("/event/{event}/gate")).header("If-None-Match", tag)).await.expect("a response");
+    let same = staff
+        .send(staff.request("GET", &format!("/event/{event}/gate")).header("If-None-Match", tag))
+        .await
+        .expect("a response");
     assert_eq!(same.status, 304);
 
-    // The response to this scan is lost and the gate goes offline, so it uploads the same scan again.
+    // The response to this scan is lost and the gate goes offline, so it uploads the same scan
+    // again.
     let _ = scan(&staff, &event, "North", "n1", &codes[0]).await.expect(200);
-    let one = |code: &str, nonce: &str, way: &str, second| json!({"code": code, "nonce": nonce, "direction": way, "at": at_second(second)});
-    let upload = json!({"gate": "North", "scans": [
-        one(&codes[0], "n1", "in", -9), one(&codes[0], "n2", "out", -8), one(&codes[0], "n3", "in", -7), one(&codes[0], "n4", "in", -6),
-        one(&codes[1], "n5", "in", -5), one("FORGED", "n6", "in", -4),
-    ]});
+    let one = |code: &str, nonce: &str, way: &str, second| {
+        json!({
+            "code": code,
+            "nonce": nonce,
+            "direction": way,
+            "at": at_second(second),
+        })
+    };
+    let upload = json!({
+        "gate": "North",
+        "scans": [
+            one(&codes[0], "n1", "in", -9),
+            one(&codes[0], "n2", "out", -8),
+            one(&codes[0], "n3", "in", -7),
+            one(&codes[0], "n4", "in", -6),
+            one(&codes[1], "n5", "in", -5),
+            one("FORGED", "n6", "in", -4),
+        ],
+    });
     let path = format!("/event/{event}/scan/offline");
     let send = async |body: &Value, node| {
         let gate = staff.moved_to(&cluster().url(node));
         gate.send(gate.request("POST", &path).json(body)).await.expect("a response").expect(200)
     };
     let first = send(&upload, 1).await;
-    let conflicts: Vec<&Value> = first["scans"].as_array().expect("a list").iter().map(|scan| &scan["conflict"]).collect();
-    assert_eq!(conflicts, [&Value::Null, &Value::Null, &Value::Null, &"already_used".into(), &Value::Null, &"bad_code".into()], "{first}");
-    assert_eq!(send(&upload, 2).await["scans"], first["scans"], "the same upload at another node changes nothing");
+    let conflicts: Vec<&Value> =
+        first["scans"].as_array().expect("a list").iter().map(|scan| &scan["conflict"]).collect();
+    assert_eq!(
+        conflicts,
+        [
+            &Value::Null,
+            &Value::Null,
+            &Value::Null,
+            &"already_used".into(),
+            &Value::Null,
+            &"bad_code".into()
+        ],
+        "{first}"
+    );
+    assert_eq!(
+        send(&upload, 2).await["scans"],
+        first["scans"],
+        "the same upload at another node changes nothing"
+    );
     // Another gate also admitted the second ticket.
-    let second = send(&json!({"gate": "South", "scans": [one(&codes[1], "n7", "in", -3)]}), 3).await;
+    let second =
+        send(&json!({"gate": "South", "scans": [one(&codes[1], "n7", "in", -3)]}), 3).await;
     assert_eq!(second["scans"][0]["conflict"], "already_used");
 
     let report = staff.get(&format!("/event/{event}/scan")).await.expect(200);
-    assert_eq!((&report["issued"], &report["admitted"], &report["inside"]), (&2.into(), &2.into(), &2.into()), "{report}");
+    assert_eq!(
+        (&report["issued"], &report["admitted"], &report["inside"]),
+        (&2.into(), &2.into(), &2.into()),
+        "{report}"
+    );
     assert_eq!(report["conflict_count"], 3, "{report}");
     assert_eq!(
         report["gates"][0],
-        json!({"gate": "North", "in": 3, "out": 1, "refused": 0, "undone": 0, "users": [], "is_closed": false}),
+        json!({
+            "gate": "North",
+            "in": 3,
+            "out": 1,
+            "refused": 0,
+            "undone": 0,
+            "users": [],
+            "is_closed": false,
+        }),
         "{report}"
     );
-    let reasons = report["conflicts"]["data"].as_array().expect("a list").iter().map(|one| one["reason"].as_str().expect("a reason"));
+    let reasons = report["conflicts"]["data"]
+        .as_array()
+        .expect("a list")
+        .iter()
+        .map(|one| one["reason"].as_str().expect("a reason"));
     // Scans of different tickets are recorded concurrently, in any order.
     let mut reasons: Vec<&str> = reasons.collect();
     reasons.sort_unstable();
@@ -313,12 +423,22 @@ async fn only_the_owner_gets_a_tickets_image() {
     let event = shop::put_on_sale(&coordinator(), &tonight(4)).await;
     let somebody = buyer(2);
     let ticket = bought(&somebody, &event, 2).await;
-    for (ending, kind, begin) in [("svg", "image/svg+xml", "<svg "), ("pdf", "application/pdf", "%PDF-")] {
+    for (ending, kind, begin) in
+        [("svg", "image/svg+xml", "<svg "), ("pdf", "application/pdf", "%PDF-")]
+    {
         let path = format!("/user/ticket/{ticket}.{ending}");
         let drawn = somebody.get(&path).await;
-        assert_eq!((drawn.status, drawn.header("content-type")), (200, Some(kind)), "{}", drawn.text);
+        assert_eq!(
+            (drawn.status, drawn.header("content-type")),
+            (200, Some(kind)),
+            "{}",
+            drawn.text
+        );
         assert_eq!(drawn.header("cache-control"), Some("private, no-store"));
-        assert_eq!(drawn.header("content-disposition"), Some(format!("inline; filename=\"{ticket}.{ending}\"").as_str()));
+        assert_eq!(
+            drawn.header("content-disposition"),
+            Some(format!("inline; filename=\"{ticket}.{ending}\"").as_str())
+        );
         assert!(drawn.text.starts_with(begin));
         let _ = buyer(3).get(&path).await.problem(404, "not_found");
         let _ = Client::at(&cluster().url(1)).get(&path).await.problem(401, "unauthenticated");
@@ -328,27 +448,43 @@ async fn only_the_owner_gets_a_tickets_image() {
 #[tokio::test]
 async fn tickets_are_listed_by_time_and_for_the_coordinator() {
     let staff = coordinator();
-    let soon = Terms { more: json!({"starts_at": at_second(SOON), "entry": {"doors_after_s": 0}}), ..Terms::free(3) };
+    let soon = Terms {
+        more: json!({"starts_at": at_second(SOON), "entry": {"doors_after_s": 0}}),
+        ..Terms::free(3)
+    };
     let past = shop::put_on_sale(&staff, &soon).await;
     let coming = shop::put_on_sale(&staff, &tonight(3)).await;
     let somebody = buyer(1);
     let old = bought(&somebody, &past, 0).await;
     let new = bought(&somebody, &coming, 0).await;
     // The doors of the first event close as soon as it starts.
-    let _ = staff.post(&format!("/event/{past}/postpone"), &json!({"starts_at": at_second(5)})).await.expect(200);
+    let _ = staff
+        .post(&format!("/event/{past}/postpone"), &json!({"starts_at": at_second(5)}))
+        .await
+        .expect(200);
     let ids = async |query: &str| -> Vec<String> {
         let page = somebody.get(&format!("/user/ticket?{query}")).await.expect(200);
         page["data"].as_array().expect("a list").iter().map(shop::id).collect()
     };
-    shop::eventually("a ticket that is past", TIMEOUT, async || (ids("when=past").await == [old.as_str()]).then_some(())).await;
+    shop::eventually("a ticket that is past", TIMEOUT, async || {
+        (ids("when=past").await == [old.as_str()]).then_some(())
+    })
+    .await;
     assert_eq!(ids("when=upcoming").await, [new.as_str()]);
     assert_eq!(ids(&format!("event={past}")).await, [old.as_str()]);
     assert_eq!(ids("limit=9").await.len(), 2);
 
     let _ = scan(&staff, &coming, "North", "n1", &code(&somebody, &new).await).await.expect(200);
     let list = staff.get(&format!("/event/{coming}/ticket?state=checked_in")).await.expect(200);
-    assert_eq!((&list["data"][0]["id"], &list["data"][0]["last_scan"]["gate"]), (&new.as_str().into(), &"North".into()), "{list}");
-    assert_eq!(staff.get(&format!("/event/{coming}/ticket?state=issued")).await.expect(200)["data"], json!([]));
+    assert_eq!(
+        (&list["data"][0]["id"], &list["data"][0]["last_scan"]["gate"]),
+        (&new.as_str().into(), &"North".into()),
+        "{list}"
+    );
+    assert_eq!(
+        staff.get(&format!("/event/{coming}/ticket?state=issued")).await.expect(200)["data"],
+        json!([])
+    );
     let _ = somebody.get(&format!("/event/{coming}/ticket")).await.problem(403, "forbidden");
 }
 
@@ -357,7 +493,10 @@ async fn a_copied_code_no_longer_admits_once_it_is_replaced() {
     let staff = coordinator();
     let visitor = cluster().anonymous_client(2);
     let event = shop::put_on_sale(&staff, &tonight(1)).await;
-    let guest = people::as_person(&visitor, &visitor.post("/user/guest", &json!({"email": people::new_email("gsu")})).await.expect(201));
+    let guest = people::as_person(
+        &visitor,
+        &visitor.post("/user/guest", &json!({"email": people::new_email("gsu")})).await.expect(201),
+    );
     let ticket = bought(&guest, &event, 0).await;
     let copied = code(&guest, &ticket).await;
     let path = format!("/user/ticket/{ticket}/reissue");

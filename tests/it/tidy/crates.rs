@@ -1,4 +1,5 @@
-//! Checks the dependencies between crates, the place of versions, and that every dependency is used and explained.
+//! Checks the dependencies between crates, the place of versions, and that every dependency is used
+//! and explained.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,7 +20,23 @@ const EDGES: &[(&str, &[&str])] = &[
     ("bench", &["ledger", "cluster-config", "search", "import", "api", "node", "cli"]),
     ("cli", &["ledger", "cluster-config", "tls", "raft", "import", "api", "node", "sandbox"]),
     ("jepsen", &[]),
-    ("tests", &["macros", "ledger", "cluster-config", "tls", "raft", "search", "import", "api", "node", "bench", "cli", "jepsen"]),
+    (
+        "tests",
+        &[
+            "macros",
+            "ledger",
+            "cluster-config",
+            "tls",
+            "raft",
+            "search",
+            "import",
+            "api",
+            "node",
+            "bench",
+            "cli",
+            "jepsen",
+        ],
+    ),
 ];
 
 const TABLES: [&str; 3] = ["dependencies", "dev-dependencies", "build-dependencies"];
@@ -28,7 +45,11 @@ const TABLES: [&str; 3] = ["dependencies", "dev-dependencies", "build-dependenci
 fn dependencies(member: &str) -> Vec<(&'static str, String, toml::Value)> {
     let manifest = toml(&format!("{member}/Cargo.toml"));
     let tables = TABLES.iter().filter_map(|&table| Some((table, manifest.get(table)?.as_table()?)));
-    tables.flat_map(|(table, entries)| entries.iter().map(move |(name, value)| (table, name.clone(), value.clone()))).collect()
+    tables
+        .flat_map(|(table, entries)| {
+            entries.iter().map(move |(name, value)| (table, name.clone(), value.clone()))
+        })
+        .collect()
 }
 
 /// The folder of a workspace crate by its package name.
@@ -46,12 +67,15 @@ fn crates_depend_in_one_direction() {
     let mut complaints = Vec::new();
     for member in members() {
         let Some(allowed) = edges.get(member.as_str()) else {
-            complaints.push(format!("{member}: a new crate: say in tidy/crates.rs what it may use"));
+            complaints
+                .push(format!("{member}: a new crate: say in tidy/crates.rs what it may use"));
             continue;
         };
         for (table, name, _) in dependencies(&member) {
             if let Some(used) = folder_of(&name).filter(|used| !allowed.contains(used)) {
-                complaints.push(format!("{member}: [{table}] uses {used}, against the direction of the crates"));
+                complaints.push(format!(
+                    "{member}: [{table}] uses {used}, against the direction of the crates"
+                ));
             }
         }
     }
@@ -64,13 +88,21 @@ fn versions_are_written_in_one_place() {
     for member in members() {
         for (table, name, value) in dependencies(&member) {
             if value.get("workspace").and_then(toml::Value::as_bool) != Some(true) {
-                complaints.push(format!("{member}: [{table}] {name}: write {name}.workspace = true, its version in the root Cargo.toml"));
+                complaints.push(format!(
+                    "{member}: [{table}] {name}: write {name}.workspace = true, its version in the \
+                     root Cargo.toml"
+                ));
             }
         }
-        if toml(&format!("{member}/Cargo.toml")).get("lints").and_then(|lints| lints.get("workspace")).is_none() {
+        if toml(&format!("{member}/Cargo.toml"))
+            .get("lints")
+            .and_then(|lints| lints.get("workspace"))
+            .is_none()
+        {
             complaints.push(format!("{member}: [lints] workspace = true is missing"));
         }
     }
+
     for (name, value) in workspace_dependencies() {
         if value.get("git").is_some() {
             complaints.push(format!("{name}: comes from git; use a release of a registry"));
@@ -82,9 +114,12 @@ fn versions_are_written_in_one_place() {
 #[test]
 fn every_dependency_is_used_and_explained() {
     let page = super::source::read(&root().join("docs/dependencies.md"));
-    let explained: BTreeSet<&str> =
-        page.lines().filter_map(|line| line.strip_prefix("| `")?.split_once('`').map(|(name, _)| name)).collect();
-    let used: BTreeSet<String> = members().iter().flat_map(|member| dependencies(member)).map(|(_, name, _)| name).collect();
+    let explained: BTreeSet<&str> = page
+        .lines()
+        .filter_map(|line| line.strip_prefix("| `")?.split_once('`').map(|(name, _)| name))
+        .collect();
+    let used: BTreeSet<String> =
+        members().iter().flat_map(|member| dependencies(member)).map(|(_, name, _)| name).collect();
     let mut complaints = Vec::new();
     let listed = workspace_dependencies();
     for name in listed.keys().filter(|name| folder_of(name).is_none()) {
@@ -95,6 +130,7 @@ fn every_dependency_is_used_and_explained() {
             complaints.push(format!("{name}: no crate uses it"));
         }
     }
+
     for name in explained.iter().filter(|&&name| !listed.contains_key(name)) {
         complaints.push(format!("{name}: explained in docs/dependencies.md, but not a dependency"));
     }
@@ -103,14 +139,17 @@ fn every_dependency_is_used_and_explained() {
 
 #[test]
 fn a_crate_lists_only_what_its_code_names() {
-    // Used only by generated code or for feature selection, or listed to pin a version. No source line names them.
+    // Used only by generated code or for feature selection, or listed to pin a version. No source
+    // line names them.
     let silent = ["tonic-prost", "prost", "openraft-macros", "idna_adapter"];
     let for_features = ["aho-corasick", "memchr", "num-traits", "regex", "regex-automata"];
     let mut complaints = Vec::new();
     for member in members() {
-        let text: String = files(&member, &["rs", "proto"]).into_iter().map(|(_, text)| text).collect();
+        let text: String =
+            files(&member, &["rs", "proto"]).into_iter().map(|(_, text)| text).collect();
         for (table, name, _) in dependencies(&member) {
-            let is_silent = silent.contains(&name.as_str()) || (member == "cli" && for_features.contains(&name.as_str()));
+            let is_silent = silent.contains(&name.as_str())
+                || (member == "cli" && for_features.contains(&name.as_str()));
             if !is_silent && !has_word(&text, &name.replace('-', "_")) {
                 complaints.push(format!("{member}: [{table}] {name}: no source file names it"));
             }

@@ -1,5 +1,5 @@
-//! The generated code for the `.proto` files is up to date. It is part of the source tree, so that a build needs no generators;
-//! `UPDATE_PROTO=1` writes it again.
+//! The generated code for the `.proto` files is up to date. It is part of the source tree, so that
+//! a build needs no generators; `UPDATE_PROTO=1` writes it again.
 
 use std::path::Path;
 
@@ -13,7 +13,11 @@ fn same(fresh: &Path, kept: &Path) {
         return;
     }
     let kept_text = std::fs::read_to_string(kept).unwrap_or_default();
-    assert!(fresh == kept_text, "{} is not what its .proto files say: UPDATE_PROTO=1 scripts/campaigns generated", kept.display());
+    assert!(
+        fresh == kept_text,
+        "{} is not what its .proto files say: UPDATE_PROTO=1 scripts/campaigns generated",
+        kept.display()
+    );
 }
 
 #[test]
@@ -21,6 +25,13 @@ fn the_generated_code_matches_the_proto_file() {
     let dir = tempfile::tempdir().expect("a folder");
     let proto = source_tree().join("raft/proto");
     let files = protox::compile([proto.join("peer.proto")], [&proto]).expect("it compiles");
-    tonic_prost_build::configure().bytes(".").out_dir(dir.path()).compile_fds(files).expect("it is written");
-    same(&dir.path().join("boxoffice.peer.rs"), &source_tree().join("raft/generated/boxoffice.peer.rs"));
+    tonic_prost_build::configure()
+        .bytes(".")
+        .out_dir(dir.path())
+        .compile_fds(files)
+        .expect("it is written");
+    same(
+        &dir.path().join("boxoffice.peer.rs"),
+        &source_tree().join("raft/generated/boxoffice.peer.rs"),
+    );
 }

@@ -14,7 +14,11 @@ const SCRIPT_LINES_MAX: usize = 40;
 fn files_are_small() {
     let sizes = rust_files().into_iter().map(|(path, text)| (path, text.lines().count()));
     let large = sizes.filter(|(_, lines)| *lines > FILE_LINES_MAX);
-    none(&large.map(|(path, lines)| format!("{path}: {lines} lines, {FILE_LINES_MAX} allowed")).collect::<Vec<_>>());
+    none(
+        &large
+            .map(|(path, lines)| format!("{path}: {lines} lines, {FILE_LINES_MAX} allowed"))
+            .collect::<Vec<_>>(),
+    );
 }
 
 #[test]
@@ -24,14 +28,22 @@ fn folders_are_small() {
         *counts.entry(path.rsplit_once('/').unwrap_or_default().0.to_owned()).or_default() += 1;
     }
     let large = counts.iter().filter(|(_, count)| **count > FOLDER_FILES_MAX);
-    none(&large.map(|(folder, count)| format!("{folder}: {count} source files: sort them into areas")).collect::<Vec<_>>());
+    none(
+        &large
+            .map(|(folder, count)| format!("{folder}: {count} source files: sort them into areas"))
+            .collect::<Vec<_>>(),
+    );
 }
 
 #[test]
 fn files_start_with_a_description() {
     let files = rust_files();
     let silent = files.iter().filter(|(_, text)| !text.starts_with("//! "));
-    none(&silent.map(|(path, _)| format!("{path}: the first line must be //! and say what the file is")).collect::<Vec<_>>());
+    none(
+        &silent
+            .map(|(path, _)| format!("{path}: the first line must be //! and say what the file is"))
+            .collect::<Vec<_>>(),
+    );
 }
 
 #[test]
@@ -40,7 +52,10 @@ fn lines_are_not_too_long() {
     for (path, text) in rust_files() {
         for (number, line) in text.lines().enumerate() {
             if line.chars().count() > LINE_CHARS_MAX {
-                complaints.push(format!("{path}:{}: longer than {LINE_CHARS_MAX} characters", number + 1));
+                complaints.push(format!(
+                    "{path}:{}: longer than {LINE_CHARS_MAX} characters",
+                    number + 1
+                ));
             }
         }
     }
@@ -55,7 +70,10 @@ fn scripts_are_short() {
             let path = entry.expect("a readable folder").path();
             let lines = read(&path).lines().count();
             if lines > SCRIPT_LINES_MAX {
-                complaints.push(format!("{}: {lines} lines: make it a subcommand or a test", path.display()));
+                complaints.push(format!(
+                    "{}: {lines} lines: make it a subcommand or a test",
+                    path.display()
+                ));
             }
         }
     }
@@ -69,12 +87,14 @@ fn every_file_is_part_of_a_crate() {
     for (path, _) in &files {
         let (folder, file) = path.rsplit_once('/').expect("below a folder");
         let stem = file.trim_end_matches(".rs");
-        let is_root = matches!(stem, "lib" | "main" | "build") || ["bin", "benches", "examples"].iter().any(|kind| folder.ends_with(kind));
+        let is_root = matches!(stem, "lib" | "main" | "build")
+            || ["bin", "benches", "examples"].iter().any(|kind| folder.ends_with(kind));
         let is_test_root = folder.split('/').count() == 2 && folder.ends_with("/tests");
         if is_root || is_test_root {
             continue;
         }
-        let parents = [format!("{folder}/lib.rs"), format!("{folder}/main.rs"), format!("{folder}.rs")];
+        let parents =
+            [format!("{folder}/lib.rs"), format!("{folder}/main.rs"), format!("{folder}.rs")];
         let declared = |text: &str| text.contains(&format!("mod {stem};"));
         if !files.iter().any(|(path, text)| parents.contains(path) && declared(text)) {
             complaints.push(format!("{path}: no module declares it"));

@@ -1,16 +1,21 @@
-//! Forbidden words: libraries outside their crate, clocks and hash order in the ledger, leftovers, paths of one machine.
+//! Forbidden words: libraries outside their crate, clocks and hash order in the ledger, leftovers,
+//! paths of one machine.
 
 use std::path::Path;
 
 use super::source::{files, has_word, members, none, production_code, read, root, rust_files};
 
-/// Where a word is allowed, as the start of a path. Words that are not listed are allowed everywhere.
+/// Where a word is allowed, as the start of a path. Words that are not listed are allowed
+/// everywhere.
 const HOMES: [(&str, &[&str]); 20] = [
     // HTTP belongs to the edge. Tests and fault tests are clients.
     ("axum", &["api/", "tests/"]),
     ("hyper", &["api/", "sandbox/src"]),
     ("hyper_util", &["api/", "sandbox/src", "raft/src/transport"]),
-    ("http_body_util", &["sandbox/src", "api/src/server/middleware.rs", "api/src/server/forward.rs"]),
+    (
+        "http_body_util",
+        &["sandbox/src", "api/src/server/middleware.rs", "api/src/server/forward.rs"],
+    ),
     (
         "reqwest",
         &[
@@ -25,10 +30,21 @@ const HOMES: [(&str, &[&str]); 20] = [
         ],
     ),
     ("jsonwebtoken", &["api/"]),
-    // JSON, too. But the output of commands for scripts is JSON: the CLI, the ready line of `dev`, the load generator.
+    // JSON, too. But the output of commands for scripts is JSON: the CLI, the ready line of `dev`,
+    // the load generator.
     (
         "serde_json",
-        &["api/", "tests/", "jepsen/", "cli/", "bench/", "sandbox/", "import/", "node/src/payments", "node/src/queue/beacon.rs"],
+        &[
+            "api/",
+            "tests/",
+            "jepsen/",
+            "cli/",
+            "bench/",
+            "sandbox/",
+            "import/",
+            "node/src/payments",
+            "node/src/queue/beacon.rs",
+        ],
     ),
     ("blst", &["api/src/beacon.rs", "tests/"]),
     ("openraft", &["raft/"]),
@@ -38,19 +54,37 @@ const HOMES: [(&str, &[&str]); 20] = [
     ("x509_cert", &["tls/"]),
     ("rcgen", &["tls/"]),
     ("crc32c", &["raft/"]),
-    ("prost", &["ledger/", "raft/", "node/src/backup", "node/src/service/shards", "tests/it/cluster/traces.rs"]),
+    (
+        "prost",
+        &[
+            "ledger/",
+            "raft/",
+            "node/src/backup",
+            "node/src/service/shards",
+            "tests/it/cluster/traces.rs",
+        ],
+    ),
     ("opentelemetry", &["cli/src/traces"]),
     ("tantivy", &["search/"]),
     ("sled", &["node/src/archive"]),
     ("bincode", &["node/src/archive"]),
 ];
 
-/// Where the clock of a single machine may be read: ids, certificates, e-mails, commands in a terminal. Cluster time comes from a quorum:
-/// `Service::clock` for points in time, `Service::steady` for durations.
+/// Where the clock of a single machine may be read: ids, certificates, e-mails, commands in a
+/// terminal. Cluster time comes from a quorum: `Service::clock` for points in time,
+/// `Service::steady` for durations.
 const LOCAL_CLOCK: [(&str, &[&str]); 3] = [
     (
         "SystemTime",
-        &["raft/src/env.rs", "node/src/new_id.rs", "node/src/backup/restore.rs", "api/src/config.rs", "tls/", "tests/", "jepsen/"],
+        &[
+            "raft/src/env.rs",
+            "node/src/new_id.rs",
+            "node/src/backup/restore.rs",
+            "api/src/config.rs",
+            "tls/",
+            "tests/",
+            "jepsen/",
+        ],
     ),
     ("Timestamp::now", &["node/src/mail", "cli/", "bench/", "sandbox/", "tests/"]),
     ("now_ms()", &["node/src/new_id.rs", "node/src/mail", "cli/", "bench/", "sandbox/"]),
@@ -95,7 +129,8 @@ fn libraries_stay_in_their_crates() {
         let code = production_code(text);
         for (word, homes) in HOMES {
             if has_word(&code, word) && !homes.iter().any(|home| path.starts_with(home)) {
-                complaints.push(format!("{path}: names {word}, which belongs to {}", homes.join(", ")));
+                complaints
+                    .push(format!("{path}: names {word}, which belongs to {}", homes.join(", ")));
             }
         }
         if path.starts_with("raft/src/log") && has_word(&code, "openraft") {
@@ -105,16 +140,30 @@ fn libraries_stay_in_their_crates() {
     none(&complaints);
 }
 
-/// The numbers of such an enum are stored or hashed. One that followed from a position would change when a variant is inserted.
+/// The numbers of such an enum are stored or hashed. One that followed from a position would change
+/// when a variant is inserted.
 #[test]
 fn an_enum_with_numbers_states_all_of_them() {
     let mut complaints = Vec::new();
-    for (path, text) in rust_files().iter().filter(|(path, _)| path.starts_with("ledger/src") || path.starts_with("node/src")) {
-        for item in text.split("\n}\n").filter_map(|item| item.rsplit_once("enum ")).map(|(_, item)| item) {
-            let variants = item.lines().filter_map(|line| line.strip_prefix("    ")).filter(|line| line.starts_with(char::is_uppercase));
-            let (numbered, others): (Vec<&str>, Vec<&str>) = variants.partition(|line| line.split(' ').nth(1) == Some("="));
+    for (path, text) in rust_files()
+        .iter()
+        .filter(|(path, _)| path.starts_with("ledger/src") || path.starts_with("node/src"))
+    {
+        for item in
+            text.split("\n}\n").filter_map(|item| item.rsplit_once("enum ")).map(|(_, item)| item)
+        {
+            let variants = item
+                .lines()
+                .filter_map(|line| line.strip_prefix("    "))
+                .filter(|line| line.starts_with(char::is_uppercase));
+            let (numbered, others): (Vec<&str>, Vec<&str>) =
+                variants.partition(|line| line.split(' ').nth(1) == Some("="));
             if !numbered.is_empty() {
-                complaints.extend(others.iter().map(|variant| format!("{path}: {variant} needs the next free number")));
+                complaints.extend(
+                    others
+                        .iter()
+                        .map(|variant| format!("{path}: {variant} needs the next free number")),
+                );
             }
         }
     }
@@ -126,10 +175,18 @@ fn cluster_decisions_do_not_use_a_local_clock() {
     let mut complaints = Vec::new();
     for (path, text) in rust_files().iter().filter(|(path, _)| !is_tidy(path)) {
         let code = production_code(text);
-        for (word, homes) in LOCAL_CLOCK.iter().filter(|(_, homes)| !homes.iter().any(|home| path.starts_with(home))) {
+        for (word, homes) in
+            LOCAL_CLOCK.iter().filter(|(_, homes)| !homes.iter().any(|home| path.starts_with(home)))
+        {
             // An id starts with the time of its creation, by any clock.
-            let reads = code.lines().filter(|line| line.contains(word) && !line.contains("Id::new(") && !line.contains("Id::for_tickets("));
-            complaints.extend(reads.map(|line| format!("{path}: {}: only {} may read a local clock", line.trim(), homes.join(", "))));
+            let reads = code.lines().filter(|line| {
+                line.contains(word)
+                    && !line.contains("Id::new(")
+                    && !line.contains("Id::for_tickets(")
+            });
+            complaints.extend(reads.map(|line| {
+                format!("{path}: {}: only {} may read a local clock", line.trim(), homes.join(", "))
+            }));
         }
     }
     none(&complaints);
@@ -139,9 +196,14 @@ fn cluster_decisions_do_not_use_a_local_clock() {
 #[test]
 fn servers_do_not_print() {
     let mut complaints = Vec::new();
-    for (path, text) in ["raft/src", "node/src", "api/src", "search/src", "tls/src"].iter().flat_map(|folder| files(folder, &["rs"])) {
+    for (path, text) in ["raft/src", "node/src", "api/src", "search/src", "tls/src"]
+        .iter()
+        .flat_map(|folder| files(folder, &["rs"]))
+    {
         let code = production_code(&text);
-        if !path.contains("/tests") && ["print!(", "println!("].iter().any(|word| code.contains(word)) {
+        if !path.contains("/tests")
+            && ["print!(", "println!("].iter().any(|word| code.contains(word))
+        {
             complaints.push(format!("{path}: prints; log with tracing, or use stderr::print"));
         }
     }
@@ -155,7 +217,11 @@ fn the_ledger_is_pure() {
     for (path, text) in files("ledger/src", &["rs"]).iter().filter(|(path, _)| !test_file(path)) {
         let code = production_code(text);
         let found = NOT_IN_LEDGER.iter().filter(|word| has_word(&code, word));
-        complaints.extend(found.map(|word| format!("{path}: names {word}: the ledger has no clock, chance, float, I/O or hash order")));
+        complaints.extend(found.map(|word| {
+            format!(
+                "{path}: names {word}: the ledger has no clock, chance, float, I/O or hash order"
+            )
+        }));
     }
     none(&complaints);
 }
@@ -165,12 +231,18 @@ fn nothing_is_left_behind() {
     let mut complaints = Vec::new();
     for (path, text) in rust_files().iter().filter(|(path, _)| !is_tidy(path)) {
         let text = text.replace(CAMPAIGN, "");
-        complaints.extend(LEFTOVERS.iter().filter(|word| text.contains(**word)).map(|word| format!("{path}: {word}")));
+        complaints.extend(
+            LEFTOVERS
+                .iter()
+                .filter(|word| text.contains(**word))
+                .map(|word| format!("{path}: {word}")),
+        );
     }
     none(&complaints);
 }
 
-/// `cargo test` does not compile modules behind the feature `campaign`, and `scripts/campaigns` runs only the ignored tests of two programs.
+/// `cargo test` does not compile modules behind the feature `campaign`, and `scripts/campaigns`
+/// runs only the ignored tests of two programs.
 #[test]
 fn every_test_is_run_by_one_of_the_tiers() {
     let files = rust_files();
@@ -179,9 +251,11 @@ fn every_test_is_run_by_one_of_the_tiers() {
         let folder = path.trim_end_matches("/main.rs").trim_end_matches(".rs");
         for rest in text.split("#[cfg(feature = \"campaign\")]\n").skip(1) {
             let declaration = rest.split(';').next().unwrap_or_default();
-            gated.extend(declaration.split_once("mod ").map(|(_, name)| format!("{folder}/{name}")));
+            gated
+                .extend(declaration.split_once("mod ").map(|(_, name)| format!("{folder}/{name}")));
         }
     }
+
     let mut complaints = Vec::new();
     for (path, text) in &files {
         let campaigns = text.matches(CAMPAIGN).count();
@@ -190,7 +264,10 @@ fn every_test_is_run_by_one_of_the_tiers() {
         if gated.iter().any(|gated| module.starts_with(gated)) && campaigns < tests {
             complaints.push(format!("{path}: mark every test with {CAMPAIGN}"));
         }
-        if campaigns > 0 && !module.starts_with("tests/it") && !module.starts_with("raft/tests/nodes") {
+        if campaigns > 0
+            && !module.starts_with("tests/it")
+            && !module.starts_with("raft/tests/nodes")
+        {
             complaints.push(format!("{path}: scripts/campaigns does not run this program"));
         }
     }
@@ -200,16 +277,26 @@ fn every_test_is_run_by_one_of_the_tiers() {
 #[test]
 fn nothing_names_a_folder_of_one_machine() {
     let kinds = ["rs", "toml", "md", "js", "mjs", "json", "proto", "txt", "html", "css"];
-    let mut all: Vec<_> = members().iter().chain(&["docs".into(), "web".into()]).flat_map(|folder| files(folder, &kinds)).collect();
+    let mut all: Vec<_> = members()
+        .iter()
+        .chain(&["docs".into(), "web".into()])
+        .flat_map(|folder| files(folder, &kinds))
+        .collect();
     for folder in ["scripts", ".ci"] {
         for entry in std::fs::read_dir(root().join(folder)).expect("the folder is there") {
             let path = entry.expect("a readable folder").path();
             all.push((path.display().to_string(), read(&path)));
         }
     }
+
     let mut complaints = Vec::new();
     for (path, text) in all.iter().filter(|(path, _)| !is_tidy(path)) {
-        complaints.extend(MACHINE_PATHS.iter().filter(|word| text.contains(**word)).map(|word| format!("{path}: {word}")));
+        complaints.extend(
+            MACHINE_PATHS
+                .iter()
+                .filter(|word| text.contains(**word))
+                .map(|word| format!("{path}: {word}")),
+        );
     }
     none(&complaints);
 }

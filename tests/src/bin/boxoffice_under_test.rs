@@ -1,5 +1,6 @@
-//! The `boxoffice` binary for tests: the same program, but the environment can switch on its [hooks](boxoffice_tests::hooks). If
-//! `REPORT_ALLOCATIONS` names a Unix socket, each connection to it gets the number of allocations and of their bytes so far.
+//! The `boxoffice` binary for tests: the same program, but the environment can switch on its
+//! [hooks](boxoffice_tests::hooks). If `REPORT_ALLOCATIONS` names a Unix socket, each connection to
+//! it gets the number of allocations and of their bytes so far.
 
 use std::alloc::{GlobalAlloc, Layout};
 use std::io::Write;
@@ -37,7 +38,9 @@ fn main() -> ExitCode {
     }
     if let Some(Ok(listener)) = std::env::var_os("REPORT_ALLOCATIONS").map(UnixListener::bind) {
         let counts = || ALLOCATOR.0.each_ref().map(|count| count.load(Relaxed).to_le_bytes());
-        std::thread::spawn(move || listener.incoming().try_for_each(|test| test?.write_all(counts().as_flattened())));
+        std::thread::spawn(move || {
+            listener.incoming().try_for_each(|test| test?.write_all(counts().as_flattened()))
+        });
     }
     // See `binary::bench`.
     if std::env::args_os().next().is_some_and(|name| name == "boxoffice-bench") {

@@ -29,7 +29,9 @@ impl Cluster {
     pub async fn email_with(&self, address: &str, words: &str) -> anyhow::Result<String> {
         let since = Instant::now();
         loop {
-            if let Some(message) = self.emails_to(address).into_iter().find(|message| message.contains(words)) {
+            if let Some(message) =
+                self.emails_to(address).into_iter().find(|message| message.contains(words))
+            {
                 return Ok(message);
             }
             ensure!(since.elapsed() < READY_TIMEOUT, "no e-mail to {address} with {words:?}");
@@ -40,7 +42,12 @@ impl Cluster {
     /// All e-mails to an address, newest first.
     pub fn emails_to(&self, address: &str) -> Vec<String> {
         let line = format!("To: {address}\r\n");
-        let mut names: Vec<PathBuf> = fs::read_dir(self.mail_folder()).into_iter().flatten().flatten().map(|file| file.path()).collect();
+        let mut names: Vec<PathBuf> = fs::read_dir(self.mail_folder())
+            .into_iter()
+            .flatten()
+            .flatten()
+            .map(|file| file.path())
+            .collect();
         names.retain(|name| name.extension().is_some_and(|kind| kind == "eml"));
         names.sort();
         let messages = names.iter().rev().filter_map(|name| fs::read_to_string(name).ok());

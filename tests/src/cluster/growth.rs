@@ -14,19 +14,20 @@ use crate::binary;
 use crate::ports::free_ports;
 
 impl Cluster {
-    /// Prepares a new node, except for its invitation: ports, a certificate, and a configuration like that of node 1. Returns its
-    /// number, which is the next one.
+    /// Prepares a new node, except for its invitation: ports, a certificate, and a configuration
+    /// like that of node 1. Returns its number, which is the next one.
     pub fn make_room(&mut self) -> anyhow::Result<u64> {
         let text = fs::read_to_string(self.config(1))?;
         let first = Config::parse(&text).context("cannot read the configuration of node 1")?;
         let ports = free_ports(2)?;
-        let Config { node, data_dir, http, peer, tls, .. } = self.next_config(first.members.clone(), ports[0], ports[1])?;
+        let Config { node, data_dir, http, peer, tls, .. } =
+            self.next_config(first.members.clone(), ports[0], ports[1])?;
         self.local.add(Config { node, data_dir, http, peer, tls, ..first })?;
         Ok(node.0)
     }
 
-    /// Selects the build that a node runs after its next start: the newer one of [`boxoffice_ledger::testing::next_level`], or the current
-    /// one.
+    /// Selects the build that a node runs after its next start: the newer one of
+    /// [`boxoffice_ledger::testing::next_level`], or the current one.
     pub fn install(&self, node: u64, is_newer: bool) {
         if is_newer {
             self.newer.lock().insert(node);
@@ -45,7 +46,9 @@ impl Cluster {
         let node = self.make_room()?;
         let peer = self.peer_address(node);
         let http = self.url(node);
-        let invited = self.json(&["cluster", "add", "--peer", &peer, "--http", &http, "--shard", shard, "-o", "json"])?;
+        let invited = self.json(&[
+            "cluster", "add", "--peer", &peer, "--http", &http, "--shard", shard, "-o", "json",
+        ])?;
         ensure!(invited["node"] == node, "expected an invitation for node {node}: {invited}");
         let token = self.config(node).with_extension("token");
         fs::write(&token, invited["token"].as_str().context("the invitation has no token")?)?;
@@ -59,9 +62,21 @@ impl Cluster {
     /// # Errors
     /// When the command fails. The error contains its output.
     pub fn join(&self, node: u64, token: &Path) -> anyhow::Result<()> {
-        let words = ["cluster", "join", "--config", &self.config(node).display().to_string(), "--token-file", &token.display().to_string()];
+        let words = [
+            "cluster",
+            "join",
+            "--config",
+            &self.config(node).display().to_string(),
+            "--token-file",
+            &token.display().to_string(),
+        ];
         let output = self.command(&words);
-        ensure!(output.status.success(), "{}: {}", output.status, String::from_utf8_lossy(&output.stderr));
+        ensure!(
+            output.status.success(),
+            "{}: {}",
+            output.status,
+            String::from_utf8_lossy(&output.stderr)
+        );
         Ok(())
     }
 
@@ -70,7 +85,10 @@ impl Cluster {
     /// # Panics
     /// When the program cannot be started.
     pub fn command(&self, words: &[&str]) -> Output {
-        let running: Vec<String> = (1..=self.size()).filter(|node| self.pid(*node).is_some()).map(|node| self.url(node)).collect();
+        let running: Vec<String> = (1..=self.size())
+            .filter(|node| self.pid(*node).is_some())
+            .map(|node| self.url(node))
+            .collect();
         Command::new(binary::boxoffice())
             .args(words)
             .env("BOXOFFICE_ENDPOINT", running.join(","))
@@ -85,7 +103,12 @@ impl Cluster {
     /// When the command fails. The error contains its output.
     pub fn json(&self, words: &[&str]) -> anyhow::Result<Value> {
         let output = self.command(words);
-        ensure!(output.status.success(), "{words:?}: {}: {}", output.status, String::from_utf8_lossy(&output.stderr));
+        ensure!(
+            output.status.success(),
+            "{words:?}: {}: {}",
+            output.status,
+            String::from_utf8_lossy(&output.stderr)
+        );
         Ok(serde_json::from_slice(&output.stdout)?)
     }
 }

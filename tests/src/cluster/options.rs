@@ -43,16 +43,18 @@ pub struct Options {
     pub backup: Backup,
     /// Whether clients use HTTPS.
     pub https: bool,
-    /// Whether [`Cluster::arm`](super::Cluster::arm) works: the nodes then check for an armed crash point.
+    /// Whether [`Cluster::arm`](super::Cluster::arm) works: the nodes then check for an armed crash
+    /// point.
     pub can_be_armed: bool,
-    /// The offset of each node's clock, such as `+1h`. Needs [`crate::faketime`]. Other nodes, and those with an empty text, have the right
-    /// time.
+    /// The offset of each node's clock, such as `+1h`. Needs [`crate::faketime`]. Other nodes, and
+    /// those with an empty text, have the right time.
     pub clocks: Vec<String>,
     /// Environment variables of the nodes, such as `BOXOFFICE_LOG`.
     pub environment: Vec<(&'static str, String)>,
     /// Planted bugs, as in `BOXOFFICE_PLANTED`; empty = none.
     pub planted: &'static str,
-    /// A folder that is kept. If it has the data of an earlier cluster, that one is continued. `None` = a temporary folder.
+    /// A folder that is kept. If it has the data of an earlier cluster, that one is continued.
+    /// `None` = a temporary folder.
     pub folder: Option<PathBuf>,
     /// A file with the secret of another cluster, for a restore. `None` = a new secret.
     pub secret: Option<PathBuf>,
@@ -61,7 +63,8 @@ pub struct Options {
 }
 
 impl Default for Options {
-    /// Three nodes with TLS between them, few groups, small segments, and no rate limits for this machine's addresses.
+    /// Three nodes with TLS between them, few groups, small segments, and no rate limits for this
+    /// machine's addresses.
     fn default() -> Self {
         Self {
             nodes: 3,
@@ -91,9 +94,15 @@ impl Default for Options {
 }
 
 impl Options {
-    /// Three nodes, each a shard of its own. Node 1 has only the catalog, node 2 the only event group, and node 3 the only user group.
+    /// Three nodes, each a shard of its own. Node 1 has only the catalog, node 2 the only event
+    /// group, and node 3 the only user group.
     pub fn with_catalog_apart() -> Self {
-        Self { groups: GroupCounts { events: 1, users: 1 }, shards: 3, first_shard: 3, ..Self::default() }
+        Self {
+            groups: GroupCounts { events: 1, users: 1 },
+            shards: 3,
+            first_shard: 3,
+            ..Self::default()
+        }
     }
 
     /// Changes the launcher's configuration of a node.
@@ -118,7 +127,8 @@ impl Options {
         config.public_url = None;
         config.site = Default::default();
         config.mail.from = Some("Arena Tickets <tickets@example.net>".into());
-        config.beacon = Beacon { endpoints: drand::endpoints(), public_key: Some(drand::public_key()) };
+        config.beacon =
+            Beacon { endpoints: drand::endpoints(), public_key: Some(drand::public_key()) };
         // Several clusters share this machine.
         config.threads = Threads { http: 1, consensus: 1 };
     }

@@ -24,5 +24,9 @@ pub fn plan_import(bytes: &[u8]) -> bool {
 }
 
 pub fn listings(bytes: &[u8]) -> bool {
-    list::read(bytes, &list::Options { time_zone: Some("Europe/Berlin".into()), ..list::Options::default() }).is_ok()
+    list::read(
+        bytes,
+        &list::Options { time_zone: Some("Europe/Berlin".into()), ..list::Options::default() },
+    )
+    .is_ok()
 }

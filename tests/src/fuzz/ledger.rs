@@ -1,4 +1,5 @@
-//! Commands, replies, snapshots, journal rows and seating plans, as in logs, messages between nodes, and backups.
+//! Commands, replies, snapshots, journal rows and seating plans, as in logs, messages between
+//! nodes, and backups.
 
 use std::sync::OnceLock;
 
@@ -21,7 +22,8 @@ fn command<M: Machine>(bytes: &[u8], populated: &M) -> bool {
     let written = M::encode_command(&command);
     let again = M::decode_command(&written).expect("what is written can be read");
     assert_eq!(M::encode_command(&again), written);
-    for (mut machine, at) in [(M::default(), Timestamp(1)), (populated.clone(), Timestamp(LATE_US))] {
+    for (mut machine, at) in [(M::default(), Timestamp(1)), (populated.clone(), Timestamp(LATE_US))]
+    {
         let mut changes = Vec::new();
         let reply = M::encode_reply(&machine.apply(at, &command, &mut changes));
         M::decode_reply(&reply).expect("a reply can be read");
@@ -55,7 +57,10 @@ fn machine<M: Machine>(bytes: &[u8]) -> Option<M> {
 
 /// The ledger after the basic scenario of its unit tests.
 fn basic_ledger<M: Machine>(target: &str) -> M {
-    super::seeds::ledger_seeds().find(|seed| (seed.0, seed.1) == (target, "basic")).and_then(|seed| machine(&seed.2)).expect(OUTDATED)
+    super::seeds::ledger_seeds()
+        .find(|seed| (seed.0, seed.1) == (target, "basic"))
+        .and_then(|seed| machine(&seed.2))
+        .expect(OUTDATED)
 }
 
 fn snapshot<M: Machine>(bytes: &[u8]) -> bool {

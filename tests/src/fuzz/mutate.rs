@@ -1,4 +1,5 @@
-//! Creates inputs from seeds: flipped bits, cuts, copies, splices, inserted lengths. The same number gives the same inputs.
+//! Creates inputs from seeds: flipped bits, cuts, copies, splices, inserted lengths. The same
+//! number gives the same inputs.
 
 /// The maximum size of an input, in bytes.
 const BYTES_MAX: usize = 64 * 1024;
@@ -15,8 +16,20 @@ const LENGTHS: [&[u8]; 9] = [
     b"1e308",
 ];
 /// Text that often breaks parsers.
-const WORDS: [&[u8]; 12] =
-    [b"{", b"[", b"\"", b"}", b"[[[[[[[[", b"null", b"\\ud800", b"\0", "\u{202e}".as_bytes(), b"%00", b"../", "\u{1f3ab}".as_bytes()];
+const WORDS: [&[u8]; 12] = [
+    b"{",
+    b"[",
+    b"\"",
+    b"}",
+    b"[[[[[[[[",
+    b"null",
+    b"\\ud800",
+    b"\0",
+    "\u{202e}".as_bytes(),
+    b"%00",
+    b"../",
+    "\u{1f3ab}".as_bytes(),
+];
 
 /// A generator of inputs.
 pub struct Mutator {

@@ -28,7 +28,12 @@ pub fn search_query(bytes: &[u8]) -> bool {
     let (_, index) = INDEX.get_or_init(small);
     let Ok(text) = std::str::from_utf8(bytes) else { return false };
     let mut lines = text.splitn(3, '\n').map(str::to_owned);
-    let query = Query { text: lines.next().unwrap_or_default(), city: lines.next(), category: lines.next(), ..Query::default() };
+    let query = Query {
+        text: lines.next().unwrap_or_default(),
+        city: lines.next(),
+        category: lines.next(),
+        ..Query::default()
+    };
     let found = index.search(&query, 10, None).expect("every query has a reply");
     let _ = index.suggest(&query.text, 10, 0).expect("every query has a reply");
     !found.hits.is_empty()

@@ -1,6 +1,7 @@
-//! Simulated clients. They hold, extend, release, buy and refund contested seats through any node, read seat maps and orders, and repeat
-//! requests with the same key. Some holds are sent through several nodes, and some of these copies are late. There is no HTTP that could
-//! forward a request, so a client picks among the holders of its group.
+//! Simulated clients. They hold, extend, release, buy and refund contested seats through any node,
+//! read seat maps and orders, and repeat requests with the same key. Some holds are sent through
+//! several nodes, and some of these copies are late. There is no HTTP that could forward a request,
+//! so a client picks among the holders of its group.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,8 +9,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{
-    Backend, BackendResult, Caller, Context, Failure, Freshness, HoldInput, Payment, RefundInput, Revision, SaleRound, TicketFilter,
-    WriteContext,
+    Backend, BackendResult, Caller, Context, Failure, Freshness, HoldInput, Payment, RefundInput,
+    Revision, SaleRound, TicketFilter, WriteContext,
 };
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_ledger::command::{Choice, Role};
@@ -86,7 +87,18 @@ impl Client {
         let caller = Caller { user, role: Role::Customer };
         let rounds = BTreeMap::new();
         let people = queue.map(|queue| People::new(queue, user));
-        Self { world, history, rng, caller, events, rounds, acknowledged: Vec::new(), failed: Vec::new(), people, stop }
+        Self {
+            world,
+            history,
+            rng,
+            caller,
+            events,
+            rounds,
+            acknowledged: Vec::new(),
+            failed: Vec::new(),
+            people,
+            stop,
+        }
     }
 
     /// Runs until the client is stopped.
@@ -126,7 +138,9 @@ impl Client {
         }
         let seats = u64::from(self.world.options.seats);
         let hot = if self.rng.per_mille(600) { seats.min(5) } else { seats };
-        let mut chosen: Vec<_> = (0..self.rng.range(1, SEATS_MAX)).map(|_| SeatIndex(self.rng.below(hot) as u32)).collect();
+        let mut chosen: Vec<_> = (0..self.rng.range(1, SEATS_MAX))
+            .map(|_| SeatIndex(self.rng.below(hot) as u32))
+            .collect();
         chosen.sort_unstable();
         chosen.dedup();
         let round = self.rounds.get(&event).copied();
@@ -173,16 +187,28 @@ impl Client {
         }
     }
 
-    /// Refunds one of the orders, or has staff refund it, and reads it. It may have been refunded already.
+    /// Refunds one of the orders, or has staff refund it, and reads it. It may have been refunded
+    /// already.
     async fn refund(&mut self) {
-        let Some((hold, order)) = self.rng.pick(&self.history.purchases(self.caller.user)) else { return };
-        let Some(what) = self.rng.pick(&[Refund::AllByBuyer, Refund::AllByStaff, Refund::Goodwill(100)]) else { return };
+        let Some((hold, order)) = self.rng.pick(&self.history.purchases(self.caller.user)) else {
+            return;
+        };
+        let Some(what) =
+            self.rng.pick(&[Refund::AllByBuyer, Refund::AllByStaff, Refund::Goodwill(100)])
+        else {
+            return;
+        };
         self.write(Op::Refund(hold, order, what)).await;
         read_order(&self.world, &self.history, &self.rng, hold, order).await;
     }
 
     async fn write(&mut self, op: Op) {
-        let intent = Intent { user: self.caller.user, request: fresh_request(&self.rng), op, invoked_us: self.world.trace.now_us() };
+        let intent = Intent {
+            user: self.caller.user,
+            request: fresh_request(&self.rng),
+            op,
+            invoked_us: self.world.trace.now_us(),
+        };
         self.history.record_invoked(&intent);
         if matches!(intent.op, Op::Hold(..)) {
             self.copy(&intent);
@@ -202,34 +228,52 @@ impl Client {
         let group = self.world.event_group(event).0;
         let known = self.history.acknowledged(group);
         let cx = context(&self.rng, Freshness::Linearizable);
-        let read = self.world.read(node, |backend| async move { backend.seat_map(cx, event).await }).await;
+        let read =
+            self.world.read(node, |backend| async move { backend.seat_map(cx, event).await }).await;
         let Some(Ok(read)) = read else { return };
         self.world.trace.note(&[11, node, read.revision.index]);
         if read.revision.index < known {
-            let detail = format!("node {node} shows {}, although entry {known} was acknowledged before", read.revision);
+            let detail = format!(
+                "node {node} shows {}, although entry {known} was acknowledged before",
+                read.revision
+            );
             self.world.trace.violation("stale_read", detail);
         }
         self.history.read(event, &read.value.states, asked_us);
         self.rounds.extend(read.value.round.map(|round| (event, round)));
     }
 
-    /// Lists its tickets, which takes a query to each event group of another shard. A complete list has every acknowledged order.
+    /// Lists its tickets, which takes a query to each event group of another shard. A complete list
+    /// has every acknowledged order.
     async fn read_tickets(&self) {
         let world = &self.world;
         let caller = self.caller;
-        let Some(node) = self.rng.pick(&world.up_with(world.user_group(caller.user))) else { return };
+        let Some(node) = self.rng.pick(&world.up_with(world.user_group(caller.user))) else {
+            return;
+        };
         let cx = context(&self.rng, Freshness::Linearizable);
         let asked_us = world.trace.now_us();
-        let read = world.read(node, |backend| async move { backend.tickets(cx, caller, TicketFilter::default(), TICKETS_MAX, None).await });
+        let read = world.read(node, |backend| async move {
+            backend.tickets(cx, caller, TicketFilter::default(), TICKETS_MAX, None).await
+        });
         let Some(Ok(read)) = read.await else { return };
-        let is_listed = |order: &OrderId| read.value.page.items.iter().any(|view| view.ticket.order == *order);
-        let missing = self.history.valid_orders(caller.user, asked_us).into_iter().find(|order| !is_listed(order));
+        let is_listed =
+            |order: &OrderId| read.value.page.items.iter().any(|view| view.ticket.order == *order);
+        let missing = self
+            .history
+            .valid_orders(caller.user, asked_us)
+            .into_iter()
+            .find(|order| !is_listed(order));
         if let Some(order) = missing.filter(|_| read.value.complete) {
-            world.trace.violation("ticket_not_listed", format!("{order} was acknowledged, but node {node} lists none of its tickets"));
+            world.trace.violation(
+                "ticket_not_listed",
+                format!("{order} was acknowledged, but node {node} lists none of its tickets"),
+            );
         }
     }
 
-    /// Repeats an acknowledged request with the same key. The result must be the same, and another request with that key must fail.
+    /// Repeats an acknowledged request with the same key. The result must be the same, and another
+    /// request with that key must fail.
     async fn repeat(&mut self) {
         let place = self.rng.below(self.acknowledged.len() as u64) as usize;
         let Some((mut intent, first)) = self.acknowledged.get(place).cloned() else { return };
@@ -237,10 +281,18 @@ impl Client {
         intent.request.fingerprint += u64::from(is_other);
         let Some(node) = any_holder(&self.world, &self.rng, intent.op.slot()) else { return };
         let second = attempt(&self.world, &self.rng, &intent, node).await;
-        let wrong = |what: String| self.world.trace.violation("key_two_outcomes", format!("{intent:?} got {first:?}, then {what}"));
+        let wrong = |what: String| {
+            self.world
+                .trace
+                .violation("key_two_outcomes", format!("{intent:?} got {first:?}, then {what}"))
+        };
         match second {
             Some(Ok((done, _))) if is_other || !agrees(&first, &done) => wrong(format!("{done:?}")),
-            Some(Err(failure)) if !is_other && matches!(failure.clone().first(), Failure::Rejected(..)) => wrong(format!("{failure:?}")),
+            Some(Err(failure))
+                if !is_other && matches!(failure.clone().first(), Failure::Rejected(..)) =>
+            {
+                wrong(format!("{failure:?}"))
+            }
             _ => {}
         }
     }
@@ -251,20 +303,37 @@ pub fn any_holder(world: &World, rng: &Rng, slot: Slot) -> Option<u64> {
     rng.pick(&world.up_with(world.counts().of_event_slot(slot.number())))
 }
 
-/// Reads the order that a hold became, as staff. It must exist, and have every refund that was acknowledged before. Returns whether a node
-/// responded with it.
-pub async fn read_order(world: &World, history: &History, rng: &Rng, hold: HoldId, order: OrderId) -> bool {
+/// Reads the order that a hold became, as staff. It must exist, and have every refund that was
+/// acknowledged before. Returns whether a node responded with it.
+pub async fn read_order(
+    world: &World,
+    history: &History,
+    rng: &Rng,
+    hold: HoldId,
+    order: OrderId,
+) -> bool {
     let Some(node) = any_holder(world, rng, order.slot()) else { return false };
     let cx = context(rng, Freshness::Linearizable);
     let acknowledged = history.refunds(hold);
-    match world.read(node, |backend| async move { backend.order(cx, coordinator(), order).await }).await {
+    match world
+        .read(node, |backend| async move { backend.order(cx, coordinator(), order).await })
+        .await
+    {
         Some(Ok(read)) => {
-            if let Some(lost) = acknowledged.iter().find(|id| read.value.refunds.iter().all(|refund| refund.id.0 != **id)) {
-                world.trace.violation("lost_refund", format!("{lost} was acknowledged, but node {node} shows {order} without it"));
+            if let Some(lost) = acknowledged
+                .iter()
+                .find(|id| read.value.refunds.iter().all(|refund| refund.id.0 != **id))
+            {
+                world.trace.violation(
+                    "lost_refund",
+                    format!("{lost} was acknowledged, but node {node} shows {order} without it"),
+                );
             }
             return true;
         }
-        Some(Err(Failure::NotFound(_))) => world.trace.violation("lost_order", format!("node {node} does not find {order}")),
+        Some(Err(Failure::NotFound(_))) => {
+            world.trace.violation("lost_order", format!("node {node} does not find {order}"))
+        }
         Some(Err(_)) | None => {}
     }
     false
@@ -282,17 +351,29 @@ fn agrees(first: &Done, second: &Done) -> bool {
 }
 
 /// Sends a request once. `None` when there is no response.
-async fn attempt(world: &World, rng: &Rng, intent: &Intent, node: u64) -> Option<BackendResult<(Done, Revision)>> {
+async fn attempt(
+    world: &World,
+    rng: &Rng,
+    intent: &Intent,
+    node: u64,
+) -> Option<BackendResult<(Done, Revision)>> {
     let cx = context(rng, Freshness::Local);
     let intent = intent.clone();
-    let response = world.ask(node, |backend| async move { perform(backend.as_ref(), cx, intent).await }).await;
-    // "Not found" comes from a linearizable read, so it has the exception of `World::read`. Any response may be lost.
-    let may_be_stale = matches!(response, Some(Err(Failure::NotFound(_)))) && world.has_reverted_node();
+    let response =
+        world.ask(node, |backend| async move { perform(backend.as_ref(), cx, intent).await }).await;
+    // "Not found" comes from a linearizable read, so it has the exception of `World::read`. Any
+    // response may be lost.
+    let may_be_stale =
+        matches!(response, Some(Err(Failure::NotFound(_)))) && world.has_reverted_node();
     response.filter(|_| !rng.per_mille(20) && !may_be_stale)
 }
 
 /// Executes a request at a node.
-pub async fn perform(backend: &dyn Backend, cx: Context, intent: Intent) -> BackendResult<(Done, Revision)> {
+pub async fn perform(
+    backend: &dyn Backend,
+    cx: Context,
+    intent: Intent,
+) -> BackendResult<(Done, Revision)> {
     let caller = Caller { user: intent.user, role: Role::Customer };
     let request = intent.request;
     let written = match intent.op {
@@ -310,10 +391,16 @@ pub async fn perform(backend: &dyn Backend, cx: Context, intent: Intent) -> Back
             };
             backend.hold(WriteContext { cx, caller, request }, event, input).await?
         }
-        Op::Extend(event, hold) => backend.extend_hold(WriteContext { cx, caller, request }, event, hold).await?,
-        Op::Release(event, hold) => backend.release_hold(WriteContext { cx, caller, request }, event, hold).await?,
+        Op::Extend(event, hold) => {
+            backend.extend_hold(WriteContext { cx, caller, request }, event, hold).await?
+        }
+        Op::Release(event, hold) => {
+            backend.release_hold(WriteContext { cx, caller, request }, event, hold).await?
+        }
         Op::Pay(event, hold) => {
-            let written = backend.pay(WriteContext { cx, caller, request }, event, hold, "card".to_owned()).await?;
+            let written = backend
+                .pay(WriteContext { cx, caller, request }, event, hold, "card".to_owned())
+                .await?;
             let done = match written.value {
                 Payment::Confirmed(confirmation) => Done::Paid(confirmation),
                 Payment::Pending(_) => Done::Pending,
@@ -324,15 +411,23 @@ pub async fn perform(backend: &dyn Backend, cx: Context, intent: Intent) -> Back
             let caller = if what == Refund::AllByBuyer { caller } else { coordinator() };
             let amount = if let Refund::Goodwill(cents) = what { Some(cents) } else { None };
             let input = RefundInput { amount, ..RefundInput::default() };
-            let written = backend.refund(WriteContext { cx, caller, request }, order, input).await?;
+            let written =
+                backend.refund(WriteContext { cx, caller, request }, order, input).await?;
             return Ok((Done::Refunded(written.value.id.0), written.revision));
         }
     };
     Ok((Done::Hold(written.value), written.revision))
 }
 
-/// Repeats a request until the outcome is definite, up to `tries` times. If it is unknown then, the history keeps it for later.
-pub async fn settle(world: &World, history: &History, rng: &Rng, intent: &Intent, tries: u32) -> Option<Done> {
+/// Repeats a request until the outcome is definite, up to `tries` times. If it is unknown then, the
+/// history keeps it for later.
+pub async fn settle(
+    world: &World,
+    history: &History,
+    rng: &Rng,
+    intent: &Intent,
+    tries: u32,
+) -> Option<Done> {
     let mut is_unknown = false;
     for _ in 0..tries {
         let response = match any_holder(world, rng, intent.op.slot()) {
@@ -350,11 +445,15 @@ pub async fn settle(world: &World, history: &History, rng: &Rng, intent: &Intent
                 let first = failure.first();
                 match first {
                     Failure::Rejected(Rejection::RequestReused, _) => {
-                        world
-                            .trace
-                            .violation("key_two_outcomes", format!("{intent:?} was refused as a different request with the same key"));
+                        world.trace.violation(
+                            "key_two_outcomes",
+                            format!(
+                                "{intent:?} was refused as a different request with the same key"
+                            ),
+                        );
                     }
-                    Failure::NotFound(_) | Failure::Rejected(Rejection::NotFound { .. } | Rejection::Archived, _)
+                    Failure::NotFound(_)
+                    | Failure::Rejected(Rejection::NotFound { .. } | Rejection::Archived, _)
                         if matches!(intent.op, Op::Refund(..)) =>
                     {
                         world.trace.violation("lost_order", format!("{intent:?} got {first:?}"));
@@ -364,7 +463,11 @@ pub async fn settle(world: &World, history: &History, rng: &Rng, intent: &Intent
                 }
                 let is_final = matches!(
                     first,
-                    Failure::Rejected(..) | Failure::Declined { .. } | Failure::ProviderError | Failure::Invalid(_) | Failure::NotFound(_)
+                    Failure::Rejected(..)
+                        | Failure::Declined { .. }
+                        | Failure::ProviderError
+                        | Failure::Invalid(_)
+                        | Failure::NotFound(_)
                 );
                 if is_final || (!is_unknown && rng.per_mille(300)) {
                     break;

@@ -25,7 +25,12 @@ pub struct Clock {
 impl Clock {
     /// A clock that has only the shared offset.
     pub fn new(origin: Instant, common_us: i64) -> Self {
-        Self { origin, common_us: AtomicI64::new(common_us), ahead_us: AtomicI64::new(0), drift_us: AtomicI64::new(0) }
+        Self {
+            origin,
+            common_us: AtomicI64::new(common_us),
+            ahead_us: AtomicI64::new(0),
+            drift_us: AtomicI64::new(0),
+        }
     }
 
     /// Removes the shared offset.
@@ -50,7 +55,10 @@ impl WallClock for Clock {
     fn now_us(&self) -> u64 {
         let elapsed = i64::try_from(self.origin.elapsed().as_micros()).unwrap_or(i64::MAX);
         let ahead_us = self.common_us.load(Relaxed) + self.ahead_us.load(Relaxed);
-        let shown = BEGIN_US as i64 + elapsed + elapsed / 1_000_000 * self.drift_us.load(Relaxed) + ahead_us;
+        let shown = BEGIN_US as i64
+            + elapsed
+            + elapsed / 1_000_000 * self.drift_us.load(Relaxed)
+            + ahead_us;
         shown.max(0) as u64
     }
 }

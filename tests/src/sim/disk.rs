@@ -19,13 +19,19 @@ pub struct SlowLoops {
 }
 
 impl Spawn for SlowLoops {
-    fn spawn(&self, _name: &'static str, mut work: Pin<Box<dyn Future<Output = ()> + Send>>) -> io::Result<()> {
+    fn spawn(
+        &self,
+        _name: &'static str,
+        mut work: Pin<Box<dyn Future<Output = ()> + Send>>,
+    ) -> io::Result<()> {
         let rng = self.rng.clone();
         let most_us = self.most_us;
         let mut pause: Option<Pin<Box<Sleep>>> = None;
         tokio::spawn(std::future::poll_fn(move |cx| {
             let most_us = if rng.per_mille(100) { most_us } else { most_us / 10 + 1 };
-            let wait = pause.get_or_insert_with(|| Box::pin(sleep(Duration::from_micros(rng.range(1, most_us)))));
+            let wait = pause.get_or_insert_with(|| {
+                Box::pin(sleep(Duration::from_micros(rng.range(1, most_us))))
+            });
             if wait.as_mut().poll(cx).is_pending() {
                 return Poll::Pending;
             }

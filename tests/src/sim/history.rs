@@ -32,7 +32,10 @@ impl Op {
     /// The slot of the event that it concerns.
     pub fn slot(&self) -> Slot {
         match self {
-            Self::Hold(event, ..) | Self::Extend(event, _) | Self::Release(event, _) | Self::Pay(event, _) => event.slot(),
+            Self::Hold(event, ..)
+            | Self::Extend(event, _)
+            | Self::Release(event, _)
+            | Self::Pay(event, _) => event.slot(),
             Self::Refund(_, order, _) => order.slot(),
         }
     }
@@ -99,7 +102,10 @@ impl Held {
     fn surely_held(&self, from_us: u64, to_us: u64) -> bool {
         let untouched = |asked: Option<u64>| asked.is_none_or(|asked| asked > to_us);
         let is_live = to_us < self.invoked_us + TTL_SURE_US;
-        self.acknowledged_us < from_us && is_live && untouched(self.release_us) && untouched(self.pay_us)
+        self.acknowledged_us < from_us
+            && is_live
+            && untouched(self.release_us)
+            && untouched(self.pay_us)
     }
 
     /// Whether the seats were certainly sold from `from_us` until now.
@@ -141,7 +147,9 @@ impl History {
     /// The holds of a user that are neither released nor paid.
     pub fn open_holds(&self, user: UserId) -> Vec<Held> {
         let inner = self.inner.lock();
-        let open = |held: &&Held| held.info.user == user && held.release_us.is_none() && held.bought.is_none();
+        let open = |held: &&Held| {
+            held.info.user == user && held.release_us.is_none() && held.bought.is_none()
+        };
         inner.holds.values().filter(open).cloned().collect()
     }
 
@@ -155,7 +163,10 @@ impl History {
     /// The orders of a user whose tickets were certainly valid from `from_us` until now.
     pub fn valid_orders(&self, user: UserId, from_us: u64) -> Vec<OrderId> {
         let inner = self.inner.lock();
-        let own = inner.holds.values().filter(|held| held.info.user == user && held.surely_bought(from_us));
+        let own = inner
+            .holds
+            .values()
+            .filter(|held| held.info.user == user && held.surely_bought(from_us));
         own.filter_map(|held| Some(held.bought.as_ref()?.0.order)).collect()
     }
 
@@ -174,10 +185,16 @@ impl History {
         let now = self.trace.now_us();
         let mut inner = self.inner.lock();
         match &intent.op {
-            Op::Release(_, hold) => drop(inner.holds.get_mut(hold).map(|held| held.release_us.get_or_insert(now))),
-            Op::Pay(_, hold) => drop(inner.holds.get_mut(hold).map(|held| held.pay_us.get_or_insert(now))),
+            Op::Release(_, hold) => {
+                drop(inner.holds.get_mut(hold).map(|held| held.release_us.get_or_insert(now)))
+            }
+            Op::Pay(_, hold) => {
+                drop(inner.holds.get_mut(hold).map(|held| held.pay_us.get_or_insert(now)))
+            }
             Op::Hold(..) | Op::Extend(..) | Op::Refund(.., Refund::Goodwill(_)) => {}
-            Op::Refund(hold, ..) => drop(inner.holds.get_mut(hold).map(|held| held.may_be_returned = true)),
+            Op::Refund(hold, ..) => {
+                drop(inner.holds.get_mut(hold).map(|held| held.may_be_returned = true))
+            }
         }
     }
 
@@ -200,7 +217,10 @@ impl History {
 
     fn compare(&self, inner: &mut Inner, intent: &Intent, has_succeeded: bool) {
         if *inner.copies.entry(intent.request.id).or_insert(has_succeeded) != has_succeeded {
-            self.trace.violation("refused_hold_succeeded", format!("a copy was refused, and another one succeeded: {intent:?}"));
+            self.trace.violation(
+                "refused_hold_succeeded",
+                format!("a copy was refused, and another one succeeded: {intent:?}"),
+            );
         }
     }
 
@@ -215,7 +235,8 @@ impl History {
             (Op::Hold(event, seats, _), Done::Hold(info)) => {
                 self.compare(&mut inner, intent, true);
                 if info.seats != *seats || info.user != intent.user {
-                    self.trace.violation("wrong_answer", format!("asked for {seats:?}, got {info:?}"));
+                    self.trace
+                        .violation("wrong_answer", format!("asked for {seats:?}, got {info:?}"));
                 }
                 let held = Held {
                     info: info.clone(),
@@ -233,7 +254,9 @@ impl History {
                 self.check_exclusive(&inner, &held);
                 inner.holds.entry(info.hold).or_insert(held);
             }
-            (Op::Release(_, hold), Done::Hold(_)) => drop(inner.holds.get_mut(hold).map(|held| held.is_released = true)),
+            (Op::Release(_, hold), Done::Hold(_)) => {
+                drop(inner.holds.get_mut(hold).map(|held| held.is_released = true))
+            }
             (Op::Pay(_, hold), Done::Paid(confirmation)) => {
                 if let Some(held) = inner.holds.get_mut(hold) {
                     held.bought.get_or_insert((confirmation.clone(), now));
@@ -251,23 +274,44 @@ impl History {
 
     /// Checks that the seats of a new hold were not held or sold.
     fn check_exclusive(&self, inner: &Inner, new: &Held) {
-        for old in inner.holds.values().filter(|old| old.event == new.event && old.info.hold != new.info.hold) {
-            let Some(seat) = old.info.seats.iter().find(|seat| new.info.seats.contains(seat)) else { continue };
+        for old in inner
+            .holds
+            .values()
+            .filter(|old| old.event == new.event && old.info.hold != new.info.hold)
+        {
+            let Some(seat) = old.info.seats.iter().find(|seat| new.info.seats.contains(seat))
+            else {
+                continue;
+            };
             if old.surely_bought(new.invoked_us) {
-                self.trace.violation("double_sale", format!("seat {} was sold to {:?}, then held by {:?}", seat.0, old.info, new.info));
+                self.trace.violation(
+                    "double_sale",
+                    format!(
+                        "seat {} was sold to {:?}, then held by {:?}",
+                        seat.0, old.info, new.info
+                    ),
+                );
             } else if old.surely_held(new.invoked_us, new.acknowledged_us) {
-                let detail = format!("seat {} was held by {:?}, then by {:?}", seat.0, old.info, new.info);
+                let detail =
+                    format!("seat {} was held by {:?}, then by {:?}", seat.0, old.info, new.info);
                 // The old hold expired too early, or the ledger lost it.
-                let name = if new.info.expires_at.0 >= old.info.expires_at.0 + TTL_US { "early_expiry" } else { "double_hold" };
+                let name = if new.info.expires_at.0 >= old.info.expires_at.0 + TTL_US {
+                    "early_expiry"
+                } else {
+                    "double_hold"
+                };
                 self.trace.violation(name, detail);
             }
         }
     }
 
-    /// Checks a seat map with two bits per seat. It must include every write that was acknowledged before `asked_us`.
+    /// Checks a seat map with two bits per seat. It must include every write that was acknowledged
+    /// before `asked_us`.
     pub fn read(&self, event: EventId, states: &[u8], asked_us: u64) {
         let now = self.trace.now_us();
-        let state = |seat: SeatIndex| states.get(seat.0 as usize / 4).map_or(3, |byte| byte >> (seat.0 % 4 * 2) & 3);
+        let state = |seat: SeatIndex| {
+            states.get(seat.0 as usize / 4).map_or(3, |byte| byte >> (seat.0 % 4 * 2) & 3)
+        };
         let inner = self.inner.lock();
         for held in inner.holds.values().filter(|held| held.event == event) {
             let least = if held.surely_bought(asked_us) {
@@ -278,7 +322,11 @@ impl History {
                 continue;
             };
             if let Some(seat) = held.info.seats.iter().find(|seat| state(**seat) < least) {
-                let detail = format!("seat {} is {} in a linearizable map, after {held:?}", seat.0, state(*seat));
+                let detail = format!(
+                    "seat {} is {} in a linearizable map, after {held:?}",
+                    seat.0,
+                    state(*seat)
+                );
                 self.trace.violation("stale_read", detail);
             }
         }

@@ -1,4 +1,5 @@
-//! The steps by which a node joins, and the rule for a node that leaves: it is refused only when it no longer votes in any group.
+//! The steps by which a node joins, and the rule for a node that leaves: it is refused only when it
+//! no longer votes in any group.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -21,16 +22,23 @@ use super::rng::Rng;
 use super::stage;
 use super::world::{DATA_DIR, World};
 
-/// The voters of each group, according to the replica that was furthest, with its applied index. Other replicas may never learn that a
-/// voter has left.
+/// The voters of each group, according to the replica that was furthest, with its applied index.
+/// Other replicas may never learn that a voter has left.
 #[derive(Default)]
 pub struct Voters(Mutex<BTreeMap<GroupId, (u64, Vec<NodeId>)>>);
 
 impl Voters {
-    /// Records what a node knows. Must also be called before it crashes, because it may be the only one that knows.
+    /// Records what a node knows. Must also be called before it crashes, because it may be the only
+    /// one that knows.
     pub fn observe(&self, node: &Node) {
         let mut all = self.0.lock();
-        for status in node.raft().groups().iter().map(|group| group.status()).filter(|status| !status.voters.is_empty()) {
+        for status in node
+            .raft()
+            .groups()
+            .iter()
+            .map(|group| group.status())
+            .filter(|status| !status.voters.is_empty())
+        {
             let known = all.entry(status.group).or_default();
             if status.applied_index >= known.0 {
                 *known = (status.applied_index, status.voters);
@@ -39,19 +47,26 @@ impl Voters {
     }
 }
 
-/// Checks that no running node refuses a voter as removed. That voter would expel itself, and its group could lose the quorum for good.
+/// Checks that no running node refuses a voter as removed. That voter would expel itself, and its
+/// group could lose the quorum for good.
 pub fn check_refusals(world: &World) {
-    let refused_by = |node: u64| world.inspect(node, |live| live.raft().book().removed.clone()).unwrap_or_default();
+    let refused_by = |node: u64| {
+        world.inspect(node, |live| live.raft().book().removed.clone()).unwrap_or_default()
+    };
     let refused: BTreeSet<NodeId> = world.up().into_iter().flat_map(refused_by).collect();
     if refused.is_empty() || world.trace.is_broken() {
         return;
     }
+
     for node in world.up() {
         world.inspect(node, |live| world.voters.observe(live));
     }
     for (group, (index, voters)) in world.voters.0.lock().iter() {
         if let Some(voter) = voters.iter().find(|voter| refused.contains(voter)) {
-            world.trace.violation("voter_refused", format!("{voter} is refused, but votes in {group} at entry {index}"));
+            world.trace.violation(
+                "voter_refused",
+                format!("{voter} is refused, but votes in {group} at entry {index}"),
+            );
         }
     }
 }
@@ -86,7 +101,8 @@ pub async fn join(world: &World, rng: &Rng, node: u64, token: &str) -> Joined {
     joined.await.value
 }
 
-/// Prepares the data directory of a node that has joined, and starts it. Sometimes its power fails in between.
+/// Prepares the data directory of a node that has joined, and starts it. Sometimes its power fails
+/// in between.
 pub async fn start(world: &World, rng: &Rng, joined: Joined) {
     let node = joined.node;
     let started = async {
@@ -105,17 +121,31 @@ pub async fn start(world: &World, rng: &Rng, joined: Joined) {
 
 /// Returns the node's shard.
 fn prepare(world: &World, joined: Joined) -> anyhow::Result<Shard> {
-    let shards = joined.members.iter().map(|member| Ok((NodeId(member.node), member.shard.parse().map_err(anyhow::Error::msg)?)));
+    let shards = joined
+        .members
+        .iter()
+        .map(|member| Ok((NodeId(member.node), member.shard.parse().map_err(anyhow::Error::msg)?)));
     let book = AddressBook {
         revision: joined.revision,
         shards: shards.collect::<anyhow::Result<_>>()?,
-        members: joined.members.into_iter().map(|member| (NodeId(member.node), member.peer)).collect(),
+        members: joined
+            .members
+            .into_iter()
+            .map(|member| (NodeId(member.node), member.peer))
+            .collect(),
         removed: joined.removed.into_iter().map(NodeId).collect(),
         level: joined.level,
     };
     let disk: Arc<dyn Disk> = Arc::new(world.disks[&joined.node].clone());
     let node = NodeId(joined.node);
     let cluster_id = joined.cluster_id.parse::<ClusterId>().map_err(anyhow::Error::msg)?;
-    bootstrap::prepare(&disk, Path::new(DATA_DIR), &ClusterName(joined.cluster), cluster_id, node, &book)?;
+    bootstrap::prepare(
+        &disk,
+        Path::new(DATA_DIR),
+        &ClusterName(joined.cluster),
+        cluster_id,
+        node,
+        &book,
+    )?;
     Ok(book.shard_of(node))
 }

@@ -19,7 +19,8 @@ use super::world::{Crash, DATA_DIR, World};
 
 /// How often power failures may interrupt the start of a node.
 const INTERRUPTED_MAX: u32 = 4;
-/// How much longer than planned the faults may last, so that they also hit the last steps of a growth.
+/// How much longer than planned the faults may last, so that they also hit the last steps of a
+/// growth.
 const GROWTH_MAX: Duration = Duration::from_secs(30);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -57,7 +58,13 @@ const NETWORK: [Fault; 12] = [
     Fault::PowerAll,
     Fault::HandOver,
 ];
-const DISKS: [Fault; 5] = [Fault::PowerInAWrite, Fault::PowerInAWrite, Fault::SyncFails, Fault::WritesFail, Fault::DiskFull];
+const DISKS: [Fault; 5] = [
+    Fault::PowerInAWrite,
+    Fault::PowerInAWrite,
+    Fault::SyncFails,
+    Fault::WritesFail,
+    Fault::DiskFull,
+];
 const SHARDS: [Fault; 2] = [Fault::PowerShard, Fault::CutShard];
 
 pub struct Nemesis {
@@ -75,7 +82,8 @@ pub struct Nemesis {
     failed: UnboundedReceiver<(u64, u64)>,
     /// The node on which a bit was flipped.
     flipped: Option<u64>,
-    /// Nodes that stay down, as expected: they refuse to start because of damage, or have lost data.
+    /// Nodes that stay down, as expected: they refuse to start because of damage, or have lost
+    /// data.
     pub(super) refused: Vec<u64>,
     /// Whether no new faults are injected.
     is_over: bool,
@@ -117,12 +125,15 @@ impl Nemesis {
                 clock.set(self.ahead(*node), self.rng.range(0, 2000) as i64 - 1000);
             }
         }
-        let correct_at = Instant::now() + (until - Instant::now()).mul_f64(self.rng.below(700) as f64 / 1000.0);
+
+        let correct_at =
+            Instant::now() + (until - Instant::now()).mul_f64(self.rng.below(700) as f64 / 1000.0);
         while Instant::now() < self.last_fault_at(until) && !self.world.trace.is_broken() {
             if Instant::now() >= correct_at {
                 self.correct_clocks();
             }
-            let fault_at = Instant::now() + Duration::from_millis(self.rng.range(1, self.world.options.fault_ms * 2));
+            let fault_at = Instant::now()
+                + Duration::from_millis(self.rng.range(1, self.world.options.fault_ms * 2));
             self.wait_until(fault_at.min(self.last_fault_at(until))).await;
             if self.world.options.data_loss && self.refused.is_empty() && self.rng.per_mille(250) {
                 self.count += 1;
@@ -141,34 +152,52 @@ impl Nemesis {
     }
 
     fn last_fault_at(&self, planned: Instant) -> Instant {
-        if self.growth.as_ref().is_some_and(|growth| !growth.is_done()) { planned + GROWTH_MAX } else { planned }
+        if self.growth.as_ref().is_some_and(|growth| !growth.is_done()) {
+            planned + GROWTH_MAX
+        } else {
+            planned
+        }
     }
 
-    /// Crashes nodes while the past event is on its way to the archive or back, and takes archive files away. Other faults rarely hit these
-    /// few milliseconds, and they keep nodes down so that nothing is archived.
+    /// Crashes nodes while the past event is on its way to the archive or back, and takes archive
+    /// files away. Other faults rarely hit these few milliseconds, and they keep nodes down so that
+    /// nothing is archived.
     async fn interrupt_archiving(&mut self, past: Arc<Past>) {
         self.end_current_faults().await;
         self.wait(2 * self.world.options.timers.2).await;
         if self.rng.per_mille(400) {
             archive_files::lose_some(&self.world, &self.rng, self.world.event_group(past.event));
         }
+
         let up = self.world.up();
         let holders = past.holders();
-        let Some((asked, other)) = self.rng.pick(&holders).zip(self.rng.pick(&holders)) else { return };
+        let Some((asked, other)) = self.rng.pick(&holders).zip(self.rng.pick(&holders)) else {
+            return;
+        };
         tokio::spawn(async move { past.archive_or_recall(asked).await });
         let victim = if self.rng.per_mille(500) { asked } else { other };
-        self.world.trace.log(|| format!("node {asked} archives or recalls, node {victim} will crash"));
+        self.world
+            .trace
+            .log(|| format!("node {asked} archives or recalls, node {victim} will crash"));
         if self.rng.per_mille(400) {
             // Writing a file takes eight operations.
             return self.world.disks[&victim].crash_at(self.rng.range(1, 10));
         }
-        self.wait_until(Instant::now() + Duration::from_micros(self.rng.below(15_000 + 2 * self.world.options.delay_us.1))).await;
+        self.wait_until(
+            Instant::now()
+                + Duration::from_micros(self.rng.below(15_000 + 2 * self.world.options.delay_us.1)),
+        )
+        .await;
         let (victims, how) = match self.rng.below(3) {
             0 => (vec![victim], Crash::Kill),
             1 => (vec![victim], Crash::Power(self.rng.next())),
             _ => (up, Crash::Power(self.rng.next())),
         };
-        self.world.up().into_iter().filter(|node| victims.contains(node)).for_each(|node| self.bring_down(node, how));
+        self.world
+            .up()
+            .into_iter()
+            .filter(|node| victims.contains(node))
+            .for_each(|node| self.bring_down(node, how));
     }
 
     /// Removes the offset that all clocks share.
@@ -180,10 +209,17 @@ impl Nemesis {
         }
     }
 
-    /// Waits until this time. Meanwhile, restarts nodes and repairs links and disks when they are due.
+    /// Waits until this time. Meanwhile, restarts nodes and repairs links and disks when they are
+    /// due.
     pub(super) async fn wait_until(&mut self, until: Instant) {
         loop {
-            let due = self.down.values().copied().chain(self.mended_at).min().map_or(until, |due| due.min(until));
+            let due = self
+                .down
+                .values()
+                .copied()
+                .chain(self.mended_at)
+                .min()
+                .map_or(until, |due| due.min(until));
             if let Ok(Some((node, boot))) = timeout_at(due, self.failed.recv()).await {
                 self.end_process(node, boot);
                 continue;
@@ -195,17 +231,24 @@ impl Nemesis {
         }
     }
 
-    /// Ends the process of a node whose log failed, as in production. If its disk has lost power, the whole machine is down.
+    /// Ends the process of a node whose log failed, as in production. If its disk has lost power,
+    /// the whole machine is down.
     fn end_process(&mut self, node: u64, boot: u64) {
         if self.world.is_in_boot(node, boot) {
-            let how = if self.world.disks[&node].is_down() { Crash::Power(self.rng.next()) } else { Crash::Kill };
+            let how = if self.world.disks[&node].is_down() {
+                Crash::Power(self.rng.next())
+            } else {
+                Crash::Kill
+            };
             self.bring_down(node, how);
         }
     }
 
     fn bring_down(&mut self, node: u64, how: Crash) {
         if matches!(how, Crash::Kill) {
-            self.all().filter(|other| *other != node).for_each(|other| self.world.net.refuse(other, node));
+            self.all()
+                .filter(|other| *other != node)
+                .for_each(|other| self.world.net.refuse(other, node));
         }
         self.world.crash(node, how);
         let back_at = Instant::now() + Duration::from_millis(self.rng.range(5, 6000));
@@ -226,7 +269,9 @@ impl Nemesis {
             }
             self.world.trace.log(|| "links and disks are healthy".to_owned());
         }
-        let due: Vec<u64> = self.down.iter().filter(|(_, at)| **at <= now).map(|(node, _)| *node).collect();
+
+        let due: Vec<u64> =
+            self.down.iter().filter(|(_, at)| **at <= now).map(|(node, _)| *node).collect();
         for node in due {
             self.down.remove(&node);
             self.start(node).await;
@@ -247,7 +292,8 @@ impl Nemesis {
         for interrupted in 0.. {
             disk.restart();
             disk.set_capacity(None);
-            if self.world.options.disks && interrupted < INTERRUPTED_MAX && self.rng.per_mille(150) {
+            if self.world.options.disks && interrupted < INTERRUPTED_MAX && self.rng.per_mille(150)
+            {
                 disk.crash_at(self.rng.range(1, 40));
             }
             let Err(error) = self.world.start(node).await else { return };
@@ -257,7 +303,9 @@ impl Nemesis {
                 continue;
             }
             if self.flipped == Some(node) {
-                self.world.trace.log(|| format!("node {node} refuses to start on damaged files, as expected: {error:#}"));
+                self.world.trace.log(|| {
+                    format!("node {node} refuses to start on damaged files, as expected: {error:#}")
+                });
                 self.refused.push(node);
             } else {
                 self.world.trace.violation("refused_to_start", format!("node {node}: {error:#}"));
@@ -283,14 +331,22 @@ impl Nemesis {
         match fault {
             Fault::Kill => self.bring_down(node, Crash::Kill),
             Fault::Power => self.bring_down(node, Crash::Power(self.rng.next())),
-            Fault::PowerAll => up.into_iter().for_each(|node| self.bring_down(node, Crash::Power(self.rng.next()))),
+            Fault::PowerAll => {
+                up.into_iter().for_each(|node| self.bring_down(node, Crash::Power(self.rng.next())))
+            }
             Fault::PowerShard => {
                 let shard = self.world.shard_peers(node);
-                up.into_iter().filter(|node| shard.contains(node)).for_each(|node| self.bring_down(node, Crash::Power(self.rng.next())));
+                up.into_iter()
+                    .filter(|node| shard.contains(node))
+                    .for_each(|node| self.bring_down(node, Crash::Power(self.rng.next())));
             }
             Fault::CutShard => self.isolate(&self.world.shard_peers(node)),
             Fault::KillLeader => {
-                let how = if self.rng.per_mille(500) { Crash::Kill } else { Crash::Power(self.rng.next()) };
+                let how = if self.rng.per_mille(500) {
+                    Crash::Kill
+                } else {
+                    Crash::Power(self.rng.next())
+                };
                 self.bring_down(self.leader().unwrap_or(node), how);
             }
             Fault::CutLeader => self.isolate(&[self.leader().unwrap_or(node)]),
@@ -299,10 +355,15 @@ impl Nemesis {
                 self.isolate(&side);
             }
             Fault::CutOneWay => self.all().filter(|other| *other != node).for_each(|other| {
-                let (from, to) = if self.rng.per_mille(500) { (node, other) } else { (other, node) };
+                let (from, to) =
+                    if self.rng.per_mille(500) { (node, other) } else { (other, node) };
                 self.world.net.cut(from, to);
             }),
-            Fault::RefuseFollower => self.leader().filter(|to| *to != node).into_iter().for_each(|to| self.world.net.refuse(node, to)),
+            Fault::RefuseFollower => self
+                .leader()
+                .filter(|to| *to != node)
+                .into_iter()
+                .for_each(|to| self.world.net.refuse(node, to)),
             Fault::HandOver => self.hand_over(node).await,
             Fault::ClockJumps => self.world.clocks[&node].set(self.ahead(node), 0),
             Fault::PowerInAWrite => self.world.disks[&node].crash_at(self.rng.range(1, 30)),
@@ -313,9 +374,14 @@ impl Nemesis {
                 disk.set_capacity(Some(disk.used() + self.rng.below(20_000)));
             }
         }
-        let is_crash = matches!(fault, Fault::Kill | Fault::Power | Fault::PowerAll | Fault::PowerShard | Fault::KillLeader);
+
+        let is_crash = matches!(
+            fault,
+            Fault::Kill | Fault::Power | Fault::PowerAll | Fault::PowerShard | Fault::KillLeader
+        );
         if !is_crash && !matches!(fault, Fault::ClockJumps | Fault::HandOver) {
-            self.mended_at.get_or_insert(Instant::now() + Duration::from_millis(self.rng.range(100, 8000)));
+            self.mended_at
+                .get_or_insert(Instant::now() + Duration::from_millis(self.rng.range(100, 8000)));
         }
     }
 
@@ -337,27 +403,38 @@ impl Nemesis {
 
     async fn hand_over(&self, to: u64) {
         let Some(from) = self.leader() else { return };
-        let led = self.world.inspect(from, |live| live.raft().groups().into_iter().find(|group| group.is_leader())).flatten();
+        let led = self
+            .world
+            .inspect(from, |live| live.raft().groups().into_iter().find(|group| group.is_leader()))
+            .flatten();
         if let Some(group) = led {
             tokio::spawn(async move { group.transfer_leader(NodeId(to)).await });
         }
     }
 
-    /// A random clock offset: up to an hour on a minority of the nodes, up to a second on the others.
+    /// A random clock offset: up to an hour on a minority of the nodes, up to a second on the
+    /// others.
     fn ahead(&self, node: u64) -> i64 {
         let is_wild = node <= (self.world.options.nodes - 1) / 2;
         let most = if is_wild { 3_600_000_000 } else { 1_000_000 };
         self.rng.below(2 * most) as i64 - most as i64
     }
 
-    /// Flips one bit of older data, once per run. In the last frame of a log, a flipped bit cannot be distinguished from a torn write.
+    /// Flips one bit of older data, once per run. In the last frame of a log, a flipped bit cannot
+    /// be distinguished from a torn write.
     fn flip(&mut self, node: u64) {
-        if !self.world.options.flip || self.is_over || self.flipped.is_some() || !self.rng.per_mille(400) {
+        if !self.world.options.flip
+            || self.is_over
+            || self.flipped.is_some()
+            || !self.rng.per_mille(400)
+        {
             return;
         }
+
         let disk = self.world.disks[&node].clone();
         disk.restart();
-        let files: Vec<PathBuf> = ["log", "snapshots"].iter().flat_map(|dir| files(&disk, dir)).collect();
+        let files: Vec<PathBuf> =
+            ["log", "snapshots"].iter().flat_map(|dir| files(&disk, dir)).collect();
         let place = self.rng.below(files.len() as u64) as usize;
         if let Some(path) = files.get(place) {
             let content = disk.content(path).unwrap_or_default();
@@ -365,7 +442,12 @@ impl Nemesis {
             let offset = self.rng.below(used / 2);
             if used > 4096 && disk.flip(path, offset, 1 << self.rng.below(8)) {
                 self.flipped = Some(node);
-                self.world.trace.log(|| format!("bit flipped at byte {offset} of {used} in {} of node {node}", path.display()));
+                self.world.trace.log(|| {
+                    format!(
+                        "bit flipped at byte {offset} of {used} in {} of node {node}",
+                        path.display()
+                    )
+                });
             }
         }
         disk.kill();
@@ -413,5 +495,9 @@ impl Nemesis {
 fn files(disk: &boxoffice_raft::disk::SimDisk, dir: &str) -> Vec<PathBuf> {
     let dir = PathBuf::from(DATA_DIR).join(dir);
     let names = disk.list(&dir).unwrap_or_default();
-    names.into_iter().filter(|name| name.ends_with(".log") || name.ends_with(".snap")).map(|name| dir.join(name)).collect()
+    names
+        .into_iter()
+        .filter(|name| name.ends_with(".log") || name.ends_with(".snap"))
+        .map(|name| dir.join(name))
+        .collect()
 }

@@ -1,4 +1,5 @@
-//! The simulated network between nodes. It delays, loses, repeats and reorders messages, and can be partitioned.
+//! The simulated network between nodes. It delays, loses, repeats and reorders messages, and can be
+//! partitioned.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -46,7 +47,17 @@ impl Net {
     /// A network without partitions.
     pub fn new(rng: Rng, trace: Trace, loss: u64, repeat: u64, delay_us: (u64, u64)) -> Self {
         let (nodes, boots, resumed, cut, stalled, refusing) = Default::default();
-        let state = Mutex::new(State { nodes, boots, resumed, cut, stalled, refusing, loss, repeat, delay_us });
+        let state = Mutex::new(State {
+            nodes,
+            boots,
+            resumed,
+            cut,
+            stalled,
+            refusing,
+            loss,
+            repeat,
+            delay_us,
+        });
         Self(Arc::new(Inner { rng, trace, state }))
     }
 
@@ -75,12 +86,22 @@ impl Net {
     pub fn register(&self, node: u64, boot: u64, service: Arc<dyn PeerService>) {
         let mut state = self.0.state.lock();
         state.nodes.insert(node, (boot, service));
-        state.refusing.values().for_each(|peers| _ = peers.send_if_modified(|peers| peers.remove(&NodeId(node))));
+        state
+            .refusing
+            .values()
+            .for_each(|peers| _ = peers.send_if_modified(|peers| peers.remove(&NodeId(node))));
     }
 
-    /// Refuses the connections of one node to another, until that one starts again or [`Net::heal`]. The other direction still works.
+    /// Refuses the connections of one node to another, until that one starts again or
+    /// [`Net::heal`]. The other direction still works.
     pub fn refuse(&self, from: u64, to: u64) {
-        self.0.state.lock().refusing.entry(from).or_default().send_if_modified(|peers| peers.insert(NodeId(to)));
+        self.0
+            .state
+            .lock()
+            .refusing
+            .entry(from)
+            .or_default()
+            .send_if_modified(|peers| peers.insert(NodeId(to)));
     }
 
     /// Blocks messages in one direction.
@@ -137,12 +158,17 @@ struct Port {
     boot: u64,
 }
 
-/// The result of a lost message for the sender: mostly no response at all, until the sender's own timeout.
+/// The result of a lost message for the sender: mostly no response at all, until the sender's own
+/// timeout.
 async fn lost(rng: &Rng, sent: bool) -> Result<PeerReply, PeerError> {
     if rng.per_mille(700) {
         std::future::pending::<()>().await;
     }
-    if sent { Err(PeerError::Lost("the connection broke".to_owned())) } else { Err(PeerError::NotSent("no connection".to_owned())) }
+    if sent {
+        Err(PeerError::Lost("the connection broke".to_owned()))
+    } else {
+        Err(PeerError::NotSent("no connection".to_owned()))
+    }
 }
 
 #[async_trait]
@@ -159,6 +185,7 @@ impl Peers for Port {
         if !net.is_current(self.node, self.boot) {
             std::future::pending::<()>().await;
         }
+
         while lane == Lane::Snapshot && net.is_stalled(from, to) {
             sleep(Duration::from_millis(20)).await;
         }
@@ -166,14 +193,18 @@ impl Peers for Port {
         if self.refusing().borrow().contains(&request.to()) {
             return Err(PeerError::NotSent("connection refused".to_owned()));
         }
+
         let service = net.0.state.lock().nodes.get(&to).cloned();
-        let Some((boot, service)) = service.filter(|_| !net.loses(from, to)) else { return lost(rng, false).await };
+        let Some((boot, service)) = service.filter(|_| !net.loses(from, to)) else {
+            return lost(rng, false).await;
+        };
         net.0.trace.note(&[from, to, u64::from(request.group().0), lane as u64]);
         if rng.per_mille(net.0.state.lock().repeat) {
             let service = Arc::clone(&service);
             let request = request.clone();
             tokio::spawn(async move { service.handle(request).await });
         }
+
         // The receiver continues even if the caller has given up.
         let call = tokio::spawn(async move { service.handle(request).await });
         let Ok(reply) = call.await else { return lost(rng, true).await };

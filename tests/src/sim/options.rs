@@ -1,4 +1,5 @@
-//! The parameters of a run. All are derived from the seed, so that seeds differ in more than the times of their faults.
+//! The parameters of a run. All are derived from the seed, so that seeds differ in more than the
+//! times of their faults.
 
 use super::rng::Rng;
 
@@ -52,7 +53,8 @@ pub struct Options {
     pub fault_ms: u64,
     /// Whether wall clocks have offsets, drift and jump.
     pub clocks: bool,
-    /// Whether disks fail: errors of syncs and writes, no free space, power failures during a write.
+    /// Whether disks fail: errors of syncs and writes, no free space, power failures during a
+    /// write.
     pub disks: bool,
     /// Whether one bit of a node's files is flipped while the node is down.
     pub flip: bool,
@@ -78,7 +80,8 @@ pub struct Options {
     pub archive: bool,
     /// Whether a node joins at the end, while that event is being archived.
     pub join: bool,
-    /// The initial offset of all clocks, in hours; negative = behind. It is corrected during the run.
+    /// The initial offset of all clocks, in hours; negative = behind. It is corrected during the
+    /// run.
     pub all_ahead_h: i64,
     /// Whether to print what happens.
     pub verbose: bool,
@@ -88,7 +91,8 @@ impl Options {
     /// The parameters for a seed.
     pub fn draw(seed: u64, secs: u64) -> Self {
         let rng = Rng::new(seed, "options");
-        // Holds are valid for at least two minutes. Some runs are long and slow enough to include their expiry.
+        // Holds are valid for at least two minutes. Some runs are long and slow enough to include
+        // their expiry.
         let is_long = rng.per_mille(200);
         let of = |all: &[u64]| rng.pick(all).unwrap_or_default();
         let mut options = Self {
@@ -115,7 +119,9 @@ impl Options {
             snapshot_every: of(&[15, 40, 150, 1000]),
             keep_entries: of(&[5, 30, 200]),
             segment_bytes: of(&[64 << 10, 256 << 10]),
-            timers: rng.pick(&[(100, 400, 800), (150, 600, 1200), (300, 1000, 2000)]).unwrap_or((150, 600, 1200)),
+            timers: rng
+                .pick(&[(100, 400, 800), (150, 600, 1200), (300, 1000, 2000)])
+                .unwrap_or((150, 600, 1200)),
             no_response: of(&[0, 50, 200]),
             declined: of(&[0, 100]),
             queue: false,
@@ -126,12 +132,15 @@ impl Options {
             all_ahead_h: rng.pick(&[0, 0, 0, 0, 0, 0, -8, 8]).unwrap_or_default(),
             verbose: false,
         };
+
         // At most one node may be lost permanently.
         options.data_loss = !options.flip && rng.per_mille(250) && secs >= DATA_LOSS_SECS_MIN;
         // If the clocks were corrected by hours, early joining would end hours later.
         options.queue = options.all_ahead_h == 0 && rng.per_mille(300);
         // Join lists are real files, which are not reverted.
-        options.revert = !options.flip && !options.data_loss && !options.queue && rng.per_mille(400);
+        options.revert =
+            !options.flip && !options.data_loss && !options.queue && rng.per_mille(400);
+
         // An event that is over would be running again after a correction of the clocks.
         options.archive = options.all_ahead_h == 0 && rng.per_mille(450);
         options.join = options.archive && !options.may_lose_a_node() && rng.per_mille(500);
@@ -146,9 +155,20 @@ impl Options {
         if !sharded.seed.is_multiple_of(2 * SHARDS_EVERY) {
             return Self { layout: Layout::TwoShards, nodes: 6, ..sharded };
         }
-        // A growth waits for a node that is lost for good, and hardly advances if there is a new fault every second.
+
+        // A growth waits for a node that is lost for good, and hardly advances if there is a new
+        // fault every second.
         let fault_ms = sharded.fault_ms.max(1_500);
-        Self { layout: Layout::Growing, nodes: 3, fault_ms, flip: false, data_loss: false, revert: false, join: false, ..sharded }
+        Self {
+            layout: Layout::Growing,
+            nodes: 3,
+            fault_ms,
+            flip: false,
+            data_loss: false,
+            revert: false,
+            join: false,
+            ..sharded
+        }
     }
 
     /// Whether a fault can take a node away permanently.

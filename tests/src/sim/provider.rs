@@ -1,6 +1,7 @@
-//! The simulated payment provider: one for all nodes, never down, with its own ledger and list of events. A call may get no response, with
-//! or without taking effect, and some payments are declined or get a 429. It sends no webhooks, and it often forgets the idempotency key
-//! of a payment at once. Refunds succeed immediately.
+//! The simulated payment provider: one for all nodes, never down, with its own ledger and list of
+//! events. A call may get no response, with or without taking effect, and some payments are
+//! declined or get a 429. It sends no webhooks, and it often forgets the idempotency key of a
+//! payment at once. Refunds succeed immediately.
 
 use std::time::Duration;
 
@@ -10,7 +11,8 @@ use boxoffice_macros::async_trait;
 use boxoffice_node::payments::events::{Events, ProviderEvent, Subject};
 use boxoffice_node::payments::signature::Refused;
 use boxoffice_node::payments::{
-    Charge, DisputeReport, NewRefund, NoResponse, PaymentProvider, Payments, ProviderAttempt, ProviderPayment, ProviderStatus, Refunding,
+    Charge, DisputeReport, NewRefund, NoResponse, PaymentProvider, Payments, ProviderAttempt,
+    ProviderPayment, ProviderStatus, Refunding,
 };
 use parking_lot::Mutex;
 use tokio::time::sleep;
@@ -20,7 +22,8 @@ use super::rng::Rng;
 /// Events per page.
 const PAGE: usize = 20;
 
-/// How often a repeated creation makes a second payment, and how often a search misses a payment, per thousand.
+/// How often a repeated creation makes a second payment, and how often a search misses a payment,
+/// per thousand.
 const FORGETS: u64 = 300;
 
 /// The state of a payment.
@@ -33,7 +36,8 @@ pub enum State {
     Cancelled,
 }
 
-/// A payment in the provider's ledger. Its position there is its reference, and the id of the event about its creation.
+/// A payment in the provider's ledger. Its position there is its reference, and the id of the event
+/// about its creation.
 #[derive(Clone, Debug)]
 pub struct Payment {
     pub charge: Charge,
@@ -49,8 +53,13 @@ impl Payment {
 
     fn status(&self) -> ProviderStatus {
         match self.state {
-            State::Authorized => ProviderStatus::Authorized { amount: self.charge.total.amount, card: None },
-            State::Captured => ProviderStatus::Captured { amount: self.charge.total.amount, refunded: self.refunded() },
+            State::Authorized => {
+                ProviderStatus::Authorized { amount: self.charge.total.amount, card: None }
+            }
+            State::Captured => ProviderStatus::Captured {
+                amount: self.charge.total.amount,
+                refunded: self.refunded(),
+            },
             State::Declined => ProviderStatus::Declined { code: "card_declined".to_owned() },
             State::Cancelled => ProviderStatus::Cancelled,
         }
@@ -67,7 +76,12 @@ pub struct Provider {
 impl Provider {
     /// A provider without faults.
     pub fn new(rng: Rng) -> Self {
-        Self { rng, no_response: Mutex::default(), declined: Mutex::default(), books: Mutex::default() }
+        Self {
+            rng,
+            no_response: Mutex::default(),
+            declined: Mutex::default(),
+            books: Mutex::default(),
+        }
     }
 
     /// Sets these rates per thousand: calls without a response, and declined payments.
@@ -102,7 +116,10 @@ impl Provider {
     }
 
     /// A request and its response, either of which may be lost.
-    async fn call<T>(&self, execute: impl FnOnce(&mut Vec<Payment>) -> Option<T>) -> Result<T, NoResponse> {
+    async fn call<T>(
+        &self,
+        execute: impl FnOnce(&mut Vec<Payment>) -> Option<T>,
+    ) -> Result<T, NoResponse> {
         self.way().await?;
         let done = execute(&mut self.books.lock());
         self.way().await?;
@@ -122,7 +139,10 @@ impl Provider {
     }
 
     fn remembered(&self, books: &[Payment], charge: &Charge) -> Option<ProviderAttempt> {
-        let place = books.iter().rposition(|payment| payment.charge.origin == charge.origin).filter(|_| !self.rng.per_mille(FORGETS))?;
+        let place = books
+            .iter()
+            .rposition(|payment| payment.charge.origin == charge.origin)
+            .filter(|_| !self.rng.per_mille(FORGETS))?;
         Some((books[place].status(), place.to_string()))
     }
 }
@@ -135,7 +155,11 @@ impl PaymentProvider for Provider {
                 return Some((ProviderStatus::RateLimited, String::new()));
             }
             self.remembered(books, charge).or_else(|| {
-                let state = if self.rng.per_mille(*self.declined.lock()) { State::Declined } else { State::Authorized };
+                let state = if self.rng.per_mille(*self.declined.lock()) {
+                    State::Declined
+                } else {
+                    State::Authorized
+                };
                 books.push(Payment { charge: charge.clone(), state, refunds: Vec::new() });
                 Some((books.last()?.status(), (books.len() - 1).to_string()))
             })
@@ -174,7 +198,9 @@ impl PaymentProvider for Provider {
             if let Some(known) = payment.refunds.iter().find(|known| known.refund == Some(new.id)) {
                 return Some(Refunding::Created(known.clone()));
             }
-            if payment.state != State::Captured || payment.refunded() + new.amount.amount > payment.charge.total.amount {
+            if payment.state != State::Captured
+                || payment.refunded() + new.amount.amount > payment.charge.total.amount
+            {
                 return Some(Refunding::Refused("amount_too_large".to_owned()));
             }
             payment.refunds.push(RefundReport {
@@ -211,14 +237,20 @@ impl PaymentProvider for Provider {
         };
         self.call(|books| {
             let from = cursor.parse().unwrap_or(0);
-            let events: Vec<_> = books.iter().enumerate().skip(from).take(PAGE).map(event).collect();
+            let events: Vec<_> =
+                books.iter().enumerate().skip(from).take(PAGE).map(event).collect();
             let end = from + events.len();
             Some(Events { events, next: end.to_string(), has_more: end < books.len() })
         })
         .await
     }
 
-    fn receive(&self, _body: &[u8], _signature: &str, _now_s: u64) -> Result<Option<ProviderEvent>, Refused> {
+    fn receive(
+        &self,
+        _body: &[u8],
+        _signature: &str,
+        _now_s: u64,
+    ) -> Result<Option<ProviderEvent>, Refused> {
         Err(Refused::Forged)
     }
 }

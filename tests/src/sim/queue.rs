@@ -1,4 +1,5 @@
-//! People who join the queue of an event and enter. What they are told must follow the rules of the fault tests (`jepsen::check::queue`).
+//! People who join the queue of an event and enter. What they are told must follow the rules of the
+//! fault tests (`jepsen::check::queue`).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -9,7 +10,9 @@ use boxoffice_ledger::model::merkle::TILE;
 use boxoffice_ledger::model::queue::{CLOSE_DELAY, Identity, QueueReason, unpack};
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::seats::QueueState;
-use jepsen::check::queue::{Enter, Entry, Join, Poll, QueueObservations, QueuePlace, Record, Violation};
+use jepsen::check::queue::{
+    Enter, Entry, Join, Poll, QueueObservations, QueuePlace, Record, Violation,
+};
 use jepsen::queue::{Draw, Published};
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
@@ -69,7 +72,10 @@ impl People {
     async fn enter(&mut self, world: &World, rng: &Rng) {
         let Some(person) = self.inside.or_else(|| rng.pick(&self.waiting)) else { return };
         match self.queue.enter(world, rng, person, self.user).await {
-            Some(Err(Failure::Rejected(Rejection::QueueRefused { reason: QueueReason::NotInQueue }, _))) => {
+            Some(Err(Failure::Rejected(
+                Rejection::QueueRefused { reason: QueueReason::NotInQueue },
+                _,
+            ))) => {
                 self.inside = None;
                 self.waiting.retain(|waiting| *waiting != person);
             }
@@ -84,7 +90,10 @@ impl Queue {
     pub async fn open(world: &World) -> Option<Self> {
         let event = stage::set(world, "queue").await.first().copied()?;
         let promised = stage::queue(world, event).await.0;
-        Some(Self { event, seen: Mutex::new(QueueObservations { promised, ..QueueObservations::default() }) })
+        Some(Self {
+            event,
+            seen: Mutex::new(QueueObservations { promised, ..QueueObservations::default() }),
+        })
     }
 
     fn holders(&self, world: &World) -> Vec<u64> {
@@ -96,23 +105,40 @@ impl Queue {
         let cx = context(rng, Freshness::Local);
         let event = self.event;
         let from = world.trace.now_us();
-        let response = world.ask(node, |backend| async move { backend.join_queue(cx, event, person).await }).await;
+        let response = world
+            .ask(node, |backend| async move { backend.join_queue(cx, event, person).await })
+            .await;
+
         // The response may be lost.
         let place = response.filter(|_| !rng.per_mille(20)).and_then(Result::ok);
         world.trace.note(&[12, node, place.map_or(u64::MAX, |place| place.number)]);
-        let place = place.map(|place| QueuePlace { number: place.number, is_early: place.early, position: place.position });
+        let place = place.map(|place| QueuePlace {
+            number: place.number,
+            is_early: place.early,
+            position: place.position,
+        });
         let mut seen = self.seen.lock();
         let op = seen.joins.len() as u64;
         seen.joins.push(Join { person: person.0, from, to: world.trace.now_us(), place, op });
     }
 
     /// Asks to enter. `None` = there is no response.
-    async fn enter(&self, world: &World, rng: &Rng, person: PersonId, user: UserId) -> Option<BackendResult<()>> {
+    async fn enter(
+        &self,
+        world: &World,
+        rng: &Rng,
+        person: PersonId,
+        user: UserId,
+    ) -> Option<BackendResult<()>> {
         let node = any_holder(world, rng, self.event.slot())?;
         let cx = context(rng, Freshness::Local);
         let event = self.event;
         let from = world.trace.now_us();
-        let response = world.ask(node, |backend| async move { backend.enter_queue(cx, user, event, person, Identity::Mail).await }).await;
+        let response = world
+            .ask(node, |backend| async move {
+                backend.enter_queue(cx, user, event, person, Identity::Mail).await
+            })
+            .await;
         let response = response.filter(|_| !rng.per_mille(20));
         let is_in = matches!(&response, Some(Ok(session)) if session.user == user);
         world.trace.note(&[13, node, u64::from(is_in)]);
@@ -126,24 +152,38 @@ impl Queue {
         let Some(node) = any_holder(world, rng, self.event.slot()) else { return };
         let cx = context(rng, Freshness::Local);
         let event = self.event;
-        let Some(Ok(read)) = world.ask(node, |backend| async move { backend.queue(cx, event).await }).await else { return };
+        let Some(Ok(read)) =
+            world.ask(node, |backend| async move { backend.queue(cx, event).await }).await
+        else {
+            return;
+        };
         let queue = read.value;
         let mut seen = self.seen.lock();
         let op = seen.polls.len() as u64;
-        seen.polls.push(Poll { count: queue.count, root: queue.root.0, threshold: queue.threshold, to: world.trace.now_us(), op });
+        seen.polls.push(Poll {
+            count: queue.count,
+            root: queue.root.0,
+            threshold: queue.threshold,
+            to: world.trace.now_us(),
+            op,
+        });
     }
 
-    /// Waits until the queue is open, lets people come back and enter, and compares what everyone saw with the public record.
+    /// Waits until the queue is open, lets people come back and enter, and compares what everyone
+    /// saw with the public record.
     pub async fn check(&self, world: &World) {
         let rng = Rng::new(world.options.seed, "end of the queue");
         let until = Instant::now() + TIMEOUT;
         while Instant::now() < until && !self.is_open(world, &rng).await {
             sleep(PAUSE).await;
         }
-        let people: Vec<PersonId> = self.seen.lock().joins.iter().map(|join| PersonId(join.person)).collect();
+
+        let people: Vec<PersonId> =
+            self.seen.lock().joins.iter().map(|join| PersonId(join.person)).collect();
         for person in people.iter().take(20) {
             self.join(world, &rng, *person).await;
         }
+
         for person in people.iter().cycle().take(20) {
             let user = UserId::new(0, Slot::new(3), u128::from(rng.next()));
             if let Some(Ok(())) = self.enter(world, &rng, *person, user).await {
@@ -151,8 +191,12 @@ impl Queue {
             }
             sleep(PAUSE).await;
         }
+
         let Some(record) = self.record(world, &rng).await else {
-            return world.trace.violation("stuck", "a node does not have the join list, although there are no faults".to_owned());
+            return world.trace.violation(
+                "stuck",
+                "a node does not have the join list, although there are no faults".to_owned(),
+            );
         };
         let seen = QueueObservations { record, ..self.seen.lock().clone() };
         for Violation { name, detail, .. } in seen.violations() {
@@ -162,7 +206,8 @@ impl Queue {
         }
     }
 
-    /// Whether early joining has ended by the cluster's time. With a node missing and a wrong clock, that can be an hour behind.
+    /// Whether early joining has ended by the cluster's time. With a node missing and a wrong
+    /// clock, that can be an hour behind.
     async fn should_be_closed(&self, world: &World, rng: &Rng) -> bool {
         let node = self.holders(world).first().copied().unwrap_or(1);
         let event = self.event;
@@ -185,10 +230,13 @@ impl Queue {
             let cx = context(rng, Freshness::Linearizable);
             async move { backend.queue(cx, event).await }
         });
-        queue.await.is_some_and(|queue| !matches!(queue.value.state, QueueState::Joining | QueueState::Drawing))
+        queue.await.is_some_and(|queue| {
+            !matches!(queue.value.state, QueueState::Joining | QueueState::Drawing)
+        })
     }
 
-    /// Reads everything that is public, and the join list of each holder. `None` = a node does not respond in time.
+    /// Reads everything that is public, and the join list of each holder. `None` = a node does not
+    /// respond in time.
     async fn record(&self, world: &World, rng: &Rng) -> Option<Record> {
         let event = self.event;
         let cx = || context(rng, Freshness::Linearizable);

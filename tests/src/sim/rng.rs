@@ -9,7 +9,8 @@ use parking_lot::Mutex;
 pub struct Rng(Arc<Mutex<u64>>);
 
 impl Rng {
-    /// An independent generator for each `seed` and `purpose`, so that additional draws for one purpose do not change the others.
+    /// An independent generator for each `seed` and `purpose`, so that additional draws for one
+    /// purpose do not change the others.
     pub fn new(seed: u64, purpose: &str) -> Self {
         let mut state = seed;
         for byte in purpose.bytes() {

@@ -54,6 +54,7 @@ pub async fn run(options: Options, idle: Arc<Idle>, dir: &Path) -> anyhow::Resul
     for node in 1..=world.options.nodes {
         world.start(node).await?;
     }
+
     let mut watching = JoinSet::new();
     watching.spawn(Watch::default().run(Arc::clone(&world)));
     let mut nemesis = Nemesis::new(Arc::clone(&world), failures);
@@ -74,17 +75,34 @@ async fn play(world: &Arc<World>, history: &Arc<History>, nemesis: &mut Nemesis)
     let setting = async {
         world.bootstrap().await;
         let events = stage::set(world, "stage").await;
-        let past = if world.options.archive { Some(Arc::new(Past::open(world, history).await)) } else { None };
-        (events, past, if world.options.queue { Queue::open(world).await.map(Arc::new) } else { None })
+        let past = if world.options.archive {
+            Some(Arc::new(Past::open(world, history).await))
+        } else {
+            None
+        };
+        (
+            events,
+            past,
+            if world.options.queue { Queue::open(world).await.map(Arc::new) } else { None },
+        )
     };
-    let Ok((mut events, past, queue)) = tokio::time::timeout(Duration::from_secs(120), setting).await else {
+    let Ok((mut events, past, queue)) =
+        tokio::time::timeout(Duration::from_secs(120), setting).await
+    else {
         return world.trace.violation("stuck", "no event is on sale".to_owned());
     };
     events.extend(queue.iter().map(|queue| queue.event));
     let mut clients = JoinSet::new();
     let stop = Arc::new(AtomicBool::new(false));
     for number in 0..world.options.clients {
-        let client = Client::new(Arc::clone(world), Arc::clone(history), events.clone(), queue.clone(), number, Arc::clone(&stop));
+        let client = Client::new(
+            Arc::clone(world),
+            Arc::clone(history),
+            events.clone(),
+            queue.clone(),
+            number,
+            Arc::clone(&stop),
+        );
         clients.spawn(client.run());
     }
     if let Some(past) = &past {
@@ -94,7 +112,8 @@ async fn play(world: &Arc<World>, history: &Arc<History>, nemesis: &mut Nemesis)
     }
     nemesis.past.clone_from(&past);
     world.provider.set_faults(world.options.no_response, world.options.declined);
-    nemesis.growth = (world.options.layout == Layout::Growing).then(|| Growth::start(Arc::clone(world)));
+    nemesis.growth =
+        (world.options.layout == Layout::Growing).then(|| Growth::start(Arc::clone(world)));
     nemesis.inject_faults(Instant::now() + Duration::from_secs(world.options.secs)).await;
     if world.trace.is_broken() {
         return;

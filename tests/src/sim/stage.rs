@@ -1,9 +1,12 @@
-//! Prepares a run: a venue, its seating plan, and events on sale, all through the product's own calls.
+//! Prepares a run: a venue, its seating plan, and events on sale, all through the product's own
+//! calls.
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use boxoffice_api::backend::{Backend, BackendResult, Caller, EventInput, Freshness, VenueInput, WriteContext};
+use boxoffice_api::backend::{
+    Backend, BackendResult, Caller, EventInput, Freshness, VenueInput, WriteContext,
+};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::{Event, EventStatus, RefundPolicy, RefundWho, Role, SaleTerms};
@@ -37,7 +40,11 @@ where
 }
 
 /// Repeats a call on one holder of a group after the other until it succeeds.
-pub async fn retry_on_holder<T, F>(world: &World, group: GroupId, call: impl Fn(Arc<dyn Backend>) -> F) -> T
+pub async fn retry_on_holder<T, F>(
+    world: &World,
+    group: GroupId,
+    call: impl Fn(Arc<dyn Backend>) -> F,
+) -> T
 where
     T: Send + 'static,
     F: Future<Output = BackendResult<T>> + Send + 'static,
@@ -56,11 +63,18 @@ where
 
 /// Puts the events of a run on sale. Each `purpose` gets different ones.
 pub async fn set(world: &World, purpose: &str) -> Vec<EventId> {
-    put_on_sale(world, purpose, world.options.events, world.options.seats, world.options.price).await
+    put_on_sale(world, purpose, world.options.events, world.options.seats, world.options.price)
+        .await
 }
 
 /// Puts `count` events on sale, each with this number of seats at this price in cents.
-pub async fn put_on_sale(world: &World, purpose: &str, count: u64, seats: u32, price: u64) -> Vec<EventId> {
+pub async fn put_on_sale(
+    world: &World,
+    purpose: &str,
+    count: u64,
+    seats: u32,
+    price: u64,
+) -> Vec<EventId> {
     let rng = Rng::new(world.options.seed, purpose);
     let request = fresh_request(&rng);
     let place = || VenueInput {
@@ -74,7 +88,11 @@ pub async fn put_on_sale(world: &World, purpose: &str, count: u64, seats: u32, p
     let venue = retry_on_any(world, move |backend| {
         let cx = context(&shared, Freshness::Local);
         let place = place();
-        async move { backend.put_venue(WriteContext { cx, caller: coordinator(), request }, None, place).await }
+        async move {
+            backend
+                .put_venue(WriteContext { cx, caller: coordinator(), request }, None, place)
+                .await
+        }
     })
     .await;
     let venue = venue.value.id;
@@ -84,7 +102,9 @@ pub async fn put_on_sale(world: &World, purpose: &str, count: u64, seats: u32, p
     let planned = retry_on_any(world, move |backend| {
         let cx = context(&shared, Freshness::Local);
         let plan = plan.clone();
-        async move { backend.put_plan(WriteContext { cx, caller: coordinator(), request }, venue, plan).await }
+        async move {
+            backend.put_plan(WriteContext { cx, caller: coordinator(), request }, venue, plan).await
+        }
     })
     .await;
     let plan = planned.value.plan.unwrap_or_else(|| unreachable!("it was just set"));
@@ -95,11 +115,16 @@ pub async fn put_on_sale(world: &World, purpose: &str, count: u64, seats: u32, p
         let created = retry_on_any(world, move |backend| {
             let cx = context(&shared, Freshness::Local);
             let event = event(venue, plan, price);
-            async move { backend.save_event(WriteContext { cx, caller: coordinator(), request }, input(event)).await }
+            async move {
+                backend
+                    .save_event(WriteContext { cx, caller: coordinator(), request }, input(event))
+                    .await
+            }
         })
         .await;
         events.push(created.value.view.event.id);
     }
+
     for event in events.clone() {
         let shared = rng.clone();
         retry_on_holder(world, world.event_group(event), move |backend| {
@@ -112,7 +137,8 @@ pub async fn put_on_sale(world: &World, purpose: &str, count: u64, seats: u32, p
     events
 }
 
-/// Gives an event a queue. Early joining ends within seconds, or is already over. Returns the commitment for the draw.
+/// Gives an event a queue. Early joining ends within seconds, or is already over. Returns the
+/// commitment for the draw.
 pub async fn queue(world: &World, event: EventId) -> Hash {
     let rng = Rng::new(world.options.seed, "terms of the queue");
     let soon = Timestamp(BEGIN_US + world.trace.now_us() + rng.range(1_000_000, 5_000_000));
@@ -121,7 +147,11 @@ pub async fn queue(world: &World, event: EventId) -> Hash {
     let created = retry_on_holder(world, world.event_group(event), move |backend| {
         let cx = context(&rng, Freshness::Local);
         let terms = terms.clone();
-        async move { backend.create_queue(WriteContext { cx, caller: coordinator(), request }, event, terms).await }
+        async move {
+            backend
+                .create_queue(WriteContext { cx, caller: coordinator(), request }, event, terms)
+                .await
+        }
     });
     created.await.value.commitment
 }
@@ -180,8 +210,23 @@ fn event(venue: VenueId, plan: PlanHash, price: u64) -> Event {
         refunds: RefundPolicy { who: RefundWho::Buyer, ..RefundPolicy::default() },
         // An event is over as soon as it starts.
         entry: EntryTerms { doors_after: Some(Millis(0)), ..EntryTerms::default() },
-        ..SaleTerms::new(Currency::parse("EUR").unwrap_or_else(|| unreachable!("it is one")), vec![price])
+        ..SaleTerms::new(
+            Currency::parse("EUR").unwrap_or_else(|| unreachable!("it is one")),
+            vec![price],
+        )
     };
-    let blank = Event::new(EventId(0), coordinator().user, venue, plan, Timestamp(BEGIN_US + 86_400_000_000 * 300), terms);
-    Event { name: "An evening".to_owned(), category: "test".to_owned(), status: EventStatus::Published, ..blank }
+    let blank = Event::new(
+        EventId(0),
+        coordinator().user,
+        venue,
+        plan,
+        Timestamp(BEGIN_US + 86_400_000_000 * 300),
+        terms,
+    );
+    Event {
+        name: "An evening".to_owned(),
+        category: "test".to_owned(),
+        status: EventStatus::Published,
+        ..blank
+    }
 }

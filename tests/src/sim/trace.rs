@@ -1,4 +1,5 @@
-//! Records everything that happens as a hash, so that equal hashes mean equal runs. Also collects violated invariants.
+//! Records everything that happens as a hash, so that equal hashes mean equal runs. Also collects
+//! violated invariants.
 
 use std::sync::Arc;
 
@@ -33,8 +34,14 @@ const KEPT: usize = 40;
 impl Trace {
     /// Starts a trace.
     pub fn new(verbose: bool) -> Self {
-        let inner =
-            Inner { origin: Instant::now(), hash: 0xcbf2_9ce4_8422_2325, events: 0, verbose, violations: Vec::new(), last: Vec::new() };
+        let inner = Inner {
+            origin: Instant::now(),
+            hash: 0xcbf2_9ce4_8422_2325,
+            events: 0,
+            verbose,
+            violations: Vec::new(),
+            last: Vec::new(),
+        };
         Self(Arc::new(Mutex::new(inner)))
     }
 

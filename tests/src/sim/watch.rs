@@ -1,6 +1,7 @@
-//! Checks that run during the whole simulation: replicas have equal digests at equal indexes, no state machine has halted, voters
-//! have the archive files, and no voter is refused. Two successive leaders in one term are allowed, because a candidate with a higher node
-//! number can win in the same term.
+//! Checks that run during the whole simulation: replicas have equal digests at equal indexes, no
+//! state machine has halted, voters have the archive files, and no voter is refused. Two successive
+//! leaders in one term are allowed, because a candidate with a higher node number can win in the
+//! same term.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -44,7 +45,9 @@ impl Watch {
                 if let Some(reason) = &status.halted
                     && !std::mem::replace(&mut self.halted, true)
                 {
-                    world.trace.violation("halted", format!("node {node} {}: {reason}", group.id()));
+                    world
+                        .trace
+                        .violation("halted", format!("node {node} {}: {reason}", group.id()));
                 }
                 let applied = group.applied();
                 if self.applied.insert((node, group.id()), applied) != Some(applied) {
@@ -59,7 +62,10 @@ impl Watch {
         for (index, digest) in digests {
             let (first, expected) = *self.digests.entry((group, *index)).or_insert((node, *digest));
             if expected != *digest {
-                world.trace.violation("replica_divergence", format!("{group} index {index}: nodes {first} and {node} differ"));
+                world.trace.violation(
+                    "replica_divergence",
+                    format!("{group} index {index}: nodes {first} and {node} differ"),
+                );
                 return;
             }
         }

@@ -78,7 +78,8 @@ pub struct World {
     idle: Arc<Idle>,
     live: Mutex<BTreeMap<u64, Live>>,
     reverted: Mutex<Option<u64>>,
-    /// What each replica reported as durable before its crash, with the index of its newest snapshot.
+    /// What each replica reported as durable before its crash, with the index of its newest
+    /// snapshot.
     kept: Mutex<BTreeMap<(u64, GroupId), (Durable, u64)>>,
     /// Receives the node and the boot of each failed log. The process of that node must end.
     failed: UnboundedSender<(u64, u64)>,
@@ -89,20 +90,35 @@ impl World {
     ///
     /// # Errors
     /// When the configuration of a node is not valid.
-    pub fn new(options: Options, trace: Trace, idle: Arc<Idle>, dir: &Path, failed: UnboundedSender<(u64, u64)>) -> anyhow::Result<Self> {
+    pub fn new(
+        options: Options,
+        trace: Trace,
+        idle: Arc<Idle>,
+        dir: &Path,
+        failed: UnboundedSender<(u64, u64)>,
+    ) -> anyhow::Result<Self> {
         let rng = |purpose| Rng::new(options.seed, purpose);
-        let nodes = 1..=options.nodes + if options.layout == Layout::Growing { NEW_NODES } else { u64::from(options.join) };
-        let net = Net::new(rng("network"), trace.clone(), options.loss, options.repeat, options.delay_us);
-        let configs = nodes.clone().map(|node| Ok((node, config(&options, node, dir)?))).collect::<anyhow::Result<_>>()?;
+        let nodes = 1..=options.nodes
+            + if options.layout == Layout::Growing { NEW_NODES } else { u64::from(options.join) };
+        let net =
+            Net::new(rng("network"), trace.clone(), options.loss, options.repeat, options.delay_us);
+        let configs = nodes
+            .clone()
+            .map(|node| Ok((node, config(&options, node, dir)?)))
+            .collect::<anyhow::Result<_>>()?;
         let origin = Instant::now();
         Ok(Self {
             net,
             disks: nodes.clone().map(|node| (node, SimDisk::new())).collect(),
-            clocks: nodes.map(|node| (node, Arc::new(Clock::new(origin, options.all_ahead_h * HOUR_US)))).collect(),
+            clocks: nodes
+                .map(|node| (node, Arc::new(Clock::new(origin, options.all_ahead_h * HOUR_US))))
+                .collect(),
             provider: Arc::new(Provider::new(rng("provider"))),
             lost_files: Mutex::default(),
             voters: Voters::default(),
-            shards: Mutex::new((1..=options.nodes).map(|node| (node, founder_shard(&options, node))).collect()),
+            shards: Mutex::new(
+                (1..=options.nodes).map(|node| (node, founder_shard(&options, node))).collect(),
+            ),
             configs,
             idle,
             live: Mutex::default(),
@@ -138,13 +154,22 @@ impl World {
 
     /// The machines in use whose shard has a group, running or not.
     pub fn holders(&self, group: GroupId) -> Vec<u64> {
-        self.shards.lock().iter().filter(|(_, shard)| shard.holds(group)).map(|(node, _)| *node).collect()
+        self.shards
+            .lock()
+            .iter()
+            .filter(|(_, shard)| shard.holds(group))
+            .map(|(node, _)| *node)
+            .collect()
     }
 
     /// The machines in use that have the same shard as `node`, itself included.
     pub fn shard_peers(&self, node: u64) -> Vec<u64> {
         let shards = self.shards.lock();
-        shards.iter().filter(|(_, shard)| shards.get(&node) == Some(shard)).map(|(mate, _)| *mate).collect()
+        shards
+            .iter()
+            .filter(|(_, shard)| shards.get(&node) == Some(shard))
+            .map(|(mate, _)| *mate)
+            .collect()
     }
 
     /// The shard of a machine in use.
@@ -163,7 +188,8 @@ impl World {
         self.crash(node, Crash::Kill);
     }
 
-    /// The running nodes that hold a group. HTTP would forward a request for that group to one of them.
+    /// The running nodes that hold a group. HTTP would forward a request for that group to one of
+    /// them.
     pub fn up_with(&self, group: GroupId) -> Vec<u64> {
         let live = self.live.lock();
         self.holders(group).into_iter().filter(|node| live.contains_key(node)).collect()
@@ -172,7 +198,9 @@ impl World {
     /// A running node that leads a group, by its own account.
     pub fn leader(&self, group: GroupId) -> Option<u64> {
         let live = self.live.lock();
-        live.iter().find(|(_, live)| live.node.raft().group(group).is_some_and(|group| group.is_leader())).map(|(node, _)| *node)
+        live.iter()
+            .find(|(_, live)| live.node.raft().group(group).is_some_and(|group| group.is_leader()))
+            .map(|(node, _)| *node)
     }
 
     /// Has the nemesis crash a running node, and restart it later.
@@ -220,8 +248,9 @@ impl World {
         self.start_on(node, self.disks[&node].clone(), None).await
     }
 
-    /// Saves a running node with its memory. Tasks cannot be copied, so the node itself is set aside, and a stand-in lives through the time
-    /// that will be lost. The stand-in has a copy of the disk, and the same start and leaderships, so no peer sees a difference.
+    /// Saves a running node with its memory. Tasks cannot be copied, so the node itself is set
+    /// aside, and a stand-in lives through the time that will be lost. The stand-in has a copy of
+    /// the disk, and the same start and leaderships, so no peer sees a difference.
     pub async fn save(&self, node: u64) -> anyhow::Result<Saved> {
         let live = self.live.lock().remove(&node).context("the node is down")?;
         self.lost_files.lock().insert((node, None));
@@ -233,7 +262,8 @@ impl World {
         Ok(Saved { node, live, copy })
     }
 
-    /// Reverts a node: its stand-in vanishes with everything that it did, and the saved node continues.
+    /// Reverts a node: its stand-in vanishes with everything that it did, and the saved node
+    /// continues.
     pub fn revert(&self, Saved { node, live, copy }: Saved) {
         self.net.resume_boot(node, live.boot, live.node.raft().peer_service());
         copy.kill();
@@ -245,9 +275,10 @@ impl World {
         self.trace.log(|| format!("node {node} is reverted"));
     }
 
-    /// Like [`World::ask`], for a linearizable read. `None` also if a reverted node runs meanwhile: until it is refused, it can confirm
-    /// reads of its old state (`docs/members.md`). So can its stand-in, which goes on leading but has lost the commit index. A real node
-    /// never leads after a restart without an election.
+    /// Like [`World::ask`], for a linearizable read. `None` also if a reverted node runs meanwhile:
+    /// until it is refused, it can confirm reads of its old state (`docs/members.md`). So can its
+    /// stand-in, which goes on leading but has lost the commit index. A real node never leads after
+    /// a restart without an election.
     pub async fn read<T, F>(&self, node: u64, call: impl FnOnce(Arc<dyn Backend>) -> F) -> Option<T>
     where
         T: Send + 'static,
@@ -263,7 +294,12 @@ impl World {
         self.reverted.lock().is_some_and(|reverted| self.live.lock().contains_key(&reverted))
     }
 
-    async fn start_on(&self, node: u64, disk: SimDisk, resumed_boot: Option<Boot>) -> anyhow::Result<()> {
+    async fn start_on(
+        &self,
+        node: u64,
+        disk: SimDisk,
+        resumed_boot: Option<Boot>,
+    ) -> anyhow::Result<()> {
         let boot = self.net.begin_boot(node);
         let rng = Rng::new(self.options.seed ^ boot << 32, &format!("node {node}"));
         let failed = self.failed.clone();
@@ -280,8 +316,15 @@ impl World {
             inline_blocking: true,
             log_loops: Some(Arc::new(SlowLoops { rng, most_us: self.options.disk_us })),
         };
-        let opening = Node::open(&self.configs[&node], self.raft_options(node), env, &self.idle, self.provider.clone());
-        let opened = timeout(OPEN_MAX, opening).await.context("the node did not open in time")??;
+        let opening = Node::open(
+            &self.configs[&node],
+            self.raft_options(node),
+            env,
+            &self.idle,
+            self.provider.clone(),
+        );
+        let opened =
+            timeout(OPEN_MAX, opening).await.context("the node did not open in time")??;
         self.compare(node, &opened);
         self.net.register(node, boot, opened.raft().peer_service());
         self.live.lock().insert(node, Live { boot, node: opened, calls: Vec::new() });
@@ -289,9 +332,11 @@ impl World {
         Ok(())
     }
 
-    /// Creates the cluster, as an impatient operator does: asks one node after the other, until all belong to it.
+    /// Creates the cluster, as an impatient operator does: asks one node after the other, until all
+    /// belong to it.
     pub async fn bootstrap(&self) {
-        let nodes: Vec<_> = self.live.lock().values().map(|live| Arc::clone(live.node.raft())).collect();
+        let nodes: Vec<_> =
+            self.live.lock().values().map(|live| Arc::clone(live.node.raft())).collect();
         for node in nodes.iter().cycle() {
             if nodes.iter().all(|node| node.cluster_id().is_some()) {
                 break;
@@ -337,7 +382,10 @@ impl World {
 
     /// The state that a running node reports as durable, for each group.
     pub fn durable(&self, node: u64) -> Vec<Durable> {
-        self.inspect(node, |live| live.raft().groups().iter().map(|group| group.durable()).collect()).unwrap_or_default()
+        self.inspect(node, |live| {
+            live.raft().groups().iter().map(|group| group.durable()).collect()
+        })
+        .unwrap_or_default()
     }
 
     /// Replaces the disk of a stopped node. Its earlier data is no longer expected.
@@ -370,11 +418,15 @@ impl World {
         self.trace.log(|| format!("node {node} is down: {how:?}"));
     }
 
-    /// Checks that no call and no worker of a node has needed a group of another shard, even if it then ignored the failure.
+    /// Checks that no call and no worker of a node has needed a group of another shard, even if it
+    /// then ignored the failure.
     pub fn check_routing(&self, node: &Node) {
         if node.misrouted() > 0 && !self.trace.is_broken() {
             let id = node.raft().id();
-            self.trace.violation("misrouted", format!("{id} expected a group of another shard; `--log error` shows where"));
+            self.trace.violation(
+                "misrouted",
+                format!("{id} expected a group of another shard; `--log error` shows where"),
+            );
         }
     }
 
@@ -385,16 +437,26 @@ impl World {
             let status = group.status();
             let (vote_now, _) = group.durable();
             if vote_now.map(|vote| vote.0) < vote.map(|vote| vote.0) {
-                self.trace.violation("vote_regressed", format!("node {node} {} had voted {vote:?}, now {vote_now:?}", group.id()));
+                self.trace.violation(
+                    "vote_regressed",
+                    format!("node {node} {} had voted {vote:?}, now {vote_now:?}", group.id()),
+                );
             }
             // The log hides the loss of a snapshot, unless it was purged just before.
             if status.snapshot_index < *snapshot && !self.options.flip {
                 let now = status.snapshot_index;
-                self.trace.violation("snapshot_lost", format!("node {node} {} had a snapshot at {snapshot}, now {now}", group.id()));
+                self.trace.violation(
+                    "snapshot_lost",
+                    format!("node {node} {} had a snapshot at {snapshot}, now {now}", group.id()),
+                );
             }
-            if written.is_some_and(|written| status.last_index.max(status.snapshot_index) < written) {
+            if written.is_some_and(|written| status.last_index.max(status.snapshot_index) < written)
+            {
                 let last = status.last_index;
-                self.trace.violation("log_regressed", format!("node {node} {} had entry {written:?} durable, now {last}", group.id()));
+                self.trace.violation(
+                    "log_regressed",
+                    format!("node {node} {} had entry {written:?} durable, now {last}", group.id()),
+                );
             }
         }
     }
@@ -412,13 +474,20 @@ fn founder_shard(options: &Options, node: u64) -> Shard {
 fn config(options: &Options, node: u64, dir: &Path) -> anyhow::Result<Config> {
     let dir = dir.join(format!("n{node}")).display().to_string();
     let mut text = format!(
-        "cluster = \"simulated\"\nnode = {node}\ndata_dir = \"{dir}\"\nhttp = \"127.0.0.2:{node}\"\n\
+        "cluster = \"simulated\"\nnode = {node}\ndata_dir = \"{dir}\"\n\
+         http = \"127.0.0.2:{node}\"\n\
          peer = \"127.0.0.1:{node}\"\nsecret_file = \"none\"\n"
     );
-    text += &format!("groups = {{ events = {}, users = {} }}\n", options.event_groups, options.user_groups);
+    text += &format!(
+        "groups = {{ events = {}, users = {} }}\n",
+        options.event_groups, options.user_groups
+    );
     text += "archive = { after_days = 0 }\n";
     for member in 1..=options.nodes {
-        text += &format!("[[members]]\nnode = {member}\npeer = \"127.0.0.1:{member}\"\nhttp = \"http://127.0.0.1:{member}\"\n");
+        text += &format!(
+            "[[members]]\nnode = {member}\npeer = \"127.0.0.1:{member}\"\n\
+             http = \"http://127.0.0.1:{member}\"\n"
+        );
         text += &format!("shard = \"{}\"\n", founder_shard(options, member));
     }
     Ok(Config::parse(&text)?)

@@ -1,4 +1,5 @@
-// A chart over time, drawn by uPlot in the page's colours. The library is loaded with the first chart.
+// A chart over time, drawn by uPlot in the page's colours. The library is loaded
+// with the first chart.
 
 import { datePart } from "../shared/format.js";
 import { t } from "../shared/texts.js";
@@ -26,8 +27,14 @@ export function Chart(props) {
     import("../vendor/uplot.js").then(({ uPlot }) => {
       const box = node.current;
       if (!isShown || !box) return;
-      const chart = new uPlot(optionsOf(uPlot, box, props), [props.times, ...props.series.map(({ values }) => values)], box);
-      const observer = new ResizeObserver(() => requestAnimationFrame(() => chart.setSize({ width: box.clientWidth, height: HEIGHT })));
+      const chart = new uPlot(
+        optionsOf(uPlot, box, props),
+        [props.times, ...props.series.map(({ values }) => values)],
+        box,
+      );
+      const observer = new ResizeObserver(() =>
+        requestAnimationFrame(() => chart.setSize({ width: box.clientWidth, height: HEIGHT })),
+      );
       observer.observe(box);
       remove = () => (observer.disconnect(), chart.destroy());
     });
@@ -36,16 +43,36 @@ export function Chart(props) {
   return html`<div class="chart" ref=${node} role="img" aria-label=${props.label} />`;
 }
 
-/** @param {typeof import("uplot")} uPlot @param {HTMLElement} box @param {ChartProps} props @returns {import("uplot").Options} */
+/**
+ * @param {typeof import("uplot")} uPlot
+ * @param {HTMLElement} box
+ * @param {ChartProps} props
+ * @returns {import("uplot").Options}
+ */
 function optionsOf(uPlot, box, { series, times, format, zone, isBars }) {
   const color = (/** @type {string} */ name) => () => getComputedStyle(box).getPropertyValue(name);
   const isShort = times[times.length - 1] - times[0] < 5 * DAY;
   const day = (/** @type {number} */ at) =>
-    datePart(at, zone, isShort ? { weekday: "short", hour: "2-digit", minute: "2-digit" } : { day: "numeric", month: "short" });
-  const axis = { stroke: color("--soft"), font: "13px Archivo, sans-serif", ticks: { show: false } };
-  const paths = isBars ? uPlot.paths.bars?.({ size: [0.7, 48] }) : uPlot.paths.stepped?.({ align: 1 });
+    datePart(
+      at,
+      zone,
+      isShort
+        ? { weekday: "short", hour: "2-digit", minute: "2-digit" }
+        : { day: "numeric", month: "short" },
+    );
+  const axis = {
+    stroke: color("--soft"),
+    font: "13px Archivo, sans-serif",
+    ticks: { show: false },
+  };
+  const paths = isBars
+    ? uPlot.paths.bars?.({ size: [0.7, 48] })
+    : uPlot.paths.stepped?.({ align: 1 });
   const pad = isBars ? (times[1] - times[0]) / 2 : 0;
-  const splits = () => times.filter((_, at) => at % Math.ceil(times.length / Math.max(2, box.clientWidth / 110)) === 0);
+  const splits = () =>
+    times.filter(
+      (_, at) => at % Math.ceil(times.length / Math.max(2, box.clientWidth / 110)) === 0,
+    );
   return {
     width: box.clientWidth,
     height: HEIGHT,
@@ -55,7 +82,14 @@ function optionsOf(uPlot, box, { series, times, format, zone, isBars }) {
       y: { range: (_, low, high) => [Math.min(0, low), Math.max(high, 1000) * 1.1] },
     },
     axes: [
-      { ...axis, size: 34, gap: 10, grid: { show: false }, splits, values: (_, shown) => shown.map(day) },
+      {
+        ...axis,
+        size: 34,
+        gap: 10,
+        grid: { show: false },
+        splits,
+        values: (_, shown) => shown.map(day),
+      },
       {
         ...axis,
         size: 76,
@@ -73,7 +107,8 @@ function optionsOf(uPlot, box, { series, times, format, zone, isBars }) {
         width: isBars ? 0 : 2,
         dash: at === 0 ? undefined : [6, 4],
         points: { show: false },
-        value: (/** @type {unknown} */ _, /** @type {number | null} */ value) => (value === null ? "" : format(value)),
+        value: (/** @type {unknown} */ _, /** @type {number | null} */ value) =>
+          value === null ? "" : format(value),
       })),
     ],
   };

@@ -1,4 +1,5 @@
-// The console, in which organisers run their events: its header, and the page that the rest of the path names.
+// The console, in which organisers run their events: its header, and the page that the
+// rest of the path names.
 
 import { loginUrl } from "../shared/router.js";
 import { session, site, useUser } from "../shared/shop.js";
@@ -16,7 +17,14 @@ import { Venues } from "./venues.js";
 
 export const assets = [
   ...["shared/sale/buy.css", "console/console.css", "vendor/uplot.css"],
-  ...["buy.ftl", "console.ftl", "console-editor.ftl", "console-event.ftl", "console-queue.ftl", "console-series.ftl"],
+  ...[
+    "buy.ftl",
+    "console.ftl",
+    "console-editor.ftl",
+    "console-event.ftl",
+    "console-queue.ftl",
+    "console-series.ftl",
+  ],
 ];
 export const isBare = () => true;
 
@@ -37,7 +45,9 @@ export default function Console({ params }) {
   const allowed = Object.entries(PAGES)
     .filter(([, role]) => !needsFactor && session.hasRole(role))
     .map(([name]) => name);
-  const pages = Object.keys(PAGES).filter((name) => allowed.includes(name) || (name === "cluster" && page === name));
+  const pages = Object.keys(PAGES).filter(
+    (name) => allowed.includes(name) || (name === "cluster" && page === name),
+  );
   const current = pages.includes(page) ? page : "events";
   const content = () => {
     if (page === "cluster") return html`<${Cluster} isOperator=${allowed.includes("cluster")} />`;
@@ -45,41 +55,58 @@ export default function Console({ params }) {
     if (needsFactor) return html`<${FactorFirst} />`;
     if (page === "e" && id) return html`<${OneEvent} id=${id} tab=${tab} item=${item} />`;
     if (!session.hasRole("coordinator")) return html`<${Events} />`;
-    return html`<${{ new: Editor, takings: Takings, venues: Venues, team: Team }[page] ?? Events} />`;
+    return html`
+      <${{ new: Editor, takings: Takings, venues: Venues, team: Team }[page] ?? Events} />
+    `;
   };
-  const link = (/** @type {string} */ name) =>
-    html`<a href=${name === "events" ? "/console" : `/console/${name}`} aria-current=${name === current ? "page" : undefined}>
+  const link = (/** @type {string} */ name) => html`
+    <a
+      href=${name === "events" ? "/console" : `/console/${name}`}
+      aria-current=${name === current ? "page" : undefined}
+    >
       ${t(`c-nav-${name}`)}
-    </a>`;
-  const skip = (/** @type {Event} */ event) => (event.preventDefault(), document.getElementById("main")?.focus());
+    </a>
+  `;
+  const skip = (/** @type {Event} */ event) => (
+    event.preventDefault(),
+    document.getElementById("main")?.focus()
+  );
   const others = Object.entries(LANGUAGES).filter(([tag]) => tag !== language);
-  return html`<div class="console">
-    <a class="skip" href="#main" onClick=${skip}>${t("skip")}</a>
-    <header class="console-top">
-      <a class="brand" href="/console">${site.name}</a>
-      <nav aria-label=${t("nav-console")}>${pages.map(link)}</nav>
-      <div>
-        ${others.map(([tag, name]) => html`<button type="button" lang=${tag} onClick=${() => chooseLanguage(tag)}>${name}</button>`)}
-        <a href="/">${t("c-shop")}</a>
-        ${user && html`<a href="/account">${t("nav-account")}</a>`}
-      </div>
-    </header>
-    <main id="main" tabindex="-1" key=${user?.id}>${content()}</main>
-  </div>`;
+  return html`
+    <div class="console">
+      <a class="skip" href="#main" onClick=${skip}>${t("skip")}</a>
+      <header class="console-top">
+        <a class="brand" href="/console">${site.name}</a>
+        <nav aria-label=${t("nav-console")}>${pages.map(link)}</nav>
+        <div>
+          ${others.map(([tag, name]) => html`
+            <button type="button" lang=${tag} onClick=${() => chooseLanguage(tag)}>${name}</button>
+          `)}
+          <a href="/">${t("c-shop")}</a>
+          ${user && html`<a href="/account">${t("nav-account")}</a>`}
+        </div>
+      </header>
+      <main id="main" tabindex="-1" key=${user?.id}>${content()}</main>
+    </div>
+  `;
 }
 
 function FactorFirst() {
-  return html`<${Head} title=${t("c-factor-first")} />
+  return html`
+    <${Head} title=${t("c-factor-first")} />
     <${Section} title=${t("c-factor")} text=${t("c-factor-first-text")}>
       <${Lazy} load=${() => import("../shop/account/second-factor.js")} name="Enrolment" />
-    <//>`;
+    <//>
+  `;
 }
 
 function StaffOnly() {
-  return html`<${Head} title=${t("nav-console")} />
+  return html`
+    <${Head} title=${t("nav-console")} />
     <div class="stack">
       <p>${t(session.user ? "c-staff-only" : "c-log-in")}</p>
       <p><a class="button" href=${loginUrl()}>${t("log-in")}</a></p>
       <p><a class="link" href="/console/cluster">${t("c-cannot-log-in")}</a></p>
-    </div>`;
+    </div>
+  `;
 }

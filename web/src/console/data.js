@@ -1,4 +1,5 @@
-// How the console reads and writes. Reads contain every acknowledged write, also a colleague's, and are repeated after each own write.
+// How the console reads and writes. Reads contain every acknowledged write, also a colleague's, and
+// are repeated after each own write.
 
 import { ApiError, newKey } from "../shared/api.js";
 import { api, session, useInterval } from "../shared/shop.js";
@@ -6,23 +7,46 @@ import { useLayoutEffect, useState } from "../vendor/preact.js";
 
 /** @import { List } from "../types.js" */
 
-/** The reads on the screen. @type {Set<() => void>} */
+/**
+ * The reads on the screen.
+ * @type {Set<() => void>}
+ */
 const readers = new Set();
-/** The last result of each read, so that a tab is drawn at once. @type {Map<string, unknown>} */
+/**
+ * The last result of each read, so that a tab is drawn at once.
+ * @type {Map<string, unknown>}
+ */
 const seen = new Map();
-/** The idempotency keys of writes whose outcome is unknown. @type {Map<string, string>} */
+/**
+ * The idempotency keys of writes whose outcome is unknown.
+ * @type {Map<string, string>}
+ */
 const keys = new Map();
 
-/** @param {string} path @param {string} parameter */
+/**
+ * @param {string} path
+ * @param {string} parameter
+ */
 const withParameter = (path, parameter) => `${path}${path.includes("?") ? "&" : "?"}${parameter}`;
 
 /** @param {string} path */
-export const read = (path) => api.get(path.startsWith("/layout/") ? path : withParameter(path, "consistency=linearizable"));
+export const read = (path) =>
+  api.get(path.startsWith("/layout/") ? path : withParameter(path, "consistency=linearizable"));
 
-/** All items of a list. One that moves to another page meanwhile counts once. @param {string} path @returns {Promise<any[]>} */
-export const readAll = async (path) => [...new Map((await readPages(path, Infinity)).data.map((item) => [item.id, item])).values()];
+/**
+ * All items of a list. One that moves to another page meanwhile counts once.
+ * @param {string} path
+ * @returns {Promise<any[]>}
+ */
+export const readAll = async (path) => [
+  ...new Map((await readPages(path, Infinity)).data.map((item) => [item.id, item])).values(),
+];
 
-/** @param {string} path @param {number} pages @returns {Promise<List<any>>} */
+/**
+ * @param {string} path
+ * @param {number} pages
+ * @returns {Promise<List<any>>}
+ */
 async function readPages(path, pages) {
   const start = withParameter(path, "limit=100");
   let list = await read(start);
@@ -37,8 +61,11 @@ async function readPages(path, pages) {
 export const refresh = () => readers.forEach((reload) => reload());
 
 /**
- * Sends a write. Until its outcome is known, the same request has the same key, however often the user tries again.
- * @param {string} method @param {string} path @param {unknown} [body]
+ * Sends a write. Until its outcome is known, the same request has the same key, however often
+ * the user tries again.
+ * @param {string} method
+ * @param {string} path
+ * @param {unknown} [body]
  * @param {{version?: number, isQuiet?: boolean}} [options] `isQuiet` does not repeat the reads
  */
 export async function write(method, path, body, { version, isQuiet = false } = {}) {
@@ -59,11 +86,13 @@ export async function write(method, path, body, { version, isQuiet = false } = {
 
 /**
  * @template T
- * @typedef {{data: T | undefined, error: unknown, isFresh: boolean, reload: () => void}} Read `isFresh` unless it is of an earlier visit
+ * @typedef {{data: T | undefined, error: unknown, isFresh: boolean, reload: () => void}} Read
+ *   `isFresh` unless it is of an earlier visit
  */
 
 /**
- * Runs `load` when `name` changes, unless it is null, and after each write. `isWanted` tells a long load whether to go on.
+ * Runs `load` when `name` changes, unless it is null, and after each write. `isWanted` tells a long
+ * load whether to go on.
  * @template T
  * @param {string | null} name
  * @param {(isWanted: () => boolean) => Promise<T>} load
@@ -72,7 +101,9 @@ export async function write(method, path, body, { version, isQuiet = false } = {
  */
 export function useLoad(name, load, everyMs = null, pages = 1) {
   const key = `${session.user?.id} ${name}`;
-  const [result, setResult] = useState(/** @type {{key?: string, data?: T, error?: unknown, turn?: number}} */ ({}));
+  const [result, setResult] = useState(
+    /** @type {{key?: string, data?: T, error?: unknown, turn?: number}} */ ({}),
+  );
   const [turn, setTurn] = useState(0);
   const reload = () => setTurn((last) => last + 1);
   useLayoutEffect(() => {
@@ -82,23 +113,36 @@ export function useLoad(name, load, everyMs = null, pages = 1) {
     const loaded = session.ready.then(() => load(() => isCurrent));
     loaded.then(
       (data) => isCurrent && (seen.set(key, data), setResult({ key, data, turn })),
-      (error) => isCurrent && setResult((last) => ({ key, data: last.key === key ? last.data : undefined, error, turn })),
+      (error) =>
+        isCurrent &&
+        setResult((last) => ({ key, data: last.key === key ? last.data : undefined, error, turn })),
     );
     readers.add(reload);
     return () => ((isCurrent = false), void readers.delete(reload));
   }, [key, turn, pages]);
   useInterval(() => void (document.hidden || result.turn !== turn || reload()), everyMs);
   if (result.key === key) return { data: result.data, error: result.error, isFresh: true, reload };
-  return { data: /** @type {T | undefined} */ (seen.get(key)), error: undefined, isFresh: false, reload };
+  return {
+    data: /** @type {T | undefined} */ (seen.get(key)),
+    error: undefined,
+    isFresh: false,
+    reload,
+  };
 }
 
-/** @template T @param {string | null} path null reads nothing @param {number | null} [everyMs] @returns {Read<T>} */
+/**
+ * @template T
+ * @param {string | null} path null reads nothing
+ * @param {number | null} [everyMs]
+ * @returns {Read<T>}
+ */
 export const useRead = (path, everyMs = null) => useLoad(path, () => read(path ?? ""), everyMs);
 
 /**
  * The first pages of a list, as one.
  * @template T
- * @param {string | null} path @param {{pages?: number, everyMs?: number}} [options]
+ * @param {string | null} path
+ * @param {{pages?: number, everyMs?: number}} [options]
  * @returns {Read<List<T>> & {more: () => void}}
  */
 export function useList(path, { pages: first = 1, everyMs } = {}) {

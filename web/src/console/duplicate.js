@@ -1,4 +1,5 @@
-// Adds dates to an event, as copies of it. A date that exists is left out, so the form can be sent again.
+// Adds dates to an event, as copies of it. A date that exists is left out, so the
+// form can be sent again.
 
 import { datePart } from "../shared/format.js";
 import { navigate } from "../shared/router.js";
@@ -12,20 +13,34 @@ import { useDates } from "./series/dates.js";
 import { DAY, localOf, nextWeek, shifted } from "./values.js";
 
 /** @import { FullEvent } from "../types.js" */
-/** @typedef {{id: string, draft?: import("./editor/draft.js").Draft, publish?: () => Promise<void>}} Props the editor passes all three */
+/**
+ * @typedef {{
+ *   id: string,
+ *   draft?: import("./editor/draft.js").Draft,
+ *   publish?: () => Promise<void>,
+ * }} Props the editor passes all three
+ */
 
 const QUIET = { isQuiet: true };
 const startOf = (/** @type {FullEvent} */ date) =>
   date.status === "cancelled" || date.date_unknown ? "" : localOf(date.starts_at, date.time_zone);
 
 /** @param {Props} props */
-export const Duplicate = (props) => html`<${Opens} label=${t("c-duplicate")} draw=${() => html`<${Dates} ...${props} />`} />`;
+export const Duplicate = (props) => html`
+  <${Opens} label=${t("c-duplicate")} draw=${() => html`<${Dates} ...${props} />`} />
+`;
 
-/** Returns an error for each failed date. @param {Props} props @param {{dates: string[], publish: boolean, isSeries: boolean}} form */
+/**
+ * Returns an error for each failed date.
+ * @param {Props} props
+ * @param {{dates: string[], publish: boolean, isSeries: boolean}} form
+ */
 async function addDates({ id, draft }, { dates, publish, isSeries }) {
   const event = await read(`/event/${id}`);
   const series = isSeries ? (event.series ?? id) : null;
-  if (series && !event.series) await (draft?.send({ series }) ?? write("PATCH", `/event/${id}`, { series }, { version: event.version }));
+  if (series && !event.series)
+    await (draft?.send({ series }) ??
+      write("PATCH", `/event/${id}`, { series }, { version: event.version }));
   const isCopy = (/** @type {FullEvent} */ one) =>
     (series ? one.series === series : one.name === event.name) && one.venue.id === event.venue;
   const copies = (await readAll("/user/event?when=upcoming")).filter(isCopy);
@@ -33,8 +48,15 @@ async function addDates({ id, draft }, { dates, publish, isSeries }) {
   for (const [at, start] of dates.entries()) {
     const known = copies.find((date) => startOf(date) === start);
     try {
-      if (!known) await write("POST", "/event", { copy_of: id, series, starts_local: start, draft: !publish }, QUIET);
-      else if (publish && known.status === "draft" && known.id !== id) await write("POST", `/event/${known.id}/publish`, {}, QUIET);
+      if (!known)
+        await write(
+          "POST",
+          "/event",
+          { copy_of: id, series, starts_local: start, draft: !publish },
+          QUIET,
+        );
+      else if (publish && known.status === "draft" && known.id !== id)
+        await write("POST", `/event/${known.id}/publish`, {}, QUIET);
     } catch (error) {
       errors[`dates/${at}`] = Object.values(fieldErrors(error))[0] ?? reasonOf(error);
     }
@@ -44,42 +66,78 @@ async function addDates({ id, draft }, { dates, publish, isSeries }) {
 
 /** @param {Props} props */
 function Dates({ id, draft, publish }) {
-  const { form, set, field, refuse, root, unplaced } = useBinding(() => ({ dates: [""], publish: false, isSeries: true }));
+  const { form, set, field, refuse, root, unplaced } = useBinding(() => ({
+    dates: [""],
+    publish: false,
+    isSeries: true,
+  }));
   const { dates } = form;
   const { isBusy, error, run } = useAction();
-  const event = /** @type {FullEvent | undefined} */ (useRead(`/event/${id}?expand=venue,performers`).data);
+  const event = /** @type {FullEvent | undefined} */ (
+    useRead(`/event/${id}?expand=venue,performers`).data
+  );
   const series = useDates(event?.series);
   const existing = (series.data ?? []).concat(event ?? []).map(startOf);
   const copy = async () => {
     if (await draft?.save(true)) return refuse({ request: t("c-duplicate-unsaved") });
     const wrong = dates.findIndex((start, at) => !start || dates.indexOf(start) < at);
-    if (wrong >= 0) return refuse({ [`dates/${wrong}`]: t(dates[wrong] ? "c-date-twice" : "c-invalid-time") });
+    if (wrong >= 0)
+      return refuse({ [`dates/${wrong}`]: t(dates[wrong] ? "c-date-twice" : "c-invalid-time") });
     const { series: key, errors } = await addDates({ id, draft }, form);
-    if (Object.keys(errors).length > 0) return refuse({ ...errors, request: t("c-duplicate-failed") });
+    if (Object.keys(errors).length > 0)
+      return refuse({ ...errors, request: t("c-duplicate-failed") });
     if (form.publish) await publish?.();
     navigate(key ? `/console#${key}` : "/console");
   };
   const typed = dates.filter(Boolean);
   const all = [...existing, ...typed].filter(Boolean).sort();
-  const link = (/** @type {string} */ text, /** @type {string[]} */ next) =>
-    html`<button type="button" class="link" onClick=${() => isBusy || set("dates", next)}>${t(text)}</button>`;
+  const link = (/** @type {string} */ text, /** @type {string[]} */ next) => html`
+    <button type="button" class="link" onClick=${() => isBusy || set("dates", next)}>
+      ${t(text)}
+    </button>
+  `;
   const line = (/** @type {string} */ start, /** @type {number} */ at) => {
-    const unit = [at + 1, ...(shifted(start, 0) && [datePart(`${start}Z`, "UTC", { weekday: "long" })])].join(", ");
-    return html`<div class="date-line">
-      ${field(`dates/${at}`, "c-start", { type: "datetime-local", unit, hint: start && existing.includes(start) && t("c-date-exists") })}
-      ${dates.length > 1 && link("c-remove-date", dates.toSpliced(at, 1))}
-    </div>`;
+    const unit = [
+      at + 1,
+      ...(shifted(start, 0) && [datePart(`${start}Z`, "UTC", { weekday: "long" })]),
+    ].join(", ");
+    return html`
+      <div class="date-line">
+        ${field(`dates/${at}`, "c-start", {
+          type: "datetime-local",
+          unit,
+          hint: start && existing.includes(start) && t("c-date-exists"),
+        })}
+        ${dates.length > 1 && link("c-remove-date", dates.toSpliced(at, 1))}
+      </div>
+    `;
   };
-  return html`<form class="form" ref=${root} onSubmit=${(/** @type {Event} */ event) => (event.preventDefault(), run(copy))}>
-    <p>${t("c-duplicate-text")}</p>
-    ${dates.map(line)}
-    <p class="actions">
-      ${link("c-add-date", [...typed, shifted(typed.at(-1) ?? all.at(-1) ?? "", DAY)])}
-      ${event && series.isFresh && all.length > 0 && link("c-add-week", [...typed, ...nextWeek(all)])}
-    </p>
-    ${field("isSeries", "c-as-series", { type: "checkbox", hint: t("c-as-series-text") })}
-    ${field("publish", "c-publish-copies", { type: "checkbox", hint: draft && t("c-publish-original") })}
-    <${Failure} error=${error ? reasonOf(error) : unplaced.join(" ")} />
-    <p><button class="button" aria-disabled=${isBusy}>${t("c-create-copies", { count: dates.length })}</button></p>
-  </form>`;
+  return html`
+    <form
+      class="form"
+      ref=${root}
+      onSubmit=${(/** @type {Event} */ event) => (event.preventDefault(), run(copy))}
+    >
+      <p>${t("c-duplicate-text")}</p>
+      ${dates.map(line)}
+      <p class="actions">
+        ${link("c-add-date", [...typed, shifted(typed.at(-1) ?? all.at(-1) ?? "", DAY)])}
+        ${event &&
+          series.isFresh &&
+          all.length > 0 &&
+          link("c-add-week", [...typed, ...nextWeek(all)])}
+      </p>
+      ${field("isSeries", "c-as-series", { type: "checkbox", hint: t("c-as-series-text") })}
+      ${field("publish", "c-publish-copies", {
+        type: "checkbox",
+        hint: draft && t("c-publish-original"),
+      })}
+      <${Failure} error=${error ? reasonOf(error) : unplaced.join(" ")} />
+      <p>
+        <button class="button" aria-disabled=${isBusy}>
+          ${t("c-create-copies", { count: dates.length })}
+        </button>
+      </p>
+    </form>
+  `;
 }

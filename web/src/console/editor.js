@@ -32,19 +32,29 @@ import { LaterDates, offerToLaterDates } from "./series/later.js";
 import { currencyIn } from "./values.js";
 
 /** @import { FullEvent, Schema } from "../types.js" */
-/** @typedef {import("./editor/binding.js").Binding<import("./editor/form.js").EventForm>} Binding */
+/**
+ * @typedef {import("./editor/binding.js").Binding<import("./editor/form.js").EventForm>} Binding
+ */
 
 /** How long typing must pause before the draft is saved, in milliseconds. */
 const TYPING_PAUSE = 800;
 
-/** Shows a refusal at the fields of the form. @param {Binding} binding @param {unknown} error */
+/**
+ * Shows a refusal at the fields of the form.
+ * @param {Binding} binding
+ * @param {unknown} error
+ */
 export function showRefusal({ refuse }, error, mustFocus = true) {
-  const found = Object.entries(fieldErrors(error)).map(([path, message]) => [fieldFor(path), message]);
+  const found = Object.entries(fieldErrors(error)).map(([path, message]) => [
+    fieldFor(path),
+    message,
+  ]);
   refuse(found.length > 0 ? Object.fromEntries(found) : { request: reasonOf(error) }, mustFocus);
 }
 
 /**
- * Saves after a pause in typing, but not while the user is in a field that creates something lasting.
+ * Saves after a pause in typing, but not while the user is in a field that
+ * creates something lasting.
  * @param {Binding} binding
  * @param {Draft} draft
  */
@@ -56,23 +66,34 @@ function useAutosave(binding, draft) {
     if (binding.form === first) return;
     draft.keep();
     const save = () => {
-      if (document.activeElement?.matches("[data-lasting] :is(input, textarea, select):not([type=radio], [type=file])")) {
+      if (
+        document.activeElement?.matches(
+          "[data-lasting] :is(input, textarea, select):not([type=radio], [type=file])",
+        )
+      ) {
         return setStatus((last) => (last === "saving" ? "kept" : last));
       }
       draft.save(false).then(
         (wrong) => (setStatus(wrong ? "kept" : "saved"), wrong || binding.refuse({}, false)),
-        (error) => (setStatus("kept"), error instanceof ApiError && showRefusal(binding, error, false)),
+        (error) => (
+          setStatus("kept"),
+          error instanceof ApiError && showRefusal(binding, error, false)
+        ),
       );
     };
     const timer = setTimeout(save, TYPING_PAUSE);
     return () => clearTimeout(timer);
   }, [binding.form, visits]);
-  useLayoutEffect(() => void (binding.form !== first && setStatus(status.startsWith("sav") ? "saving" : "kept")), [binding.form]);
+  useLayoutEffect(
+    () => void (binding.form !== first && setStatus(status.startsWith("sav") ? "saving" : "kept")),
+    [binding.form],
+  );
   return { status, onFocusOut: () => setVisits(visits + 1) };
 }
 
 /**
- * Takes defaults from the organiser's other events: sets the currency, and returns the venues with the seats that they last had.
+ * Takes defaults from the organiser's other events: sets the currency, and returns the venues with
+ * the seats that they last had.
  * @param {Binding} binding
  */
 function useDefaults({ form, set }) {
@@ -80,22 +101,29 @@ function useDefaults({ form, set }) {
   const venues = useList("/venue", { pages: 10 });
   /** @type {ReturnType<typeof useList<FullEvent>>[]} */
   const lists = [useList("/user/event?when=upcoming"), useList("/user/event?when=past")];
-  const events = lists.flatMap((list) => list.data?.data ?? []).filter(({ status }) => status !== "draft");
+  const events = lists
+    .flatMap((list) => list.data?.data ?? [])
+    .filter(({ status }) => status !== "draft");
   events.sort((a, b) => Date.parse(b.starts_at) - Date.parse(a.starts_at));
   const lastAt = (/** @type {string} */ id) => events.find(({ venue }) => venue.id === id);
-  const currency = (lastAt(form.venue.id) ?? events[0])?.prices[0]?.currency ?? currencyIn(form.venue.time_zone);
-  const mustChange = form.isCurrencyGuessed && currency !== form.currency && lists.every((list) => list.data);
+  const currency =
+    (lastAt(form.venue.id) ?? events[0])?.prices[0]?.currency ?? currencyIn(form.venue.time_zone);
+  const mustChange =
+    form.isCurrencyGuessed && currency !== form.currency && lists.every((list) => list.data);
   useLayoutEffect(() => void (mustChange && set("currency", currency)), [mustChange, currency]);
   return (venues.data?.data ?? []).map((venue) => {
     const last = lastAt(venue.id);
-    return venue.layout || !last || last.sale?.seats === 0 ? venue : { ...venue, layout: last.layout };
+    return venue.layout || !last || last.sale?.seats === 0
+      ? venue
+      : { ...venue, layout: last.layout };
   });
 }
 
 /** @param {{event?: FullEvent, layout?: Schema<"CompactLayout">}} props */
 export function Editor({ event, layout }) {
   const palette = Object.keys(PALETTES)[Date.now() % Object.keys(PALETTES).length];
-  const first = () => keptForm(event) ?? (event && layout ? formOf(event, layout) : blankForm(ownZone(), palette));
+  const first = () =>
+    keptForm(event) ?? (event && layout ? formOf(event, layout) : blankForm(ownZone(), palette));
   const binding = useBinding(first, withPricesMoved);
   const { form, field } = binding;
   const [draft] = useState(() => new Draft(binding, event));
@@ -103,7 +131,8 @@ export function Editor({ event, layout }) {
   const { status, onFocusOut } = useAutosave(binding, draft);
   const { isBusy, run } = useAction();
   const publish = async () => {
-    if (form.pricing.some((policy) => policy?.type === "demand")) binding.set("pricing", beginningNow(form.pricing));
+    if (form.pricing.some((policy) => policy?.type === "demand"))
+      binding.set("pricing", beginningNow(form.pricing));
     const wrong = await draft.save(true);
     if (wrong) return binding.refuse(wrong);
     await write("POST", `/event/${draft.event?.id}/publish`, {});
@@ -118,93 +147,153 @@ export function Editor({ event, layout }) {
   };
   const time = { type: "datetime-local" };
   // Enter in a field must not publish, so the button does not submit the form.
-  return html`<${Head} title=${t(event ? "c-state-draft" : "c-new-event")}>
+  return html`
+    <${Head} title=${t(event ? "c-state-draft" : "c-new-event")}>
       ${event?.series && html`<${SeriesActions} event=${event} draft=${draft} form=${form} />`}
-      ${
-        draft.event &&
-        html`<${Duplicate} id=${draft.event.id} draft=${draft} publish=${publish} />
-        <${Ask} label=${t("c-delete-draft")} send=${remove}><p>${t("c-delete-draft-text", { name: form.name })}</p><//>`
-      }
+      ${draft.event && html`
+        <${Duplicate} id=${draft.event.id} draft=${draft} publish=${publish} />
+        <${Ask} label=${t("c-delete-draft")} send=${remove}>
+          <p>${t("c-delete-draft-text", { name: form.name })}</p>
+        <//>
+      `}
     <//>
     <div class="editor">
       <div class="stack" ref=${binding.root} onFocusOut=${onFocusOut}>
         <div class="fields">
           ${field("name", "c-event-name", { wide: true, maxlength: 200, required: true })}
-          ${field("start", "c-start", { ...time, required: true, hint: t("c-zone-text", { zone: form.venue.time_zone }) })}
+          ${field("start", "c-start", {
+            ...time,
+            required: true,
+            hint: t("c-zone-text", { zone: form.venue.time_zone }),
+          })}
           ${field("end", "c-end", { ...time, unit: t("c-optional") })}
         </div>
         <h2>${t("c-venue")}</h2>
         <${VenueFields} binding=${binding} venues=${draft.venues} />
         <h2>${t("c-plan")}</h2>
-        <${PlanFields} binding=${binding} venuePlan=${draft.venues.find(({ id }) => id === form.venue.id)?.layout} />
+        <${PlanFields}
+          binding=${binding}
+          venuePlan=${draft.venues.find(({ id }) => id === form.venue.id)?.layout}
+        />
         <h2>${t("c-prices")}</h2>
         <${PriceFields} binding=${binding} />
         <div>
-          <${Fold} name="about" text=${t(form.images.length > 0 ? "c-about-picture" : "c-about-text")}><${About} binding=${binding} /><//>
+          <${Fold}
+            name="about"
+            text=${t(form.images.length > 0 ? "c-about-picture" : "c-about-text")}
+          >
+            <${About} binding=${binding} />
+          <//>
           <${Terms} binding=${binding} />
           <${Pricing} binding=${binding} id=${draft.event?.id} />
         </div>
         <div class="save-bar">
           <${Failure} error=${binding.unplaced.join(" ")} />
-          <button type="button" class="button" aria-disabled=${isBusy}
-            onClick=${() => run(() => publish().catch((error) => showRefusal(binding, error)))}>
+          <button
+            type="button"
+            class="button"
+            aria-disabled=${isBusy}
+            onClick=${() => run(() => publish().catch((error) => showRefusal(binding, error)))}
+          >
             ${t(form.sale.opening === "now" ? "c-publish-and-sell" : "c-publish")}
           </button>
           <p class="hint">${t(`c-draft-${status}`)}</p>
         </div>
       </div>
       <${BuyersView} form=${form} />
-    </div>`;
+    </div>
+  `;
 }
 
-/** A draft saves itself, so a button makes the offer. @param {{event: FullEvent, draft: Draft, form: Binding["form"]}} props */
+/**
+ * A draft saves itself, so a button makes the offer.
+ * @param {{event: FullEvent, draft: Draft, form: Binding["form"]}} props
+ */
 function SeriesActions({ event, draft, form }) {
   const [base, setBase] = useState(form);
   const offer = async () => {
     const wrong = await draft.save(true);
     if (wrong) return draft.binding.refuse(wrong);
-    const saved = { ...form, venue: { ...form.venue, id: await draft.saveVenue(draft.binding.newest().venue) } };
+    const saved = {
+      ...form,
+      venue: { ...form.venue, id: await draft.saveVenue(draft.binding.newest().venue) },
+    };
     offerToLaterDates(event, { changes: sharedChanges(base, saved) });
     setBase(form);
   };
-  return html`${sharedChanges(base, form).length > 0 && html`<${Action} run=${offer}>${t("c-later-offer")}<//>`}
-    <${AllDates} event=${event} /><${LaterDates} event=${event} />`;
+  return html`
+    ${sharedChanges(base, form).length > 0 && html`
+      <${Action} run=${offer}>${t("c-later-offer")}<//>
+    `}
+    <${AllDates} event=${event} />
+    <${LaterDates} event=${event} />
+  `;
 }
 
 /** @param {{binding: Binding, venues: Schema<"Venue">[], mustExist?: boolean}} props */
 export function VenueFields({ binding, venues, mustExist = false }) {
   const { form, field, set, errors } = binding;
   const { venue } = form;
-  const others = venues.filter(({ id }) => id !== venue.created?.id).sort((a, b) => a.name.localeCompare(b.name));
+  const others = venues
+    .filter(({ id }) => id !== venue.created?.id)
+    .sort((a, b) => a.name.localeCompare(b.name));
   const chosen = venues.find(({ id }) => id === venue.id);
-  const choose = (/** @type {{currentTarget: HTMLSelectElement}} */ { currentTarget: { value } }) => {
-    const { name = "", city = "", time_zone = venue.time_zone, layout } = venues.find(({ id }) => id === value) ?? {};
+  const choose = (
+    /** @type {{currentTarget: HTMLSelectElement}} */ { currentTarget: { value } },
+  ) => {
+    const {
+      name = "",
+      city = "",
+      time_zone = venue.time_zone,
+      layout,
+    } = venues.find(({ id }) => id === value) ?? {};
     set("venue", { ...venue, id: value, name, city, time_zone });
-    const isUntouched = form.plan.kind === "venue" || (form.plan.kind === "standing" && !form.plan.capacity);
-    if (isUntouched && !mustExist) set("plan", { ...form.plan, stored: null, kind: layout ? "venue" : "standing" });
+    const isUntouched =
+      form.plan.kind === "venue" || (form.plan.kind === "standing" && !form.plan.capacity);
+    if (isUntouched && !mustExist)
+      set("plan", { ...form.plan, stored: null, kind: layout ? "venue" : "standing" });
   };
   const needsPlan = form.plan.kind === "venue" && !storedPlan(form.plan) && chosen?.layout;
-  useEffect(() => void (needsPlan && takeVenuePlan(binding, needsPlan).catch((error) => showRefusal(binding, error, false))), [needsPlan]);
+  useEffect(
+    () =>
+      void (
+        needsPlan &&
+        takeVenuePlan(binding, needsPlan).catch((error) => showRefusal(binding, error, false))
+      ),
+    [needsPlan],
+  );
   const label = (/** @type {Schema<"Venue">} */ one) =>
-    others.some(({ name, city, time_zone }) => name === one.name && city === one.city && time_zone !== one.time_zone)
+    others.some(
+      ({ name, city, time_zone }) =>
+        name === one.name && city === one.city && time_zone !== one.time_zone,
+    )
       ? `${venueText(one)} (${one.time_zone})`
       : venueText(one);
-  const options = [...(mustExist ? [] : [["", t("c-new-venue")]]), ...others.map((one) => [one.id, label(one)])];
-  return html`<div class="fields" data-lasting>
-    ${
-      others.length > 0 &&
-      html`<${Input} name="venue" label=${t("c-where")} options=${options} value=${venue.id} onChange=${choose}
-        error=${errors.venue} wide />`
-    }
-    ${
-      !venue.id && [
+  const options = [
+    ...(mustExist ? [] : [["", t("c-new-venue")]]),
+    ...others.map((one) => [one.id, label(one)]),
+  ];
+  return html`
+    <div class="fields" data-lasting>
+      ${others.length > 0 && html`
+        <${Input}
+          name="venue"
+          label=${t("c-where")}
+          options=${options}
+          value=${venue.id}
+          onChange=${choose}
+          error=${errors.venue}
+          wide
+        />
+      `}
+      ${!venue.id && [
         field("venue/name", "c-venue-name", { required: true, maxlength: 200 }),
         field("venue/city", "c-city", { required: true }),
         field("venue/address", "c-address", { unit: t("c-optional") }),
         field("venue/time_zone", "c-time-zone", { options: zoneOptions(venue.time_zone) }),
-      ]
-    }
-  </div>`;
+      ]}
+    </div>
+  `;
 }
 
 /** @param {{binding: Binding}} props */
@@ -217,17 +306,28 @@ function PriceFields({ binding: { form, field, set } }) {
     label: html`<i class="level-color" style=${{ background: colors[at] }} />${name}`,
     hint: places && t("c-level-places", { places }),
   });
-  const choose = (/** @type {{currentTarget: HTMLSelectElement}} */ { currentTarget: { value } }) => {
+  const choose = (
+    /** @type {{currentTarget: HTMLSelectElement}} */ { currentTarget: { value } },
+  ) => {
     set("isCurrencyGuessed", false);
     set("currency", value);
   };
-  return html`<div class="fields">
-    ${levels.map((level) => field(`prices/${level.at}`, "c-price", levels.length > 1 ? named(level) : input))}
-    ${field("currency", "c-currency", { options: Intl.supportedValuesOf("currency").map((code) => [code]), onInput: choose })}
-  </div>`;
+  return html`
+    <div class="fields">
+      ${levels.map((level) =>
+        field(`prices/${level.at}`, "c-price", levels.length > 1 ? named(level) : input),
+      )}
+      ${field("currency", "c-currency", {
+        options: Intl.supportedValuesOf("currency").map((code) => [code]),
+        onInput: choose,
+      })}
+    </div>
+  `;
 }
 
-/** @param {{binding: Binding, id?: string}} props `id` of the draft, without which there is no chart */
+/**
+ * @param {{binding: Binding, id?: string}} props `id` of the draft, without which there is no chart
+ */
 function Pricing({ binding, id }) {
   const { form } = binding;
   const { body, errors } = bodyOf(form);
@@ -239,14 +339,31 @@ function Pricing({ binding, id }) {
     const from = Date.parse(body.on_sale_at ?? own?.since ?? "");
     const until = Date.parse(body.starts_at ?? "");
     const canDraw = id && layout && from < until && Object.keys(errors).length === 0;
-    const chart = html`<${PolicyChart} question=${{ event: id, layout, level: at, policy, from, until }} currency=${form.currency}
-      zone=${form.venue.time_zone} />`;
-    return html`<div class="stack" role="group" aria-label=${name || t("c-price")}>
-      ${levels.length > 1 && html`<h3>${name}</h3>`}
-      <${PolicyFields} binding=${binding} path="pricing/${at}" policy=${own} currency=${form.currency} />
-      ${policy.type !== "fixed" && (canDraw ? chart : html`<p class="hint">${t("c-chart-later")}</p>`)}
-    </div>`;
+    const chart = html`
+      <${PolicyChart}
+        question=${{ event: id, layout, level: at, policy, from, until }}
+        currency=${form.currency}
+        zone=${form.venue.time_zone}
+      />
+    `;
+    return html`
+      <div class="stack" role="group" aria-label=${name || t("c-price")}>
+        ${levels.length > 1 && html`<h3>${name}</h3>`}
+        <${PolicyFields}
+          binding=${binding}
+          path="pricing/${at}"
+          policy=${own}
+          currency=${form.currency}
+        />
+        ${policy.type !== "fixed" &&
+          (canDraw ? chart : html`<p class="hint">${t("c-chart-later")}</p>`)}
+      </div>
+    `;
   };
   const isFixed = body.pricing.every(({ type }) => type === "fixed");
-  return html`<${Fold} name="pricing" text=${t(isFixed ? "c-prices-fixed" : "c-prices-move")}>${levels.map(level)}<//>`;
+  return html`
+    <${Fold} name="pricing" text=${t(isFixed ? "c-prices-fixed" : "c-prices-move")}>
+      ${levels.map(level)}
+    <//>
+  `;
 }

@@ -24,7 +24,14 @@ import { LaterDates } from "./series/later.js";
 
 /** @import { FullEvent, Schema } from "../types.js" */
 /** @import { Read } from "./data.js" */
-/** @typedef {{event: FullEvent, status: Schema<"SaleStatus">, item?: string, isFresh: boolean}} TabProps `item` is the rest of the path */
+/**
+ * @typedef {{
+ *   event: FullEvent,
+ *   status: Schema<"SaleStatus">,
+ *   item?: string,
+ *   isFresh: boolean,
+ * }} TabProps `item` is the rest of the path
+ */
 
 /** @type {Record<string, unknown>} */
 const TABS = {
@@ -37,7 +44,10 @@ const TABS = {
   door: Door,
   settings: Settings,
 };
-/** These need no `status`. @type {Record<string, unknown>} */
+/**
+ * These need no `status`.
+ * @type {Record<string, unknown>}
+ */
 const SELLER_TABS = { sell: BoxOffice, orders: Orders, door: SellerDoor };
 const REFRESH_MS = 10_000;
 
@@ -48,45 +58,70 @@ export function OneEvent({ id, tab = "", item }) {
   const { data: event, isFresh } = found;
   const isDraft = event?.status === "draft";
   const mayManage = session.hasRole("coordinator");
-  /** Everyone can read a published event, but only coordinators can read its sale. @type {Read<Schema<"SaleStatus">>} */
+  /**
+   * Everyone can read a published event, but only coordinators can read its sale.
+   * @type {Read<Schema<"SaleStatus">>}
+   */
   const status = useRead(event && !isDraft && mayManage ? `/event/${id}/sale` : null, REFRESH_MS);
   /** @type {Read<Schema<"CompactLayout">>} */
   const layout = useRead(isDraft && isFresh ? `/layout/${event.layout}/compact` : null);
   // The editor has its own state, which must survive the reads that follow its writes.
   const editor = useRef(/** @type {unknown} */ (null));
-  if (isDraft && layout.data) editor.current ??= html`<${Editor} event=${event} layout=${layout.data} />`;
+  if (isDraft && layout.data)
+    editor.current ??= html`<${Editor} event=${event} layout=${layout.data} />`;
   if (isDraft && editor.current) return editor.current;
 
   const error = found.error ?? status.error ?? layout.error;
   if (error instanceof ApiError && error.status === 404 && !status.data) {
     return html`<${Head} title=${t("c-no-event")} /><p class="lead">${t("c-no-event-text")}</p>`;
   }
-  const failure = html`<${Failure} error=${error} retry=${() => (found.reload(), status.reload(), layout.reload())} />`;
+  const failure = html`
+    <${Failure} error=${error} retry=${() => (found.reload(), status.reload(), layout.reload())} />
+  `;
   if (!event || (mayManage && !status.data)) return failure;
   const tabs = mayManage ? TABS : SELLER_TABS;
   const names = Object.keys(tabs);
   const current = names.includes(tab) ? tab : names[0];
-  return html`<${EventHead} event=${event} names=${names} current=${current} />
-    ${failure}<${LaterDates} event=${event} />
-    <${tabs[current]} event=${event} status=${status.data} item=${item} isFresh=${isFresh} />`;
+  return html`
+    <${EventHead} event=${event} names=${names} current=${current} />
+    ${failure}
+    <${LaterDates} event=${event} />
+    <${tabs[current]} event=${event} status=${status.data} item=${item} isFresh=${isFresh} />
+  `;
 }
 
 /** @param {{event: FullEvent, names: string[], current: string}} props */
 function EventHead({ event, names, current }) {
   useTitle(`${t(`c-tab-${current}`)}: ${event.name}`);
   const tabs = useRef(/** @type {HTMLElement | null} */ (null));
-  useLayoutEffect(() => tabs.current?.querySelector("[aria-current]")?.scrollIntoView({ block: "nearest", inline: "center" }), []);
-  const link = (/** @type {string} */ name) =>
-    html`<a href="/console/e/${event.id}/${name}" aria-current=${name === current ? "page" : undefined}>${t(`c-tab-${name}`)}</a>`;
+  useLayoutEffect(
+    () =>
+      tabs.current
+        ?.querySelector("[aria-current]")
+        ?.scrollIntoView({ block: "nearest", inline: "center" }),
+    [],
+  );
+  const link = (/** @type {string} */ name) => html`
+    <a href="/console/e/${event.id}/${name}" aria-current=${name === current ? "page" : undefined}>
+      ${t(`c-tab-${name}`)}
+    </a>
+  `;
   const date = event.date_unknown ? t("c-no-date") : shortDate(event.starts_at, event.time_zone);
-  return html`<div class="head of-event">
+  return html`
+    <div class="head of-event">
       <${Poster} event=${event} width=${320} />
-      <div><h1>${event.name}</h1><p><${State} event=${event} /> <span class="soft">${date}, ${venueText(event.venue)}</span></p></div>
+      <div>
+        <h1>${event.name}</h1>
+        <p>
+          <${State} event=${event} /> <span class="soft">${date}, ${venueText(event.venue)}</span>
+        </p>
+      </div>
       <div class="actions">
         <a class="link" href="/e/${event.id}">${t("c-in-shop")}</a>
         <${AllDates} event=${event} tab=${current} />
         ${session.hasRole("coordinator") && html`<${Duplicate} id=${event.id} />`}
       </div>
     </div>
-    <nav class="tabs" ref=${tabs} aria-label=${t("c-event")}>${names.map(link)}</nav>`;
+    <nav class="tabs" ref=${tabs} aria-label=${t("c-event")}>${names.map(link)}</nav>
+  `;
 }

@@ -14,10 +14,19 @@ const fieldsOf = ({ name, city, address, time_zone: zone = ownZone() }) => [
   { name: "name", label: t("field-name"), defaultValue: name, required: true, maxlength: 200 },
   { name: "city", label: t("c-city"), defaultValue: city, required: true },
   { name: "address", label: t("c-address"), defaultValue: address, wide: true },
-  { name: "time_zone", label: t("c-time-zone"), defaultValue: zone, options: zoneOptions(zone), wide: true },
+  {
+    name: "time_zone",
+    label: t("c-time-zone"),
+    defaultValue: zone,
+    options: zoneOptions(zone),
+    wide: true,
+  },
 ];
 
-/** @param {Schema<"Venue">} venue @param {object} values */
+/**
+ * @param {Schema<"Venue">} venue
+ * @param {object} values
+ */
 const change = ({ id, version }, values) =>
   write("PATCH", `/venue/${id}`, values, { version }).catch((error) => {
     throw error.code === "field_frozen" ? new Invalid("time_zone", t("c-zone-fixed")) : error;
@@ -33,16 +42,33 @@ export function Venues() {
       venue.address ?? venue.city,
       venue.time_zone,
       venue.layout && count(venue.capacity),
-      html`<${Ask} key=${venue.id} look="link" label=${t("c-change")} title=${venue.name} submit=${t("c-save")} fields=${fieldsOf(venue)}
-        send=${(/** @type {object} */ values) => change(venue, values)} />`,
+      html`
+        <${Ask}
+          key=${venue.id}
+          look="link"
+          label=${t("c-change")}
+          title=${venue.name}
+          submit=${t("c-save")}
+          fields=${fieldsOf(venue)}
+          send=${(/** @type {object} */ values) => change(venue, values)}
+        />
+      `,
     ]);
   const head = [t("field-name"), t("c-address"), t("c-time-zone"), t("c-places"), ""];
-  return html`<${Head} title=${t("c-nav-venues")}>
-      <${Ask} look="button" label=${t("c-add-venue")} fields=${fieldsOf({})}
-        send=${(/** @type {object} */ values) => write("POST", "/venue", values)} />
+  return html`
+    <${Head} title=${t("c-nav-venues")}>
+      <${Ask}
+        look="button"
+        label=${t("c-add-venue")}
+        fields=${fieldsOf({})}
+        send=${(/** @type {object} */ values) => write("POST", "/venue", values)}
+      />
     <//>
     <div class="stack">
-      ${rows.length > 0 && html`<${Table} label=${t("c-nav-venues")} main=${0} head=${head} right=${[3, 4]} rows=${rows} />`}
+      ${rows.length > 0 && html`
+        <${Table} label=${t("c-nav-venues")} main=${0} head=${head} right=${[3, 4]} rows=${rows} />
+      `}
       <${ListEnd} list=${list} empty=${t("c-no-venues")} />
-    </div>`;
+    </div>
+  `;
 }

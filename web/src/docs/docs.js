@@ -1,4 +1,5 @@
-// Renders /openapi.json: the endpoints by tag, each with parameters, request body, responses and a curl command.
+// Renders /openapi.json: the endpoints by tag, each with parameters, request body,
+// responses and a curl command.
 
 import { announce, fill, h } from "./dom.js";
 import { curl, inner, kind, matches, nameOf, resolve, sample } from "./schema.js";
@@ -9,18 +10,30 @@ const query = /** @type {HTMLInputElement} */ (document.getElementById("query"))
 
 /** Renders Markdown: paragraphs, lists and `code`. The document uses nothing else. */
 function markdown(/** @type {string | undefined} */ text) {
-  const spans = (/** @type {string} */ line) => line.split(/`([^`]+)`/).map((part, at) => (at % 2 ? h("code", null, part) : part));
+  const spans = (/** @type {string} */ line) =>
+    line.split(/`([^`]+)`/).map((part, at) => (at % 2 ? h("code", null, part) : part));
   const blocks = (text ?? "").split("\n\n").filter(Boolean);
-  const items = (/** @type {string} */ block) => block.split("\n").map((line) => h("li", null, spans(line.replace(/^\s*\* /, ""))));
-  return blocks.map((block) => (/^\s*\* /.test(block) ? h("ul", null, items(block)) : h("p", null, spans(block))));
+  const items = (/** @type {string} */ block) =>
+    block.split("\n").map((line) => h("li", null, spans(line.replace(/^\s*\* /, ""))));
+  return blocks.map((block) =>
+    /^\s*\* /.test(block) ? h("ul", null, items(block)) : h("p", null, spans(block)),
+  );
 }
 
-/** The fields of a schema. Those of nested objects can be unfolded. `seen` prevents endless recursion. */
-function members(/** @type {any} */ api, /** @type {any} */ schema, /** @type {string[]} */ seen = []) {
+/**
+ * The fields of a schema. Those of nested objects can be unfolded. `seen`
+ * prevents endless recursion.
+ */
+function members(
+  /** @type {any} */ api,
+  /** @type {any} */ schema,
+  /** @type {string[]} */ seen = [],
+) {
   const whole = inner(api, schema);
   if (!whole) return null;
   const lines = Object.entries(whole.properties).map(([name, member]) => {
-    const target = nameOf(member) ?? nameOf(member.items) ?? nameOf(member.anyOf?.find(nameOf)) ?? "";
+    const target =
+      nameOf(member) ?? nameOf(member.items) ?? nameOf(member.anyOf?.find(nameOf)) ?? "";
     const head = [
       h("code", { class: "name" }, name),
       h("span", { class: "type" }, kind(api, member)),
@@ -30,7 +43,10 @@ function members(/** @type {any} */ api, /** @type {any} */ schema, /** @type {s
     const more = target && seen.includes(target) ? null : inner(api, member);
     if (!more) return h("li", null, head);
     const fold = h("details", null, h("summary", null, head));
-    fold.addEventListener("toggle", () => fold.children.length < 2 && fold.append(members(api, member, [...seen, target]) ?? ""));
+    fold.addEventListener(
+      "toggle",
+      () => fold.children.length < 2 && fold.append(members(api, member, [...seen, target]) ?? ""),
+    );
     return h("li", null, fold);
   });
   return h("ul", { class: "members" }, lines);
@@ -53,7 +69,13 @@ function parameters(/** @type {any} */ api, /** @type {any} */ operation) {
 
 function body(/** @type {any} */ api, /** @type {any} */ operation) {
   const content = operation.requestBody?.content?.["application/json"];
-  return content && [h("h3", null, "Request body"), markdown(resolve(api, content.schema).description), members(api, content.schema)];
+  return (
+    content && [
+      h("h3", null, "Request body"),
+      markdown(resolve(api, content.schema).description),
+      members(api, content.schema),
+    ]
+  );
 }
 
 function answer(/** @type {any} */ api, /** @type {string} */ status, /** @type {any} */ response) {
@@ -75,9 +97,14 @@ function answer(/** @type {any} */ api, /** @type {string} */ status, /** @type 
     const contents = Object.entries(whole.content ?? {}).map(([type, { schema }]) => [
       h("p", null, h("code", null, type), h("span", { class: "type" }, kind(api, schema))),
       schema.anyOf
-        ? schema.anyOf.map((/** @type {any} */ one) => [h("p", { class: "name" }, nameOf(one)), members(api, one)])
+        ? schema.anyOf.map((/** @type {any} */ one) => [
+            h("p", { class: "name" }, nameOf(one)),
+            members(api, one),
+          ])
         : members(api, schema),
-      status < "300" && type === "application/json" && h("pre", null, JSON.stringify(sample(api, schema), null, 2)),
+      status < "300" &&
+        type === "application/json" &&
+        h("pre", null, JSON.stringify(sample(api, schema), null, 2)),
     ]);
     const inside = h(
       "div",
@@ -97,13 +124,24 @@ const firstLine = (/** @type {string} */ text) => {
 };
 
 function access(/** @type {any} */ operation) {
-  const roles = operation.security?.map((/** @type {any} */ way) => way.bearer?.[0]).filter(Boolean);
+  const roles = operation.security
+    ?.map((/** @type {any} */ way) => way.bearer?.[0])
+    .filter(Boolean);
   const scopes = operation.security?.map((/** @type {any} */ way) => way.key?.[1]).filter(Boolean);
   if (!roles?.length) return "No authentication required.";
-  return `Requires the role ${roles[0]} or higher. ${scopes?.length ? `API keys require the scope ${scopes[0]}` : "API keys are not accepted"}.`;
+  return (
+    `Requires the role ${roles[0]} or higher. ` +
+    (scopes?.length ? `API keys require the scope ${scopes[0]}` : "API keys are not accepted") +
+    "."
+  );
 }
 
-function operation(/** @type {any} */ api, /** @type {string} */ path, /** @type {string} */ method, /** @type {any} */ told) {
+function operation(
+  /** @type {any} */ api,
+  /** @type {string} */ path,
+  /** @type {string} */ method,
+  /** @type {any} */ told,
+) {
   const fold = h(
     "details",
     { class: "operation", id: told.operationId },
@@ -117,7 +155,9 @@ function operation(/** @type {any} */ api, /** @type {string} */ path, /** @type
   );
   fold.addEventListener("toggle", () => {
     if (fold.children.length > 1) return;
-    const answers = Object.entries(told.responses).map(([status, response]) => answer(api, status, response));
+    const answers = Object.entries(told.responses).map(([status, response]) =>
+      answer(api, status, response),
+    );
     const inside = h(
       "div",
       { class: "inside" },
@@ -126,7 +166,11 @@ function operation(/** @type {any} */ api, /** @type {string} */ path, /** @type
       parameters(api, told),
       body(api, told),
       h("h3", null, "Example request"),
-      h("pre", { tabindex: "0", "aria-label": "Example request" }, curl(location.origin, method, path, told)),
+      h(
+        "pre",
+        { tabindex: "0", "aria-label": "Example request" },
+        curl(location.origin, method, path, told),
+      ),
       h("h3", null, "Responses"),
       answers,
     );
@@ -145,9 +189,15 @@ function section(/** @type {any} */ api, /** @type {any} */ tag) {
   }
   const nodes = found.map(({ path, method, told }) => {
     const node = operation(api, path, method, told);
-    const codes = Object.values(told.responses).map((response) => resolve(api, response).description);
+    const codes = Object.values(told.responses).map(
+      (response) => resolve(api, response).description,
+    );
     const link = h("a", { href: `#${told.operationId}` }, told.summary);
-    return { node, link, texts: [path, method, told.summary, told.operationId, told.description ?? "", ...codes] };
+    return {
+      node,
+      link,
+      texts: [path, method, told.summary, told.operationId, told.description ?? "", ...codes],
+    };
   });
   const whole = h(
     "section",
@@ -186,7 +236,10 @@ async function start() {
   );
   fill(
     contents,
-    sections.map((/** @type {any} */ one) => [one.heading, one.nodes.map((/** @type {any} */ { link }) => link)]),
+    sections.map((/** @type {any} */ one) => [
+      one.heading,
+      one.nodes.map((/** @type {any} */ { link }) => link),
+    ]),
   );
   query.addEventListener("input", () => {
     let count = 0;
@@ -203,4 +256,13 @@ async function start() {
   open();
 }
 
-start().catch((error) => fill(main, h("p", { class: "empty", role: "alert" }, `The API document could not be loaded: ${error.message}`)));
+start().catch((error) =>
+  fill(
+    main,
+    h(
+      "p",
+      { class: "empty", role: "alert" },
+      `The API document could not be loaded: ${error.message}`,
+    ),
+  ),
+);

@@ -1,8 +1,9 @@
 // Small DOM helpers for the documentation, which is drawn once.
 
 /**
- * Creates an element. `on*` properties become event listeners. `dataset`, `style` and `value` set the property of that name. Everything
- * else becomes an attribute; `true` sets an empty one, `false` and `null` none.
+ * Creates an element. `on*` properties become event listeners. `dataset`, `style` and `value` set
+ * the property of that name. Everything else becomes an attribute; `true` sets an empty one,
+ * `false` and `null` none.
  * @param {string} tag
  * @param {Record<string, any> | null} [props]
  * @param {...any} children nodes, texts, empty values, or lists of these

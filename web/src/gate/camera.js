@@ -10,8 +10,16 @@ import { oncePerShowing } from "./code.js";
 const PAUSE = 100;
 /** The worker gets the square in the middle of the picture, at most this many pixels wide. */
 const SIDE_MAX = 720;
-/** The texts for the errors of `getUserMedia`. @type {Record<string, string>} */
-const TROUBLES = { NotAllowedError: "refused", SecurityError: "refused", NotFoundError: "missing", OverconstrainedError: "missing" };
+/**
+ * The texts for the errors of `getUserMedia`.
+ * @type {Record<string, string>}
+ */
+const TROUBLES = {
+  NotAllowedError: "refused",
+  SecurityError: "refused",
+  NotFoundError: "missing",
+  OverconstrainedError: "missing",
+};
 
 /** @type {Promise<Reader> | undefined} */
 let reader;
@@ -30,28 +38,50 @@ async function createReader() {
 /** @returns {Reader} */
 function workerReader() {
   const worker = new Worker(new URL("decoder.js", import.meta.url), { type: "module" });
-  /** The worker answers in order. @type {((text: string) => void)[]} */
+  /**
+   * The worker answers in order.
+   * @type {((text: string) => void)[]}
+   */
   const waiting = [];
   worker.onmessage = ({ data }) => waiting.shift()?.(data);
   /** @type {Promise<never>} */
   const broken = new Promise((_, failed) => (worker.onerror = failed));
   broken.catch(() => (reader = undefined));
   const canvas = document.createElement("canvas");
-  const context = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d", { willReadFrequently: true }));
+  const context = /** @type {CanvasRenderingContext2D} */ (
+    canvas.getContext("2d", { willReadFrequently: true })
+  );
   return (video) => {
     const { videoWidth: width, videoHeight: height } = video;
     const square = Math.min(width, height);
     const side = (canvas.width = canvas.height = Math.min(square, SIDE_MAX));
-    context.drawImage(video, (width - square) / 2, (height - square) / 2, square, square, 0, 0, side, side);
+    context.drawImage(
+      video,
+      (width - square) / 2,
+      (height - square) / 2,
+      square,
+      square,
+      0,
+      0,
+      side,
+      side,
+    );
     const { data } = context.getImageData(0, 0, side, side);
     worker.postMessage({ data, width: side, height: side }, [data.buffer]);
     return Promise.race([new Promise((done) => waiting.push(done)), broken]);
   };
 }
 
-/** Films until the signal stops it. @param {HTMLVideoElement} video @param {AbortSignal} signal @param {(text: string) => boolean} found */
+/**
+ * Films until the signal stops it.
+ * @param {HTMLVideoElement} video
+ * @param {AbortSignal} signal
+ * @param {(text: string) => boolean} found
+ */
 async function film(video, signal, found) {
-  const stream = await navigator.mediaDevices.getUserMedia({ video: { facingMode: "environment", width: 1280, height: 720 } });
+  const stream = await navigator.mediaDevices.getUserMedia({
+    video: { facingMode: "environment", width: 1280, height: 720 },
+  });
   try {
     if (signal.aborted) return;
     video.srcObject = stream;
@@ -69,14 +99,19 @@ async function film(video, signal, found) {
   }
 }
 
-/** It starts with a tap, because browsers play no tones before one. @param {{found: (text: string) => boolean}} props */
+/**
+ * It starts with a tap, because browsers play no tones before one.
+ * @param {{found: (text: string) => boolean}} props
+ */
 export function Camera({ found }) {
   const video = useRef(/** @type {HTMLVideoElement | null} */ (null));
   const newest = useRef(found);
   newest.current = found;
   const [isOn, setOn] = useState(false);
   const [isHidden, setHidden] = useState(document.hidden);
-  const [trouble, setTrouble] = useState(isSecureContext ? (navigator.mediaDevices ? "" : "missing") : "insecure");
+  const [trouble, setTrouble] = useState(
+    isSecureContext ? (navigator.mediaDevices ? "" : "missing") : "insecure",
+  );
   useEffect(() => {
     // Phones take the camera from a page in the background.
     const changed = () => setHidden(document.hidden);
@@ -86,16 +121,22 @@ export function Camera({ found }) {
   useEffect(() => {
     if (!isOn || isHidden || !video.current) return;
     const stop = new AbortController();
-    const failed = (/** @type {Error} */ error) => stop.signal.aborted || (setTrouble(TROUBLES[error.name] ?? "failed"), setOn(false));
+    const failed = (/** @type {Error} */ error) =>
+      stop.signal.aborted || (setTrouble(TROUBLES[error.name] ?? "failed"), setOn(false));
     film(video.current, stop.signal, (text) => newest.current(text)).catch(failed);
     return () => stop.abort();
   }, [isOn, isHidden]);
   const toggle = () => (setTrouble(""), setOn(!isOn));
-  return html`<div class="gate-camera ${isOn ? "is-on" : ""}">
-    <video ref=${video} muted playsinline hidden=${!isOn} aria-hidden="true" />
-    ${trouble && html`<p role="alert">${t(`gate-camera-${trouble}`)}</p>`}
-    ${navigator.mediaDevices &&
-    html`<button type="button" class="button" onClick=${toggle}>${t(isOn ? "gate-stop" : "gate-start")}</button>`}
-    ${!isOn && html`<p class="hint">${t("gate-hand-scanner")}</p>`}
-  </div>`;
+  return html`
+    <div class="gate-camera ${isOn ? "is-on" : ""}">
+      <video ref=${video} muted playsinline hidden=${!isOn} aria-hidden="true" />
+      ${trouble && html`<p role="alert">${t(`gate-camera-${trouble}`)}</p>`}
+      ${navigator.mediaDevices && html`
+        <button type="button" class="button" onClick=${toggle}>
+          ${t(isOn ? "gate-stop" : "gate-start")}
+        </button>
+      `}
+      ${!isOn && html`<p class="hint">${t("gate-hand-scanner")}</p>`}
+    </div>
+  `;
 }

@@ -1,9 +1,13 @@
-// What a gate needs of the phone besides its camera: tones, vibration, a hand scanner, a screen that stays on, and stored files.
+// What a gate needs of the phone besides its camera: tones, vibration, a hand scanner, a screen
+// that stays on, and stored files.
 
 import { useEffect, useRef, useState } from "../vendor/preact.js";
 import { isCharacter, readings } from "./keyboard.js";
 
-/** Each note is a frequency in hertz and a duration in seconds. The vibration is in milliseconds, on and off in turn. */
+/**
+ * Each note is a frequency in hertz and a duration in seconds. The vibration is in
+ * milliseconds, on and off in turn.
+ */
 const SIGNALS = {
   yes: {
     wave: "sine",
@@ -62,7 +66,9 @@ export function signal(name) {
 /**
  * Calls the newest `listener`.
  * @template {Event} E
- * @param {EventTarget | undefined} target @param {string} name @param {(event: E) => unknown} listener
+ * @param {EventTarget | undefined} target
+ * @param {string} name
+ * @param {(event: E) => unknown} listener
  */
 export function useListener(target, name, listener) {
   const newest = useRef(listener);
@@ -90,12 +96,16 @@ export function useWakefulness() {
   useListener(document, "visibilitychange", () => audio && !document.hidden && wake());
 }
 
-/** A hand scanner is a keyboard that types the code, and then Enter or Tab. @param {(readings: string[]) => void} found */
+/**
+ * A hand scanner is a keyboard that types the code, and then Enter or Tab.
+ * @param {(readings: string[]) => void} found
+ */
 export function useHandScanner(found) {
   const typed = useRef(/** @type {KeyboardEvent[]} */ ([]));
   useListener(window, "keydown", (/** @type {KeyboardEvent} */ event) => {
     const isInField = event.target instanceof HTMLInputElement && event.target.type === "search";
-    const keys = event.timeStamp - (typed.current.at(-1)?.timeStamp ?? 0) < TYPING_PAUSE ? typed.current : [];
+    const keys =
+      event.timeStamp - (typed.current.at(-1)?.timeStamp ?? 0) < TYPING_PAUSE ? typed.current : [];
     if (event.key === "Enter" || event.key === "Tab" || event.code === "Enter") {
       typed.current = [];
       if (keys.length < (isInField ? TYPED_IN_FIELD_MIN : TYPED_MIN)) return;
@@ -117,7 +127,11 @@ export function useOfflineFiles() {
     serviceWorker?.register("/sw.js").catch(() => {});
     serviceWorker?.ready.then(({ active }) => active?.postMessage("gate"));
   };
-  useListener(serviceWorker, "message", (/** @type {MessageEvent} */ { data }) => data === "gate" && setStored(true));
+  useListener(
+    serviceWorker,
+    "message",
+    (/** @type {MessageEvent} */ { data }) => data === "gate" && setStored(true),
+  );
   useListener(serviceWorker, "controllerchange", ask);
   useEffect(() => {
     if (isStored) return;

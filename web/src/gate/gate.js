@@ -1,4 +1,5 @@
-// The gate: a steward's phone scans tickets, and answers with the whole screen. It needs a link from the console, or a seller's session.
+// The gate: a steward's phone scans tickets, and answers with the whole screen. It needs a link
+// from the console, or a seller's session.
 
 import { count } from "../shared/format.js";
 import { loginUrl } from "../shared/router.js";
@@ -22,14 +23,20 @@ export const assets = ["gate/gate.css", "gate.ftl"];
 export const isBare = () => true;
 
 // All times are in milliseconds.
-/** A green screen goes away by itself, so that nobody takes it for the next person's. A note or a refusal waits for the steward. */
+/**
+ * A green screen goes away by itself, so that nobody takes it for the next person's. A note or a
+ * refusal waits for the steward.
+ */
 const GREEN = 4000;
 const SYNC_EVERY = 5000;
 
 const hasDialog = () => document.querySelector("dialog") !== null;
 const focusPage = () => document.getElementById("main")?.focus({ preventScroll: true });
 
-/** The access in the address, if there is one. @returns {Access | undefined} */
+/**
+ * The access in the address, if there is one.
+ * @returns {Access | undefined}
+ */
 function linkInAddress() {
   const { event, gate, token } = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
   if (!/^\w+$/.test(event ?? "") || !gate) return undefined;
@@ -39,7 +46,9 @@ function linkInAddress() {
 
 function useScanner() {
   const [, redraw] = useReducer((/** @type {number} */ turn) => turn + 1, 0);
-  const [scanner] = useState(() => Object.assign(new Scanner(new Store()), { session, changed: () => redraw(undefined) }));
+  const [scanner] = useState(() =>
+    Object.assign(new Scanner(new Store()), { session, changed: () => redraw(undefined) }),
+  );
   const [state, setState] = useState("loading");
   const load = async () => {
     try {
@@ -70,13 +79,25 @@ export default function Gate() {
   if (state === "loaded" && access && !access.ended)
     return html`<${Door} key=${access.token ?? access.event} scanner=${scanner} gate=${gate} />`;
   const why = state === "storage" ? state : (access?.ended ?? "link");
-  return html`<main id="main" tabindex="-1" class="page empty gate-closed">
-    ${state !== "loading" && html`<h1>${t(`gate-no-${why}`)}</h1><p>${t(`gate-do-${why}`)}</p><${Uploads} scanner=${scanner} />`}
-    ${why === "logged_out" && html`<p><a class="button" href=${loginUrl()}>${t("log-in")}</a></p>`}
-  </main>`;
+  return html`
+    <main id="main" tabindex="-1" class="page empty gate-closed">
+      ${state !== "loading" && html`
+        <h1>${t(`gate-no-${why}`)}</h1>
+        <p>${t(`gate-do-${why}`)}</p>
+        <${Uploads} scanner=${scanner} />
+      `}
+      ${why === "logged_out" && html`
+        <p><a class="button" href=${loginUrl()}>${t("log-in")}</a></p>
+      `}
+    </main>
+  `;
 }
 
-/** Scans one ticket after the other, and keeps the last answer. @param {Scanner} scanner @param {"in" | "out"} direction */
+/**
+ * Scans one ticket after the other, and keeps the last answer.
+ * @param {Scanner} scanner
+ * @param {"in" | "out"} direction
+ */
 function useScans(scanner, direction) {
   const [answer, setAnswer] = useState(/** @type {Answer | null} */ (null));
   const [isChecking, setChecking] = useState(false);
@@ -86,8 +107,13 @@ function useScans(scanner, direction) {
     queue.last = queue.last.then(async () => {
       setAnswer(null);
       setChecking(true);
-      const shown = "ticket" in input ? input : { code: await findCode(input.readings, scanner.terms?.keys ?? []) };
-      const next = await scanner.scan(shown, direction).catch(() => /** @type {Answer} */ ({ reason: "failed" }));
+      const shown =
+        "ticket" in input
+          ? input
+          : { code: await findCode(input.readings, scanner.terms?.keys ?? []) };
+      const next = await scanner
+        .scan(shown, direction)
+        .catch(() => /** @type {Answer} */ ({ reason: "failed" }));
       queue.length--;
       setChecking(false);
       setAnswer(next);
@@ -101,7 +127,8 @@ function useScans(scanner, direction) {
   };
   useLayoutEffect(() => {
     focusPage();
-    const timer = answer && "line" in answer && !answer.note ? setTimeout(setAnswer, GREEN, null) : 0;
+    const timer =
+      answer && "line" in answer && !answer.note ? setTimeout(setAnswer, GREEN, null) : 0;
     return () => clearTimeout(timer);
   }, [answer]);
   return { answer, setAnswer, isChecking, scan, scanIfIdle };
@@ -129,34 +156,66 @@ function Door({ scanner, gate }) {
   useWakefulness();
   const isStored = useOfflineFiles();
   // A code may begin with a space, which would press a button that kept the focus after a tap.
-  useListener(window, "click", (/** @type {MouseEvent} */ { detail }) => detail > 0 && setTimeout(() => hasDialog() || focusPage()));
-  const choice = (/** @type {"in" | "out"} */ one) =>
-    html`<button type="button" aria-pressed=${one === direction} onClick=${() => setDirection(one)}>${t(`gate-way-${one}`)}</button>`;
-  return html`<main id="main" tabindex="-1" class="gate ${answer ? "has-answer" : ""}">
-    <header>
-      <div><h1>${t("gate-name", { gate })}</h1><p class="soft">${terms?.name}</p></div>
-      ${terms && !terms.isCancelled &&
-      html`<p class="gate-count figures"><b class="headline">${count(scanner.admitted())}</b> ${t("gate-of", { count: terms.issued })}</p>`}
-    </header>
-    ${hasExit && html`<div class="gate-way" role="group" aria-label=${t("gate-way")}>${choice("in")}${choice("out")}</div>`}
-    <${Camera} found=${scanIfIdle} />
-    <div class="gate-status">
-      ${undone && html`<${Undone} scanner=${scanner} line=${undone} />`}
-      <${Status} scanner=${scanner} isStored=${isStored} isChecking=${isChecking} />
-    </div>
-    <div class="gate-buttons">
-      <button type="button" class="button outline" onClick=${() => setOpen("find")}>${t("gate-find")}</button>
-      <button type="button" class="button outline" onClick=${() => setOpen("recent")}>${t("gate-recent")}</button>
-    </div>
-    ${answer && html`<${Verdict} scanner=${scanner} answer=${answer} close=${() => setAnswer(null)} undo=${undo} />`}
-    ${open === "find" && html`<${DoorList} scanner=${scanner} direction=${direction} admit=${admit} close=${close} />`}
-    ${open === "recent" && html`<${Recent} scanner=${scanner} undo=${undo} close=${close} />`}
-  </main>`;
+  useListener(
+    window,
+    "click",
+    (/** @type {MouseEvent} */ { detail }) =>
+      detail > 0 && setTimeout(() => hasDialog() || focusPage()),
+  );
+  const choice = (/** @type {"in" | "out"} */ one) => html`
+    <button type="button" aria-pressed=${one === direction} onClick=${() => setDirection(one)}>
+      ${t(`gate-way-${one}`)}
+    </button>
+  `;
+  return html`
+    <main id="main" tabindex="-1" class="gate ${answer ? "has-answer" : ""}">
+      <header>
+        <div><h1>${t("gate-name", { gate })}</h1><p class="soft">${terms?.name}</p></div>
+        ${terms && !terms.isCancelled && html`
+          <p class="gate-count figures">
+            <b class="headline">${count(scanner.admitted())}</b>${" "}
+            ${t("gate-of", { count: terms.issued })}
+          </p>
+        `}
+      </header>
+      ${hasExit && html`
+        <div class="gate-way" role="group" aria-label=${t("gate-way")}>
+          ${choice("in")}${choice("out")}
+        </div>
+      `}
+      <${Camera} found=${scanIfIdle} />
+      <div class="gate-status">
+        ${undone && html`<${Undone} scanner=${scanner} line=${undone} />`}
+        <${Status} scanner=${scanner} isStored=${isStored} isChecking=${isChecking} />
+      </div>
+      <div class="gate-buttons">
+        <button type="button" class="button outline" onClick=${() => setOpen("find")}>
+          ${t("gate-find")}
+        </button>
+        <button type="button" class="button outline" onClick=${() => setOpen("recent")}>
+          ${t("gate-recent")}
+        </button>
+      </div>
+      ${answer && html`
+        <${Verdict}
+          scanner=${scanner}
+          answer=${answer}
+          close=${() => setAnswer(null)}
+          undo=${undo}
+        />
+      `}
+      ${open === "find" && html`
+        <${DoorList} scanner=${scanner} direction=${direction} admit=${admit} close=${close} />
+      `}
+      ${open === "recent" && html`<${Recent} scanner=${scanner} undo=${undo} close=${close} />`}
+    </main>
+  `;
 }
 
 /** @param {{scanner: Scanner, line: Line}} props */
 function Undone({ scanner, line }) {
-  if (scanner.log.undoOf(line)?.conflict) return html`<p class="notice error" role="alert">${t("gate-undo-refused")}</p>`;
+  if (scanner.log.undoOf(line)?.conflict)
+    return html`<p class="notice error" role="alert">${t("gate-undo-refused")}</p>`;
   return html`<p class="notice">${t("gate-undone-place", { place: placeText(line.place) })}</p>`;
 }
 
@@ -165,19 +224,34 @@ function Status({ scanner, isStored, isChecking }) {
   const { isOffline, terms, mayVerify, readAt } = scanner;
   const doors = doorsText(scanner);
   const isReady = isStored && mayVerify && readAt.list > 0;
-  const state = isOffline ? (terms ? "offline" : "unprepared") : !terms ? "connecting" : isReady ? "ready" : "online";
-  return html`${doors && html`<p class="notice ${terms?.isCancelled ? "error" : ""}">${doors}</p>`}
+  const state = isOffline
+    ? terms
+      ? "offline"
+      : "unprepared"
+    : !terms
+      ? "connecting"
+      : isReady
+        ? "ready"
+        : "online";
+  return html`
+    ${doors && html`<p class="notice ${terms?.isCancelled ? "error" : ""}">${doors}</p>`}
     ${!mayVerify && html`<p class="notice error">${t("gate-cannot-verify")}</p>`}
     <p class="gate-state ${isOffline ? "signal" : terms ? "good" : "soft"}" role="status">
       ${t(isChecking ? "gate-checking" : `gate-state-${state}`)}
     </p>
-    <${Uploads} scanner=${scanner} />`;
+    <${Uploads} scanner=${scanner} />
+  `;
 }
 
 /** @param {{scanner: Scanner}} props */
 function Uploads({ scanner: { log, stuck } }) {
   const unsent = log.unsent();
-  const refused = stuck.map((post) => ({ gate: gateName(post.gate), count: unsent.filter((line) => isSamePost(line, post)).length }));
-  return html`${unsent.length > 0 && html`<p><b>${t("gate-to-upload", { count: unsent.length })}</b></p>`}
-    ${refused.map((facts) => html`<p class="notice error">${t("gate-stuck", facts)}</p>`)}`;
+  const refused = stuck.map((post) => ({
+    gate: gateName(post.gate),
+    count: unsent.filter((line) => isSamePost(line, post)).length,
+  }));
+  return html`
+    ${unsent.length > 0 && html`<p><b>${t("gate-to-upload", { count: unsent.length })}</b></p>`}
+    ${refused.map((facts) => html`<p class="notice error">${t("gate-stuck", facts)}</p>`)}
+  `;
 }

@@ -1,4 +1,5 @@
-// The two lists of a gate: the door list, to admit someone without a code, and this phone's last scans.
+// The two lists of a gate: the door list, to admit someone without a code, and
+// this phone's last scans.
 
 import { t } from "../shared/texts.js";
 import { Dialog, Field } from "../shared/ui.js";
@@ -14,68 +15,134 @@ import { decide } from "./rules.js";
 
 const SHOWN_MAX = 30;
 
-/** @param {{scanner: Scanner, direction: "in" | "out", admit: (ticket: string) => void, close: () => void}} props */
+/**
+ * @param {{
+ *   scanner: Scanner,
+ *   direction: "in" | "out",
+ *   admit: (ticket: string) => void,
+ *   close: () => void,
+ * }} props
+ */
 export function DoorList({ scanner, direction, admit, close }) {
   const [query, setQuery] = useState("");
   const { tickets, terms, readAt } = scanner;
-  const found = useMemo(() => search(tickets.values(), query, t("gate-search-labels")), [tickets, query]);
-  const onInput = (/** @type {Event & {currentTarget: HTMLInputElement}} */ event) => setQuery(event.currentTarget.value);
+  const found = useMemo(
+    () => search(tickets.values(), query, t("gate-search-labels")),
+    [tickets, query],
+  );
+  const onInput = (/** @type {Event & {currentTarget: HTMLInputElement}} */ event) =>
+    setQuery(event.currentTarget.value);
   // The list may be outdated, so every ticket can be tried.
   const item = (/** @type {Listed} */ listed) => {
     const { id, name, ticket_type: type, receipt } = listed;
-    const result = terms && decide(terms, listed, scanner.useOf(id), { ticket: id, direction, at: scanner.api.now(), gate: "" });
+    const result =
+      terms &&
+      decide(terms, listed, scanner.useOf(id), {
+        ticket: id,
+        direction,
+        at: scanner.api.now(),
+        gate: "",
+      });
     const refusal = result && "reason" in result ? refusalTexts(scanner, result)[0] : null;
-    return html`<li key=${id}>
-      <div id="about-${id}">
-        <b>${name || t("gate-no-name")}</b>
-        <p>${[placeText(listed), type].filter(Boolean).join(" · ")}</p>
-        <p class="soft">${t("gate-receipt", { number: receipt })}</p>
-        ${refusal && html`<p class="signal">${refusal}</p>`}
-      </div>
-      <button type="button" class=${refusal ? "link" : "button outline"} aria-describedby="about-${id}" onClick=${() => admit(id)}>
-        ${t(refusal ? "gate-check-again" : `gate-let-${direction}`)}
-      </button>
-    </li>`;
+    return html`
+      <li key=${id}>
+        <div id="about-${id}">
+          <b>${name || t("gate-no-name")}</b>
+          <p>${[placeText(listed), type].filter(Boolean).join(" · ")}</p>
+          <p class="soft">${t("gate-receipt", { number: receipt })}</p>
+          ${refusal && html`<p class="signal">${refusal}</p>`}
+        </div>
+        <button
+          type="button"
+          class=${refusal ? "link" : "button outline"}
+          aria-describedby="about-${id}"
+          onClick=${() => admit(id)}
+        >
+          ${t(refusal ? "gate-check-again" : `gate-let-${direction}`)}
+        </button>
+      </li>
+    `;
   };
-  let status = t("gate-list-age", { count: tickets.size, time: whenText(scanner, readAt.list + scanner.api.clockAhead) });
-  if (!readAt.list) status = t(scanner.hasClosed() ? "gate-list-deleted" : scanner.isOffline ? "gate-list-missing" : "gate-list-loading");
-  else if (query.trim()) status = t(found.length > SHOWN_MAX ? "gate-found-many" : "gate-found", { count: found.length });
-  return html`<${Dialog} title=${t("gate-find")} close=${close}>
-    <${Field} label=${t("gate-search")} type="search" required=${false} autocomplete="off" spellcheck=${false}
-      value=${query} onInput=${onInput} />
-    <p class="hint" role="status">${status}</p>
-    <ul class="gate-list">${found.slice(0, SHOWN_MAX).map(item)}</ul>
-  <//>`;
+  let status = t("gate-list-age", {
+    count: tickets.size,
+    time: whenText(scanner, readAt.list + scanner.api.clockAhead),
+  });
+  if (!readAt.list)
+    status = t(
+      scanner.hasClosed()
+        ? "gate-list-deleted"
+        : scanner.isOffline
+          ? "gate-list-missing"
+          : "gate-list-loading",
+    );
+  else if (query.trim())
+    status = t(found.length > SHOWN_MAX ? "gate-found-many" : "gate-found", {
+      count: found.length,
+    });
+  return html`
+    <${Dialog} title=${t("gate-find")} close=${close}>
+      <${Field}
+        label=${t("gate-search")}
+        type="search"
+        required=${false}
+        autocomplete="off"
+        spellcheck=${false}
+        value=${query}
+        onInput=${onInput}
+      />
+      <p class="hint" role="status">${status}</p>
+      <ul class="gate-list">${found.slice(0, SHOWN_MAX).map(item)}</ul>
+    <//>
+  `;
 }
 
-/** @param {Scanner} scanner @param {Line} line */
+/**
+ * @param {Scanner} scanner
+ * @param {Line} line
+ */
 function stateOf({ log }, line) {
   const undo = log.undoOf(line);
   if (line.conflict) return html`<p class="signal">${t("gate-conflict")}</p>`;
   if (undo?.conflict) return html`<p class="signal">${t("gate-undo-refused")}</p>`;
-  const states = [undo && t("gate-undone"), !(undo ?? line).sentAt && t("gate-not-uploaded")].filter(Boolean);
+  const states = [
+    undo && t("gate-undone"),
+    !(undo ?? line).sentAt && t("gate-not-uploaded"),
+  ].filter(Boolean);
   return states.length > 0 && html`<p class="soft">${states.join(" · ")}</p>`;
 }
 
 /** @param {{scanner: Scanner, undo: (line: Line) => void, close: () => void}} props */
 export function Recent({ scanner, undo, close }) {
   const { log, access, tickets } = scanner;
-  const lines = log.lines.filter((line) => access && isSamePost(line, access) && ["in", "out"].includes(line.kind));
-  const item = (/** @type {Line} */ line) =>
-    html`<li key=${line.nonce}>
+  const lines = log.lines.filter(
+    (line) => access && isSamePost(line, access) && ["in", "out"].includes(line.kind),
+  );
+  const item = (/** @type {Line} */ line) => html`
+    <li key=${line.nonce}>
       <div id="about-${line.nonce}">
         <b>${tickets.get(line.ticket)?.name || placeText(line.place)}</b>
         ${tickets.get(line.ticket)?.name && html`<p>${placeText(line.place)}</p>`}
         <p class="soft">${t(`gate-went-${line.kind}`, { time: whenText(scanner, line.at) })}</p>
         ${stateOf(scanner, line)}
       </div>
-      ${log.mayUndo(line) &&
-      html`<button type="button" class="button outline" aria-describedby="about-${line.nonce}" onClick=${() => undo(line)}>
-        ${t("gate-undo")}
-      </button>`}
-    </li>`;
-  return html`<${Dialog} title=${t("gate-recent")} close=${close}>
-    ${lines.length === 0 && html`<p class="soft">${t("gate-no-scans")}</p>`}
-    <ul class="gate-list" tabindex="0" aria-label=${t("gate-recent")}>${lines.slice(-SHOWN_MAX).reverse().map(item)}</ul>
-  <//>`;
+      ${log.mayUndo(line) && html`
+        <button
+          type="button"
+          class="button outline"
+          aria-describedby="about-${line.nonce}"
+          onClick=${() => undo(line)}
+        >
+          ${t("gate-undo")}
+        </button>
+      `}
+    </li>
+  `;
+  return html`
+    <${Dialog} title=${t("gate-recent")} close=${close}>
+      ${lines.length === 0 && html`<p class="soft">${t("gate-no-scans")}</p>`}
+      <ul class="gate-list" tabindex="0" aria-label=${t("gate-recent")}>
+        ${lines.slice(-SHOWN_MAX).reverse().map(item)}
+      </ul>
+    <//>
+  `;
 }

@@ -1,4 +1,5 @@
-// What this phone did at its gates, in order, and the upload of what no node knows yet. Only lines that a node has are ever deleted.
+// What this phone did at its gates, in order, and the upload of what no node knows yet. Only lines
+// that a node has are ever deleted.
 
 import { ApiError } from "../shared/api.js";
 
@@ -9,8 +10,8 @@ import { ApiError } from "../shared/api.js";
  * A line has no name, because it may stay longer than the door list.
  * @typedef {object} Line
  * @property {number} [number] set by the store
- * @property {"in" | "out" | "undo" | "seen" | "refused"} kind `seen` is an earlier use that a node named in a refusal. `refused` is a
- *   second use that this phone refused offline
+ * @property {"in" | "out" | "undo" | "seen" | "refused"} kind `seen` is an earlier use that a node
+ *   named in a refusal. `refused` is a second use that this phone refused offline
  * @property {string} event
  * @property {string} gate
  * @property {string} ticket
@@ -24,15 +25,28 @@ import { ApiError } from "../shared/api.js";
  * @property {string} [conflict] why the node did not count it
  */
 
-/** Scans per upload. The node takes 500, but a weak network must get them through before the request times out. */
+/**
+ * Scans per upload. The node takes 500, but a weak network must get them through before
+ * the request times out.
+ */
 const BATCH = 100;
 
-/** @param {Post} a @param {Post} b */
+/**
+ * @param {Post} a
+ * @param {Post} b
+ */
 export const isSamePost = (a, b) => a.event === b.event && a.gate === b.gate;
 
-/** Whether a node has answered, and will give the same answer again. @param {unknown} error @returns {error is ApiError} */
+/**
+ * Whether a node has answered, and will give the same answer again.
+ * @param {unknown} error
+ * @returns {error is ApiError}
+ */
 export const isRefusal = (error) =>
-  error instanceof ApiError && error.status >= 400 && error.status < 500 && ![408, 429].includes(error.status);
+  error instanceof ApiError &&
+  error.status >= 400 &&
+  error.status < 500 &&
+  ![408, 429].includes(error.status);
 
 /** @param {Pick<Line, "code" | "ticket">} line */
 export const shownIn = ({ code, ticket }) => (code ? { code } : { ticket });
@@ -53,7 +67,10 @@ export class Log {
     this.lines.push(...stored.filter(({ nonce }) => !known.has(nonce)));
   }
 
-  /** Fails if a line that is not sent cannot be stored. @param {Line} line */
+  /**
+   * Fails if a line that is not sent cannot be stored.
+   * @param {Line} line
+   */
   async add(line) {
     try {
       line.number = await this.store.put([line]);
@@ -67,9 +84,17 @@ export class Log {
     return this.lines.filter(({ sentAt }) => !sentAt);
   }
 
-  /** The newest line that tells the use of a ticket. @param {string} ticket */
+  /**
+   * The newest line that tells the use of a ticket.
+   * @param {string} ticket
+   */
   last(ticket) {
-    return this.lines.findLast((line) => line.ticket === ticket && line.kind !== "refused" && !(line.kind === "undo" && line.conflict));
+    return this.lines.findLast(
+      (line) =>
+        line.ticket === ticket &&
+        line.kind !== "refused" &&
+        !(line.kind === "undo" && line.conflict),
+    );
   }
 
   /** @param {Line} scan */
@@ -77,23 +102,32 @@ export class Log {
     return this.lines.findLast(({ undoes }) => undoes === scan.nonce);
   }
 
-  /** A node takes back the last entry of a ticket, so no earlier one can be undone. @param {Line} scan */
+  /**
+   * A node takes back the last entry of a ticket, so no earlier one can be undone.
+   * @param {Line} scan
+   */
   mayUndo(scan) {
     const last = this.lines.findLast(({ ticket, kind }) => ticket === scan.ticket && kind === "in");
     return last === scan && !scan.conflict && !this.undoOf(scan);
   }
 
-  /** Deletes lines that a node has. An undo that is not sent needs its scan. @param {(line: Line) => boolean} isOld */
+  /**
+   * Deletes lines that a node has. An undo that is not sent needs its scan.
+   * @param {(line: Line) => boolean} isOld
+   */
   async prune(isOld) {
     const needed = new Set(this.unsent().map(({ undoes }) => undoes));
-    const old = new Set(this.lines.filter((line) => line.sentAt && !needed.has(line.nonce) && isOld(line)));
+    const old = new Set(
+      this.lines.filter((line) => line.sentAt && !needed.has(line.nonce) && isOld(line)),
+    );
     this.lines = this.lines.filter((line) => !old.has(line));
     if (old.size > 0) await this.store.remove([...old]);
   }
 
   /**
    * Sends the lines of one gate, in order. Fails at the first that must be sent again.
-   * @param {import("../shared/api.js").Api} api @param {Post} post
+   * @param {import("../shared/api.js").Api} api
+   * @param {Post} post
    */
   async upload(api, post) {
     for (;;) {
@@ -103,14 +137,20 @@ export class Log {
       if (lines.length === 0) return;
       const undo = lines.findIndex(({ kind }) => kind === "undo");
       const batch = undo < 0 ? lines : lines.slice(0, Math.max(1, undo));
-      const conflicts = undo === 0 ? [await this.sendUndo(api, batch[0])] : await sendScans(api, post, batch);
-      for (const [index, line] of batch.entries()) Object.assign(line, { sentAt: Date.now(), conflict: conflicts[index] });
+      const conflicts =
+        undo === 0 ? [await this.sendUndo(api, batch[0])] : await sendScans(api, post, batch);
+      for (const [index, line] of batch.entries())
+        Object.assign(line, { sentAt: Date.now(), conflict: conflicts[index] });
       // If this fails, the lines are sent again after a reload, and count once.
       await this.store.put(batch).catch(() => {});
     }
   }
 
-  /** @param {import("../shared/api.js").Api} api @param {Line} undo @returns {Promise<string | undefined>} why it had no effect */
+  /**
+   * @param {import("../shared/api.js").Api} api
+   * @param {Line} undo
+   * @returns {Promise<string | undefined>} why it had no effect
+   */
   async sendUndo(api, { event, gate, ticket, nonce, undoes }) {
     // A conflict is no entry. The undo would take back the entry of someone else.
     const conflict = this.lines.find((line) => line.nonce === undoes)?.conflict;
@@ -124,7 +164,11 @@ export class Log {
   }
 }
 
-/** @param {import("../shared/api.js").Api} api @param {Post} post @param {Line[]} lines */
+/**
+ * @param {import("../shared/api.js").Api} api
+ * @param {Post} post
+ * @param {Line[]} lines
+ */
 async function sendScans(api, { event, gate }, lines) {
   const scans = lines.map((line) => ({
     ...shownIn(line),
@@ -133,6 +177,8 @@ async function sendScans(api, { event, gate }, lines) {
     at: new Date(line.at).toISOString(),
   }));
   /** @type {Schema<"ScanUpload">} */
-  const uploaded = await api.request("POST", `/event/${event}/scan/offline`, { body: { gate, scans } });
+  const uploaded = await api.request("POST", `/event/${event}/scan/offline`, {
+    body: { gate, scans },
+  });
   return lines.map((_, index) => uploaded.scans[index].conflict ?? undefined);
 }

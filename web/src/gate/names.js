@@ -1,4 +1,5 @@
-// The search in the door list. Names are compared by the rules of search/src/names.rs, and search/src/tests/names.txt tests both.
+// The search in the door list. Names are compared by the rules of search/src/names.rs, and
+// search/src/tests/names.txt tests both.
 
 /** @import { Listed } from "./rules.js" */
 
@@ -10,47 +11,73 @@ function replacer(pairs) {
 }
 
 const spellOut = replacer("äae öoe øoe üue åaa");
-/** For letters that Unicode does not split into a base and an accent. The last five are Arabic and Persian. */
+/**
+ * For letters that Unicode does not split into a base and an accent. The last five
+ * are Arabic and Persian.
+ */
 const toUsualForms = replacer(
-  "ßss æae œoe þth øo łl đd ðd ħh ıi ςσ ʻ' ʼ' \u0671\u0627 \u0649\u064a \u06cc\u064a \u06a9\u0643 \u0629\u0647",
+  "ßss æae œoe þth øo łl đd ðd ħh ıi ςσ ʻ' ʼ' " +
+    "\u0671\u0627 \u0649\u064a \u06cc\u064a \u06a9\u0643 \u0629\u0647",
 );
-/** Accents, and characters that only affect the layout. In Japanese and in South and Southeast Asia, marks belong to the spelling. */
+/**
+ * Accents, and characters that only affect the layout. In Japanese and in South and Southeast Asia,
+ * marks belong to the spelling.
+ */
 const OPTIONAL = /(?![\u0900-\u1aaf\u3099\u309a])\p{M}|[\u00ad\u0640\u200c-\u200f\u2060]/gu;
 const SEPARATORS = /[^\p{Alphabetic}\p{N}]+/gu;
 
 /** @param {string} text */
-const plain = (text) => toUsualForms(text.replace(/[™℠№]/g, " ").normalize("NFKD").toLowerCase().replace(OPTIONAL, "")).normalize("NFC");
+const plain = (text) =>
+  toUsualForms(
+    text.replace(/[™℠№]/g, " ").normalize("NFKD").toLowerCase().replace(OPTIONAL, ""),
+  ).normalize("NFC");
 
 /** @param {string} text */
 const letters = (text) => plain(text).replace(SEPARATORS, "");
 
-/** The letters of each spelling of a text: "muller" and "mueller". @param {string} text */
+/**
+ * The letters of each spelling of a text: "muller" and "mueller".
+ * @param {string} text
+ */
 function spellings(text) {
   const lower = text.toLowerCase().normalize("NFC");
   return [...new Set([lower, spellOut(lower)])].map(letters);
 }
 
-/** Words with a space before and after each. `A10` is two words. @param {string} text */
-const fold = (text) => ` ${plain(text).replace(/['’]/g, "").replace(/\d+/g, " $& ")} `.replace(SEPARATORS, " ");
+/**
+ * Words with a space before and after each. `A10` is two words.
+ * @param {string} text
+ */
+const fold = (text) =>
+  ` ${plain(text).replace(/['’]/g, "").replace(/\d+/g, " $& ")} `.replace(SEPARATORS, " ");
 
 /** @type {WeakMap<Listed, {names: string, text: string}>} */
 const prepared = new WeakMap();
 
-/** Only the number at the end of a receipt tells the orders of an event apart. @param {Listed} ticket */
+/**
+ * Only the number at the end of a receipt tells the orders of an event apart.
+ * @param {Listed} ticket
+ */
 function prepare({ name, section, row, seat, receipt }) {
   const names = spellings(name).join(" ");
-  return { names, text: fold(`${receipt.split("-").at(-1)} ${name} ${section} ${row} ${seat}`) + names };
+  return {
+    names,
+    text: fold(`${receipt.split("-").at(-1)} ${name} ${section} ${row} ${seat}`) + names,
+  };
 }
 
 /**
- * The tickets that match all words of a query, those with the words in this order first. Except in names, numbers and single letters must
- * be whole words.
- * @param {Iterable<Listed>} tickets @param {string} query
+ * The tickets that match all words of a query, those with the words in this order first. Except in
+ * names, numbers and single letters must be whole words.
+ * @param {Iterable<Listed>} tickets
+ * @param {string} query
  * @param {string} labels words that only say what a number means, such as "row"
  */
 export function search(tickets, query, labels) {
   const all = fold(query).split(" ").filter(Boolean);
-  const words = all.filter((word, at) => at === all.length - 1 || !fold(labels).includes(` ${word} `));
+  const words = all.filter(
+    (word, at) => at === all.length - 1 || !fold(labels).includes(` ${word} `),
+  );
   const parts = words.map((word) => (/^(\d+|[a-z])$/.test(word) ? ` ${word} ` : word));
   const asName = query.split(/\s+/).map(spellings);
   const asReceipt = letters(query).toUpperCase();

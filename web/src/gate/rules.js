@@ -1,4 +1,5 @@
-// What a gate decides without a node, by the rules of ledger/src/seats/tickets/scan.rs. Pure functions.
+// What a gate decides without a node, by the rules of
+// ledger/src/seats/tickets/scan.rs. Pure functions.
 
 import { isoDay, timeOf } from "../shared/format.js";
 import { orderedAt } from "./code.js";
@@ -7,9 +8,16 @@ import { orderedAt } from "./code.js";
 /**
  * @typedef {Schema<"Gate"> & {isCancelled?: boolean}} Terms
  * @typedef {Schema<"DoorTicket">} Listed
- * @typedef {{isInside: boolean, entries: number, at: number, gate: string}} Entry the use of a ticket, with its last scan
- * @typedef {{ticket: string, epoch?: number, direction: "in" | "out", at: number, gate: string, listedAt?: number}} Attempt
- *   without an epoch, it is by hand. `listedAt` is when the door list was read
+ * @typedef {{isInside: boolean, entries: number, at: number, gate: string}} Entry the use of a
+ *   ticket, with its last scan
+ * @typedef {{
+ *   ticket: string,
+ *   epoch?: number,
+ *   direction: "in" | "out",
+ *   at: number,
+ *   gate: string,
+ *   listedAt?: number,
+ * }} Attempt without an epoch, it is by hand. `listedAt` is when the door list was read
  * @typedef {{reason: string, used?: Entry}} Refusal
  */
 
@@ -18,8 +26,12 @@ const DAY_BEGINS = "05:00";
 const DAY = 86_400_000;
 
 /**
- * The use of a ticket after a scan, or the first reason to refuse it. The signature must have been checked.
- * @param {Terms} terms @param {Listed | undefined} listed @param {Entry | undefined} used @param {Attempt} attempt
+ * The use of a ticket after a scan, or the first reason to refuse it. The signature
+ * must have been checked.
+ * @param {Terms} terms
+ * @param {Listed | undefined} listed
+ * @param {Entry | undefined} used
+ * @param {Attempt} attempt
  * @returns {Entry | Refusal}
  */
 export function decide(terms, listed, used, attempt) {
@@ -27,28 +39,42 @@ export function decide(terms, listed, used, attempt) {
   const invalid = whyInvalid(terms, listed, attempt);
   if (invalid) return { reason: invalid };
   const { isInside = false, entries = 0 } = used ?? {};
-  if (direction === "out") return isInside ? { isInside: false, entries, at, gate } : { reason: "not_inside", used };
-  if (at < Date.parse(terms.entry.doors_open_at) || at >= Date.parse(terms.entry.doors_close_at)) return { reason: "outside_doors" };
+  if (direction === "out")
+    return isInside ? { isInside: false, entries, at, gate } : { reason: "not_inside", used };
+  if (at < Date.parse(terms.entry.doors_open_at) || at >= Date.parse(terms.entry.doors_close_at))
+    return { reason: "outside_doors" };
   const reason = used && whyUsedUp(terms, used, at);
   return reason ? { reason, used } : { isInside: true, entries: entries + 1, at, gate };
 }
 
 /**
- * A signed code that is newer than the door list is valid: its ticket was bought or transferred since. But a restore
- * loses tickets whose codes still have a valid signature.
- * @param {Terms} terms @param {Listed | undefined} listed @param {Attempt} attempt
+ * A signed code that is newer than the door list is valid: its ticket was bought or transferred
+ * since. But a restore loses tickets whose codes still have a valid signature.
+ * @param {Terms} terms
+ * @param {Listed | undefined} listed
+ * @param {Attempt} attempt
  */
-function whyInvalid({ revoked, restored_at }, listed, { ticket, epoch = listed?.epoch, listedAt = 0 }) {
+function whyInvalid(
+  { revoked, restored_at },
+  listed,
+  { ticket, epoch = listed?.epoch, listedAt = 0 },
+) {
   const restoredAt = Date.parse(restored_at ?? "");
   const isLost = !listed && listedAt > restoredAt && orderedAt(ticket) < restoredAt;
   if (epoch === undefined || isLost) return "unknown_ticket";
   const validFrom = revoked.find(([id]) => id === ticket)?.[1];
   if (validFrom === null || listed?.state === "void") return "void";
   const isOffered = listed?.state === "offered" && epoch === listed.epoch;
-  return isOffered || epoch < Math.max(listed?.epoch ?? 0, Number(validFrom ?? 0)) ? "transferred" : null;
+  return isOffered || epoch < Math.max(listed?.epoch ?? 0, Number(validFrom ?? 0))
+    ? "transferred"
+    : null;
 }
 
-/** @param {Terms} terms @param {Entry} used @param {number} at */
+/**
+ * @param {Terms} terms
+ * @param {Entry} used
+ * @param {number} at
+ */
 function whyUsedUp({ entry: { reentry, times = 1 }, time_zone: zone }, used, at) {
   if (reentry === "times") return used.entries < times ? null : "already_used";
   if (reentry === "daily" && eventDay(used.at, zone) < eventDay(at, zone)) return null;
@@ -56,10 +82,18 @@ function whyUsedUp({ entry: { reentry, times = 1 }, time_zone: zone }, used, at)
   return reentry === "none" && used.entries > 0 ? "no_reentry" : null;
 }
 
-/** @param {number} at @param {string} zone */
-const eventDay = (at, zone) => Date.parse(isoDay(at, zone)) / DAY - Number(timeOf(at, zone) < DAY_BEGINS);
+/**
+ * @param {number} at
+ * @param {string} zone
+ */
+const eventDay = (at, zone) =>
+  Date.parse(isoDay(at, zone)) / DAY - Number(timeOf(at, zone) < DAY_BEGINS);
 
-/** The use of a ticket as the door list has it. @param {Listed | undefined} listed @returns {Entry | undefined} */
+/**
+ * The use of a ticket as the door list has it.
+ * @param {Listed | undefined} listed
+ * @returns {Entry | undefined}
+ */
 export function listedUse(listed) {
   if (!listed?.last_scan) return undefined;
   const {
@@ -70,12 +104,18 @@ export function listedUse(listed) {
   return { isInside: state === "checked_in", entries, at: Date.parse(at), gate };
 }
 
-/** The use of a ticket after its last entry was taken back. @param {Entry | undefined} used */
-export const undone = (used) => (used && used.entries > 1 ? { ...used, isInside: false, entries: used.entries - 1 } : undefined);
+/**
+ * The use of a ticket after its last entry was taken back.
+ * @param {Entry | undefined} used
+ */
+export const undone = (used) =>
+  used && used.entries > 1 ? { ...used, isInside: false, entries: used.entries - 1 } : undefined;
 
 /**
  * Whether a scan is from before a postponement, and so no longer counts.
- * @param {Terms | undefined} terms @param {{at: number}} scan @param {number} now
+ * @param {Terms | undefined} terms
+ * @param {{at: number}} scan
+ * @param {number} now
  */
 export function isForOldDate(terms, { at }, now) {
   const from = Date.parse(terms?.scans_from ?? "");

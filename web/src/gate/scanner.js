@@ -1,4 +1,5 @@
-// One phone at a gate: asks a node about each ticket, decides alone if none answers, and keeps its data fresh. Does not use the DOM.
+// One phone at a gate: asks a node about each ticket, decides alone if none answers, and keeps its
+// data fresh. Does not use the DOM.
 
 import { Api, newKey } from "../shared/api.js";
 import { isSigned, mayVerify, readCode } from "./code.js";
@@ -10,8 +11,18 @@ import { decide, isForOldDate, listedUse, undone } from "./rules.js";
 /** @import { Line, Post } from "./log.js" */
 /** @import { Entry, Listed, Refusal, Terms } from "./rules.js" */
 /**
- * @typedef {Post & {token?: string, user?: string, ended?: "expired" | "closed" | "logged_out"}} Access by a token, or by a user's session
- * @typedef {{ticket?: string, place?: Line["place"], type?: string, note?: string, isOffline?: boolean}} Details
+ * @typedef {Post & {
+ *   token?: string,
+ *   user?: string,
+ *   ended?: "expired" | "closed" | "logged_out",
+ * }} Access by a token, or by a user's session
+ * @typedef {{
+ *   ticket?: string,
+ *   place?: Line["place"],
+ *   type?: string,
+ *   note?: string,
+ *   isOffline?: boolean,
+ * }} Details
  * @typedef {{scan: Schema<"Scan">} | {error: import("../shared/api.js").ApiError}} Reply
  * @typedef {Details & ({line: Line} | Refusal)} Answer
  */
@@ -28,17 +39,30 @@ const LIST_EVERY_PER_PAGE = 15_000;
 const LAG = 10_000;
 
 export class Scanner {
-  /** The links that this phone has opened, the current one last. Earlier ones are kept for their uploads. @type {Access[]} */
+  /**
+   * The links that this phone has opened, the current one last. Earlier ones are
+   * kept for their uploads.
+   * @type {Access[]}
+   */
   links = [];
   /** @type {Terms | undefined} */
   terms;
-  /** The door list. @type {Map<string, Listed>} */
+  /**
+   * The door list.
+   * @type {Map<string, Listed>}
+   */
   tickets = new Map();
   /** When the reads began, by the phone's clock; 0 if there is none. */
   readAt = { terms: 0, list: 0 };
-  /** The door list while it is read. @type {{event: string, at: number, tickets: Listed[], cursor: string} | null} */
+  /**
+   * The door list while it is read.
+   * @type {{event: string, at: number, tickets: Listed[], cursor: string} | null}
+   */
   partial = null;
-  /** Gates whose uploads a node has refused. @type {Post[]} */
+  /**
+   * Gates whose uploads a node has refused.
+   * @type {Post[]}
+   */
   stuck = [];
   isOffline = false;
   mayVerify = true;
@@ -47,11 +71,17 @@ export class Scanner {
   isListing = false;
   /** Keeps the phones of a venue from reading at the same moment. */
   spread = 1 + Math.random() / 4;
-  /** For staff who scan without a token. @type {import("../shared/session.js").Session | undefined} */
+  /**
+   * For staff who scan without a token.
+   * @type {import("../shared/session.js").Session | undefined}
+   */
   session;
   changed = () => {};
 
-  /** @param {import("./store.js").Store} store @param {typeof fetch} [send] for tests */
+  /**
+   * @param {import("./store.js").Store} store
+   * @param {typeof fetch} [send] for tests
+   */
   constructor(store, send = (url, init) => fetch(url, { ...init, credentials: "omit" })) {
     this.store = store;
     this.send = send;
@@ -69,21 +99,37 @@ export class Scanner {
     const api = new Api({ fetch: this.send, attempts: 1 });
     const token = () => access?.token ?? this.sessionOf(access)?.api.token ?? null;
     api.token = token();
-    api.renew = async () => Boolean((await this.sessionOf(access)?.renew()) && (api.token = token()));
+    api.renew = async () =>
+      Boolean((await this.sessionOf(access)?.renew()) && (api.token = token()));
     return api;
   }
 
-  /** The session that an access uses, as long as its user is logged in. @param {Access} [access] */
+  /**
+   * The session that an access uses, as long as its user is logged in.
+   * @param {Access} [access]
+   */
   sessionOf(access) {
     return access?.user && access.user === this.session?.user?.id ? this.session : undefined;
   }
 
-  /** Reads what the phone has stored. @param {Access} [link] one that was just opened */
+  /**
+   * Reads what the phone has stored.
+   * @param {Access} [link] one that was just opened
+   */
   async load(link) {
     const names = ["links", "terms", "list"];
-    const [[stored = [], terms, list]] = await Promise.all([Promise.all(names.map((name) => this.store.get(name))), this.log.load()]);
-    const isNeeded = (/** @type {Access} */ old) => this.log.unsent().some((line) => isSamePost(line, old));
-    this.links = link ? [...stored.filter((/** @type {Access} */ old) => !isSamePost(old, link) && isNeeded(old)), link] : stored;
+    const [[stored = [], terms, list]] = await Promise.all([
+      Promise.all(names.map((name) => this.store.get(name))),
+      this.log.load(),
+    ]);
+    const isNeeded = (/** @type {Access} */ old) =>
+      this.log.unsent().some((line) => isSamePost(line, old));
+    this.links = link
+      ? [
+          ...stored.filter((/** @type {Access} */ old) => !isSamePost(old, link) && isNeeded(old)),
+          link,
+        ]
+      : stored;
     if (link) await this.store.set("links", this.links);
     const event = this.access?.event;
     this.api = this.client(this.access);
@@ -103,7 +149,8 @@ export class Scanner {
 
   /**
    * Scans a code, or a ticket of the door list. Call it for one at a time.
-   * @param {{code: string} | {ticket: string}} shown @param {"in" | "out"} direction
+   * @param {{code: string} | {ticket: string}} shown
+   * @param {"in" | "out"} direction
    * @returns {Promise<Answer>}
    */
   async scan(shown, direction) {
@@ -113,34 +160,62 @@ export class Scanner {
     const ticket = "code" in shown ? pass?.ticket : shown.ticket;
     if (!ticket) return { reason: "bad_code" };
     /** @type {Line} */
-    const line = { kind: direction, event: access.event, gate: access.gate, ticket, ...shown, nonce: newKey(), at: this.api.now() };
+    const line = {
+      kind: direction,
+      event: access.event,
+      gate: access.gate,
+      ticket,
+      ...shown,
+      nonce: newKey(),
+      at: this.api.now(),
+    };
     // No node knows what this phone has not uploaded.
-    const isAlone = this.isOffline || this.log.unsent().some((other) => other.ticket === ticket && other.kind !== "refused");
+    const isAlone =
+      this.isOffline ||
+      this.log.unsent().some((other) => other.ticket === ticket && other.kind !== "refused");
     const asked = isAlone ? null : this.ask(line);
     const reply = asked && (await within(PATIENCE, asked));
     if (asked && !reply) this.isOffline = true;
     const answer = await (reply ? this.follow(line, reply) : this.decideAlone(line, pass));
     // The node may still admit someone who was sent away. Their ticket must stay unused.
-    if (!reply && "reason" in answer) asked?.then((late) => this.takeBack(line, late)).catch(() => {});
+    if (!reply && "reason" in answer)
+      asked?.then((late) => this.takeBack(line, late)).catch(() => {});
     if (!reply) this.sync();
     const isGenuine = !("reason" in answer && ["bad_code", "unverified"].includes(answer.reason));
     return { ...(isGenuine && this.detailsOf(ticket)), ...answer, isOffline: !reply };
   }
 
-  /** @param {Line} line @returns {Promise<Reply | null>} */
+  /**
+   * @param {Line} line
+   * @returns {Promise<Reply | null>}
+   */
   ask(line) {
-    const body = { ...shownIn(line), event: line.event, gate: line.gate, nonce: line.nonce, direction: line.kind };
+    const body = {
+      ...shownIn(line),
+      event: line.event,
+      gate: line.gate,
+      nonce: line.nonce,
+      direction: line.kind,
+    };
     return this.api.request("POST", "/scan", { body }).then(
       (scan) => ({ scan }),
       (error) => (isRefusal(error) ? { error } : null),
     );
   }
 
-  /** @param {Line} line @param {Reply} reply @returns {Promise<Answer>} */
+  /**
+   * @param {Line} line
+   * @param {Reply} reply
+   * @returns {Promise<Answer>}
+   */
   async follow(line, reply) {
     if ("scan" in reply) {
       const { seat, area, entries, ticket_type: type, gate_note: note } = reply.scan;
-      const place = { section: seat?.section ?? area?.area ?? "", row: seat?.row ?? "", seat: seat?.name ?? "" };
+      const place = {
+        section: seat?.section ?? area?.area ?? "",
+        row: seat?.row ?? "",
+        seat: seat?.name ?? "",
+      };
       const after = { isInside: line.kind === "in", entries, at: line.at, gate: line.gate };
       const sent = { ...line, code: undefined, place, after, sentAt: Date.now() };
       await this.log.add(sent);
@@ -151,13 +226,20 @@ export class Scanner {
     if (code !== "ticket_refused") return { reason: (await this.end(reply.error)) ?? "failed" };
     if (!problem.used_at) return { reason: problem.reason };
     const isInside = problem.reason === "already_used";
-    const entries = Math.max(this.useOf(line.ticket)?.entries ?? 1, (isInside && this.terms?.entry.times) || 1);
+    const entries = Math.max(
+      this.useOf(line.ticket)?.entries ?? 1,
+      (isInside && this.terms?.entry.times) || 1,
+    );
     const used = { isInside, entries, at: Date.parse(problem.used_at), gate: problem.used_gate };
     await this.log.add({ ...line, kind: "seen", code: undefined, after: used, sentAt: Date.now() });
     return { reason: problem.reason, used };
   }
 
-  /** @param {Line} line @param {Pass | null} pass @returns {Promise<Answer>} */
+  /**
+   * @param {Line} line
+   * @param {Pass | null} pass
+   * @returns {Promise<Answer>}
+   */
   async decideAlone(line, pass) {
     const { terms } = this;
     const { ticket, at, gate } = line;
@@ -176,7 +258,8 @@ export class Scanner {
       listedAt,
     });
     if ("reason" in after) {
-      if (after.used && direction === "in") await this.log.add({ ...line, kind: "refused" }).catch(() => {});
+      if (after.used && direction === "in")
+        await this.log.add({ ...line, kind: "refused" }).catch(() => {});
       return after;
     }
     const made = { ...line, after, place: this.detailsOf(ticket).place };
@@ -186,46 +269,84 @@ export class Scanner {
     );
   }
 
-  /** @param {Line} line @param {Reply | null} late */
+  /**
+   * @param {Line} line
+   * @param {Reply | null} late
+   */
   async takeBack(line, late) {
     if (!late || !("scan" in late)) return;
-    const isRepeated = this.log.lines.some(({ kind, ticket, at }) => kind !== "refused" && ticket === line.ticket && at > line.at);
+    const isRepeated = this.log.lines.some(
+      ({ kind, ticket, at }) => kind !== "refused" && ticket === line.ticket && at > line.at,
+    );
     const answer = await this.follow(line, late);
     if ("line" in answer && !isRepeated) await this.undo(answer.line);
   }
 
-  /** Takes back an entry. It is sent after its scan, which a node may or may not have. Fails if it cannot be stored. @param {Line} scan */
+  /**
+   * Takes back an entry. It is sent after its scan, which a node may or may not have. Fails if
+   * it cannot be stored.
+   * @param {Line} scan
+   */
   async undo(scan) {
     if (!this.log.mayUndo(scan)) return;
     const { event, gate, ticket, nonce: undoes } = scan;
-    await this.log.add({ kind: "undo", event, gate, ticket, undoes, nonce: newKey(), at: this.api.now(), after: undone(scan.after) });
+    await this.log.add({
+      kind: "undo",
+      event,
+      gate,
+      ticket,
+      undoes,
+      nonce: newKey(),
+      at: this.api.now(),
+      after: undone(scan.after),
+    });
     this.changed();
     this.sync();
   }
 
-  /** The use of a ticket: by this phone's log, until the door list is newer. @param {string} ticket @returns {Entry | undefined} */
+  /**
+   * The use of a ticket: by this phone's log, until the door list is newer.
+   * @param {string} ticket
+   * @returns {Entry | undefined}
+   */
   useOf(ticket) {
     const own = this.log.last(ticket);
-    const used = own && (own.sentAt ?? Infinity) > this.readAt.list - LAG ? own.after : listedUse(this.tickets.get(ticket));
+    const used =
+      own && (own.sentAt ?? Infinity) > this.readAt.list - LAG
+        ? own.after
+        : listedUse(this.tickets.get(ticket));
     return used && isForOldDate(this.terms, used, this.api.now()) ? undefined : used;
   }
 
-  /** @param {string} ticket @returns {Details} */
+  /**
+   * @param {string} ticket
+   * @returns {Details}
+   */
   detailsOf(ticket) {
     const listed = this.tickets.get(ticket);
     if (!listed) return {};
     const { section, row, seat, ticket_type: type } = listed;
-    return { ticket, place: { section, row, seat }, type, note: this.terms?.ticket_types.find(({ name }) => name === type)?.gate_note };
+    return {
+      ticket,
+      place: { section, row, seat },
+      type,
+      note: this.terms?.ticket_types.find(({ name }) => name === type)?.gate_note,
+    };
   }
 
   /** How many tickets have admitted, at all gates. */
   admitted() {
     const isNew = (/** @type {Line} */ line) =>
-      line.event === this.terms?.event && !line.conflict && (line.sentAt ?? Infinity) > this.readAt.terms;
-    const step = (/** @type {Line} */ { kind, after }) => Number(kind === "in" && after?.entries === 1) - Number(kind === "undo" && !after);
+      line.event === this.terms?.event &&
+      !line.conflict &&
+      (line.sentAt ?? Infinity) > this.readAt.terms;
+    const step = (/** @type {Line} */ { kind, after }) =>
+      Number(kind === "in" && after?.entries === 1) - Number(kind === "undo" && !after);
     return Math.max(
       0,
-      this.log.lines.filter(isNew).reduce((sum, line) => sum + step(line), this.terms?.admitted ?? 0),
+      this.log.lines
+        .filter(isNew)
+        .reduce((sum, line) => sum + step(line), this.terms?.admitted ?? 0),
     );
   }
 
@@ -233,13 +354,22 @@ export class Scanner {
     return Date.parse(this.terms?.entry.doors_close_at ?? "") <= this.api.now();
   }
 
-  /** Uploads, and reads what is due. Call it every few seconds. Never fails. @param {boolean} [isUrgent] reads the terms in any case */
+  /**
+   * Uploads, and reads what is due. Call it every few seconds. Never fails.
+   * @param {boolean} [isUrgent] reads the terms in any case
+   */
   sync(isUrgent = false) {
     const run = async () => {
       await this.followLogOut();
       await this.forgetNames();
       const hadUploads = await this.upload();
-      if (isUrgent || hadUploads || this.isOffline || Date.now() - this.readAt.terms > TERMS_EVERY * this.spread) await this.readTerms();
+      if (
+        isUrgent ||
+        hadUploads ||
+        this.isOffline ||
+        Date.now() - this.readAt.terms > TERMS_EVERY * this.spread
+      )
+        await this.readTerms();
       this.isOffline = false;
       this.readList();
     };
@@ -255,7 +385,9 @@ export class Scanner {
     /** @type {Post[]} */
     const stuck = [];
     for (const link of this.links) {
-      await this.log.upload(this.client(link), link).catch((error) => (isRefusal(error) ? stuck.push(link) : Promise.reject(error)));
+      await this.log
+        .upload(this.client(link), link)
+        .catch((error) => (isRefusal(error) ? stuck.push(link) : Promise.reject(error)));
     }
     this.stuck = stuck;
     return before.some(({ sentAt }) => sentAt);
@@ -269,15 +401,20 @@ export class Scanner {
       /** @type {Terms} */
       const terms = await api.get(`/event/${access.event}/gate`);
       // Cancelling voids all tickets. Only the event says that this was the reason.
-      if (terms.issued === 0) terms.isCancelled = (await api.get(`/event/${access.event}`).catch(() => null))?.status === "cancelled";
+      if (terms.issued === 0)
+        terms.isCancelled =
+          (await api.get(`/event/${access.event}`).catch(() => null))?.status === "cancelled";
       if (api !== this.api) return;
       this.terms = terms;
       this.readAt.terms = at;
       this.mayVerify = await mayVerify(terms.keys);
-      await this.store.set("terms", { event: access.event, terms, at, clockAhead: api.clockAhead }).catch(() => {});
+      await this.store
+        .set("terms", { event: access.event, terms, at, clockAhead: api.clockAhead })
+        .catch(() => {});
       await this.log.prune((line) => isForOldDate(terms, line, api.now())).catch(() => {});
       // Staff can read the terms also while their gate is closed.
-      if (access.token || (access.ended === "logged_out" && this.sessionOf(access))) await this.setEnded(undefined);
+      if (access.token || (access.ended === "logged_out" && this.sessionOf(access)))
+        await this.setEnded(undefined);
     } catch (error) {
       if (!isRefusal(error)) throw error;
       if (api !== this.api) return;
@@ -286,19 +423,28 @@ export class Scanner {
     }
   }
 
-  /** Reads the door list if it is due. After a failure, the next call continues with the same page. */
+  /**
+   * Reads the door list if it is due. After a failure, the next call continues with the same page.
+   */
   async readList() {
     const { access, api } = this;
-    const every = Math.max(LIST_EVERY, (this.tickets.size / 1000) * LIST_EVERY_PER_PAGE) * this.spread;
+    const every =
+      Math.max(LIST_EVERY, (this.tickets.size / 1000) * LIST_EVERY_PER_PAGE) * this.spread;
     const isWanted = () => api === this.api && this.terms && !access?.ended && !this.hasClosed();
     if (!access || this.isListing || !isWanted() || Date.now() - this.readAt.list < every) return;
     const { event } = access;
-    const list = (this.partial = this.partial?.event === event ? this.partial : { event, at: Date.now(), tickets: [], cursor: "" });
+    const list = (this.partial =
+      this.partial?.event === event
+        ? this.partial
+        : { event, at: Date.now(), tickets: [], cursor: "" });
     this.isListing = true;
     try {
       do {
         /** @type {List<Listed>} */
-        const page = await api.get(`/event/${event}/gate/ticket${list.cursor && `?cursor=${encodeURIComponent(list.cursor)}`}`);
+        const page = await api.get(
+          `/event/${event}/gate/ticket` +
+            (list.cursor && `?cursor=${encodeURIComponent(list.cursor)}`),
+        );
         if (!isWanted()) return;
         list.tickets.push(...page.data);
         list.cursor = page.next_cursor ?? "";
@@ -314,7 +460,10 @@ export class Scanner {
     }
   }
 
-  /** @param {Listed[]} tickets @param {number} at */
+  /**
+   * @param {Listed[]} tickets
+   * @param {number} at
+   */
   takeList(tickets, at) {
     this.tickets = new Map(tickets.map((ticket) => [ticket.id, ticket]));
     this.readAt.list = at;
@@ -328,7 +477,8 @@ export class Scanner {
 
   /** Deletes the door list once the steward no longer needs it. */
   async forgetNames() {
-    if ((this.readAt.list || this.partial) && (this.hasClosed() || this.access?.ended)) await this.dropList();
+    if ((this.readAt.list || this.partial) && (this.hasClosed() || this.access?.ended))
+      await this.dropList();
   }
 
   /** Stops admitting, also offline, if the user who scans has logged out. */
@@ -336,10 +486,18 @@ export class Scanner {
     if (this.access?.user && !this.sessionOf(this.access)) await this.setEnded("logged_out");
   }
 
-  /** Stops admitting, also offline, if a refusal says that the link no longer works. @param {import("../shared/api.js").ApiError} error */
+  /**
+   * Stops admitting, also offline, if a refusal says that the link no longer works.
+   * @param {import("../shared/api.js").ApiError} error
+   */
   async end({ status, code }) {
     const unauthenticated = this.access?.user ? "logged_out" : "expired";
-    const ended = status === 401 ? unauthenticated : ["not_found", "forbidden"].includes(code) ? "closed" : undefined;
+    const ended =
+      status === 401
+        ? unauthenticated
+        : ["not_found", "forbidden"].includes(code)
+          ? "closed"
+          : undefined;
     if (ended) await this.setEnded(ended);
     return ended;
   }
@@ -351,7 +509,9 @@ export class Scanner {
     access.ended = ended;
     // Another tab may have added a link.
     const mark = (/** @type {Access[]} */ links) =>
-      links.map((link) => (isSamePost(link, access) && link.token === access.token ? access : link));
+      links.map((link) =>
+        isSamePost(link, access) && link.token === access.token ? access : link,
+      );
     await this.store
       .get("links")
       .then((links) => this.store.set("links", mark(links)))
@@ -363,7 +523,9 @@ export class Scanner {
 /**
  * The result of a promise, or null if it takes too long.
  * @template T
- * @param {number} ms @param {Promise<T>} promise @returns {Promise<T | null>}
+ * @param {number} ms
+ * @param {Promise<T>} promise
+ * @returns {Promise<T | null>}
  */
 function within(ms, promise) {
   return new Promise((done) => {

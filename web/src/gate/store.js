@@ -6,40 +6,67 @@ export class Store {
   /** @type {Promise<IDBDatabase> | null} */
   database = null;
 
-  /** @param {string} name @returns {Promise<any>} */
+  /**
+   * @param {string} name
+   * @returns {Promise<any>}
+   */
   get(name) {
     return this.run("values", "readonly", (values) => values.get(name));
   }
 
-  /** @param {string} name @param {unknown} value */
+  /**
+   * @param {string} name
+   * @param {unknown} value
+   */
   async set(name, value) {
     await this.run("values", "readwrite", (values) => values.put(value, name));
   }
 
-  /** Oldest first. @returns {Promise<Line[]>} */
+  /**
+   * Oldest first.
+   * @returns {Promise<Line[]>}
+   */
   lines() {
     return this.run("log", "readonly", (log) => log.getAll());
   }
 
-  /** Adds or replaces lines, and returns the number of the last one. @param {Line[]} lines at least one */
+  /**
+   * Adds or replaces lines, and returns the number of the last one.
+   * @param {Line[]} lines at least one
+   */
   async put(lines) {
-    return Number(await this.run("log", "readwrite", (log) => lines.map((line) => log.put(line))[lines.length - 1]));
+    return Number(
+      await this.run(
+        "log",
+        "readwrite",
+        (log) => lines.map((line) => log.put(line))[lines.length - 1],
+      ),
+    );
   }
 
   /** @param {Line[]} lines at least one */
   async remove(lines) {
-    await this.run("log", "readwrite", (log) => lines.map((line) => log.delete(line.number ?? 0))[0]);
+    await this.run(
+      "log",
+      "readwrite",
+      (log) => lines.map((line) => log.delete(line.number ?? 0))[0],
+    );
   }
 
   /**
-   * Resolves when the transaction is on the disk. Safari drops connections in the background, so a failure gets one more attempt.
+   * Resolves when the transaction is on the disk. Safari drops connections in the background, so a
+   * failure gets one more attempt.
    * @template T
-   * @param {string} name @param {IDBTransactionMode} mode @param {(store: IDBObjectStore) => IDBRequest<T>} work
+   * @param {string} name
+   * @param {IDBTransactionMode} mode
+   * @param {(store: IDBObjectStore) => IDBRequest<T>} work
    * @returns {Promise<T>}
    */
   async run(name, mode, work, isRetry = false) {
     try {
-      const transaction = (await (this.database ??= open())).transaction(name, mode, { durability: "strict" });
+      const transaction = (await (this.database ??= open())).transaction(name, mode, {
+        durability: "strict",
+      });
       const request = work(transaction.objectStore(name));
       return await new Promise((done, failed) => {
         transaction.oncomplete = () => done(request.result);

@@ -4,7 +4,10 @@ import { hasText, t } from "./texts.js";
 
 /** @import { Schema } from "../types.js" */
 
-/** A problem document (RFC 9457). Its other members depend on the code. @typedef {{code?: string, detail?: string} & Record<string, any>} Problem */
+/**
+ * A problem document (RFC 9457). Its other members depend on the code.
+ * @typedef {{code?: string, detail?: string} & Record<string, any>} Problem
+ */
 /**
  * @typedef {object} Options
  * @property {unknown} [body] a Blob is sent as it is, anything else as JSON
@@ -19,7 +22,13 @@ import { hasText, t } from "./texts.js";
 export class ApiError extends Error {
   /**
    * @param {string} message for the user
-   * @param {{status?: number, code?: string, problem?: Problem, unknown?: boolean, isTemporary?: boolean}} [facts]
+   * @param {{
+   *   status?: number,
+   *   code?: string,
+   *   problem?: Problem,
+   *   unknown?: boolean,
+   *   isTemporary?: boolean,
+   * }} [facts]
    */
   constructor(message, facts = {}) {
     super(message);
@@ -34,15 +43,19 @@ export class ApiError extends Error {
 }
 
 /**
- * The message for the user about a problem document: the text `error-{code}-{reason}` or `error-{code}`, or else the server's own words.
+ * The message for the user about a problem document: the text `error-{code}-{reason}` or
+ * `error-{code}`, or else the server's own words.
  * @param {number} status
  * @param {Problem} problem
  */
 export function explain(status, problem) {
   const { code = "", errors = [], limit, current: have = 0 } = problem;
   if (code === "validation_failed" && errors.length > 0) return errors.map(explainField).join(" ");
-  if (code === "limit_reached" && limit) return t(have > 0 ? "error-limit" : "error-limit-first", { limit, have });
-  const known = [`error-${code}-${problem.reason ?? problem.decline_code}`, `error-${code}`].find(hasText);
+  if (code === "limit_reached" && limit)
+    return t(have > 0 ? "error-limit" : "error-limit-first", { limit, have });
+  const known = [`error-${code}-${problem.reason ?? problem.decline_code}`, `error-${code}`].find(
+    hasText,
+  );
   if (known) return t(known);
   if (problem.detail) return problem.detail;
   const usual = { 401: "unauthenticated", 404: "not_found", 429: "rate_limited" }[status];
@@ -50,7 +63,8 @@ export function explain(status, problem) {
 }
 
 /**
- * The message about one invalid field: the text `invalid-{field}-{code}` or `invalid-{field}`, or else "Sale ends: must be in the future."
+ * The message about one invalid field: the text `invalid-{field}-{code}` or `invalid-{field}`, or
+ * else "Sale ends: must be in the future."
  * @param {Partial<Schema<"FieldError">>} error
  */
 function explainField({ pointer = "", detail, code }) {
@@ -99,7 +113,10 @@ function parse(text, mustParse) {
   }
 }
 
-/** No attempt starts later than this after the first, in milliseconds. By then, the user deserves to know what is wrong. */
+/**
+ * No attempt starts later than this after the first, in milliseconds. By then, the user deserves
+ * to know what is wrong.
+ */
 const PATIENCE = 12_000;
 
 /** With these codes, a 401 is about what the user typed, not about the access token. */
@@ -112,10 +129,16 @@ const sleep = (/** @type {number} */ ms) => new Promise((done) => setTimeout(don
 /** The client of one server, with one session. */
 export class Api {
   /**
-   * @param {{fetch?: typeof fetch, sleep?: (ms: number) => Promise<any>, clock?: () => number, attempts?: number}} [seams] for tests
+   * @param {{
+   *   fetch?: typeof fetch,
+   *   sleep?: (ms: number) => Promise<any>,
+   *   clock?: () => number,
+   *   attempts?: number,
+   * }} [seams] for tests
    */
   constructor(seams = {}) {
-    this.fetch = seams.fetch ?? ((/** @type {any} */ url, /** @type {any} */ init) => fetch(url, init));
+    this.fetch =
+      seams.fetch ?? ((/** @type {any} */ url, /** @type {any} */ init) => fetch(url, init));
     this.sleep = seams.sleep ?? sleep;
     this.clock = seams.clock ?? (() => performance.now());
     this.attempts = seams.attempts ?? 8;
@@ -123,7 +146,10 @@ export class Api {
     this.token = null;
     /** How far the server's clock is ahead of ours, in milliseconds. */
     this.clockAhead = 0;
-    /** Called when the access token is missing or no longer valid. Returns whether to retry. @type {(() => Promise<boolean>) | null} */
+    /**
+     * Called when the access token is missing or no longer valid. Returns whether to retry.
+     * @type {(() => Promise<boolean>) | null}
+     */
     this.renew = null;
   }
 
@@ -132,23 +158,39 @@ export class Api {
     return Date.now() + this.clockAhead;
   }
 
-  /** Downloads a file, such as a ticket's PDF. @param {string} path @returns {Promise<Blob>} */
+  /**
+   * Downloads a file, such as a ticket's PDF.
+   * @param {string} path
+   * @returns {Promise<Blob>}
+   */
   async file(path, accept = "*/*", timeoutMs = 15_000) {
     for (let renewed = false; ; renewed = true) {
       /** @type {Record<string, string>} */
-      const headers = { Accept: accept, ...(this.token && { Authorization: `Bearer ${this.token}` }) };
-      const response = await this.fetch(path, { headers, credentials: "same-origin", signal: AbortSignal.timeout(timeoutMs) }).catch(
-        () => null,
-      );
+      const headers = {
+        Accept: accept,
+        ...(this.token && { Authorization: `Bearer ${this.token}` }),
+      };
+      const response = await this.fetch(path, {
+        headers,
+        credentials: "same-origin",
+        signal: AbortSignal.timeout(timeoutMs),
+      }).catch(() => null);
       if (!response) throw new ApiError(t("error-network"));
       if (response.ok) return response.blob();
       if (response.status === 401 && !renewed && this.renew && (await this.renew())) continue;
       const problem = await response.json().catch(() => ({}));
-      throw new ApiError(explain(response.status, problem), { status: response.status, code: problem.code, problem });
+      throw new ApiError(explain(response.status, problem), {
+        status: response.status,
+        code: problem.code,
+        problem,
+      });
     }
   }
 
-  /** @param {string} path @param {Options} [options] */
+  /**
+   * @param {string} path
+   * @param {Options} [options]
+   */
   get(path, options) {
     return this.request("GET", path, options);
   }
@@ -163,12 +205,13 @@ export class Api {
   }
 
   /**
-   * Sends a request until its outcome is known, at most `attempts` times and for about `PATIENCE`. All attempts have the same key, so the
-   * request takes effect at most once.
+   * Sends a request until its outcome is known, at most `attempts` times and for about `PATIENCE`.
+   * All attempts have the same key, so the request takes effect at most once.
    * @param {string} method
    * @param {string} path
    * @param {Options} [options]
-   * @returns {Promise<any>} the parsed body; its HTTP status is in `$status`, its revision in `$revision`
+   * @returns {Promise<any>} the parsed body; its HTTP status is in `$status`, its
+   *   revision in `$revision`
    */
   async request(method, path, options = {}) {
     const deadline = this.clock() + PATIENCE;
@@ -179,7 +222,8 @@ export class Api {
       const { response, problem } = await this.once(method, path, options);
       if (response?.ok) return problem;
       const status = response?.status ?? 0;
-      const stale = status === 401 && !WRONG_INPUT.includes(problem?.code) && path !== "/session/refresh";
+      const stale =
+        status === 401 && !WRONG_INPUT.includes(problem?.code) && path !== "/session/refresh";
       if (stale && !renewed && this.renew && (renewed = await this.renew())) continue;
       const code = problem?.code ?? (status === 0 ? "network" : String(status));
       const again = status === 0 || [429, 502, 503, 504].includes(status);
@@ -188,7 +232,11 @@ export class Api {
       const isTemporary = again && code !== "payments_unavailable";
       const pause = backoff(attempt, response?.headers.get("retry-after") ?? null);
       const mayRetry = isTemporary && !hasNoNetwork && code !== "too_many_declines";
-      if (mayRetry && attempt + 1 < (options.attempts ?? this.attempts) && this.clock() + pause < deadline) {
+      if (
+        mayRetry &&
+        attempt + 1 < (options.attempts ?? this.attempts) &&
+        this.clock() + pause < deadline
+      ) {
         wasUnknown ||= isUnknown;
         options.onRetry?.();
         await this.sleep(pause);
@@ -198,12 +246,20 @@ export class Api {
       const isHidden = wasUnknown && isTemporary && !isUnknown;
       const isRead = method === "GET" || path === "/session/refresh";
       let message;
-      if (status === 0) message = t(isUnknown && !wasOffline ? "error-interrupted" : "error-network");
+      if (status === 0)
+        message = t(isUnknown && !wasOffline ? "error-interrupted" : "error-network");
       else if (isHidden) message = t("error-outcome_unknown");
       // The text for a refused write says that nothing was booked. A read cannot know that.
-      else if (isRead && ["no_quorum", "overloaded"].includes(code)) message = t("error-unavailable");
+      else if (isRead && ["no_quorum", "overloaded"].includes(code))
+        message = t("error-unavailable");
       else message = explain(status, problem);
-      throw new ApiError(message, { status, code, problem, unknown: isUnknown || isHidden, isTemporary });
+      throw new ApiError(message, {
+        status,
+        code,
+        problem,
+        unknown: isUnknown || isHidden,
+        isTemporary,
+      });
     }
   }
 
@@ -239,7 +295,9 @@ export class Api {
       const body = parse(text, response.ok);
       if (response.ok && typeof body === "object") {
         Object.defineProperty(body, "$status", { value: response.status });
-        Object.defineProperty(body, "$revision", { value: response.headers.get("boxoffice-revision") });
+        Object.defineProperty(body, "$revision", {
+          value: response.headers.get("boxoffice-revision"),
+        });
       }
       return { response, problem: body };
     } catch (error) {
@@ -249,7 +307,8 @@ export class Api {
   }
 
   /**
-   * Measures how far the server's clock is ahead. The Date header has whole seconds, so a small difference is ignored.
+   * Measures how far the server's clock is ahead. The Date header has whole seconds, so a small
+   * difference is ignored.
    * @param {string | null} header
    * @param {number} sent
    */

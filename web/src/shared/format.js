@@ -12,7 +12,8 @@ const DATE_LOCALE = language === "en" ? "en-GB" : language;
 /**
  * An amount: `€125`, `€12.50`, `Free`.
  * @param {Money | null | undefined} value
- * @param {{exact?: boolean}} [options] `exact` always writes a number with all decimals, as on a receipt
+ * @param {{exact?: boolean}} [options] `exact` always writes a number with all
+ *   decimals, as on a receipt
  */
 export function money(value, { exact = false } = {}) {
   if (!value) return "";
@@ -21,32 +22,51 @@ export function money(value, { exact = false } = {}) {
   const { currency, decimals } = value;
   const major = value.amount / 10 ** decimals;
   const minimumFractionDigits = Number.isInteger(major) && !exact ? 0 : decimals;
-  return new Intl.NumberFormat(language, { style: "currency", currency, minimumFractionDigits, maximumFractionDigits: decimals }).format(
-    major,
-  );
+  return new Intl.NumberFormat(language, {
+    style: "currency",
+    currency,
+    minimumFractionDigits,
+    maximumFractionDigits: decimals,
+  }).format(major);
 }
 
-/** A number with thousands separators. @param {number} value */
+/**
+ * A number with thousands separators.
+ * @param {number} value
+ */
 export const count = (value) => new Intl.NumberFormat(language).format(value);
 
-/** `14, 15 and 16`. @param {string[]} items */
+/**
+ * `14, 15 and 16`.
+ * @param {string[]} items
+ */
 export const listOf = (items) => new Intl.ListFormat(DATE_LOCALE).format(items);
 
-/** Creating a format takes far longer than using it. @type {Map<string, Intl.DateTimeFormat>} */
+/**
+ * Creating a format takes far longer than using it.
+ * @type {Map<string, Intl.DateTimeFormat>}
+ */
 const formats = new Map();
 
-/** What clocks show in a zone by the node's rules, as if that were UTC. Null if it sent none. @param {number} at @param {string} zone */
+/**
+ * What clocks show in a zone by the node's rules, as if that were UTC. Null if it sent none.
+ * @param {number} at
+ * @param {string} zone
+ */
 function wallTime(at, zone) {
   const name = zone.toLowerCase();
   let end = SINCE;
-  const period = ZONES.find(([, names]) => names.includes(name))?.[0].find(([length]) => at < (end += length * 60_000));
+  const period = ZONES.find(([, names]) => names.includes(name))?.[0].find(
+    ([length]) => at < (end += length * 60_000),
+  );
   return period && at >= SINCE ? at + period[1] * 60_000 : null;
 }
 
 /**
  * Parts of a date, in a time zone. The browser's rules apply only where the node sent none.
  * @param {string | number} at RFC 3339, or milliseconds since the epoch
- * @param {string | undefined} zone IANA name, or the device's zone; one that the browser does not know falls back to UTC
+ * @param {string | undefined} zone IANA name, or the device's zone; one that the browser does not
+ *   know falls back to UTC
  * @param {Intl.DateTimeFormatOptions} options
  * @returns {string}
  */
@@ -58,27 +78,48 @@ export function datePart(at, zone, options, locale = DATE_LOCALE) {
   }
   const key = JSON.stringify([locale, zone, options]);
   try {
-    if (!formats.has(key)) formats.set(key, new Intl.DateTimeFormat(locale, { timeZone: zone, ...options }));
+    if (!formats.has(key))
+      formats.set(key, new Intl.DateTimeFormat(locale, { timeZone: zone, ...options }));
   } catch {
     return datePart(at, "UTC", options, locale);
   }
   return formats.get(key)?.format(new Date(at)) ?? "";
 }
 
-/** `20:00`. @param {string | number} at @param {string} [zone] */
-export const timeOf = (at, zone) => datePart(at, zone, { hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
+/**
+ * `20:00`.
+ * @param {string | number} at
+ * @param {string} [zone]
+ */
+export const timeOf = (at, zone) =>
+  datePart(at, zone, { hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
 
-/** `2031-03-14`. @param {string | number} at @param {string} [zone] */
+/**
+ * `2031-03-14`.
+ * @param {string | number} at
+ * @param {string} [zone]
+ */
 export const isoDay = (at, zone) => datePart(at, zone, { dateStyle: "short" }, "sv");
 
-/** @param {"short" | "long"} width @returns {(at: string | number, zone?: string, now?: number) => string} */
+/**
+ * @param {"short" | "long"} width
+ * @returns {(at: string | number, zone?: string, now?: number) => string}
+ */
 const dateAndTime =
   (width) =>
   (at, zone, now = Date.now()) => {
     // Without a year, a date is taken to be recent or within the next ten months.
     const days = (new Date(at).getTime() - now) / 86_400_000;
-    const day = datePart(at, zone, { day: "numeric", month: width, year: days > 300 || days < -60 ? "numeric" : undefined });
-    return t("date-time", { weekday: datePart(at, zone, { weekday: width }), day, time: timeOf(at, zone) });
+    const day = datePart(at, zone, {
+      day: "numeric",
+      month: width,
+      year: days > 300 || days < -60 ? "numeric" : undefined,
+    });
+    return t("date-time", {
+      weekday: datePart(at, zone, { weekday: width }),
+      day,
+      time: timeOf(at, zone),
+    });
   };
 
 /** `Sat 14 Mar, 20:00`. */
@@ -87,17 +128,33 @@ export const shortDate = dateAndTime("short");
 /** `Saturday 14 March, 20:00`. */
 export const longDate = dateAndTime("long");
 
-/** Whether a time follows the start of an event that has no date. The API puts those in the distant future. @param {string} at */
+/**
+ * Whether a time follows the start of an event that has no date. The API puts those
+ * in the distant future.
+ * @param {string} at
+ */
 export const isDistant = (at) => new Date(at).getUTCFullYear() > 8000;
 
-/** Whether an event waits for a new date. Its `starts_at` is then the old one. @param {{date_unknown?: boolean, status?: string}} event */
-export const isUndated = ({ date_unknown, status }) => Boolean(date_unknown) && status !== "cancelled";
+/**
+ * Whether an event waits for a new date. Its `starts_at` is then the old one.
+ * @param {{date_unknown?: boolean, status?: string}} event
+ */
+export const isUndated = ({ date_unknown, status }) =>
+  Boolean(date_unknown) && status !== "cancelled";
 
-/** The start of an event. @param {Pick<Schema<"Event">, "starts_at" | "time_zone" | "date_unknown" | "status">} event */
-export const startText = (event, format = shortDate) => (isUndated(event) ? t("date-unknown") : format(event.starts_at, event.time_zone));
+/**
+ * The start of an event.
+ * @param {Pick<Schema<"Event">, "starts_at" | "time_zone" | "date_unknown" | "status">} event
+ */
+export const startText = (event, format = shortDate) =>
+  isUndated(event) ? t("date-unknown") : format(event.starts_at, event.time_zone);
 
-/** `, rescheduled`, to follow the start of an event that has a new one. @param {Pick<Schema<"Event">, "date_unknown" | "status">} event */
-export const movedText = (event) => (event.status === "postponed" && !isUndated(event) ? `, ${t("rescheduled")}` : "");
+/**
+ * `, rescheduled`, to follow the start of an event that has a new one.
+ * @param {Pick<Schema<"Event">, "date_unknown" | "status">} event
+ */
+export const movedText = (event) =>
+  event.status === "postponed" && !isUndated(event) ? `, ${t("rescheduled")}` : "";
 
 /**
  * The time left until a deadline: `7:12`, or `1:07:12`.
@@ -109,11 +166,16 @@ export function countdown(deadline, now) {
   const hours = Math.floor(seconds / 3600);
   const minutes = Math.floor(seconds / 60) % 60;
   const padded = (/** @type {number} */ value) => String(value).padStart(2, "0");
-  return { seconds, over: seconds === 0, text: `${hours > 0 ? `${hours}:${padded(minutes)}` : minutes}:${padded(seconds % 60)}` };
+  return {
+    seconds,
+    over: seconds === 0,
+    text: `${hours > 0 ? `${hours}:${padded(minutes)}` : minutes}:${padded(seconds % 60)}`,
+  };
 }
 
 /**
- * The countdown of a hold. An offer from the waiting list can last for days, and then has no ticking seconds: `5 h 12 min`, `2 days 3 h`.
+ * The countdown of a hold. An offer from the waiting list can last for days, and then has no
+ * ticking seconds: `5 h 12 min`, `2 days 3 h`.
  * @param {{expires_at: string}} hold
  * @param {number} now milliseconds since the epoch, by the server's clock
  */
@@ -121,7 +183,8 @@ export function holdCountdown(hold, now) {
   const left = countdown(Date.parse(hold.expires_at), now);
   const hours = Math.floor(left.seconds / 3600);
   const minutes = Math.floor(left.seconds / 60) % 60;
-  if (hours >= 48) return { ...left, text: t("days-hours", { days: Math.floor(hours / 24), hours: hours % 24 }) };
+  if (hours >= 48)
+    return { ...left, text: t("days-hours", { days: Math.floor(hours / 24), hours: hours % 24 }) };
   return hours > 0 ? { ...left, text: t("hours-minutes", { hours, minutes }) } : left;
 }
 
@@ -133,7 +196,8 @@ const ANNOUNCED = [300, 60, 15];
  * @param {number} before seconds left at the previous tick
  * @param {number} after seconds left now
  */
-export const announcement = (before, after) => ANNOUNCED.find((mark) => before > mark && after <= mark) ?? null;
+export const announcement = (before, after) =>
+  ANNOUNCED.find((mark) => before > mark && after <= mark) ?? null;
 
 /**
  * The state of an event's sale at a given time, based on the server's last response.
@@ -144,28 +208,46 @@ export function saleState(event, now) {
   const state = event.sale?.state;
   if (state !== "on_sale" && state !== "scheduled") return state;
   if (event.sales_end_at && Date.parse(event.sales_end_at) <= now) return "closed";
-  return state === "scheduled" && event.on_sale_at && Date.parse(event.on_sale_at) > now ? "scheduled" : "on_sale";
+  return state === "scheduled" && event.on_sale_at && Date.parse(event.on_sale_at) > now
+    ? "scheduled"
+    : "on_sale";
 }
 
-/** Whether an event has ended, and its doors have closed. @param {Pick<Schema<"Event">, "entry" | "starts_at" | "ends_at">} event @param {number} now */
-export const isOver = (event, now) => [event.entry.doors_close_at, event.ends_at ?? event.starts_at].every((end) => Date.parse(end) < now);
+/**
+ * Whether an event has ended, and its doors have closed.
+ * @param {Pick<Schema<"Event">, "entry" | "starts_at" | "ends_at">} event
+ * @param {number} now
+ */
+export const isOver = (event, now) =>
+  [event.entry.doors_close_at, event.ends_at ?? event.starts_at].every(
+    (end) => Date.parse(end) < now,
+  );
 
 /**
  * What a fan should know about a sale, in a few words; null if there are simply tickets.
- * @param {Pick<Schema<"Event">, "sale" | "on_sale_at" | "sales_end_at" | "time_zone" | "status" | "entry" | "starts_at" | "ends_at">} event
+ * @param {Pick<
+ *   Schema<"Event">,
+ *   | "sale" | "on_sale_at" | "sales_end_at" | "time_zone"
+ *   | "status" | "entry" | "starts_at" | "ends_at"
+ * >} event
  * @param {number} now milliseconds since the epoch, by the server's clock
  * @returns {{text: string, isUrgent?: boolean} | null}
  */
 export function saleNote(event, now) {
   const { sale, on_sale_at: opens } = event;
   const state = event.status === "cancelled" ? "cancelled" : saleState(event, now);
-  if (state === "scheduled" && opens) return { text: t("sale-opens", { date: shortDate(opens, event.time_zone, now) }) };
+  if (state === "scheduled" && opens)
+    return { text: t("sale-opens", { date: shortDate(opens, event.time_zone, now) }) };
   if (state === "closed" && isOver(event, now)) return { text: t("sale-over") };
-  if (state === "cancelled" || state === "paused" || state === "closed") return { text: t(`sale-${state}`) };
+  if (state === "cancelled" || state === "paused" || state === "closed")
+    return { text: t(`sale-${state}`) };
   if (state !== "on_sale" || !sale) return { text: t("sale-later") };
   // Held tickets are free again if nobody pays for them.
-  if (sale.available === 0) return sale.held > 0 ? { text: t("sale-held"), isUrgent: true } : { text: t("sale-sold-out") };
-  return sale.available / sale.capacity < 0.1 ? { text: t("sale-few", { count: sale.available }), isUrgent: true } : null;
+  if (sale.available === 0)
+    return sale.held > 0 ? { text: t("sale-held"), isUrgent: true } : { text: t("sale-sold-out") };
+  return sale.available / sale.capacity < 0.1
+    ? { text: t("sale-few", { count: sale.available }), isUrgent: true }
+    : null;
 }
 
 /**
@@ -174,7 +256,11 @@ export function saleNote(event, now) {
  * @param {string} zone IANA name of the venue's time zone
  * @param {number} now milliseconds since the epoch, by the server's clock
  */
-export function refundText({ who, until, until_hours_before: hours, keep_bps: share, keep_fixed: fixed }, zone, now) {
+export function refundText(
+  { who, until, until_hours_before: hours, keep_bps: share, keep_fixed: fixed },
+  zone,
+  now,
+) {
   if (who !== "buyer") return t(`refunds-${who}`);
   if (until && Date.parse(until) <= now) return t("refunds-over");
   const fees = [
@@ -183,15 +269,30 @@ export function refundText({ who, until, until_hours_before: hours, keep_bps: sh
   ];
   const kept = listOf(fees.filter((fee) => fee !== false));
   const relative = t("refunds-before", { hours: hours ?? 0 });
-  return t(kept ? "refunds-part" : "refunds-full", { until: until && !isDistant(until) ? shortDate(until, zone, now) : relative, kept });
+  return t(kept ? "refunds-part" : "refunds-full", {
+    until: until && !isDistant(until) ? shortDate(until, zone, now) : relative,
+    kept,
+  });
 }
 
-/** `Includes €3.99 tax (19%)`; empty without a tax. @param {{tax?: Money, tax_ppm?: number}} holdOrOrder */
+/**
+ * `Includes €3.99 tax (19%)`; empty without a tax.
+ * @param {{tax?: Money, tax_ppm?: number}} holdOrOrder
+ */
 export const taxText = ({ tax, tax_ppm: ppm = 0 }) =>
-  tax?.amount ? t("tax-included", { amount: money(tax, { exact: true }), percent: ppm / 10_000 }) : "";
+  tax?.amount
+    ? t("tax-included", { amount: money(tax, { exact: true }), percent: ppm / 10_000 })
+    : "";
 
-/** How often a ticket admits; empty if only once. @param {Schema<"Event">["entry"]} entry */
-export const reentryText = ({ reentry, times = 1 }) => (reentry === "none" ? "" : t(`reentry-${reentry}`, { times }));
+/**
+ * How often a ticket admits; empty if only once.
+ * @param {Schema<"Event">["entry"]} entry
+ */
+export const reentryText = ({ reentry, times = 1 }) =>
+  reentry === "none" ? "" : t(`reentry-${reentry}`, { times });
 
-/** `Arena North, Berlin`. @param {{name: string, city: string}} venue */
+/**
+ * `Arena North, Berlin`.
+ * @param {{name: string, city: string}} venue
+ */
 export const venueText = ({ name, city }) => [name, city].filter(Boolean).join(", ");

@@ -1,11 +1,15 @@
-// The picture of an event: its photo, or a drawing in its colours. Each category has its own family of drawings.
+// The picture of an event: its photo, or a drawing in its colours. Each category has its
+// own family of drawings.
 
 import { datePart } from "./format.js";
 import { html, useLayoutEffect, useRef, useState } from "../vendor/preact.js";
 
 /** @import { Schema } from "../types.js" */
 /**
- * @typedef {Pick<Schema<"Event">, "name" | "category" | "colors" | "images" | "starts_at" | "time_zone" | "date_unknown">} Pictured
+ * @typedef {Pick<
+ *   Schema<"Event">,
+ *   "name" | "category" | "colors" | "images" | "starts_at" | "time_zone" | "date_unknown"
+ * >} Pictured
  * @typedef {{event: Pictured, width: number, random: () => number, isBanner: boolean}} Canvas
  */
 
@@ -17,13 +21,22 @@ const CAPITAL = 0.69;
 /** The height of an accent above it, in the same unit. */
 const ACCENT = 0.16;
 
-/** The CSS variables of an event's colours, for `style`. The class `tinted` paints an element with them. @param {Pick<Pictured, "colors">} event */
-export const colorsOf = ({ colors }) => ({ "--ground": colors.background, "--shape": colors.shape, "--ink": colors.text });
+/**
+ * The CSS variables of an event's colours, for `style`. The class `tinted` paints
+ * an element with them.
+ * @param {Pick<Pictured, "colors">} event
+ */
+export const colorsOf = ({ colors }) => ({
+  "--ground": colors.background,
+  "--shape": colors.shape,
+  "--ink": colors.text,
+});
 
 /**
- * Fills its element, which is 4:5 unless a style says otherwise. An upright or square picture may be a flyer, so it is not cropped.
- * @param {{event: Pictured, width?: 320 | 640 | 1280, isBanner?: boolean}} props `width` of the photo in pixels;
- *   `isBanner` if it stands beside text on the same ground
+ * Fills its element, which is 4:5 unless a style says otherwise. An upright or square picture may
+ * be a flyer, so it is not cropped.
+ * @param {{event: Pictured, width?: 320 | 640 | 1280, isBanner?: boolean}} props `width` of the
+ *   photo in pixels; `isBanner` if it stands beside text on the same ground
  */
 export function Poster({ event, width = 640, isBanner = false }) {
   const node = useRef(/** @type {HTMLElement | null} */ (null));
@@ -31,10 +44,12 @@ export function Poster({ event, width = 640, isBanner = false }) {
   const [, setHasFont] = useState(false);
   const [brokenUrl, setBrokenUrl] = useState("");
   const [isFlyer, setFlyer] = useState(false);
-  const onLoad = (/** @type {{target: HTMLImageElement}} */ { target }) => setFlyer(target.naturalHeight >= target.naturalWidth);
+  const onLoad = (/** @type {{target: HTMLImageElement}} */ { target }) =>
+    setFlyer(target.naturalHeight >= target.naturalWidth);
   useLayoutEffect(() => {
     const observer = new ResizeObserver(
-      ([{ contentRect: box }]) => box.height > 0 && setShape(Math.round((box.width / box.height) * 100) / 100),
+      ([{ contentRect: box }]) =>
+        box.height > 0 && setShape(Math.round((box.width / box.height) * 100) / 100),
     );
     if (node.current) observer.observe(node.current);
     if (!document.fonts.check(FONT))
@@ -46,14 +61,33 @@ export function Poster({ event, width = 640, isBanner = false }) {
   }, []);
   const url = event.images[0]?.url;
   const canvas = { event, width: HEIGHT * shape, random: randomOf(event.name), isBanner };
-  return html`<div class=${url && isFlyer ? "poster is-flyer" : "poster"} ref=${node} style=${colorsOf(event)}>
-    ${url && url !== brokenUrl
-      ? html`<img src="${url}?width=${width}" alt="" loading=${isBanner ? "eager" : "lazy"} onLoad=${onLoad}
-          onError=${() => setBrokenUrl(url)} />`
-      : html`<svg viewBox="0 0 ${canvas.width} ${HEIGHT}" preserveAspectRatio="xMidYMid slice" aria-hidden="true">
-          ${(FAMILIES.get(event.category.toLowerCase()) ?? seats)(canvas)}
-        </svg>`}
-  </div>`;
+  return html`
+    <div
+      class=${url && isFlyer ? "poster is-flyer" : "poster"}
+      ref=${node}
+      style=${colorsOf(event)}
+    >
+      ${url && url !== brokenUrl
+        ? html`
+            <img
+              src="${url}?width=${width}"
+              alt=""
+              loading=${isBanner ? "eager" : "lazy"}
+              onLoad=${onLoad}
+              onError=${() => setBrokenUrl(url)}
+            />
+          `
+        : html`
+            <svg
+              viewBox="0 0 ${canvas.width} ${HEIGHT}"
+              preserveAspectRatio="xMidYMid slice"
+              aria-hidden="true"
+            >
+              ${(FAMILIES.get(event.category.toLowerCase()) ?? seats)(canvas)}
+            </svg>
+          `}
+    </div>
+  `;
 }
 
 /**
@@ -62,29 +96,43 @@ export function Poster({ event, width = 640, isBanner = false }) {
  */
 export function Band({ event, children }) {
   const { name } = event;
-  // The size at which the longest word fits the column, and the whole name about three lines, in percent of the column's width.
+  // The size at which the longest word fits the column, and the whole name about three lines, in
+  // percent of the column's width.
   const longest = Math.max(...name.split(/[\s-]/).map((word) => word.length));
   const fit = Math.min(200 / longest, 92 / Math.sqrt(name.length));
   const isLatin = !/[^\p{Script=Latin}\P{L}]/u.test(name);
-  return html`<div class="band tinted" style=${colorsOf(event)}>
-    <div class="band-text">
-      <h1 class=${isLatin ? "" : "other-script"} style=${{ "--fit": isLatin ? fit : fit / 1.6 }}>${name}</h1>
-      ${children}
+  return html`
+    <div class="band tinted" style=${colorsOf(event)}>
+      <div class="band-text">
+        <h1 class=${isLatin ? "" : "other-script"} style=${{ "--fit": isLatin ? fit : fit / 1.6 }}>
+          ${name}
+        </h1>
+        ${children}
+      </div>
+      <${Poster} event=${event} width=${1280} isBanner />
     </div>
-    <${Poster} event=${event} width=${1280} isBanner />
-  </div>`;
+  `;
 }
 
-/** Numbers from 0 to 1 that depend only on the text. @param {string} text */
+/**
+ * Numbers from 0 to 1 that depend only on the text.
+ * @param {string} text
+ */
 function randomOf(text) {
-  let state = [...text].reduce((hash, letter) => Math.imul(hash ^ (letter.codePointAt(0) ?? 0), 16777619), 2166136261);
+  let state = [...text].reduce(
+    (hash, letter) => Math.imul(hash ^ (letter.codePointAt(0) ?? 0), 16777619),
+    2166136261,
+  );
   return () => {
     state = (Math.imul(state, 1664525) + 1013904223) | 0;
     return (state >>> 8) / 2 ** 24;
   };
 }
 
-/** Arcs of seats around a stage at the bottom edge. @param {Canvas} canvas */
+/**
+ * Arcs of seats around a stage at the bottom edge.
+ * @param {Canvas} canvas
+ */
 function seats({ width, random, isBanner }) {
   const gap = isBanner ? 21 : (19 + random() * 9) * Math.max(1, width / HEIGHT);
   const [centreX, centreY] = isBanner
@@ -100,14 +148,28 @@ function seats({ width, random, isBanner }) {
       const angle = (seat * gap) / radius;
       const x = centreX + radius * Math.sin(angle);
       const y = centreY - radius * Math.cos(angle);
-      if (x < -gap || x > width + gap || y < -gap || Math.abs(Math.abs(angle) - aisle) * radius < gap / 2) continue;
+      if (
+        x < -gap ||
+        x > width + gap ||
+        y < -gap ||
+        Math.abs(Math.abs(angle) - aisle) * radius < gap / 2
+      )
+        continue;
       paths[random() < 0.24 ? 1 : 0] += `M${x.toFixed(1)} ${y.toFixed(1)}h0`;
     }
   }
-  return html`<g stroke-width=${gap * 0.64} stroke-linecap="round"><path d=${paths[0]} stroke="var(--ink)" /><path d=${paths[1]} stroke="var(--shape)" /></g>`;
+  return html`
+    <g stroke-width=${gap * 0.64} stroke-linecap="round">
+      <path d=${paths[0]} stroke="var(--ink)" />
+      <path d=${paths[1]} stroke="var(--shape)" />
+    </g>
+  `;
 }
 
-/** A curtain that opens over a lit stage. @param {Canvas} canvas */
+/**
+ * A curtain that opens over a lit stage.
+ * @param {Canvas} canvas
+ */
 function curtain({ width, random }) {
   const folds = 2 * Math.round(width / (64 + random() * 24)) + 1;
   const step = width / (folds - 0.5);
@@ -115,12 +177,21 @@ function curtain({ width, random }) {
   const curve = 0.6 + random() * 1.2;
   const stripes = Array.from({ length: folds }, (_, fold) => {
     const fromCentre = Math.abs(fold / (folds - 1) - 0.5) * 2;
-    return `M${fold * step} 0h${step / 2}v${430 - opening * (1 - fromCentre ** curve)}h${-step / 2}z`;
+    return (
+      `M${fold * step} 0h${step / 2}` +
+      `v${430 - opening * (1 - fromCentre ** curve)}h${-step / 2}z`
+    );
   });
-  return html`<path d=${stripes.join("")} fill="var(--shape)" /><ellipse cx=${width / 2} cy="460" rx=${width * 0.35} ry="22" fill="var(--ink)" />`;
+  return html`
+    <path d=${stripes.join("")} fill="var(--shape)" />
+    <ellipse cx=${width / 2} cy="460" rx=${width * 0.35} ry="22" fill="var(--ink)" />
+  `;
 }
 
-/** A sound wave. @param {Canvas} canvas */
+/**
+ * A sound wave.
+ * @param {Canvas} canvas
+ */
 function wave({ width, random }) {
   const bars = Math.round(width / 19);
   const step = width / bars;
@@ -131,25 +202,42 @@ function wave({ width, random }) {
     const half = 14 + 190 * Math.abs(Math.cos(phase + bar * speed)) * (0.6 + random() * 0.4);
     paths[bar % 5 === 0 ? 1 : 0] += `M${(bar + 0.5) * step} ${HEIGHT / 2 - half}v${2 * half}`;
   }
-  return html`<g stroke-width=${step * 0.6} stroke-linecap="round"><path d=${paths[0]} stroke="var(--shape)" /><path d=${paths[1]} stroke="var(--ink)" /></g>`;
+  return html`
+    <g stroke-width=${step * 0.6} stroke-linecap="round">
+      <path d=${paths[0]} stroke="var(--shape)" />
+      <path d=${paths[1]} stroke="var(--ink)" />
+    </g>
+  `;
 }
 
 /** @type {CanvasRenderingContext2D | null | undefined} */
 let ruler;
 
-/** The font size at which a text has a width. @param {string} text @param {number} width */
+/**
+ * The font size at which a text has a width.
+ * @param {string} text
+ * @param {number} width
+ */
 function sizeFor(text, width) {
   ruler ??= document.createElement("canvas").getContext("2d");
   if (ruler) ruler.font = FONT;
   return (100 * width) / (ruler?.measureText(text).width || text.length * 55);
 }
 
-/** Lines of capitals, each as wide as the poster, or as wide as its height allows. @param {string[]} lines @param {Canvas} canvas */
+/**
+ * Lines of capitals, each as wide as the poster, or as wide as its height allows.
+ * @param {string[]} lines
+ * @param {Canvas} canvas
+ */
 function stack(lines, { width, isBanner }) {
   const margin = isBanner ? 44 : 26;
   const gap = 20;
-  const sizes = lines.map((line) => Math.min(sizeFor(line, width - 2 * margin), isBanner ? Infinity : 420));
-  const heights = lines.map((line, index) => sizes[index] * (CAPITAL + (/\p{M}/u.test(line.normalize("NFD")) ? ACCENT : 0)));
+  const sizes = lines.map((line) =>
+    Math.min(sizeFor(line, width - 2 * margin), isBanner ? Infinity : 420),
+  );
+  const heights = lines.map(
+    (line, index) => sizes[index] * (CAPITAL + (/\p{M}/u.test(line.normalize("NFD")) ? ACCENT : 0)),
+  );
   const room = HEIGHT - 2 * margin - gap * (lines.length - 1);
   const needed = heights.reduce((sum, height) => sum + height, 0);
   const scale = Math.min(1, room / needed);
@@ -157,14 +245,36 @@ function stack(lines, { width, isBanner }) {
   let baseline = margin - gap + (isBanner ? (room - needed * scale) / 2 : 0);
   const texts = lines.map((line, index) => {
     baseline += heights[index] * scale + gap;
-    return html`<text x=${left} y=${baseline} font-size=${sizes[index] * scale} fill=${index % 2 ? "var(--ink)" : "var(--shape)"}>${line}</text>`;
+    return html`
+      <text
+        x=${left}
+        y=${baseline}
+        font-size=${sizes[index] * scale}
+        fill=${index % 2 ? "var(--ink)" : "var(--shape)"}
+      >
+        ${line}
+      </text>
+    `;
   });
   // Staves fill what short names leave empty.
-  const staves = isBanner || HEIGHT - margin - baseline < 100 ? [] : [0, 1, 2, 3, 4].map((line) => HEIGHT - margin - line * 18);
-  return html`${texts}<path d=${staves.map((y) => `M${margin} ${y}H${width - margin}`).join("")} stroke="var(--ink)" stroke-width="3" />`;
+  const staves =
+    isBanner || HEIGHT - margin - baseline < 100
+      ? []
+      : [0, 1, 2, 3, 4].map((line) => HEIGHT - margin - line * 18);
+  return html`
+    ${texts}
+    <path
+      d=${staves.map((y) => `M${margin} ${y}H${width - margin}`).join("")}
+      stroke="var(--ink)"
+      stroke-width="3"
+    />
+  `;
 }
 
-/** The three longest words of the name that are not in lower case, which are usually its composers. @param {Canvas} canvas */
+/**
+ * The three longest words of the name that are not in lower case, which are usually its composers.
+ * @param {Canvas} canvas
+ */
 function names(canvas) {
   const words = [...new Set(canvas.event.name.replace(/['’]s\b/g, "").match(/\p{L}{2,}/gu))]
     .filter((word) => !/^\p{Ll}+$/u.test(word))
@@ -178,14 +288,24 @@ function names(canvas) {
     : seats(canvas);
 }
 
-/** Day and month. @param {Canvas} canvas */
+/**
+ * Day and month.
+ * @param {Canvas} canvas
+ */
 function date(canvas) {
   if (canvas.event.date_unknown) return seats(canvas);
-  const part = (/** @type {Intl.DateTimeFormatOptions} */ options) => datePart(canvas.event.starts_at, canvas.event.time_zone, options);
-  return stack([part({ day: "2-digit" }).slice(0, 2), part({ month: "short" }).slice(0, 3).toUpperCase()], canvas);
+  const part = (/** @type {Intl.DateTimeFormatOptions} */ options) =>
+    datePart(canvas.event.starts_at, canvas.event.time_zone, options);
+  return stack(
+    [part({ day: "2-digit" }).slice(0, 2), part({ month: "short" }).slice(0, 3).toUpperCase()],
+    canvas,
+  );
 }
 
-/** The two halves of a pitch, with the teams' codes if the name has two sides. @param {Canvas} canvas */
+/**
+ * The two halves of a pitch, with the teams' codes if the name has two sides.
+ * @param {Canvas} canvas
+ */
 function pitch({ event, width }) {
   const sides = (event.name.split(/[:,]/).find((part) => VERSUS.test(part)) ?? "").split(VERSUS);
   const codes = sides.length === 2 ? sides.map(teamCode) : [];
@@ -193,24 +313,52 @@ function pitch({ event, width }) {
   const middle = width / 2;
   const box = Math.min(width * 0.56, 260);
   const lines = (/** @type {number} */ edge, /** @type {number} */ inward) =>
-    `M${middle - box / 2} ${edge}v${inward * 62}h${box}v${-inward * 62}M${middle - 72} 250a72 72 0 0 ${inward > 0 ? 1 : 0} 144 0`;
-  const half = (
-    /** @type {number} */ index,
-    /** @type {string} */ color,
-  ) => html`
-    <path d=${index ? lines(HEIGHT, -1) : lines(0, 1)} fill="none" stroke=${color} stroke-width="4" opacity=${codes.length ? 0.35 : 1} />
-    <text x=${middle} y=${125 + 250 * index + (size * CAPITAL) / 2} font-size=${size} text-anchor="middle" fill=${color}>${codes[index]}</text>
+    `M${middle - box / 2} ${edge}v${inward * 62}h${box}v${-inward * 62}` +
+    `M${middle - 72} 250a72 72 0 0 ${inward > 0 ? 1 : 0} 144 0`;
+  const half = (/** @type {number} */ index, /** @type {string} */ color) => html`
+    <path
+      d=${index ? lines(HEIGHT, -1) : lines(0, 1)}
+      fill="none"
+      stroke=${color}
+      stroke-width="4"
+      opacity=${codes.length ? 0.35 : 1}
+    />
+    <text
+      x=${middle}
+      y=${125 + 250 * index + (size * CAPITAL) / 2}
+      font-size=${size}
+      text-anchor="middle"
+      fill=${color}
+    >
+      ${codes[index]}
+    </text>
   `;
-  return html`<rect y="250" width=${width} height="250" fill="var(--shape)" />${half(0, "var(--ink)")}${half(1, "var(--ground)")}`;
+  return html`
+    <rect y="250" width=${width} height="250" fill="var(--shape)" />
+    ${half(0, "var(--ink)")}${half(1, "var(--ground)")}
+  `;
 }
 
 const VERSUS = /\s(?:vs?\.?|gegen|[–—-])\s/i;
 
-/** `South Korea` is `KOR`, `FC Porto` is `POR`. @param {string} team */
+/**
+ * `South Korea` is `KOR`, `FC Porto` is `POR`.
+ * @param {string} team
+ */
 function teamCode(team) {
   const words = team.toUpperCase().match(/\p{L}+/gu) ?? [];
-  const own = words.find((word) => word.length > 2 && !["NORTH", "SOUTH", "NEW", "REAL", "SAN", "LOS"].includes(word));
+  const own = words.find(
+    (word) => word.length > 2 && !["NORTH", "SOUTH", "NEW", "REAL", "SAN", "LOS"].includes(word),
+  );
   return [...(own ?? words.join(""))].slice(0, 3).join("");
 }
 
-const FAMILIES = new Map(Object.entries({ theatre: curtain, club: wave, classical: names, conference: date, sport: pitch }));
+const FAMILIES = new Map(
+  Object.entries({
+    theatre: curtain,
+    club: wave,
+    classical: names,
+    conference: date,
+    sport: pitch,
+  }),
+);

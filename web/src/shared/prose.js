@@ -3,17 +3,26 @@
 import { html } from "../vendor/preact.js";
 import { t } from "./texts.js";
 
-const ADDRESS = /\b(https?:\/\/|www\.)[^\s<>"“”„«»\p{Cf}]+|[\p{L}\d][\p{L}\d._+'-]{0,63}@[\p{L}\d-]+(?:\.[\p{L}\d-]+)*\.\p{L}{2,}/giu;
+const ADDRESS =
+  /\b(https?:\/\/|www\.)[^\s<>"“”„«»\p{Cf}]+|[\p{L}\d][\p{L}\d._+'-]{0,63}@[\p{L}\d-]+(?:\.[\p{L}\d-]+)*\.\p{L}{2,}/giu;
 
-/** Removes the punctuation of the sentence. A bracket stays if the address opened it. @param {string} address */
+/**
+ * Removes the punctuation of the sentence. A bracket stays if the address opened it.
+ * @param {string} address
+ */
 function trimmed(address) {
   const isUnopened = (/** @type {string} */ [open, close]) =>
     address.endsWith(close) && address.split(close).length > address.split(open).length;
-  while (/[.,;:!?…*'‘’‹›]$/.test(address) || ["()", "[]", "{}"].some(isUnopened)) address = address.slice(0, -1);
+  while (/[.,;:!?…*'‘’‹›]$/.test(address) || ["()", "[]", "{}"].some(isUnopened))
+    address = address.slice(0, -1);
   return address;
 }
 
-/** A text in pieces, of which the addresses have an `href`. @param {string} text @returns {{text: string, href?: string}[]} */
+/**
+ * A text in pieces, of which the addresses have an `href`.
+ * @param {string} text
+ * @returns {{text: string, href?: string}[]}
+ */
 export function splitLinks(text) {
   const pieces = [];
   let end = 0;
@@ -28,11 +37,26 @@ export function splitLinks(text) {
 }
 
 /** @param {{text: string, href?: string}} piece */
-const drawn = ({ text, href }) => (href ? html`<a class="link" href=${href} rel="nofollow noreferrer">${text}</a>` : text);
+const drawn = ({ text, href }) =>
+  href ? html`<a class="link" href=${href} rel="nofollow noreferrer">${text}</a>` : text;
 
-/** An empty line starts a paragraph. @param {{text: string}} props */
-export const Paragraphs = ({ text }) => text.split(/\n\s*\n/).map((paragraph) => html`<p>${splitLinks(paragraph).map(drawn)}</p>`);
+/**
+ * An empty line starts a paragraph.
+ * @param {{text: string}} props
+ */
+export const Paragraphs = ({ text }) =>
+  text.split(/\n\s*\n/).map((paragraph) => html`<p>${splitLinks(paragraph).map(drawn)}</p>`);
 
-/** An event's announcement, if it has one. @param {{text?: string}} props */
+/**
+ * An event's announcement, if it has one.
+ * @param {{text?: string}} props
+ */
 export const Announcement = ({ text }) =>
-  text ? html`<div class="announcement notice"><b>${t("announcement")}</b><${Paragraphs} text=${text} /></div>` : null;
+  text
+    ? html`
+        <div class="announcement notice">
+          <b>${t("announcement")}</b>
+          <${Paragraphs} text=${text} />
+        </div>
+      `
+    : null;

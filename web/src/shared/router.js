@@ -2,7 +2,10 @@
 
 import { addTexts, language } from "./texts.js";
 
-/** The shop's pages. Each is the default export of `shop/{name}.js`. The console and the gate have their own folders. */
+/**
+ * The shop's pages. Each is the default export of `shop/{name}.js`. The console and the gate
+ * have their own folders.
+ */
 const ROUTES = Object.entries({
   home: /^\/$/,
   search: /^\/search$/,
@@ -16,7 +19,10 @@ const ROUTES = Object.entries({
   account: /^\/account$/,
 });
 
-/** The page at a path, or null if the path is not a page of the shop. @param {string} path */
+/**
+ * The page at a path, or null if the path is not a page of the shop.
+ * @param {string} path
+ */
 export function match(path) {
   for (const [name, pattern] of ROUTES) {
     const found = pattern.exec(path);
@@ -26,7 +32,8 @@ export function match(path) {
 }
 
 /**
- * The page that a mailed link such as `/#/reset/{token}` opens, or null. The token stays in the fragment, which no server sees.
+ * The page that a mailed link such as `/#/reset/{token}` opens, or null. The token stays in the
+ * fragment, which no server sees.
  * @param {string} hash
  */
 export function mailedLink(hash) {
@@ -38,8 +45,8 @@ export function mailedLink(hash) {
 }
 
 /**
- * The token of the last mailed link of a kind. It gives access, so it moves from the URL and the history to the tab's storage, where it
- * survives a login.
+ * The token of the last mailed link of a kind. It gives access, so it moves from the URL and the
+ * history to the tab's storage, where it survives a login.
  * @param {string} kind
  */
 export function mailedToken(kind) {
@@ -51,17 +58,26 @@ export function mailedToken(kind) {
   return sessionStorage.getItem(`boxoffice.link.${kind}`) ?? "";
 }
 
-/** The place in `localStorage` of the page with the waiting list for which the user confirms their e-mail address. */
+/**
+ * The place in `localStorage` of the page with the waiting list for which the user confirms
+ * their e-mail address.
+ */
 export const AFTER_CONFIRMING = "boxoffice.after-confirming";
 
 /** The URL of the login, which then returns to this page. */
-export const loginUrl = () => `/login?next=${encodeURIComponent(location.pathname + location.search + location.hash.split("/")[0])}`;
+export const loginUrl = () =>
+  "/login?next=" +
+  encodeURIComponent(location.pathname + location.search + location.hash.split("/")[0]);
 
-/** `target` if it is a page of this shop, so that a link to the login cannot send people elsewhere. @param {string | null} target */
+/**
+ * `target` if it is a page of this shop, so that a link to the login cannot send people elsewhere.
+ * @param {string | null} target
+ */
 export const ownPage = (target) => (target && match(target.split(/[?#]/)[0]) ? target : null);
 
 /**
- * Goes to a URL. The checkout has its own content security policy, so entering or leaving it loads a new document.
+ * Goes to a URL. The checkout has its own content security policy, so entering or leaving it
+ * loads a new document.
  * @param {string} target
  * @param {{replace?: boolean}} [options] `replace` leaves no entry in the history
  */
@@ -69,7 +85,8 @@ export function navigate(target, { replace = false } = {}) {
   const url = new URL(target, location.href);
   const from = match(location.pathname);
   const to = url.origin === location.origin ? match(url.pathname) : null;
-  if (!to || to.name === "checkout" || from?.name === "checkout") return replace ? location.replace(url) : location.assign(url);
+  if (!to || to.name === "checkout" || from?.name === "checkout")
+    return replace ? location.replace(url) : location.assign(url);
   if (replace) history.replaceState(history.state, "", url);
   else {
     history.replaceState({ ...history.state, scroll: scrollY }, "");
@@ -78,12 +95,29 @@ export function navigate(target, { replace = false } = {}) {
   dispatchEvent(new Event("navigated"));
 }
 
-/** Handles a click on a link to a page of the shop. @param {MouseEvent} event */
+/**
+ * Handles a click on a link to a page of the shop.
+ * @param {MouseEvent} event
+ */
 export function followLink(event) {
   const link = event.target instanceof Element ? event.target.closest("a[href]") : null;
-  if (!(link instanceof HTMLAnchorElement) || link.target || link.download || link.origin !== location.origin || !match(link.pathname))
+  if (
+    !(link instanceof HTMLAnchorElement) ||
+    link.target ||
+    link.download ||
+    link.origin !== location.origin ||
+    !match(link.pathname)
+  )
     return;
-  if (event.defaultPrevented || event.button !== 0 || event.metaKey || event.ctrlKey || event.shiftKey || event.altKey) return;
+  if (
+    event.defaultPrevented ||
+    event.button !== 0 ||
+    event.metaKey ||
+    event.ctrlKey ||
+    event.shiftKey ||
+    event.altKey
+  )
+    return;
   event.preventDefault();
   navigate(link.href, { replace: link.href === location.href });
 }
@@ -91,7 +125,11 @@ export function followLink(event) {
 /** @type {Map<string, Promise<void>>} */
 const loading = new Map();
 
-/** Loads a style sheet (`gate/gate.css`) or texts (`gate.ftl`), once. A load that failed can be repeated. @param {string} name */
+/**
+ * Loads a style sheet (`gate/gate.css`) or texts (`gate.ftl`), once. A load that
+ * failed can be repeated.
+ * @param {string} name
+ */
 export function loadAsset(name) {
   const known = loading.get(name) ?? (name.endsWith(".css") ? loadStyle(name) : loadTexts(name));
   loading.set(name, known);
@@ -99,17 +137,27 @@ export function loadAsset(name) {
   return known;
 }
 
-/** Waits for a module, and loads the files that it lists in `export const assets`. @template {object} M @param {Promise<M>} imported */
+/**
+ * Waits for a module, and loads the files that it lists in `export const assets`.
+ * @template {object} M
+ * @param {Promise<M>} imported
+ */
 export async function withAssets(imported) {
   const module = await imported;
   await Promise.all(/** @type {{assets?: string[]}} */ (module).assets?.map(loadAsset) ?? []);
   return module;
 }
 
-/** @param {string} name @returns {Promise<void>} */
+/**
+ * @param {string} name
+ * @returns {Promise<void>}
+ */
 function loadStyle(name) {
   return new Promise((loaded, failed) => {
-    const link = Object.assign(document.createElement("link"), { rel: "stylesheet", href: new URL(`../${name}`, import.meta.url).href });
+    const link = Object.assign(document.createElement("link"), {
+      rel: "stylesheet",
+      href: new URL(`../${name}`, import.meta.url).href,
+    });
     link.onload = () => loaded();
     link.onerror = () => (link.remove(), failed(new Error(`cannot load ${name}`)));
     document.head.append(link);

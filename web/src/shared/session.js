@@ -1,5 +1,5 @@
-// The user's session. The access token is only kept in memory. When it has expired, and after a reload, the HttpOnly refresh cookie gets
-// a new one.
+// The user's session. The access token is only kept in memory. When it has expired, and after a
+// reload, the HttpOnly refresh cookie gets a new one.
 
 import { ApiError, newKey } from "./api.js";
 import { t } from "./texts.js";
@@ -9,29 +9,51 @@ import { t } from "./texts.js";
 /** The user of the last visit, so that pages are drawn without waiting for the server. */
 const USER = "boxoffice.user";
 
-/** What the device stores for one user. It is deleted when they log out, or another user logs in. */
+/**
+ * What the device stores for one user. It is deleted when they log out, or another user logs in.
+ */
 const PERSONAL = /^boxoffice\.(user$|tickets$|transfer$|hold\.)/;
 
 /** The transfer that a guest continues after opening their mailed link, as `{ticket, to}`. */
 export const TRANSFER = "boxoffice.transfer";
 
 /** Each role has the rights of those before it. */
-const ROLES = /** @type {const} */ (["guest", "customer", "gate", "seller", "coordinator", "operator", "admin"]);
+const ROLES = /** @type {const} */ ([
+  "guest",
+  "customer",
+  "gate",
+  "seller",
+  "coordinator",
+  "operator",
+  "admin",
+]);
 
 export class Session {
-  /** @param {import("./api.js").Api} api @param {Storage} store survives a reload */
+  /**
+   * @param {import("./api.js").Api} api
+   * @param {Storage} store survives a reload
+   */
   constructor(api, store) {
     this.api = api;
     this.store = store;
     /** @type {Schema<"Account"> | null} */
     this.user = JSON.parse(store.getItem(USER) ?? "null");
-    /** The last registration, until its outcome is known. A retry uses the same key. @type {{body: string, key: string} | null} */
+    /**
+     * The last registration, until its outcome is known. A retry uses the same key.
+     * @type {{body: string, key: string} | null}
+     */
     this.registration = null;
     /** @type {Set<() => void>} */
     this.listeners = new Set();
-    /** The running refresh, shared by all callers. @type {Promise<boolean> | null} */
+    /**
+     * The running refresh, shared by all callers.
+     * @type {Promise<boolean> | null}
+     */
     this.refreshing = null;
-    /** Resolves when `restore` has ended, with or without success. @type {Promise<unknown>} */
+    /**
+     * Resolves when `restore` has ended, with or without success.
+     * @type {Promise<unknown>}
+     */
     this.ready = Promise.resolve();
     api.renew = () => this.renew();
   }
@@ -41,12 +63,18 @@ export class Session {
     return this.hasRole("seller");
   }
 
-  /** Whether the user has this role or a higher one. @param {(typeof ROLES)[number]} role */
+  /**
+   * Whether the user has this role or a higher one.
+   * @param {(typeof ROLES)[number]} role
+   */
   hasRole(role) {
     return ROLES.findIndex((one) => one === this.user?.role) >= ROLES.indexOf(role);
   }
 
-  /** Restores the session of an earlier visit. If the server is unreachable, the next request that needs a token tries again. */
+  /**
+   * Restores the session of an earlier visit. If the server is unreachable, the next request that
+   * needs a token tries again.
+   */
   restore() {
     return (this.ready = this.renew().catch(() => false));
   }
@@ -58,7 +86,9 @@ export class Session {
    */
   renew() {
     // A refresh token works once, and all tabs share it.
-    const alone = () => globalThis.navigator?.locks?.request("boxoffice.refresh", () => this.refresh()) ?? this.refresh();
+    const alone = () =>
+      globalThis.navigator?.locks?.request("boxoffice.refresh", () => this.refresh()) ??
+      this.refresh();
     return (this.refreshing ??= Promise.resolve(alone()).finally(() => (this.refreshing = null)));
   }
 
@@ -86,27 +116,47 @@ export class Session {
     this.set(answer.user);
   }
 
-  /** @param {string} email @param {string} password @param {string} [code] of the second factor */
+  /**
+   * @param {string} email
+   * @param {string} password
+   * @param {string} [code] of the second factor
+   */
   async logIn(email, password, code) {
-    this.enter(await this.api.post("/session", { email, password, code: code?.replace(/\s/g, "") }));
+    this.enter(
+      await this.api.post("/session", { email, password, code: code?.replace(/\s/g, "") }),
+    );
   }
 
-  /** Turns the second factor on, which logs out all other devices. @param {string} code */
+  /**
+   * Turns the second factor on, which logs out all other devices.
+   * @param {string} code
+   */
   async confirmSecondFactor(code) {
     this.enter(await this.api.post("/user/totp/confirm", { code: code.replace(/\s/g, "") }));
   }
 
-  /** Starts a guest session. Each attempt counts towards the few e-mails that an address may get. @param {string} email @param {string} [name] */
+  /**
+   * Starts a guest session. Each attempt counts towards the few e-mails that an address may get.
+   * @param {string} email
+   * @param {string} [name]
+   */
   async asGuest(email, name) {
     this.enter(await this.api.post("/user/guest", { email, name }, { attempts: 2 }));
   }
 
-  /** Opens a guest's session. @param {string} token from the link in an e-mail */
+  /**
+   * Opens a guest's session.
+   * @param {string} token from the link in an e-mail
+   */
   async openGuest(token) {
     this.enter(await this.api.post("/user/guest/open", { token }));
   }
 
-  /** Changes the password, which logs out all other devices. @param {string} old_password @param {string} password */
+  /**
+   * Changes the password, which logs out all other devices.
+   * @param {string} old_password
+   * @param {string} password
+   */
   async changePassword(old_password, password) {
     this.enter(await this.api.post("/user/password", { old_password, password }));
   }
@@ -116,7 +166,10 @@ export class Session {
     this.set(await this.api.request("PATCH", "/user", { body: { name }, key: newKey() }));
   }
 
-  /** Erases the account, and what this device has of it. @param {string} password */
+  /**
+   * Erases the account, and what this device has of it.
+   * @param {string} password
+   */
   async erase(password) {
     await this.api.request("DELETE", "/user", { body: { password } });
     this.leave();
@@ -128,8 +181,11 @@ export class Session {
   }
 
   /**
-   * Creates an account and logs in. A retry with the same input uses the same key, so it succeeds even if the first attempt did.
-   * @param {string} name @param {string} email @param {string} password
+   * Creates an account and logs in. A retry with the same input uses the same key, so it succeeds
+   * even if the first attempt did.
+   * @param {string} name
+   * @param {string} email
+   * @param {string} password
    */
   async register(name, email, password) {
     const body = JSON.stringify([name, email, password]);
@@ -139,7 +195,10 @@ export class Session {
     await this.logIn(email, password);
   }
 
-  /** Logs out on this device. Only the server can end the session's cookies, so the user stays logged in if this fails. */
+  /**
+   * Logs out on this device. Only the server can end the session's cookies, so the user stays
+   * logged in if this fails.
+   */
   async logOut() {
     await this.api.request("DELETE", "/session", { attempts: 2 }).catch((cause) => {
       // Without a user, a refresh has found that the session is over.
@@ -156,9 +215,13 @@ export class Session {
     this.leave();
   }
 
-  /** Forgets the user, and the mailed links that this tab has opened: they would let the next person at the device back in. */
+  /**
+   * Forgets the user, and the mailed links that this tab has opened: they would let the next person
+   * at the device back in.
+   */
   leave() {
-    for (const key of Object.keys(globalThis.sessionStorage ?? {})) if (key.startsWith("boxoffice.link.")) sessionStorage.removeItem(key);
+    for (const key of Object.keys(globalThis.sessionStorage ?? {}))
+      if (key.startsWith("boxoffice.link.")) sessionStorage.removeItem(key);
     this.set(null);
   }
 

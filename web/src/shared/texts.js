@@ -6,10 +6,13 @@ import { FluentBundle, FluentResource } from "../vendor/fluent.js";
 export const LANGUAGES = /** @type {Record<string, string>} */ ({ en: "English", de: "Deutsch" });
 
 const CHOICE = "boxoffice.language";
-const wanted = globalThis.document ? [localStorage.getItem(CHOICE) ?? "", ...navigator.languages] : [];
+const wanted = globalThis.document
+  ? [localStorage.getItem(CHOICE) ?? "", ...navigator.languages]
+  : [];
 
 /** The language that the user chose, or else the first one of the browser that the shop has. */
-export const language = wanted.map((tag) => tag.split("-")[0]).find((tag) => tag in LANGUAGES) ?? "en";
+export const language =
+  wanted.map((tag) => tag.split("-")[0]).find((tag) => tag in LANGUAGES) ?? "en";
 
 const bundle = new FluentBundle(language, { useIsolating: false });
 
@@ -28,7 +31,8 @@ export function addTexts(source) {
 export const hasText = (id) => bundle.hasMessage(id);
 
 /**
- * A text. If it or one of its arguments is missing, that is logged as an error, which fails the browser tests.
+ * A text. If it or one of its arguments is missing, that is logged as an error, which
+ * fails the browser tests.
  * @param {string} id
  * @param {Record<string, string | number>} [args]
  */

@@ -12,7 +12,10 @@ export const messageOf = (error) => (error instanceof Error ? error.message : St
 
 let announcing = 0;
 
-/** Reads a text to users of screen readers, without interrupting them. @param {string} text */
+/**
+ * Reads a text to users of screen readers, without interrupting them.
+ * @param {string} text
+ */
 export function announce(text) {
   const region = document.getElementById("announcer");
   if (!region) return;
@@ -21,7 +24,11 @@ export function announce(text) {
   announcing = setTimeout(() => (region.textContent = text), 50);
 }
 
-/** Offers a file for saving. @param {Blob} file @param {string} name */
+/**
+ * Offers a file for saving.
+ * @param {Blob} file
+ * @param {string} name
+ */
 export function download(file, name) {
   const href = URL.createObjectURL(file);
   Object.assign(document.createElement("a"), { href, download: name }).click();
@@ -37,25 +44,37 @@ export const prefersStillness = () => matchMedia("(prefers-reduced-motion: reduc
  */
 export function Field({ label, hint, ...input }) {
   const id = useId();
-  return html`<div class="field">
-    <label for=${id}>${label}</label>
-    <input id=${id} required aria-describedby=${hint && `${id}-hint`} ...${input} />
-    ${hint && html`<p class="hint" id="${id}-hint">${hint}</p>`}
-  </div>`;
+  return html`
+    <div class="field">
+      <label for=${id}>${label}</label>
+      <input id=${id} required aria-describedby=${hint && `${id}-hint`} ...${input} />
+      ${hint && html`<p class="hint" id="${id}-hint">${hint}</p>`}
+    </div>
+  `;
 }
 
-/** An error, and a button to try again if there is `retry`. Nothing if there is no error. @param {{error?: unknown, retry?: () => void}} props */
+/**
+ * An error, and a button to try again if there is `retry`. Nothing if there is no error.
+ * @param {{error?: unknown, retry?: () => void}} props
+ */
 export function Failure({ error, retry }) {
   if (!error) return null;
   const isFinal = error instanceof ApiError && error.status === 410;
-  return html`<p class="notice error" role="alert">
-    ${messageOf(error)} ${retry && !isFinal && html`<button type="button" class="link" onClick=${retry}>${t("try-again")}</button>`}
-  </p>`;
+  return html`
+    <p class="notice error" role="alert">
+      ${messageOf(error)}${" "}
+      ${retry && !isFinal && html`
+        <button type="button" class="link" onClick=${retry}>${t("try-again")}</button>
+      `}
+    </p>
+  `;
 }
 
 /** Runs one action at a time, and keeps its error. */
 export function useAction() {
-  const [state, setState] = useState(/** @type {{isBusy: boolean, error?: unknown}} */ ({ isBusy: false }));
+  const [state, setState] = useState(
+    /** @type {{isBusy: boolean, error?: unknown}} */ ({ isBusy: false }),
+  );
   const isRunning = useRef(false);
   const run = async (/** @type {() => unknown} */ action) => {
     if (isRunning.current) return;
@@ -76,9 +95,14 @@ export function useAction() {
 const SLOW_MS = 4000;
 
 /**
- * A form with one button. If `send` fails, the form says why and keeps the input. If it returns a text, the form shows that and is emptied.
- * @param {{submit: string, send: (values: Record<string, string>, data: FormData) => Promise<string | void>, outline?: boolean,
- *   children?: ComponentChildren}} props
+ * A form with one button. If `send` fails, the form says why and keeps the input. If it returns a
+ * text, the form shows that and is emptied.
+ * @param {{
+ *   submit: string,
+ *   send: (values: Record<string, string>, data: FormData) => Promise<string | void>,
+ *   outline?: boolean,
+ *   children?: ComponentChildren,
+ * }} props
  */
 export function Form({ submit, send, outline, children }) {
   const { isBusy, error, run } = useAction();
@@ -94,7 +118,10 @@ export function Form({ submit, send, outline, children }) {
     const data = new FormData(form);
     run(async () => {
       setSaid("");
-      const text = await send(Object.fromEntries([...data].map(([name, value]) => [name, String(value)])), data);
+      const text = await send(
+        Object.fromEntries([...data].map(([name, value]) => [name, String(value)])),
+        data,
+      );
       if (!text) return;
       form.reset();
       setSaid(text);
@@ -102,16 +129,23 @@ export function Form({ submit, send, outline, children }) {
     });
   };
   // A disabled button would lose the focus.
-  return html`<form class="form" onSubmit=${onSubmit}>
-    ${children}
-    <${Failure} error=${error} />
-    ${isBusy && isSlow && html`<p class="notice" role="status">${t("retrying")}</p>`}
-    ${said && html`<p class="notice good">${said}</p>`}
-    <button class=${outline ? "button outline" : "button"} aria-disabled=${isBusy}>${submit}</button>
-  </form>`;
+  return html`
+    <form class="form" onSubmit=${onSubmit}>
+      ${children}
+      <${Failure} error=${error} />
+      ${isBusy && isSlow && html`<p class="notice" role="status">${t("retrying")}</p>`}
+      ${said && html`<p class="notice good">${said}</p>`}
+      <button class=${outline ? "button outline" : "button"} aria-disabled=${isBusy}>
+        ${submit}
+      </button>
+    </form>
+  `;
 }
 
-/** A modal dialog, open as long as it is drawn. A sheet on phones. @param {{title: string, close: () => void, children?: ComponentChildren}} props */
+/**
+ * A modal dialog, open as long as it is drawn. A sheet on phones.
+ * @param {{title: string, close: () => void, children?: ComponentChildren}} props
+ */
 export function Dialog({ title, close, children }) {
   const node = useRef(/** @type {HTMLDialogElement | null} */ (null));
   const id = useId();
@@ -126,21 +160,29 @@ export function Dialog({ title, close, children }) {
     };
   }, []);
   const onCancel = (/** @type {Event} */ event) => (event.preventDefault(), close());
-  return html`<dialog class="dialog" ref=${node} aria-labelledby=${id} onCancel=${onCancel}>
-    <div class="dialog-head">
-      <h2 id=${id}>${title}</h2>
-      <button type="button" class="plain" onClick=${close}>${t("close")}</button>
-    </div>
-    ${children}
-  </dialog>`;
+  return html`
+    <dialog class="dialog" ref=${node} aria-labelledby=${id} onCancel=${onCancel}>
+      <div class="dialog-head">
+        <h2 id=${id}>${title}</h2>
+        <button type="button" class="plain" onClick=${close}>${t("close")}</button>
+      </div>
+      ${children}
+    </dialog>
+  `;
 }
 
 /**
- * Draws a component of a module that is only loaded now, with its assets. Other properties go to the component.
- * @param {{load: () => Promise<Record<string, unknown>>, name: string} & Record<string, unknown>} props
+ * Draws a component of a module that is only loaded now, with its assets. Other properties
+ * go to the component.
+ * @param {{
+ *   load: () => Promise<Record<string, unknown>>,
+ *   name: string,
+ * } & Record<string, unknown>} props
  */
 export function Lazy({ load, name, ...props }) {
-  const [state, setState] = useState(/** @type {{module?: Record<string, unknown>, hasFailed?: boolean}} */ ({}));
+  const [state, setState] = useState(
+    /** @type {{module?: Record<string, unknown>, hasFailed?: boolean}} */ ({}),
+  );
   useEffect(
     () =>
       void withAssets(load()).then(
@@ -150,6 +192,7 @@ export function Lazy({ load, name, ...props }) {
     [name],
   );
   // Browsers remember that an import failed, until the next page load.
-  if (state.hasFailed) return html`<${Failure} error=${t("error-network")} retry=${() => location.reload()} />`;
+  if (state.hasFailed)
+    return html`<${Failure} error=${t("error-network")} retry=${() => location.reload()} />`;
   return state.module?.[name] ? html`<${state.module[name]} ...${props} />` : null;
 }

@@ -1,12 +1,32 @@
-// The checkout: what is held and for how long, the way to pay, and one button. The card's form stays in place whatever happens to the hold.
+// The checkout: what is held and for how long, the way to pay, and one button. The card's form
+// stays in place whatever happens to the hold.
 
 import { ApiError } from "../shared/api.js";
 import { Checkout, selectionPlace } from "../shared/sale/checkout.js";
-import { announcement, holdCountdown, money, refundText, startText, taxText, venueText } from "../shared/format.js";
+import {
+  announcement,
+  holdCountdown,
+  money,
+  refundText,
+  startText,
+  taxText,
+  venueText,
+} from "../shared/format.js";
 import { decodeStates, FREE } from "../shared/map/state.js";
 import { colorsOf, Poster } from "../shared/poster.js";
 import { loginUrl, navigate } from "../shared/router.js";
-import { api, sellerText, session, site, useEvent, useGet, useInterval, useNow, useTitle, useUser } from "../shared/shop.js";
+import {
+  api,
+  sellerText,
+  session,
+  site,
+  useEvent,
+  useGet,
+  useInterval,
+  useNow,
+  useTitle,
+  useUser,
+} from "../shared/shop.js";
 import { t } from "../shared/texts.js";
 import { announce, Dialog, Failure, Field, Form, useAction } from "../shared/ui.js";
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from "../vendor/preact.js";
@@ -20,16 +40,27 @@ import { TicketTypes } from "./buy/types.js";
 export const assets = ["shared/sale/buy.css", "buy.ftl"];
 export const isBare = () => true;
 
-/** After the return from the bank, its answer may take this long to arrive, in milliseconds. Until then, its page is not offered again. */
+/**
+ * After the return from the bank, its answer may take this long to arrive, in milliseconds. Until
+ * then, its page is not offered again.
+ */
 const BANK_ANSWER_MS = 6000;
 
 /** @param {Hold} hold */
-const placesOf = (hold) => hold.seats.map(({ section, row, name }) => ({ section, row, seat: name }));
+const placesOf = (hold) =>
+  hold.seats.map(({ section, row, name }) => ({ section, row, seat: name }));
 
-/** The checkout of a hold, and the error while its state is not known. @param {string} event @param {string} id */
+/**
+ * The checkout of a hold, and the error while its state is not known.
+ * @param {string} event
+ * @param {string} id
+ */
 function useCheckout(event, id) {
   const redraw = useRedraw();
-  const checkout = useMemo(() => Object.assign(new Checkout(api, { id: event }, localStorage), { changed: redraw }), []);
+  const checkout = useMemo(
+    () => Object.assign(new Checkout(api, { id: event }, localStorage), { changed: redraw }),
+    [],
+  );
   const [error, setError] = useState(/** @type {unknown} */ (null));
   const look = (hold = checkout.hold?.id ?? id) => checkout.look(hold).then(setError);
   useMemo(() => checkout.expect(id), []);
@@ -42,7 +73,8 @@ function useCheckout(event, id) {
   }, []);
   const { phase, hold, order } = checkout;
   useLayoutEffect(() => {
-    if (phase === "done") navigate(order ? `/tickets?order=${order}&event=${event}` : "/tickets", { replace: true });
+    if (phase === "done")
+      navigate(order ? `/tickets?order=${order}&event=${event}` : "/tickets", { replace: true });
     else if (hold) history.replaceState(history.state, "", `/checkout/${event}/${hold.id}`);
   }, [phase, hold?.id]);
   return { checkout, error, look: () => look() };
@@ -67,28 +99,41 @@ export default function Pay({ params }) {
 
   let content = html`<${Failure} error=${eventError ?? error} retry=${() => (reload(), look())} />`;
   if (!user && error instanceof ApiError && error.status === 401) {
-    content = html`<p>${t("pay-log-in")}</p><a class="button" href=${loginUrl()}>${t("log-in")}</a>`;
+    content = html`
+      <p>${t("pay-log-in")}</p>
+      <a class="button" href=${loginUrl()}>${t("log-in")}</a>
+    `;
   } else if (event && hold) {
-    content = html`<${Summary} event=${event} hold=${hold} />
-      <${Payment} event=${event} hold=${hold} checkout=${checkout} provider=${provider} />`;
+    content = html`
+      <${Summary} event=${event} hold=${hold} />
+      <${Payment} event=${event} hold=${hold} checkout=${checkout} provider=${provider} />
+    `;
   } else if (!hold && checkout.notice) {
-    content = html`<p role="alert">${t("hold-unknown")}</p><a class="button" href=${seats}>${t("seats-title")}</a>`;
+    content = html`
+      <p role="alert">${t("hold-unknown")}</p>
+      <a class="button" href=${seats}>${t("seats-title")}</a>
+    `;
   }
-  return html`<div class="checkout" style=${event && colorsOf(event)}>
-    <header class="buy-top">
-      <h1>${t("pay-title")}</h1>
-      <${Clock} checkout=${checkout} />
-      <a class="plain" href="/e/${params.event}">${t("close")}</a>
-    </header>
-    <main id="main" tabindex="-1" class=${event && hold && user ? "" : "is-empty"}>${content}</main>
-  </div>`;
+  return html`
+    <div class="checkout" style=${event && colorsOf(event)}>
+      <header class="buy-top">
+        <h1>${t("pay-title")}</h1>
+        <${Clock} checkout=${checkout} />
+        <a class="plain" href="/e/${params.event}">${t("close")}</a>
+      </header>
+      <main id="main" tabindex="-1" class=${event && hold && user ? "" : "is-empty"}>
+        ${content}
+      </main>
+    </div>
+  `;
 }
 
 /** @param {{checkout: Checkout}} props */
 function Clock({ checkout }) {
   const now = useNow(500);
   // The seats stay held while a payment runs.
-  const left = checkout.hold && checkout.phase === "held" ? holdCountdown(checkout.hold, now) : null;
+  const left =
+    checkout.hold && checkout.phase === "held" ? holdCountdown(checkout.hold, now) : null;
   const before = useRef(left?.seconds ?? 0);
   useEffect(() => {
     if (!left) return;
@@ -97,33 +142,40 @@ function Clock({ checkout }) {
   });
   useInterval(() => checkout.expired(), left?.over ? 500 : null);
   if (!left) return null;
-  return html`<b role="timer" class=${left.seconds <= 60 ? "figures signal" : "figures"}>${t("time-left", { time: left.text })}</b>`;
+  return html`
+    <b role="timer" class=${left.seconds <= 60 ? "figures signal" : "figures"}>
+      ${t("time-left", { time: left.text })}
+    </b>
+  `;
 }
 
 /** @param {{event: FullEvent, hold: Hold}} props */
 function Summary({ event, hold }) {
   const saved = hold.discount?.amount ? money(hold.discount, { exact: true }) : null;
   const tax = taxText(hold);
-  return html`<section class="summary">
-    <${Poster} event=${event} />
-    <div>
-      <h2>${event.name}</h2>
-      <p>${startText(event)}<span class="venue">, ${venueText(event.venue)}</span></p>
-      <ul>
-        ${rowsOf(placesOf(hold)).map(({ section, text }) => html`<li>${text}, ${section}</li>`)}
-        ${hold.areas?.map(({ area, quantity }) => html`<li>${quantity} × ${area}</li>`)}
-      </ul>
-      ${saved && html`<p>${t("discount", { code: hold.promo ?? "", amount: saved })}</p>`}
-      <p class="total figures"><b>${money(hold.total, { exact: hold.total.amount > 0 })}</b></p>
-      ${tax && html`<p>${tax}</p>`}
-    </div>
-  </section>`;
+  return html`
+    <section class="summary">
+      <${Poster} event=${event} />
+      <div>
+        <h2>${event.name}</h2>
+        <p>${startText(event)}<span class="venue">, ${venueText(event.venue)}</span></p>
+        <ul>
+          ${rowsOf(placesOf(hold)).map(({ section, text }) => html`<li>${text}, ${section}</li>`)}
+          ${hold.areas?.map(({ area, quantity }) => html`<li>${quantity} × ${area}</li>`)}
+        </ul>
+        ${saved && html`<p>${t("discount", { code: hold.promo ?? "", amount: saved })}</p>`}
+        <p class="total figures"><b>${money(hold.total, { exact: hold.total.amount > 0 })}</b></p>
+        ${tax && html`<p>${tax}</p>`}
+      </div>
+    </section>
+  `;
 }
 
 /**
  * Opens the bank's page when a payment that was made here asks for it.
  * @param {Checkout} checkout
- * @returns {{expect: () => void, link: string | null}} `link` is the bank's page, for a buyer who came back without confirming
+ * @returns {{expect: () => void, link: string | null}} `link` is the bank's page, for a buyer who
+ *   came back without confirming
  */
 function useBank(checkout) {
   const isExpected = useRef(false);
@@ -138,9 +190,18 @@ function useBank(checkout) {
   return { expect: () => (isExpected.current = true), link: isOverdue ? page : null };
 }
 
-/** @param {{event: FullEvent, hold: Hold, checkout: Checkout, provider: ReturnType<typeof useGet<Schema<"Provider">>>}} props */
+/**
+ * @param {{
+ *   event: FullEvent,
+ *   hold: Hold,
+ *   checkout: Checkout,
+ *   provider: ReturnType<typeof useGet<Schema<"Provider">>>,
+ * }} props
+ */
 function Payment({ event, hold, checkout, provider }) {
-  const [method, setMethod] = useState(/** @type {{getToken: import("./buy/methods.js").GetToken} | null} */ (null));
+  const [method, setMethod] = useState(
+    /** @type {{getToken: import("./buy/methods.js").GetToken} | null} */ (null),
+  );
   const { isBusy, error, run } = useAction();
   const [asksAddress, setAsksAddress] = useState(false);
   const [typedName, setTypedName] = useState("");
@@ -152,7 +213,11 @@ function Payment({ event, hold, checkout, provider }) {
   // The card's form keeps its input while the total is zero.
   const payable = useRef(hold.total);
   if (!isFree) payable.current = hold.total;
-  const isOff = isBusy || Boolean(checkout.wanted) || !(checkout.phase === "held" || bank.link) || (!isFree && !method);
+  const isOff =
+    isBusy ||
+    Boolean(checkout.wanted) ||
+    !(checkout.phase === "held" || bank.link) ||
+    (!isFree && !method);
   const pay = async () => {
     const token = isFree ? undefined : await method?.getToken(checkout.intent !== null);
     if (token === "") return checkout.tell({ id: "card-incomplete" });
@@ -166,74 +231,146 @@ function Payment({ event, hold, checkout, provider }) {
     if (checkout.phase === "choosing") navigate(`/e/${event.id}`, { replace: true });
   };
   const { name, publishable_key: key } = provider.data ?? {};
-  const offer = isFree ? t("pay-free") : t(bank.link ? "pay-instead" : "pay-total", { total: money(hold.total, { exact: true }) });
+  const offer = isFree
+    ? t("pay-free")
+    : t(bank.link ? "pay-instead" : "pay-total", { total: money(hold.total, { exact: true }) });
   const pending = checkout.isQueued() ? "pay-queued" : "pay-waiting";
-  const waiting = { paying: "paying", done: "paying", pending: bank.link ? "" : pending }[String(checkout.phase)];
-  return html`<form class="payment" onSubmit=${onSubmit}>
-    <p class="mail-to">
-      <span class="soft">${t("pay-mail")}</span> <b>${user?.email}</b>${" "}
-      ${user?.role === "guest" &&
-      html`<button type="button" class="link" onClick=${() => setAsksAddress(true)}>${t("other-address")}</button>`}
-    </p>
-    ${needsName &&
-    html`<${Field} label=${t("field-name")} hint=${t("why-name")} name="name" maxlength="120" autocomplete="name" value=${typedName}
-      onInput=${(/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget }) => setTypedName(currentTarget.value)} />`}
-    ${!checkout.ended && html`<${TicketTypes} event=${event} hold=${hold} checkout=${checkout} isPaying=${isBusy} />`}
-    <div hidden=${isFree}>
-      ${payable.current.amount > 0 && name === "stripe" &&
-      html`<${StripeCard} publishableKey=${key} total=${payable.current} onReady=${setMethod} />`}
-      ${name === "sandbox" && html`<${TestCards} onReady=${setMethod} />`}
-      ${name === "none" && html`<${Failure} error=${t("pay-impossible")} />`}
-      ${!name && html`<${Failure} error=${provider.error} retry=${provider.reload} />`}
-    </div>
-    <div class="pay-action">
-      ${checkout.ended
-        ? html`<${Ended} event=${event} checkout=${checkout} hold=${checkout.ended} />`
-        : html`${error ? html`<${Failure} error=${error} />` : html`<${Message} notice=${checkout.notice} />`}
-            ${checkout.isQueued() && html`<p class="notice" role="status">${t("pay-queued-text")}</p>`}
-            ${bank.link && html`<p role="alert">${t("bank-asks")}</p><a class="button wide" href=${bank.link}>${t("bank-open")}</a>`}
-            ${site.terms_url &&
-            html`<p class="hint">${t("pay-accept")} <a class="link" href=${site.terms_url} target="_blank" rel="noopener">${t("pay-terms")}</a>.</p>`}
-            <button class=${bank.link ? "button outline wide" : "button wide"} aria-disabled=${isOff} aria-live="polite">
-              ${waiting ? t(waiting) : offer}
-            </button>`}
-    </div>
-    <${Terms} event=${event} isFree=${isFree} />
-    ${(checkout.mayAct() || checkout.isQueued()) &&
-    html`<button type="button" class="link release" onClick=${() => run(release)}>
-      ${t(hold.seats.length > 0 ? "release" : "release-tickets")}
-    </button>`}
-  </form>
-  ${asksAddress && html`<${OtherAddress} checkout=${checkout} close=${() => setAsksAddress(false)} />`}`;
+  const waiting = { paying: "paying", done: "paying", pending: bank.link ? "" : pending }[
+    String(checkout.phase)
+  ];
+  return html`
+    <form class="payment" onSubmit=${onSubmit}>
+      <p class="mail-to">
+        <span class="soft">${t("pay-mail")}</span> <b>${user?.email}</b>${" "}
+        ${user?.role === "guest" && html`
+          <button type="button" class="link" onClick=${() => setAsksAddress(true)}>
+            ${t("other-address")}
+          </button>
+        `}
+      </p>
+      ${needsName && html`
+        <${Field}
+          label=${t("field-name")}
+          hint=${t("why-name")}
+          name="name"
+          maxlength="120"
+          autocomplete="name"
+          value=${typedName}
+          onInput=${(/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget }) =>
+            setTypedName(currentTarget.value)}
+        />
+      `}
+      ${!checkout.ended && html`
+        <${TicketTypes} event=${event} hold=${hold} checkout=${checkout} isPaying=${isBusy} />
+      `}
+      <div hidden=${isFree}>
+        ${payable.current.amount > 0 && name === "stripe" && html`
+          <${StripeCard} publishableKey=${key} total=${payable.current} onReady=${setMethod} />
+        `}
+        ${name === "sandbox" && html`<${TestCards} onReady=${setMethod} />`}
+        ${name === "none" && html`<${Failure} error=${t("pay-impossible")} />`}
+        ${!name && html`<${Failure} error=${provider.error} retry=${provider.reload} />`}
+      </div>
+      <div class="pay-action">
+        ${checkout.ended
+          ? html`<${Ended} event=${event} checkout=${checkout} hold=${checkout.ended} />`
+          : html`
+              ${error
+                ? html`<${Failure} error=${error} />`
+                : html`<${Message} notice=${checkout.notice} />`}
+              ${checkout.isQueued() && html`
+                <p class="notice" role="status">${t("pay-queued-text")}</p>
+              `}
+              ${bank.link && html`
+                <p role="alert">${t("bank-asks")}</p>
+                <a class="button wide" href=${bank.link}>${t("bank-open")}</a>
+              `}
+              ${site.terms_url && html`
+                <p class="hint">
+                  ${t("pay-accept")}${" "}
+                  <a class="link" href=${site.terms_url} target="_blank" rel="noopener">
+                    ${t("pay-terms")}
+                  </a>.
+                </p>
+              `}
+              <button
+                class=${bank.link ? "button outline wide" : "button wide"}
+                aria-disabled=${isOff}
+                aria-live="polite"
+              >
+                ${waiting ? t(waiting) : offer}
+              </button>
+            `}
+      </div>
+      <${Terms} event=${event} isFree=${isFree} />
+      ${(checkout.mayAct() || checkout.isQueued()) && html`
+        <button type="button" class="link release" onClick=${() => run(release)}>
+          ${t(hold.seats.length > 0 ? "release" : "release-tickets")}
+        </button>
+      `}
+    </form>
+    ${asksAddress && html`
+      <${OtherAddress} checkout=${checkout} close=${() => setAsksAddress(false)} />
+    `}
+  `;
 }
 
-/** A guest's address never changes, so another address means another guest. @param {{checkout: Checkout, close: () => void}} props */
+/**
+ * A guest's address never changes, so another address means another guest.
+ * @param {{checkout: Checkout, close: () => void}} props
+ */
 function OtherAddress({ checkout, close }) {
   const [{ email = "", name = "" } = {}] = useState(session.user ?? undefined);
-  const dialog = (/** @type {unknown} */ content) => html`<${Dialog} title=${t("other-address")} close=${close}>${content}<//>`;
+  const dialog = (/** @type {unknown} */ content) => html`
+    <${Dialog} title=${t("other-address")} close=${close}>${content}<//>
+  `;
   // Another guest could not hold the seats with this pass.
-  if (checkout.pass()) return dialog(html`<p>${t("other-address-queue", { email })}</p><p>${t("wrong-address-text")}</p>`);
+  if (checkout.pass())
+    return dialog(html`
+      <p>${t("other-address-queue", { email })}</p>
+      <p>${t("wrong-address-text")}</p>
+    `);
   const send = async (/** @type {Record<string, string>} */ typed) => {
-    if (typed.email.toLowerCase() !== email.toLowerCase()) await checkout.holdAs(() => session.asGuest(typed.email, typed.name.trim()));
+    if (typed.email.toLowerCase() !== email.toLowerCase())
+      await checkout.holdAs(() => session.asGuest(typed.email, typed.name.trim()));
     close();
   };
-  return dialog(html`<${Form} submit=${t("send-tickets-here")} send=${send}>
-    <${Field} label=${t("details-email")} name="email" type="email" maxlength="254" autocomplete="email" defaultValue=${email} />
-    <${Field} label=${t("field-name")} name="name" maxlength="120" autocomplete="name" defaultValue=${name} />
-    <p class="hint">${t("other-address-text", { email })}</p>
-  <//>`);
+  return dialog(html`
+    <${Form} submit=${t("send-tickets-here")} send=${send}>
+      <${Field}
+        label=${t("details-email")}
+        name="email"
+        type="email"
+        maxlength="254"
+        autocomplete="email"
+        defaultValue=${email}
+      />
+      <${Field}
+        label=${t("field-name")}
+        name="name"
+        maxlength="120"
+        autocomplete="name"
+        defaultValue=${name}
+      />
+      <p class="hint">${t("other-address-text", { email })}</p>
+    <//>
+  `);
 }
 
 /** @param {{event: FullEvent, isFree: boolean}} props */
 function Terms({ event: { refunds, time_zone, min_age, organiser }, isFree }) {
   const link = (/** @type {string | undefined} */ href, /** @type {string} */ text) =>
     href && html` <a class="link" href=${href} target="_blank" rel="noopener">${text}</a>`;
-  return html`<p class="hint terms">
-    ${!isFree && refundText(refunds, time_zone, api.now())} ${min_age ? t("pay-age", { age: min_age }) : ""}
-    ${organiser && link(`mailto:${organiser.email}`, t("pay-contact", { name: organiser.name }))}
-    ${link(site.privacy_url, t("site-privacy"))}${link(site.legal_notice_url, t("site-legal-notice"))}
-  </p>
-  ${sellerText() && html`<p class="hint">${sellerText()}</p>`}`;
+  return html`
+    <p class="hint terms">
+      ${!isFree && refundText(refunds, time_zone, api.now())}${" "}
+      ${min_age ? t("pay-age", { age: min_age }) : ""}
+      ${organiser && link(`mailto:${organiser.email}`, t("pay-contact", { name: organiser.name }))}
+      ${link(site.privacy_url, t("site-privacy"))}
+      ${link(site.legal_notice_url, t("site-legal-notice"))}
+    </p>
+    ${sellerText() && html`<p class="hint">${sellerText()}</p>`}
+  `;
 }
 
 /**
@@ -246,22 +383,46 @@ function Ended({ event, checkout, hold }) {
   const { data: map, reload } = useGet(`/event/${id}/seat`);
   useInterval(reload, 5000);
   const states = useMemo(() => map && decodeStates(map.states, map.seats), [map]);
-  const areFree = hold.seats.length > 0 && hold.seats.every(({ index }) => states?.[index] === FREE);
+  const areFree =
+    hold.seats.length > 0 && hold.seats.every(({ index }) => states?.[index] === FREE);
   const { notice, phase } = checkout;
-  const code = notice && "error" in notice && notice.error instanceof ApiError ? notice.error.code : "";
-  const isLost = ["seat_unavailable", "orphan_seats", "promo_refused", "admission_required"].includes(code);
+  const code =
+    notice && "error" in notice && notice.error instanceof ApiError ? notice.error.code : "";
+  const isLost = [
+    "seat_unavailable",
+    "orphan_seats",
+    "promo_refused",
+    "admission_required",
+  ].includes(code);
   const why = notice && "id" in notice && notice.id !== "retrying" ? t(notice.id) : "";
-  const free = areFree ? t("still-free", { places: placesText(placesOf(hold)), count: hold.seats.length }) : t("maybe-free");
+  const free = areFree
+    ? t("still-free", { places: placesText(placesOf(hold)), count: hold.seats.length })
+    : t("maybe-free");
   if (isLost) {
     // The seat page keeps what is still free, and offers other seats for the rest.
     const seats = hold.seats.map(({ index }) => index);
     const areas = hold.areas?.map(({ index, quantity }) => [index, quantity]);
-    const keep = () => sessionStorage.setItem(selectionPlace(event), JSON.stringify({ seats, areas, promo: hold.promo }));
-    return html`<p class="notice error" role="alert">${t("hold-lost")}</p>
-      <a class="button wide" href="/e/${id}/seats" onClick=${keep}>${t("choose-again")}</a>`;
+    const keep = () =>
+      sessionStorage.setItem(
+        selectionPlace(event),
+        JSON.stringify({ seats, areas, promo: hold.promo }),
+      );
+    return html`
+      <p class="notice error" role="alert">${t("hold-lost")}</p>
+      <a class="button wide" href="/e/${id}/seats" onClick=${keep}>${t("choose-again")}</a>
+    `;
   }
-  return html`${why ? html`<p class="notice error" role="alert">${why} ${free}</p>` : html`<${Message} notice=${notice} />`}
-    <button type="button" class="button wide" aria-disabled=${phase === "holding"} onClick=${() => checkout.holdAgain()}>
+  return html`
+    ${why
+      ? html`<p class="notice error" role="alert">${why} ${free}</p>`
+      : html`<${Message} notice=${notice} />`}
+    <button
+      type="button"
+      class="button wide"
+      aria-disabled=${phase === "holding"}
+      onClick=${() => checkout.holdAgain()}
+    >
       ${t("hold-again", { count: hold.areas?.length ? 2 : hold.seats.length })}
-    </button>`;
+    </button>
+  `;
 }

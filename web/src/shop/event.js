@@ -32,7 +32,8 @@ export const assets = ["shop/event/event.css", "event.ftl"];
 const REFRESH = 5000;
 
 /** @param {Schema<"LevelPrice">} level */
-const isMoving = ({ policy, floor, ceiling }) => policy.type !== "fixed" && floor.amount < ceiling.amount;
+const isMoving = ({ policy, floor, ceiling }) =>
+  policy.type !== "fixed" && floor.amount < ceiling.amount;
 
 /** @param {ViewProps} props */
 export default function Event({ params }) {
@@ -41,55 +42,103 @@ export default function Event({ params }) {
   const hasPrices = event?.sale && !["closed", "cancelled"].includes(event.sale.state);
   /** @type {ReturnType<typeof useGet<Schema<"Prices">>>} */
   const prices = useGet(hasPrices ? `/event/${params.id}/price` : null);
-  useInterval(() => void (document.hidden || (reload(), event?.dynamic_pricing && prices.reload())), event ? REFRESH : null);
+  useInterval(
+    () => void (document.hidden || (reload(), event?.dynamic_pricing && prices.reload())),
+    event ? REFRESH : null,
+  );
   // The organiser can correct a fixed price, too.
-  const isOutdated = prices.data?.levels.some(({ level, price }) => price.amount !== event?.prices[level]?.amount);
+  const isOutdated = prices.data?.levels.some(
+    ({ level, price }) => price.amount !== event?.prices[level]?.amount,
+  );
   useEffect(() => void (isOutdated && prices.reload()), [event]);
   useTitle(event?.name);
   useUser();
-  if (!event) return error ? html`<${Missing} error=${error} retry=${reload} />` : html`<div class="band"></div>`;
+  if (!event)
+    return error
+      ? html`<${Missing} error=${error} retry=${reload} />`
+      : html`<div class="band"></div>`;
   // A plan may have levels that no seat uses.
   const listed = prices.data?.levels ?? [];
   const used = listed.filter(({ free, taken }) => free + taken > 0);
   const levels = used.length > 0 ? used : listed;
   const moving = levels.filter(isMoving);
   const corrected = levels.filter((level) => !isMoving(level) && level.version > 0);
-  return html`<article class="event">
-    <${Band} event=${event}>
-      <p class="band-facts"><b>${startText(event, longDate)}</b> ${venueText(event.venue)}</p>
-    <//>
-    <div class="page event-body">
-      ${event.series && html`<${Dates} key=${event.series} event=${event} />`}
-      <section class="event-buy" aria-label=${t("nav-tickets")}>
-        ${isUndated(event) && html`<p class="notice">${t("moved-open", { date: longDate(event.starts_at, event.time_zone) })}</p>`}
-        ${event.status === "postponed" && !isUndated(event) && event.previous_start && !isOver(event, api.now()) &&
-        html`<p class="notice">${t("moved-from", { date: longDate(event.previous_start, event.time_zone) })}</p>`}
-        <${Announcement} text=${event.announcement} />
-        <${NextStep} event=${event}><${Levels} levels=${levels} /><//>
-        ${hasPrices && html`<${Types} event=${event} />`}
-        ${corrected.length > 0 &&
-        html`<${Lazy} load=${() => import("./event/history.js")} name="Corrections" event=${event.id} levels=${corrected} />`}
-        ${session.isStaff && html`<p><a class="link" href="/console/e/${event.id}">${t("manage-event")}</a></p>`}
-      </section>
-      <div class="event-about">
-        ${event.description && html`<div class="description"><${Paragraphs} text=${event.description} /></div>`}
-        ${moving.length > 0 && html`<${Lazy} load=${() => import("./event/history.js")} name="PriceHistory" event=${event.id} levels=${moving} />`}
-        <${Facts} event=${event} />
-        ${event.images.length > 1 &&
-        html`<div class="gallery">${event.images.slice(1).map(({ url }) => html`<img src="${url}?width=640" alt="" loading="lazy" />`)}</div>`}
+  return html`
+    <article class="event">
+      <${Band} event=${event}>
+        <p class="band-facts"><b>${startText(event, longDate)}</b> ${venueText(event.venue)}</p>
+      <//>
+      <div class="page event-body">
+        ${event.series && html`<${Dates} key=${event.series} event=${event} />`}
+        <section class="event-buy" aria-label=${t("nav-tickets")}>
+          ${isUndated(event) && html`
+            <p class="notice">
+              ${t("moved-open", { date: longDate(event.starts_at, event.time_zone) })}
+            </p>
+          `}
+          ${event.status === "postponed" &&
+            !isUndated(event) &&
+            event.previous_start &&
+            !isOver(event, api.now()) && html`
+              <p class="notice">
+                ${t("moved-from", { date: longDate(event.previous_start, event.time_zone) })}
+              </p>
+            `}
+          <${Announcement} text=${event.announcement} />
+          <${NextStep} event=${event}><${Levels} levels=${levels} /><//>
+          ${hasPrices && html`<${Types} event=${event} />`}
+          ${corrected.length > 0 && html`
+            <${Lazy}
+              load=${() => import("./event/history.js")}
+              name="Corrections"
+              event=${event.id}
+              levels=${corrected}
+            />
+          `}
+          ${session.isStaff && html`
+            <p><a class="link" href="/console/e/${event.id}">${t("manage-event")}</a></p>
+          `}
+        </section>
+        <div class="event-about">
+          ${event.description && html`
+            <div class="description"><${Paragraphs} text=${event.description} /></div>
+          `}
+          ${moving.length > 0 && html`
+            <${Lazy}
+              load=${() => import("./event/history.js")}
+              name="PriceHistory"
+              event=${event.id}
+              levels=${moving}
+            />
+          `}
+          <${Facts} event=${event} />
+          ${event.images.length > 1 && html`
+            <div class="gallery">
+              ${event.images
+                .slice(1)
+                .map(({ url }) => html`<img src="${url}?width=640" alt="" loading="lazy" />`)}
+            </div>
+          `}
+        </div>
       </div>
-    </div>
-  </article>`;
+    </article>
+  `;
 }
 
 /** @param {{error: Error, retry: () => void}} props */
 function Missing({ error, retry }) {
   const isGone = error instanceof ApiError && error.status === 404;
-  return html`<div class="page empty">
-    <h1>${t(isGone ? "no-such-event" : navigator.onLine ? "unavailable" : "offline")}</h1>
-    ${!isGone && html`<${Failure} error=${error} retry=${retry} />`}
-    <p><a class="button" href=${isGone ? "/" : "/tickets"}>${t(isGone ? "all-events" : "show-tickets")}</a></p>
-  </div>`;
+  return html`
+    <div class="page empty">
+      <h1>${t(isGone ? "no-such-event" : navigator.onLine ? "unavailable" : "offline")}</h1>
+      ${!isGone && html`<${Failure} error=${error} retry=${retry} />`}
+      <p>
+        <a class="button" href=${isGone ? "/" : "/tickets"}>
+          ${t(isGone ? "all-events" : "show-tickets")}
+        </a>
+      </p>
+    </div>
+  `;
 }
 
 /** @param {{levels: Schema<"LevelPrice">[]}} props */
@@ -98,40 +147,67 @@ function Levels({ levels }) {
     .sort((a, b) => b.price.amount - a.price.amount)
     .map((one) => {
       const { level, name, price, floor, ceiling, free, taken } = one;
-      const range = isMoving(one) && t("price-range", { floor: money(floor), ceiling: money(ceiling) });
+      const range =
+        isMoving(one) && t("price-range", { floor: money(floor), ceiling: money(ceiling) });
       const note = free === 0 && taken > 0 ? t("sale-sold-out") : range;
-      return html`<li key=${level}><span>${name}${note && html`<small class="soft">${note}</small>`}</span> <b class="figures">${money(price)}</b></li>`;
+      return html`
+        <li key=${level}>
+          <span>${name}${note && html`<small class="soft">${note}</small>`}</span>${" "}
+          <b class="figures">${money(price)}</b>
+        </li>
+      `;
     });
   return html`<ul class="levels">${lines}</ul>`;
 }
 
-/** The reductions, as the organiser has stated them. A hold has the price of each ticket. @param {{event: FullEvent}} props */
+/**
+ * The reductions, as the organiser has stated them. A hold has the price of each ticket.
+ * @param {{event: FullEvent}} props
+ */
 function Types({ event: { ticket_types: types = [], prices } }) {
   const text = (/** @type {Schema<"TicketType">} */ { name, percent_bps: share, amount = 0 }) => {
     if (share) return `${name} (${t("type-off", { percent: (10_000 - share) / 100 })})`;
     const price = money({ ...prices[0], amount });
-    return `${name} (${prices.some((full) => full.amount < amount) ? t("price-up-to", { price }) : price})`;
+    return (
+      `${name} (` +
+      (prices.some((full) => full.amount < amount) ? t("price-up-to", { price }) : price) +
+      ")"
+    );
   };
   const reduced = types.filter(
-    ({ active, percent_bps: share, amount = 0 }) => active && share !== 10_000 && prices.some((full) => full.amount > amount),
+    ({ active, percent_bps: share, amount = 0 }) =>
+      active && share !== 10_000 && prices.some((full) => full.amount > amount),
   );
-  return reduced.length > 0 ? html`<p class="hint">${t("types-offered", { types: listOf(reduced.map(text)) })}</p>` : null;
+  return reduced.length > 0
+    ? html`<p class="hint">${t("types-offered", { types: listOf(reduced.map(text)) })}</p>`
+    : null;
 }
 
 /** @param {{event: FullEvent}} props */
 function Facts({ event }) {
   const { entry, venue, organiser, time_zone: zone } = event;
-  const sameDay = (/** @type {string} */ at) => Math.abs(Date.parse(at) - Date.parse(event.starts_at)) < 12 * 3_600_000;
+  const sameDay = (/** @type {string} */ at) =>
+    Math.abs(Date.parse(at) - Date.parse(event.starts_at)) < 12 * 3_600_000;
   const time = (/** @type {string} */ at) => (sameDay(at) ? timeOf(at, zone) : shortDate(at, zone));
   const until = entry.transfer_until;
   const hasDate = !isUndated(event);
-  const transfers = until && !isDistant(until) ? t("transfer-until", { date: shortDate(until, zone) }) : t("transfer-free");
+  const transfers =
+    until && !isDistant(until)
+      ? t("transfer-until", { date: shortDate(until, zone) })
+      : t("transfer-free");
   const isComing = event.status !== "cancelled" && !isOver(event, api.now());
-  const calendar = isComing && hasDate && html`<a class="link" href="/event/${event.id}.ics">${t("add-to-calendar")}</a>`;
+  const calendar =
+    isComing &&
+    hasDate &&
+    html`<a class="link" href="/event/${event.id}.ics">${t("add-to-calendar")}</a>`;
   const facts = {
     performers:
       event.performers.length > 0 &&
-      event.performers.map(({ name }) => html`<a class="performer" href="/search?q=${encodeURIComponent(name)}">${name}</a>`),
+      event.performers.map(
+        ({ name }) => html`
+          <a class="performer" href="/search?q=${encodeURIComponent(name)}">${name}</a>
+        `,
+      ),
     doors: hasDate && time(entry.doors_open_at),
     starts: html`${startText(event)} ${calendar}`,
     ends: hasDate && event.ends_at && t("about-time", { time: time(event.ends_at) }),
@@ -139,12 +215,27 @@ function Facts({ event }) {
     venue: html`${venue.name}<br />${venue.address ?? venue.city}`,
     age: event.min_age && t("min-age", { age: event.min_age }),
     limit: isComing && event.per_user_limit > 0 && t("per-person", { count: event.per_user_limit }),
-    refunds: isComing && event.prices.some(({ amount }) => amount > 0) && refundText(event.refunds, zone, api.now()),
+    refunds:
+      isComing &&
+      event.prices.some(({ amount }) => amount > 0) &&
+      refundText(event.refunds, zone, api.now()),
     transfer: isComing && (entry.transfer ? transfers : t("transfer-never")),
-    organiser: organiser && html`${organiser.name}<br /><a class="link" href="mailto:${organiser.email}">${organiser.email}</a>`,
+    organiser:
+      organiser &&
+      html`
+        ${organiser.name}
+        <br />
+        <a class="link" href="mailto:${organiser.email}">${organiser.email}</a>
+      `,
   };
-  return html`<section>
-    <h2>${t("good-to-know")}</h2>
-    <dl class="facts">${Object.entries(facts).map(([name, value]) => (value ? html`<dt>${t(`fact-${name}`)}</dt><dd>${value}</dd>` : null))}</dl>
-  </section>`;
+  return html`
+    <section>
+      <h2>${t("good-to-know")}</h2>
+      <dl class="facts">
+        ${Object.entries(facts).map(([name, value]) =>
+          value ? html`<dt>${t(`fact-${name}`)}</dt><dd>${value}</dd>` : null,
+        )}
+      </dl>
+    </section>
+  `;
 }

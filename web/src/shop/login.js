@@ -20,26 +20,44 @@ export default function Login({ query, fragment }) {
   useTitle(title);
   const send = async (/** @type {Record<string, string>} */ { name, email, password, code }) => {
     try {
-      await (isNew ? session.register(name.trim(), email, password) : session.logIn(email, password, code));
+      await (isNew
+        ? session.register(name.trim(), email, password)
+        : session.logIn(email, password, code));
     } catch (error) {
-      if (isNew || !(error instanceof ApiError && error.code === "second_factor_required")) throw error;
+      if (isNew || !(error instanceof ApiError && error.code === "second_factor_required"))
+        throw error;
       return setNeedsCode(true);
     }
     announce(t("logged-in-as", { email }));
-    navigate(ownPage(query.get("next")) ?? (session.isStaff ? "/console" : "/tickets"), { replace: true });
+    navigate(ownPage(query.get("next")) ?? (session.isStaff ? "/console" : "/tickets"), {
+      replace: true,
+    });
   };
   const other = `/login${location.search}${isNew ? "" : "#register"}`;
-  return html`<${FormPage} title=${title} lead=${t("why-log-in")}>
-    <${Form} submit=${title} send=${send}>
-      ${isNew && html`<${NameField} />`}
-      <${EmailField} onInput=${() => setNeedsCode(false)} />
-      ${isNew
-        ? html`<${NewPasswordField} label=${t("field-password")} />`
-        : html`<${Field} label=${t("field-password")} name="password" type="password" autocomplete="current-password" maxlength="128" />`}
-      ${needsCode && !isNew && html`<${CodeField} />`}
+  return html`
+    <${FormPage} title=${title} lead=${t("why-log-in")}>
+      <${Form} submit=${title} send=${send}>
+        ${isNew && html`<${NameField} />`}
+        <${EmailField} onInput=${() => setNeedsCode(false)} />
+        ${isNew
+          ? html`<${NewPasswordField} label=${t("field-password")} />`
+          : html`
+              <${Field}
+                label=${t("field-password")}
+                name="password"
+                type="password"
+                autocomplete="current-password"
+                maxlength="128"
+              />
+            `}
+        ${needsCode && !isNew && html`<${CodeField} />`}
+      <//>
+      ${needsCode && !isNew && html`<p>${t("factor-lost")}</p>`}
+      <p>
+        ${t(isNew ? "have-account" : "new-here")}${" "}
+        <a class="link" href=${other}>${t(isNew ? "log-in" : "create-account")}</a>
+      </p>
+      ${!isNew && html`<p><a class="link" href="/account#forgot">${t("forgot-title")}</a></p>`}
     <//>
-    ${needsCode && !isNew && html`<p>${t("factor-lost")}</p>`}
-    <p>${t(isNew ? "have-account" : "new-here")} <a class="link" href=${other}>${t(isNew ? "log-in" : "create-account")}</a></p>
-    ${!isNew && html`<p><a class="link" href="/account#forgot">${t("forgot-title")}</a></p>`}
-  <//>`;
+  `;
 }

@@ -1,4 +1,5 @@
-// Choosing seats: the map fills the screen, with offers next to it and one bar to continue. Nothing on this page changes the map's size.
+// Choosing seats: the map fills the screen, with offers next to it and one bar to continue. Nothing
+// on this page changes the map's size.
 
 import { startText, venueText } from "../shared/format.js";
 import { INKS, levelColors } from "../shared/map/paint.js";
@@ -26,23 +27,41 @@ export default function Seats({ params }) {
   const [isList, setIsList] = useState(false);
   useTitle(event && `${t("seats-title")}: ${event.name}`);
   const hasMap = sale !== undefined && sale.model.count > 0;
-  return html`<div class="picker">
-    <header class="buy-top">
-      <h1>${event?.name ?? t("seats-title")}</h1>
-      <p class="soft">${event && `${startText(event)}, ${venueText(event.venue)}`}</p>
-      ${hasMap &&
-      html`<button type="button" class="plain" onClick=${() => setIsList(!isList)}>${t(isList ? "show-map" : "show-list")}</button>`}
-      <a class="plain" href="/e/${params.id}">${t("close")}</a>
-    </header>
-    <main id="main" tabindex="-1" class=${hasMap ? "" : "without-map"} aria-busy=${!sale && !error && !saleError}>
-      ${hasMap && html`<${Picker} sale=${sale} isList=${isList} />`}
-      ${sale && !hasMap && html`<${Lazy} load=${() => import("./buy/areas.js")} name="Areas" event=${event} />`}
-      ${!sale && html`<${Failure} error=${event ? saleError : error} retry=${event ? load : reload} />`}
-    </main>
-  </div>`;
+  return html`
+    <div class="picker">
+      <header class="buy-top">
+        <h1>${event?.name ?? t("seats-title")}</h1>
+        <p class="soft">${event && `${startText(event)}, ${venueText(event.venue)}`}</p>
+        ${hasMap && html`
+          <button type="button" class="plain" onClick=${() => setIsList(!isList)}>
+            ${t(isList ? "show-map" : "show-list")}
+          </button>
+        `}
+        <a class="plain" href="/e/${params.id}">${t("close")}</a>
+      </header>
+      <main
+        id="main"
+        tabindex="-1"
+        class=${hasMap ? "" : "without-map"}
+        aria-busy=${!sale && !error && !saleError}
+      >
+        ${hasMap && html`<${Picker} sale=${sale} isList=${isList} />`}
+        ${sale && !hasMap && html`
+          <${Lazy} load=${() => import("./buy/areas.js")} name="Areas" event=${event} />
+        `}
+        ${!sale && html`
+          <${Failure} error=${event ? saleError : error} retry=${event ? load : reload} />
+        `}
+      </main>
+    </div>
+  `;
 }
 
-/** The map's colours, which follow the prices, the wish and the device's dark mode. @param {Sale} sale @param {Wish} wish */
+/**
+ * The map's colours, which follow the prices, the wish and the device's dark mode.
+ * @param {Sale} sale
+ * @param {Wish} wish
+ */
 function useLook(sale, { maxPrice }) {
   const redraw = useRedraw();
   useLayoutEffect(() => {
@@ -51,7 +70,11 @@ function useLook(sale, { maxPrice }) {
   }, []);
   const ink = DARK.matches ? INKS.dark : INKS.light;
   const amounts = sale.amounts();
-  return { ink, colors: levelColors(amounts, ink.ramp), dimmed: amounts.map((amount) => amount > maxPrice) };
+  return {
+    ink,
+    colors: levelColors(amounts, ink.ramp),
+    dimmed: amounts.map((amount) => amount > maxPrice),
+  };
 }
 
 /** @param {{sale: Sale, isList: boolean}} props */
@@ -67,7 +90,10 @@ function Picker({ sale, isList }) {
   const control = useRef(/** @type {import("../shared/map/input.js").MapInput | null} */ (null));
   const look = useLook(sale, wish);
   const offers = useOffers(sale, wish);
-  const take = (/** @type {number[]} */ seats, /** @type {Map<number, number> | undefined} */ areas) => {
+  const take = (
+    /** @type {number[]} */ seats,
+    /** @type {Map<number, number> | undefined} */ areas,
+  ) => {
     selection.take(seats, areas);
     setIsOpen(false);
     if (!isList) control.current?.showSeats([...selection.chosen]);
@@ -75,28 +101,49 @@ function Picker({ sale, isList }) {
   const advice = adviceOf(sale, take);
   const isSoldOut = sale.isSoldOut() && !wish.accessible && !sale.checkout.hold;
   const { quantity, accessible, maxPrice } = wish;
-  const split = !isSoldOut && !accessible && quantity > 1 && offers.length + areasFor(sale, wish).length === 0;
-  const best = { quantity, accessible, split, max_price: maxPrice < Infinity ? maxPrice : undefined };
+  const split =
+    !isSoldOut && !accessible && quantity > 1 && offers.length + areasFor(sale, wish).length === 0;
+  const best = {
+    quantity,
+    accessible,
+    split,
+    max_price: maxPrice < Infinity ? maxPrice : undefined,
+  };
   const onKeyDown = (/** @type {KeyboardEvent} */ { key }) => key === "Escape" && setIsOpen(false);
-  return html`<div class="plan" hidden=${isList}>
-      <div class="map-box" onPointerDown=${() => setIsOpen(false)}><${MapCanvas} sale=${sale} look=${look} control=${control} /></div>
+  return html`
+    <div class="plan" hidden=${isList}>
+      <div class="map-box" onPointerDown=${() => setIsOpen(false)}>
+        <${MapCanvas} sale=${sale} look=${look} control=${control} />
+      </div>
       <${MapFoot} sale=${sale} look=${look} control=${control} />
     </div>
-    ${isList && html`<${Lazy} load=${() => import("./buy/list.js")} name="SeatList" sale=${sale} look=${look} />`}
+    ${isList && html`
+      <${Lazy} load=${() => import("./buy/list.js")} name="SeatList" sale=${sale} look=${look} />
+    `}
     <div class="side">
       <section class=${isOpen ? "panel is-open" : "panel"} onKeyDown=${onKeyDown}>
         <div class="panel-head">
           <h2>${isSoldOut ? t("sale-sold-out") : t("together", { count: quantity })}</h2>
-          <button type="button" class="link" aria-expanded=${isOpen} onClick=${() => setIsOpen(!isOpen)}>
+          <button
+            type="button"
+            class="link"
+            aria-expanded=${isOpen}
+            onClick=${() => setIsOpen(!isOpen)}
+          >
             ${t(isOpen ? "done" : isSoldOut ? "wait-title" : "change")}
           </button>
         </div>
-        ${isSoldOut && html`<${Lazy} load=${() => import("./buy/waitlist.js")} name="Waitlist" event=${event} />`}
+        ${isSoldOut && html`
+          <${Lazy} load=${() => import("./buy/waitlist.js")} name="Waitlist" event=${event} />
+        `}
         <${Filters} sale=${sale} wish=${wish} setWish=${setWish} isSoldOut=${isSoldOut} />
-        ${!isSoldOut && html`<${Offers} sale=${sale} look=${look} wish=${wish} offers=${offers} take=${take} />`}
+        ${!isSoldOut && html`
+          <${Offers} sale=${sale} look=${look} wish=${wish} offers=${offers} take=${take} />
+        `}
         <${Picked} sale=${sale} />
       </section>
       ${advice && html`<${Advice} sale=${sale} advice=${advice} />`}
       <${Bar} sale=${sale} best=${best} />
-    </div>`;
+    </div>
+  `;
 }

@@ -1,5 +1,6 @@
-// Stripe's Payment Element: loads Stripe.js, shows the form for cards and wallets, and turns it into a confirmation token.
-// Card numbers stay in Stripe's frame. The server creates the payment intent, with the same options as here.
+// Stripe's Payment Element: loads Stripe.js, shows the form for cards and wallets, and turns it
+// into a confirmation token. Card numbers stay in Stripe's frame. The server creates the payment
+// intent, with the same options as here.
 
 /** The release of Stripe.js that the pinned `@stripe/stripe-js` describes. */
 const SCRIPT = "https://js.stripe.com/clover/stripe.js";
@@ -13,7 +14,8 @@ const LOAD_MS = 20_000;
  */
 
 /**
- * An amount in Stripe's unit, which is not that of ISO 4217 for three currencies. See `node/src/payments/stripe/amounts.rs`.
+ * An amount in Stripe's unit, which is not that of ISO 4217 for three currencies. See
+ * `node/src/payments/stripe/amounts.rs`.
  * @param {Total} total
  */
 const stripeAmount = ({ amount, currency }) =>
@@ -33,9 +35,14 @@ function loadScript() {
   });
 }
 
-/** The page's colours and shapes, for Stripe's frame. @param {HTMLElement} node @returns {import("@stripe/stripe-js").Appearance} */
+/**
+ * The page's colours and shapes, for Stripe's frame.
+ * @param {HTMLElement} node
+ * @returns {import("@stripe/stripe-js").Appearance}
+ */
 function appearance(node) {
-  const color = (/** @type {string} */ name) => getComputedStyle(node).getPropertyValue(name).trim();
+  const color = (/** @type {string} */ name) =>
+    getComputedStyle(node).getPropertyValue(name).trim();
   return {
     variables: {
       colorPrimary: color("--text"),
@@ -47,7 +54,10 @@ function appearance(node) {
       borderRadius: "0px",
       fontFamily: "system-ui, sans-serif",
     },
-    rules: { ".Input": { border: `1px solid ${color("--border")}`, boxShadow: "none" }, ".Label": { fontWeight: "600" } },
+    rules: {
+      ".Input": { border: `1px solid ${color("--border")}`, boxShadow: "none" },
+      ".Label": { fontWeight: "600" },
+    },
   };
 }
 
@@ -60,7 +70,9 @@ export class CardForm {
    */
   static async mount(node, { key, total, locale }) {
     /** @type {Promise<never>} */
-    const late = new Promise((_, failed) => setTimeout(() => failed(new Error("Stripe did not respond")), LOAD_MS));
+    const late = new Promise((_, failed) =>
+      setTimeout(() => failed(new Error("Stripe did not respond")), LOAD_MS),
+    );
     const stripe = (await Promise.race([loadScript(), late]))(key, { locale });
     const elements = stripe.elements({
       mode: "payment",
@@ -71,9 +83,14 @@ export class CardForm {
       appearance: appearance(node),
     });
     const form = new CardForm(stripe, elements);
-    const element = elements.create("payment", { layout: "tabs", wallets: { applePay: "auto", googlePay: "auto", link: "never" } });
+    const element = elements.create("payment", {
+      layout: "tabs",
+      wallets: { applePay: "auto", googlePay: "auto", link: "never" },
+    });
     element.on("change", () => (form.last = ""));
-    const ready = new Promise((done, failed) => element.on("ready", done).on("loaderror", ({ error }) => failed(new Error(error.message))));
+    const ready = new Promise((done, failed) =>
+      element.on("ready", done).on("loaderror", ({ error }) => failed(new Error(error.message))),
+    );
     element.mount(node);
     await Promise.race([ready, late]).catch((error) => {
       element.destroy();
@@ -82,7 +99,10 @@ export class CardForm {
     return form;
   }
 
-  /** @param {import("@stripe/stripe-js").Stripe} stripe @param {import("@stripe/stripe-js").StripeElements} elements */
+  /**
+   * @param {import("@stripe/stripe-js").Stripe} stripe
+   * @param {import("@stripe/stripe-js").StripeElements} elements
+   */
   constructor(stripe, elements) {
     this.stripe = stripe;
     this.elements = elements;
@@ -90,14 +110,19 @@ export class CardForm {
     this.last = "";
   }
 
-  /** Changes the amount that wallets show. @param {Total} total */
+  /**
+   * Changes the amount that wallets show.
+   * @param {Total} total
+   */
   setTotal(total) {
     this.elements.update({ amount: stripeAmount(total) });
   }
 
   /**
-   * Validates the form and returns a token. Call it directly from the click, or browsers do not open a wallet.
-   * @param {boolean} isRetry whether the outcome of the last payment is unknown; it is then repeated with the same token
+   * Validates the form and returns a token. Call it directly from the click, or browsers
+   * do not open a wallet.
+   * @param {boolean} isRetry whether the outcome of the last payment is unknown; it is then
+   *   repeated with the same token
    * @param {string} [email] the buyer's address, for Stripe's fraud checks
    * @returns {Promise<Result>}
    */
@@ -106,7 +131,10 @@ export class CardForm {
     const { error: invalid } = await this.elements.submit();
     if (invalid) return { error: invalid };
     const params = { payment_method_data: { billing_details: { email } } };
-    const { error, confirmationToken } = await this.stripe.createConfirmationToken({ elements: this.elements, params });
+    const { error, confirmationToken } = await this.stripe.createConfirmationToken({
+      elements: this.elements,
+      params,
+    });
     if (error) return { error };
     this.last = confirmationToken.id;
     return { token: this.last };

@@ -1,4 +1,5 @@
-// The user's tickets: a list by event at /tickets, and one ticket on the whole screen at /tickets/{id}.
+// The user's tickets: a list by event at /tickets, and one ticket on the whole
+// screen at /tickets/{id}.
 
 import { longDate, money, movedText, startText, venueText } from "../shared/format.js";
 import { Poster } from "../shared/poster.js";
@@ -33,17 +34,22 @@ export default function Tickets(props) {
 /** @param {{query: URLSearchParams, hasOffer: boolean}} props */
 function LoggedOut({ query, hasOffer }) {
   // A bank's app may open the return address in another browser.
-  const afterBank = query.has("order") && (query.get("redirect_status") === "failed" ? "unpaid" : "by-mail");
+  const afterBank =
+    query.has("order") && (query.get("redirect_status") === "failed" ? "unpaid" : "by-mail");
   const state = afterBank || (hasOffer ? "offered" : "logged-out");
-  return html`<div class="page empty">
-    <h1>${t(`visitor-${state}`)}</h1>
-    <p>${t(`visitor-${state}-text`)}</p>
-    <p><a class="button" href=${loginUrl()}>${t("log-in")}</a></p>
-    ${!hasOffer && html`<${GuestHint} />`}
-  </div>`;
+  return html`
+    <div class="page empty">
+      <h1>${t(`visitor-${state}`)}</h1>
+      <p>${t(`visitor-${state}-text`)}</p>
+      <p><a class="button" href=${loginUrl()}>${t("log-in")}</a></p>
+      ${!hasOffer && html`<${GuestHint} />`}
+    </div>
+  `;
 }
 
-const GuestHint = () => html`<p>${t("bought-as-guest")} <a class="link" href="/account#forgot">${t("send-link-again")}</a></p>`;
+const GuestHint = () => html`
+  <p>${t("bought-as-guest")} <a class="link" href="/account#forgot">${t("send-link-again")}</a></p>
+`;
 
 /** @param {ViewProps & {user: Schema<"Account">, offer: string}} props */
 function Own({ user, offer, params, query }) {
@@ -52,11 +58,24 @@ function Own({ user, offer, params, query }) {
   if (params.id) {
     const group = groups.find(({ tickets }) => tickets.some(({ id }) => id === params.id));
     if (group)
-      return html`<${Lazy} load=${() => import("./tickets/pass.js")} name="Passes" group=${group} first=${params.id} wallet=${wallet} />`;
-    return html`<main id="main" tabindex="-1" class="page empty">
-      ${(wallet.isFresh || wallet.error) && html`<h1>${t("no-such-ticket")}</h1><${Failure} error=${wallet.error} retry=${wallet.reload} />`}
-      <p><a class="button" href="/tickets">${t("show-tickets")}</a></p>
-    </main>`;
+      return html`
+        <${Lazy}
+          load=${() => import("./tickets/pass.js")}
+          name="Passes"
+          group=${group}
+          first=${params.id}
+          wallet=${wallet}
+        />
+      `;
+    return html`
+      <main id="main" tabindex="-1" class="page empty">
+        ${(wallet.isFresh || wallet.error) && html`
+          <h1>${t("no-such-ticket")}</h1>
+          <${Failure} error=${wallet.error} retry=${wallet.reload} />
+        `}
+        <p><a class="button" href="/tickets">${t("show-tickets")}</a></p>
+      </main>
+    `;
   }
   const order = query.get("order");
   const isEmpty = wallet.isFresh && wallet.isComplete && groups.length === 0 && !order;
@@ -64,7 +83,15 @@ function Own({ user, offer, params, query }) {
   const coming = groups.filter(({ isPast }) => !isPast);
   const past = groups.filter(({ isPast }) => isPast);
   return html`
-    ${order && html`<${Lazy} load=${() => import("./tickets/order.js")} name="Order" id=${order} event=${query.get("event")} wallet=${wallet} />`}
+    ${order && html`
+      <${Lazy}
+        load=${() => import("./tickets/order.js")}
+        name="Order"
+        id=${order}
+        event=${query.get("event")}
+        wallet=${wallet}
+      />
+    `}
     <div class="page wallet">
       <div class="wallet-head">
         <${order ? "h2" : "h1"}>${title}<//>
@@ -72,30 +99,60 @@ function Own({ user, offer, params, query }) {
         ${isEmpty && html`<${GuestHint} />`}
         ${user.role === "guest" && html`<${LogOut} />`}
       </div>
-      ${(user.role !== "guest" || offer) && html`<${Lazy} load=${() => import("./tickets/inbox.js")} name="Inbox" user=${user} token=${offer} wallet=${wallet} />`}
-      ${coming.map((group, index) => html`<${EventTickets} key=${group.event.id} group=${group} isNext=${index === 0 && !order} />`)}
+      ${(user.role !== "guest" || offer) && html`
+        <${Lazy}
+          load=${() => import("./tickets/inbox.js")}
+          name="Inbox"
+          user=${user}
+          token=${offer}
+          wallet=${wallet}
+        />
+      `}
+      ${coming.map((group, index) => html`
+        <${EventTickets} key=${group.event.id} group=${group} isNext=${index === 0 && !order} />
+      `)}
       ${past.length > 0 && html`<h2 class="soft">${t("past-events")}</h2>`}
       ${past.map((group) => html`<${EventTickets} key=${group.event.id} group=${group} />`)}
     </div>
-    ${isEmpty && html`<${Lazy} load=${() => import("../shared/cards.js")} name="LoadedRow" row="weekend" />`}
+    ${isEmpty && html`
+      <${Lazy} load=${() => import("../shared/cards.js")} name="LoadedRow" row="weekend" />
+    `}
   `;
 }
 
 function LogOut() {
   const { isBusy, error, run } = useAction();
   const logOut = () => run(() => session.logOut());
-  return html`<p><button type="button" class="link" aria-disabled=${isBusy} onClick=${logOut}>${t("remove-from-device")}</button></p>
-    <${Failure} error=${error} />`;
+  return html`
+    <p>
+      <button type="button" class="link" aria-disabled=${isBusy} onClick=${logOut}>
+        ${t("remove-from-device")}
+      </button>
+    </p>
+    <${Failure} error=${error} />
+  `;
 }
 
 /** @param {{wallet: Wallet}} props */
 function Status({ wallet: { tickets, error, reload, isComplete, isStale, worksOffline } }) {
   if (error && !tickets?.length) return html`<${Failure} error=${error} retry=${reload} />`;
-  const trouble = error || isStale ? (navigator.onLine ? "not-updated" : "offline") : !isComplete && "maybe-missing";
-  return html`<p role="status" class=${trouble ? "notice" : "soft"}>${trouble ? t(trouble) : worksOffline && t("works-offline")}</p>`;
+  const trouble =
+    error || isStale
+      ? navigator.onLine
+        ? "not-updated"
+        : "offline"
+      : !isComplete && "maybe-missing";
+  return html`
+    <p role="status" class=${trouble ? "notice" : "soft"}>
+      ${trouble ? t(trouble) : worksOffline && t("works-offline")}
+    </p>
+  `;
 }
 
-/** `Stalls, row 6, seat 14`. @param {Pick<Ticket, "seat" | "area">} ticket */
+/**
+ * `Stalls, row 6, seat 14`.
+ * @param {Pick<Ticket, "seat" | "area">} ticket
+ */
 export const placeOf = ({ seat, area }) =>
   seat
     ? t("place-seat", { section: seat.section ?? "", row: seat.row ?? "", seat: seat.name ?? "" })
@@ -103,30 +160,42 @@ export const placeOf = ({ seat, area }) =>
 
 /** @param {Ticket} ticket */
 export const stateOf = ({ pending, state, offer, code }) =>
-  pending || (state === "issued" && !code) ? t("ticket-pending") : t(`ticket-${state}`, { to: offer?.to ?? "" });
+  pending || (state === "issued" && !code)
+    ? t("ticket-pending")
+    : t(`ticket-${state}`, { to: offer?.to ?? "" });
 
 /** @param {{group: Group, isNext?: boolean}} props */
 function EventTickets({ group: { event, summary, tickets, isPast }, isNext }) {
   const owned = tickets.filter(isOwned);
-  const line = (/** @type {Ticket} */ ticket) =>
-    html`<li key=${ticket.id}>
+  const line = (/** @type {Ticket} */ ticket) => html`
+    <li key=${ticket.id}>
       <a href="/tickets/${ticket.id}">
         <b>${placeOf(ticket)}</b> ${ticket.ticket_type && html`<span>${ticket.ticket_type}</span>`}
         <span class="soft figures">${money(ticket.price)}</span>
-        <span class=${ticket.state === "issued" && !ticket.pending && !isPast ? "good" : "soft"}>${stateOf(ticket)}</span>
+        <span class=${ticket.state === "issued" && !ticket.pending && !isPast ? "good" : "soft"}>
+          ${stateOf(ticket)}
+        </span>
       </a>
-    </li>`;
-  return html`<section class="stub">
-    <${Poster} event=${event} width=${640} />
-    <div class="stub-head">
-      <h2><a href="/e/${event.id}">${event.name}</a></h2>
-      <p><b>${startText(event, longDate)}</b>${movedText(event)}</p>
-      ${summary && html`<p class="soft">${venueText({ name: summary.venue, city: summary.city })}</p>`}
-      ${event.status === "cancelled" && html`<p class="signal">${t("event-cancelled")}</p>`}
-      <${Announcement} text=${event.announcement} />
-    </div>
-    <ul>${tickets.map(line)}</ul>
-    ${owned.length > 0 && !isPast &&
-    html`<a class=${isNext ? "button" : "button outline"} href="/tickets/${owned[0].id}">${t("open-tickets", { count: owned.length })}</a>`}
-  </section>`;
+    </li>
+  `;
+  return html`
+    <section class="stub">
+      <${Poster} event=${event} width=${640} />
+      <div class="stub-head">
+        <h2><a href="/e/${event.id}">${event.name}</a></h2>
+        <p><b>${startText(event, longDate)}</b>${movedText(event)}</p>
+        ${summary && html`
+          <p class="soft">${venueText({ name: summary.venue, city: summary.city })}</p>
+        `}
+        ${event.status === "cancelled" && html`<p class="signal">${t("event-cancelled")}</p>`}
+        <${Announcement} text=${event.announcement} />
+      </div>
+      <ul>${tickets.map(line)}</ul>
+      ${owned.length > 0 && !isPast && html`
+        <a class=${isNext ? "button" : "button outline"} href="/tickets/${owned[0].id}">
+          ${t("open-tickets", { count: owned.length })}
+        </a>
+      `}
+    </section>
+  `;
 }

@@ -1,15 +1,18 @@
 // SHA-256, and what the waiting page builds on it. Pure.
 
 const primes = /** @type {number[]} */ ([]);
-for (let one = 2; primes.length < 64; one++) if (primes.every((prime) => one % prime)) primes.push(one);
+for (let one = 2; primes.length < 64; one++)
+  if (primes.every((prime) => one % prime)) primes.push(one);
 const fraction = (/** @type {number} */ root) => ((root % 1) * 2 ** 32) | 0;
 const ROUNDS = Int32Array.from(primes, (prime) => fraction(Math.cbrt(prime)));
 const START = Int32Array.from(primes.slice(0, 8), (prime) => fraction(Math.sqrt(prime)));
 const words = new Int32Array(64);
-const turned = (/** @type {number} */ word, /** @type {number} */ by) => (word >>> by) | (word << (32 - by));
+const turned = (/** @type {number} */ word, /** @type {number} */ by) =>
+  (word >>> by) | (word << (32 - by));
 
 /**
- * SHA-256, as eight words. The browser's own is missing without HTTPS, and too slow for a million short texts.
+ * SHA-256, as eight words. The browser's own is missing without HTTPS, and too slow for a
+ * million short texts.
  * @param {ArrayLike<number>} message
  */
 function digest(message) {
@@ -25,7 +28,8 @@ function digest(message) {
       const x = words[at - 15];
       const y = words[at - 2];
       const low = turned(x, 7) ^ turned(x, 18) ^ (x >>> 3);
-      words[at] = words[at - 16] + words[at - 7] + low + (turned(y, 17) ^ turned(y, 19) ^ (y >>> 10));
+      words[at] =
+        words[at - 16] + words[at - 7] + low + (turned(y, 17) ^ turned(y, 19) ^ (y >>> 10));
     }
     mix(state);
   }
@@ -44,7 +48,13 @@ function mix(state) {
   let g = state[6];
   let h = state[7];
   for (let at = 0; at < 64; at++) {
-    const one = (h + (turned(e, 6) ^ turned(e, 11) ^ turned(e, 25)) + ((e & f) ^ (~e & g)) + ROUNDS[at] + words[at]) | 0;
+    const one =
+      (h +
+        (turned(e, 6) ^ turned(e, 11) ^ turned(e, 25)) +
+        ((e & f) ^ (~e & g)) +
+        ROUNDS[at] +
+        words[at]) |
+      0;
     const two = (turned(a, 2) ^ turned(a, 13) ^ turned(a, 22)) + ((a & b) ^ (a & c) ^ (b & c));
     h = g;
     g = f;
@@ -66,9 +76,14 @@ function mix(state) {
 }
 
 /** @param {number[]} message */
-export const sha256 = (message) => Array.from(digest(message)).flatMap((word) => [24, 16, 8, 0].map((by) => (word >>> by) & 255));
+export const sha256 = (message) =>
+  Array.from(digest(message)).flatMap((word) => [24, 16, 8, 0].map((by) => (word >>> by) & 255));
 
-/** HMAC-SHA-256, for keys of 32 bytes. @param {number[]} key @param {number[]} message */
+/**
+ * HMAC-SHA-256, for keys of 32 bytes.
+ * @param {number[]} key
+ * @param {number[]} message
+ */
 export function hmac(key, message) {
   const pad = (/** @type {number} */ byte) => Array.from({ length: 64 }, (_, at) => key[at] ^ byte);
   return sha256([...pad(0x5c), ...sha256([...pad(0x36), ...message])]);
@@ -77,4 +92,5 @@ export function hmac(key, message) {
 const encoder = new TextEncoder();
 
 /** Whether the hash of a text begins with 20 zero bits. */
-export const isSolved = (/** @type {string} */ text) => digest(encoder.encode(text))[0] >>> 12 === 0;
+export const isSolved = (/** @type {string} */ text) =>
+  digest(encoder.encode(text))[0] >>> 12 === 0;

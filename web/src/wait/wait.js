@@ -1,6 +1,6 @@
-// The waiting page of a queue: joins, polls and enters.
-// The node concatenates the modules of this folder into templates/wait.html, without their imports and comments. So they can import only
-// each other, and their top-level names must differ.
+// The waiting page of a queue: joins, polls and enters. The node concatenates the modules of this
+// folder into templates/wait.html, without their imports and comments. So they can import only each
+// other, and their top-level names must differ.
 
 import { fault } from "./draw.js";
 import { isSolved } from "./sha256.js";
@@ -10,13 +10,33 @@ import { count, duration, pause, prices, tell, time } from "./status.js";
 /** @import { Own, Place, Status } from "./status.js" */
 /** @typedef {Error & {status?: number, reason?: string}} Refusal */
 /** @typedef {[body: string, email?: string]} Proof */
-/** @typedef {{label?: string, hint?: string, fields?: Field[], prove: () => Proof | Promise<Proof>}} Way */
+/**
+ * @typedef {{
+ *   label?: string,
+ *   hint?: string,
+ *   fields?: Field[],
+ *   prove: () => Proof | Promise<Proof>,
+ * }} Way
+ */
 /** @typedef {"email" | "password" | "code"} Field */
-/** @typedef {Record<Field, HTMLInputElement> & {go: HTMLButtonElement, share: HTMLProgressElement, waitlist: HTMLAnchorElement}} Controls */
+/**
+ * @typedef {Record<Field, HTMLInputElement> & {
+ *   go: HTMLButtonElement,
+ *   share: HTMLProgressElement,
+ *   waitlist: HTMLAnchorElement,
+ * }} Controls
+ */
 
-const sleep = (/** @type {number} */ seconds) => new Promise((done) => setTimeout(done, seconds * 1000));
-/** @template {string} Id @param {Id} id */
-const $ = (id) => /** @type {Id extends keyof Controls ? Controls[Id] : HTMLElement} */ (document.getElementById(id));
+const sleep = (/** @type {number} */ seconds) =>
+  new Promise((done) => setTimeout(done, seconds * 1000));
+/**
+ * @template {string} Id
+ * @param {Id} id
+ */
+const $ = (id) =>
+  /** @type {Id extends keyof Controls ? Controls[Id] : HTMLElement} */ (
+    document.getElementById(id)
+  );
 
 /** Without a queue, people buy on the event's page. */
 const leave = () => location.replace(`/e/${location.pathname.split("/")[2]}`);
@@ -58,14 +78,19 @@ async function start() {
   let due = 0;
   let wake = () => {};
   let ahead = 0;
-  // The incarnation of the cluster for which this tab has read the terms. The place is shared with other tabs, so it cannot tell.
+  // The incarnation of the cluster for which this tab has read the terms. The place is shared with
+  // other tabs, so it cannot tell.
   let /** @type {number} */ termsLife;
   const now = () => Date.now() + ahead;
   const typed = (/** @type {Field} */ field) => ($(field).disabled ? undefined : $(field).value);
 
   /**
-   * Sends a request until its outcome is known. Each request of this page can be repeated without a further effect.
-   * @param {string} method @param {string} to @param {string} [body] @param {string} [pass]
+   * Sends a request until its outcome is known. Each request of this page can be repeated
+   * without a further effect.
+   * @param {string} method
+   * @param {string} to
+   * @param {string} [body]
+   * @param {string} [pass]
    */
   async function send(method, to, body, pass) {
     for (let attempt = 1; ; attempt++) {
@@ -73,8 +98,16 @@ async function start() {
       let answer = /** @type {any} */ ({});
       let after = 0;
       try {
-        const headers = { ...(body && { "Content-Type": "application/json" }), ...(pass && { "Boxoffice-Pass": pass }) };
-        const response = await fetch(to, { method, headers, body, signal: AbortSignal.timeout?.(15000) });
+        const headers = {
+          ...(body && { "Content-Type": "application/json" }),
+          ...(pass && { "Boxoffice-Pass": pass }),
+        };
+        const response = await fetch(to, {
+          method,
+          headers,
+          body,
+          signal: AbortSignal.timeout?.(15000),
+        });
         after = Number(response.headers.get("retry-after"));
         answer = await response.json();
         status = response.status;
@@ -83,16 +116,27 @@ async function start() {
       }
       $("note").textContent = "";
       if (answer.object) return answer;
-      if (answer.code === "second_factor_required") answer.detail = "Log in to the shop first, then reload this page.";
+      if (answer.code === "second_factor_required")
+        answer.detail = "Log in to the shop first, then reload this page.";
       const isLong = status === 429 && method === "POST" && after > 60;
       if (isLong || (status >= 400 && status < 500 && status !== 429)) {
         const errors = answer.errors
-          ?.map((/** @type {{pointer: string, detail: string}} */ error) => `${error.pointer.replace(/\W/g, "")}: ${error.detail}.`)
+          ?.map(
+            (/** @type {{pointer: string, detail: string}} */ error) =>
+              `${error.pointer.replace(/\W/g, "")}: ${error.detail}.`,
+          )
           .join(" ");
-        const text = isLong ? `Too many requests. Try again in ${duration(after)}.` : errors || answer.detail;
-        throw Object.assign(new Error(text), { status, reason: answer.reason ?? answer.errors?.[0].code });
+        const text = isLong
+          ? `Too many requests. Try again in ${duration(after)}.`
+          : errors || answer.detail;
+        throw Object.assign(new Error(text), {
+          status,
+          reason: answer.reason ?? answer.errors?.[0].code,
+        });
       }
-      $("note").textContent = status ? "Many people are here right now. Trying again ..." : "No connection. Trying again ...";
+      $("note").textContent = status
+        ? "Many people are here right now. Trying again ..."
+        : "No connection. Trying again ...";
       await sleep((after || Math.min(30, 2 ** attempt)) * (1 + Math.random() / 2));
     }
   }
@@ -106,20 +150,29 @@ async function start() {
   const readEvent = async () => (event = await send("GET", `/event/${id}?expand=venue`));
   const readTerms = async () => (terms = await send("GET", `${path}/draw`));
 
-  /** Renews the log-in of this browser, which can have ended. Returns the address of its account, unless it is a guest's. */
+  /**
+   * Renews the log-in of this browser, which can have ended. Returns the address of its account,
+   * unless it is a guest's.
+   */
   async function refresh() {
     const session = await send("POST", "/session/refresh").catch(() => null);
     hasAccount = session && session.user.role !== "guest";
     return hasAccount && session.user.email;
   }
 
-  /** @param {string} to @param {{email?: string, password?: string}} account */
+  /**
+   * @param {string} to
+   * @param {{email?: string, password?: string}} account
+   */
   async function logIn(to, account) {
     store(USER, (await send("POST", to, JSON.stringify(account))).user);
     return account.email;
   }
 
-  /** A proof of work. The numbers are random, because two people with the same solution would have one place. */
+  /**
+   * A proof of work. The numbers are random, because two people with the same solution
+   * would have one place.
+   */
   async function work() {
     const hour = Math.floor(now() / 3600000);
     for (;;) {
@@ -139,16 +192,28 @@ async function start() {
     return ["{}", email];
   }
 
-  /** The ways to join, the best one first. Each returns the body with the proof, and the e-mail address if it is known. @returns {Way[]} */
+  /**
+   * The ways to join, the best one first. Each returns the body with the proof, and the e-mail
+   * address if it is known.
+   * @returns {Way[]}
+   */
   function ways() {
-    const accepts = (/** @type {Schema<"QueueDraw">["identities"][number]} */ name) => terms.identities.includes(name);
+    const accepts = (/** @type {Schema<"QueueDraw">["identities"][number]} */ name) =>
+      terms.identities.includes(name);
     const byAccount = accepts("account");
     const email = typed("email");
     /** @returns {Proof} */
     const byMail = () => [JSON.stringify({ email, code: typed("code") }), email];
     const { name, proof } = invitation ?? {};
     if (proof) return [{ hint: `You join as ${name}.`, prove: () => proof }];
-    if (isMailed) return [{ hint: "We are sending you a code. This can take some minutes.", fields: ["email", "code"], prove: byMail }];
+    if (isMailed)
+      return [
+        {
+          hint: "We are sending you a code. This can take some minutes.",
+          fields: ["email", "code"],
+          prove: byMail,
+        },
+      ];
     /** @type {(Way | false)[]} */
     const all = [
       byAccount && hasAccount && { label: "Join with your account", prove: proveAccount },
@@ -158,14 +223,20 @@ async function start() {
         !hasAccount && {
           label: "Log in and join",
           fields: ["email", "password"],
-          prove: async () => ["{}", await logIn("/session", { email, password: typed("password") })],
+          prove: async () => [
+            "{}",
+            await logIn("/session", { email, password: typed("password") }),
+          ],
         },
     ];
     return all.filter((one) => !!one);
   }
 
   /** @param {Schema<"QueuePlace">} place */
-  const placed = (place) => keep({ place: { ...place, life: queue.incarnation, promised: terms.draw ? "" : terms.commitment } });
+  const placed = (place) =>
+    keep({
+      place: { ...place, life: queue.incarnation, promised: terms.draw ? "" : terms.commitment },
+    });
 
   /** Joins, or finds the place again. */
   async function join() {
@@ -182,7 +253,8 @@ async function start() {
     try {
       placed(await send("POST", path, undefined, own.pass));
     } catch (error) {
-      if (/** @type {Refusal} */ (error).status === 422) keep({ pass: undefined, place: undefined });
+      if (/** @type {Refusal} */ (error).status === 422)
+        keep({ pass: undefined, place: undefined });
       throw error;
     }
   }
@@ -241,12 +313,17 @@ async function start() {
     const { title, text, can, share } = told;
     /** @type {Partial<Way>[]} */
     const all = can === "join" && !own.pass ? ways() : [{}];
-    const { label, hint, fields = [] } = all[way % all.length] ?? { hint: "You need an invitation. Open the link in it." };
+    const {
+      label,
+      hint,
+      fields = [],
+    } = all[way % all.length] ?? { hint: "You need an invitation. Open the link in it." };
     if (can === "enter" && asksEmail) fields.push("email");
     for (const field of /** @type {Field[]} */ (["email", "password", "code"]))
       $(field).disabled = $(`for-${field}`).hidden = !fields.includes(field);
     $("title").textContent = title;
-    $("text").textContent = `${text} ${hint ?? (can === "enter" && own.email ? `You enter as ${own.email}.` : "")}`;
+    $("text").textContent =
+      `${text} ${hint ?? (can === "enter" && own.email ? `You enter as ${own.email}.` : "")}`;
     $("other").hidden = all.length < 2 && !isMailed;
     $("other").textContent = isMailed ? "No e-mail? Try again" : "Join in another way";
     $("share").hidden = share === undefined;
@@ -255,14 +332,22 @@ async function start() {
     $("go").disabled = isBusy;
     $("go").textContent = isBusy
       ? "One moment ..."
-      : (label ?? { join: "Join the queue", enter: "Enter and choose seats", choose: "Choose seats" }[can ?? "join"]);
+      : (label ??
+        { join: "Join the queue", enter: "Enter and choose seats", choose: "Choose seats" }[
+          can ?? "join"
+        ]);
     $("waitlist").hidden = queue.free > 0 || queue.sale !== "on_sale";
     $("free").textContent = count(queue.free);
     $("price").textContent = prices(queue.price, event.prices[0]?.decimals ?? 2);
     $("count").textContent = count(queue.count);
     const next = terms.closing?.early === 0 ? "None, nobody joined early" : time(queue.closes_at);
     $("draw").textContent = terms.draw ? "Has taken place" : next;
-    $("check").hidden = !(terms.draw && terms.closing && own.place && own.place.number < terms.closing.early);
+    $("check").hidden = !(
+      terms.draw &&
+      terms.closing &&
+      own.place &&
+      own.place.number < terms.closing.early
+    );
     $("facts").hidden = false;
     document.title = `${title} - ${event.name}`;
     // Only what changes for the person is announced, not every new number.
@@ -276,22 +361,28 @@ async function start() {
     try {
       const place = /** @type {Place} */ (own.place);
       const proof = await send("GET", `${path}/proof/${place.number}`);
-      const right = `Your browser has recomputed it: you are in the list of the draw as number ${count(place.number + 1)}, and your position follows from the promised secret.`;
-      $("checked").textContent = fault(place, /** @type {Required<typeof terms>} */ (terms), proof, place.promised) || right;
+      const right =
+        "Your browser has recomputed it: " +
+        `you are in the list of the draw as number ${count(place.number + 1)}, ` +
+        "and your position follows from the promised secret.";
+      $("checked").textContent =
+        fault(place, /** @type {Required<typeof terms>} */ (terms), proof, place.promised) || right;
     } catch (error) {
       $("checked").textContent = /** @type {Error} */ (error).message;
     }
   }
 
   /**
-   * Follows a restore of the cluster from a backup: the draw can change, and joins can be lost. So everyone joins again, and gets the same
-   * number if it was kept. If that fails, the next poll tries again.
+   * Follows a restore of the cluster from a backup: the draw can change, and joins can be
+   * lost. So everyone joins again, and gets the same number if it was kept. If that fails, the
+   * next poll tries again.
    */
   async function follow() {
     const isOld = queue.state !== "joining" && (!terms.closing || (queue.distinct && !terms.draw));
     if (isOld || termsLife !== queue.incarnation) await readTerms();
     termsLife = queue.incarnation;
-    if (own.pass && own.place && own.place.life !== queue.incarnation) await join().then(() => ($("error").textContent = ""), complain);
+    if (own.pass && own.place && own.place.life !== queue.incarnation)
+      await join().then(() => ($("error").textContent = ""), complain);
     if (queue.sale !== "on_sale" && Date.parse(event.on_sale_at ?? "") < now()) await readEvent();
   }
 
@@ -313,7 +404,10 @@ async function start() {
     render();
   });
   // While a phone sleeps, its timers stop.
-  document.addEventListener("visibilitychange", () => document.hidden || Date.now() < due || wake());
+  document.addEventListener(
+    "visibilitychange",
+    () => document.hidden || Date.now() < due || wake(),
+  );
 
   [queue, event, terms] = await Promise.all([read(), readEvent(), readTerms()]);
   termsLife = queue.incarnation;
@@ -321,14 +415,30 @@ async function start() {
   $("band").style = `background: ${event.colors.background}; color: ${event.colors.text}`;
   const { name, city } = event.venue;
   /** @type {Intl.DateTimeFormatOptions} */
-  const day = { weekday: "long", day: "numeric", month: "long", year: "numeric", hour: "2-digit", minute: "2-digit", timeZone: "UTC" };
-  const start = event.date_unknown ? "Postponed" : new Date(`${event.starts_local.slice(0, 16)}Z`).toLocaleString("en-GB", day);
+  const day = {
+    weekday: "long",
+    day: "numeric",
+    month: "long",
+    year: "numeric",
+    hour: "2-digit",
+    minute: "2-digit",
+    timeZone: "UTC",
+  };
+  const start = event.date_unknown
+    ? "Postponed"
+    : new Date(`${event.starts_local.slice(0, 16)}Z`).toLocaleString("en-GB", day);
   $("when").textContent = [start, name, city].filter(Boolean).join(", ");
-  // A link from an e-mail or a partner has a proof of identity behind the #, which is not sent to servers. The person must confirm it, because
-  // somebody else could have sent the link.
-  const { email, code, name: fan, signature } = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
+  // A link from an e-mail or a partner has a proof of identity behind the #, which is not sent to
+  // servers. The person must confirm it, because somebody else could have sent the link.
+  const {
+    email,
+    code,
+    name: fan,
+    signature,
+  } = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
   if (code) invitation = { name: email, proof: [JSON.stringify({ email, code }), email] };
-  if (signature) invitation = { name: fan, proof: [JSON.stringify({ partner: { name: fan, signature } })] };
+  if (signature)
+    invitation = { name: fan, proof: [JSON.stringify({ partner: { name: fan, signature } })] };
   if (invitation) own = {};
   history.replaceState(null, "", location.pathname);
   for (;;) {
@@ -337,7 +447,9 @@ async function start() {
     const { isOver, wait = Infinity } = render();
     if (isOver) return;
     const opens = queue.sale === "on_sale" ? NaN : Date.parse(event.on_sale_at ?? "") - now();
-    const draws = ["joining", "drawing"].includes(queue.state) ? Date.parse(queue.closes_at) + (terms.beacon ? 75000 : 15000) - now() : NaN;
+    const draws = ["joining", "drawing"].includes(queue.state)
+      ? Date.parse(queue.closes_at) + (terms.beacon ? 75000 : 15000) - now()
+      : NaN;
     const seconds = pause(wait, [opens / 1000, draws / 1000], terms.spread_s);
     due = Date.now() + seconds * 1000;
     await new Promise((done) => {

@@ -9,21 +9,42 @@ use crate::backend::{BackendResult, Caller, Context, OpenedSession, Visitor, Wri
 #[async_trait]
 pub trait Guests: Send + Sync + 'static {
     /// Creates a separate guest account for this e-mail address, and opens a session.
-    async fn open_guest(&self, cx: Context, email: &str, name: String, visitor: Visitor) -> BackendResult<OpenedSession>;
+    async fn open_guest(
+        &self,
+        cx: Context,
+        email: &str,
+        name: String,
+        visitor: Visitor,
+    ) -> BackendResult<OpenedSession>;
     /// Opens a session of the guest for whom a link was mailed.
     async fn open_guest_link(&self, cx: Context, token: &str) -> BackendResult<OpenedSession>;
-    /// Turns a guest into a customer with a password, given the token of a mailed link. Refused if the e-mail address has an account.
-    async fn claim_guest(&self, cx: Context, request: Request, token: &str, password: String) -> BackendResult<Written<()>>;
-    /// Moves a guest's tickets to the caller, given the token of a mailed link. Both must have the same e-mail address. Can be repeated.
-    /// Returns the number of moved tickets.
-    async fn hand_over_guest(&self, cx: Context, caller: Caller, token: &str) -> BackendResult<u32>;
-    /// Erases the guest of a mailed link, and the other guests with their address who are no longer needed.
+    /// Turns a guest into a customer with a password, given the token of a mailed link. Refused if
+    /// the e-mail address has an account.
+    async fn claim_guest(
+        &self,
+        cx: Context,
+        request: Request,
+        token: &str,
+        password: String,
+    ) -> BackendResult<Written<()>>;
+    /// Moves a guest's tickets to the caller, given the token of a mailed link. Both must have the
+    /// same e-mail address. Can be repeated. Returns the number of moved tickets.
+    async fn hand_over_guest(&self, cx: Context, caller: Caller, token: &str)
+    -> BackendResult<u32>;
+    /// Erases the guest of a mailed link, and the other guests with their address who are no longer
+    /// needed.
     async fn erase_guest_by_link(&self, cx: Context, token: &str) -> BackendResult<Written<()>>;
     /// The same for an admin. Refused for an account that is not a guest's.
-    async fn erase_guest(&self, cx: Context, admin: Caller, guest: UserId) -> BackendResult<Written<()>>;
+    async fn erase_guest(
+        &self,
+        cx: Context,
+        admin: Caller,
+        guest: UserId,
+    ) -> BackendResult<Written<()>>;
 }
 
-/// The session in which a guest's address was typed. Anybody can type any address; all other sessions come from the mailed link.
+/// The session in which a guest's address was typed. Anybody can type any address; all other
+/// sessions come from the mailed link.
 pub fn unproved_session(guest: UserId) -> SessionId {
     SessionId(guest.0)
 }

@@ -9,20 +9,24 @@ use boxoffice_macros::async_trait;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use crate::backend::{Account, BackendResult, Caller, Context, NewAccount, Read, WriteContext, Written};
+use crate::backend::{
+    Account, BackendResult, Caller, Context, NewAccount, Read, WriteContext, Written,
+};
 use crate::wire::{Named, Rfc3339, Text, object};
 
 /// The content of an access token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Grant {
     pub caller: Caller,
-    /// The account's version when the token was issued; `None` for tokens that were issued with the cluster's secret.
+    /// The account's version when the token was issued; `None` for tokens that were issued with the
+    /// cluster's secret.
     pub version: Option<u32>,
     /// The session that the token belongs to.
     pub session: Option<SessionId>,
     /// Limits the token like an API key with these scopes; `None` = no limit.
     pub scopes: Option<Scopes>,
-    /// Not in the token: whether the account's address is confirmed, once the token's status was checked.
+    /// Not in the token: whether the account's address is confirmed, once the token's status was
+    /// checked.
     pub email_confirmed: Option<bool>,
 }
 
@@ -103,7 +107,14 @@ impl KeyView {
     /// A key without its secret and its time of creation.
     pub fn new(id: KeyId, NewKey { name, scopes, expires_at }: NewKey) -> Self {
         let scopes = scopes.iter().map(Named).collect();
-        Self { id: Text(id), name, scopes, key: None, created_at: None, expires_at: expires_at.map(Rfc3339) }
+        Self {
+            id: Text(id),
+            name,
+            scopes,
+            key: None,
+            created_at: None,
+            expires_at: expires_at.map(Rfc3339),
+        }
     }
 }
 
@@ -127,12 +138,23 @@ pub struct AuditPage {
 #[async_trait]
 pub trait Identity: Send + Sync + 'static {
     /// Creates an account with the role Customer.
-    async fn register(&self, cx: Context, request: Request, account: NewAccount) -> BackendResult<Written<Account>>;
+    async fn register(
+        &self,
+        cx: Context,
+        request: Request,
+        account: NewAccount,
+    ) -> BackendResult<Written<Account>>;
     async fn account(&self, cx: Context, user: UserId) -> BackendResult<Read<Account>>;
     /// Changes an account's role. For admins.
-    async fn set_role(&self, write: WriteContext, user: UserId, role: Role) -> BackendResult<Written<Account>>;
+    async fn set_role(
+        &self,
+        write: WriteContext,
+        user: UserId,
+        role: Role,
+    ) -> BackendResult<Written<Account>>;
 
-    /// Checks the credentials and opens a session. Takes the same time whether or not the account exists.
+    /// Checks the credentials and opens a session. Takes the same time whether or not the account
+    /// exists.
     async fn log_in(
         &self,
         cx: Context,
@@ -141,29 +163,54 @@ pub trait Identity: Send + Sync + 'static {
         code: Option<String>,
         visitor: Visitor,
     ) -> BackendResult<OpenedSession>;
-    /// Exchanges a refresh token for the next one. If a token is used a second time, its session ends.
+    /// Exchanges a refresh token for the next one. If a token is used a second time, its session
+    /// ends.
     async fn refresh(&self, cx: Context, token: &str) -> BackendResult<OpenedSession>;
     /// The account with this address, if it has logged in on the device with this credential.
-    async fn known_device(&self, cx: Context, email: &str, device: Option<&str>) -> BackendResult<Option<UserId>>;
-    /// A new credential for a device on which the owner of this account has entered the password. `known` is the device's present
-    /// credential, which stays valid for other accounts.
+    async fn known_device(
+        &self,
+        cx: Context,
+        email: &str,
+        device: Option<&str>,
+    ) -> BackendResult<Option<UserId>>;
+    /// A new credential for a device on which the owner of this account has entered the password.
+    /// `known` is the device's present credential, which stays valid for other accounts.
     fn new_device(&self, account: &Account, known: Option<&str>) -> String;
     /// The session of a refresh token that this cluster issued, even if the session has ended.
     fn session_of(&self, token: &str) -> Option<(UserId, SessionId)>;
     async fn sessions(&self, cx: Context, user: UserId) -> BackendResult<Read<Vec<SessionView>>>;
-    async fn end_session(&self, cx: Context, user: UserId, session: SessionId) -> BackendResult<Written<()>>;
-    /// Ends all sessions of the caller and revokes their access tokens. `device` is the credential of the caller's device. If the account
-    /// had logged in there, returns a new one, because the present one is no longer valid.
-    async fn end_sessions(&self, write: WriteContext, device: Option<&str>) -> BackendResult<Written<Option<String>>>;
-    /// Whether a token may still be used, by what one replica has applied, and whether the account's address is confirmed, if the replica
-    /// knows the account. Cheap enough for every request.
+    async fn end_session(
+        &self,
+        cx: Context,
+        user: UserId,
+        session: SessionId,
+    ) -> BackendResult<Written<()>>;
+    /// Ends all sessions of the caller and revokes their access tokens. `device` is the credential
+    /// of the caller's device. If the account had logged in there, returns a new one, because the
+    /// present one is no longer valid.
+    async fn end_sessions(
+        &self,
+        write: WriteContext,
+        device: Option<&str>,
+    ) -> BackendResult<Written<Option<String>>>;
+    /// Whether a token may still be used, by what one replica has applied, and whether the
+    /// account's address is confirmed, if the replica knows the account. Cheap enough for every
+    /// request.
     ///
     /// # Errors
     /// `NoQuorum` if the account is in another shard, and no holder responds.
-    async fn token_status(&self, cx: Context, grant: &Grant) -> BackendResult<(TokenStatus, Option<bool>)>;
+    async fn token_status(
+        &self,
+        cx: Context,
+        grant: &Grant,
+    ) -> BackendResult<(TokenStatus, Option<bool>)>;
 
     /// Like [`Identity::token_status`], but confirmed by a quorum.
-    async fn confirmed_token_status(&self, cx: Context, grant: &Grant) -> BackendResult<TokenStatus>;
+    async fn confirmed_token_status(
+        &self,
+        cx: Context,
+        grant: &Grant,
+    ) -> BackendResult<TokenStatus>;
 
     /// Sets a new password, given the present one. All sessions but `keep` end.
     async fn change_password(
@@ -173,35 +220,78 @@ pub trait Identity: Send + Sync + 'static {
         old: String,
         new: String,
     ) -> BackendResult<Written<Account>>;
-    /// E-mails a link to set a new password, if the account exists. Returns at once, whether or not it does.
+    /// E-mails a link to set a new password, if the account exists. Returns at once, whether or not
+    /// it does.
     fn request_password_reset(&self, email: String);
     /// Sets a new password, given the token of a mailed link. Returns the new device credential.
-    async fn reset_password(&self, cx: Context, request: Request, token: &str, new: String) -> BackendResult<Written<String>>;
+    async fn reset_password(
+        &self,
+        cx: Context,
+        request: Request,
+        token: &str,
+        new: String,
+    ) -> BackendResult<Written<String>>;
     /// E-mails a link to a new address, given the password.
-    async fn request_email_change(&self, cx: Context, caller: Caller, password: String, email: String) -> BackendResult<()>;
+    async fn request_email_change(
+        &self,
+        cx: Context,
+        caller: Caller,
+        password: String,
+        email: String,
+    ) -> BackendResult<()>;
     /// Changes the e-mail address, given the token of the mailed link.
-    async fn change_email(&self, cx: Context, caller: Option<Caller>, token: &str) -> BackendResult<Account>;
-    /// Goes back to a former address and sets a new password, given the token of the link that was mailed to that address. Returns the new
-    /// device credential.
-    async fn undo_email_change(&self, cx: Context, request: Request, token: &str, new: String) -> BackendResult<Written<String>>;
+    async fn change_email(
+        &self,
+        cx: Context,
+        caller: Option<Caller>,
+        token: &str,
+    ) -> BackendResult<Account>;
+    /// Goes back to a former address and sets a new password, given the token of the link that was
+    /// mailed to that address. Returns the new device credential.
+    async fn undo_email_change(
+        &self,
+        cx: Context,
+        request: Request,
+        token: &str,
+        new: String,
+    ) -> BackendResult<Written<String>>;
 
     /// Creates an API key for the caller.
-    async fn create_key(&self, write: WriteContext, new: NewKey) -> BackendResult<Written<KeyView>>;
+    async fn create_key(&self, write: WriteContext, new: NewKey)
+    -> BackendResult<Written<KeyView>>;
     async fn keys(&self, cx: Context, user: UserId) -> BackendResult<Read<Vec<KeyView>>>;
     /// Revokes an API key of the caller.
-    async fn revoke_key(&self, cx: Context, caller: Caller, key: KeyId) -> BackendResult<Written<()>>;
-    /// The account that a key acts for, and the key's scopes, as this node knows them. `None` if the key is not valid.
+    async fn revoke_key(
+        &self,
+        cx: Context,
+        caller: Caller,
+        key: KeyId,
+    ) -> BackendResult<Written<()>>;
+    /// The account that a key acts for, and the key's scopes, as this node knows them. `None` if
+    /// the key is not valid.
     async fn key_holder(&self, cx: Context, text: &str) -> BackendResult<Option<(Caller, Scopes)>>;
 
     /// The valid signing keys in ascending order. The last one signs. Cheap.
     fn signing_epochs(&self) -> Vec<KeyEpoch>;
-    /// Starts signing with a new key. The present one stays valid for `overlap`. Returns the new epoch.
-    async fn rotate_signing_key(&self, write: WriteContext, overlap: Millis) -> BackendResult<Written<u32>>;
+    /// Starts signing with a new key. The present one stays valid for `overlap`. Returns the new
+    /// epoch.
+    async fn rotate_signing_key(
+        &self,
+        write: WriteContext,
+        overlap: Millis,
+    ) -> BackendResult<Written<u32>>;
     /// Whether the first admin of the cluster has been created.
     async fn claimed(&self, cx: Context) -> BackendResult<bool>;
     /// Creates the first admin, given the token of the link from `boxoffice user admin-link`.
-    async fn claim(&self, cx: Context, request: Request, token: &str, account: NewAccount) -> BackendResult<Written<Account>>;
-    /// Entries of an audit trail after a number. The default group is the one with the cluster's own trail.
+    async fn claim(
+        &self,
+        cx: Context,
+        request: Request,
+        token: &str,
+        account: NewAccount,
+    ) -> BackendResult<Written<Account>>;
+    /// Entries of an audit trail after a number. The default group is the one with the cluster's
+    /// own trail.
     async fn audit(
         &self,
         cx: Context,
@@ -210,7 +300,7 @@ pub trait Identity: Send + Sync + 'static {
         after: Option<u64>,
         limit: usize,
     ) -> BackendResult<Read<AuditPage>>;
-    /// Records denied requests of a caller in the audit trail. `times` is their number since the last record. Best effort: a lost record is
-    /// logged.
+    /// Records denied requests of a caller in the audit trail. `times` is their number since the
+    /// last record. Best effort: a lost record is logged.
     async fn note_denied(&self, cx: Context, caller: Caller, what: String, times: u32);
 }

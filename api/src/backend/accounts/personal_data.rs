@@ -5,7 +5,10 @@ use boxoffice_ledger::command::OrderRecord;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 
-use crate::backend::{Account, BackendResult, Caller, Context, KeyView, Read, RefundView, SessionView, TicketView, WriteContext, Written};
+use crate::backend::{
+    Account, BackendResult, Caller, Context, KeyView, Read, RefundView, SessionView, TicketView,
+    WriteContext, Written,
+};
 
 /// The data of an account.
 #[derive(Clone, Debug)]
@@ -30,7 +33,12 @@ pub trait PersonalData: Send + Sync + 'static {
     async fn rename(&self, write: WriteContext, name: String) -> BackendResult<Written<Account>>;
     /// The caller's data. Fails rather than leave something out.
     async fn export(&self, cx: Context, caller: Caller) -> BackendResult<Read<Export>>;
-    /// Erases the caller's account, given its password. Refused with the reason while the account is still needed. If the outcome is
-    /// unknown, the cluster continues by itself.
-    async fn erase_account(&self, cx: Context, caller: Caller, password: String) -> BackendResult<Written<()>>;
+    /// Erases the caller's account, given its password. Refused with the reason while the account
+    /// is still needed. If the outcome is unknown, the cluster continues by itself.
+    async fn erase_account(
+        &self,
+        cx: Context,
+        caller: Caller,
+        password: String,
+    ) -> BackendResult<Written<()>>;
 }

@@ -6,7 +6,9 @@ use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::seats::Reservation;
 use boxoffice_macros::async_trait;
 
-use crate::backend::{BackendResult, Caller, Context, HoldView, Read, SaleRound, WriteContext, Written};
+use crate::backend::{
+    BackendResult, Caller, Context, HoldView, Read, SaleRound, WriteContext, Written,
+};
 
 /// What a buyer wants to hold, and on which terms.
 #[derive(Clone, Debug)]
@@ -18,7 +20,8 @@ pub struct HoldInput {
     pub promo: Option<String>,
     /// The sale round that the buyer saw. The hold is refused in any other one.
     pub sale_round: Option<SaleRound>,
-    /// Whether the request proves that the buyer has entered from the event's queue. If there is a queue, other holds are refused.
+    /// Whether the request proves that the buyer has entered from the event's queue. If there is a
+    /// queue, other holds are refused.
     pub has_entered: bool,
     /// Whether the caller holds the seats at the box office. They must manage the event.
     pub is_in_person: bool,
@@ -29,12 +32,23 @@ pub struct HoldInput {
 #[async_trait]
 pub trait Booking: Send + Sync + 'static {
     /// Holds seats.
-    async fn hold(&self, write: WriteContext, event: EventId, input: HoldInput) -> BackendResult<Written<HoldInfo>>;
-    /// Fails if [`Booking::hold`] would shed a hold of this event now, for a caller who has not entered from a queue. The failure counts as
-    /// a refused hold.
+    async fn hold(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        input: HoldInput,
+    ) -> BackendResult<Written<HoldInfo>>;
+    /// Fails if [`Booking::hold`] would shed a hold of this event now, for a caller who has not
+    /// entered from a queue. The failure counts as a refused hold.
     fn check_hold_capacity(&self, event: EventId) -> BackendResult<()>;
     /// A hold of the caller, with the state of its payment. Holds of others are not found.
-    async fn get_hold(&self, cx: Context, caller: Caller, event: EventId, hold: HoldId) -> BackendResult<Read<HoldView>>;
+    async fn get_hold(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        hold: HoldId,
+    ) -> BackendResult<Read<HoldView>>;
     /// Gives each ticket of a hold a type, by its name; `None` = the full price.
     async fn set_ticket_types(
         &self,
@@ -43,15 +57,31 @@ pub trait Booking: Send + Sync + 'static {
         hold: HoldId,
         names: Vec<Option<String>>,
     ) -> BackendResult<Written<HoldInfo>>;
-    async fn extend_hold(&self, write: WriteContext, event: EventId, hold: HoldId) -> BackendResult<Written<HoldInfo>>;
-    async fn release_hold(&self, write: WriteContext, event: EventId, hold: HoldId) -> BackendResult<Written<HoldInfo>>;
+    async fn extend_hold(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        hold: HoldId,
+    ) -> BackendResult<Written<HoldInfo>>;
+    async fn release_hold(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        hold: HoldId,
+    ) -> BackendResult<Written<HoldInfo>>;
 }
 
 /// Seats that sellers keep under a caller's name.
 #[async_trait]
 pub trait Reservations: Send + Sync + 'static {
-    /// The open reservations of an event, oldest first. With a text, those whose name or note matches it.
-    async fn reservations(&self, cx: Context, event: EventId, text: Option<String>) -> BackendResult<Read<Vec<Reservation>>>;
+    /// The open reservations of an event, oldest first. With a text, those whose name or note
+    /// matches it.
+    async fn reservations(
+        &self,
+        cx: Context,
+        event: EventId,
+        text: Option<String>,
+    ) -> BackendResult<Read<Vec<Reservation>>>;
     /// Creates a reservation from the hold with this id, or releases some of it.
     async fn change_reservation(
         &self,

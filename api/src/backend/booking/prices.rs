@@ -31,11 +31,13 @@ pub struct PriceHistory {
     pub next: Option<PricePosition>,
 }
 
-/// Prices and price policies. Everyone can read them, and the event's coordinator can change the policies.
+/// Prices and price policies. Everyone can read them, and the event's coordinator can change the
+/// policies.
 #[async_trait]
 pub trait Pricing: Send + Sync + 'static {
     async fn prices(&self, cx: Context, event: EventId) -> BackendResult<Read<PricesView>>;
-    /// The current price of each level as this node knows it, in minor units; empty if it does not have the sale.
+    /// The current price of each level as this node knows it, in minor units; empty if it does not
+    /// have the sale.
     fn current_prices(&self, event: EventId) -> Vec<u64>;
     /// The payment provider takes only multiples of this amount, in minor units.
     fn price_step(&self, currency: Currency) -> u64;
@@ -49,7 +51,12 @@ pub trait Pricing: Send + Sync + 'static {
         limit: usize,
     ) -> BackendResult<Read<PriceHistory>>;
     /// Sets the price policy of a level, for an event of the caller. Returns the new prices.
-    async fn set_price_policy(&self, write: WriteContext, event: EventId, change: PolicyChange) -> BackendResult<Written<PricesView>>;
+    async fn set_price_policy(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        change: PolicyChange,
+    ) -> BackendResult<Written<PricesView>>;
 }
 
 /// A new price policy for a level.

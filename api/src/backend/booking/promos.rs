@@ -38,7 +38,12 @@ pub struct AllocationInput {
 #[async_trait]
 pub trait Promotions: Send + Sync + 'static {
     /// Creates, enables or disables a code. Returns its new state.
-    async fn put_promo(&self, write: WriteContext, event: EventId, action: PromoAction) -> BackendResult<Written<PromoView>>;
+    async fn put_promo(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        action: PromoAction,
+    ) -> BackendResult<Written<PromoView>>;
     /// The codes, oldest first.
     async fn promos(
         &self,
@@ -49,9 +54,26 @@ pub trait Promotions: Send + Sync + 'static {
         cursor: Option<&str>,
     ) -> BackendResult<Read<Page<PromoView>>>;
     /// One code. `code` is in its normal form.
-    async fn promo(&self, cx: Context, caller: Caller, event: EventId, code: &str) -> BackendResult<Read<PromoView>>;
-    /// Sets seats and places aside, or puts them back on sale. Returns the new state of the allocation.
-    async fn allocate(&self, write: WriteContext, event: EventId, input: AllocationInput) -> BackendResult<Written<AllocationView>>;
+    async fn promo(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        code: &str,
+    ) -> BackendResult<Read<PromoView>>;
+    /// Sets seats and places aside, or puts them back on sale. Returns the new state of the
+    /// allocation.
+    async fn allocate(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        input: AllocationInput,
+    ) -> BackendResult<Written<AllocationView>>;
     /// The allocations, oldest first.
-    async fn allocations(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<Vec<AllocationView>>>;
+    async fn allocations(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+    ) -> BackendResult<Read<Vec<AllocationView>>>;
 }

@@ -1,4 +1,5 @@
-//! The stage of an event's sale, which depends on the sale's state and on the time, and its sale round.
+//! The stage of an event's sale, which depends on the sale's state and on the time, and its sale
+//! round.
 
 use std::fmt;
 
@@ -27,8 +28,14 @@ pub enum SaleStage {
 }
 
 impl SaleStage {
-    /// The stage of a sale in this state, with this opening time and end. Also returns when time changes the stage next.
-    pub fn at(state: SaleState, opens_at: Option<Timestamp>, end: Timestamp, now: Timestamp) -> (Self, Option<Timestamp>) {
+    /// The stage of a sale in this state, with this opening time and end. Also returns when time
+    /// changes the stage next.
+    pub fn at(
+        state: SaleState,
+        opens_at: Option<Timestamp>,
+        end: Timestamp,
+        now: Timestamp,
+    ) -> (Self, Option<Timestamp>) {
         match state {
             SaleState::Cancelled => (Self::Cancelled, None),
             SaleState::Closed => (Self::Closed, None),
@@ -56,10 +63,12 @@ impl From<SaleState> for SaleStage {
     }
 }
 
-/// A sale round of an event. Buyers name the one that they saw when they hold seats. Its text form is `<incarnation>.<number>`.
+/// A sale round of an event. Buyers name the one that they saw when they hold seats. Its text form
+/// is `<incarnation>.<number>`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SaleRound {
-    /// The incarnation of the cluster. All rounds of earlier incarnations are over, because a restore can repeat their numbers.
+    /// The incarnation of the cluster. All rounds of earlier incarnations are over, because a
+    /// restore can repeat their numbers.
     pub incarnation: u64,
     pub number: u64,
 }
@@ -68,7 +77,8 @@ impl SaleRound {
     /// Parses the text form.
     pub fn parse(text: &str) -> Option<Self> {
         let (incarnation, number) = text.split_once('.')?;
-        let parse = |part: &str| part.parse::<u64>().ok().filter(|_| part.as_bytes()[0].is_ascii_digit());
+        let parse =
+            |part: &str| part.parse::<u64>().ok().filter(|_| part.as_bytes()[0].is_ascii_digit());
         Some(Self { incarnation: parse(incarnation)?, number: parse(number)? })
     }
 }

@@ -30,7 +30,8 @@ pub struct SeatMap {
     pub event: EventId,
     pub layout: PlanHash,
     pub plan: Arc<Plan>,
-    /// Two bits for each seat in layout order, lowest bits first: 0 free, 1 held, 2 sold, 3 not for sale.
+    /// Two bits for each seat in layout order, lowest bits first: 0 free, 1 held, 2 sold, 3 not for
+    /// sale.
     pub states: Bytes,
     /// Sections in plan order, then areas in plan order.
     pub counts: Vec<SectionCount>,

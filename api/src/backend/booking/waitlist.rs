@@ -22,11 +22,31 @@ pub struct WaitlistInput {
 #[async_trait]
 pub trait Waitlists: Send + Sync + 'static {
     /// Puts the caller on an event's waiting list, or changes what they wait for.
-    async fn join_waitlist(&self, write: WriteContext, event: EventId, input: WaitlistInput) -> BackendResult<Written<WaitlistView>>;
-    /// Takes a buyer off an event's waiting list, and releases the seats that are held for them. It is audited unless that is the caller.
-    async fn leave_waitlist(&self, write: WriteContext, event: EventId, user: UserId) -> BackendResult<Written<()>>;
+    async fn join_waitlist(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        input: WaitlistInput,
+    ) -> BackendResult<Written<WaitlistView>>;
+    /// Takes a buyer off an event's waiting list, and releases the seats that are held for them. It
+    /// is audited unless that is the caller.
+    async fn leave_waitlist(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        user: UserId,
+    ) -> BackendResult<Written<()>>;
     /// The caller's entry in an event's waiting list.
-    async fn waitlist_entry(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<WaitlistView>>;
+    async fn waitlist_entry(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+    ) -> BackendResult<Read<WaitlistView>>;
     /// The caller's entries in the waiting lists of all events that can still sell.
-    async fn waitlists(&self, cx: Context, caller: Caller) -> BackendResult<Vec<(EventId, WaitlistView)>>;
+    async fn waitlists(
+        &self,
+        cx: Context,
+        caller: Caller,
+    ) -> BackendResult<Vec<(EventId, WaitlistView)>>;
 }

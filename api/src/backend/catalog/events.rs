@@ -8,13 +8,15 @@ use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 
 use crate::backend::{
-    BackendResult, Caller, Context, EventFilter, EventView, Page, Problem, Read, VenueInput, When, WriteContext, Written,
+    BackendResult, Caller, Context, EventFilter, EventView, Page, Problem, Read, VenueInput, When,
+    WriteContext, Written,
 };
 
 /// An event to store, with the objects to create for it.
 #[derive(Clone, Debug)]
 pub struct EventInput {
-    /// With version 0, the event is new and gets an id. Otherwise the version is the one that the change is based on.
+    /// With version 0, the event is new and gets an id. Otherwise the version is the one that the
+    /// change is based on.
     pub event: Event,
     /// A venue to create for the event.
     pub venue: Option<VenueInput>,
@@ -22,7 +24,8 @@ pub struct EventInput {
     pub plan: Option<Plan>,
     /// Replaces the event's performers.
     pub performers: Option<Vec<PerformerRef>>,
-    /// What is wrong with the request so far. The backend adds what it finds, and writes nothing if there is any.
+    /// What is wrong with the request so far. The backend adds what it finds, and writes nothing if
+    /// there is any.
     pub problems: Vec<Problem>,
 }
 
@@ -37,7 +40,8 @@ pub enum PerformerRef {
 #[derive(Clone, Debug)]
 pub struct SavedEvent {
     pub view: EventView,
-    /// Whether its sale exists and has these terms. Otherwise it soon will (202). Always true for a draft.
+    /// Whether its sale exists and has these terms. Otherwise it soon will (202). Always true for a
+    /// draft.
     pub ready: bool,
 }
 
@@ -63,11 +67,18 @@ pub trait Events: Send + Sync + 'static {
         limit: usize,
         cursor: Option<&str>,
     ) -> BackendResult<Read<Page<EventView>>>;
-    /// The number of other dates in the event's series that are published and not over, as far as this node knows.
+    /// The number of other dates in the event's series that are published and not over, as far as
+    /// this node knows.
     fn more_dates(&self, event: &Event) -> usize;
     /// One event. Only those who manage it see a draft.
-    async fn event(&self, cx: Context, caller: Option<Caller>, event: EventId) -> BackendResult<Read<EventView>>;
-    /// The events that the caller manages, including drafts: upcoming ones with the next first, then past ones with the last first.
+    async fn event(
+        &self,
+        cx: Context,
+        caller: Option<Caller>,
+        event: EventId,
+    ) -> BackendResult<Read<EventView>>;
+    /// The events that the caller manages, including drafts: upcoming ones with the next first,
+    /// then past ones with the last first.
     async fn managed_events(
         &self,
         cx: Context,
@@ -77,17 +88,36 @@ pub trait Events: Send + Sync + 'static {
         limit: usize,
         cursor: Option<&str>,
     ) -> BackendResult<Read<Page<ManagedEvent>>>;
-    /// Creates or changes an event. Returns when its sale has the terms, or earlier with `ready: false`. A retry creates nothing twice.
-    async fn save_event(&self, write: WriteContext, input: EventInput) -> BackendResult<Written<SavedEvent>>;
-    /// An unsaved draft that equals an event, with the current prices, capacities and blocked seats of its sale.
+    /// Creates or changes an event. Returns when its sale has the terms, or earlier with
+    /// `ready: false`. A retry creates nothing twice.
+    async fn save_event(
+        &self,
+        write: WriteContext,
+        input: EventInput,
+    ) -> BackendResult<Written<SavedEvent>>;
+    /// An unsaved draft that equals an event, with the current prices, capacities and blocked seats
+    /// of its sale.
     async fn copy_of_event(&self, write: WriteContext, event: EventId) -> BackendResult<EventView>;
-    async fn delete_draft(&self, write: WriteContext, event: EventId) -> BackendResult<Written<()>>;
+    async fn delete_draft(&self, write: WriteContext, event: EventId)
+    -> BackendResult<Written<()>>;
     /// Changes the number of places in an area of a published event.
-    async fn set_capacity(&self, write: WriteContext, event: EventId, area: AreaIndex, capacity: u32) -> BackendResult<Written<()>>;
-    /// Publishes a draft and waits until its seats can be held. `open` determines whether the sale opens now; `None` = as the event's terms
-    /// say.
-    async fn publish_event(&self, write: WriteContext, event: EventId, open: Option<bool>) -> BackendResult<Written<EventView>>;
-    /// Moves a published event to another start, or to one that is not known yet. Tickets stay valid. A `reason` becomes its announcement.
+    async fn set_capacity(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        area: AreaIndex,
+        capacity: u32,
+    ) -> BackendResult<Written<()>>;
+    /// Publishes a draft and waits until its seats can be held. `open` determines whether the sale
+    /// opens now; `None` = as the event's terms say.
+    async fn publish_event(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        open: Option<bool>,
+    ) -> BackendResult<Written<EventView>>;
+    /// Moves a published event to another start, or to one that is not known yet. Tickets stay
+    /// valid. A `reason` becomes its announcement.
     async fn postpone_event(
         &self,
         write: WriteContext,
@@ -95,12 +125,29 @@ pub trait Events: Send + Sync + 'static {
         starts_at: Option<Timestamp>,
         reason: Option<String>,
     ) -> BackendResult<Written<EventView>>;
-    /// Opens, pauses, resumes, closes or cancels the sale of an event. Cancelling also removes the event from lists.
-    async fn move_sale(&self, write: WriteContext, event: EventId, action: SaleAction) -> BackendResult<Written<SaleState>>;
+    /// Opens, pauses, resumes, closes or cancels the sale of an event. Cancelling also removes the
+    /// event from lists.
+    async fn move_sale(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        action: SaleAction,
+    ) -> BackendResult<Written<SaleState>>;
     /// Cancels the sale with an explanation for the audience, which may be empty.
-    async fn cancel_event(&self, write: WriteContext, event: EventId, reason: String) -> BackendResult<Written<SaleState>>;
-    /// The number of e-mails that a new announcement would cause. Fails if any user group does not respond.
-    async fn count_recipients(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<u64>>;
+    async fn cancel_event(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        reason: String,
+    ) -> BackendResult<Written<SaleState>>;
+    /// The number of e-mails that a new announcement would cause. Fails if any user group does not
+    /// respond.
+    async fn count_recipients(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+    ) -> BackendResult<Read<u64>>;
     /// Blocks, unblocks or kills seats. Returns the revoked holds.
     async fn block_seats(
         &self,

@@ -87,7 +87,8 @@ pub struct ImportReport {
 /// Imports of many events at once.
 #[async_trait]
 pub trait Imports: Send + Sync + 'static {
-    /// Creates the events that do not exist, with their venues and performers. A repeated import creates nothing.
+    /// Creates the events that do not exist, with their venues and performers. A repeated import
+    /// creates nothing.
     async fn import_events(
         &self,
         cx: Context,

@@ -12,7 +12,8 @@ use crate::wire::{Named, object};
 pub struct SearchQuery {
     /// The text that the user typed.
     pub text: String,
-    /// A city or category matches if it has the filter's words next to each other. `sort` and `sale_soon` do not apply.
+    /// A city or category matches if it has the filter's words next to each other. `sort` and
+    /// `sale_soon` do not apply.
     pub filter: EventFilter,
     /// The properties by which all hits are counted.
     pub facets: Vec<Facet>,
@@ -102,7 +103,8 @@ pub struct Suggestion {
 /// Search in this node's own index. Needs no quorum.
 #[async_trait]
 pub trait Search: Send + Sync + 'static {
-    /// Published events that match the words and filters, best first. The revision is that of the index.
+    /// Published events that match the words and filters, best first. The revision is that of the
+    /// index.
     async fn search_events(
         &self,
         cx: Context,
@@ -111,5 +113,10 @@ pub trait Search: Send + Sync + 'static {
         cursor: Option<&str>,
     ) -> BackendResult<Read<SearchResults>>;
     /// Names that complete the typed text, best first and without duplicates.
-    async fn suggest(&self, cx: Context, typed: &str, limit: usize) -> BackendResult<Read<Vec<Suggestion>>>;
+    async fn suggest(
+        &self,
+        cx: Context,
+        typed: &str,
+        limit: usize,
+    ) -> BackendResult<Read<Vec<Suggestion>>>;
 }

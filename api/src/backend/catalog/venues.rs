@@ -48,20 +48,49 @@ pub trait Catalog: Send + Sync + 'static {
     /// A seating plan by its hash.
     async fn layout(&self, cx: Context, hash: PlanHash) -> BackendResult<Arc<Plan>>;
     /// Venues, ordered by id.
-    async fn venues(&self, cx: Context, limit: usize, cursor: Option<&str>) -> BackendResult<Read<Page<Arc<Venue>>>>;
+    async fn venues(
+        &self,
+        cx: Context,
+        limit: usize,
+        cursor: Option<&str>,
+    ) -> BackendResult<Read<Page<Arc<Venue>>>>;
     async fn venue(&self, cx: Context, venue: VenueId) -> BackendResult<Read<Arc<Venue>>>;
     /// The venue with this name in this city and time zone, however they are spelled.
-    async fn find_venue(&self, cx: Context, name: &str, city: &str, time_zone: &str) -> BackendResult<Option<Arc<Venue>>>;
+    async fn find_venue(
+        &self,
+        cx: Context,
+        name: &str,
+        city: &str,
+        time_zone: &str,
+    ) -> BackendResult<Option<Arc<Venue>>>;
     /// Stores a seating plan that events can then name by its hash.
     async fn store_plan(&self, cx: Context, plan: &Plan) -> BackendResult<PlanHash>;
     /// Creates a venue (`target` is `None`), or changes the one that is at the given version.
-    async fn put_venue(&self, write: WriteContext, target: Option<(VenueId, u64)>, input: VenueInput)
-    -> BackendResult<Written<Arc<Venue>>>;
+    async fn put_venue(
+        &self,
+        write: WriteContext,
+        target: Option<(VenueId, u64)>,
+        input: VenueInput,
+    ) -> BackendResult<Written<Arc<Venue>>>;
     /// Sets the seating plan of a venue.
-    async fn put_plan(&self, write: WriteContext, venue: VenueId, plan: Plan) -> BackendResult<Written<Arc<Venue>>>;
+    async fn put_plan(
+        &self,
+        write: WriteContext,
+        venue: VenueId,
+        plan: Plan,
+    ) -> BackendResult<Written<Arc<Venue>>>;
     /// Performers, ordered by id.
-    async fn performers(&self, cx: Context, limit: usize, cursor: Option<&str>) -> BackendResult<Read<Page<Arc<Performer>>>>;
-    async fn performer(&self, cx: Context, performer: PerformerId) -> BackendResult<Read<Arc<Performer>>>;
+    async fn performers(
+        &self,
+        cx: Context,
+        limit: usize,
+        cursor: Option<&str>,
+    ) -> BackendResult<Read<Page<Arc<Performer>>>>;
+    async fn performer(
+        &self,
+        cx: Context,
+        performer: PerformerId,
+    ) -> BackendResult<Read<Arc<Performer>>>;
     /// Creates or changes a performer, like [`Catalog::put_venue`].
     async fn put_performer(
         &self,

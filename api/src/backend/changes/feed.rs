@@ -16,7 +16,8 @@ pub enum After {
     Oldest,
     /// At the next change.
     Newest,
-    /// After these changes, at most one for each group. Other groups are read from their oldest change.
+    /// After these changes, at most one for each group. Other groups are read from their oldest
+    /// change.
     Places(Vec<ChangeId>),
 }
 
@@ -58,7 +59,14 @@ pub struct ChangePage {
 #[async_trait]
 pub trait ChangeFeed: Send + Sync + 'static {
     /// At most `limit` changes.
-    async fn changes(&self, cx: Context, caller: Caller, filter: &ChangeFilter, after: &After, limit: usize) -> BackendResult<ChangePage>;
+    async fn changes(
+        &self,
+        cx: Context,
+        caller: Caller,
+        filter: &ChangeFilter,
+        after: &After,
+        limit: usize,
+    ) -> BackendResult<ChangePage>;
     /// Signals that there may be new changes.
     fn subscribe_changes(&self) -> watch::Receiver<u64>;
 }

@@ -79,11 +79,18 @@ pub struct Replayed {
 }
 
 impl Replayed {
-    /// A message was sent. `status` is 0 without a response, and `error` is empty if the message was accepted.
+    /// A message was sent. `status` is 0 without a response, and `error` is empty if the message
+    /// was accepted.
     pub fn sent(message: String, status: u16, error: String) -> Self {
         let status = (status > 0).then_some(status);
         let error = (!error.is_empty()).then_some(error);
-        Self { delivered: Some(error.is_none()), message: Some(message), status, error, after: None }
+        Self {
+            delivered: Some(error.is_none()),
+            message: Some(message),
+            status,
+            error,
+            after: None,
+        }
     }
 
     /// The changes after this position will be sent.
@@ -96,18 +103,56 @@ impl Replayed {
 #[async_trait]
 pub trait WebhookAdmin: Send + Sync + 'static {
     /// Creates a webhook. That of an operator gets the changes of all events.
-    async fn create_webhook(&self, write: WriteContext, new: WebhookInput) -> BackendResult<Written<WebhookView>>;
+    async fn create_webhook(
+        &self,
+        write: WriteContext,
+        new: WebhookInput,
+    ) -> BackendResult<Written<WebhookView>>;
     /// All webhooks, oldest first.
     async fn webhooks(&self, cx: Context, caller: Caller) -> BackendResult<Read<Vec<WebhookView>>>;
-    async fn webhook(&self, cx: Context, caller: Caller, id: WebhookId) -> BackendResult<Read<WebhookView>>;
-    async fn change_webhook(&self, write: WriteContext, id: WebhookId, patch: WebhookPatch) -> BackendResult<Written<WebhookView>>;
-    /// Creates a new secret for signatures. For one day, messages are also signed with the previous one.
-    async fn rotate_webhook(&self, write: WriteContext, id: WebhookId) -> BackendResult<Written<WebhookView>>;
-    async fn delete_webhook(&self, write: WriteContext, id: WebhookId) -> BackendResult<Written<()>>;
+    async fn webhook(
+        &self,
+        cx: Context,
+        caller: Caller,
+        id: WebhookId,
+    ) -> BackendResult<Read<WebhookView>>;
+    async fn change_webhook(
+        &self,
+        write: WriteContext,
+        id: WebhookId,
+        patch: WebhookPatch,
+    ) -> BackendResult<Written<WebhookView>>;
+    /// Creates a new secret for signatures. For one day, messages are also signed with the previous
+    /// one.
+    async fn rotate_webhook(
+        &self,
+        write: WriteContext,
+        id: WebhookId,
+    ) -> BackendResult<Written<WebhookView>>;
+    async fn delete_webhook(
+        &self,
+        write: WriteContext,
+        id: WebhookId,
+    ) -> BackendResult<Written<()>>;
     /// Sends a message without data and returns the result.
-    async fn test_webhook(&self, cx: Context, caller: Caller, id: WebhookId) -> BackendResult<Replayed>;
+    async fn test_webhook(
+        &self,
+        cx: Context,
+        caller: Caller,
+        id: WebhookId,
+    ) -> BackendResult<Replayed>;
     /// Sends changes again.
-    async fn replay_webhook(&self, write: WriteContext, id: WebhookId, replay: Replay) -> BackendResult<Replayed>;
+    async fn replay_webhook(
+        &self,
+        write: WriteContext,
+        id: WebhookId,
+        replay: Replay,
+    ) -> BackendResult<Replayed>;
     /// The latest deliveries, newest first.
-    async fn deliveries(&self, cx: Context, caller: Caller, id: WebhookId) -> BackendResult<Read<Vec<DeliveryView>>>;
+    async fn deliveries(
+        &self,
+        cx: Context,
+        caller: Caller,
+        id: WebhookId,
+    ) -> BackendResult<Read<Vec<DeliveryView>>>;
 }

@@ -20,10 +20,11 @@ pub struct ClusterStatus {
     pub cluster: String,
     /// The answering node.
     pub node: u64,
-    /// The first of these that applies. `no_quorum`: fans can browse, but not book. `partial_quorum`: the events or accounts of some groups
-    /// are unavailable. `disks_full`: too many nodes have no room for entries. `restoring`: payments are being checked after a restore.
-    /// `standby`: a restored cluster waits for `boxoffice backup activate`. `no_payment_provider`: only free tickets can be booked.
-    /// `operational`.
+    /// The first of these that applies. `no_quorum`: fans can browse, but not book.
+    /// `partial_quorum`: the events or accounts of some groups are unavailable. `disks_full`: too
+    /// many nodes have no room for entries. `restoring`: payments are being checked after a
+    /// restore. `standby`: a restored cluster waits for `boxoffice backup activate`.
+    /// `no_payment_provider`: only free tickets can be booked. `operational`.
     pub verdict: Named<Verdict>,
     /// The members that have joined and are not removed.
     pub nodes: Vec<NodeHealth>,
@@ -68,7 +69,8 @@ pub struct GroupHealth {
     pub kind: String,
     /// Null without a quorum.
     pub leader: Option<u64>,
-    /// Whether a node knows a leader that a quorum follows. Nodes notice the loss of a quorum within 2 s.
+    /// Whether a node knows a leader that a quorum follows. Nodes notice the loss of a quorum
+    /// within 2 s.
     pub has_quorum: bool,
     /// One for each reachable node that holds the group.
     pub replicas: Vec<ReplicaHealth>,
@@ -80,7 +82,8 @@ pub struct ReplicaHealth {
     pub node: u64,
     #[schemars(extend("enum" = ["leader", "follower", "learner", "candidate", "stopped"]))]
     pub role: String,
-    /// Entries of the longest log that this node has not applied. A few are normal during a sale, because nodes respond at different times.
+    /// Entries of the longest log that this node has not applied. A few are normal during a sale,
+    /// because nodes respond at different times.
     pub lag: u64,
 }
 
@@ -93,9 +96,14 @@ pub struct NodeReport {
 }
 
 impl GroupHealth {
-    /// Every group, in ascending order, from the groups that each of these nodes reports. A group that none reports has no quorum.
-    pub fn of_nodes<'a>(counts: GroupCounts, nodes: impl IntoIterator<Item = (u64, &'a [GroupView])>) -> Vec<Self> {
-        let mut groups: BTreeMap<u32, Vec<(u64, &GroupView)>> = counts.all().map(|group| (group.0, Vec::new())).collect();
+    /// Every group, in ascending order, from the groups that each of these nodes reports. A group
+    /// that none reports has no quorum.
+    pub fn of_nodes<'a>(
+        counts: GroupCounts,
+        nodes: impl IntoIterator<Item = (u64, &'a [GroupView])>,
+    ) -> Vec<Self> {
+        let mut groups: BTreeMap<u32, Vec<(u64, &GroupView)>> =
+            counts.all().map(|group| (group.0, Vec::new())).collect();
         for (node, views) in nodes {
             views.iter().for_each(|view| groups.entry(view.group).or_default().push((node, view)));
         }
@@ -105,7 +113,11 @@ impl GroupHealth {
     fn of_replicas(counts: GroupCounts, group: u32, views: &[(u64, &GroupView)]) -> Self {
         let newest = views.iter().map(|(_, view)| view.last).max().unwrap_or(0);
         // Right after an election, some nodes still name the previous leader.
-        let leader = views.iter().filter_map(|(_, view)| Some((view.term, view.leader?))).max().map(|(_, leader)| leader);
+        let leader = views
+            .iter()
+            .filter_map(|(_, view)| Some((view.term, view.leader?)))
+            .max()
+            .map(|(_, leader)| leader);
         let replicas = views.iter().map(|(node, view)| ReplicaHealth {
             node: *node,
             role: view.role.clone(),

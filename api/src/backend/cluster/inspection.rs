@@ -1,4 +1,5 @@
-//! Inspection of a node: the invariants of its replica of a group, and the entries of the group's log.
+//! Inspection of a node: the invariants of its replica of a group, and the entries of the group's
+//! log.
 
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
@@ -28,7 +29,13 @@ pub struct Finding {
 impl Finding {
     /// A finding without any checked objects.
     pub fn new(invariant: &str, text: &str) -> Self {
-        Self { invariant: invariant.into(), text: text.into(), checked: 0, violated: 0, violations: Vec::new() }
+        Self {
+            invariant: invariant.into(),
+            text: text.into(),
+            checked: 0,
+            violated: 0,
+            violations: Vec::new(),
+        }
     }
 
     /// Counts a checked object. `wrong` describes the violation, if there is one.
@@ -63,9 +70,26 @@ pub struct GroupCheck {
 }
 
 impl GroupCheck {
-    pub fn new(node: u64, group: u32, kind: &str, index: u64, at: Timestamp, digest: u128, findings: Vec<Finding>) -> Self {
+    pub fn new(
+        node: u64,
+        group: u32,
+        kind: &str,
+        index: u64,
+        at: Timestamp,
+        digest: u128,
+        findings: Vec<Finding>,
+    ) -> Self {
         let clean = findings.iter().all(|finding| finding.violated == 0);
-        Self { node, group, kind: kind.into(), index, at: Rfc3339(at), digest: format!("{digest:032x}"), clean, findings }
+        Self {
+            node,
+            group,
+            kind: kind.into(),
+            index,
+            at: Rfc3339(at),
+            digest: format!("{digest:032x}"),
+            clean,
+            findings,
+        }
     }
 }
 
@@ -122,15 +146,27 @@ pub struct LogPage {
 
 impl LogPage {
     pub fn new(first: u64, applied: u64, data: Vec<EntryView>) -> Self {
-        Self { first, applied, has_more: data.last().is_some_and(|last| last.index < applied), data }
+        Self {
+            first,
+            applied,
+            has_more: data.last().is_some_and(|last| last.index < applied),
+            data,
+        }
     }
 }
 
 /// Inspection of one node, for operators.
 #[async_trait]
 pub trait Inspection: Send + Sync + 'static {
-    /// Checks a frozen copy of this node's replica of a group, while the node continues its other work.
+    /// Checks a frozen copy of this node's replica of a group, while the node continues its other
+    /// work.
     async fn check_group(&self, cx: Context, group: u32) -> BackendResult<GroupCheck>;
     /// Applied entries of a group from `from` on, at most `limit`.
-    async fn log_page(&self, cx: Context, group: u32, from: u64, limit: usize) -> BackendResult<LogPage>;
+    async fn log_page(
+        &self,
+        cx: Context,
+        group: u32,
+        from: u64,
+        limit: usize,
+    ) -> BackendResult<LogPage>;
 }

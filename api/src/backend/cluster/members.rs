@@ -46,7 +46,8 @@ pub struct NodeView {
     pub feature_level_supported: u32,
     /// Whether its disk has free space.
     pub writable: bool,
-    /// Why the cluster no longer accepts this node: it was removed, or its data directory is an old copy or was lost.
+    /// Why the cluster no longer accepts this node: it was removed, or its data directory is an old
+    /// copy or was lost.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub expelled: Option<String>,
 }
@@ -63,8 +64,8 @@ pub struct GroupView {
     pub term: u64,
     pub applied: u64,
     pub last: u64,
-    /// How far the group's time is ahead of the cluster's, in milliseconds, because clocks were ahead. `boxoffice cluster reset-time`
-    /// corrects it. Left out if 0.
+    /// How far the group's time is ahead of the cluster's, in milliseconds, because clocks were
+    /// ahead. `boxoffice cluster reset-time` corrects it. Left out if 0.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub ahead_ms: u64,
 }
@@ -99,7 +100,8 @@ pub struct MemberView {
     pub voter_groups: u32,
     /// Number of groups in which it is a learner.
     pub learner_groups: u32,
-    /// Progress of an unfinished change of its membership. Only the leader of the catalog knows this.
+    /// Progress of an unfinished change of its membership. Only the leader of the catalog knows
+    /// this.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
 }
@@ -190,18 +192,42 @@ pub trait Membership: Send + Sync + 'static {
         shard: Shard,
         ttl: Millis,
     ) -> BackendResult<Written<Invited>>;
-    /// Lets a node join with its token. `level` is the newest feature level that its build knows. A wrong node number does not use up the
-    /// token.
-    async fn join_cluster(&self, cx: Context, request: Request, node: u64, level: Level, token: &str) -> BackendResult<Written<Joined>>;
+    /// Lets a node join with its token. `level` is the newest feature level that its build knows. A
+    /// wrong node number does not use up the token.
+    async fn join_cluster(
+        &self,
+        cx: Context,
+        request: Request,
+        node: u64,
+        level: Level,
+        token: &str,
+    ) -> BackendResult<Written<Joined>>;
     /// Stops a node from voting and leading, or lets it take part again.
-    async fn drain_member(&self, write: WriteContext, node: u64, drain: bool) -> BackendResult<Written<MemberView>>;
+    async fn drain_member(
+        &self,
+        write: WriteContext,
+        node: u64,
+        drain: bool,
+    ) -> BackendResult<Written<MemberView>>;
     /// Removes a node permanently. Refused if a group would lose its quorum.
     /// Without `force`, it is also refused while the node has the last copy of some data.
-    async fn remove_member(&self, write: WriteContext, node: u64, force: bool) -> BackendResult<Written<MemberView>>;
+    async fn remove_member(
+        &self,
+        write: WriteContext,
+        node: u64,
+        force: bool,
+    ) -> BackendResult<Written<MemberView>>;
     /// Moves the leadership of a group to a node.
-    async fn move_leader(&self, cx: Context, caller: Caller, group: u32, node: u64) -> BackendResult<()>;
+    async fn move_leader(
+        &self,
+        cx: Context,
+        caller: Caller,
+        group: u32,
+        node: u64,
+    ) -> BackendResult<()>;
     /// Distributes the leaders evenly. Returns the groups whose leader moved, with the new leaders.
     async fn rebalance(&self, cx: Context, caller: Caller) -> BackendResult<Vec<NewLeader>>;
-    /// Resets the time of every group that is ahead of the cluster's. Returns these groups, and how far they were ahead, in milliseconds.
+    /// Resets the time of every group that is ahead of the cluster's. Returns these groups, and how
+    /// far they were ahead, in milliseconds.
     async fn reset_time(&self, cx: Context, caller: Caller) -> BackendResult<Vec<TimeReset>>;
 }

@@ -21,7 +21,8 @@ pub enum Values {
     Gauge(Vec<Sample<f64>>),
     /// Durations in buckets.
     Histogram {
-        /// The upper bound of each bucket in seconds, and the number of durations in it. Ascending, without empty buckets.
+        /// The upper bound of each bucket in seconds, and the number of durations in it. Ascending,
+        /// without empty buckets.
         steps: Vec<(f64, u64)>,
         /// Sum of all durations, in seconds.
         sum_s: f64,

@@ -24,7 +24,8 @@ impl Digest {
 }
 
 pub trait Diagnostics: Send + Sync + 'static {
-    /// The digest of this node's replica of a group at an index (`None` = the newest), if the node still has it.
+    /// The digest of this node's replica of a group at an index (`None` = the newest), if the node
+    /// still has it.
     fn digest(&self, group: u32, index: Option<u64>) -> BackendResult<Digest>;
     /// The state of this node, for operators.
     fn status(&self) -> NodeView;
@@ -32,8 +33,10 @@ pub trait Diagnostics: Send + Sync + 'static {
     fn metrics(&self) -> Vec<Metric> {
         Vec::new()
     }
-    /// Whether this node should get traffic: its groups have leaders, and its search index is up to date. Otherwise returns the reason.
+    /// Whether this node should get traffic: its groups have leaders, and its search index is up to
+    /// date. Otherwise returns the reason.
     fn ready(&self) -> Result<(), String>;
-    /// Whether this node can serve reads from its own replicas, with or without a quorum. Otherwise returns the reason.
+    /// Whether this node can serve reads from its own replicas, with or without a quorum. Otherwise
+    /// returns the reason.
     fn ready_for_reads(&self) -> Result<(), String>;
 }

@@ -15,8 +15,15 @@ pub struct InPersonSale {
 
 #[async_trait]
 pub trait Payments: Send + Sync + 'static {
-    /// Pays a hold. `method` is a token of the payment provider. It is ignored if the total is zero, and empty if the caller sent none.
-    async fn pay(&self, write: WriteContext, event: EventId, hold: HoldId, method: String) -> BackendResult<Written<Payment>>;
+    /// Pays a hold. `method` is a token of the payment provider. It is ignored if the total is
+    /// zero, and empty if the caller sent none.
+    async fn pay(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        hold: HoldId,
+        method: String,
+    ) -> BackendResult<Written<Payment>>;
     /// Sells a hold of the caller, who must manage the event, to a new guest.
     async fn sell_in_person(
         &self,

@@ -11,7 +11,9 @@ use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 use jiff::civil::Date;
 
-use crate::backend::{BackendResult, Caller, Context, EventView, Read, TicketView, WriteContext, Written};
+use crate::backend::{
+    BackendResult, Caller, Context, EventView, Read, TicketView, WriteContext, Written,
+};
 
 /// Selects orders or tickets, which are ordered by the id `I` and have the state `S`.
 #[derive(Clone, Debug)]
@@ -25,7 +27,8 @@ pub struct RecordQuery<I, S> {
     pub limit: usize,
 }
 
-/// The records that a query found in a copy of a sale. The copy does not change, so an export of any length is consistent.
+/// The records that a query found in a copy of a sale. The copy does not change, so an export of
+/// any length is consistent.
 #[derive(Clone, Debug)]
 pub struct Found<I> {
     pub event: EventView,
@@ -75,16 +78,39 @@ pub trait Records: Send + Sync + 'static {
         event: EventId,
         query: RecordQuery<TicketId, TicketState>,
     ) -> BackendResult<Read<Found<TicketId>>>;
-    /// The names and addresses of accounts. The caller must have checked the right to see them. The name is `?` if no replica of
-    /// the account responds.
+    /// The names and addresses of accounts. The caller must have checked the right to see them. The
+    /// name is `?` if no replica of the account responds.
     async fn people(&self, cx: Context, users: Vec<UserId>) -> BackendResult<People>;
-    async fn report(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<(EventView, Report)>>;
+    async fn report(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+    ) -> BackendResult<Read<(EventView, Report)>>;
     /// The waiting list, in its order.
-    async fn waiting_buyers(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<Vec<(UserId, WaitlistView)>>>;
+    async fn waiting_buyers(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+    ) -> BackendResult<Read<Vec<(UserId, WaitlistView)>>>;
     /// Writes to the audit trail that the caller exports data of an event.
-    async fn record_export(&self, cx: Context, caller: Caller, event: EventId, what: &str) -> BackendResult<()>;
-    /// The valid tickets of an order that its buyer still has, with their codes. It counts as an export.
-    async fn print_order(&self, write: WriteContext, order: OrderId) -> BackendResult<Vec<TicketView>>;
-    /// Mails an order to its buyer again. It counts as an export, and a retry sends no second e-mail.
-    async fn resend_order(&self, write: WriteContext, order: OrderId) -> BackendResult<Written<()>>;
+    async fn record_export(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        what: &str,
+    ) -> BackendResult<()>;
+    /// The valid tickets of an order that its buyer still has, with their codes. It counts as an
+    /// export.
+    async fn print_order(
+        &self,
+        write: WriteContext,
+        order: OrderId,
+    ) -> BackendResult<Vec<TicketView>>;
+    /// Mails an order to its buyer again. It counts as an export, and a retry sends no second
+    /// e-mail.
+    async fn resend_order(&self, write: WriteContext, order: OrderId)
+    -> BackendResult<Written<()>>;
 }

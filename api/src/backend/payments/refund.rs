@@ -6,7 +6,9 @@ use boxoffice_macros::async_trait;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use crate::backend::{BackendResult, Caller, Context, Read, RefundInput, RefundView, WriteContext, Written};
+use crate::backend::{
+    BackendResult, Caller, Context, Read, RefundInput, RefundView, WriteContext, Written,
+};
 use crate::wire::{MoneyOut, Named, object};
 
 /// What the caller can do with tickets of an order now.
@@ -26,9 +28,21 @@ pub struct OrderOptions {
 
 #[async_trait]
 pub trait Refunds: Send + Sync + 'static {
-    /// For the buyer, staff, and the holder of these tickets. Without tickets, the refund is that of the whole order.
-    async fn order_options(&self, cx: Context, caller: Caller, order: OrderId, tickets: Vec<TicketId>)
-    -> BackendResult<Read<OrderOptions>>;
-    /// Refunds an order or some of its tickets. The event's refund policy applies to the buyer, but not to staff of the event.
-    async fn refund(&self, write: WriteContext, order: OrderId, input: RefundInput) -> BackendResult<Written<RefundView>>;
+    /// For the buyer, staff, and the holder of these tickets. Without tickets, the refund is that
+    /// of the whole order.
+    async fn order_options(
+        &self,
+        cx: Context,
+        caller: Caller,
+        order: OrderId,
+        tickets: Vec<TicketId>,
+    ) -> BackendResult<Read<OrderOptions>>;
+    /// Refunds an order or some of its tickets. The event's refund policy applies to the buyer, but
+    /// not to staff of the event.
+    async fn refund(
+        &self,
+        write: WriteContext,
+        order: OrderId,
+        input: RefundInput,
+    ) -> BackendResult<Written<RefundView>>;
 }

@@ -10,7 +10,8 @@ use serde::{Deserialize, Serialize};
 use crate::backend::SaleStage;
 use crate::wire::{CurrencyCode, MoneyOut, Named, Rfc3339, Text, object};
 
-/// The state of a payment, and the buyer's next step. These are fields of the hold or order that is paid.
+/// The state of a payment, and the buyer's next step. These are fields of the hold or order that is
+/// paid.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(rename = "Payment")]
 pub struct Progress {
@@ -19,7 +20,8 @@ pub struct Progress {
     pub next_action: Option<NextAction>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub decline_code: Option<String>,
-    /// Set instead of `decline_code` if neither the buyer nor their card is the reason: `provider_error` or `unknown_payment_method`.
+    /// Set instead of `decline_code` if neither the buyer nor their card is the reason:
+    /// `provider_error` or `unknown_payment_method`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error_code: Option<String>,
 }
@@ -32,7 +34,12 @@ pub struct NextAction {
 
 impl Progress {
     pub fn new(state: AttemptState, url: Option<String>, decline_code: Option<String>) -> Self {
-        Self { payment: Named(state), next_action: url.map(|url| NextAction { url }), decline_code, error_code: None }
+        Self {
+            payment: Named(state),
+            next_action: url.map(|url| NextAction { url }),
+            decline_code,
+            error_code: None,
+        }
     }
 }
 
@@ -68,7 +75,8 @@ pub struct HoldView {
 /// The input for a refund.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RefundInput {
-    /// The tickets to refund. Without tickets and amount, all remaining tickets of the order are refunded.
+    /// The tickets to refund. Without tickets and amount, all remaining tickets of the order are
+    /// refunded.
     pub tickets: Vec<TicketId>,
     /// The amount to refund, in minor units. For staff only.
     pub amount: Option<u64>,
@@ -99,7 +107,8 @@ pub struct RefundView {
     pub requested_at: Rfc3339,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure_code: Option<String>,
-    /// The payment provider's id of the refund. A refund that has it and is still `requested` is pending there.
+    /// The payment provider's id of the refund. A refund that has it and is still `requested` is
+    /// pending there.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub provider_id: Option<String>,
 }
@@ -161,8 +170,27 @@ pub struct TakingsOut {
 
 impl From<Takings> for TakingsOut {
     fn from(takings: Takings) -> Self {
-        let Takings { tickets, refunded_tickets, gross, discounts, refunded, charged_back, disputed, tax } = takings;
-        Self { tickets, refunded_tickets, gross, discounts, refunded, charged_back, disputed, net: takings.net(), tax }
+        let Takings {
+            tickets,
+            refunded_tickets,
+            gross,
+            discounts,
+            refunded,
+            charged_back,
+            disputed,
+            tax,
+        } = takings;
+        Self {
+            tickets,
+            refunded_tickets,
+            gross,
+            discounts,
+            refunded,
+            charged_back,
+            disputed,
+            net: takings.net(),
+            tax,
+        }
     }
 }
 
@@ -189,7 +217,10 @@ pub struct OrderList {
 
 impl From<Vec<OrderId>> for OrderList {
     fn from(orders: Vec<OrderId>) -> Self {
-        Self { count: orders.len(), orders: orders.into_iter().take(LISTED_MAX).map(Text).collect() }
+        Self {
+            count: orders.len(),
+            orders: orders.into_iter().take(LISTED_MAX).map(Text).collect(),
+        }
     }
 }
 
@@ -214,7 +245,8 @@ pub struct PaymentRecord {
     pub attempt: String,
     pub currency: String,
     pub amounts: PaymentAmounts,
-    /// Whether the cluster still has to send a request about it, so that the two sides may differ. Only in the ledger's records.
+    /// Whether the cluster still has to send a request about it, so that the two sides may differ.
+    /// Only in the ledger's records.
     pub in_progress: bool,
 }
 

@@ -5,13 +5,21 @@ use boxoffice_ledger::ids::TicketId;
 use boxoffice_macros::async_trait;
 use bytes::Bytes;
 
-use crate::backend::{BackendResult, Caller, Context, Page, Read, TicketFilter, TicketFormat, TicketPage, TicketView};
+use crate::backend::{
+    BackendResult, Caller, Context, Page, Read, TicketFilter, TicketFormat, TicketPage, TicketView,
+};
 
 /// The caller's orders and tickets.
 #[async_trait]
 pub trait Tickets: Send + Sync + 'static {
     /// The caller's orders, newest first.
-    async fn orders(&self, cx: Context, caller: Caller, limit: usize, cursor: Option<&str>) -> BackendResult<Read<Page<OrderRecord>>>;
+    async fn orders(
+        &self,
+        cx: Context,
+        caller: Caller,
+        limit: usize,
+        cursor: Option<&str>,
+    ) -> BackendResult<Read<Page<OrderRecord>>>;
     /// The caller's tickets, newest first.
     async fn tickets(
         &self,
@@ -22,7 +30,18 @@ pub trait Tickets: Send + Sync + 'static {
         cursor: Option<&str>,
     ) -> BackendResult<Read<TicketPage>>;
     /// One ticket of the caller, with its code while it is valid for entry.
-    async fn ticket(&self, cx: Context, caller: Caller, ticket: TicketId) -> BackendResult<Read<TicketView>>;
+    async fn ticket(
+        &self,
+        cx: Context,
+        caller: Caller,
+        ticket: TicketId,
+    ) -> BackendResult<Read<TicketView>>;
     /// One ticket of the caller as a drawing. Refused unless it is valid for entry.
-    async fn draw_ticket(&self, cx: Context, caller: Caller, ticket: TicketId, drawing: TicketFormat) -> BackendResult<Read<Bytes>>;
+    async fn draw_ticket(
+        &self,
+        cx: Context,
+        caller: Caller,
+        ticket: TicketId,
+        drawing: TicketFormat,
+    ) -> BackendResult<Read<Bytes>>;
 }

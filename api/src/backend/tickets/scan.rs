@@ -5,17 +5,28 @@ use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 
 use crate::backend::{
-    BackendResult, Caller, Context, Found, GateInput, GateView, OfflineScan, Read, ScanInput, ScanReport, ScanView, TicketKey, Uploaded,
-    WriteContext, Written,
+    BackendResult, Caller, Context, Found, GateInput, GateView, OfflineScan, Read, ScanInput,
+    ScanReport, ScanView, TicketKey, Uploaded, WriteContext, Written,
 };
 
 #[async_trait]
 pub trait Gates: Send + Sync + 'static {
     /// Creates a gate of an event, changes who may scan there, or closes the gate.
-    async fn set_gate(&self, write: WriteContext, event: EventId, gate: GateInput) -> BackendResult<Written<()>>;
+    async fn set_gate(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        gate: GateInput,
+    ) -> BackendResult<Written<()>>;
     /// Scans a ticket at a gate.
-    async fn scan(&self, cx: Context, caller: Caller, scan: ScanInput) -> BackendResult<Written<ScanView>>;
-    /// Records scans that a gate made while it was offline, in order. A repeated upload changes nothing.
+    async fn scan(
+        &self,
+        cx: Context,
+        caller: Caller,
+        scan: ScanInput,
+    ) -> BackendResult<Written<ScanView>>;
+    /// Records scans that a gate made while it was offline, in order. A repeated upload changes
+    /// nothing.
     async fn upload_scans(
         &self,
         cx: Context,
@@ -25,10 +36,24 @@ pub trait Gates: Send + Sync + 'static {
         scans: Vec<OfflineScan>,
     ) -> BackendResult<Written<Vec<Uploaded>>>;
     /// Everything that a gate needs to work offline.
-    async fn gate(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<GateView>>;
-    /// Statistics of an event's gates for its coordinator, with at most `limit` conflicts, from number `from` on.
-    async fn scan_report(&self, cx: Context, caller: Caller, event: EventId, limit: usize, from: u32) -> BackendResult<Read<ScanReport>>;
-    /// A page of the tickets of an event, for everyone who may scan there, until the doors close. It is recorded in the audit trail.
+    async fn gate(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+    ) -> BackendResult<Read<GateView>>;
+    /// Statistics of an event's gates for its coordinator, with at most `limit` conflicts, from
+    /// number `from` on.
+    async fn scan_report(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        limit: usize,
+        from: u32,
+    ) -> BackendResult<Read<ScanReport>>;
+    /// A page of the tickets of an event, for everyone who may scan there, until the doors close.
+    /// It is recorded in the audit trail.
     async fn door_list(
         &self,
         cx: Context,
@@ -38,9 +63,21 @@ pub trait Gates: Send + Sync + 'static {
         limit: usize,
     ) -> BackendResult<Read<Found<TicketId>>>;
     /// Registers a new user id at a gate. Returns it with the time at which the doors close.
-    async fn add_scanner(&self, write: WriteContext, event: EventId, gate: String) -> BackendResult<Written<(UserId, Timestamp)>>;
-    /// Takes back the last entry of a ticket. With a gate, only if the ticket was last scanned there.
-    async fn undo_scan(&self, write: WriteContext, event: EventId, ticket: TicketId, gate: Option<String>) -> BackendResult<Written<()>>;
+    async fn add_scanner(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        gate: String,
+    ) -> BackendResult<Written<(UserId, Timestamp)>>;
+    /// Takes back the last entry of a ticket. With a gate, only if the ticket was last scanned
+    /// there.
+    async fn undo_scan(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        ticket: TicketId,
+        gate: Option<String>,
+    ) -> BackendResult<Written<()>>;
     /// The keys that sign ticket codes, oldest first.
     fn ticket_keys(&self) -> Vec<TicketKey>;
 }

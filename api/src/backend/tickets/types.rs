@@ -1,4 +1,5 @@
-//! Scans, gates and transfers of tickets, as values for the [`Backend`](crate::backend::Backend) trait.
+//! Scans, gates and transfers of tickets, as values for the [`Backend`](crate::backend::Backend)
+//! trait.
 
 use std::sync::Arc;
 
@@ -107,7 +108,8 @@ pub struct OfflineScan {
     pub is_refused: bool,
 }
 
-// The result of an uploaded scan. With a `conflict`, it should have been refused, and is recorded all the same.
+// The result of an uploaded scan. With a `conflict`, it should have been refused, and is recorded
+// all the same.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(rename = "UploadedScan")]
 pub struct Uploaded {

@@ -1,5 +1,6 @@
-//! Reads what a queue has signed: its state, and its terms with the draw. A text without a valid signature is never compared with anything,
-//! because anyone could have written it to accuse an honest operator.
+//! Reads what a queue has signed: its state, and its terms with the draw. A text without a valid
+//! signature is never compared with anything, because anyone could have written it to accuse an
+//! honest operator.
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
@@ -46,24 +47,40 @@ pub enum SignatureError {
 }
 
 impl QueueKeys {
-    /// Reads a saved response of `GET .../queue`, `GET .../queue/draw` or `POST .../queue/create` for this event.
+    /// Reads a saved response of `GET .../queue`, `GET .../queue/draw` or `POST .../queue/create`
+    /// for this event.
     pub fn read_saved(&self, event: &str, text: &[u8]) -> Result<Saved, SignatureError> {
         match self.read("queue", event, text) {
-            Err(SignatureError::OtherObject) => self.read("queue_draw", event, text).map(|(terms, _)| Saved::Terms(terms)),
+            Err(SignatureError::OtherObject) => {
+                self.read("queue_draw", event, text).map(|(terms, _)| Saved::Terms(terms))
+            }
             state => state.map(|(state, _)| Saved::State(state)),
         }
     }
 
     /// Reads the signed part of a text. Also returns the key that signed it.
-    pub(super) fn read<T: DeserializeOwned>(&self, object: &str, event: &str, text: &[u8]) -> Result<(T, &str), SignatureError> {
+    pub(super) fn read<T: DeserializeOwned>(
+        &self,
+        object: &str,
+        event: &str,
+        text: &[u8],
+    ) -> Result<(T, &str), SignatureError> {
         let (signed, id, signature) = split(text).ok_or(SignatureError::Missing)?;
         let key = self.keys.iter().find(|key| key.kid == id).ok_or(SignatureError::UnknownKey)?;
-        let (public, signature) = BASE64.decode(&key.x).ok().zip(BASE64.decode(signature).ok()).ok_or(SignatureError::Wrong)?;
-        UnparsedPublicKey::new(&ED25519, public).verify(signed.as_bytes(), &signature).map_err(|_| SignatureError::Wrong)?;
-        let value: Value = serde_json::from_str(&format!("{signed}}}")).map_err(|_| SignatureError::OtherObject)?;
+        let (public, signature) = BASE64
+            .decode(&key.x)
+            .ok()
+            .zip(BASE64.decode(signature).ok())
+            .ok_or(SignatureError::Wrong)?;
+        UnparsedPublicKey::new(&ED25519, public)
+            .verify(signed.as_bytes(), &signature)
+            .map_err(|_| SignatureError::Wrong)?;
+        let value: Value = serde_json::from_str(&format!("{signed}}}"))
+            .map_err(|_| SignatureError::OtherObject)?;
         if value["object"] != object {
             return Err(SignatureError::OtherObject);
         }
+
         // One key signs for all events.
         if value["event"] != event {
             return Err(SignatureError::OtherEvent);
@@ -84,7 +101,8 @@ impl Saved {
 
 /// The signed part of a text, the id of the key, and the signature.
 fn split(text: &[u8]) -> Option<(&str, &str, &str)> {
-    let (signed, rest) = str::from_utf8(text).ok()?.trim().strip_suffix("\"}")?.rsplit_once(",\"signature\":\"")?;
+    let (signed, rest) =
+        str::from_utf8(text).ok()?.trim().strip_suffix("\"}")?.rsplit_once(",\"signature\":\"")?;
     let (id, signature) = rest.split_once('.')?;
     Some((signed, id, signature))
 }

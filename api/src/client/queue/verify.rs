@@ -1,4 +1,5 @@
-//! Checks the public record of a queue: whether it contradicts itself, and whether everyone entered in the right order.
+//! Checks the public record of a queue: whether it contradicts itself, and whether everyone entered
+//! in the right order.
 
 mod draw;
 
@@ -31,7 +32,8 @@ pub struct QueueAudit {
     pub turns: u64,
     /// Whether saved terms from before the close have the commitment of the draw.
     pub has_saved_commitment: bool,
-    /// Whether saved terms from before the draw have its closing: the list of early joins, and the time that selects the round.
+    /// Whether saved terms from before the draw have its closing: the list of early joins, and the
+    /// time that selects the round.
     pub has_saved_closing: bool,
     /// The places of the given person.
     pub places: Vec<OwnPlace>,
@@ -55,9 +57,10 @@ pub struct OwnPlace {
 }
 
 impl QueueRecord {
-    /// Recomputes the list's tree, the draw and everyone's position, and compares them with what was published and with the people who
-    /// entered. The beacon's round must be signed by `beacon`. Also finds the places of the person `own`. For ten million people, it
-    /// uses 240 MB and takes some seconds, on all cores.
+    /// Recomputes the list's tree, the draw and everyone's position, and compares them with what
+    /// was published and with the people who entered. The beacon's round must be signed by
+    /// `beacon`. Also finds the places of the person `own`. For ten million people, it uses 240 MB
+    /// and takes some seconds, on all cores.
     pub fn verify(mut self, beacon: &BeaconKey, own: Option<PersonId>) -> QueueAudit {
         let mut audit = QueueAudit::default();
         self.check_list(&mut audit);
@@ -67,13 +70,19 @@ impl QueueRecord {
         if let Some(person) = own.filter(|_| places.is_empty()) {
             audit.unchecked.push(format!("the place of {person}, who is not in the join list"));
         }
+
         let drawn = self.drawn();
         let late = self.undrawn();
         if let Some(draw) = &self.draw.draw
             && draw.distinct != drawn.len() as u64
         {
-            audit.violations.push(format!("{} different people joined early, but the draw has {}", drawn.len(), draw.distinct));
+            audit.violations.push(format!(
+                "{} different people joined early, but the draw has {}",
+                drawn.len(),
+                draw.distinct
+            ));
         }
+
         let below = |position: u64| {
             let late = position.saturating_sub(FIRST_LATE).min(late);
             drawn.partition_point(|&other| other < position) as u64 + late
@@ -81,8 +90,14 @@ impl QueueRecord {
         let threshold = self.state.threshold;
         audit.turns = below(threshold);
         for (number, position) in places {
-            let is_turn = threshold == u64::MAX || position.is_some_and(|position| position < threshold);
-            audit.places.push(OwnPlace { number, position, before: position.map_or(0, below), is_turn });
+            let is_turn =
+                threshold == u64::MAX || position.is_some_and(|position| position < threshold);
+            audit.places.push(OwnPlace {
+                number,
+                position,
+                before: position.map_or(0, below),
+                is_turn,
+            });
         }
         audit
     }
@@ -91,18 +106,29 @@ impl QueueRecord {
         let list = JoinList::new(&self.people);
         let closing = self.draw.closing;
         if list.root(self.state.count) != Some(self.state.root) {
-            audit.violations.push(format!("the join list does not have its published root, {}", self.state.root));
+            audit.violations.push(format!(
+                "the join list does not have its published root, {}",
+                self.state.root
+            ));
         }
         if let Some(QueueClosing { early, root, .. }) = closing
             && list.root(early) != Some(root)
         {
-            audit.violations.push(format!("the list of the {early} people who joined early does not have its published root, {root}"));
+            audit.violations.push(format!(
+                "the list of the {early} people who joined early does not have its published \
+                 root, {root}"
+            ));
         }
+
         for saved in self.saved.iter().filter_map(Saved::state) {
             match self.state_error(&list, saved) {
                 None => {}
-                Some(error) if saved.incarnation == self.state.incarnation => audit.violations.push(error),
-                Some(error) => audit.unchecked.push(format!("a saved state, because the cluster was restored from a backup: {error}")),
+                Some(error) if saved.incarnation == self.state.incarnation => {
+                    audit.violations.push(error)
+                }
+                Some(error) => audit.unchecked.push(format!(
+                    "a saved state, because the cluster was restored from a backup: {error}"
+                )),
             }
         }
     }
@@ -113,21 +139,42 @@ impl QueueRecord {
         let at = Rfc3339(as_of);
         let closing = self.draw.closing;
         if list.root(count) != Some(saved.root) {
-            return Some(format!("the join list does not begin with the {count} people that were published at {at}"));
+            return Some(format!(
+                "the join list does not begin with the {count} people that were published at {at}"
+            ));
         }
-        // Otherwise the operator could choose the part of a published list that gives the best draw.
-        if closing.is_some_and(|closing| early != count.min(closing.early) || is_closed && early != closing.early) {
-            return Some(format!("{early} of {count} people had joined early at {at}, but the draw is for other people"));
+
+        // Otherwise the operator could choose the part of a published list that gives the best
+        // draw.
+        if closing.is_some_and(|closing| {
+            early != count.min(closing.early) || is_closed && early != closing.early
+        }) {
+            return Some(format!(
+                "{early} of {count} people had joined early at {at}, but the draw is for \
+                 other people"
+            ));
         }
         if !self.draw.closes.iter().any(|close| close.closes_at == closes_at) {
-            return Some(format!("the state of {at} announces the close for {}, which is not in the history", Rfc3339(closes_at)));
+            return Some(format!(
+                "the state of {at} announces the close for {}, which is not in the history",
+                Rfc3339(closes_at)
+            ));
         }
+
         // The delay allows for the clocks of the nodes.
-        if is_closed && (closes_at != self.draw.closes_at || closing.is_none_or(|closing| as_of.plus(CLOSE_DELAY) < closing.at)) {
-            return Some(format!("the close moved after the list was closed: it was closed at {at} already"));
+        if is_closed
+            && (closes_at != self.draw.closes_at
+                || closing.is_none_or(|closing| as_of.plus(CLOSE_DELAY) < closing.at))
+        {
+            return Some(format!(
+                "the close moved after the list was closed: it was closed at {at} already"
+            ));
         }
+
         let now = self.state.threshold;
-        (threshold > now).then(|| format!("the threshold fell from {} at {at} to {}", Position(threshold), Position(now)))
+        (threshold > now).then(|| {
+            format!("the threshold fell from {} at {at} to {}", Position(threshold), Position(now))
+        })
     }
 
     fn check_entries(&self, audit: &mut QueueAudit) {
@@ -146,16 +193,29 @@ impl QueueRecord {
             audit.voided += usize::from(entry.void);
             previous = Some(entry);
         }
-        if previous.is_some_and(|last| last.joined > self.state.count || last.threshold > self.state.threshold) {
+        if previous.is_some_and(|last| {
+            last.joined > self.state.count || last.threshold > self.state.threshold
+        }) {
             audit.violations.push("the published state is older than the last entry".into());
         }
     }
 
-    /// What is wrong with an entry. `previous` is the one before it, and `last` the last one of the same person.
-    fn entry_error(&self, order: &Order, entry: &QueueEntry, previous: Option<&QueueEntry>, last: Option<&QueueEntry>) -> Option<String> {
+    /// What is wrong with an entry. `previous` is the one before it, and `last` the last one of the
+    /// same person.
+    fn entry_error(
+        &self,
+        order: &Order,
+        entry: &QueueEntry,
+        previous: Option<&QueueEntry>,
+        last: Option<&QueueEntry>,
+    ) -> Option<String> {
         let QueueEntry { person, number, joined, threshold, bypass, moved, void } = *entry;
-        if previous.is_some_and(|previous| joined < previous.joined || threshold < previous.threshold) {
-            return Some("the join list or the threshold was smaller than for the previous entry".into());
+        if previous
+            .is_some_and(|previous| joined < previous.joined || threshold < previous.threshold)
+        {
+            return Some(
+                "the join list or the threshold was smaller than for the previous entry".into(),
+            );
         }
         if void {
             return None;
@@ -164,17 +224,26 @@ impl QueueRecord {
             return Some(format!("number {number} of the join list is not theirs"));
         }
         if moved {
-            let has_session = last.is_some_and(|last| !last.void && (last.number, last.bypass) == (number, bypass));
-            return (!has_session).then(|| format!("marked as moved, but they had no session with number {number}"));
+            let has_session = last
+                .is_some_and(|last| !last.void && (last.number, last.bypass) == (number, bypass));
+            return (!has_session)
+                .then(|| format!("marked as moved, but they had no session with number {number}"));
         }
         if let Some(last) = last.filter(|last| number < last.joined) {
             let reason = if last.void { "staff had voided it" } else { "they had entered before" };
             return Some(format!("number {number} was used up, because {reason}"));
         }
+
         let position = order.position(person, number);
-        let is_turn = bypass || threshold == u64::MAX || position.is_some_and(|position| position < threshold);
+        let is_turn = bypass
+            || threshold == u64::MAX
+            || position.is_some_and(|position| position < threshold);
         (!is_turn).then(|| match position {
-            Some(position) => format!("entered before their turn, at position {}, threshold {}", Position(position), Position(threshold)),
+            Some(position) => format!(
+                "entered before their turn, at position {}, threshold {}",
+                Position(position),
+                Position(threshold)
+            ),
             None => "entered before the draw".into(),
         })
     }
@@ -193,14 +262,20 @@ impl QueueRecord {
 
     /// The length of the part of the join list that is not in the draw.
     fn undrawn(&self) -> u64 {
-        let drawn = self.draw.closing.filter(|_| self.draw.draw.is_some()).map_or(0, |closing| closing.early);
+        let drawn = self
+            .draw
+            .closing
+            .filter(|_| self.draw.draw.is_some())
+            .map_or(0, |closing| closing.early);
         self.state.count.saturating_sub(drawn)
     }
 
     /// The positions of all people in the draw, ascending. Clears the join list to save memory.
     fn drawn(&mut self) -> Vec<u64> {
         let mut people = std::mem::take(&mut self.people);
-        let Some((early, positions)) = self.draw.closing.map(|closing| closing.early).zip(self.order().positions) else {
+        let Some((early, positions)) =
+            self.draw.closing.map(|closing| closing.early).zip(self.order().positions)
+        else {
             return Vec::new();
         };
         people.truncate(early as usize);
@@ -222,7 +297,11 @@ struct Order {
 impl Order {
     fn position(&self, person: PersonId, number: u64) -> Option<u64> {
         let early = self.early?;
-        if number >= early { Some(late_position(number, early)) } else { Some(self.positions.as_ref()?.of(person)) }
+        if number >= early {
+            Some(late_position(number, early))
+        } else {
+            Some(self.positions.as_ref()?.of(person))
+        }
     }
 }
 
@@ -254,14 +333,20 @@ fn tile_root(people: &[PersonId]) -> Hash {
 }
 
 /// Computes one value from each `size` items, on all cores.
-fn in_parallel<T: Sync, V: Clone + Default + Send>(items: &[T], size: usize, value: impl Fn(&[T]) -> V + Sync) -> Vec<V> {
+fn in_parallel<T: Sync, V: Clone + Default + Send>(
+    items: &[T],
+    size: usize,
+    value: impl Fn(&[T]) -> V + Sync,
+) -> Vec<V> {
     let mut values = vec![V::default(); items.len().div_ceil(size)];
     let cores = thread::available_parallelism().map_or(1, usize::from);
     let share = values.len().div_ceil(cores).max(1);
     let value = &value;
     thread::scope(|scope| {
         for (items, values) in items.chunks(share * size).zip(values.chunks_mut(share)) {
-            scope.spawn(move || items.chunks(size).zip(values).for_each(|(items, one)| *one = value(items)));
+            scope.spawn(move || {
+                items.chunks(size).zip(values).for_each(|(items, one)| *one = value(items))
+            });
         }
     });
     values

@@ -3,7 +3,8 @@
 use axum::extract::{FromRequestParts, RawPathParams};
 use axum::http::request::Parts;
 use boxoffice_ledger::ids::{
-    BackupId, EventId, HoldId, KeyId, MediaHash, OrderId, PerformerId, SessionId, TicketId, UserId, VenueId, WebhookId,
+    BackupId, EventId, HoldId, KeyId, MediaHash, OrderId, PerformerId, SessionId, TicketId, UserId,
+    VenueId, WebhookId,
 };
 use serde_json::{Value, json};
 
@@ -13,7 +14,8 @@ use crate::http::text;
 use crate::state::App;
 use crate::wire::TextForm;
 
-/// The parameter of a path, or a pair of them. Refuses with 404 if one cannot be parsed, because no object can have such an id.
+/// The parameter of a path, or a pair of them. Refuses with 404 if one cannot be parsed, because no
+/// object can have such an id.
 pub struct Path<T>(pub T);
 
 /// A value that one segment of a path holds.
@@ -38,15 +40,19 @@ macro_rules! ids {
             }
 
             fn describe() -> (String, Value) {
-                (concat!("Id of the ", $object, ".").into(), json!({"type": "string", "pattern": Self::pattern()}))
+                (concat!("Id of the ", $object, ".").into(), json!({
+                    "type": "string",
+                    "pattern": Self::pattern(),
+                }))
             }
         }
     )*};
 }
 
 ids!(
-    BackupId: "backup", EventId: "event", HoldId: "hold", KeyId: "key", MediaHash: "image", OrderId: "order", PerformerId: "performer",
-    SessionId: "session", TicketId: "ticket", UserId: "user", VenueId: "venue", WebhookId: "webhook"
+    BackupId: "backup", EventId: "event", HoldId: "hold", KeyId: "key", MediaHash: "image",
+    OrderId: "order", PerformerId: "performer", SessionId: "session", TicketId: "ticket",
+    UserId: "user", VenueId: "venue", WebhookId: "webhook"
 );
 
 impl<T: PathParam> Describe for Path<T> {
@@ -81,10 +87,15 @@ impl<A: PathParam, B: PathParam> FromRequestParts<App> for Path<(A, B)> {
 /// The percent-decoded parameters. 400 if one is not UTF-8, or has control characters.
 async fn raw_params(parts: &mut Parts) -> Result<RawPathParams, HttpProblem> {
     let params = RawPathParams::from_request_parts(parts, &()).await.ok();
-    let params = params.filter(|params| params.iter().all(|(_, value)| !value.contains(char::is_control)));
+    let params =
+        params.filter(|params| params.iter().all(|(_, value)| !value.contains(char::is_control)));
     params.ok_or_else(|| HttpProblem::new(Code::MalformedRequest, "The path is malformed."))
 }
 
 fn parse<T: PathParam>(params: &RawPathParams, index: usize) -> Result<T, HttpProblem> {
-    params.iter().nth(index).and_then(|(_, value)| T::parse(&text::normalize(value))).ok_or_else(|| HttpProblem::not_found(T::OBJECT))
+    params
+        .iter()
+        .nth(index)
+        .and_then(|(_, value)| T::parse(&text::normalize(value)))
+        .ok_or_else(|| HttpProblem::not_found(T::OBJECT))
 }

@@ -27,8 +27,9 @@ const CURSOR_BYTES_MAX: usize = 512;
 /// The parameters that every route accepts.
 const FRESHNESS: [&str; 2] = ["consistency", "min_index"];
 
-/// Query parameters, one for each field of `T`. The doc comments of the fields describe them in the OpenAPI document. A handler can take
-/// several of these; the middleware refuses parameters that none of them has.
+/// Query parameters, one for each field of `T`. The doc comments of the fields describe them in the
+/// OpenAPI document. A handler can take several of these; the middleware refuses parameters that
+/// none of them has.
 pub struct Query<T>(pub T);
 
 impl<T: DeserializeOwned + JsonSchema> Describe for Query<T> {
@@ -38,8 +39,15 @@ impl<T: DeserializeOwned + JsonSchema> Describe for Query<T> {
             let mut fields = schemas::fields::<T>();
             let parameter = |&name| {
                 let mut schema = fields[name].take();
-                let description = schema.as_object_mut().and_then(|schema| schema.remove("description")).unwrap_or_default();
-                Parameter { name, description: description.as_str().unwrap_or_default().replace('\n', " "), schema }
+                let description = schema
+                    .as_object_mut()
+                    .and_then(|schema| schema.remove("description"))
+                    .unwrap_or_default();
+                Parameter {
+                    name,
+                    description: description.as_str().unwrap_or_default().replace('\n', " "),
+                    schema,
+                }
             };
             field_names::<T>().iter().map(parameter).collect()
         });
@@ -51,8 +59,12 @@ impl<T: DeserializeOwned> FromRequestParts<App> for Query<T> {
 
     async fn from_request_parts(parts: &mut Parts, _: &App) -> Result<Self, HttpProblem> {
         let query = normalized(parts.uri.query().unwrap_or_default());
-        let parsed = serde_path_to_error::deserialize(serde_urlencoded::Deserializer::new(pairs(Some(&query))));
-        parsed.map(Self).map_err(|error| HttpProblem::field(format!("?{}", error.path()), "invalid", error.inner().to_string()))
+        let parsed = serde_path_to_error::deserialize(serde_urlencoded::Deserializer::new(pairs(
+            Some(&query),
+        )));
+        parsed.map(Self).map_err(|error| {
+            HttpProblem::field(format!("?{}", error.path()), "invalid", error.inner().to_string())
+        })
     }
 }
 
@@ -61,7 +73,8 @@ fn normalized(query: &str) -> Cow<'_, str> {
     if query.is_ascii() && !query.contains('%') {
         return query.into();
     }
-    let values = pairs(Some(query)).map(|(name, value)| (name, text::normalize(&value).into_owned()));
+    let values =
+        pairs(Some(query)).map(|(name, value)| (name, text::normalize(&value).into_owned()));
     form_urlencoded::Serializer::new(String::new()).extend_pairs(values).finish().into()
 }
 
@@ -69,14 +82,20 @@ fn pairs(query: Option<&str>) -> form_urlencoded::Parse<'_> {
     form_urlencoded::parse(query.unwrap_or_default().as_bytes())
 }
 
-/// The names of a struct's fields, in their order. A derived `Deserialize` passes them to the deserializer.
+/// The names of a struct's fields, in their order. A derived `Deserialize` passes them to the
+/// deserializer.
 fn field_names<T: DeserializeOwned>() -> &'static [&'static str] {
     struct Recorder<'a>(&'a mut &'static [&'static str]);
 
     impl<'de> Deserializer<'de> for Recorder<'_> {
         type Error = de::value::Error;
 
-        fn deserialize_struct<V: Visitor<'de>>(self, _: &str, names: &'static [&str], visitor: V) -> Result<V::Value, Self::Error> {
+        fn deserialize_struct<V: Visitor<'de>>(
+            self,
+            _: &str,
+            names: &'static [&str],
+            visitor: V,
+        ) -> Result<V::Value, Self::Error> {
             *self.0 = names;
             self.deserialize_any(visitor)
         }
@@ -86,8 +105,8 @@ fn field_names<T: DeserializeOwned>() -> &'static [&'static str] {
         }
 
         serde::forward_to_deserialize_any! {
-            bool i8 i16 i32 i64 u8 u16 u32 u64 f32 f64 char str string bytes byte_buf option unit unit_struct newtype_struct seq tuple
-            tuple_struct map enum identifier ignored_any
+            bool i8 i16 i32 i64 u8 u16 u32 u64 f32 f64 char str string bytes byte_buf option unit
+            unit_struct newtype_struct seq tuple tuple_struct map enum identifier ignored_any
         }
     }
 
@@ -103,7 +122,9 @@ pub struct Number<T>(pub T);
 
 impl<'de, T: FromStr + ToString> Deserialize<'de> for Number<T> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let invalid = || de::Error::custom("must be a whole number in range, without a sign or leading zeros");
+        let invalid = || {
+            de::Error::custom("must be a whole number in range, without a sign or leading zeros")
+        };
         number(&String::deserialize(deserializer)?).map(Self).ok_or_else(invalid)
     }
 }
@@ -116,7 +137,9 @@ pub fn number<T: FromStr + ToString>(text: &str) -> Option<T> {
 /// The value of the parameter `limit`. 422 if it is not from 1 to `max`.
 pub fn limit(text: Option<&str>, default: usize, max: usize) -> Result<usize, HttpProblem> {
     let limit = text.map_or(Some(default), number).filter(|limit| (1..=max).contains(limit));
-    limit.ok_or_else(|| HttpProblem::field("?limit", "out_of_range", format!("must be a number from 1 to {max}")))
+    limit.ok_or_else(|| {
+        HttpProblem::field("?limit", "out_of_range", format!("must be a number from 1 to {max}"))
+    })
 }
 
 /// The requested page of a list. Refuses with 422 if `limit` or `cursor` is out of range.
@@ -144,13 +167,20 @@ impl Paging {
     }
 
     /// The position that the cursor stands for. 422 if `parse` returns `None`.
-    pub fn position<T>(&self, parse: impl FnOnce(&str) -> Option<T>) -> Result<Option<T>, HttpProblem> {
+    pub fn position<T>(
+        &self,
+        parse: impl FnOnce(&str) -> Option<T>,
+    ) -> Result<Option<T>, HttpProblem> {
         self.cursor().map(|cursor| parse(cursor).ok_or_else(invalid_cursor)).transpose()
     }
 
     /// The `Link` header that leads to the page with this cursor.
     pub fn link(&self, cursor: &str) -> Option<HeaderValue> {
-        crate::http::headers::next_link(&self.uri, "cursor", &form_urlencoded::byte_serialize(cursor.as_bytes()).collect::<String>())
+        crate::http::headers::next_link(
+            &self.uri,
+            "cursor",
+            &form_urlencoded::byte_serialize(cursor.as_bytes()).collect::<String>(),
+        )
     }
 }
 
@@ -170,10 +200,17 @@ impl FromRequestParts<App> for Paging {
     async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, HttpProblem> {
         let Query(query) = Query::<PageQuery>::from_request_parts(parts, app).await?;
         let limit = limit(query.limit.as_deref(), PAGE_DEFAULT, PAGE_MAX)?;
-        if query.cursor.as_ref().is_some_and(|cursor| cursor.is_empty() || cursor.len() > CURSOR_BYTES_MAX || !cursor.is_ascii()) {
+        if query.cursor.as_ref().is_some_and(|cursor| {
+            cursor.is_empty() || cursor.len() > CURSOR_BYTES_MAX || !cursor.is_ascii()
+        }) {
             return Err(invalid_cursor());
         }
-        Ok(Self { limit, is_requested: query.limit.is_some() || query.cursor.is_some(), cursor: query.cursor, uri: parts.uri.clone() })
+        Ok(Self {
+            limit,
+            is_requested: query.limit.is_some() || query.cursor.is_some(),
+            cursor: query.cursor,
+            uri: parts.uri.clone(),
+        })
     }
 }
 
@@ -201,7 +238,13 @@ impl FromRequestParts<App> for Expand {
                 "venue" => expand.venue = true,
                 "performers" => expand.performers = true,
                 "event" => expand.event = true,
-                _ => return Err(HttpProblem::field("?expand", "invalid", "must be a comma-separated list of venue, performers and event")),
+                _ => {
+                    return Err(HttpProblem::field(
+                        "?expand",
+                        "invalid",
+                        "must be a comma-separated list of venue, performers and event",
+                    ));
+                }
             }
         }
         Ok(expand)
@@ -216,33 +259,54 @@ pub fn check_query(uri: &Uri, known: &[&str]) -> Result<(), HttpProblem> {
     let mut seen = Vec::new();
     for (name, value) in pairs(uri.query()) {
         if !known.contains(&&*name) && !FRESHNESS.contains(&&*name) {
-            let accepted = if known.is_empty() { String::from("no parameters") } else { known.join(", ") };
+            let accepted =
+                if known.is_empty() { String::from("no parameters") } else { known.join(", ") };
             let detail = format!("unknown parameter; this path accepts: {accepted}");
-            return Err(HttpProblem::field(format!("?{}", name.escape_default()), "unknown_parameter", detail));
+            return Err(HttpProblem::field(
+                format!("?{}", name.escape_default()),
+                "unknown_parameter",
+                detail,
+            ));
         }
         if seen.contains(&name) {
-            return Err(HttpProblem::field(format!("?{name}"), "duplicate", "must occur only once"));
+            return Err(HttpProblem::field(
+                format!("?{name}"),
+                "duplicate",
+                "must occur only once",
+            ));
         }
         if value.contains(char::is_control) {
-            return Err(HttpProblem::field(format!("?{name}"), "invalid", "must not contain control characters"));
+            return Err(HttpProblem::field(
+                format!("?{name}"),
+                "invalid",
+                "must not contain control characters",
+            ));
         }
         seen.push(name);
     }
     Ok(())
 }
 
-/// The freshness that the client requested with `Boxoffice-Min-Revision` or `?min_index=`, or with `?consistency=`.
+/// The freshness that the client requested with `Boxoffice-Min-Revision` or `?min_index=`, or with
+/// `?consistency=`.
 ///
 /// # Errors
 /// 422 if it is not valid.
-pub fn requested_freshness(headers: &HeaderMap, query: Option<&str>) -> Result<Option<Freshness>, HttpProblem> {
-    let [consistency, min_index] = FRESHNESS.map(|name| pairs(query).find(|(key, _)| key == name).map(|(_, value)| value));
-    let header = headers.get(MIN_REVISION).map(|value| Cow::from(value.to_str().unwrap_or_default()));
+pub fn requested_freshness(
+    headers: &HeaderMap,
+    query: Option<&str>,
+) -> Result<Option<Freshness>, HttpProblem> {
+    let [consistency, min_index] =
+        FRESHNESS.map(|name| pairs(query).find(|(key, _)| key == name).map(|(_, value)| value));
+    let header =
+        headers.get(MIN_REVISION).map(|value| Cow::from(value.to_str().unwrap_or_default()));
     let pointer = if header.is_some() { "Boxoffice-Min-Revision" } else { "?min_index" };
     if let Some(text) = header.or(min_index) {
         let freshness = match text.split_once(',') {
             None => Revision::parse(&text).map(Freshness::AtLeast),
-            Some((one, other)) => Revision::parse(one).zip(Revision::parse(other)).map(|(one, other)| Freshness::AtLeastBoth(one, other)),
+            Some((one, other)) => Revision::parse(one)
+                .zip(Revision::parse(other))
+                .map(|(one, other)| Freshness::AtLeastBoth(one, other)),
         };
         let detail = "must be a Boxoffice-Revision such as 3:81263, or two separated by a comma";
         return freshness.ok_or_else(|| HttpProblem::field(pointer, "invalid", detail)).map(Some);
@@ -251,7 +315,9 @@ pub fn requested_freshness(headers: &HeaderMap, query: Option<&str>) -> Result<O
         None => Ok(None),
         Some("local") => Ok(Some(Freshness::Local)),
         Some("linearizable") => Ok(Some(Freshness::Linearizable)),
-        Some(_) => Err(HttpProblem::field("?consistency", "invalid", "must be local or linearizable")),
+        Some(_) => {
+            Err(HttpProblem::field("?consistency", "invalid", "must be local or linearizable"))
+        }
     }
 }
 
@@ -272,7 +338,18 @@ mod tests {
         for text in ["3:81263", "0:0", "12:9:4"] {
             assert_eq!(Revision::parse(text).unwrap().to_string(), text);
         }
-        for bad in ["", "3", "3:", ":3", "3:-1", "3:+1", "3:1:2:3", "4294967296:1", "a:b", "3:18446744073709551616"] {
+        for bad in [
+            "",
+            "3",
+            "3:",
+            ":3",
+            "3:-1",
+            "3:+1",
+            "3:1:2:3",
+            "4294967296:1",
+            "a:b",
+            "3:18446744073709551616",
+        ] {
             assert_eq!(Revision::parse(bad), None, "{bad}");
         }
     }

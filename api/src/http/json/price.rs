@@ -1,4 +1,5 @@
-//! Price policies, and price changes with their inputs. Prices, their history and the change feed show them.
+//! Price policies, and price changes with their inputs. Prices, their history and the change feed
+//! show them.
 
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::pricing::{CurvePoint, Policy, PriceCause, PriceChange, Tier};
@@ -54,11 +55,17 @@ impl PricePolicyOut {
         match policy {
             Policy::Fixed => out,
             Policy::Tiers(tiers) => {
-                let tier = |tier: &Tier| TierOut { places: Some(tier.places).filter(|places| *places > 0), price: tier.price };
+                let tier = |tier: &Tier| TierOut {
+                    places: Some(tier.places).filter(|places| *places > 0),
+                    price: tier.price,
+                };
                 Self { tiers: Some(tiers.iter().map(tier).collect()), ..out }
             }
             Policy::Demand(demand) => {
-                let point = |point: &CurvePoint| CurvePointOut { at: Rfc3339(point.at), sold_bps: point.sold_bps };
+                let point = |point: &CurvePoint| CurvePointOut {
+                    at: Rfc3339(point.at),
+                    sold_bps: point.sold_bps,
+                };
                 Self {
                     curve: Some(demand.curve.iter().map(point).collect()),
                     floor: Some(demand.floor),
@@ -155,7 +162,8 @@ impl PriceChangeOut {
                     share_ppm: inputs.share(),
                 });
             }
-            PriceCause::TierExhausted { tier, taken } | PriceCause::TierReopened { tier, taken } => {
+            PriceCause::TierExhausted { tier, taken }
+            | PriceCause::TierReopened { tier, taken } => {
                 out.tier = Some(*tier);
                 out.taken = Some(*taken);
             }

@@ -1,4 +1,5 @@
-//! The parser of request bodies, and the parts that several bodies have. Handlers check what serde cannot express.
+//! The parser of request bodies, and the parts that several bodies have. Handlers check what serde
+//! cannot express.
 
 use std::borrow::Cow;
 use std::fmt;
@@ -17,7 +18,8 @@ type PathError = serde_path_to_error::Error<serde_json::Error>;
 /// Parses a JSON body, and normalises its strings. An empty body counts as `{}`.
 ///
 /// # Errors
-/// 400 if it is not JSON or is nested too deeply. 422 with a pointer if a field is unknown, missing or of the wrong type.
+/// 400 if it is not JSON or is nested too deeply. 422 with a pointer if a field is unknown, missing
+/// or of the wrong type.
 pub fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, HttpProblem> {
     let body = &*text::normalize_json(if body.is_empty() { b"{}" } else { body });
     // Serde would accept an array with the values of the fields in order.
@@ -26,8 +28,13 @@ pub fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, HttpProblem> {
     }
     match serde_json::from_slice(body) {
         Ok(value) => Ok(value),
-        Err(error) if error.classify() == Category::Data => Err(wrong_field(body, find_error::<T>(body))),
-        Err(error) => Err(HttpProblem::new(Code::MalformedRequest, format!("The body is not valid JSON: {error}."))),
+        Err(error) if error.classify() == Category::Data => {
+            Err(wrong_field(body, find_error::<T>(body)))
+        }
+        Err(error) => Err(HttpProblem::new(
+            Code::MalformedRequest,
+            format!("The body is not valid JSON: {error}."),
+        )),
     }
 }
 
@@ -35,15 +42,22 @@ pub fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, HttpProblem> {
 fn no_object(body: &[u8]) -> HttpProblem {
     // serde does not check the UTF-8 of text that it skips.
     let Ok(text) = std::str::from_utf8(body) else {
-        return HttpProblem::new(Code::MalformedRequest, "The body is not valid JSON: it is not UTF-8.");
+        return HttpProblem::new(
+            Code::MalformedRequest,
+            "The body is not valid JSON: it is not UTF-8.",
+        );
     };
     match serde_json::from_str::<IgnoredAny>(text) {
         Ok(_) => HttpProblem::field("", "wrong_type", "must be an object"),
-        Err(error) => HttpProblem::new(Code::MalformedRequest, format!("The body is not valid JSON: {error}.")),
+        Err(error) => HttpProblem::new(
+            Code::MalformedRequest,
+            format!("The body is not valid JSON: {error}."),
+        ),
     }
 }
 
-/// Parses the body again, with a slower parser that reports which field is wrong. It is compiled for each type of body, so it does no more.
+/// Parses the body again, with a slower parser that reports which field is wrong. It is compiled
+/// for each type of body, so it does no more.
 #[cold]
 fn find_error<T: DeserializeOwned>(body: &[u8]) -> Option<PathError> {
     serde_path_to_error::deserialize::<_, T>(&mut serde_json::Deserializer::from_slice(body)).err()
@@ -53,25 +67,36 @@ fn find_error<T: DeserializeOwned>(body: &[u8]) -> Option<PathError> {
 #[cold]
 fn wrong_field(body: &[u8], error: Option<PathError>) -> HttpProblem {
     if let Err(error) = serde_json::from_slice::<IgnoredAny>(body) {
-        return HttpProblem::new(Code::MalformedRequest, format!("The body is not valid JSON: {error}."));
+        return HttpProblem::new(
+            Code::MalformedRequest,
+            format!("The body is not valid JSON: {error}."),
+        );
     }
+
     let Some(error) = error else {
-        return HttpProblem::new(Code::MalformedRequest, "The body contains data after the JSON object.");
+        return HttpProblem::new(
+            Code::MalformedRequest,
+            "The body contains data after the JSON object.",
+        );
     };
     let mut pointer = String::new();
     for segment in error.path() {
         match segment {
             serde_path_to_error::Segment::Seq { index } => pointer.push_str(&format!("/{index}")),
-            serde_path_to_error::Segment::Map { key } => pointer.push_str(&format!("/{}", key.replace('~', "~0").replace('/', "~1"))),
+            serde_path_to_error::Segment::Map { key } => {
+                pointer.push_str(&format!("/{}", key.replace('~', "~0").replace('/', "~1")))
+            }
             serde_path_to_error::Segment::Enum { .. } | serde_path_to_error::Segment::Unknown => {}
         }
     }
+
     let text = error.into_inner().to_string();
     let detail = text.rsplit_once(" at line ").map_or(text.as_str(), |(detail, _)| detail);
     let code = if detail.starts_with("unknown field") {
         "unknown_field"
     } else if detail.starts_with("missing field") || detail.starts_with("duplicate field") {
-        // These are detected at the end of the object, so only the message contains the field's name.
+        // These are detected at the end of the object, so only the message contains the field's
+        // name.
         if let Some(name) = detail.split('`').nth(1) {
             pointer.push_str(&format!("/{name}"));
         }
@@ -109,7 +134,9 @@ impl Visitor<'_> for IndexOrText {
     }
 
     fn visit_u64<E: serde::de::Error>(self, value: u64) -> Result<AreaRef, E> {
-        u32::try_from(value).map(AreaRef::Index).map_err(|_| E::invalid_value(serde::de::Unexpected::Unsigned(value), &self))
+        u32::try_from(value)
+            .map(AreaRef::Index)
+            .map_err(|_| E::invalid_value(serde::de::Unexpected::Unsigned(value), &self))
     }
 
     fn visit_str<E: serde::de::Error>(self, value: &str) -> Result<AreaRef, E> {
@@ -119,10 +146,14 @@ impl Visitor<'_> for IndexOrText {
 
 impl<'de> Deserialize<'de> for SeatRef {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        Ok(match deserializer.deserialize_any(IndexOrText("the index of a seat in the layout, or its label SECTION-ROW-SEAT"))? {
-            AreaRef::Index(index) => Self::Index(SeatIndex(index)),
-            AreaRef::Name(label) => Self::Label(label),
-        })
+        Ok(
+            match deserializer.deserialize_any(IndexOrText(
+                "the index of a seat in the layout, or its label SECTION-ROW-SEAT",
+            ))? {
+                AreaRef::Index(index) => Self::Index(SeatIndex(index)),
+                AreaRef::Name(label) => Self::Label(label),
+            },
+        )
     }
 }
 
@@ -134,7 +165,10 @@ impl<'de> Deserialize<'de> for AreaRef {
 
 /// The schema for an index below 2^32 or a text.
 fn index_or_text(what: &str) -> Schema {
-    json_schema!({"description": what, "anyOf": [{"type": "integer", "minimum": 0, "maximum": u32::MAX}, {"type": "string"}]})
+    json_schema!({
+        "description": what,
+        "anyOf": [{"type": "integer", "minimum": 0, "maximum": u32::MAX}, {"type": "string"}],
+    })
 }
 
 impl JsonSchema for SeatRef {
@@ -168,7 +202,10 @@ pub struct PlacesBody {
     pub quantity: u32,
 }
 
-/// For a field that `null` clears. With `#[serde(default)]`, a missing field is `None`, and `null` is `Some(None)`.
-pub fn nullable<'de, D: Deserializer<'de>, T: Deserialize<'de>>(deserializer: D) -> Result<Option<Option<T>>, D::Error> {
+/// For a field that `null` clears. With `#[serde(default)]`, a missing field is `None`, and `null`
+/// is `Some(None)`.
+pub fn nullable<'de, D: Deserializer<'de>, T: Deserialize<'de>>(
+    deserializer: D,
+) -> Result<Option<Option<T>>, D::Error> {
     Option::deserialize(deserializer).map(Some)
 }

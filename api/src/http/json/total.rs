@@ -40,7 +40,8 @@ impl<'de> Deserialize<'de> for TotalBody {
             }
 
             fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<TotalBody, A::Error> {
-                let whole = Whole::deserialize(MapAccessDeserializer::new(map)).map_err(A::Error::custom)?;
+                let whole = Whole::deserialize(MapAccessDeserializer::new(map))
+                    .map_err(A::Error::custom)?;
                 Ok(TotalBody { amount: whole.amount, currency: Some(whole.currency) })
             }
         }
@@ -58,10 +59,19 @@ impl JsonSchema for TotalBody {
         let decimals = json_schema!({"type": "integer", "minimum": 0, "maximum": u32::MAX});
         json_schema!({
             "description": "A total in minor units, alone or with its currency.",
-            "anyOf": [amount, {
-                "type": "object", "properties": {"amount": amount, "currency": {"type": "string"}, "decimals": decimals},
-                "required": ["amount", "currency"], "additionalProperties": false,
-            }],
+            "anyOf": [
+                amount,
+                {
+                    "type": "object",
+                    "properties": {
+                        "amount": amount,
+                        "currency": {"type": "string"},
+                        "decimals": decimals,
+                    },
+                    "required": ["amount", "currency"],
+                    "additionalProperties": false,
+                },
+            ],
         })
     }
 }

@@ -17,12 +17,15 @@ use crate::backend::{AuditPage, Context, WriteContext};
 use crate::endpoint::extract::{AnonymousWrite, Json, Linearizable, Number, Paging, Query, number};
 use crate::endpoint::response::{JsonResponse, JsonResult};
 use crate::endpoint::{ADMIN, NO_SCOPE, OPERATE, OPERATOR, PUBLIC, Routes};
-use crate::http::error::Code::{EmailTaken, LinkExpired, NotFound, QuotaExceeded, TooSoon, WrongState};
+use crate::http::error::Code::{
+    EmailTaken, LinkExpired, NotFound, QuotaExceeded, TooSoon, WrongState,
+};
 use crate::http::json;
 use crate::http::json::{LINE, ListOut, Named, Rfc3339, Text};
 use crate::state::App;
 
-/// How long a replaced signing key stays valid after its last token has expired, in milliseconds. Clocks differ.
+/// How long a replaced signing key stays valid after its last token has expired, in milliseconds.
+/// Clocks differ.
 const OVERLAP_MORE_MS: u64 = 60_000;
 
 pub fn routes(routes: &mut Routes) {
@@ -36,7 +39,12 @@ pub fn routes(routes: &mut Routes) {
         .login_limits()
         .summary("claimCluster", "Create the first admin")
         .description("Requires the token from the link that `boxoffice user admin-link` prints.")
-        .request(json!({"token": "from-the-link", "email": "ada@example.com", "name": "Ada", "password": "correct horse battery"}))
+        .request(json!({
+            "token": "from-the-link",
+            "email": "ada@example.com",
+            "name": "Ada",
+            "password": "correct horse battery",
+        }))
         .response(201, "The account.")
         .written()
         .problems(&[LinkExpired, EmailTaken, WrongState]);
@@ -44,8 +52,8 @@ pub fn routes(routes: &mut Routes) {
         .post("/admin/key/rotate", ADMIN, NO_SCOPE, rotate_key)
         .summary("rotateSigningKey", "Rotate the signing key for access tokens")
         .description(
-            "All tokens from `boxoffice token` end, also the one that sends this request. Access tokens of sessions stay valid until they \
-             expire.",
+            "All tokens from `boxoffice token` end, also the one that sends this request. Access \
+             tokens of sessions stay valid until they expire.",
         )
         .response(200, "The new key.")
         .written()
@@ -68,14 +76,24 @@ async fn claim_status(State(app): State<App>, cx: Context) -> JsonResult<ClaimOu
     Ok(JsonResponse::new(ClaimOut::new(app.backend.claimed(cx).await?)))
 }
 
-async fn claim(State(app): State<App>, write: AnonymousWrite, Json(body): Json<ClaimBody>) -> JsonResult<AccountOut<'static>> {
+async fn claim(
+    State(app): State<App>,
+    write: AnonymousWrite,
+    Json(body): Json<ClaimBody>,
+) -> JsonResult<AccountOut<'static>> {
     let account = new_account(body.email, body.name, body.password)?;
-    let done = app.backend.claim(write.cx, write.request(&account.email), &body.token, account).await?;
-    Ok(JsonResponse::written(&done, AccountOut::new(&done.value, Some(done.revision))).status(StatusCode::CREATED))
+    let done =
+        app.backend.claim(write.cx, write.request(&account.email), &body.token, account).await?;
+    Ok(JsonResponse::written(&done, AccountOut::new(&done.value, Some(done.revision)))
+        .status(StatusCode::CREATED))
 }
 
 async fn rotate_key(State(app): State<App>, write: WriteContext) -> JsonResult<SigningKeyOut> {
-    let overlap = Millis(u64::try_from(app.config.token_ttl.as_millis()).unwrap_or(u64::MAX).saturating_add(OVERLAP_MORE_MS));
+    let overlap = Millis(
+        u64::try_from(app.config.token_ttl.as_millis())
+            .unwrap_or(u64::MAX)
+            .saturating_add(OVERLAP_MORE_MS),
+    );
     let done = app.backend.rotate_signing_key(write, overlap).await?;
     app.follow_keys();
     Ok(JsonResponse::written(&done, SigningKeyOut::new(done.value)))
@@ -90,8 +108,9 @@ async fn public_keys(State(app): State<App>) -> JsonResponse<KeySetOut> {
 struct AuditQuery {
     /// The group. The default is the first one with an audit trail.
     group: Option<Number<u32>>,
-    /// `done` (the default): decisions about roles, events, refunds and nodes. `staff`: their log-ins, own accounts and routine work.
-    /// `customers`: their own accounts. `denied`: requests that got 403.
+    /// `done` (the default): decisions about roles, events, refunds and nodes. `staff`: their
+    /// log-ins, own accounts and routine work. `customers`: their own accounts. `denied`: requests
+    /// that got 403.
     trail: Option<Named<Trail>>,
 }
 
@@ -102,7 +121,10 @@ async fn audit(
     paging: Paging,
 ) -> JsonResult<AuditOut<'static>> {
     let trail = query.trail.map_or(Trail::Done, |trail| trail.0);
-    let found = app.backend.audit(cx, query.group.map(|group| group.0), trail, paging.position(number)?, paging.limit).await?;
+    let found = app
+        .backend
+        .audit(cx, query.group.map(|group| group.0), trail, paging.position(number)?, paging.limit)
+        .await?;
     let page = AuditOut::new(&found.value);
     let next = page.next_cursor().map(str::to_owned);
     Ok(JsonResponse::read(&found, page).next_page(&paging, next.as_deref()))
@@ -149,9 +171,19 @@ pub struct AuditEntryOut<'a> {
 
 impl<'a> AuditOut<'a> {
     fn new(page: &'a AuditPage) -> Self {
-        let next = if page.more { page.entries.last().map(|entry| entry.number.to_string()) } else { None };
+        let next = if page.more {
+            page.entries.last().map(|entry| entry.number.to_string())
+        } else {
+            None
+        };
         let list = json::list(page.entries.iter().map(AuditEntryOut::new).collect(), next);
-        Self { list, group: page.group, groups: &page.groups, first: page.first, root: Hex(&page.root).to_string() }
+        Self {
+            list,
+            group: page.group,
+            groups: &page.groups,
+            first: page.first,
+            root: Hex(&page.root).to_string(),
+        }
     }
 
     /// The cursor of the next page.

@@ -1,5 +1,6 @@
-//! Guests: buying with an e-mail address and no password, and the links that guests get by e-mail (`docs/decisions/0010`). Responses
-//! are the same whether or not the address has an account. Only the recipient of a link learns that.
+//! Guests: buying with an e-mail address and no password, and the links that guests get by e-mail
+//! (`docs/decisions/0010`). Responses are the same whether or not the address has an account. Only
+//! the recipient of a link learns that.
 
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
@@ -16,11 +17,15 @@ use crate::endpoint::extract::{AnonymousWrite, ClientAddress, Json, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{ADMIN, NO_SCOPE, PUBLIC, Routes, USER};
 use crate::http::check::Check;
-use crate::http::error::Code::{EmailTaken, ErasureRefused, LinkExpired, NotFound, VersionMismatch, WrongState};
+use crate::http::error::Code::{
+    EmailTaken, ErasureRefused, LinkExpired, NotFound, VersionMismatch, WrongState,
+};
 use crate::state::App;
 
-const ABOUT_ERASURE: &str = "Refused while the guest has tickets for a coming event, held seats or an open refund. Other guests with the \
-    same e-mail address are erased too, unless that is true of them. Orders stay with their events, without name and address.";
+const ABOUT_ERASURE: &str = "Refused while the guest has tickets for a coming event, held seats or \
+                             an open refund. Other guests with the same e-mail address are erased \
+                             too, unless that is true of them. Orders stay with their events, \
+                             without name and address.";
 
 pub fn routes(routes: &mut Routes) {
     routes
@@ -28,8 +33,8 @@ pub fn routes(routes: &mut Routes) {
         .no_idempotency_key()
         .summary("openGuest", "Open a guest session")
         .description(
-            "Guests can hold seats, pay, and see their orders and tickets. The response is the same whether or not the e-mail address \
-             has an account.",
+            "Guests can hold seats, pay, and see their orders and tickets. The response is the \
+             same whether or not the e-mail address has an account.",
         )
         .request(json!({"email": "gus@example.com"}))
         .response(201, "The guest session.")
@@ -48,7 +53,8 @@ pub fn routes(routes: &mut Routes) {
         .login_limits()
         .summary("claimGuest", "Turn a guest into an account")
         .description(
-            "Fails with `email_taken` if the e-mail address already has an account. In this case, move the tickets to that account.",
+            "Fails with `email_taken` if the e-mail address already has an account. In this case, \
+             move the tickets to that account.",
         )
         .request(json!({"token": "from-the-link", "password": "correct horse battery"}))
         .response(204, "The account is created, and its guest sessions are ended.")
@@ -58,7 +64,9 @@ pub fn routes(routes: &mut Routes) {
         .post("/user/guest/hand-over", USER, NO_SCOPE, hand_over)
         .no_idempotency_key()
         .summary("handOverGuest", "Move a guest's tickets to the caller's account")
-        .description("The caller must have the guest's e-mail address. The request can be repeated.")
+        .description(
+            "The caller must have the guest's e-mail address. The request can be repeated.",
+        )
         .request(json!({"token": "from-the-link"}))
         .response(200, "The number of moved tickets.")
         .problems(&[LinkExpired, NotFound, WrongState]);
@@ -91,7 +99,11 @@ async fn open(
 ) -> JsonResult<SessionOut<'static>> {
     let mut check = Check::default();
     let email = email_field(&mut check, &body.email);
-    let name = check.optional_line("/name", body.name.as_deref().unwrap_or_default(), PERSON_NAME_CHARS_MAX);
+    let name = check.optional_line(
+        "/name",
+        body.name.as_deref().unwrap_or_default(),
+        PERSON_NAME_CHARS_MAX,
+    );
     check.done()?;
     app.limits.guest(from)?;
     // Order e-mails go to this address.
@@ -100,27 +112,52 @@ async fn open(
     Ok(session_response(&app, &opened, body.refresh)?.status(StatusCode::CREATED))
 }
 
-async fn open_link(State(app): State<App>, cx: Context, Json(body): Json<GuestLinkBody>) -> JsonResult<SessionOut<'static>> {
+async fn open_link(
+    State(app): State<App>,
+    cx: Context,
+    Json(body): Json<GuestLinkBody>,
+) -> JsonResult<SessionOut<'static>> {
     let opened = app.backend.open_guest_link(cx, &body.token).await?;
     Ok(session_response(&app, &opened, body.refresh)?.status(StatusCode::CREATED))
 }
 
-async fn claim(State(app): State<App>, write: AnonymousWrite, Json(body): Json<GuestClaimBody>) -> HttpResult<NoContent> {
+async fn claim(
+    State(app): State<App>,
+    write: AnonymousWrite,
+    Json(body): Json<GuestClaimBody>,
+) -> HttpResult<NoContent> {
     check_new_password(&body.password)?;
-    let done = app.backend.claim_guest(write.cx, write.request(&body.token), &body.token, body.password).await?;
+    let done = app
+        .backend
+        .claim_guest(write.cx, write.request(&body.token), &body.token, body.password)
+        .await?;
     Ok(NoContent::written(&done))
 }
 
-async fn hand_over(State(app): State<App>, cx: Context, caller: Caller, Json(body): Json<GuestTokenBody>) -> JsonResult<HandOverOut> {
+async fn hand_over(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    Json(body): Json<GuestTokenBody>,
+) -> JsonResult<HandOverOut> {
     let tickets = app.backend.hand_over_guest(cx, caller, &body.token).await?;
     Ok(JsonResponse::new(HandOverOut::new(tickets)))
 }
 
-async fn erase_by_link(State(app): State<App>, cx: Context, Json(body): Json<GuestTokenBody>) -> HttpResult<NoContent> {
+async fn erase_by_link(
+    State(app): State<App>,
+    cx: Context,
+    Json(body): Json<GuestTokenBody>,
+) -> HttpResult<NoContent> {
     Ok(NoContent::written(&app.backend.erase_guest_by_link(cx, &body.token).await?))
 }
 
-async fn erase(State(app): State<App>, cx: Context, caller: Caller, Path(guest): Path<UserId>) -> HttpResult<NoContent> {
+async fn erase(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    Path(guest): Path<UserId>,
+) -> HttpResult<NoContent> {
     Ok(NoContent::written(&app.backend.erase_guest(cx, caller, guest).await?))
 }
 

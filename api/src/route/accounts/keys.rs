@@ -1,5 +1,5 @@
-//! API keys. A key is shown once, stored as a hash and limited to its scopes. A node refuses a revoked key as soon as it has applied
-//! the revocation.
+//! API keys. A key is shown once, stored as a hash and limited to its scopes. A node refuses a
+//! revoked key as soon as it has applied the revocation.
 
 use axum::extract::State;
 use boxoffice_ledger::accounts::KEY_NAME_CHARS_MAX;
@@ -25,7 +25,9 @@ pub fn routes(routes: &mut Routes) {
         .post("/key", USER, NO_SCOPE, create)
         .summary("createKey", "Create an API key")
         .description("The key is returned only in this response. The cluster stores its hash.")
-        .request(json!({"name": "Gate 7", "scopes": ["scan"], "expires_at": "2031-01-01T00:00:00Z"}))
+        .request(
+            json!({"name": "Gate 7", "scopes": ["scan"], "expires_at": "2031-01-01T00:00:00Z"}),
+        )
         .response(201, "The API key.")
         .written()
         .location()
@@ -44,19 +46,28 @@ pub fn routes(routes: &mut Routes) {
         .header("Boxoffice-Revision", true);
 }
 
-async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<KeyBody>) -> JsonResult<KeyView> {
+async fn create(
+    State(app): State<App>,
+    write: WriteContext,
+    Json(body): Json<KeyBody>,
+) -> JsonResult<KeyView> {
     let mut check = Check::default();
     let name = check.line("/name", &body.name, KEY_NAME_CHARS_MAX);
     let mut scopes = Vec::new();
     for (place, text) in body.scopes.iter().enumerate() {
         match text.parse::<Scope>() {
             Ok(scope) => scopes.push(scope),
-            Err(_) => check.add_problem(format!("/scopes/{place}"), "invalid", format!("must be one of {}", Scope::VARIANTS.join(", "))),
+            Err(_) => check.add_problem(
+                format!("/scopes/{place}"),
+                "invalid",
+                format!("must be one of {}", Scope::VARIANTS.join(", ")),
+            ),
         }
     }
     if body.scopes.is_empty() {
         check.add_problem("/scopes", "empty", "must contain at least one scope");
     }
+
     let expires_at = body.expires_at.as_ref().map(|text| check.timestamp("/expires_at", text));
     if expires_at.is_some_and(|at| at != Timestamp(0) && at.0 <= app.config.now_us()) {
         check.add_problem("/expires_at", "out_of_range", "must be in the future");
@@ -67,12 +78,21 @@ async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<Ke
     Ok(JsonResponse::from(done).created("/key".into()))
 }
 
-async fn list(State(app): State<App>, Linearizable(cx): Linearizable, caller: Caller) -> JsonResult<ListOut<KeyView>> {
+async fn list(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+) -> JsonResult<ListOut<KeyView>> {
     let found = app.backend.keys(cx, caller.user).await?;
     Ok(JsonResponse::list(&found, KeyView::clone))
 }
 
-async fn revoke(State(app): State<App>, cx: Context, caller: Caller, Path(key): Path<KeyId>) -> HttpResult<NoContent> {
+async fn revoke(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    Path(key): Path<KeyId>,
+) -> HttpResult<NoContent> {
     Ok(NoContent::written(&app.backend.revoke_key(cx, caller, key).await?))
 }
 

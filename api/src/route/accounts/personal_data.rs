@@ -35,7 +35,10 @@ pub fn routes(routes: &mut Routes) {
     routes
         .get("/user/export", GUEST, NO_SCOPE, export)
         .summary("exportUser", "Export the caller's data")
-        .description("Everything in one response, without pages. An account can request only a few exports in a row.")
+        .description(
+            "Everything in one response, without pages. An account can request only a few \
+             exports in a row.",
+        )
         .response(200, "The data.")
         .read()
         .problems(&[NotFound]);
@@ -44,10 +47,11 @@ pub fn routes(routes: &mut Routes) {
         .login_limits()
         .summary("eraseUser", "Erase the caller's account")
         .description(
-            "Erases the name, the e-mail address, sessions, API keys and webhooks. Orders stay with their events, without them. Refused \
-             with `erasure_refused` while the account has tickets for a coming event, held seats, an open refund, a change of \
-             address that can be undone, coming events of its own, or the role `admin`. After a 504, the cluster continues by itself, and \
-             a retry gets 401.",
+            "Erases the name, the e-mail address, sessions, API keys and webhooks. Orders stay \
+             with their events, without them. Refused with `erasure_refused` while the account has \
+             tickets for a coming event, held seats, an open refund, a change of address that can \
+             be undone, coming events of its own, or the role `admin`. After a 504, the cluster \
+             continues by itself, and a retry gets 401.",
         )
         .request(json!({"password": "correct horse battery"}))
         .response(204, "The account is erased.")
@@ -56,7 +60,11 @@ pub fn routes(routes: &mut Routes) {
         .problems(&[BadCredentials, NotFound, VersionMismatch, ErasureRefused]);
 }
 
-async fn rename(State(app): State<App>, write: WriteContext, Json(body): Json<NameBody>) -> JsonResult<AccountOut<'static>> {
+async fn rename(
+    State(app): State<App>,
+    write: WriteContext,
+    Json(body): Json<NameBody>,
+) -> JsonResult<AccountOut<'static>> {
     let mut check = Check::default();
     let name = check.line("/name", &body.name, PERSON_NAME_CHARS_MAX);
     check.done()?;
@@ -64,7 +72,11 @@ async fn rename(State(app): State<App>, write: WriteContext, Json(body): Json<Na
     Ok(JsonResponse::written(&done, AccountOut::new(&done.value, Some(done.revision))))
 }
 
-async fn export(State(app): State<App>, Linearizable(cx): Linearizable, caller: Caller) -> JsonResult<ExportOut<'static>> {
+async fn export(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+) -> JsonResult<ExportOut<'static>> {
     // As few as e-mails, because the size of an export has no limit.
     app.limits.mail(&format!("export {}", caller.user))?;
     let found = app.backend.export(cx, caller).await?;
@@ -80,7 +92,8 @@ async fn erase(
     Json(body): Json<EraseBody>,
 ) -> HttpResult<NoContent> {
     app.limits.login_account(&caller.user.to_string(), None, from)?;
-    let mut response = NoContent::written(&app.backend.erase_account(cx, caller, body.password).await?);
+    let mut response =
+        NoContent::written(&app.backend.erase_account(cx, caller, body.password).await?);
     set_cookie(&app, &mut response.0, SESSION_COOKIE, "/", "", 0);
     set_cookie(&app, &mut response.0, REFRESH_COOKIE, "/session", "", 0);
     Ok(response)
@@ -117,7 +130,8 @@ struct ExportOut<'a> {
     refunds: &'a [RefundView],
     tickets: Vec<TicketOut<'a>>,
     waitlists: Vec<WaitlistEntryOut<'a>>,
-    /// Changes of the password, the address and keys, and denied requests, as long as the audit trail keeps them.
+    /// Changes of the password, the address and keys, and denied requests, as long as the audit
+    /// trail keeps them.
     audit: Vec<AuditEntryOut<'a>>,
 }
 
@@ -134,7 +148,10 @@ impl<'a> ExportOut<'a> {
             orders: export.orders.iter().map(OrderRecordOut::new).collect(),
             refunds: &export.refunds,
             tickets: export.tickets.iter().map(|ticket| TicketOut::new(ticket, false)).collect(),
-            waitlists: waitlists.iter().map(|(event, entry)| WaitlistEntryOut::new(*event, entry, None)).collect(),
+            waitlists: waitlists
+                .iter()
+                .map(|(event, entry)| WaitlistEntryOut::new(*event, entry, None))
+                .collect(),
             audit: export.audit.iter().map(AuditEntryOut::new).collect(),
         }
     }

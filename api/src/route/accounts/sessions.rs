@@ -1,5 +1,6 @@
-//! Sessions: log in, refresh, log out. A session issues short-lived access tokens. Its refresh token is valid once. It is in a cookie
-//! that scripts cannot read and that is sent to `/session` only, or in the response if the caller asks for it there.
+//! Sessions: log in, refresh, log out. A session issues short-lived access tokens. Its refresh
+//! token is valid once. It is in a cookie that scripts cannot read and that is sent to `/session`
+//! only, or in the response if the caller asks for it there.
 
 use std::net::IpAddr;
 
@@ -13,8 +14,12 @@ use serde_json::json;
 
 use super::users::AccountOut;
 use crate::auth::password;
-use crate::backend::{Account, Caller, Context, Failure, Grant, OpenedSession, SessionView, Visitor, WriteContext};
-use crate::endpoint::authenticate::{DEVICE_COOKIE, REFRESH_COOKIE, SESSION_COOKIE, cookie, cookie_prefix, cross_site, same_origin};
+use crate::backend::{
+    Account, Caller, Context, Failure, Grant, OpenedSession, SessionView, Visitor, WriteContext,
+};
+use crate::endpoint::authenticate::{
+    DEVICE_COOKIE, REFRESH_COOKIE, SESSION_COOKIE, cookie, cookie_prefix, cross_site, same_origin,
+};
 use crate::endpoint::extract::{ClientAddress, Json, Linearizable, Path, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{GUEST, NO_SCOPE, OPTIONAL, PUBLIC, Routes};
@@ -35,11 +40,19 @@ pub fn routes(routes: &mut Routes) {
         .no_idempotency_key()
         .login_limits()
         .summary("logIn", "Log in")
-        .description("The refresh token is set as a cookie that scripts cannot read. With `refresh: true`, it is in the response instead.")
+        .description(
+            "The refresh token is set as a cookie that scripts cannot read. With `refresh: true`, \
+             it is in the response instead.",
+        )
         .request(json!({"email": "ada@example.com", "password": "correct horse battery"}))
         .response(201, "The session, with its first access token.")
         .header("Set-Cookie", true)
-        .problems(&[BadCredentials, Code::SecondFactorRequired, Code::WrongCode, Code::AccountSuspended]);
+        .problems(&[
+            BadCredentials,
+            Code::SecondFactorRequired,
+            Code::WrongCode,
+            Code::AccountSuspended,
+        ]);
     routes
         .get("/session", GUEST, NO_SCOPE, list)
         .summary("listSessions", "List the caller's sessions")
@@ -50,8 +63,8 @@ pub fn routes(routes: &mut Routes) {
         .delete("/session", OPTIONAL, NO_SCOPE, log_out)
         .summary("logOut", "Log out")
         .description(
-            "Ends the current session. With `all=true`, ends all access to the account: sessions, API keys, mailed links and unconfirmed \
-             changes of the e-mail address.",
+            "Ends the current session. With `all=true`, ends all access to the account: sessions, \
+             API keys, mailed links and unconfirmed changes of the e-mail address.",
         )
         .cookie("refresh")
         .response(204, "The session is ended.")
@@ -62,7 +75,10 @@ pub fn routes(routes: &mut Routes) {
         .post("/session/refresh", PUBLIC, NO_SCOPE, refresh)
         .no_idempotency_key()
         .summary("refreshSession", "Refresh the access token")
-        .description("A refresh token works once, and the response contains the next one. If a token is used twice, its session ends.")
+        .description(
+            "A refresh token works once, and the response contains the next one. If a token is \
+             used twice, its session ends.",
+        )
         .cookie("refresh")
         .request(json!({}))
         .response(200, "A new access token.")
@@ -102,7 +118,10 @@ async fn refresh(
 ) -> JsonResult<SessionOut<'static>> {
     let (token, in_body) = match &body.refresh_token {
         Some(token) => (token.as_str(), true),
-        None => (cookie(&app, &request, REFRESH_COOKIE).ok_or_else(HttpProblem::unauthenticated)?, false),
+        None => (
+            cookie(&app, &request, REFRESH_COOKIE).ok_or_else(HttpProblem::unauthenticated)?,
+            false,
+        ),
     };
     if !in_body && !same_origin(&request) {
         return Err(cross_site());
@@ -110,12 +129,21 @@ async fn refresh(
     session_response(&app, &app.backend.refresh(cx, token).await?, in_body)
 }
 
-async fn list(State(app): State<App>, Linearizable(cx): Linearizable, caller: Caller) -> JsonResult<ListOut<SessionView>> {
+async fn list(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+) -> JsonResult<ListOut<SessionView>> {
     let found = app.backend.sessions(cx, caller.user).await?;
     Ok(JsonResponse::list(&found, SessionView::clone))
 }
 
-async fn end(State(app): State<App>, cx: Context, caller: Caller, Path(session): Path<SessionId>) -> HttpResult<NoContent> {
+async fn end(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    Path(session): Path<SessionId>,
+) -> HttpResult<NoContent> {
     Ok(NoContent::written(&app.backend.end_session(cx, caller.user, session).await?))
 }
 
@@ -149,6 +177,7 @@ async fn log_out(
         headers::set_revision(&mut response, done.revision);
         return Ok(NoContent(response));
     }
+
     let by_token = cx.grant.and_then(|grant| Some((grant.caller.user, grant.session?)));
     let by_cookie = || app.backend.session_of(cookie(&app, &request, REFRESH_COOKIE)?);
     let Some((user, session)) = by_token.or_else(by_cookie) else { return Ok(NoContent(response)) };
@@ -174,25 +203,45 @@ pub fn token_response(
     let ttl = app.config.token_ttl;
     app.follow_keys();
     let token = app.tokens.grant(
-        &Grant { caller, version: Some(account.version), session, scopes: None, email_confirmed: None },
+        &Grant {
+            caller,
+            version: Some(account.version),
+            session,
+            scopes: None,
+            email_confirmed: None,
+        },
         ttl,
         app.config.now_us(),
     );
-    let token = token.map_err(|_| HttpProblem::new(Code::Internal, "The token could not be signed."))?;
+    let token =
+        token.map_err(|_| HttpProblem::new(Code::Internal, "The token could not be signed."))?;
     let mut out = SessionOut::new(&token, ttl.as_secs(), account, session);
     if let Some(opened) = refresh {
         out = out.with_refresh(opened);
     }
+
     let mut response = JsonResponse::new(out);
     set_cookie(app, response.headers_mut(), SESSION_COOKIE, "/", &token, ttl.as_secs());
     Ok(response)
 }
 
 /// The response with a session's tokens. The refresh token is in the body or in a cookie.
-pub fn session_response(app: &AppState, opened: &OpenedSession, in_body: bool) -> JsonResult<SessionOut<'static>> {
-    let mut response = token_response(app, &opened.account, Some(opened.session), in_body.then_some(opened))?;
+pub fn session_response(
+    app: &AppState,
+    opened: &OpenedSession,
+    in_body: bool,
+) -> JsonResult<SessionOut<'static>> {
+    let mut response =
+        token_response(app, &opened.account, Some(opened.session), in_body.then_some(opened))?;
     if !in_body {
-        set_cookie(app, response.headers_mut(), REFRESH_COOKIE, "/session", &opened.refresh_token, SESSION_TTL.0 / 1000);
+        set_cookie(
+            app,
+            response.headers_mut(),
+            REFRESH_COOKIE,
+            "/session",
+            &opened.refresh_token,
+            SESSION_TTL.0 / 1000,
+        );
     }
     if let Some(device) = &opened.device {
         set_device(app, response.headers_mut(), device);
@@ -200,15 +249,25 @@ pub fn session_response(app: &AppState, opened: &OpenedSession, in_body: bool) -
     Ok(response)
 }
 
-/// Sets the cookie of a known device, so that other people's failed log-ins do not delay this browser.
+/// Sets the cookie of a known device, so that other people's failed log-ins do not delay this
+/// browser.
 pub fn set_device(app: &AppState, response: &mut HeaderMap, device: &str) {
     set_cookie(app, response, DEVICE_COOKIE, "/", device, DEVICE_TTL_S);
 }
 
-pub fn set_cookie(app: &AppState, response: &mut HeaderMap, name: &str, path: &str, value: &str, max_age_s: u64) {
+pub fn set_cookie(
+    app: &AppState,
+    response: &mut HeaderMap,
+    name: &str,
+    path: &str,
+    value: &str,
+    max_age_s: u64,
+) {
     let secure = if app.config.secure_cookies { "; Secure" } else { "" };
     let prefix = cookie_prefix(app, name);
-    let cookie = format!("{prefix}{name}={value}; Path={path}; Max-Age={max_age_s}; HttpOnly; SameSite=Lax{secure}");
+    let cookie = format!(
+        "{prefix}{name}={value}; Path={path}; Max-Age={max_age_s}; HttpOnly; SameSite=Lax{secure}"
+    );
     if let Ok(value) = HeaderValue::try_from(cookie) {
         response.append(header::SET_COOKIE, value);
     }
@@ -218,8 +277,13 @@ pub fn set_cookie(app: &AppState, response: &mut HeaderMap, name: &str, path: &s
 pub fn visitor(app: &AppState, from: IpAddr, request: &HeaderMap) -> Visitor {
     let mut address = from.to_canonical().to_string();
     address.truncate(boxoffice_ledger::accounts::ADDRESS_BYTES_MAX);
-    let user_agent = request.get(header::USER_AGENT).and_then(|value| value.to_str().ok()).unwrap_or_default();
-    let user_agent = user_agent.chars().filter(|letter| (' '..='~').contains(letter)).take(AGENT_BYTES_MAX).collect();
+    let user_agent =
+        request.get(header::USER_AGENT).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    let user_agent = user_agent
+        .chars()
+        .filter(|letter| (' '..='~').contains(letter))
+        .take(AGENT_BYTES_MAX)
+        .collect();
     Visitor { address, user_agent, device: cookie(app, request, DEVICE_COOKIE).map(str::to_owned) }
 }
 
@@ -261,10 +325,23 @@ pub struct SessionOut<'a> {
 
 impl<'a> SessionOut<'a> {
     /// An access token that is valid for `expires_in` seconds.
-    pub fn new(token: &'a str, expires_in: u64, account: &'a Account, session: Option<SessionId>) -> Self {
+    pub fn new(
+        token: &'a str,
+        expires_in: u64,
+        account: &'a Account,
+        session: Option<SessionId>,
+    ) -> Self {
         let user = AccountOut::new(account, None);
         let id = session.map(Text);
-        Self { object: "session", id, access_token: token, token_type: "Bearer", expires_in, refresh_token: None, user }
+        Self {
+            object: "session",
+            id,
+            access_token: token,
+            token_type: "Bearer",
+            expires_in,
+            refresh_token: None,
+            user,
+        }
     }
 
     /// Adds the refresh token, for clients that store it themselves.

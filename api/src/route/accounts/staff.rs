@@ -27,8 +27,9 @@ pub fn routes(routes: &mut Routes) {
         .post("/staff", ADMIN, NO_SCOPE, set_role)
         .summary("setStaffRole", "Change the role of an account by its e-mail address")
         .description(
-            "The role `customer` takes access away. An account gets a higher role only if its address is confirmed. Otherwise the error \
-             for `/email` has the code `no_account`, `guest` or `unconfirmed`.",
+            "The role `customer` takes access away. An account gets a higher role only if its \
+             address is confirmed. Otherwise the error for `/email` has the code `no_account`, \
+             `guest` or `unconfirmed`.",
         )
         .request(json!({"email": "ada@example.com", "role": "coordinator"}))
         .response(200, "The account.")
@@ -37,7 +38,10 @@ pub fn routes(routes: &mut Routes) {
     routes
         .post("/user/{id}/suspend", ADMIN, NO_SCOPE, suspend::<true>)
         .summary("suspendUser", "Suspend an account")
-        .description("Ends its sessions, API keys and gate links, pauses its webhooks, and refuses its log-ins. Its tickets stay valid.")
+        .description(
+            "Ends its sessions, API keys and gate links, pauses its webhooks, and refuses its \
+             log-ins. Its tickets stay valid.",
+        )
         .response(200, "The account.")
         .written()
         .problems(&[WrongState]);
@@ -66,7 +70,10 @@ async fn list(
         Some(text) => app.backend.find_account(cx, &email(&text).unwrap_or_default()).await?,
         None => app.backend.staff(cx, caller, after, paging.limit).await?,
     };
-    let page = json::list(found.value.items.iter().map(|account| AccountOut::new(account, None)).collect(), found.value.next.clone());
+    let page = json::list(
+        found.value.items.iter().map(|account| AccountOut::new(account, None)).collect(),
+        found.value.next.clone(),
+    );
     Ok(JsonResponse::read(&found, page).next_page(&paging, found.value.next.as_deref()))
 }
 
@@ -79,7 +86,11 @@ async fn suspend<const IS_SUSPENDED: bool>(
     Ok(JsonResponse::written(&done, AccountOut::new(&done.value, Some(done.revision))))
 }
 
-async fn set_role(State(app): State<App>, write: WriteContext, Json(body): Json<StaffBody>) -> JsonResult<AccountOut<'static>> {
+async fn set_role(
+    State(app): State<App>,
+    write: WriteContext,
+    Json(body): Json<StaffBody>,
+) -> JsonResult<AccountOut<'static>> {
     let mut check = Check::default();
     let email = email_field(&mut check, &body.email);
     check.done()?;

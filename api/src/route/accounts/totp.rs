@@ -1,4 +1,5 @@
-//! The second factor of the staff. Until they have one, their tokens may be those of customers, so the backend checks the role.
+//! The second factor of the staff. Until they have one, their tokens may be those of customers, so
+//! the backend checks the role.
 
 use axum::extract::State;
 use axum::http::HeaderMap;
@@ -22,16 +23,25 @@ pub fn routes(routes: &mut Routes) {
         .no_idempotency_key()
         .login_limits()
         .summary("beginTotp", "Get a key for an authenticator app")
-        .description("Only for staff without a second factor. Nothing changes until the same session confirms the key.")
+        .description(
+            "Only for staff without a second factor. Nothing changes until the same session \
+             confirms the key.",
+        )
         .request(json!({"password": "correct horse battery"}))
-        .response(200, "The key, for codes of six digits that change every 30 seconds (RFC 6238, SHA-1).")
+        .response(
+            200,
+            "The key, for codes of six digits that change every 30 seconds (RFC 6238, SHA-1).",
+        )
         .problems(&[BadCredentials]);
     routes
         .post("/user/totp/confirm", USER, NO_SCOPE, confirm)
         .no_idempotency_key()
         .login_limits()
         .summary("confirmTotp", "Turn on the second factor")
-        .description("Every later log-in needs a code. All other access to the account ends, as with a new password.")
+        .description(
+            "Every later log-in needs a code. All other access to the account ends, as with a \
+             new password.",
+        )
         .request(json!({"code": "287082"}))
         .response(200, "A new access token, with the rights of the account's role.")
         .header("Set-Cookie", true)
@@ -39,14 +49,25 @@ pub fn routes(routes: &mut Routes) {
     routes
         .delete("/user/{id}/totp", ADMIN, NO_SCOPE, remove)
         .summary("removeTotp", "Remove the second factor of an account")
-        .description("For a lost device. All access to the account ends, and its owner can set up a new factor with the password.")
+        .description(
+            "For a lost device. All access to the account ends, and its owner can set up a new \
+             factor with the password.",
+        )
         .response(204, "The factor is removed.")
         .header("Boxoffice-Revision", true)
         .problems(&[WrongState]);
 }
 
-async fn begin(State(app): State<App>, cx: Context, caller: Caller, Json(body): Json<TotpBody>) -> JsonResult<TotpOut> {
-    Ok(JsonResponse::new(TotpOut { object: "totp", key: app.backend.begin_totp(cx, caller, body.password).await? }))
+async fn begin(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    Json(body): Json<TotpBody>,
+) -> JsonResult<TotpOut> {
+    Ok(JsonResponse::new(TotpOut {
+        object: "totp",
+        key: app.backend.begin_totp(cx, caller, body.password).await?,
+    }))
 }
 
 async fn confirm(
@@ -57,12 +78,21 @@ async fn confirm(
     Json(body): Json<TotpConfirmBody>,
 ) -> JsonResult<SessionOut<'static>> {
     let account = app.backend.confirm_totp(cx, caller, &body.code).await?;
-    let mut response = token_response(&app, &account, cx.grant.and_then(|grant| grant.session), None)?;
-    set_device(&app, response.headers_mut(), &app.backend.new_device(&account, cookie(&app, &request, DEVICE_COOKIE)));
+    let mut response =
+        token_response(&app, &account, cx.grant.and_then(|grant| grant.session), None)?;
+    set_device(
+        &app,
+        response.headers_mut(),
+        &app.backend.new_device(&account, cookie(&app, &request, DEVICE_COOKIE)),
+    );
     Ok(response)
 }
 
-async fn remove(State(app): State<App>, write: WriteContext, Path(user): Path<UserId>) -> HttpResult<NoContent> {
+async fn remove(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(user): Path<UserId>,
+) -> HttpResult<NoContent> {
     Ok(NoContent::written(&app.backend.remove_totp(write, user).await?))
 }
 

@@ -1,5 +1,5 @@
-//! Accounts: registration, password, e-mail address and role. Only registration reveals whether an address has an account
-//! (`docs/decisions/0008`).
+//! Accounts: registration, password, e-mail address and role. Only registration reveals whether an
+//! address has an account (`docs/decisions/0008`).
 
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
@@ -19,7 +19,9 @@ use crate::endpoint::extract::{AnonymousWrite, ClientAddress, Json, Linearizable
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{ADMIN, GUEST, NO_SCOPE, OPTIONAL, PUBLIC, Routes, USER};
 use crate::http::check::{Check, email};
-use crate::http::error::Code::{BadCredentials, EmailTaken, LinkExpired, NotFound, VersionMismatch, WrongState};
+use crate::http::error::Code::{
+    BadCredentials, EmailTaken, LinkExpired, NotFound, VersionMismatch, WrongState,
+};
 use crate::http::error::HttpProblem;
 use crate::http::headers;
 use crate::http::json::{LINE, Named, Text};
@@ -30,8 +32,12 @@ pub fn routes(routes: &mut Routes) {
         .post("/user", PUBLIC, NO_SCOPE, register)
         .login_limits()
         .summary("register", "Create an account")
-        .description("Common passwords and their variants are refused with the field error `too_common`.")
-        .request(json!({"email": "ada@example.com", "name": "Ada", "password": "correct horse battery"}))
+        .description(
+            "Common passwords and their variants are refused with the field error `too_common`.",
+        )
+        .request(
+            json!({"email": "ada@example.com", "name": "Ada", "password": "correct horse battery"}),
+        )
         .response(201, "The account.")
         .written()
         .location()
@@ -59,9 +65,12 @@ fn password_routes(routes: &mut Routes) {
         .login_limits()
         .summary("changePassword", "Change the password")
         .description(
-            "All other access to the account ends: sessions, API keys, mailed links and unconfirmed changes of the e-mail address.",
+            "All other access to the account ends: sessions, API keys, mailed links and \
+             unconfirmed changes of the e-mail address.",
         )
-        .request(json!({"old_password": "correct horse battery", "password": "staple battery horse"}))
+        .request(
+            json!({"old_password": "correct horse battery", "password": "staple battery horse"}),
+        )
         .response(200, "A new access token. Earlier ones can no longer make changes.")
         .written()
         .header("Set-Cookie", true)
@@ -72,8 +81,8 @@ fn password_routes(routes: &mut Routes) {
         .login_limits()
         .summary("requestPasswordReset", "Request a password reset")
         .description(
-            "Mails a link to set a new password. Guests get a link to their tickets instead. The response is the same whether or not the \
-             account exists.",
+            "Mails a link to set a new password. Guests get a link to their tickets instead. The \
+             response is the same whether or not the account exists.",
         )
         .request(json!({"email": "ada@example.com"}))
         .response(202, "The link is mailed if the account exists.");
@@ -93,7 +102,10 @@ fn email_routes(routes: &mut Routes) {
         .no_idempotency_key()
         .login_limits()
         .summary("requestEmailChange", "Request a change of the e-mail address")
-        .description("Mails a confirmation link to the new address. Send the current address to confirm that one.")
+        .description(
+            "Mails a confirmation link to the new address. Send the current address to \
+             confirm that one.",
+        )
         .request(json!({"email": "ada@new.example", "password": "correct horse battery"}))
         .response(202, "The confirmation link is mailed.")
         .problems(&[BadCredentials, NotFound, WrongState]);
@@ -103,8 +115,8 @@ fn email_routes(routes: &mut Routes) {
         .login_limits()
         .summary("changeEmail", "Confirm an e-mail address with a mailed link")
         .description(
-            "Confirms the current address, or changes it to the new one. Only accounts with a confirmed address can accept offered \
-             tickets.",
+            "Confirms the current address, or changes it to the new one. Only accounts with a \
+             confirmed address can accept offered tickets.",
         )
         .request(json!({"token": "from-the-link"}))
         .response(200, "The account.")
@@ -114,8 +126,9 @@ fn email_routes(routes: &mut Routes) {
         .login_limits()
         .summary("undoEmailChange", "Undo a change of the e-mail address with a mailed link")
         .description(
-            "After a change, the old address gets a link that works for a week. It restores that address, sets a new password, and ends \
-             all other access to the account. Until the link expires, no other account can get the old address.",
+            "After a change, the old address gets a link that works for a week. It restores that \
+             address, sets a new password, and ends all other access to the account. Until the \
+             link expires, no other account can get the old address.",
         )
         .request(json!({"token": "from-the-link", "password": "staple battery horse"}))
         .response(204, "The account has its old address and the new password.")
@@ -131,12 +144,22 @@ async fn register(
 ) -> JsonResult<AccountOut<'static>> {
     let account = new_account(body.email, body.name, body.password)?;
     let done = app.backend.register(write.cx, write.request(&account.email), account).await?;
-    let mut response = JsonResponse::written(&done, AccountOut::new(&done.value, Some(done.revision))).created("/user".into());
-    set_device(&app, response.headers_mut(), &app.backend.new_device(&done.value, cookie(&app, &request, DEVICE_COOKIE)));
+    let mut response =
+        JsonResponse::written(&done, AccountOut::new(&done.value, Some(done.revision)))
+            .created("/user".into());
+    set_device(
+        &app,
+        response.headers_mut(),
+        &app.backend.new_device(&done.value, cookie(&app, &request, DEVICE_COOKIE)),
+    );
     Ok(response)
 }
 
-async fn show(State(app): State<App>, Linearizable(cx): Linearizable, caller: Caller) -> JsonResult<AccountOut<'static>> {
+async fn show(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+) -> JsonResult<AccountOut<'static>> {
     let found = app.backend.account(cx, caller.user).await?;
     Ok(JsonResponse::read(&found, AccountOut::new(&found.value, None)))
 }
@@ -151,11 +174,17 @@ async fn set_role(
     Ok(JsonResponse::written(&done, AccountOut::new(&done.value, Some(done.revision))))
 }
 
-/// The role in the field `role`. `guest` cannot be assigned: guests are created by `POST /user/guest`, and become customers by the link in
-/// their mailbox.
+/// The role in the field `role`. `guest` cannot be assigned: guests are created by
+/// `POST /user/guest`, and become customers by the link in their mailbox.
 pub fn assignable_role(name: &str) -> Result<Role, HttpProblem> {
     let role = name.parse().ok().filter(|role| *role != Role::Guest);
-    role.ok_or_else(|| HttpProblem::field("/role", "invalid", format!("must be one of {}", Role::VARIANTS[1..].join(", "))))
+    role.ok_or_else(|| {
+        HttpProblem::field(
+            "/role",
+            "invalid",
+            format!("must be one of {}", Role::VARIANTS[1..].join(", ")),
+        )
+    })
 }
 
 async fn change_password(
@@ -171,7 +200,11 @@ async fn change_password(
     let done = app.backend.change_password(write, keep, body.old_password, body.password).await?;
     let mut response = token_response(&app, &done.value, keep, None)?;
     // The owner entered the password here, so the browser stays a known device.
-    set_device(&app, response.headers_mut(), &app.backend.new_device(&done.value, cookie(&app, &request, DEVICE_COOKIE)));
+    set_device(
+        &app,
+        response.headers_mut(),
+        &app.backend.new_device(&done.value, cookie(&app, &request, DEVICE_COOKIE)),
+    );
     headers::set_written(response.headers_mut(), &done);
     Ok(response)
 }
@@ -186,16 +219,24 @@ async fn request_reset(
     let email = email_field(&mut check, &body.email);
     check.done()?;
     app.limits.mail_for("reset", &email, from)?;
-    // If others have just requested links for this address, the link in those e-mails is still valid.
+    // If others have just requested links for this address, the link in those e-mails is still
+    // valid.
     if app.limits.mail(&email).is_ok() {
         app.backend.request_password_reset(email);
     }
     Ok(JsonResponse::new(PasswordResetOut::default()).status(StatusCode::ACCEPTED))
 }
 
-async fn reset_password(State(app): State<App>, write: AnonymousWrite, Json(body): Json<ResetConfirmBody>) -> HttpResult<NoContent> {
+async fn reset_password(
+    State(app): State<App>,
+    write: AnonymousWrite,
+    Json(body): Json<ResetConfirmBody>,
+) -> HttpResult<NoContent> {
     check_new_password(&body.password)?;
-    let done = app.backend.reset_password(write.cx, write.request(&body.token), &body.token, body.password).await?;
+    let done = app
+        .backend
+        .reset_password(write.cx, write.request(&body.token), &body.token, body.password)
+        .await?;
     let mut response = NoContent::written(&done);
     set_device(&app, &mut response.0, &done.value);
     Ok(response)
@@ -213,7 +254,8 @@ async fn request_email_change(
     let email = email_field(&mut check, &body.email);
     check.done()?;
     app.limits.login_account(&caller.user.to_string(), None, from)?;
-    // Counted apart from password reset links, so that these requests cannot block those for the same address.
+    // Counted apart from password reset links, so that these requests cannot block those for the
+    // same address.
     app.limits.mail_for("confirm", &email, from)?;
     app.backend.request_email_change(cx, caller, body.password, email.clone()).await?;
     Ok(JsonResponse::new(EmailChangeOut::new(&email)).status(StatusCode::ACCEPTED))
@@ -229,9 +271,16 @@ async fn confirm_email(
     Ok(JsonResponse::new(AccountOut::new(&account, None)))
 }
 
-async fn undo_email_change(State(app): State<App>, write: AnonymousWrite, Json(body): Json<ResetConfirmBody>) -> HttpResult<NoContent> {
+async fn undo_email_change(
+    State(app): State<App>,
+    write: AnonymousWrite,
+    Json(body): Json<ResetConfirmBody>,
+) -> HttpResult<NoContent> {
     check_new_password(&body.password)?;
-    let done = app.backend.undo_email_change(write.cx, write.request(&body.token), &body.token, body.password).await?;
+    let done = app
+        .backend
+        .undo_email_change(write.cx, write.request(&body.token), &body.token, body.password)
+        .await?;
     let mut response = NoContent::written(&done);
     set_device(&app, &mut response.0, &done.value);
     Ok(response)
@@ -249,7 +298,8 @@ pub fn new_account(email_given: String, name: String, password: String) -> HttpR
     Ok(NewAccount { email, name, password })
 }
 
-/// Checks the field `password` of a body without a name and an e-mail address. The backend compares it with those of the account.
+/// Checks the field `password` of a body without a name and an e-mail address. The backend compares
+/// it with those of the account.
 pub fn check_new_password(text: &str) -> HttpResult<()> {
     password::problem(text, &[]).map_or(Ok(()), |problem| Err(HttpProblem::invalid(&[problem])))
 }

@@ -27,7 +27,8 @@ pub fn routes(routes: &mut Routes) {
         .post("/event/{id}/allocation", COORDINATOR, EVENTS, allocate)
         .summary("allocate", "Add or remove seats of an allocation")
         .description(
-            "Changes all listed seats and places or none. Seats in an allocation can be held only with a promo code for that allocation.",
+            "Changes all listed seats and places or none. Seats in an allocation can be held only \
+             with a promo code for that allocation.",
         )
         .request(json!({"name": "Fans", "action": "add", "seats": ["A-1-2"]}))
         .response(200, "The allocation.")
@@ -59,8 +60,13 @@ async fn allocate(
     let seats = body.seats.as_deref().unwrap_or_default();
     let areas = body.areas.as_deref().unwrap_or_default();
     if (seats.is_empty() && areas.is_empty()) || seats.len() > BLOCK_SEATS_MAX {
-        check.add_problem("/seats", "out_of_range", format!("must contain 1 to {BLOCK_SEATS_MAX} seats, unless areas is set"));
+        check.add_problem(
+            "/seats",
+            "out_of_range",
+            format!("must contain 1 to {BLOCK_SEATS_MAX} seats, unless areas is set"),
+        );
     }
+
     for (at, _) in areas.iter().enumerate().filter(|(_, area)| area.quantity == 0) {
         check.add_problem(format!("/areas/{at}/quantity"), "out_of_range", "must be at least 1");
     }
@@ -71,7 +77,11 @@ async fn allocate(
     let areas = resolve_areas(&mut check, &price_list.layout, areas);
     check.done()?;
     let input = AllocationInput { name, put_back, seats, areas };
-    let done = app.backend.allocate(write, event, input).await.map_err(|failure| from_failure(failure, Some(&price_list)))?;
+    let done = app
+        .backend
+        .allocate(write, event, input)
+        .await
+        .map_err(|failure| from_failure(failure, Some(&price_list)))?;
     Ok(JsonResponse::written(&done, AllocationOut::new(&done.value, &price_list)))
 }
 
@@ -122,16 +132,25 @@ impl<'a> AllocationOut<'a> {
     /// An allocation with the names of its seats and areas.
     fn new(allocation: &'a AllocationView, price_list: &'a PriceList) -> Self {
         let layout = &*price_list.layout;
-        let area = |index: u16| layout.plan().areas.get(usize::from(index)).map(|area| area.name.as_str());
+        let area =
+            |index: u16| layout.plan().areas.get(usize::from(index)).map(|area| area.name.as_str());
         Self {
             object: "allocation",
             name: &allocation.name,
-            seats: allocation.seats.iter().map(|&seat| SeatOut::named(seat, layout.place(seat))).collect(),
+            seats: allocation
+                .seats
+                .iter()
+                .map(|&seat| SeatOut::named(seat, layout.place(seat)))
+                .collect(),
             seats_available: allocation.free,
             areas: allocation
                 .areas
                 .iter()
-                .map(|&(index, available)| AllocatedAreaOut { index: index.0, area: area(index.0), available })
+                .map(|&(index, available)| AllocatedAreaOut {
+                    index: index.0,
+                    area: area(index.0),
+                    available,
+                })
                 .collect(),
         }
     }

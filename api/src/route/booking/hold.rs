@@ -1,4 +1,5 @@
-//! Holds: create, show, extend and release them, and choose their ticket types. `payments/pay.rs` pays them.
+//! Holds: create, show, extend and release them, and choose their ticket types. `payments/pay.rs`
+//! pays them.
 
 use std::net::IpAddr;
 
@@ -17,18 +18,23 @@ use serde_json::json;
 use super::resolve::{resolve_areas, resolve_seats, resolve_section};
 use super::seat_map::{AreaOut, SeatOut};
 use crate::auth::pass::Pass;
-use crate::backend::{Caller, Context, Failure, HoldInput, Progress, Revision, SaleRound, WriteContext};
+use crate::backend::{
+    Caller, Context, Failure, HoldInput, Progress, Revision, SaleRound, WriteContext,
+};
 use crate::endpoint::extract::{ClientAddress, Json, Linearizable, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{BOOK, GUEST, Routes};
 use crate::http::check::Check;
 use crate::http::error::Code::{
-    AddressLimit, AdmissionRequired, HoldEnded, HoldExpired, LimitReached, NoMatchingSeats, OrphanSeats, PaymentInProgress, PriceChanged,
-    PromoRefused, QuotaExceeded, Restoring, SaleNotOpen, SaleRoundChanged, SeatUnavailable, SoldOut, TicketTypeRefused, TooSoon,
+    AddressLimit, AdmissionRequired, HoldEnded, HoldExpired, LimitReached, NoMatchingSeats,
+    OrphanSeats, PaymentInProgress, PriceChanged, PromoRefused, QuotaExceeded, Restoring,
+    SaleNotOpen, SaleRoundChanged, SeatUnavailable, SoldOut, TicketTypeRefused, TooSoon,
     WrongState,
 };
 use crate::http::error::HttpProblem;
-use crate::http::json::{AreaRef, MoneyOut, Named, PlacesBody, Rfc3339, SeatRef, Text, TotalBody, money};
+use crate::http::json::{
+    AreaRef, MoneyOut, Named, PlacesBody, Rfc3339, SeatRef, Text, TotalBody, money,
+};
 use crate::http::refusal::{from_failure, promo_refused};
 use crate::layout::PriceList;
 use crate::route::queue::pass::PassHeader;
@@ -45,7 +51,10 @@ pub fn routes(routes: &mut Routes) {
     routes
         .patch("/event/{id}/hold/{hold}", GUEST, BOOK, set_types)
         .summary("setTicketTypes", "Choose the ticket types of a hold")
-        .description("Possible until a payment is started. Reduced types cannot be combined with a discount code.")
+        .description(
+            "Possible until a payment is started. Reduced types cannot be combined with a \
+             discount code.",
+        )
         .request(json!({"ticket_types": [null, "Child"]}))
         .response(200, "The hold, with its new total.")
         .written()
@@ -60,12 +69,20 @@ pub fn routes(routes: &mut Routes) {
         .post("/event/{id}/hold/{hold}/extend", GUEST, BOOK, extend)
         .summary("extendHold", "Extend a hold")
         .description(
-            "A hold can last at most three times its original duration. Guests, and accounts without a confirmed e-mail address, can \
-             extend it only after a payment attempt.",
+            "A hold can last at most three times its original duration. Guests, and accounts \
+             without a confirmed e-mail address, can extend it only after a payment attempt.",
         )
         .response(200, "The hold.")
         .written()
-        .problems(&[HoldExpired, HoldEnded, PaymentInProgress, QuotaExceeded, TooSoon, SaleNotOpen, WrongState]);
+        .problems(&[
+            HoldExpired,
+            HoldEnded,
+            PaymentInProgress,
+            QuotaExceeded,
+            TooSoon,
+            SaleNotOpen,
+            WrongState,
+        ]);
 }
 
 fn create_route(routes: &mut Routes) {
@@ -73,11 +90,16 @@ fn create_route(routes: &mut Routes) {
         .post("/event/{id}/hold", GUEST, BOOK, create)
         .summary("createHold", "Hold seats")
         .description(
-            "Holds all requested seats or none. List seats (by index or label) and places in areas, or request the best available seats. \
-             After 409, send a new request with a new Idempotency-Key. After 429, 503, 504 or no response, repeat the same request with \
+            "Holds all requested seats or none. List seats (by index or label) and places in \
+             areas, or request the best available seats. After 409, send a new request with a new \
+             Idempotency-Key. After 429, 503, 504 or no response, repeat the same request with \
              the same key.",
         )
-        .request_header("Boxoffice-Pass", false, "The pass from POST /event/{id}/queue/enter, if the event has a queue.")
+        .request_header(
+            "Boxoffice-Pass",
+            false,
+            "The pass from POST /event/{id}/queue/enter, if the event has a queue.",
+        )
         .request(json!({"best": {"quantity": 2, "max_price": 5000}}))
         .response(201, "The hold.")
         .written()
@@ -107,31 +129,56 @@ async fn create(
     pass: PassHeader,
     Json(body): Json<HoldBody>,
 ) -> JsonResult<HoldOut<'static>> {
-    let invalid = |_| HttpProblem::field("/reservation", "invalid", "must be the id of a reservation");
-    let reservation = body.reservation.as_deref().map(str::parse::<HoldId>).transpose().map_err(invalid)?;
+    let invalid =
+        |_| HttpProblem::field("/reservation", "invalid", "must be the id of a reservation");
+    let reservation =
+        body.reservation.as_deref().map(str::parse::<HoldId>).transpose().map_err(invalid)?;
     let is_in_person = body.in_person || reservation.is_some();
-    let shape = shape(&body, if is_in_person { HOLD_ITEMS_MAX as usize } else { app.config.seats_per_hold_max })?;
+    let shape = shape(
+        &body,
+        if is_in_person { HOLD_ITEMS_MAX as usize } else { app.config.seats_per_hold_max },
+    )?;
     let sale_round = body.sale_round.as_deref().map(sale_round).transpose()?;
     let promo = body.promo.as_deref().map(|text| promo(&app, from, text)).transpose()?;
     let price_list = app.price_lists.of_event(&*app.backend, write.cx, event).await?;
     let (choice, expect_total) = choice(&body, shape, &price_list)?;
     let has_entered = pass.read(&app, event) == Some(Pass::Session(write.caller.user));
-    let input = HoldInput { choice, expect_total, promo, sale_round, has_entered, is_in_person, reservation };
-    let done = app.backend.hold(WriteContext { cx: buyer_context(&app, write.cx), ..write }, event, input).await.map_err(|failure| {
-        if let Failure::Rejected(Rejection::PromoRefused { reason: PromoReason::Unknown }, _) = failure {
-            app.limits.wrong_promo(from);
-        }
-        match failure {
-            // Alternatives have a price.
-            Failure::Rejected(Rejection::SeatsUnavailable { .. }, _) | Failure::Replayed(_) => from_failure(
-                failure,
-                Some(&PriceList { prices: app.backend.current_prices(event).into(), ..PriceList::clone(&price_list) }),
-            ),
-            _ => from_failure(failure, Some(&price_list)),
-        }
-    })?;
+    let input = HoldInput {
+        choice,
+        expect_total,
+        promo,
+        sale_round,
+        has_entered,
+        is_in_person,
+        reservation,
+    };
+    let done = app
+        .backend
+        .hold(WriteContext { cx: buyer_context(&app, write.cx), ..write }, event, input)
+        .await
+        .map_err(|failure| {
+            if let Failure::Rejected(Rejection::PromoRefused { reason: PromoReason::Unknown }, _) =
+                failure
+            {
+                app.limits.wrong_promo(from);
+            }
+            match failure {
+                // Alternatives have a price.
+                Failure::Rejected(Rejection::SeatsUnavailable { .. }, _) | Failure::Replayed(_) => {
+                    from_failure(
+                        failure,
+                        Some(&PriceList {
+                            prices: app.backend.current_prices(event).into(),
+                            ..PriceList::clone(&price_list)
+                        }),
+                    )
+                }
+                _ => from_failure(failure, Some(&price_list)),
+            }
+        })?;
     let hold = HoldOut::new(&done.value, Some(&price_list), Some(event)).at(done.revision);
-    Ok(JsonResponse::written(&done, hold).created(format!("/event/{event}/hold/{}", done.value.hold)))
+    Ok(JsonResponse::written(&done, hold)
+        .created(format!("/event/{event}/hold/{}", done.value.hold)))
 }
 
 /// The context of a request for seats. Trusted addresses have no limits of their own.
@@ -147,7 +194,11 @@ async fn show(
 ) -> JsonResult<HoldOut<'static>> {
     let read = app.backend.get_hold(cx, caller, event, hold).await?;
     let price_list = app.price_lists.of_event(&*app.backend, cx, event).await?;
-    Ok(JsonResponse::read(&read, HoldOut::new(&read.value.hold, Some(&price_list), Some(event)).paying(read.value.payment.as_ref())))
+    Ok(JsonResponse::read(
+        &read,
+        HoldOut::new(&read.value.hold, Some(&price_list), Some(event))
+            .paying(read.value.payment.as_ref()),
+    ))
 }
 
 async fn set_types(
@@ -158,17 +209,31 @@ async fn set_types(
 ) -> JsonResult<HoldOut<'static>> {
     let price_list = app.price_lists.of_event(&*app.backend, write.cx, event).await?;
     let done = app.backend.set_ticket_types(write, event, hold, body.ticket_types).await?;
-    Ok(JsonResponse::written(&done, HoldOut::new(&done.value, Some(&price_list), Some(event)).at(done.revision)))
+    Ok(JsonResponse::written(
+        &done,
+        HoldOut::new(&done.value, Some(&price_list), Some(event)).at(done.revision),
+    ))
 }
 
-async fn release(State(app): State<App>, write: WriteContext, Path((event, hold)): Path<(EventId, HoldId)>) -> HttpResult<NoContent> {
+async fn release(
+    State(app): State<App>,
+    write: WriteContext,
+    Path((event, hold)): Path<(EventId, HoldId)>,
+) -> HttpResult<NoContent> {
     Ok(NoContent::written(&app.backend.release_hold(write, event, hold).await?))
 }
 
-async fn extend(State(app): State<App>, write: WriteContext, Path((event, hold)): Path<(EventId, HoldId)>) -> JsonResult<HoldOut<'static>> {
+async fn extend(
+    State(app): State<App>,
+    write: WriteContext,
+    Path((event, hold)): Path<(EventId, HoldId)>,
+) -> JsonResult<HoldOut<'static>> {
     let done = app.backend.extend_hold(write, event, hold).await?;
     let price_list = app.price_lists.of_event(&*app.backend, write.cx, event).await.ok();
-    Ok(JsonResponse::written(&done, HoldOut::new(&done.value, price_list.as_deref(), Some(event)).at(done.revision)))
+    Ok(JsonResponse::written(
+        &done,
+        HoldOut::new(&done.value, price_list.as_deref(), Some(event)).at(done.revision),
+    ))
 }
 
 /// A promo code in its normal form. A malformed code is refused like an unknown one.
@@ -178,7 +243,13 @@ fn promo(app: &AppState, from: IpAddr, text: &str) -> HttpResult<String> {
 }
 
 fn sale_round(text: &str) -> HttpResult<SaleRound> {
-    SaleRound::parse(text).ok_or_else(|| HttpProblem::field("/sale_round", "invalid", "must be the sale_round of the event, such as 0.1"))
+    SaleRound::parse(text).ok_or_else(|| {
+        HttpProblem::field(
+            "/sale_round",
+            "invalid",
+            "must be the sale_round of the event, such as 0.1",
+        )
+    })
 }
 
 /// The kind of a choice, which is checked before the event is loaded.
@@ -204,15 +275,31 @@ fn shape(body: &HoldBody, most: usize) -> HttpResult<Shape<'_>> {
         }
         None => {
             if seats + areas.len() as u64 == 0 {
-                check.add_problem("/seats", "empty", "must contain at least one seat, unless areas or best is set");
+                check.add_problem(
+                    "/seats",
+                    "empty",
+                    "must contain at least one seat, unless areas or best is set",
+                );
             }
             if seats > most {
-                check.add_problem("/seats", "too_many", format!("a hold can have at most {most} seats"));
+                check.add_problem(
+                    "/seats",
+                    "too_many",
+                    format!("a hold can have at most {most} seats"),
+                );
             } else if seats + places > most {
-                check.add_problem("/areas", "too_many", format!("a hold can have at most {most} seats and places"));
+                check.add_problem(
+                    "/areas",
+                    "too_many",
+                    format!("a hold can have at most {most} seats and places"),
+                );
             }
             for (at, _) in areas.iter().enumerate().filter(|(_, area)| area.quantity == 0) {
-                check.add_problem(format!("/areas/{at}/quantity"), "out_of_range", "must be at least 1");
+                check.add_problem(
+                    format!("/areas/{at}/quantity"),
+                    "out_of_range",
+                    "must be at least 1",
+                );
             }
             Shape::Chosen
         }
@@ -221,13 +308,20 @@ fn shape(body: &HoldBody, most: usize) -> HttpResult<Shape<'_>> {
     Ok(shape)
 }
 
-fn choice(body: &HoldBody, shape: Shape<'_>, price_list: &PriceList) -> HttpResult<(Choice, Option<u64>)> {
+fn choice(
+    body: &HoldBody,
+    shape: Shape<'_>,
+    price_list: &PriceList,
+) -> HttpResult<(Choice, Option<u64>)> {
     let mut check = Check::default();
     let layout = &*price_list.layout;
     let choice = match shape {
         Shape::Best(best) => Choice::Best {
             quantity: best.quantity,
-            section: best.section.as_ref().and_then(|section| resolve_section(&mut check, layout, section)),
+            section: best
+                .section
+                .as_ref()
+                .and_then(|section| resolve_section(&mut check, layout, section)),
             max_price: best.max_price,
             split: best.split,
             accessible: best.accessible,
@@ -264,14 +358,17 @@ struct HoldBody {
     expect_total: Option<TotalBody>,
     /// A promo code.
     promo: Option<String>,
-    /// The `sale_round` that the buyer saw with the event or its seats. Holds that name it are refused faster when nothing is left.
+    /// The `sale_round` that the buyer saw with the event or its seats. Holds that name it are
+    /// refused faster when nothing is left.
     #[schemars(with = "Option<Text<SaleRound>>")]
     sale_round: Option<String>,
-    /// For those who manage the event: hold the seats at the box office, until the doors close. Blocked seats can be held too, and the
-    /// queue, the limits of buyers and the state of the online sale do not apply. Pay the hold with `in_person`.
+    /// For those who manage the event: hold the seats at the box office, until the doors close.
+    /// Blocked seats can be held too, and the queue, the limits of buyers and the state of the
+    /// online sale do not apply. Pay the hold with `in_person`.
     #[serde(default)]
     in_person: bool,
-    /// Take `seats` and `areas` from this reservation. They return to it unless they are sold. Implies `in_person`.
+    /// Take `seats` and `areas` from this reservation. They return to it unless they are sold.
+    /// Implies `in_person`.
     #[schemars(with = "Option<Text<HoldId>>")]
     reservation: Option<String>,
 }
@@ -315,7 +412,8 @@ pub struct HoldOut<'a> {
     seats: Vec<SeatOut<'a>>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     areas: Vec<AreaOut<'a>>,
-    /// If the event has ticket types: one ticket for each seat, then one for each place in the areas.
+    /// If the event has ticket types: one ticket for each seat, then one for each place in the
+    /// areas.
     #[serde(skip_serializing_if = "Option::is_none")]
     tickets: Option<Vec<HeldTicketOut>>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -357,20 +455,30 @@ impl<'a> HoldOut<'a> {
     /// A hold with the names of its seats.
     pub fn new(hold: &HoldInfo, price_list: Option<&'a PriceList>, event: Option<EventId>) -> Self {
         let layout = price_list.map(|price_list| &*price_list.layout);
-        let areas = hold.areas.iter().map(|&(area, quantity)| AreaOut::named(area, quantity, layout));
+        let areas =
+            hold.areas.iter().map(|&(area, quantity)| AreaOut::named(area, quantity, layout));
         let step = price_list.map_or(1, |price_list| price_list.step);
         let ticket = |quote: &TicketQuote| HeldTicketOut {
             ticket_type: quote.ticket_type.map(TypeNumber::index),
             price: money(quote.price, hold.currency),
             full_price: money(quote.full_price, hold.currency),
-            type_prices: hold.type_prices.iter().flatten().map(|price| money(price.of(quote.full_price, step), hold.currency)).collect(),
+            type_prices: hold
+                .type_prices
+                .iter()
+                .flatten()
+                .map(|price| money(price.of(quote.full_price, step), hold.currency))
+                .collect(),
         };
         Self {
             object: "hold",
             id: Text(hold.hold),
             user: Text(hold.user),
             state: Named(hold.state),
-            seats: hold.seats.iter().map(|&seat| SeatOut::named(seat, layout.and_then(|layout| layout.place(seat)))).collect(),
+            seats: hold
+                .seats
+                .iter()
+                .map(|&seat| SeatOut::named(seat, layout.and_then(|layout| layout.place(seat))))
+                .collect(),
             areas: areas.collect(),
             tickets: hold.tickets.as_ref().map(|quotes| quotes.iter().map(ticket).collect()),
             promo: hold.promo.clone(),
@@ -409,14 +517,27 @@ mod tests {
 
     fn refused(body: &str) -> (Code, String) {
         let problem = parse::<HoldBody>(body.as_bytes()).unwrap_err();
-        let pointer = problem.more.members.iter().find(|(name, _)| *name == "errors").map(|(_, errors)| errors[0]["pointer"].clone());
-        (problem.code, pointer.and_then(|pointer| pointer.as_str().map(String::from)).unwrap_or_default())
+        let pointer = problem
+            .more
+            .members
+            .iter()
+            .find(|(name, _)| *name == "errors")
+            .map(|(_, errors)| errors[0]["pointer"].clone());
+        (
+            problem.code,
+            pointer.and_then(|pointer| pointer.as_str().map(String::from)).unwrap_or_default(),
+        )
     }
 
     #[test]
     fn bodies_are_parsed() {
-        let body: HoldBody = parse(br#"{"seats":[3,"A-1-2"],"expect_total":{"amount":5,"currency":"EUR"}}"#).unwrap();
-        assert_eq!(body.seats.unwrap(), [SeatRef::Index(SeatIndex(3)), SeatRef::Label("A-1-2".into())]);
+        let body: HoldBody =
+            parse(br#"{"seats":[3,"A-1-2"],"expect_total":{"amount":5,"currency":"EUR"}}"#)
+                .unwrap();
+        assert_eq!(
+            body.seats.unwrap(),
+            [SeatRef::Index(SeatIndex(3)), SeatRef::Label("A-1-2".into())]
+        );
         assert_eq!(body.expect_total, Some(TotalBody { amount: 5, currency: Some("EUR".into()) }));
         assert!(parse::<HoldBody>(b"").unwrap().seats.is_none());
     }

@@ -6,7 +6,8 @@ use boxoffice_ledger::limits::{PRICE_MAX, REASON_CHARS_MAX};
 use boxoffice_ledger::model::invalid_field::InvalidField;
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::pricing::{
-    BPS, CURVE_POINTS_MAX, CurvePoint, Demand, GAIN_MAX, Policy, SalePoint, Simulation, TIERS_MAX, Tier, simulate,
+    BPS, CURVE_POINTS_MAX, CurvePoint, Demand, GAIN_MAX, Policy, SalePoint, Simulation, TIERS_MAX,
+    Tier, simulate,
 };
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::time::Millis;
@@ -43,9 +44,10 @@ pub fn routes(routes: &mut Routes) {
         .patch("/event/{id}/price", COORDINATOR, EVENTS, change)
         .summary("changePrice", "Correct the price of a level, or change its policy")
         .description(
-            "Holds and tickets keep their prices. A price can always be lowered. It can exceed the level's public `ceiling` only while \
-             the level has nothing held or sold, or while the sale is not running: pause it first. The reason is public and recorded in \
-             the audit trail.",
+            "Holds and tickets keep their prices. A price can always be lowered. It can exceed the \
+             level's public `ceiling` only while the level has nothing held or sold, or while the \
+             sale is not running: pause it first. The reason is public and recorded in the \
+             audit trail.",
         )
         .request(json!({"level": 0, "price": 2500, "reason": "The price was entered wrongly."}))
         .response(200, "The prices.")
@@ -56,10 +58,16 @@ pub fn routes(routes: &mut Routes) {
         .no_idempotency_key()
         .summary("previewPrices", "Simulate a price policy")
         .description(
-            "Calculates prices for a given course of sales, with linear interpolation between its points. Works for drafts, too. \
-             Changes nothing.",
+            "Calculates prices for a given course of sales, with linear interpolation between its \
+             points. Works for drafts, too. Changes nothing.",
         )
-        .request(json!({"level": 0, "sales": [{"at": "2031-03-01T10:00:00Z", "sold": 0}, {"at": "2031-03-02T10:00:00Z", "sold": 50}]}))
+        .request(json!({
+            "level": 0,
+            "sales": [
+                {"at": "2031-03-01T10:00:00Z", "sold": 0},
+                {"at": "2031-03-02T10:00:00Z", "sold": 50},
+            ],
+        }))
         .response(200, "The simulated prices and revenue.")
         .read();
 }
@@ -72,20 +80,34 @@ async fn change(
 ) -> JsonResult<PricesOut<'static>> {
     let mut check = Check::default();
     check.range("/price", body.price.unwrap_or(0), 0, PRICE_MAX);
-    let policy = body.policy.as_ref().map(|policy| policy.policy(&mut check, "/policy", body.price));
+    let policy =
+        body.policy.as_ref().map(|policy| policy.policy(&mut check, "/policy", body.price));
     if policy.is_none() && body.price.is_none() {
         check.add_problem("/price", "missing", "one of price and policy is required");
     }
+
     let reason = check.line("/reason", &body.reason, REASON_CHARS_MAX);
     check.done()?;
-    let prices = app.backend.prices(Context { freshness: Freshness::Linearizable, ..write.cx }, event).await?.value;
+    let prices = app
+        .backend
+        .prices(Context { freshness: Freshness::Linearizable, ..write.cx }, event)
+        .await?
+        .value;
     let level = level(&body.level, prices.levels.iter().map(|(name, _)| name))?;
     let current = prices.levels.get(usize::from(level.0)).map(|(_, view)| view.policy.clone());
     let policy = policy.or(current).unwrap_or_default();
     if let Some(InvalidField { detail, .. }) = policy.invalid_field(body.price) {
-        return Err(HttpProblem::field("/price", "conflict", format!("does not fit the level's policy ({detail}): send a policy, too")));
+        return Err(HttpProblem::field(
+            "/price",
+            "conflict",
+            format!("does not fit the level's policy ({detail}): send a policy, too"),
+        ));
     }
-    let done = app.backend.set_price_policy(write, event, PolicyChange { level, policy, price: body.price, reason }).await?;
+
+    let done = app
+        .backend
+        .set_price_policy(write, event, PolicyChange { level, policy, price: body.price, reason })
+        .await?;
     Ok(JsonResponse::written(&done, PricesOut::new(&done.value).at(done.revision)))
 }
 
@@ -107,25 +129,42 @@ async fn preview(
     let at = usize::from(level.0);
     let (current, price, capacity) = if found.value.sale.is_some() {
         let prices = app.backend.prices(cx, event).await?.value;
-        let (_, view) = prices.levels.get(at).ok_or_else(|| HttpProblem::not_found("price level"))?;
+        let (_, view) =
+            prices.levels.get(at).ok_or_else(|| HttpProblem::not_found("price level"))?;
         (view.policy.clone(), view.price, view.free.saturating_add(view.taken))
     } else {
-        (terms.pricing.get(at).cloned().unwrap_or_default(), terms.prices.get(at).copied().unwrap_or(0), layout.plan().capacity_of(level))
+        (
+            terms.pricing.get(at).cloned().unwrap_or_default(),
+            terms.prices.get(at).copied().unwrap_or(0),
+            layout.plan().capacity_of(level),
+        )
     };
     let policy = policy.unwrap_or(current);
     let simulation = simulate(&policy, price, capacity, &sales, PREVIEW_STEPS_MAX);
-    Ok(JsonResponse::read(&found, PricePreviewOut::new(level, &policy, &simulation, terms.currency)))
+    Ok(JsonResponse::read(
+        &found,
+        PricePreviewOut::new(level, &policy, &simulation, terms.currency),
+    ))
 }
 
 fn sales(check: &mut Check, body: &PricePreviewBody) -> Vec<SalePoint> {
     if body.sales.is_empty() || body.sales.len() > SALE_POINTS_MAX {
-        check.add_problem("/sales", "wrong_length", format!("must contain 1 to {SALE_POINTS_MAX} points"));
+        check.add_problem(
+            "/sales",
+            "wrong_length",
+            format!("must contain 1 to {SALE_POINTS_MAX} points"),
+        );
     }
+
     let mut sales: Vec<SalePoint> = Vec::new();
     for (place, point) in body.sales.iter().take(SALE_POINTS_MAX).enumerate() {
         let at = check.timestamp(&format!("/sales/{place}/at"), &point.at);
         if sales.last().is_some_and(|last| last.at >= at) {
-            check.add_problem(format!("/sales/{place}/at"), "invalid", "must be later than the previous point");
+            check.add_problem(
+                format!("/sales/{place}/at"),
+                "invalid",
+                "must be later than the previous point",
+            );
         }
         sales.push(SalePoint { at, sold: point.sold, held: point.held.unwrap_or(0) });
     }
@@ -138,18 +177,28 @@ fn level<'a>(asked: &AreaRef, names: impl Iterator<Item = &'a String>) -> HttpRe
         AreaRef::Index(index) => *index == u32::from(*at),
         AreaRef::Name(name) => name == *known,
     });
-    found.map(|(at, _)| LevelIndex(at)).ok_or_else(|| HttpProblem::field("/level", "no_such_level", "the plan has no such price level"))
+    found.map(|(at, _)| LevelIndex(at)).ok_or_else(|| {
+        HttpProblem::field("/level", "no_such_level", "the plan has no such price level")
+    })
 }
 
-/// The policies in a request, one per price level. Levels past the end of the list are fixed. The result is empty if all levels are.
+/// The policies in a request, one per price level. Levels past the end of the list are fixed. The
+/// result is empty if all levels are.
 pub fn policies(check: &mut Check, bodies: &[PricePolicyBody], prices: &[u64]) -> Vec<Policy> {
     if bodies.len() > prices.len() {
-        let detail = format!("must contain at most one policy for each of the plan's {} levels", prices.len());
+        let detail = format!(
+            "must contain at most one policy for each of the plan's {} levels",
+            prices.len()
+        );
         check.add_problem("/pricing", "wrong_length", detail);
     }
+
     let listed = bodies.iter().zip(prices).enumerate();
-    let mut policies: Vec<Policy> =
-        listed.map(|(level, (body, &price))| body.policy(check, &format!("/pricing/{level}"), Some(price))).collect();
+    let mut policies: Vec<Policy> = listed
+        .map(|(level, (body, &price))| {
+            body.policy(check, &format!("/pricing/{level}"), Some(price))
+        })
+        .collect();
     if policies.iter().all(|policy| *policy == Policy::Fixed) {
         return Vec::new();
     }
@@ -178,7 +227,8 @@ pub struct PricePolicyBody {
     /// Shortest time between two steps, in seconds; by default, five minutes.
     #[schemars(range(min = 1, max = 604_800))]
     pub interval_s: Option<u64>,
-    /// How strongly the price follows a deviation from the curve, in basis points; by default, a half.
+    /// How strongly the price follows a deviation from the curve, in basis points; by default, a
+    /// half.
     #[schemars(range(min = 1, max = GAIN_MAX))]
     pub gain_bps: Option<u32>,
     /// Largest deviation that counts, in basis points; by default, a fifth.
@@ -242,24 +292,38 @@ struct SalePointBody {
 }
 
 impl PricePolicyBody {
-    /// Converts the policy and checks it. `pointer` is its position in the body. If `price` is given, the policy must also be able to start
-    /// at that price.
+    /// Converts the policy and checks it. `pointer` is its position in the body. If `price` is
+    /// given, the policy must also be able to start at that price.
     pub fn policy(&self, check: &mut Check, pointer: &str, price: Option<u64>) -> Policy {
         let policy = match self.kind.as_str() {
             "fixed" => Policy::Fixed,
-            "tiers" => Policy::Tiers(self.tiers.iter().flatten().map(|tier| self.tier(tier)).collect()),
+            "tiers" => {
+                Policy::Tiers(self.tiers.iter().flatten().map(|tier| self.tier(tier)).collect())
+            }
             "demand" => Policy::Demand(self.demand(check, pointer)),
             _ => {
-                check.add_problem(format!("{pointer}/type"), "invalid", "must be fixed, tiers or demand");
+                check.add_problem(
+                    format!("{pointer}/type"),
+                    "invalid",
+                    "must be fixed, tiers or demand",
+                );
                 return Policy::Fixed;
             }
         };
         let tiers = self.tiers.is_some();
         let demand = self.has_demand();
         if tiers && policy.into_str() != "tiers" {
-            check.add_problem(format!("{pointer}/tiers"), "conflict", "is allowed only for the type tiers");
+            check.add_problem(
+                format!("{pointer}/tiers"),
+                "conflict",
+                "is allowed only for the type tiers",
+            );
         } else if demand && policy.into_str() != "demand" {
-            check.add_problem(pointer, "conflict", "curve, bounds and steps are allowed only for the type demand");
+            check.add_problem(
+                pointer,
+                "conflict",
+                "curve, bounds and steps are allowed only for the type demand",
+            );
         } else if let Some(InvalidField { pointer: below, detail }) = policy.invalid_field(price) {
             check.add_problem(format!("{pointer}{below}"), "invalid", detail);
         }
@@ -272,7 +336,10 @@ impl PricePolicyBody {
 
     fn has_demand(&self) -> bool {
         let amounts = self.floor.or(self.ceiling).or(self.step_max).or(self.interval_s);
-        self.curve.is_some() || amounts.is_some() || self.gain_bps.is_some() || self.band_bps.is_some()
+        self.curve.is_some()
+            || amounts.is_some()
+            || self.gain_bps.is_some()
+            || self.band_bps.is_some()
     }
 
     fn demand(&self, check: &mut Check, pointer: &str) -> Demand {
@@ -322,8 +389,17 @@ struct SimulatedPriceOut {
 }
 
 impl PricePreviewOut {
-    fn new(level: LevelIndex, policy: &Policy, simulation: &Simulation, currency: Currency) -> Self {
-        let prices = simulation.prices.iter().map(|one| SimulatedPriceOut { at: Rfc3339(one.at), sold: one.sold, price: one.price });
+    fn new(
+        level: LevelIndex,
+        policy: &Policy,
+        simulation: &Simulation,
+        currency: Currency,
+    ) -> Self {
+        let prices = simulation.prices.iter().map(|one| SimulatedPriceOut {
+            at: Rfc3339(one.at),
+            sold: one.sold,
+            price: one.price,
+        });
         Self {
             object: "price_preview",
             level: level.0,

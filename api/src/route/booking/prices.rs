@@ -1,4 +1,5 @@
-//! The current prices of an event, and their history. `price_policy` sets the rules by which they change.
+//! The current prices of an event, and their history. `price_policy` sets the rules by which they
+//! change.
 
 use axum::extract::State;
 use boxoffice_ledger::ids::EventId;
@@ -11,7 +12,9 @@ use crate::backend::{Context, PricePosition, PricesView, Revision, SaleStage};
 use crate::endpoint::extract::{Number, Paging, Path, Query};
 use crate::endpoint::response::{JsonResponse, JsonResult};
 use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
-use crate::http::json::{self, ListOut, MoneyOut, Named, PriceChangeOut, PricePolicyOut, Rfc3339, Text, money};
+use crate::http::json::{
+    self, ListOut, MoneyOut, Named, PriceChangeOut, PricePolicyOut, Rfc3339, Text, money,
+};
 use crate::state::App;
 use crate::wire::CurrencyCode;
 use crate::wire::decimals;
@@ -21,9 +24,9 @@ pub fn routes(routes: &mut Routes) {
         .get("/event/{id}/price", PUBLIC, NO_SCOPE, show)
         .summary("getPrices", "Retrieve the prices of an event")
         .description(
-            "For each price level: the current price, the price policy, and the lowest and highest price that it allows. Prices are \
-             public as soon as the event is published, and are the same for every caller. Holds keep the price at which they were \
-             created.",
+            "For each price level: the current price, the price policy, and the lowest and highest \
+             price that it allows. Prices are public as soon as the event is published, and are \
+             the same for every caller. Holds keep the price at which they were created.",
         )
         .response(200, "The prices.")
         .read();
@@ -31,16 +34,21 @@ pub fn routes(routes: &mut Routes) {
         .get("/event/{id}/price/history", PUBLIC, NO_SCOPE, history)
         .summary("listPriceChanges", "List the price changes of an event")
         .description(
-            "Each change includes the inputs of its calculation, so that anyone can verify it. Changes are ordered by level, then oldest \
-             first. The last 2,000 changes of each level are kept. `history_from` in the prices is the state before them, and GET \
-             /changes has older changes.",
+            "Each change includes the inputs of its calculation, so that anyone can verify it. \
+             Changes are ordered by level, then oldest first. The last 2,000 changes of each level \
+             are kept. `history_from` in the prices is the state before them, and GET /changes has \
+             older changes.",
         )
         .response(200, "A page of changes.")
         .read()
         .paged();
 }
 
-async fn show(State(app): State<App>, cx: Context, Path(event): Path<EventId>) -> JsonResult<PricesOut<'static>> {
+async fn show(
+    State(app): State<App>,
+    cx: Context,
+    Path(event): Path<EventId>,
+) -> JsonResult<PricesOut<'static>> {
     let found = app.backend.prices(cx, event).await?;
     Ok(JsonResponse::read(&found, PricesOut::new(&found.value)).cacheable())
 }
@@ -61,9 +69,15 @@ async fn history(
     let level = query.level.map(|level| LevelIndex(level.0));
     let after = paging.position(parse_cursor)?;
     let found = app.backend.price_history(cx, event, level, after, paging.limit).await?;
-    let data = found.value.changes.iter().map(|(level, change)| PriceChangeOut::new(*level, change, found.value.currency)).collect();
+    let data = found
+        .value
+        .changes
+        .iter()
+        .map(|(level, change)| PriceChangeOut::new(*level, change, found.value.currency))
+        .collect();
     let next = found.value.next.map(|(level, version)| format!("price-{}-{version}", level.0));
-    Ok(JsonResponse::read(&found, json::list(data, next.clone())).next_page(&paging, next.as_deref()))
+    Ok(JsonResponse::read(&found, json::list(data, next.clone()))
+        .next_page(&paging, next.as_deref()))
 }
 
 fn parse_cursor(text: &str) -> Option<PricePosition> {
@@ -123,7 +137,11 @@ struct TrailOut {
 
 impl<'a> PricesOut<'a> {
     pub fn new(view: &'a PricesView) -> Self {
-        let trail = |trail: &Trail| TrailOut { version: trail.version, price: trail.price, policy: PricePolicyOut::new(&trail.policy) };
+        let trail = |trail: &Trail| TrailOut {
+            version: trail.version,
+            price: trail.price,
+            policy: PricePolicyOut::new(&trail.policy),
+        };
         let amount = |amount| money(amount, view.currency);
         let levels = view.levels.iter().map(|(name, level)| LevelPriceOut {
             level: level.level.0,
@@ -143,7 +161,15 @@ impl<'a> PricesOut<'a> {
         let event = Text(view.event);
         let currency = Text(CurrencyCode(view.currency));
         let decimals = decimals(view.currency);
-        Self { object: "prices", event, sale: Named(view.stage), currency, decimals, levels: levels.collect(), revision: None }
+        Self {
+            object: "prices",
+            event,
+            sale: Named(view.stage),
+            currency,
+            decimals,
+            levels: levels.collect(),
+            revision: None,
+        }
     }
 
     /// Adds the revision that wrote the prices.

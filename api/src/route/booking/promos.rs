@@ -3,7 +3,9 @@
 use axum::extract::State;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::limits::PRICE_MAX;
-use boxoffice_ledger::model::promos::{ALLOCATION_CHARS_MAX, BPS_MAX, Discount, PromoAction, PromoTerms, normalize};
+use boxoffice_ledger::model::promos::{
+    ALLOCATION_CHARS_MAX, BPS_MAX, Discount, PromoAction, PromoTerms, normalize,
+};
 use boxoffice_ledger::money::Currency;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -23,8 +25,9 @@ pub fn routes(routes: &mut Routes) {
         .post("/event/{id}/promo", COORDINATOR, EVENTS, create)
         .summary("createPromo", "Create a promo code")
         .description(
-            "`percent_bps` or `amount` sets a discount. `allocation` gives access to an allocation. These cannot be changed later. A use \
-             is an order of any size: `tickets_max` limits the tickets.",
+            "`percent_bps` or `amount` sets a discount. `allocation` gives access to an \
+             allocation. These cannot be changed later. A use is an order of any size: \
+             `tickets_max` limits the tickets.",
         )
         .request(json!({"code": "SUMMER", "percent_bps": 1000, "uses_max": 500, "per_user_max": 1}))
         .response(201, "The promo code.")
@@ -45,7 +48,10 @@ pub fn routes(routes: &mut Routes) {
     routes
         .patch("/event/{id}/promo/{promo}", COORDINATOR, EVENTS, change)
         .summary("changePromo", "Update a promo code")
-        .description("`null` removes a limit. No limit can be lower than what is used already. Existing holds keep the code.")
+        .description(
+            "`null` removes a limit. No limit can be lower than what is used already. Existing \
+             holds keep the code.",
+        )
         .request(json!({"active": false}))
         .response(200, "The promo code.")
         .written()
@@ -86,7 +92,8 @@ async fn create(
     let action = PromoAction::Create { code, terms, currency };
     let done = app.backend.put_promo(write, event, action).await?;
     let code: String = form_urlencoded::byte_serialize(done.value.code.as_bytes()).collect();
-    Ok(JsonResponse::written(&done, PromoOut::new(&done.value)).created(format!("/event/{event}/promo/{code}")))
+    Ok(JsonResponse::written(&done, PromoOut::new(&done.value))
+        .created(format!("/event/{event}/promo/{code}")))
 }
 
 async fn list(
@@ -116,22 +123,39 @@ async fn change(
     Path((event, PromoCode(code))): Path<(EventId, PromoCode)>,
     Json(body): Json<PromoPatchBody>,
 ) -> JsonResult<PromoOut<'static>> {
-    let known = app.backend.promo(Context { freshness: Freshness::Linearizable, ..write.cx }, write.caller, event, &code).await?.value;
+    let known = app
+        .backend
+        .promo(
+            Context { freshness: Freshness::Linearizable, ..write.cx },
+            write.caller,
+            event,
+            &code,
+        )
+        .await?
+        .value;
     let mut check = Check::default();
-    let mut time =
-        |pointer, text: &Option<Option<String>>| text.as_ref().map(|text| text.as_deref().map(|text| check.timestamp(pointer, text)));
+    let mut time = |pointer, text: &Option<Option<String>>| {
+        text.as_ref().map(|text| text.as_deref().map(|text| check.timestamp(pointer, text)))
+    };
     let new = PromoTerms {
         uses_max: body.uses_max.unwrap_or(known.terms.uses_max),
         tickets_max: body.tickets_max.unwrap_or(known.terms.tickets_max),
         per_user_max: body.per_user_max.unwrap_or(known.terms.per_user_max),
-        budget: body.budget.as_ref().map_or(known.terms.budget, |budget| budget.as_ref().map(|budget| budget.amount)),
+        budget: body
+            .budget
+            .as_ref()
+            .map_or(known.terms.budget, |budget| budget.as_ref().map(|budget| budget.amount)),
         from: time("/from", &body.from).unwrap_or(known.terms.from),
         until: time("/until", &body.until).unwrap_or(known.terms.until),
         ..known.terms.clone()
     };
     currency(&mut check, known.currency, "/budget", &body.budget.flatten());
     check.done()?;
-    let action = PromoAction::Change { code, active: body.active, terms: (new != known.terms).then_some(new) };
+    let action = PromoAction::Change {
+        code,
+        active: body.active,
+        terms: (new != known.terms).then_some(new),
+    };
     let done = app.backend.put_promo(write, event, action).await?;
     Ok(JsonResponse::written(&done, PromoOut::new(&done.value)))
 }
@@ -139,7 +163,11 @@ async fn change(
 fn terms(body: &PromoBody) -> HttpResult<(String, PromoTerms)> {
     let mut check = Check::default();
     let code = normalize(&body.code).unwrap_or_else(|| {
-        check.add_problem("/code", "invalid", "must have 3 to 40 letters, digits, hyphens or underscores");
+        check.add_problem(
+            "/code",
+            "invalid",
+            "must have 3 to 40 letters, digits, hyphens or underscores",
+        );
         String::new()
     });
     let discount = match (body.percent_bps, &body.amount) {
@@ -157,20 +185,32 @@ fn terms(body: &PromoBody) -> HttpResult<(String, PromoTerms)> {
         }
         (None, None) => {
             if body.allocation.is_none() {
-                check.add_problem("/percent_bps", "missing", "one of percent_bps, amount and allocation is required");
+                check.add_problem(
+                    "/percent_bps",
+                    "missing",
+                    "one of percent_bps, amount and allocation is required",
+                );
             }
             Discount::None
         }
     };
-    for (pointer, most) in [("/uses_max", body.uses_max), ("/tickets_max", body.tickets_max), ("/per_user_max", body.per_user_max)] {
+    for (pointer, most) in [
+        ("/uses_max", body.uses_max),
+        ("/tickets_max", body.tickets_max),
+        ("/per_user_max", body.per_user_max),
+    ] {
         check.range(pointer, most.unwrap_or(1).into(), 1, u32::MAX.into());
     }
     if let Some(budget) = &body.budget {
         check.range("/budget", budget.amount, 1, u64::MAX);
     }
+
     let terms = PromoTerms {
         discount,
-        allocation: body.allocation.as_deref().map(|name| check.line("/allocation", name, ALLOCATION_CHARS_MAX)),
+        allocation: body
+            .allocation
+            .as_deref()
+            .map(|name| check.line("/allocation", name, ALLOCATION_CHARS_MAX)),
         uses_max: body.uses_max,
         tickets_max: body.tickets_max,
         per_user_max: body.per_user_max,
@@ -183,10 +223,19 @@ fn terms(body: &PromoBody) -> HttpResult<(String, PromoTerms)> {
 }
 
 /// Whether there is an amount; its currency must be the event's.
-fn currency(check: &mut Check, of_event: Currency, pointer: &str, amount: &Option<TotalBody>) -> bool {
+fn currency(
+    check: &mut Check,
+    of_event: Currency,
+    pointer: &str,
+    amount: &Option<TotalBody>,
+) -> bool {
     let given = amount.as_ref().and_then(|amount| amount.currency.as_deref());
     if given.is_some_and(|given| given != of_event.code()) {
-        check.add_problem(format!("{pointer}/currency"), "mixed_currency", format!("must be {}, the event's currency", of_event.code()));
+        check.add_problem(
+            format!("{pointer}/currency"),
+            "mixed_currency",
+            format!("must be {}, the event's currency", of_event.code()),
+        );
     }
     amount.is_some()
 }
@@ -310,8 +359,15 @@ impl<'a> PromoOut<'a> {
             from: terms.from.map(Rfc3339),
             until: terms.until.map(Rfc3339),
             created_at: Rfc3339(promo.created_at),
-            uses: Uses { held: promo.tally.held, sold: promo.tally.used, tickets: promo.tally.tickets },
-            discount: Discounts { reserved: amount(promo.tally.reserved), spent: amount(promo.tally.spent) },
+            uses: Uses {
+                held: promo.tally.held,
+                sold: promo.tally.used,
+                tickets: promo.tally.tickets,
+            },
+            discount: Discounts {
+                reserved: amount(promo.tally.reserved),
+                spent: amount(promo.tally.spent),
+            },
         }
     }
 }

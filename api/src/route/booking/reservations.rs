@@ -1,4 +1,5 @@
-//! Reservations: seats that sellers keep under a caller's name. `hold.rs` takes them to the counter.
+//! Reservations: seats that sellers keep under a caller's name. `hold.rs` takes them to the
+//! counter.
 
 use axum::extract::State;
 use boxoffice_ledger::command::ReservationAction;
@@ -15,7 +16,9 @@ use crate::endpoint::extract::{Json, Linearizable, Path, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{EVENTS, Routes, SELLER};
 use crate::http::check::Check;
-use crate::http::error::Code::{HoldEnded, HoldExpired, PaymentInProgress, SeatUnavailable, WrongState};
+use crate::http::error::Code::{
+    HoldEnded, HoldExpired, PaymentInProgress, SeatUnavailable, WrongState,
+};
 use crate::http::json::{LINE, ListOut, PlacesBody, SeatRef, Text};
 use crate::http::refusal::from_failure;
 use crate::route::payments::records::search_text;
@@ -25,7 +28,10 @@ pub fn routes(routes: &mut Routes) {
     routes
         .post("/event/{id}/hold/{hold}/reserve", SELLER, EVENTS, create)
         .summary("createReservation", "Reserve the seats of a hold under a name")
-        .description("For a hold with `in_person`, without blocked seats or a code. Prices and ticket types are set when it is sold.")
+        .description(
+            "For a hold with `in_person`, without blocked seats or a code. Prices and ticket types \
+             are set when it is sold.",
+        )
         .request(json!({"name": "Ada Lovelace", "note": "020 7946 0123"}))
         .response(204, "The hold has ended. The reservation has its id, and does not expire.")
         .header("Boxoffice-Revision", true)
@@ -40,7 +46,10 @@ pub fn routes(routes: &mut Routes) {
         .post("/event/{id}/reservation/{hold}/release", SELLER, EVENTS, release)
         .summary("releaseReservation", "Release seats of a reservation")
         .request(json!({"seats": ["A-1-2"]}))
-        .response(204, "The listed seats and places are on sale again. An empty reservation is deleted.")
+        .response(
+            204,
+            "The listed seats and places are on sale again. An empty reservation is deleted.",
+        )
         .header("Boxoffice-Revision", true)
         .problems(&[WrongState]);
 }
@@ -53,10 +62,19 @@ async fn create(
 ) -> HttpResult<NoContent> {
     let mut check = Check::default();
     let name = check.line("/name", &body.name, PERSON_NAME_CHARS_MAX);
-    let note = check.optional_line("/note", body.note.as_deref().unwrap_or_default(), REASON_CHARS_MAX);
+    let note =
+        check.optional_line("/note", body.note.as_deref().unwrap_or_default(), REASON_CHARS_MAX);
     check.done()?;
     let price_list = app.price_lists.of_event(&*app.backend, write.cx, event).await?;
-    let done = app.backend.change_reservation(write, event, id, ReservationAction::Create { seller: write.caller.user, name, note }).await;
+    let done = app
+        .backend
+        .change_reservation(
+            write,
+            event,
+            id,
+            ReservationAction::Create { seller: write.caller.user, name, note },
+        )
+        .await;
     Ok(NoContent::written(&done.map_err(|failure| from_failure(failure, Some(&price_list)))?))
 }
 
@@ -75,7 +93,10 @@ async fn list(
         name: &one.name,
         note: &one.note,
         seats: one.seats().map(|seat| SeatOut::named(seat, layout.place(seat))).collect(),
-        areas: one.areas().map(|(area, quantity)| AreaOut::named(area, quantity, Some(layout))).collect(),
+        areas: one
+            .areas()
+            .map(|(area, quantity)| AreaOut::named(area, quantity, Some(layout)))
+            .collect(),
         hold: one.hold.map(Text),
     }))
 }
@@ -88,10 +109,16 @@ async fn release(
 ) -> HttpResult<NoContent> {
     let price_list = app.price_lists.of_event(&*app.backend, write.cx, event).await?;
     let mut check = Check::default();
-    let seats = resolve_seats(&mut check, &price_list.layout, body.seats.as_deref().unwrap_or_default());
-    let areas = resolve_areas(&mut check, &price_list.layout, body.areas.as_deref().unwrap_or_default());
+    let seats =
+        resolve_seats(&mut check, &price_list.layout, body.seats.as_deref().unwrap_or_default());
+    let areas =
+        resolve_areas(&mut check, &price_list.layout, body.areas.as_deref().unwrap_or_default());
     check.done()?;
-    Ok(NoContent::written(&app.backend.change_reservation(write, event, id, ReservationAction::Release { seats, areas }).await?))
+    Ok(NoContent::written(
+        &app.backend
+            .change_reservation(write, event, id, ReservationAction::Release { seats, areas })
+            .await?,
+    ))
 }
 
 #[derive(Deserialize, JsonSchema)]
@@ -130,7 +157,8 @@ struct ReservationOut<'a> {
     note: &'a str,
     seats: Vec<SeatOut<'a>>,
     areas: Vec<AreaOut<'a>>,
-    /// The hold with which a seller is selling it. Until that ends, nobody can hold or release its seats.
+    /// The hold with which a seller is selling it. Until that ends, nobody can hold or release its
+    /// seats.
     #[serde(skip_serializing_if = "Option::is_none")]
     hold: Option<Text<HoldId>>,
 }

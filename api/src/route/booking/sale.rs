@@ -1,4 +1,5 @@
-//! The sale of an event, for its coordinator: its state, changes of its state, blocked seats and capacity.
+//! The sale of an event, for its coordinator: its state, changes of its state, blocked seats and
+//! capacity.
 
 use axum::extract::State;
 use boxoffice_ledger::command::{BlockAction, SaleAction};
@@ -16,7 +17,9 @@ use crate::endpoint::extract::{Json, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::http::check::Check;
-use crate::http::error::Code::{InvalidSaleTransition, SeatUnavailable, VersionMismatch, WrongState};
+use crate::http::error::Code::{
+    InvalidSaleTransition, SeatUnavailable, VersionMismatch, WrongState,
+};
 use crate::http::error::HttpProblem;
 use crate::http::json::{AreaRef, LINE, Named, SeatRef, Text};
 use crate::http::refusal::from_failure;
@@ -24,14 +27,28 @@ use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {
     let transitions = [
-        ("/event/{id}/open", SaleAction::Open, "openSale", "Open the sale", "Also opens a closed sale again."),
-        ("/event/{id}/pause", SaleAction::Pause, "pauseSale", "Pause the sale", "Stops new holds. Existing holds can still be paid."),
+        (
+            "/event/{id}/open",
+            SaleAction::Open,
+            "openSale",
+            "Open the sale",
+            "Also opens a closed sale again.",
+        ),
+        (
+            "/event/{id}/pause",
+            SaleAction::Pause,
+            "pauseSale",
+            "Pause the sale",
+            "Stops new holds. Existing holds can still be paid.",
+        ),
         ("/event/{id}/resume", SaleAction::Resume, "resumeSale", "Resume a paused sale", ""),
         ("/event/{id}/close", SaleAction::Close, "closeSale", "Close the sale", ""),
     ];
     for (path, action, id, summary, description) in transitions {
         routes
-            .post(path, COORDINATOR, EVENTS, move |app, write, event| change_state(app, write, event, action))
+            .post(path, COORDINATOR, EVENTS, move |app, write, event| {
+                change_state(app, write, event, action)
+            })
             .summary(id, summary)
             .description(description)
             .response(200, "The new state of the sale.")
@@ -41,7 +58,10 @@ pub fn routes(routes: &mut Routes) {
     routes
         .post("/event/{id}/cancel", COORDINATOR, EVENTS, cancel)
         .summary("cancelEvent", "Cancel the event")
-        .description("Cannot be undone. Every paid order is refunded. GET /event/{id}/sale shows the progress.")
+        .description(
+            "Cannot be undone. Every paid order is refunded. GET /event/{id}/sale shows \
+             the progress.",
+        )
         .request(json!({"reason": "The singer is ill."}))
         .response(200, "The new state of the sale.")
         .written()
@@ -55,8 +75,8 @@ pub fn routes(routes: &mut Routes) {
         .post("/event/{id}/block", COORDINATOR, EVENTS, block)
         .summary("blockSeats", "Block or unblock seats")
         .description(
-            "`block` takes seats off sale, and `unblock` puts them back on sale. `kill` removes seats permanently and revokes their \
-             holds.",
+            "`block` takes seats off sale, and `unblock` puts them back on sale. `kill` removes \
+             seats permanently and revokes their holds.",
         )
         .request(json!({"seats": ["A-1-2"], "action": "block", "reason": "Reserved for a camera."}))
         .response(200, "The action, with the holds that it revoked.")
@@ -66,8 +86,9 @@ pub fn routes(routes: &mut Routes) {
         .patch("/event/{id}/capacity", COORDINATOR, EVENTS, set_capacity)
         .summary("setCapacity", "Change the capacity of a standing area")
         .description(
-            "For published events. Only free places can be removed. Added places go to the waiting list first. Numbered seats cannot be \
-             added: put them in the plan, block them, and unblock them later.",
+            "For published events. Only free places can be removed. Added places go to the waiting \
+             list first. Numbered seats cannot be added: put them in the plan, block them, and \
+             unblock them later.",
         )
         .request(json!({"area": 0, "capacity": 550}))
         .response(204, "The area has this capacity.")
@@ -98,7 +119,12 @@ async fn cancel(
     Ok(JsonResponse::written(&done, SaleStateChangedOut::new(event, done.value, done.revision)))
 }
 
-async fn status(State(app): State<App>, cx: Context, caller: Caller, Path(event): Path<EventId>) -> JsonResult<SaleStatus> {
+async fn status(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    Path(event): Path<EventId>,
+) -> JsonResult<SaleStatus> {
     Ok(JsonResponse::from(app.backend.sale_status(cx, caller, event).await?))
 }
 
@@ -115,16 +141,26 @@ async fn block(
     });
     let reason = check.line("/reason", &body.reason, REASON_CHARS_MAX);
     if body.seats.is_empty() || body.seats.len() > BLOCK_SEATS_MAX {
-        check.add_problem("/seats", "out_of_range", format!("must contain 1 to {BLOCK_SEATS_MAX} seats"));
+        check.add_problem(
+            "/seats",
+            "out_of_range",
+            format!("must contain 1 to {BLOCK_SEATS_MAX} seats"),
+        );
     }
     check.done()?;
     let price_list = app.price_lists.of_event(&*app.backend, write.cx, event).await?;
     let mut check = Check::default();
     let seats = resolve_seats(&mut check, &price_list.layout, &body.seats);
     check.done()?;
-    let done =
-        app.backend.block_seats(write, event, seats, action, reason).await.map_err(|failure| from_failure(failure, Some(&price_list)))?;
-    Ok(JsonResponse::written(&done, BlockOut::new(event, body.action, body.seats.len(), &done.value, done.revision)))
+    let done = app
+        .backend
+        .block_seats(write, event, seats, action, reason)
+        .await
+        .map_err(|failure| from_failure(failure, Some(&price_list)))?;
+    Ok(JsonResponse::written(
+        &done,
+        BlockOut::new(event, body.action, body.seats.len(), &done.value, done.revision),
+    ))
 }
 
 async fn set_capacity(
@@ -136,7 +172,9 @@ async fn set_capacity(
     let layout = &app.price_lists.of_event(&*app.backend, write.cx, event).await?.layout;
     let only = (layout.plan().areas.len() == 1).then_some(AreaIndex(0));
     let area = body.area.as_ref().map_or(only, |area| resolve_area(layout, area));
-    let area = area.ok_or_else(|| HttpProblem::field("/area", "no_such_area", "must name a standing area of the event"))?;
+    let area = area.ok_or_else(|| {
+        HttpProblem::field("/area", "no_such_area", "must name a standing area of the event")
+    })?;
     Ok(NoContent::written(&app.backend.set_capacity(write, event, area, body.capacity).await?))
 }
 
@@ -183,9 +221,22 @@ struct BlockOut {
 
 impl BlockOut {
     /// The result of an action on a number of seats, with the holds that it ended.
-    fn new(event: EventId, action: String, seats: usize, revoked: &[HoldId], revision: Revision) -> Self {
+    fn new(
+        event: EventId,
+        action: String,
+        seats: usize,
+        revoked: &[HoldId],
+        revision: Revision,
+    ) -> Self {
         let revoked_holds = revoked.iter().copied().map(Text).collect();
-        Self { object: "block", event: Text(event), action, seats, revoked_holds, revision: Text(revision) }
+        Self {
+            object: "block",
+            event: Text(event),
+            action,
+            seats,
+            revoked_holds,
+            revision: Text(revision),
+        }
     }
 }
 
@@ -208,7 +259,8 @@ struct BlockBody {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct CancelEventBody {
-    /// The explanation in the e-mails. It becomes the event's `announcement`, which is otherwise removed.
+    /// The explanation in the e-mails. It becomes the event's `announcement`, which is otherwise
+    /// removed.
     #[schemars(length(max = ANNOUNCEMENT_CHARS_MAX))]
     reason: Option<String>,
 }

@@ -28,8 +28,8 @@ pub fn routes(routes: &mut Routes) {
         .get("/event/{id}/seat", PUBLIC, NO_SCOPE, map)
         .summary("getSeats", "Retrieve the seats of an event")
         .description(
-            "Returns the state of every seat in two bits. With `section`, `state`, `max_price`, `as_of`, `limit` or `cursor`, the \
-             response also lists seats as objects.",
+            "Returns the state of every seat in two bits. With `section`, `state`, `max_price`, \
+             `as_of`, `limit` or `cursor`, the response also lists seats as objects.",
         )
         .response(200, "The map.")
         .json::<MapOut>()
@@ -49,7 +49,8 @@ struct SeatQuery {
     state: Option<String>,
     /// Only return seats at this price or less, in minor units.
     max_price: Option<Number<u64>>,
-    /// Return the seats as of this Boxoffice-Revision of the event. Nodes only keep recent revisions.
+    /// Return the seats as of this Boxoffice-Revision of the event. Nodes only keep recent
+    /// revisions.
     #[schemars(pattern("^[0-9]+:[0-9]+(:[0-9]+)?$"))]
     as_of: Option<String>,
 }
@@ -65,11 +66,18 @@ async fn map(
 ) -> HttpResult {
     if query.as_of.is_some() && freshness.is_some() {
         // The revision already selects the state.
-        return Err(HttpProblem::field("?as_of", "invalid", "must not be combined with consistency or min_index"));
+        return Err(HttpProblem::field(
+            "?as_of",
+            "invalid",
+            "must not be combined with consistency or min_index",
+        ));
     }
-    if paging.is_requested || !matches!(query, SeatQuery { section: None, state: None, max_price: None, as_of: None }) {
+    if paging.is_requested
+        || !matches!(query, SeatQuery { section: None, state: None, max_price: None, as_of: None })
+    {
         return Ok(map_with_list(&app, cx, event, &query, &paging).await?.into_response());
     }
+
     let render = async |cx| {
         let found = app.backend.seat_map(cx, event).await?;
         let layout = app.price_lists.layout_of(found.value.layout, &found.value.plan);
@@ -87,11 +95,23 @@ async fn map(
 }
 
 /// The map with a page of seats as objects. It is not cached.
-async fn map_with_list(app: &AppState, cx: Context, event: EventId, query: &SeatQuery, paging: &Paging) -> JsonResult<MapOut<'static>> {
+async fn map_with_list(
+    app: &AppState,
+    cx: Context,
+    event: EventId,
+    query: &SeatQuery,
+    paging: &Paging,
+) -> JsonResult<MapOut<'static>> {
     let found = match &query.as_of {
         None => app.backend.seat_map(cx, event).await?,
         Some(text) => {
-            let invalid = || HttpProblem::field("?as_of", "invalid", "must be a Boxoffice-Revision of the event, such as 3:81263");
+            let invalid = || {
+                HttpProblem::field(
+                    "?as_of",
+                    "invalid",
+                    "must be a Boxoffice-Revision of the event, such as 3:81263",
+                )
+            };
             let revision = Revision::parse(text).ok_or_else(invalid)?;
             app.backend.seat_map_as_of(cx, event, revision).await?
         }
@@ -100,17 +120,33 @@ async fn map_with_list(app: &AppState, cx: Context, event: EventId, query: &Seat
     let list = list_seats(query, paging, &found.value, &layout)?;
     let next = list.next_cursor().map(str::to_owned);
     let response = JsonResponse::read(&found, out(&found.value, &layout, Some(list)));
+
     // Time changes the stage without a new revision.
     let version = format!("{}-{}", found.revision, found.value.stage.0.into_str());
     Ok(response.next_page(paging, next.as_deref()).etag(version).cacheable())
 }
 
-fn list_seats<'a>(query: &SeatQuery, paging: &Paging, map: &SeatMap, layout: &'a Layout) -> HttpResult<ListOut<SeatOut<'a>>> {
-    let no_section = || HttpProblem::field("?section", "no_such_section", "this event has no such section");
-    let section = query.section.as_deref().map(|name| layout.section_by_name(name).ok_or_else(no_section)).transpose()?;
+fn list_seats<'a>(
+    query: &SeatQuery,
+    paging: &Paging,
+    map: &SeatMap,
+    layout: &'a Layout,
+) -> HttpResult<ListOut<SeatOut<'a>>> {
+    let no_section =
+        || HttpProblem::field("?section", "no_such_section", "this event has no such section");
+    let section = query
+        .section
+        .as_deref()
+        .map(|name| layout.section_by_name(name).ok_or_else(no_section))
+        .transpose()?;
     if query.state.as_deref().is_some_and(|state| !json::STATE_NAMES.contains(&state)) {
-        return Err(HttpProblem::field("?state", "invalid", format!("must be one of {}", json::STATE_NAMES.join(", "))));
+        return Err(HttpProblem::field(
+            "?state",
+            "invalid",
+            format!("must be one of {}", json::STATE_NAMES.join(", ")),
+        ));
     }
+
     let after = paging.position(|cursor| number(cursor.strip_prefix("seat-")?))?.unwrap_or(0);
     let all = section.map_or(0..layout.seat_count(), |section| layout.section_seats(section));
     let mut data = Vec::with_capacity(paging.limit);
@@ -118,14 +154,20 @@ fn list_seats<'a>(query: &SeatQuery, paging: &Paging, map: &SeatMap, layout: &'a
         let Some(place) = layout.place(index) else { continue };
         let state = json::STATE_NAMES[usize::from(state_at(&map.states, index))];
         let price = map.prices.get(usize::from(place.seat.level.0)).copied();
-        let is_affordable = query.max_price.is_none_or(|Number(most)| price.is_some_and(|price| price <= most));
+        let is_affordable =
+            query.max_price.is_none_or(|Number(most)| price.is_some_and(|price| price <= most));
         if !is_affordable || query.state.as_deref().is_some_and(|wanted| wanted != state) {
             continue;
         }
         if data.len() == paging.limit {
             return Ok(json::list(data, Some(format!("seat-{}", index.0))));
         }
-        data.push(SeatOut::on_map(index, place, state, price.map(|amount| json::money(amount, map.currency))));
+        data.push(SeatOut::on_map(
+            index,
+            place,
+            state,
+            price.map(|amount| json::money(amount, map.currency)),
+        ));
     }
     Ok(json::list(data, None))
 }
@@ -135,8 +177,8 @@ fn state_at(states: &[u8], seat: SeatIndex) -> u8 {
     states.get(seat.0 as usize / 4).map_or(3, |byte| byte >> (seat.0 % 4 * 2) & 3)
 }
 
-/// The seats of an event. `states` has two bits per seat in layout order, lowest bits of each byte first, in Base64: 0 available,
-/// 1 held, 2 sold, 3 not for sale.
+/// The seats of an event. `states` has two bits per seat in layout order, lowest bits of each byte
+/// first, in Base64: 0 available, 1 held, 2 sold, 3 not for sale.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "SeatMapOut")]
 struct MapOut<'a> {
@@ -186,9 +228,19 @@ fn out<'a>(map: &'a SeatMap, layout: &Layout, list: Option<ListOut<SeatOut<'a>>>
 
 fn prices(map: &SeatMap) -> Vec<LevelOut<'_>> {
     let line = |(level, &amount): (usize, &u64)| {
-        let (name, color) = map.plan.levels.get(level).map_or(("", 0), |level| (level.name.as_str(), level.color & 0x00ff_ffff));
+        let (name, color) = map
+            .plan
+            .levels
+            .get(level)
+            .map_or(("", 0), |level| (level.name.as_str(), level.color & 0x00ff_ffff));
         let version = map.price_versions.get(level).copied();
-        LevelOut { level, name, color: format!("#{color:06x}"), price: json::money(amount, map.currency), version }
+        LevelOut {
+            level,
+            name,
+            color: format!("#{color:06x}"),
+            price: json::money(amount, map.currency),
+            version,
+        }
     };
     map.prices.iter().enumerate().map(line).collect()
 }
@@ -230,8 +282,17 @@ impl Serialize for Label<'_> {
 impl<'a> SeatOut<'a> {
     /// A seat with its names.
     pub fn named(index: SeatIndex, place: Option<LocatedSeat<'a>>) -> Self {
-        let mut seat =
-            Self { index: index.0, seat: None, section: None, row: None, name: None, level: None, kind: None, state: None, price: None };
+        let mut seat = Self {
+            index: index.0,
+            seat: None,
+            section: None,
+            row: None,
+            name: None,
+            level: None,
+            kind: None,
+            state: None,
+            price: None,
+        };
         if let Some(place) = place {
             seat.seat = Some(Label(&place.section.name, &place.row.name, &place.seat.name));
             seat.section = Some(&place.section.name);
@@ -252,7 +313,12 @@ impl<'a> SeatOut<'a> {
     }
 
     /// A seat for the map, with its state and price.
-    pub fn on_map(index: SeatIndex, place: LocatedSeat<'a>, state: &'static str, price: Option<MoneyOut>) -> Self {
+    pub fn on_map(
+        index: SeatIndex,
+        place: LocatedSeat<'a>,
+        state: &'static str,
+        price: Option<MoneyOut>,
+    ) -> Self {
         let mut seat = Self::named(index, Some(place));
         seat.level = Some(place.seat.level.0);
         seat.kind = (place.seat.kind != SeatKind::Standard).then(|| place.seat.kind.into_str());

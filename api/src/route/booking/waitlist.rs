@@ -17,7 +17,8 @@ use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent}
 use crate::endpoint::{BOOK, COORDINATOR, EVENTS, Routes, USER};
 use crate::http::check::Check;
 use crate::http::error::Code::{
-    AdmissionRequired, EmailUnconfirmed, Forbidden, LimitReached, PaymentInProgress, Restoring, SaleNotOpen, WrongState,
+    AdmissionRequired, EmailUnconfirmed, Forbidden, LimitReached, PaymentInProgress, Restoring,
+    SaleNotOpen, WrongState,
 };
 use crate::http::error::HttpProblem;
 use crate::http::json::{self, ListOut, Text};
@@ -30,16 +31,31 @@ pub fn routes(routes: &mut Routes) {
         .post("/event/{id}/waitlist", USER, BOOK, join)
         .summary("joinWaitlist", "Join the waiting list of an event")
         .description(
-            "For buyers who find nothing on sale, with one confirmed account per mailbox. Seats that come back are held for the first \
-             person on the list who can use them. They get an e-mail, and can pay this hold like any other. If the event has a queue, its \
-             positions are the order, and people without one follow. Anyone who is on the list can join again to change their terms. \
-             With fewer seats or a higher price, they count as joining now.",
+            "For buyers who find nothing on sale, with one confirmed account per mailbox. Seats \
+             that come back are held for the first person on the list who can use them. They get \
+             an e-mail, and can pay this hold like any other. If the event has a queue, its \
+             positions are the order, and people without one follow. Anyone who is on the list can \
+             join again to change their terms. With fewer seats or a higher price, they count as \
+             joining now.",
         )
-        .request_header("Boxoffice-Pass", false, "The pass from POST /event/{id}/queue/pass. Required if the queue takes no accounts.")
+        .request_header(
+            "Boxoffice-Pass",
+            false,
+            "The pass from POST /event/{id}/queue/pass. Required if the queue takes \
+             no accounts.",
+        )
         .request(json!({"quantity": 2, "max_price": 5000}))
         .response(200, "The caller's entry in the list.")
         .written()
-        .problems(&[AdmissionRequired, EmailUnconfirmed, Forbidden, LimitReached, SaleNotOpen, Restoring, WrongState]);
+        .problems(&[
+            AdmissionRequired,
+            EmailUnconfirmed,
+            Forbidden,
+            LimitReached,
+            SaleNotOpen,
+            Restoring,
+            WrongState,
+        ]);
     routes
         .get("/event/{id}/waitlist", USER, BOOK, show)
         .summary("getWaitlistEntry", "Retrieve the caller's entry in a waiting list")
@@ -61,7 +77,9 @@ pub fn routes(routes: &mut Routes) {
     routes
         .get("/user/waitlist", USER, BOOK, list)
         .summary("listWaitlists", "List the caller's waiting lists")
-        .description("Events whose sale is over are left out, unless seats are held for the caller.")
+        .description(
+            "Events whose sale is over are left out, unless seats are held for the caller.",
+        )
         .response(200, "The caller's entries.");
 }
 
@@ -76,8 +94,10 @@ async fn join(
     check.range("/quantity", quantity.into(), 1, app.config.seats_per_hold_max as u64);
     check.done()?;
     let WriteContext { cx, caller, .. } = write;
-    let person = if pass.0.is_some() { Some(pass.identity(&app, cx, caller, event).await?.0) } else { None };
-    let opened_before = if person.is_some() { None } else { terms_for_accounts(&app, cx, event).await? };
+    let person =
+        if pass.0.is_some() { Some(pass.identity(&app, cx, caller, event).await?.0) } else { None };
+    let opened_before =
+        if person.is_some() { None } else { terms_for_accounts(&app, cx, event).await? };
     let mailbox = match app.backend.queue_email(cx, caller, opened_before).await {
         Ok(email) => Some(app.passes.person(event, Subject::Email(&email))),
         // Only operators can issue a token without an account.
@@ -85,16 +105,24 @@ async fn join(
         Err(failure) => return Err(failure.into()),
     };
     let input = WaitlistInput { quantity, max_price, person, mailbox };
-    let done = app.backend.join_waitlist(WriteContext { cx: buyer_context(&app, cx), ..write }, event, input).await?;
+    let done = app
+        .backend
+        .join_waitlist(WriteContext { cx: buyer_context(&app, cx), ..write }, event, input)
+        .await?;
     let names = app.price_lists.of_event(&*app.backend, write.cx, event).await.ok();
     Ok(JsonResponse::written(&done, WaitlistEntryOut::new(event, &done.value, names.as_deref())))
 }
 
-/// The `opened_before` that a caller without a pass must meet. The list must take nobody whom the event's queue would not take.
+/// The `opened_before` that a caller without a pass must meet. The list must take nobody whom the
+/// event's queue would not take.
 ///
 /// # Errors
 /// 422 if a mailbox is no proof for that queue.
-async fn terms_for_accounts(app: &App, cx: Context, event: EventId) -> HttpResult<Option<Timestamp>> {
+async fn terms_for_accounts(
+    app: &App,
+    cx: Context,
+    event: EventId,
+) -> HttpResult<Option<Timestamp>> {
     let terms = match app.backend.queue_draw(cx, event).await {
         Err(Failure::NotFound(_)) => return Ok(None),
         Ok(found) if found.value.is_removed => return Ok(None),
@@ -103,7 +131,11 @@ async fn terms_for_accounts(app: &App, cx: Context, event: EventId) -> HttpResul
     if terms.identities.iter().any(|proof| matches!(proof, Identity::Account | Identity::Mail)) {
         return Ok(terms.opened_before);
     }
-    Err(HttpProblem::field("Boxoffice-Pass", "missing", "is required: join the event's queue first, on its waiting page"))
+    Err(HttpProblem::field(
+        "Boxoffice-Pass",
+        "missing",
+        "is required: join the event's queue first, on its waiting page",
+    ))
 }
 
 async fn show(
@@ -117,21 +149,36 @@ async fn show(
     Ok(JsonResponse::read(&read, WaitlistEntryOut::new(event, &read.value, Some(&names))))
 }
 
-async fn leave(State(app): State<App>, write: WriteContext, Path(event): Path<EventId>) -> HttpResult<NoContent> {
+async fn leave(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(event): Path<EventId>,
+) -> HttpResult<NoContent> {
     Ok(NoContent::written(&app.backend.leave_waitlist(write, event, write.caller.user).await?))
 }
 
-async fn remove(State(app): State<App>, write: WriteContext, Path((event, user)): Path<(EventId, UserId)>) -> HttpResult<NoContent> {
+async fn remove(
+    State(app): State<App>,
+    write: WriteContext,
+    Path((event, user)): Path<(EventId, UserId)>,
+) -> HttpResult<NoContent> {
     Ok(NoContent::written(&app.backend.leave_waitlist(write, event, user).await?))
 }
 
-async fn list(State(app): State<App>, cx: Context, caller: Caller) -> JsonResult<ListOut<WaitlistEntryOut<'static>>> {
+async fn list(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+) -> JsonResult<ListOut<WaitlistEntryOut<'static>>> {
     let found = app.backend.waitlists(cx, caller).await?;
     let mut names = Vec::with_capacity(found.len());
     for (event, _) in &found {
         names.push(app.price_lists.of_event(&*app.backend, cx, *event).await?);
     }
-    let entries = found.iter().zip(&names).map(|((event, entry), names)| WaitlistEntryOut::new(*event, entry, Some(names)));
+    let entries = found
+        .iter()
+        .zip(&names)
+        .map(|((event, entry), names)| WaitlistEntryOut::new(*event, entry, Some(names)));
     Ok(JsonResponse::new(json::list(entries.collect(), None)))
 }
 
@@ -168,6 +215,13 @@ impl<'a> WaitlistEntryOut<'a> {
     pub fn new(event: EventId, entry: &WaitlistView, names: Option<&'a PriceList>) -> Self {
         let WaitlistView { quantity, max_price, position, offer } = entry;
         let offer = offer.as_ref().map(|hold| HoldOut::new(hold, names, Some(event)));
-        Self { object: "waitlist_entry", event: Text(event), quantity: *quantity, max_price: *max_price, position: *position, offer }
+        Self {
+            object: "waitlist_entry",
+            event: Text(event),
+            quantity: *quantity,
+            max_price: *max_price,
+            position: *position,
+            offer,
+        }
     }
 }

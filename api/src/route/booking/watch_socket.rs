@@ -41,9 +41,11 @@ pub fn routes(routes: &mut Routes) {
         .get("/event/{id}/seat/live", PUBLIC, NO_SCOPE, watch)
         .summary("watchSeats", "Watch seats over a WebSocket")
         .description(
-            "The subprotocol is `boxoffice.seat.v1`. Send `{\"type\":\"subscribe\",\"since\":81244}`; `since` and `token` are optional. \
-             The server sends `snapshot`, `delta` (`set` lists `[index, state]`), `resync` and `bye` messages. Close codes: 1008 invalid \
-             message, 1012 node is draining, 4401 invalid token, 4404 event not found, 4408 client too slow.",
+            "The subprotocol is `boxoffice.seat.v1`. Send \
+             `{\"type\":\"subscribe\",\"since\":81244}`; `since` and `token` are optional. The \
+             server sends `snapshot`, `delta` (`set` lists `[index, state]`), `resync` and `bye` \
+             messages. Close codes: 1008 invalid message, 1012 node is draining, 4401 invalid \
+             token, 4404 event not found, 4408 client too slow.",
         )
         .local()
         .response(101, "The WebSocket is open.");
@@ -71,11 +73,17 @@ async fn watch(
     upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
 ) -> HttpResult {
     let permit = app.limits.socket(from)?;
-    let upgrade = upgrade.map_err(|refused| HttpProblem::new(Code::MalformedRequest, format!("Not a WebSocket handshake: {refused}.")))?;
-    let upgrade = upgrade.protocols([PROTOCOL]).max_message_size(MESSAGE_BYTES_MAX).max_frame_size(MESSAGE_BYTES_MAX);
+    let upgrade = upgrade.map_err(|refused| {
+        HttpProblem::new(Code::MalformedRequest, format!("Not a WebSocket handshake: {refused}."))
+    })?;
+    let upgrade = upgrade
+        .protocols([PROTOCOL])
+        .max_message_size(MESSAGE_BYTES_MAX)
+        .max_frame_size(MESSAGE_BYTES_MAX);
     let upgrade = upgrade.read_buffer_size(4 * 1024).write_buffer_size(0);
     let drained = app.hub.drained();
-    Ok(upgrade.on_upgrade(move |socket| Reader { app, event, socket, _permit: permit }.run(drained)))
+    Ok(upgrade
+        .on_upgrade(move |socket| Reader { app, event, socket, _permit: permit }.run(drained)))
 }
 
 struct Reader {
@@ -98,7 +106,8 @@ impl Reader {
         let end = tokio::select! {
             Err(end) = self.serve() => end,
             () = drained.wait() => {
-                self.send(Message::Text(Utf8Bytes::from_static(BYE))).await.err().unwrap_or(End::Close(GOING_AWAY, "draining"))
+                let sent = self.send(Message::Text(Utf8Bytes::from_static(BYE))).await;
+                sent.err().unwrap_or(End::Close(GOING_AWAY, "draining"))
             }
         };
         if let End::Close(code, reason) = end {
@@ -115,7 +124,9 @@ impl Reader {
         let hub = Arc::clone(&self.app.hub);
         let mut subscription = match hub.subscribe(self.event, since).await {
             Ok(subscription) => subscription,
-            Err(Failure::NotFound(_) | Failure::Rejected(..)) => return Err(End::Close(NO_EVENT, "event not found")),
+            Err(Failure::NotFound(_) | Failure::Rejected(..)) => {
+                return Err(End::Close(NO_EVENT, "event not found"));
+            }
             Err(_) => return Err(End::Close(GOING_AWAY, "seat map unavailable")),
         };
         let mut ping = tokio::time::interval_at(Instant::now() + PING_EVERY, PING_EVERY);
@@ -151,13 +162,19 @@ impl Reader {
         }
     }
 
-    /// Parses a message: `Some` with its `since` for a subscribe message, `None` for a ping or pong.
+    /// Parses a message: `Some` with its `since` for a subscribe message, `None` for a ping or
+    /// pong.
     #[allow(clippy::option_option)] // The outer option says whether it was a subscribe message.
-    fn parse_message(&self, message: Option<Result<Message, axum::Error>>) -> Result<Option<Option<u64>>, End> {
+    fn parse_message(
+        &self,
+        message: Option<Result<Message, axum::Error>>,
+    ) -> Result<Option<Option<u64>>, End> {
         let text = match message {
             Some(Ok(Message::Text(text))) => text,
             Some(Ok(Message::Ping(_) | Message::Pong(_))) => return Ok(None),
-            Some(Ok(Message::Binary(_))) => return Err(End::Close(BAD_MESSAGE, "expected a text message")),
+            Some(Ok(Message::Binary(_))) => {
+                return Err(End::Close(BAD_MESSAGE, "expected a text message"));
+            }
             Some(Ok(Message::Close(_)) | Err(_)) | None => return Err(End::Gone),
         };
         let bad = || End::Close(BAD_MESSAGE, "expected {\"type\":\"subscribe\",\"since\":...}");
@@ -187,5 +204,9 @@ fn count(asked: &mut (Instant, u32)) -> Result<(), End> {
         *asked = (Instant::now(), 0);
     }
     asked.1 += 1;
-    if asked.1 > SUBSCRIBE_MAX { Err(End::Close(BAD_MESSAGE, "too many subscriptions")) } else { Ok(()) }
+    if asked.1 > SUBSCRIBE_MAX {
+        Err(End::Close(BAD_MESSAGE, "too many subscriptions"))
+    } else {
+        Ok(())
+    }
 }

@@ -1,4 +1,5 @@
-//! The body of `POST /event` and `PATCH /event/{id}`. Both apply it to an event, a blank or an existing one, and collect all problems.
+//! The body of `POST /event` and `PATCH /event/{id}`. Both apply it to an event, a blank or an
+//! existing one, and collect all problems.
 
 mod place;
 mod terms;
@@ -9,8 +10,8 @@ use boxoffice_import::Problems;
 use boxoffice_ledger::command::{Event, EventStatus, Organiser, Palette, Venue};
 use boxoffice_ledger::ids::{EventId, MediaHash, PerformerId};
 use boxoffice_ledger::limits::{
-    ANNOUNCEMENT_CHARS_MAX, DESCRIPTION_CHARS_MAX, EMAIL_BYTES_MAX, EVENT_DURATION_MAX, IMAGES_MAX, LABEL_CHARS_MAX, MIN_AGE_MAX,
-    NAME_CHARS_MAX, PERFORMERS_MAX, PRICE_MAX,
+    ANNOUNCEMENT_CHARS_MAX, DESCRIPTION_CHARS_MAX, EMAIL_BYTES_MAX, EVENT_DURATION_MAX, IMAGES_MAX,
+    LABEL_CHARS_MAX, MIN_AGE_MAX, NAME_CHARS_MAX, PERFORMERS_MAX, PRICE_MAX,
 };
 use boxoffice_ledger::model::invalid_field::InvalidField;
 use boxoffice_ledger::model::orders::TaxRate;
@@ -32,34 +33,42 @@ use crate::http::check::{Check, SERIES, email};
 use crate::http::json::{LINE, Named, Text, nullable};
 use crate::route::booking::price_policy::{PricePolicyBody, policies};
 use crate::state::App;
-use terms::{ABANDONED_HOLDS_MAX, EntryBody, HOLD_TTL_S_MAX, OFFER_TTL_S_MAX, RefundPolicyBody, TicketTypeBody};
+use terms::{
+    ABANDONED_HOLDS_MAX, EntryBody, HOLD_TTL_S_MAX, OFFER_TTL_S_MAX, RefundPolicyBody,
+    TicketTypeBody,
+};
 pub use terms::{PER_USER, PER_USER_MAX};
 
 /// An event. In a change, `null` clears a field that may be null.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct EventBody {
-    /// Makes a new event a copy of this one, with its current prices, capacities and blocked seats. Only the start is required then.
+    /// Makes a new event a copy of this one, with its current prices, capacities and blocked seats.
+    /// Only the start is required then.
     #[schemars(with = "Option<Text<EventId>>")]
     pub copy_of: Option<String>,
     #[schemars(length(max = NAME_CHARS_MAX), pattern(LINE))]
     name: Option<String>,
     #[schemars(length(max = DESCRIPTION_CHARS_MAX))]
     description: Option<String>,
-    /// Plain text for the event's page and tickets. A new text is mailed to ticket holders: GET /event/{id}/recipients counts them.
+    /// Plain text for the event's page and tickets. A new text is mailed to ticket holders: GET
+    /// /event/{id}/recipients counts them.
     #[serde(default, deserialize_with = "nullable")]
     #[schemars(with = "Option<String>", length(max = ANNOUNCEMENT_CHARS_MAX))]
     announcement: Option<Option<String>>,
     #[schemars(length(max = LABEL_CHARS_MAX))]
     category: Option<String>,
-    /// A key of your choice that all dates of one production share. It is not shown. A copy inherits it.
+    /// A key of your choice that all dates of one production share. It is not shown. A copy
+    /// inherits it.
     #[serde(default, deserialize_with = "nullable")]
     #[schemars(with = "Option<String>", pattern(SERIES))]
     series: Option<Option<String>>,
-    /// The id of a venue, or a venue as in POST /venue. That is created unless you or the operators have one with its name in its city.
+    /// The id of a venue, or a venue as in POST /venue. That is created unless you or the operators
+    /// have one with its name in its city.
     #[schemars(with = "Option<place::VenueSchema>")]
     venue: Option<Value>,
-    /// The id of a layout, or a plan in any format of POST /layout. By default, the plan of the venue.
+    /// The id of a layout, or a plan in any format of POST /layout. By default, the plan of the
+    /// venue.
     #[schemars(with = "Option<place::PlanSchema>")]
     plan: Option<Value>,
     /// Ids or names. A name is created unless you or the operators have a performer with it.
@@ -70,7 +79,8 @@ pub struct EventBody {
     starts_at: Option<String>,
     /// Instead of `starts_at`: the time at the venue, such as `2031-05-01T19:30`.
     starts_local: Option<String>,
-    /// When the event ends. By default, the doors stay open until then, and tickets of an event that is longer than a day admit daily.
+    /// When the event ends. By default, the doors stay open until then, and tickets of an event
+    /// that is longer than a day admit daily.
     #[serde(default, deserialize_with = "nullable")]
     #[schemars(with = "Option<String>", extend("format" = "date-time"))]
     ends_at: Option<Option<String>>,
@@ -80,11 +90,12 @@ pub struct EventBody {
     prices: Option<PricesBody>,
     /// Price policies by level index. Levels without a policy have a fixed price.
     pricing: Option<Vec<PricePolicyBody>>,
-    /// Reduced prices that buyers choose at checkout. A type is identified by its name. After publishing, types that are left out are
-    /// switched off.
+    /// Reduced prices that buyers choose at checkout. A type is identified by its name. After
+    /// publishing, types that are left out are switched off.
     #[schemars(length(max = TYPES_MAX))]
     ticket_types: Option<Vec<TicketTypeBody>>,
-    /// The rate of the tax that the prices include, in parts per million: 190000 is 19 %. 0 = no tax. Earlier orders keep theirs.
+    /// The rate of the tax that the prices include, in parts per million: 190000 is 19 %. 0 = no
+    /// tax. Earlier orders keep theirs.
     #[serde(default, deserialize_with = "nullable")]
     #[schemars(with = "Option<u32>", range(max = TaxRate::PPM_MAX))]
     tax_ppm: Option<Option<u32>>,
@@ -95,7 +106,8 @@ pub struct EventBody {
     abandoned_holds_max: Option<u32>,
     #[schemars(range(min = HOLD_TTL_S_MIN, max = HOLD_TTL_S_MAX))]
     hold_ttl_s: Option<u64>,
-    /// How long seats are held for a buyer on the waiting list. By default, a twelfth of what is left of the sale: 30 minutes to 24 hours.
+    /// How long seats are held for a buyer on the waiting list. By default, a twelfth of what is
+    /// left of the sale: 30 minutes to 24 hours.
     #[serde(default, deserialize_with = "nullable")]
     #[schemars(with = "Option<u64>", range(min = HOLD_TTL_S_MIN, max = OFFER_TTL_S_MAX))]
     offer_ttl_s: Option<Option<u64>>,
@@ -154,8 +166,8 @@ pub struct OrganiserJson {
 }
 
 impl EventBody {
-    /// The event with these fields and everything that is wrong with them, and the warnings about a new plan. `venue` is that of an
-    /// existing event.
+    /// The event with these fields and everything that is wrong with them, and the warnings about a
+    /// new plan. `venue` is that of an existing event.
     ///
     /// # Errors
     /// Only those of the backend.
@@ -183,9 +195,19 @@ impl EventBody {
             let until = event.starts_at;
             event.terms.pricing.iter_mut().for_each(|policy| policy.fit_curve(from, until));
         }
-        let performers = self.performers.as_deref().map(|texts| distinct(&mut check, "/performers", texts, PERFORMERS_MAX, performer));
+
+        let performers = self
+            .performers
+            .as_deref()
+            .map(|texts| distinct(&mut check, "/performers", texts, PERFORMERS_MAX, performer));
         Ok((
-            EventInput { event, venue: place.new_venue, plan: place.new_plan, performers, problems: check.into_problems() },
+            EventInput {
+                event,
+                venue: place.new_venue,
+                plan: place.new_plan,
+                performers,
+                problems: check.into_problems(),
+            },
             place.warnings,
         ))
     }
@@ -201,12 +223,18 @@ impl EventBody {
         if event.version == 0 {
             required
                 .iter()
-                .filter(|(pointer, is_given)| !is_given && (self.copy_of.is_none() || *pointer == "/starts_at"))
+                .filter(|(pointer, is_given)| {
+                    !is_given && (self.copy_of.is_none() || *pointer == "/starts_at")
+                })
                 .for_each(|(pointer, _)| check.add_problem(*pointer, "missing", "is required"));
         } else if self.copy_of.is_some() {
             check.add_problem("/copy_of", "invalid", "is allowed only for a new event");
         } else if self.draft.is_some_and(|draft| draft != (event.status == EventStatus::Draft)) {
-            check.add_problem("/draft", "invalid", "cannot be changed: POST /event/{id}/publish publishes a draft");
+            check.add_problem(
+                "/draft",
+                "invalid",
+                "cannot be changed: POST /event/{id}/publish publishes a draft",
+            );
         }
     }
 
@@ -219,7 +247,11 @@ impl EventBody {
             event.description = check.lines("/description", text, DESCRIPTION_CHARS_MAX);
         }
         if let Some(text) = &self.announcement {
-            event.announcement = check.lines("/announcement", text.as_deref().unwrap_or_default(), ANNOUNCEMENT_CHARS_MAX);
+            event.announcement = check.lines(
+                "/announcement",
+                text.as_deref().unwrap_or_default(),
+                ANNOUNCEMENT_CHARS_MAX,
+            );
         }
         if let Some(text) = &self.category {
             event.category = check.optional_line("/category", text, LABEL_CHARS_MAX);
@@ -234,7 +266,11 @@ impl EventBody {
             event.organiser = organiser.as_ref().map(|organiser| Organiser {
                 name: check.line("/organiser/name", &organiser.name, NAME_CHARS_MAX),
                 email: email(&organiser.email).unwrap_or_else(|| {
-                    check.add_problem("/organiser/email", "invalid", "must be an e-mail address of at most 254 bytes");
+                    check.add_problem(
+                        "/organiser/email",
+                        "invalid",
+                        "must be an e-mail address of at most 254 bytes",
+                    );
                     String::new()
                 }),
             });
@@ -245,27 +281,49 @@ impl EventBody {
     }
 
     /// `zone` is `None` if the venue is invalid.
-    fn apply_times(&self, check: &mut Check, event: &mut Event, zone: Option<&TimeZone>, now: Timestamp) {
+    fn apply_times(
+        &self,
+        check: &mut Check,
+        event: &mut Event,
+        zone: Option<&TimeZone>,
+        now: Timestamp,
+    ) {
         let (pointer, start) = match (&self.starts_at, &self.starts_local) {
             (Some(_), Some(_)) => {
-                check.add_problem("/starts_local", "conflict", "must not be combined with starts_at");
+                check.add_problem(
+                    "/starts_local",
+                    "conflict",
+                    "must not be combined with starts_at",
+                );
                 ("", None)
             }
             (Some(text), None) => ("/starts_at", Some(check.timestamp("/starts_at", text))),
-            (None, Some(text)) => ("/starts_local", check.local_time("/starts_local", text, zone.unwrap_or(&TimeZone::UTC))),
+            (None, Some(text)) => (
+                "/starts_local",
+                check.local_time("/starts_local", text, zone.unwrap_or(&TimeZone::UTC)),
+            ),
             (None, None) => ("", None),
         };
-        if let Some(start) = start.filter(|start| !check.has_problem(pointer) && (*start != event.starts_at || event.version == 0)) {
+        if let Some(start) = start.filter(|start| {
+            !check.has_problem(pointer) && (*start != event.starts_at || event.version == 0)
+        }) {
             if start <= now {
                 check.add_problem(pointer, "in_the_past", "must be in the future");
             }
             event.move_start(start);
         }
         if let Some(text) = &self.ends_at {
-            let duration = text.as_deref().map(|text| check.timestamp("/ends_at", text).since(event.starts_at));
-            let is_wrong = duration.is_some_and(|duration| duration == Millis(0) || duration > EVENT_DURATION_MAX);
+            let duration = text
+                .as_deref()
+                .map(|text| check.timestamp("/ends_at", text).since(event.starts_at));
+            let is_wrong = duration
+                .is_some_and(|duration| duration == Millis(0) || duration > EVENT_DURATION_MAX);
             if is_wrong && has_start(check) && !check.has_problem("/ends_at") {
-                check.add_problem("/ends_at", "out_of_range", "must be after the start, by at most 366 days");
+                check.add_problem(
+                    "/ends_at",
+                    "out_of_range",
+                    "must be after the start, by at most 366 days",
+                );
             }
             event.set_duration(duration);
         }
@@ -276,42 +334,73 @@ impl EventBody {
 
     /// Refuses a sale that ends before it opens, or goes on when tickets no longer admit.
     fn check_sale_times(&self, check: &mut Check, event: &Event, now: Timestamp) {
-        if !has_start(check) || ["/sales_end_at", "/on_sale_at"].iter().any(|pointer| check.has_problem(pointer)) {
+        if !has_start(check)
+            || ["/sales_end_at", "/on_sale_at"].iter().any(|pointer| check.has_problem(pointer))
+        {
             return;
         }
+
         let end = event.sales_end();
         let has_moved = self.starts_at.is_some() || self.starts_local.is_some();
-        let must_sell = event.status != EventStatus::Cancelled && has_moved && event.starts_at > now;
+        let must_sell =
+            event.status != EventStatus::Cancelled && has_moved && event.starts_at > now;
         if must_sell && end <= now {
             check.add_problem("/sales_end_at", "in_the_past", "the sale would end in the past");
         } else if event.terms.opens_at.is_some_and(|opens_at| opens_at >= end) {
             match (&self.on_sale_at, &self.sales_end_at) {
-                (Some(_), _) => check.add_problem("/on_sale_at", "too_late", "must be before the end of the sale"),
-                (None, Some(_)) => check.add_problem("/sales_end_at", "too_early", "the sale would end before it opens"),
-                (None, None) => check.add_problem("/starts_at", "too_early", "the sale would end before it opens"),
+                (Some(_), _) => check.add_problem(
+                    "/on_sale_at",
+                    "too_late",
+                    "must be before the end of the sale",
+                ),
+                (None, Some(_)) => check.add_problem(
+                    "/sales_end_at",
+                    "too_early",
+                    "the sale would end before it opens",
+                ),
+                (None, None) => check.add_problem(
+                    "/starts_at",
+                    "too_early",
+                    "the sale would end before it opens",
+                ),
             }
         } else if end > event.doors().close {
-            check.add_problem("/sales_end_at", "too_late", "must not be after the doors close: see entry.doors_after_s");
+            check.add_problem(
+                "/sales_end_at",
+                "too_late",
+                "must not be after the doors close: see entry.doors_after_s",
+            );
         }
     }
 
     /// `plan` is `None` if it is invalid.
     fn apply_prices(&self, check: &mut Check, event: &mut Event, plan: Option<&Plan>) {
         let terms = &mut event.terms;
-        if let Some(currency) = self.currency.as_deref().and_then(|code| check.currency("/currency", code)) {
-            if event.status == EventStatus::Draft && ![Currency::NONE, currency].contains(&terms.currency) {
+        if let Some(currency) =
+            self.currency.as_deref().and_then(|code| check.currency("/currency", code))
+        {
+            if event.status == EventStatus::Draft
+                && ![Currency::NONE, currency].contains(&terms.currency)
+            {
                 terms::check_amounts_replaced(self, check, terms);
             }
             terms.currency = currency;
         }
+
         let Some(plan) = plan else { return };
         let has_other_levels = terms.prices.len() != plan.levels.len();
         match (&self.prices, terms.prices.first()) {
             (Some(body), _) => terms.prices = body.by_level(check, plan),
-            (None, Some(&price)) if has_other_levels && terms.prices.iter().all(|other| *other == price) => {
+            (None, Some(&price))
+                if has_other_levels && terms.prices.iter().all(|other| *other == price) =>
+            {
                 terms.prices = vec![price; plan.levels.len()];
             }
-            (None, Some(_)) if has_other_levels => check.add_problem("/prices", "missing", "is required: the new plan has other levels"),
+            (None, Some(_)) if has_other_levels => check.add_problem(
+                "/prices",
+                "missing",
+                "is required: the new plan has other levels",
+            ),
             (None, _) => (),
         }
         if check.has_problem("/prices") {
@@ -319,7 +408,9 @@ impl EventBody {
         }
         if let Some(bodies) = &self.pricing {
             terms.pricing = policies(check, bodies, &terms.prices);
-        } else if let Some(InvalidField { pointer, detail }) = invalid_policies_field(&terms.pricing, &terms.prices) {
+        } else if let Some(InvalidField { pointer, detail }) =
+            invalid_policies_field(&terms.pricing, &terms.prices)
+        {
             check.add_problem(format!("/pricing{pointer}"), "invalid", detail);
         }
     }
@@ -330,7 +421,8 @@ impl PricesBody {
         let levels = &plan.levels;
         let prices = match self {
             Self::Invalid(_) => {
-                let detail = "must be a whole amount in minor units, a list of them by level, or an object from level name to amount";
+                let detail = "must be a whole amount in minor units, a list of them by level, or \
+                              an object from level name to amount";
                 check.add_problem("/prices", "wrong_type", detail);
                 vec![0; levels.len()]
             }
@@ -338,24 +430,37 @@ impl PricesBody {
             Self::ByIndex(prices) if prices.len() == 1 => prices.repeat(levels.len()),
             Self::ByIndex(prices) => {
                 if prices.len() != levels.len() {
-                    let detail = format!("must have one price, or one for each of the plan's {} levels", levels.len());
+                    let detail = format!(
+                        "must have one price, or one for each of the plan's {} levels",
+                        levels.len()
+                    );
                     check.add_problem("/prices", "wrong_length", detail);
                 }
                 prices.clone()
             }
             Self::ByName(prices) => {
-                for name in prices.keys().filter(|name| !levels.iter().any(|level| level.name == **name)) {
+                for name in
+                    prices.keys().filter(|name| !levels.iter().any(|level| level.name == **name))
+                {
                     let pointer = format!("/prices/{}", name.replace('~', "~0").replace('/', "~1"));
                     check.add_problem(pointer, "no_such_level", "the plan has no such price level");
                 }
                 for level in levels.iter().filter(|level| !prices.contains_key(&level.name)) {
-                    check.add_problem("/prices", "missing", format!("has no price for the level {:?}", level.name));
+                    check.add_problem(
+                        "/prices",
+                        "missing",
+                        format!("has no price for the level {:?}", level.name),
+                    );
                 }
                 levels.iter().map(|level| prices.get(&level.name).copied().unwrap_or(0)).collect()
             }
         };
         if prices.iter().any(|&price| price > PRICE_MAX) {
-            check.add_problem("/prices", "out_of_range", format!("each price must be at most {PRICE_MAX} minor units"));
+            check.add_problem(
+                "/prices",
+                "out_of_range",
+                format!("each price must be at most {PRICE_MAX} minor units"),
+            );
         }
         prices
     }
@@ -367,7 +472,8 @@ fn has_start(check: &Check) -> bool {
 
 /// A text that looks like any id must be that of a performer. All others are names.
 fn performer(check: &mut Check, pointer: &str, text: &str) -> Option<PerformerRef> {
-    let is_id = |(kind, rest): (&str, &str)| kind.len() == 3 && rest.len() == 26 && !rest.contains(' ');
+    let is_id =
+        |(kind, rest): (&str, &str)| kind.len() == 3 && rest.len() == 26 && !rest.contains(' ');
     if text.starts_with(PerformerId::PREFIX) || text.split_once('_').is_some_and(is_id) {
         return check.id(pointer, text).map(PerformerRef::Id);
     }
@@ -388,7 +494,9 @@ fn distinct<T: PartialEq>(
     let mut found: Vec<T> = Vec::with_capacity(texts.len().min(most));
     for (at, text) in texts.iter().take(most).enumerate() {
         match parse(check, &format!("{pointer}/{at}"), text) {
-            Some(item) if found.contains(&item) => check.add_problem(format!("{pointer}/{at}"), "duplicate", "is listed twice"),
+            Some(item) if found.contains(&item) => {
+                check.add_problem(format!("{pointer}/{at}"), "duplicate", "is listed twice")
+            }
             Some(item) => found.push(item),
             None => {}
         }

@@ -20,7 +20,9 @@ use crate::endpoint::extract::{IfMatch, Json, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::http::check::Check;
-use crate::http::error::Code::{FieldFrozen, InvalidSaleTransition, NotFound, PreconditionRequired, VersionMismatch, WrongState};
+use crate::http::error::Code::{
+    FieldFrozen, InvalidSaleTransition, NotFound, PreconditionRequired, VersionMismatch, WrongState,
+};
 use crate::http::error::HttpProblem;
 use crate::http::json::Expand;
 use crate::state::App;
@@ -34,14 +36,19 @@ pub fn routes(routes: &mut Routes) {
         .body_max(EVENT_BYTES_MAX)
         .summary("createEvent", "Create an event")
         .description(
-            "Requires `name`, `venue`, `starts_at` or `starts_local`, `currency` and `prices`, and `plan` unless the venue has one. The \
-             venue and the performers are created if they do not exist. All invalid values are reported together, and nothing is created \
-             then.",
+            "Requires `name`, `venue`, `starts_at` or `starts_local`, `currency` and `prices`, and \
+             `plan` unless the venue has one. The venue and the performers are created if they do \
+             not exist. All invalid values are reported together, and nothing is created then.",
         )
         .request(json!({
-            "name": "An Evening of Quartets", "starts_local": "2031-05-01T19:30", "performers": ["The Quartet"],
-            "venue": {"name": "Old Hall", "city": "Berlin", "time_zone": "Europe/Berlin"}, "plan": {"standing": {"capacity": 500}},
-            "currency": "EUR", "prices": 2500, "ticket_types": [{"name": "Child", "percent_bps": 5000}],
+            "name": "An Evening of Quartets",
+            "starts_local": "2031-05-01T19:30",
+            "performers": ["The Quartet"],
+            "venue": {"name": "Old Hall", "city": "Berlin", "time_zone": "Europe/Berlin"},
+            "plan": {"standing": {"capacity": 500}},
+            "currency": "EUR",
+            "prices": 2500,
+            "ticket_types": [{"name": "Child", "percent_bps": 5000}],
         }))
         .response(201, "The event. Its seats can be held as soon as the sale is open.")
         .written()
@@ -57,9 +64,10 @@ pub fn routes(routes: &mut Routes) {
         .body_max(EVENT_BYTES_MAX)
         .summary("changeEvent", "Update an event")
         .description(
-            "Fields that are left out stay as they are. A draft takes every field. After publishing, `plan` and `currency` are fixed, and \
-             PATCH /event/{id}/price changes prices. Holds and tickets keep their prices. Once seats are held or sold, `refunds` can only \
-             improve. Once the sale has opened, `on_sale_at` and `open_sale` are fixed.",
+            "Fields that are left out stay as they are. A draft takes every field. After \
+             publishing, `plan` and `currency` are fixed, and PATCH /event/{id}/price changes \
+             prices. Holds and tickets keep their prices. Once seats are held or sold, `refunds` \
+             can only improve. Once the sale has opened, `on_sale_at` and `open_sale` are fixed.",
         )
         .request(json!({"description": "With an interval of twenty minutes.", "per_user_limit": 4}))
         .response(200, "The event.")
@@ -89,9 +97,11 @@ fn transitions(routes: &mut Routes) {
         .post("/event/{id}/postpone", COORDINATOR, EVENTS, postpone)
         .summary("postponeEvent", "Postpone an event")
         .description(
-            "Tickets stay valid, and their holders get an e-mail. The doors, the end of the sale, the end of transfers and a refund \
-             deadline in `until_hours_before` move with the start. A fixed refund deadline stays. Without `starts_at`, the event gets \
-             `date_unknown`, and none of these times comes until it is postponed again with a start.",
+            "Tickets stay valid, and their holders get an e-mail. The doors, the end of the sale, \
+             the end of transfers and a refund deadline in `until_hours_before` move with the \
+             start. A fixed refund deadline stays. Without `starts_at`, the event gets \
+             `date_unknown`, and none of these times comes until it is postponed again \
+             with a start.",
         )
         .request(json!({"starts_at": "2031-09-01T19:30:00+02:00"}))
         .response(200, "The event, with the status `postponed`.")
@@ -108,21 +118,37 @@ fn transitions(routes: &mut Routes) {
         .problems(&[VersionMismatch, FieldFrozen, WrongState, InvalidSaleTransition]);
 }
 
-async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<EventBody>) -> JsonResult<SavedEventOut<'static>> {
+async fn create(
+    State(app): State<App>,
+    write: WriteContext,
+    Json(body): Json<EventBody>,
+) -> JsonResult<SavedEventOut<'static>> {
     let terms = SaleTerms::new(Currency::NONE, Vec::new());
-    let blank = Event::new(EventId(0), write.caller.user, VenueId(0), PlanHash([0; 32]), Timestamp(0), terms);
+    let blank = Event::new(
+        EventId(0),
+        write.caller.user,
+        VenueId(0),
+        PlanHash([0; 32]),
+        Timestamp(0),
+        terms,
+    );
     let is_draft = body.draft == Some(true);
     let mut check = Check::default();
     let original = body.copy_of.as_deref().and_then(|text| check.id("/copy_of", text));
     check.done()?;
     let (event, venue) = match original {
-        Some(id) => app.backend.copy_of_event(write, id).await.map(|copy| (Event::clone(&copy.event), Some(copy.venue)))?,
+        Some(id) => app
+            .backend
+            .copy_of_event(write, id)
+            .await
+            .map(|copy| (Event::clone(&copy.event), Some(copy.venue)))?,
         None => (blank, None),
     };
     let (mut input, warnings) = body.apply(&app, write, event, venue.as_deref()).await?;
     input.event.status = if is_draft { EventStatus::Draft } else { EventStatus::Published };
     let done = app.backend.save_event(write, input).await?;
-    Ok(saved(&done, &warnings, StatusCode::CREATED).location(format!("/event/{}", done.value.view.event.id)))
+    Ok(saved(&done, &warnings, StatusCode::CREATED)
+        .location(format!("/event/{}", done.value.view.event.id)))
 }
 
 async fn change(
@@ -133,19 +159,41 @@ async fn change(
     Json(body): Json<EventBody>,
 ) -> JsonResult<SavedEventOut<'static>> {
     let EventFile(event, None) = file else { return Err(HttpProblem::not_found("event")) };
-    let known = app.backend.event(Context { freshness: Freshness::Linearizable, ..write.cx }, Some(write.caller), event).await?.value;
-    // Version 0 would ask for a new event. No event has the highest version, so that is refused as outdated.
-    let event = Event { version: if version == 0 { u64::MAX } else { version }, ..Event::clone(&known.event) };
+    let known = app
+        .backend
+        .event(
+            Context { freshness: Freshness::Linearizable, ..write.cx },
+            Some(write.caller),
+            event,
+        )
+        .await?
+        .value;
+
+    // Version 0 would ask for a new event. No event has the highest version, so that is refused as
+    // outdated.
+    let event = Event {
+        version: if version == 0 { u64::MAX } else { version },
+        ..Event::clone(&known.event)
+    };
     let (input, warnings) = body.apply(&app, write, event, Some(&known.venue)).await?;
     Ok(saved(&app.backend.save_event(write, input).await?, &warnings, StatusCode::OK))
 }
 
-async fn delete(State(app): State<App>, write: WriteContext, Path(file): Path<EventFile>) -> HttpResult<NoContent> {
+async fn delete(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(file): Path<EventFile>,
+) -> HttpResult<NoContent> {
     let EventFile(event, None) = file else { return Err(HttpProblem::not_found("event")) };
     Ok(NoContent::written(&app.backend.delete_draft(write, event).await?))
 }
 
-async fn recipients(State(app): State<App>, cx: Context, caller: Caller, Path(event): Path<EventId>) -> JsonResult<RecipientsOut> {
+async fn recipients(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    Path(event): Path<EventId>,
+) -> JsonResult<RecipientsOut> {
     let found = app.backend.count_recipients(cx, caller, event).await?;
     Ok(JsonResponse::read(&found, RecipientsOut { object: "recipients", count: found.value }))
 }
@@ -176,13 +224,25 @@ async fn publish(
 
 /// The response to a write. Its ETag is the event's version, which `If-Match` is compared with.
 fn written<T>(done: &Written<T>, view: &EventView) -> JsonResponse<EventOut<'static>> {
-    JsonResponse::written(done, EventOut::new(view, Expand::default()).at(done.revision)).etag(view.event.version)
+    JsonResponse::written(done, EventOut::new(view, Expand::default()).at(done.revision))
+        .etag(view.event.version)
 }
 
-fn saved(done: &Written<SavedEvent>, warnings: &Problems, status: StatusCode) -> JsonResponse<SavedEventOut<'static>> {
+fn saved(
+    done: &Written<SavedEvent>,
+    warnings: &Problems,
+    status: StatusCode,
+) -> JsonResponse<SavedEventOut<'static>> {
     let SavedEvent { view, ready } = &done.value;
-    let out = SavedEventOut { event: EventOut::new(view, Expand::default()).at(done.revision), warnings: WarningOut::list(warnings) };
-    JsonResponse::written(done, out).etag(view.event.version).status(if *ready { status } else { StatusCode::ACCEPTED })
+    let out = SavedEventOut {
+        event: EventOut::new(view, Expand::default()).at(done.revision),
+        warnings: WarningOut::list(warnings),
+    };
+    JsonResponse::written(done, out).etag(view.event.version).status(if *ready {
+        status
+    } else {
+        StatusCode::ACCEPTED
+    })
 }
 
 /// An event with the warnings about the plan in the request.
@@ -198,7 +258,8 @@ struct SavedEventOut<'a> {
 struct RecipientsOut {
     #[schemars(extend("const" = "recipients"))]
     object: &'static str,
-    /// The e-mail addresses of people with a valid ticket; 0 if the event is a draft, cancelled or over.
+    /// The e-mail addresses of people with a valid ticket; 0 if the event is a draft, cancelled or
+    /// over.
     count: u64,
 }
 
@@ -217,7 +278,8 @@ struct PostponeBody {
     /// The new start, if it is known.
     #[schemars(extend("format" = "date-time"))]
     starts_at: Option<String>,
-    /// The explanation for the audience. It becomes the event's `announcement`, which otherwise stays as it is.
+    /// The explanation for the audience. It becomes the event's `announcement`, which otherwise
+    /// stays as it is.
     #[schemars(length(max = ANNOUNCEMENT_CHARS_MAX))]
     reason: Option<String>,
 }

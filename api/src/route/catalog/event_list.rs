@@ -17,7 +17,8 @@ use crate::http::json::{self, Expand, ListOut, MoneyOut, Named, Text, money};
 use crate::state::App;
 
 /// Sort orders by name.
-const SORTS: [(&str, Sort); 3] = [("popular", Sort::Popular), ("start", Sort::Start), ("name", Sort::Name)];
+const SORTS: [(&str, Sort); 3] =
+    [("popular", Sort::Popular), ("start", Sort::Start), ("name", Sort::Name)];
 /// Most events in one request for availability.
 const AVAILABILITY_MAX: usize = 1_000;
 
@@ -26,8 +27,9 @@ pub fn routes(routes: &mut Routes) {
         .get("/event", PUBLIC, NO_SCOPE, list)
         .summary("listEvents", "List events")
         .description(
-            "Lists published events by demand, start or name. Price filters apply to the lowest price that is still available. A cursor \
-             continues where its page ended, even if events have changed since.",
+            "Lists published events by demand, start or name. Price filters apply to the lowest \
+             price that is still available. A cursor continues where its page ended, even if \
+             events have changed since.",
         )
         .response(200, "A page of events.")
         .read()
@@ -36,7 +38,10 @@ pub fn routes(routes: &mut Routes) {
         .post("/event/availability", PUBLIC, NO_SCOPE, availability)
         .no_idempotency_key()
         .summary("getAvailability", "Retrieve the availability of many events")
-        .description("Returns what this node knows of up to 1,000 events. Unknown events and those that are not public are left out.")
+        .description(
+            "Returns what this node knows of up to 1,000 events. Unknown events and those that are \
+             not public are left out.",
+        )
         .request(json!({"events": ["evt_00000000000000000000000000"]}))
         .local()
         .response(200, "The availability of each event, in the order of the request.");
@@ -61,8 +66,12 @@ async fn list(
     expand: Expand,
 ) -> JsonResult<ListOut<EventOut<'static>>> {
     let mut check = Check::default();
-    let filter = EventFilter { sale_soon: check.flag("?sale_soon", sale_soon.as_deref()), ..filter.parse(sort.as_deref())? };
+    let filter = EventFilter {
+        sale_soon: check.flag("?sale_soon", sale_soon.as_deref()),
+        ..filter.parse(sort.as_deref())?
+    };
     check.done()?;
+
     // A cursor is valid only for the sort order that it was issued for.
     let name = match filter.sort {
         Sort::Popular => "events by demand",
@@ -72,7 +81,10 @@ async fn list(
     let position = paging.position(|cursor| app.cursors.open(name, cursor))?;
     let mut found = app.backend.list_events(cx, &filter, paging.limit, position.as_deref()).await?;
     found.value.next = found.value.next.map(|position| app.cursors.seal(name, &position));
-    Ok(JsonResponse::page(&found, &paging, |view| EventOut::listed(&app, view, expand, filter.collapse)).cacheable())
+    Ok(JsonResponse::page(&found, &paging, |view| {
+        EventOut::listed(&app, view, expand, filter.collapse)
+    })
+    .cacheable())
 }
 
 /// The filters of lists and searches.
@@ -93,7 +105,8 @@ pub struct FilterQuery {
     /// Only return the dates of this series.
     #[schemars(pattern(SERIES))]
     series: Option<String>,
-    /// `series` returns one event for each series, across all pages: the next matching date, preferably one with tickets on sale.
+    /// `series` returns one event for each series, across all pages: the next matching date,
+    /// preferably one with tickets on sale.
     #[schemars(extend("enum" = ["series"]))]
     collapse: Option<String>,
     /// Only return events that start at this time or later. A date is local to the event's city.
@@ -120,7 +133,9 @@ pub struct FilterQuery {
 }
 
 fn time_or_date(_: &mut SchemaGenerator) -> Schema {
-    json_schema!({"anyOf": [{"type": "string", "format": "date-time"}, {"type": "string", "format": "date"}]})
+    json_schema!({
+        "anyOf": [{"type": "string", "format": "date-time"}, {"type": "string", "format": "date"}],
+    })
 }
 
 impl FilterQuery {
@@ -131,33 +146,63 @@ impl FilterQuery {
     pub fn parse(&self, sort: Option<&str>) -> HttpResult<EventFilter> {
         let mut check = Check::default();
         let mut filter = EventFilter::default();
-        for (pointer, text, bound) in [("?from", &self.from, &mut filter.from), ("?to", &self.to, &mut filter.to)] {
+        for (pointer, text, bound) in
+            [("?from", &self.from, &mut filter.from), ("?to", &self.to, &mut filter.to)]
+        {
             *bound = text.as_deref().and_then(timestamp_or_day);
             if text.is_some() && bound.is_none() {
-                check.add_problem(pointer, "invalid_time", "must be an RFC 3339 time with an offset, or a date such as 2026-07-19");
+                check.add_problem(
+                    pointer,
+                    "invalid_time",
+                    "must be an RFC 3339 time with an offset, or a date such as 2026-07-19",
+                );
             }
         }
-        for (pointer, text, label) in [("?city", &self.city, &mut filter.city), ("?category", &self.category, &mut filter.category)] {
+
+        for (pointer, text, label) in [
+            ("?city", &self.city, &mut filter.city),
+            ("?category", &self.category, &mut filter.category),
+        ] {
             let Some(text) = text else { continue };
-            // Surrounding spaces count, so that the limit is the `maxLength` in the OpenAPI document.
-            if text.chars().count() > LABEL_CHARS_MAX && text.trim().chars().count() <= LABEL_CHARS_MAX {
-                check.add_problem(pointer, "too_long", format!("must have at most {LABEL_CHARS_MAX} characters"));
+            // Surrounding spaces count, so that the limit is the `maxLength` in the OpenAPI
+            // document.
+            if text.chars().count() > LABEL_CHARS_MAX
+                && text.trim().chars().count() <= LABEL_CHARS_MAX
+            {
+                check.add_problem(
+                    pointer,
+                    "too_long",
+                    format!("must have at most {LABEL_CHARS_MAX} characters"),
+                );
             }
             *label = Some(check.line(pointer, text, LABEL_CHARS_MAX));
         }
         filter.venue = self.venue.as_deref().and_then(|text| check.id("?venue", text));
         filter.performer = self.performer.as_deref().and_then(|text| check.id("?performer", text));
-        [filter.min_price, filter.max_price] = [("?min_price", &self.min_price), ("?max_price", &self.max_price)].map(|(pointer, text)| {
-            let price = number::<u64>(text.as_deref()?).filter(|price| *price <= PRICE_MAX);
-            if price.is_none() {
-                check.add_problem(pointer, "out_of_range", format!("must be from 0 to {PRICE_MAX}, in minor units"));
-            }
-            price
-        });
-        filter.currency = self.currency.as_deref().and_then(|code| check.currency("?currency", code));
+        [filter.min_price, filter.max_price] =
+            [("?min_price", &self.min_price), ("?max_price", &self.max_price)].map(
+                |(pointer, text)| {
+                    let price = number::<u64>(text.as_deref()?).filter(|price| *price <= PRICE_MAX);
+                    if price.is_none() {
+                        check.add_problem(
+                            pointer,
+                            "out_of_range",
+                            format!("must be from 0 to {PRICE_MAX}, in minor units"),
+                        );
+                    }
+                    price
+                },
+            );
+        filter.currency =
+            self.currency.as_deref().and_then(|code| check.currency("?currency", code));
+
         // Only zero is the same amount in every currency.
         if filter.min_price.max(filter.max_price) > Some(0) && self.currency.is_none() {
-            check.add_problem("?currency", "missing", "must be set with min_price or max_price, such as EUR");
+            check.add_problem(
+                "?currency",
+                "missing",
+                "must be set with min_price or max_price, such as EUR",
+            );
         }
         filter.series = check.series("?series", self.series.as_deref());
         filter.collapse = self.collapse.is_some();
@@ -175,13 +220,22 @@ impl FilterQuery {
     }
 }
 
-async fn availability(State(app): State<App>, cx: Context, Json(body): Json<AvailabilityBody>) -> JsonResult<ListOut<AvailabilityOut>> {
+async fn availability(
+    State(app): State<App>,
+    cx: Context,
+    Json(body): Json<AvailabilityBody>,
+) -> JsonResult<ListOut<AvailabilityOut>> {
     let mut check = Check::default();
     if body.events.is_empty() || body.events.len() > AVAILABILITY_MAX {
-        check.add_problem("/events", "out_of_range", format!("must contain 1 to {AVAILABILITY_MAX} events"));
+        check.add_problem(
+            "/events",
+            "out_of_range",
+            format!("must contain 1 to {AVAILABILITY_MAX} events"),
+        );
     }
     let ids = body.events.iter().take(AVAILABILITY_MAX).enumerate();
-    let events: Vec<EventId> = ids.filter_map(|(at, text)| check.id(&format!("/events/{at}"), text)).collect();
+    let events: Vec<EventId> =
+        ids.filter_map(|(at, text)| check.id(&format!("/events/{at}"), text)).collect();
     check.done()?;
     let found = app.backend.availability(cx, &events).await?;
     Ok(JsonResponse::new(json::list(found.iter().map(AvailabilityOut::new).collect(), None)))
@@ -236,7 +290,10 @@ mod tests {
 
     #[test]
     fn less_than_a_tenth_is_few() {
-        assert_eq!([class(0, 100), class(1, 100), class(9, 100), class(10, 100)], ["sold_out", "few", "few", "available"]);
+        assert_eq!(
+            [class(0, 100), class(1, 100), class(9, 100), class(10, 100)],
+            ["sold_out", "few", "few", "available"]
+        );
         assert_eq!([class(1, 5), class(u32::MAX, u32::MAX)], ["available", "available"]);
     }
 }

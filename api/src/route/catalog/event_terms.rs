@@ -67,7 +67,10 @@ impl RefundPolicyOut {
         Self {
             who: Named(refunds.who),
             until: event.refunds_until(refunds).map(Rfc3339),
-            until_hours_before: refunds.before_start.map(|before| before.0 / 3_600_000).or(follows_start.then_some(0)),
+            until_hours_before: refunds
+                .before_start
+                .map(|before| before.0 / 3_600_000)
+                .or(follows_start.then_some(0)),
             keep_bps: refunds.keep_bps,
             keep_fixed: money(refunds.keep_fixed, *currency),
         }
@@ -98,7 +101,15 @@ impl<'a> TicketTypeOut<'a> {
             TypePrice::Fixed(amount) => (None, Some(amount)),
         };
         let TicketType { name, per_order_max, is_accompanied, gate_note, is_active, .. } = one;
-        Self { name, percent_bps, amount, per_order_max: *per_order_max, accompanied: *is_accompanied, gate_note, active: *is_active }
+        Self {
+            name,
+            percent_bps,
+            amount,
+            per_order_max: *per_order_max,
+            accompanied: *is_accompanied,
+            gate_note,
+            active: *is_active,
+        }
     }
 }
 

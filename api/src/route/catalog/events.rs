@@ -1,4 +1,5 @@
-//! Events as everyone reads them: in JSON, as linked data, or as a calendar entry. `event_edit` creates and changes them.
+//! Events as everyone reads them: in JSON, as linked data, or as a calendar entry. `event_edit`
+//! creates and changes them.
 
 use std::fmt;
 
@@ -33,15 +34,22 @@ use crate::state::App;
 use crate::wire::TextForm;
 
 pub fn routes(routes: &mut Routes) {
-    let linked_data: SchemaOf = |_| json!({"type": "object", "description": "A schema.org `Event`."});
-    let calendar: SchemaOf = |_| json!({"type": "string", "description": "An iCalendar file (RFC 5545) with one event."});
+    let linked_data: SchemaOf =
+        |_| json!({"type": "object", "description": "A schema.org `Event`."});
+    let calendar: SchemaOf = |_| {
+        json!({
+            "type": "string",
+            "description": "An iCalendar file (RFC 5545) with one event.",
+        })
+    };
     routes
         .get("/event/{id}", OPTIONAL, EVENTS, show)
         .summary("getEvent", "Retrieve an event")
         .description(
-            "Only those who manage it can see a draft. Add `.jsonld` to the id, or send `Accept: application/ld+json`, to get \
-             schema.org data. Add `.ics`, or send `Accept: text/calendar`, to get a calendar entry. The revision has two parts: that of \
-             the catalog and that of the event's group.",
+            "Only those who manage it can see a draft. Add `.jsonld` to the id, or send `Accept: \
+             application/ld+json`, to get schema.org data. Add `.ics`, or send `Accept: \
+             text/calendar`, to get a calendar entry. The revision has two parts: that of the \
+             catalog and that of the event's group.",
         )
         .response(200, "The event.")
         .json::<EventOut>()
@@ -71,7 +79,13 @@ impl PathParam for EventFile {
     }
 
     fn describe() -> (String, Value) {
-        ("Id of the event.".into(), json!({"type": "string", "pattern": EventId::pattern().replace('$', r"(\.jsonld|\.ics)?$")}))
+        (
+            "Id of the event.".into(),
+            json!({
+                "type": "string",
+                "pattern": EventId::pattern().replace('$', r"(\.jsonld|\.ics)?$"),
+            }),
+        )
     }
 }
 
@@ -86,7 +100,9 @@ async fn show(
 ) -> HttpResult {
     let kind = match (kind, preferred_type(request.headers())) {
         (Some(kind), _) => kind,
-        (None, Some("text/html")) => return Ok(Redirect::to(&format!("/e/{event}")).into_response()),
+        (None, Some("text/html")) => {
+            return Ok(Redirect::to(&format!("/e/{event}")).into_response());
+        }
         (None, Some("application/ld+json")) => PageKind::LinkedData,
         (None, Some("text/calendar")) => PageKind::Calendar,
         (None, _) => PageKind::Event(expand),
@@ -96,7 +112,9 @@ async fn show(
         let view = &found.value;
         let body = match kind {
             PageKind::Calendar => calendar::entry(view).into_bytes(),
-            PageKind::LinkedData => linked_data::document(view, &app.config.public_url).to_string().into_bytes(),
+            PageKind::LinkedData => {
+                linked_data::document(view, &app.config.public_url).to_string().into_bytes()
+            }
             _ => serde_json::to_vec(&EventOut::new(view, expand)).unwrap_or_default(),
         };
         Ok(rendered(&found, body))
@@ -109,7 +127,14 @@ pub fn rendered(found: &Read<EventView>, body: Vec<u8>) -> Rendered {
     let EventView { event, sale, .. } = &found.value;
     let until = sale.as_ref().and_then(|sale| sale.until);
     let shows = [found.revision.index, sale.as_ref().map_or(0, |sale| sale.index)];
-    Rendered { body, version: Some(event.version), public: event.status != EventStatus::Draft, until, shows, age_ms: found.age_ms }
+    Rendered {
+        body,
+        version: Some(event.version),
+        public: event.status != EventStatus::Draft,
+        until,
+        shows,
+        age_ms: found.age_ms,
+    }
 }
 
 /// The first media type in the `Accept` header.
@@ -125,14 +150,16 @@ pub struct EventOut<'a> {
     id: Text<EventId>,
     name: &'a str,
     description: &'a str,
-    /// The organiser's message to the audience, in plain text. For a cancelled event, the explanation.
+    /// The organiser's message to the audience, in plain text. For a cancelled event, the
+    /// explanation.
     #[serde(skip_serializing_if = "Option::is_none")]
     announcement: Option<&'a str>,
     category: &'a str,
     /// The key that all dates of its production share. GET /event?series= lists them.
     #[serde(skip_serializing_if = "Option::is_none")]
     series: Option<&'a str>,
-    /// With `collapse=series`: the number of other upcoming dates in its series, whether or not they match. Left out if there are none.
+    /// With `collapse=series`: the number of other upcoming dates in its series, whether or not
+    /// they match. Left out if there are none.
     #[serde(skip_serializing_if = "Option::is_none")]
     more_dates: Option<usize>,
     status: Named<PublicStatus>,
@@ -147,8 +174,9 @@ pub struct EventOut<'a> {
     /// The start before the event was postponed.
     #[serde(skip_serializing_if = "Option::is_none")]
     previous_start: Option<Rfc3339>,
-    /// Whether the event is postponed to a date that is not known yet. `starts_at` is then the old start, and the doors, the end of the
-    /// sale and other times that follow the start are in the distant future.
+    /// Whether the event is postponed to a date that is not known yet. `starts_at` is then the old
+    /// start, and the doors, the end of the sale and other times that follow the start are in the
+    /// distant future.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     date_unknown: bool,
     venue: Ref<VenueId, VenueOut<'a>>,
@@ -215,7 +243,9 @@ impl PublicStatus {
     fn of(event: &Event) -> Self {
         match event.status {
             EventStatus::Draft => Self::Draft,
-            EventStatus::Published if event.previous_start.is_some() || event.is_undated => Self::Postponed,
+            EventStatus::Published if event.previous_start.is_some() || event.is_undated => {
+                Self::Postponed
+            }
             EventStatus::Published => Self::Published,
             EventStatus::Cancelled => Self::Cancelled,
         }
@@ -279,7 +309,10 @@ impl<'a> EventOut<'a> {
         let currency = event.terms.currency;
         let palette = palette::of(event);
         let performers = if expand.performers && view.performers.len() == event.performers.len() {
-            view.performers.iter().map(|performer| Ref::Whole(PerformerOut::new(performer))).collect()
+            view.performers
+                .iter()
+                .map(|performer| Ref::Whole(PerformerOut::new(performer)))
+                .collect()
         } else {
             event.performers.iter().map(|&performer| Ref::Id(Text(performer))).collect()
         };
@@ -299,7 +332,11 @@ impl<'a> EventOut<'a> {
             ends_at: event.ends_at().map(Rfc3339),
             previous_start: event.previous_start.map(Rfc3339),
             date_unknown: event.is_undated,
-            venue: if expand.venue { Ref::Whole(VenueOut::new(&view.venue)) } else { Ref::Id(Text(event.venue)) },
+            venue: if expand.venue {
+                Ref::Whole(VenueOut::new(&view.venue))
+            } else {
+                Ref::Id(Text(event.venue))
+            },
             performers,
             layout: Text(event.plan),
             prices: present_prices(view)
@@ -307,8 +344,17 @@ impl<'a> EventOut<'a> {
                 .enumerate()
                 .map(|(level, &amount)| PriceOut { level, price: money(amount, currency) })
                 .collect(),
-            dynamic_pricing: view.sale.as_ref().map_or(!event.terms.pricing.is_empty(), |sale| sale.has_dynamic_pricing),
-            pricing: event.terms.pricing.iter().filter(|_| event.status == EventStatus::Draft).map(PricePolicyOut::new).collect(),
+            dynamic_pricing: view
+                .sale
+                .as_ref()
+                .map_or(!event.terms.pricing.is_empty(), |sale| sale.has_dynamic_pricing),
+            pricing: event
+                .terms
+                .pricing
+                .iter()
+                .filter(|_| event.status == EventStatus::Draft)
+                .map(PricePolicyOut::new)
+                .collect(),
             ticket_types: event.terms.ticket_types.iter().map(TicketTypeOut::new).collect(),
             tax_ppm: event.terms.tax.ppm(),
             open_sale: !event.terms.opens_by_hand,
@@ -321,11 +367,18 @@ impl<'a> EventOut<'a> {
             on_sale_at: event.terms.opens_at.map(Rfc3339),
             sales_end_at: Rfc3339(event.sales_end()),
             entry: EntryTermsOut::new(event),
-            images: event.images.iter().map(|&image| ImageOut::new(image, &view.media_base)).collect(),
+            images: event
+                .images
+                .iter()
+                .map(|&image| ImageOut::new(image, &view.media_base))
+                .collect(),
             poster: format!("/event/{}/poster.svg", event.id),
             palette: Named(palette),
             colors: Colors::of(palette),
-            organiser: event.organiser.as_ref().map(|known| OrganiserJson { name: known.name.clone(), email: known.email.clone() }),
+            organiser: event.organiser.as_ref().map(|known| OrganiserJson {
+                name: known.name.clone(),
+                email: known.email.clone(),
+            }),
             min_age: event.min_age,
             sale: view.sale.as_ref().map(|sale| SaleOut::new(sale, currency)),
             version: event.version,
@@ -335,7 +388,8 @@ impl<'a> EventOut<'a> {
 
     /// An event in a list. If the list is collapsed, the event has the number of its other dates.
     pub fn listed(app: &App, view: &'a EventView, expand: Expand, is_collapsed: bool) -> Self {
-        let more_dates = is_collapsed.then(|| app.backend.more_dates(&view.event)).filter(|count| *count > 0);
+        let more_dates =
+            is_collapsed.then(|| app.backend.more_dates(&view.event)).filter(|count| *count > 0);
         Self { more_dates, ..Self::new(view, expand) }
     }
 
@@ -403,10 +457,15 @@ mod tests {
         assert_eq!(local("2031-07-15T18:00:00Z", "Europe/Berlin"), "2031-07-15T20:00:00+02:00");
         assert_eq!(local("2031-07-16T00:00:00Z", "America/New_York"), "2031-07-15T20:00:00-04:00");
         assert_eq!(local("2031-07-15T14:30:00Z", "Asia/Kolkata"), "2031-07-15T20:00:00+05:30");
+
         // This hour occurs twice in the night in which the clocks go back.
         assert_eq!(local("2031-10-26T00:30:00Z", "Europe/Berlin"), "2031-10-26T02:30:00+02:00");
         assert_eq!(local("2031-10-26T01:30:00Z", "Europe/Berlin"), "2031-10-26T02:30:00+01:00");
         assert_eq!(local("2031-07-15T18:00:00Z", "Nowhere/Land"), "2031-07-15T18:00:00+00:00");
-        assert_eq!(local("2028-01-16T03:00:00Z", "America/Vancouver"), "2028-01-15T20:00:00-07:00", "whatever files the host has");
+        assert_eq!(
+            local("2028-01-16T03:00:00Z", "America/Vancouver"),
+            "2028-01-15T20:00:00-07:00",
+            "whatever files the host has"
+        );
     }
 }

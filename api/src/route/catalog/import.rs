@@ -5,14 +5,19 @@ mod file;
 use axum::extract::State;
 use axum::http::{HeaderMap, header};
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::limits::{DESCRIPTION_CHARS_MAX, EVENT_DURATION_MAX, LABEL_CHARS_MAX, NAME_CHARS_MAX, PERFORMERS_MAX, PRICE_MAX};
+use boxoffice_ledger::limits::{
+    DESCRIPTION_CHARS_MAX, EVENT_DURATION_MAX, LABEL_CHARS_MAX, NAME_CHARS_MAX, PERFORMERS_MAX,
+    PRICE_MAX,
+};
 use boxoffice_ledger::time::{Millis, Timestamp};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::event_body::{PER_USER, PER_USER_MAX};
-use crate::backend::{Caller, Context, ImportItem, ImportOutcome, ImportPerformer, ImportPlace, ImportTally, Problem};
+use crate::backend::{
+    Caller, Context, ImportItem, ImportOutcome, ImportPerformer, ImportPlace, ImportTally, Problem,
+};
 use crate::endpoint::extract::{Json, Query, RawBody};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{BodyKind, COORDINATOR, EVENTS, Routes};
@@ -38,20 +43,33 @@ pub fn routes(routes: &mut Routes) {
         .body_kind(BodyKind::JsonOrCsv)
         .summary("importEvents", "Import events")
         .description(
-            "Creates drafts of the events that do not exist yet, with their venues and performers. `key` is the id of an event at \
-             its source and identifies it permanently. An entry that differs from its existing event is refused. Each event has \
-             its own result.\n\n\
-             The body can also be a CSV file with at most 500 events. \
-             The query supplies what the file lacks. CSV needs the columns `name`, `start` (in the venue's \
-             local time), `venue`, `city`, `time_zone`, `capacity`, `price` (such as 25.00 or 25,00) and `currency`. It \
-             may have `country`, `end`, `description`, `category`, `performers` and `key`. Entries that cannot be read are in \
-             `skipped`. If none can be read, the response is 422.",
+            "Creates drafts of the events that do not exist yet, with their venues and performers. \
+             `key` is the id of an event at its source and identifies it permanently. An entry \
+             that differs from its existing event is refused. Each event has its own result.\n\n\
+             The body can also be a CSV file with at most 500 events. The query supplies what the \
+             file lacks. CSV needs the columns `name`, `start` (in the venue's local time), \
+             `venue`, `city`, `time_zone`, `capacity`, `price` (such as 25.00 or 25,00) and \
+             `currency`. It may have `country`, `end`, `description`, `category`, `performers` and \
+             `key`. Entries that cannot be read are in `skipped`. If none can be read, the \
+             response is 422.",
         )
-        .request(json!({"events": [{
-            "key": "season-2031:14934", "name": "An Evening of Quartets", "starts_at": "2031-05-01T19:30:00+02:00",
-            "venue": {"name": "Old Hall", "city": "Berlin", "country": "DE", "time_zone": "Europe/Berlin", "capacity": 450},
-            "performers": [{"name": "The Quartet", "genre": "string quartet"}], "currency": "EUR", "price": 4500,
-        }]}))
+        .request(json!({
+            "events": [{
+                "key": "season-2031:14934",
+                "name": "An Evening of Quartets",
+                "starts_at": "2031-05-01T19:30:00+02:00",
+                "venue": {
+                    "name": "Old Hall",
+                    "city": "Berlin",
+                    "country": "DE",
+                    "time_zone": "Europe/Berlin",
+                    "capacity": 450,
+                },
+                "performers": [{"name": "The Quartet", "genre": "string quartet"}],
+                "currency": "EUR",
+                "price": 4500,
+            }],
+        }))
         .response(200, "The result for each event.")
         .written();
 }
@@ -68,14 +86,21 @@ async fn import(
     let publish = query.publish == Some(true);
     let options = query.options()?;
     file::check_charset(&headers)?;
-    let is_csv = headers.get(header::CONTENT_TYPE).is_some_and(|kind| kind.as_bytes().to_ascii_lowercase().starts_with(b"text/"));
+    let is_csv = headers
+        .get(header::CONTENT_TYPE)
+        .is_some_and(|kind| kind.as_bytes().to_ascii_lowercase().starts_with(b"text/"));
     let mut body = match json {
         Ok(Json(body)) => Upload { events: body.events, ..Upload::default() },
         Err(problem) => file::read(bytes, options, (!is_csv).then_some(problem)).await?,
     };
     if body.events.is_empty() || body.events.len() > EVENTS_MAX {
-        return Err(HttpProblem::field("/events", "out_of_range", format!("must contain 1 to {EVENTS_MAX} events")));
+        return Err(HttpProblem::field(
+            "/events",
+            "out_of_range",
+            format!("must contain 1 to {EVENTS_MAX} events"),
+        ));
     }
+
     let keys: Vec<String> = body.events.iter().map(|event| event.key.trim().to_owned()).collect();
     let mut items = Vec::new();
     let mut wrong = Vec::new();
@@ -86,6 +111,7 @@ async fn import(
             Err(problems) => wrong.push((number, problems)),
         }
     }
+
     let mut done = app.backend.import_events(cx, caller, items, publish).await?;
     // Ascending positions, so that each insertion restores the order of the request.
     for (number, problems) in wrong {
@@ -93,7 +119,10 @@ async fn import(
     }
     body.warnings.append(&mut done.value.warnings);
     let report = &done.value;
-    Ok(JsonResponse::written(&done, ImportOut::new(&keys, &body, &report.outcomes, report.venues, report.performers)))
+    Ok(JsonResponse::written(
+        &done,
+        ImportOut::new(&keys, &body, &report.outcomes, report.venues, report.performers),
+    ))
 }
 
 /// Checks one event of the request. The pointers in problems are relative to the event.
@@ -102,13 +131,24 @@ fn item(body: ImportEventBody, repeated: bool, now: Timestamp) -> Result<ImportI
     if repeated {
         check.add_problem("/key", "duplicate", "another event in this request has the same key");
     }
+
     let currency = check.currency("/currency", &body.currency);
     check.range("/price", body.price, 0, PRICE_MAX);
-    check.range("/per_user_limit", u64::from(body.per_user_limit.unwrap_or(0)), 0, PER_USER_MAX.into());
+    check.range(
+        "/per_user_limit",
+        u64::from(body.per_user_limit.unwrap_or(0)),
+        0,
+        PER_USER_MAX.into(),
+    );
     let performers = body.performers.unwrap_or_default();
     if performers.len() > PERFORMERS_MAX {
-        check.add_problem("/performers", "too_many", format!("must contain at most {PERFORMERS_MAX} performers"));
+        check.add_problem(
+            "/performers",
+            "too_many",
+            format!("must contain at most {PERFORMERS_MAX} performers"),
+        );
     }
+
     let mut named = Vec::new();
     for (at, performer) in performers.iter().take(PERFORMERS_MAX).enumerate() {
         let name = check.line(&format!("/performers/{at}/name"), &performer.name, NAME_CHARS_MAX);
@@ -116,10 +156,19 @@ fn item(body: ImportEventBody, repeated: bool, now: Timestamp) -> Result<ImportI
         let genre = check.optional_line(&format!("/performers/{at}/genre"), genre, LABEL_CHARS_MAX);
         named.push(ImportPerformer { name, genre: Some(genre) });
     }
+
     let key = check.line("/key", &body.key, KEY_CHARS_MAX);
     let name = check.line("/name", &body.name, NAME_CHARS_MAX);
-    let description = check.lines("/description", body.description.as_deref().unwrap_or_default(), DESCRIPTION_CHARS_MAX);
-    let category = check.optional_line("/category", body.category.as_deref().unwrap_or_default(), LABEL_CHARS_MAX);
+    let description = check.lines(
+        "/description",
+        body.description.as_deref().unwrap_or_default(),
+        DESCRIPTION_CHARS_MAX,
+    );
+    let category = check.optional_line(
+        "/category",
+        body.category.as_deref().unwrap_or_default(),
+        LABEL_CHARS_MAX,
+    );
     let place = place(&mut check, &body.venue);
     let starts_at = check.future("/starts_at", &body.starts_at, now);
     let duration = body.ends_at.as_deref().map(|text| duration(&mut check, starts_at, text));
@@ -144,19 +193,35 @@ fn duration(check: &mut Check, starts_at: Timestamp, ends_at: &str) -> Millis {
     let ends_at = check.timestamp("/ends_at", ends_at);
     let duration = ends_at.since(starts_at);
     // A time that is not valid reads as 0, and already has its problem.
-    if starts_at.min(ends_at) > Timestamp(0) && (duration == Millis(0) || duration > EVENT_DURATION_MAX) {
-        check.add_problem("/ends_at", "out_of_range", "must be after the start, by at most 366 days");
+    if starts_at.min(ends_at) > Timestamp(0)
+        && (duration == Millis(0) || duration > EVENT_DURATION_MAX)
+    {
+        check.add_problem(
+            "/ends_at",
+            "out_of_range",
+            "must be after the start, by at most 366 days",
+        );
     }
     duration
 }
 
 fn place(check: &mut Check, venue: &ImportVenueBody) -> ImportPlace {
     let country = venue.country.clone().unwrap_or_default();
-    if !(country.is_empty() || (country.len() == 2 && country.bytes().all(|byte| byte.is_ascii_uppercase()))) {
-        check.add_problem("/venue/country", "invalid", "must be an ISO 3166 alpha-2 code such as DE");
+    if !(country.is_empty()
+        || (country.len() == 2 && country.bytes().all(|byte| byte.is_ascii_uppercase())))
+    {
+        check.add_problem(
+            "/venue/country",
+            "invalid",
+            "must be an ISO 3166 alpha-2 code such as DE",
+        );
     }
     if crate::zones::find(&venue.time_zone).is_none() {
-        check.add_problem("/venue/time_zone", "unknown_time_zone", "must be an IANA time zone such as America/New_York");
+        check.add_problem(
+            "/venue/time_zone",
+            "unknown_time_zone",
+            "must be an IANA time zone such as America/New_York",
+        );
     }
     check.range("/venue/capacity", venue.capacity.into(), 1, CAPACITY_MAX);
     ImportPlace {
@@ -181,7 +246,8 @@ struct ImportBody {
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct ImportEventBody {
-    /// Id of the event at its source, at most 300 characters. It identifies the event permanently, across all files and callers.
+    /// Id of the event at its source, at most 300 characters. It identifies the event permanently,
+    /// across all files and callers.
     key: String,
     /// The name that buyers see.
     name: String,
@@ -263,8 +329,16 @@ struct ImportProblemOut<'a> {
 
 impl<'a> ImportOut<'a> {
     /// The results for these keys.
-    fn new(keys: &'a [String], upload: &'a Upload, outcomes: &'a [ImportOutcome], venues: ImportTally, performers: ImportTally) -> Self {
-        let count = |test: fn(&ImportOutcome) -> bool| outcomes.iter().filter(|outcome| test(outcome)).count();
+    fn new(
+        keys: &'a [String],
+        upload: &'a Upload,
+        outcomes: &'a [ImportOutcome],
+        venues: ImportTally,
+        performers: ImportTally,
+    ) -> Self {
+        let count = |test: fn(&ImportOutcome) -> bool| {
+            outcomes.iter().filter(|outcome| test(outcome)).count()
+        };
         Self {
             object: "import",
             created: count(|outcome| matches!(outcome, ImportOutcome::Created(_))),
@@ -272,19 +346,34 @@ impl<'a> ImportOut<'a> {
             refused: count(|outcome| matches!(outcome, ImportOutcome::Refused(_))),
             venues,
             performers,
-            data: keys.iter().zip(outcomes).enumerate().map(|(at, (key, outcome))| event(key, upload.sources.get(at), outcome)).collect(),
+            data: keys
+                .iter()
+                .zip(outcomes)
+                .enumerate()
+                .map(|(at, (key, outcome))| event(key, upload.sources.get(at), outcome))
+                .collect(),
             skipped: &upload.skipped,
             warnings: &upload.warnings,
         }
     }
 }
 
-fn event<'a>(key: &'a str, source: Option<&'a String>, outcome: &'a ImportOutcome) -> ImportEventOut<'a> {
-    let problem = |problem: &'a Problem| ImportProblemOut { pointer: &problem.pointer, code: problem.code, detail: &problem.detail };
+fn event<'a>(
+    key: &'a str,
+    source: Option<&'a String>,
+    outcome: &'a ImportOutcome,
+) -> ImportEventOut<'a> {
+    let problem = |problem: &'a Problem| ImportProblemOut {
+        pointer: &problem.pointer,
+        code: problem.code,
+        detail: &problem.detail,
+    };
     let (status, id, errors) = match outcome {
         ImportOutcome::Created(id) => ("created", Some(Text(*id)), Vec::new()),
         ImportOutcome::Existing(id) => ("existing", Some(Text(*id)), Vec::new()),
-        ImportOutcome::Refused(problems) => ("refused", None, problems.iter().map(problem).collect()),
+        ImportOutcome::Refused(problems) => {
+            ("refused", None, problems.iter().map(problem).collect())
+        }
     };
     ImportEventOut { key, source: source.map(String::as_str), status, id, errors }
 }

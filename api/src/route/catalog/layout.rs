@@ -17,8 +17,10 @@ use crate::state::App;
 use crate::wire::TextForm;
 
 pub fn routes(routes: &mut Routes) {
-    let plain: SchemaOf = |schemas| schemas.put("Layout", |_| layout_schema(Form::Plain).to_value());
-    let compact: SchemaOf = |schemas| schemas.put("CompactLayout", |_| layout_schema(Form::Compact).to_value());
+    let plain: SchemaOf =
+        |schemas| schemas.put("Layout", |_| layout_schema(Form::Plain).to_value());
+    let compact: SchemaOf =
+        |schemas| schemas.put("CompactLayout", |_| layout_schema(Form::Compact).to_value());
     routes
         .get("/layout/{hash}", PUBLIC, NO_SCOPE, |app, cx, hash| show(app, cx, hash, Form::Plain))
         .summary("getLayout", "Retrieve a layout")
@@ -28,11 +30,14 @@ pub fn routes(routes: &mut Routes) {
         .media("application/json", plain)
         .etag();
     routes
-        .get("/layout/{hash}/compact", PUBLIC, NO_SCOPE, |app, cx, hash| show(app, cx, hash, Form::Compact))
+        .get("/layout/{hash}/compact", PUBLIC, NO_SCOPE, |app, cx, hash| {
+            show(app, cx, hash, Form::Compact)
+        })
         .summary("getCompactLayout", "Retrieve a layout with relative positions")
         .description(
-            "Each seat's `x` and `y` are relative to the previous seat, also across rows and sections. All other positions are absolute. \
-             This form compresses to about a third of the other one.",
+            "Each seat's `x` and `y` are relative to the previous seat, also across rows and \
+             sections. All other positions are absolute. This form compresses to about a third of \
+             the other one.",
         )
         .local()
         .response(200, "The layout.")
@@ -66,17 +71,24 @@ impl PathParam for PlanHash {
     }
 }
 
-async fn show(State(app): State<App>, cx: Context, Path(hash): Path<PlanHash>, form: Form) -> HttpResult {
+async fn show(
+    State(app): State<App>,
+    cx: Context,
+    Path(hash): Path<PlanHash>,
+    form: Form,
+) -> HttpResult {
     let layout = app.price_lists.layout(&*app.backend, cx, hash).await?;
-    let json = layout.json[form as usize].get_or_init(|| layout_bytes(hash, layout.plan(), form).into());
+    let json =
+        layout.json[form as usize].get_or_init(|| layout_bytes(hash, layout.plan(), form).into());
     let mut response = with_media_type("application/json", json.clone());
     response.headers_mut().insert(header::CACHE_CONTROL, headers::CACHE_FOREVER);
     headers::set_etag(response.headers_mut(), hash);
     Ok(response)
 }
 
-/// A complete layout as JSON, from which clients draw a map. Seats are arrays `[name, level, x, y, kind]`, without `kind` for standard
-/// seats. They get dense indexes in order of appearance.
+/// A complete layout as JSON, from which clients draw a map. Seats are arrays
+/// `[name, level, x, y, kind]`, without `kind` for standard seats. They get dense indexes in order
+/// of appearance.
 fn layout_bytes(hash: PlanHash, plan: &Plan, form: Form) -> Vec<u8> {
     let mut origin = Point::default();
     let mut aisles = plan.aisles().into_iter();
@@ -114,13 +126,34 @@ fn layout_bytes(hash: PlanHash, plan: &Plan, form: Form) -> Vec<u8> {
     let areas: Vec<Value> = plan
         .areas
         .iter()
-        .map(|area| json!({"name": area.name, "capacity": area.capacity, "level": area.level.0, "x": area.at.x, "y": area.at.y}))
+        .map(|area| {
+            json!({
+                "name": area.name,
+                "capacity": area.capacity,
+                "level": area.level.0,
+                "x": area.at.x,
+                "y": area.at.y,
+            })
+        })
         .collect();
-    let levels: Vec<Value> =
-        plan.levels.iter().map(|level| json!({"name": level.name, "color": format!("#{:06x}", level.color & 0x00ff_ffff)})).collect();
+    let levels: Vec<Value> = plan
+        .levels
+        .iter()
+        .map(|level| {
+            json!({
+                "name": level.name,
+                "color": format!("#{:06x}", level.color & 0x00ff_ffff),
+            })
+        })
+        .collect();
     let layout = json!({
-        "object": form.object(), "id": hash.to_string(), "name": plan.name, "levels": levels, "focal": [plan.focal.x, plan.focal.y],
-        "sections": sections, "areas": areas,
+        "object": form.object(),
+        "id": hash.to_string(),
+        "name": plan.name,
+        "levels": levels,
+        "focal": [plan.focal.x, plan.focal.y],
+        "sections": sections,
+        "areas": areas,
     });
     serde_json::to_vec(&layout).unwrap_or_default()
 }
@@ -130,40 +163,60 @@ fn layout_schema(form: Form) -> Schema {
     let number = json_schema!({"type": "integer"});
     let name = json_schema!({"type": "string"});
     let seat = json_schema!({
-        "type": "array", "minItems": 4, "maxItems": 5,
+        "type": "array",
+        "minItems": 4,
+        "maxItems": 5,
         "description": "`[name, level, x, y, kind]`. Standard seats have no kind.",
-        "prefixItems": [name, number, number, number, {"enum": ["accessible", "companion", "restricted"]}],
+        "prefixItems": [
+            name,
+            number,
+            number,
+            number,
+            {"enum": ["accessible", "companion", "restricted"]},
+        ],
     });
     let row = json_schema!({
-        "type": "object", "required": ["name", "seats"],
+        "type": "object",
+        "required": ["name", "seats"],
         "properties": {
-            "name": name, "seats": {"type": "array", "items": seat},
+            "name": name,
+            "seats": {"type": "array", "items": seat},
             "aisles": {
-                "type": "array", "items": number,
-                "description": "The seats that have an aisle before them, counted from 0 in this row. Aisles follow from the positions.",
+                "type": "array",
+                "items": number,
+                "description": "The seats that have an aisle before them, counted from 0 in this \
+                                row. Aisles follow from the positions.",
             },
         },
     });
     let section = json_schema!({
-        "type": "object", "required": ["name", "rows"],
+        "type": "object",
+        "required": ["name", "rows"],
         "properties": {"name": name, "rows": {"type": "array", "items": row}},
     });
     let area = json_schema!({
-        "type": "object", "required": ["name", "capacity", "level", "x", "y"],
+        "type": "object",
+        "required": ["name", "capacity", "level", "x", "y"],
         "properties": {"name": name, "capacity": number, "level": number, "x": number, "y": number},
     });
     let level = json_schema!({
-        "type": "object", "required": ["name", "color"],
+        "type": "object",
+        "required": ["name", "color"],
         "properties": {"name": name, "color": {"type": "string", "pattern": "^#[0-9a-f]{6}$"}},
     });
     let list = |items: &Schema| json_schema!({"type": "array", "items": items});
     json_schema!({
-        "type": "object", "description": "A seating plan. Seats are numbered in order of appearance, from 0.",
+        "type": "object",
+        "description": "A seating plan. Seats are numbered in order of appearance, from 0.",
         "required": ["object", "id", "name", "levels", "focal", "sections", "areas"],
         "properties": {
-            "object": {"const": form.object()}, "id": {"type": "string", "pattern": "^lay_[0-9a-f]{64}$"}, "name": name,
-            "levels": list(&level), "focal": {"type": "array", "items": number, "minItems": 2, "maxItems": 2},
-            "sections": list(&section), "areas": list(&area),
+            "object": {"const": form.object()},
+            "id": {"type": "string", "pattern": "^lay_[0-9a-f]{64}$"},
+            "name": name,
+            "levels": list(&level),
+            "focal": {"type": "array", "items": number, "minItems": 2, "maxItems": 2},
+            "sections": list(&section),
+            "areas": list(&area),
         },
     })
 }

@@ -7,14 +7,18 @@ use serde_json::{Value, json};
 use super::events::{LocalTime, present_prices};
 use crate::backend::{EventView, SaleStage};
 
-/// The JSON-LD document of an event. `base` is the public address of the site, without a trailing slash.
+/// The JSON-LD document of an event. `base` is the public address of the site, without a trailing
+/// slash.
 pub fn document(view: &EventView, base: &str) -> Value {
     let event = &view.event;
     let venue = &view.venue;
     // The page for people. The `@id` is the URL of the data.
     let path = format!("{base}/e/{}", event.id);
-    let performers: Vec<Value> =
-        view.performers.iter().map(|performer| json!({"@type": "PerformingGroup", "name": performer.name})).collect();
+    let performers: Vec<Value> = view
+        .performers
+        .iter()
+        .map(|performer| json!({"@type": "PerformingGroup", "name": performer.name}))
+        .collect();
     let mut out = json!({
         "@context": "https://schema.org",
         "@type": kind(&event.category),
@@ -29,7 +33,11 @@ pub fn document(view: &EventView, base: &str) -> Value {
         "location": {
             "@type": "Place",
             "name": venue.name,
-            "address": {"@type": "PostalAddress", "addressLocality": venue.city, "addressCountry": venue.country},
+            "address": {
+                "@type": "PostalAddress",
+                "addressLocality": venue.city,
+                "addressCountry": venue.country,
+            },
             "maximumAttendeeCapacity": venue.capacity,
         },
         "offers": offers(view, &path),
@@ -50,7 +58,8 @@ pub fn document(view: &EventView, base: &str) -> Value {
         out["location"]["address"]["streetAddress"] = address.as_str().into();
     }
     if let Some(organiser) = &event.organiser {
-        out["organizer"] = json!({"@type": "Organization", "name": organiser.name, "email": organiser.email});
+        out["organizer"] =
+            json!({"@type": "Organization", "name": organiser.name, "email": organiser.email});
     }
     if let Some(age) = event.min_age {
         out["typicalAgeRange"] = format!("{age}-").into();
@@ -61,7 +70,10 @@ pub fn document(view: &EventView, base: &str) -> Value {
 /// The absolute URL of the picture for link previews: the event's main image, or else its poster.
 pub fn preview_url(view: &EventView, base: &str) -> String {
     match view.event.images.first() {
-        Some(image) => format!("{}/media/{image}?width=1280", if view.media_base.is_empty() { base } else { &view.media_base }),
+        Some(image) => format!(
+            "{}/media/{image}?width=1280",
+            if view.media_base.is_empty() { base } else { &view.media_base }
+        ),
         None => format!("{base}/event/{}/poster.png", view.event.id),
     }
 }
@@ -97,7 +109,11 @@ fn offers(view: &EventView, path: &str) -> Value {
     let code = terms.currency.code();
     let amount = |amount: u64| Decimal(Money { amount, currency: terms.currency }).to_string();
     let mut offers = json!({"@type": "AggregateOffer", "priceCurrency": code, "url": path});
-    let lowest = view.sale.as_ref().and_then(|sale| sale.from_price).or_else(|| prices.iter().min().copied());
+    let lowest = view
+        .sale
+        .as_ref()
+        .and_then(|sale| sale.from_price)
+        .or_else(|| prices.iter().min().copied());
     if let (Some(lowest), Some(highest)) = (lowest, prices.iter().max()) {
         offers["lowPrice"] = amount(lowest).into();
         offers["highPrice"] = amount(*highest).into();
@@ -110,7 +126,9 @@ fn offers(view: &EventView, path: &str) -> Value {
             _ if sale.available == 0 => "https://schema.org/SoldOut",
             SaleStage::OnSale => "https://schema.org/InStock",
             SaleStage::Published | SaleStage::Scheduled => "https://schema.org/PreOrder",
-            SaleStage::Paused | SaleStage::Closed | SaleStage::Cancelled => "https://schema.org/Discontinued",
+            SaleStage::Paused | SaleStage::Closed | SaleStage::Cancelled => {
+                "https://schema.org/Discontinued"
+            }
         }
         .into();
         offers["offerCount"] = sale.available.into();

@@ -19,7 +19,8 @@ pub fn routes(routes: &mut Routes) {
         .get("/user/event", SELLER, EVENTS, list)
         .summary("listManagedEvents", "List the events that the caller manages")
         .description(
-            "Includes drafts and cancelled events. Upcoming events come first, the next one first. Then past ones, the last first.",
+            "Includes drafts and cancelled events. Upcoming events come first, the next one first. \
+             Then past ones, the last first.",
         )
         .response(200, "A page of events, with their venues and figures.")
         .read()
@@ -52,7 +53,10 @@ async fn list(
     let mut check = Check::default();
     let series = check.series("?series", query.series.as_deref());
     check.done()?;
-    let found = app.backend.managed_events(cx, caller, when, series.as_deref(), paging.limit, paging.cursor()).await?;
+    let found = app
+        .backend
+        .managed_events(cx, caller, when, series.as_deref(), paging.limit, paging.cursor())
+        .await?;
     Ok(JsonResponse::page(&found, &paging, ManagedEventOut::new))
 }
 
@@ -63,7 +67,8 @@ struct ManagedEventOut<'a> {
     event: EventOut<'a>,
     /// What buyers paid and did not get back.
     revenue: MoneyOut,
-    /// The number of orders with a failed refund that is still owed. GET /event/{id}/sale lists them.
+    /// The number of orders with a failed refund that is still owed. GET /event/{id}/sale lists
+    /// them.
     failed_refunds: usize,
     /// The number of orders with an undecided dispute.
     open_disputes: usize,

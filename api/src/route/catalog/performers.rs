@@ -52,17 +52,31 @@ pub fn routes(routes: &mut Routes) {
         .problems(&[VersionMismatch, PreconditionRequired, FieldFrozen, WrongState]);
 }
 
-async fn list(State(app): State<App>, cx: Context, paging: Paging) -> JsonResult<ListOut<PerformerOut<'static>>> {
+async fn list(
+    State(app): State<App>,
+    cx: Context,
+    paging: Paging,
+) -> JsonResult<ListOut<PerformerOut<'static>>> {
     let found = app.backend.performers(cx, paging.limit, paging.cursor()).await?;
     Ok(JsonResponse::page(&found, &paging, |performer| PerformerOut::new(performer)).cacheable())
 }
 
-async fn show(State(app): State<App>, cx: Context, Path(performer): Path<PerformerId>) -> JsonResult<PerformerOut<'static>> {
+async fn show(
+    State(app): State<App>,
+    cx: Context,
+    Path(performer): Path<PerformerId>,
+) -> JsonResult<PerformerOut<'static>> {
     let found = app.backend.performer(cx, performer).await?;
-    Ok(JsonResponse::read(&found, PerformerOut::new(&found.value)).etag(found.value.version).cacheable())
+    Ok(JsonResponse::read(&found, PerformerOut::new(&found.value))
+        .etag(found.value.version)
+        .cacheable())
 }
 
-async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<PerformerInput>) -> JsonResult<PerformerOut<'static>> {
+async fn create(
+    State(app): State<App>,
+    write: WriteContext,
+    Json(body): Json<PerformerInput>,
+) -> JsonResult<PerformerOut<'static>> {
     let done = app.backend.put_performer(write, None, input(&body, true)?).await?;
     Ok(written(&done).created(format!("/performer/{}", done.value.id)))
 }
@@ -74,11 +88,14 @@ async fn change(
     IfMatch(version): IfMatch,
     Json(body): Json<PerformerInput>,
 ) -> JsonResult<PerformerOut<'static>> {
-    Ok(written(&app.backend.put_performer(write, Some((performer, version)), input(&body, false)?).await?))
+    Ok(written(
+        &app.backend.put_performer(write, Some((performer, version)), input(&body, false)?).await?,
+    ))
 }
 
 fn written(done: &Written<Arc<Performer>>) -> JsonResponse<PerformerOut<'static>> {
-    JsonResponse::written(done, PerformerOut::new(&done.value).at(done.revision)).etag(done.value.version)
+    JsonResponse::written(done, PerformerOut::new(&done.value).at(done.revision))
+        .etag(done.value.version)
 }
 
 fn input(body: &PerformerInput, is_new: bool) -> HttpResult<PerformerInput> {
@@ -88,7 +105,10 @@ fn input(body: &PerformerInput, is_new: bool) -> HttpResult<PerformerInput> {
     }
     let input = PerformerInput {
         name: body.name.as_deref().map(|text| check.line("/name", text, NAME_CHARS_MAX)),
-        genre: body.genre.as_deref().map(|text| check.optional_line("/genre", text, LABEL_CHARS_MAX)),
+        genre: body
+            .genre
+            .as_deref()
+            .map(|text| check.optional_line("/genre", text, LABEL_CHARS_MAX)),
     };
     check.done()?;
     Ok(input)

@@ -8,7 +8,10 @@ use serde_json::{Value, json};
 
 use super::event_list::FilterQuery;
 use super::events::EventOut;
-use crate::backend::{Availability, Bound, Context, Facet, FacetCounts, FoundEvent, SearchQuery, SearchResults, Suggestion};
+use crate::backend::{
+    Availability, Bound, Context, Facet, FacetCounts, FoundEvent, SearchQuery, SearchResults,
+    Suggestion,
+};
 use crate::endpoint::extract::{self, Paging, Path, PathParam, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
@@ -27,14 +30,16 @@ const SUGGESTIONS_MAX: usize = 20;
 const SEARCH_CHARS_MAX: usize = 256;
 
 pub fn routes(routes: &mut Routes) {
-    let found = "A page of events, best match first. Exact matches rank first, then text relevance, popularity and time until the start.";
+    let found = "A page of events, best match first. Exact matches rank first, then text \
+                 relevance, popularity and time until the start.";
     routes
         .get("/event/search", PUBLIC, NO_SCOPE, search)
         .summary("searchEvents", "Search events")
         .description(
-            "Searches names, performers, venues, cities, and dates in English such as \"june\" or \"saturday\". The parameter `q` is \
-             required, except with `facets`. Works without a quorum. The revision is that of this node's search index. `facets` counts all \
-             hits, not only this page.",
+            "Searches names, performers, venues, cities, and dates in English such as \"june\" or \
+             \"saturday\". The parameter `q` is required, except with `facets`. Works without a \
+             quorum. The revision is that of this node's search index. `facets` counts all hits, \
+             not only this page.",
         )
         .response(200, found)
         .read()
@@ -48,7 +53,10 @@ pub fn routes(routes: &mut Routes) {
     routes
         .get("/event/suggest", PUBLIC, NO_SCOPE, suggest)
         .summary("suggestEvents", "Suggest completions")
-        .description("Returns names of events, performers, venues and cities that complete `q`, best match first.")
+        .description(
+            "Returns names of events, performers, venues and cities that complete `q`, best \
+             match first.",
+        )
         .response(200, "The suggestions.")
         .read();
 }
@@ -71,7 +79,10 @@ impl PathParam for SearchText {
     }
 
     fn describe() -> (String, Value) {
-        ("The text to search for.".into(), json!({"type": "string", "minLength": 1, "maxLength": SEARCH_CHARS_MAX}))
+        (
+            "The text to search for.".into(),
+            json!({"type": "string", "minLength": 1, "maxLength": SEARCH_CHARS_MAX}),
+        )
     }
 }
 
@@ -85,9 +96,18 @@ struct FacetQuery {
 /// The query parameters of both search routes.
 type Options = (Paging, Query<FilterQuery>, Query<FacetQuery>, Expand);
 
-async fn search(State(app): State<App>, cx: Context, Query(query): Query<TextQuery>, options: Options) -> JsonResult<SearchOut<'static>> {
+async fn search(
+    State(app): State<App>,
+    cx: Context,
+    Query(query): Query<TextQuery>,
+    options: Options,
+) -> JsonResult<SearchOut<'static>> {
     let (_, _, Query(FacetQuery { facets }), _) = &options;
-    let text = if query.q.is_none() && facets.is_some() { "" } else { check_text(query.q.as_deref().unwrap_or_default())? };
+    let text = if query.q.is_none() && facets.is_some() {
+        ""
+    } else {
+        check_text(query.q.as_deref().unwrap_or_default())?
+    };
     find(&app, cx, text.to_owned(), options).await
 }
 
@@ -101,7 +121,12 @@ async fn search_by_path(
 }
 
 /// An empty text finds all events.
-async fn find(app: &App, cx: Context, text: String, options: Options) -> JsonResult<SearchOut<'static>> {
+async fn find(
+    app: &App,
+    cx: Context,
+    text: String,
+    options: Options,
+) -> JsonResult<SearchOut<'static>> {
     let (paging, Query(filter), Query(facets), expand) = options;
     let mut query = SearchQuery { text, filter: filter.parse(None)?, facets: facets.parse()? };
     if query.filter.from.is_none() && query.filter.to.is_none() {
@@ -115,7 +140,11 @@ async fn find(app: &App, cx: Context, text: String, options: Options) -> JsonRes
 #[derive(Deserialize, JsonSchema)]
 struct SuggestQuery {
     /// Maximum number of suggestions.
-    #[schemars(with = "u64", range(min = 1, max = SUGGESTIONS_MAX), extend("default" = SUGGESTIONS))]
+    #[schemars(
+        with = "u64",
+        range(min = 1, max = SUGGESTIONS_MAX),
+        extend("default" = SUGGESTIONS)
+    )]
     limit: Option<String>,
 }
 
@@ -126,15 +155,21 @@ async fn suggest(
     Query(query): Query<SuggestQuery>,
 ) -> JsonResult<ListOut<Suggestion>> {
     let typed = check_text(text.q.as_deref().unwrap_or_default())?;
-    let found = app.backend.suggest(cx, typed, extract::limit(query.limit.as_deref(), SUGGESTIONS, SUGGESTIONS_MAX)?).await?;
+    let found = app
+        .backend
+        .suggest(cx, typed, extract::limit(query.limit.as_deref(), SUGGESTIONS, SUGGESTIONS_MAX)?)
+        .await?;
     Ok(JsonResponse::list(&found, Suggestion::clone).cacheable())
 }
 
-/// Turns a date among the words, as in `jazz 2027-05-01`, into a filter for that day in the city of each event.
+/// Turns a date among the words, as in `jazz 2027-05-01`, into a filter for that day in the city of
+/// each event.
 fn take_day(query: &mut SearchQuery) {
-    let found = query.text.split_whitespace().find_map(|word| Some((word.to_owned(), written_day(word)?)));
+    let found =
+        query.text.split_whitespace().find_map(|word| Some((word.to_owned(), written_day(word)?)));
     let Some((word, midnight)) = found else { return };
-    let others = query.text.split_whitespace().filter(|other| *other != word).collect::<Vec<_>>().join(" ");
+    let others =
+        query.text.split_whitespace().filter(|other| *other != word).collect::<Vec<_>>().join(" ");
     query.text = others;
     query.filter.from = Some(Bound::Day(midnight));
     query.filter.to = Some(Bound::Day(midnight.plus(DAY)));
@@ -143,7 +178,11 @@ fn take_day(query: &mut SearchQuery) {
 /// The text to search for, trimmed.
 fn check_text(text: &str) -> HttpResult<&str> {
     if text.trim().is_empty() || text.chars().count() > SEARCH_CHARS_MAX {
-        return Err(HttpProblem::field("?q", "out_of_range", format!("must have 1 to {SEARCH_CHARS_MAX} characters")));
+        return Err(HttpProblem::field(
+            "?q",
+            "out_of_range",
+            format!("must have 1 to {SEARCH_CHARS_MAX} characters"),
+        ));
     }
     Ok(text.trim())
 }
@@ -155,7 +194,13 @@ impl FacetQuery {
             match name.parse() {
                 Ok(facet) if facets.contains(&facet) => {}
                 Ok(facet) => facets.push(facet),
-                Err(_) => return Err(HttpProblem::field("?facets", "invalid", "must be a list of category, city, venue and month")),
+                Err(_) => {
+                    return Err(HttpProblem::field(
+                        "?facets",
+                        "invalid",
+                        "must be a list of category, city, venue and month",
+                    ));
+                }
             }
         }
         Ok(facets)

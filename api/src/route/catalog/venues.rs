@@ -29,20 +29,38 @@ pub fn routes(routes: &mut Routes) {
     let plan: SchemaOf = |_| {
         json!({
             "type": "object",
-            "description": "A layout, a pretix seating plan, a seats.io chart, or the size of a plan to generate: `{\"standing\": \
-                            {\"capacity\": 500}}`, and likewise `hall` or `bowl`. A layout has the form that `GET /layout/{hash}` \
-                            returns, but needs only `sections` or `areas`. Its seats are `[name, level, x, y]`, optionally with the \
-                            kind `accessible`, `companion` or `restricted`. In every format, the positions decide the order of the \
-                            seats and the aisles: leave out one seat to draw an aisle. Errors are listed with JSON pointers.",
+            "description": "A layout, a pretix seating plan, a seats.io chart, or the size of a \
+                            plan to generate: `{\"standing\": {\"capacity\": 500}}`, and likewise \
+                            `hall` or `bowl`. A layout has the form that `GET /layout/{hash}` \
+                            returns, but needs only `sections` or `areas`. Its seats are `[name, \
+                            level, x, y]`, optionally with the kind `accessible`, `companion` or \
+                            `restricted`. In every format, the positions decide the order of the \
+                            seats and the aisles: leave out one seat to draw an aisle. Errors are \
+                            listed with JSON pointers.",
         })
     };
-    routes.get("/venue", PUBLIC, NO_SCOPE, list).summary("listVenues", "List venues").response(200, "A page of venues.").read().paged();
-    routes.get("/venue/{id}", PUBLIC, NO_SCOPE, show).summary("getVenue", "Retrieve a venue").response(200, "The venue.").read().etag();
+    routes
+        .get("/venue", PUBLIC, NO_SCOPE, list)
+        .summary("listVenues", "List venues")
+        .response(200, "A page of venues.")
+        .read()
+        .paged();
+    routes
+        .get("/venue/{id}", PUBLIC, NO_SCOPE, show)
+        .summary("getVenue", "Retrieve a venue")
+        .response(200, "The venue.")
+        .read()
+        .etag();
     routes
         .post("/venue", COORDINATOR, EVENTS, create)
         .summary("createVenue", "Create a venue")
         .description("`name`, `city` and `time_zone` are required.")
-        .request(json!({"name": "Arena North", "city": "Bergen", "country": "NO", "time_zone": "Europe/Oslo"}))
+        .request(json!({
+            "name": "Arena North",
+            "city": "Bergen",
+            "country": "NO",
+            "time_zone": "Europe/Oslo",
+        }))
         .response(201, "The venue.")
         .written()
         .location()
@@ -51,7 +69,10 @@ pub fn routes(routes: &mut Routes) {
     routes
         .patch("/venue/{id}", COORDINATOR, EVENTS, change)
         .summary("changeVenue", "Update a venue")
-        .description("`time_zone` is fixed while the venue has events, because their local times would change.")
+        .description(
+            "`time_zone` is fixed while the venue has events, because their local times \
+             would change.",
+        )
         .request(json!({"name": "Arena North West"}))
         .response(200, "The venue.")
         .written()
@@ -64,11 +85,21 @@ pub fn routes(routes: &mut Routes) {
         .description("Existing events keep the plan that they were created with.")
         .request_schema(plan)
         .request(json!({
-            "name": "Hall", "categories": [{"name": "Stalls", "color": "#7f4a91"}],
-            "zones": [{"name": "A", "position": {"x": 0, "y": 0}, "rows": [{
-                "row_number": "1", "position": {"x": 0, "y": 0},
-                "seats": [{"seat_number": "1", "category": "Stalls", "position": {"x": 0, "y": 0}}],
-            }]}],
+            "name": "Hall",
+            "categories": [{"name": "Stalls", "color": "#7f4a91"}],
+            "zones": [{
+                "name": "A",
+                "position": {"x": 0, "y": 0},
+                "rows": [{
+                    "row_number": "1",
+                    "position": {"x": 0, "y": 0},
+                    "seats": [{
+                        "seat_number": "1",
+                        "category": "Stalls",
+                        "position": {"x": 0, "y": 0},
+                    }],
+                }],
+            }],
         }))
         .response(201, "The venue, with warnings about the plan.")
         .written()
@@ -84,23 +115,42 @@ pub fn layout_routes(routes: &mut Routes) {
         .body_max(boxoffice_import::UPLOAD_BYTES_MAX)
         .summary("createLayout", "Upload a seating plan for events")
         .description("Use its id as the `plan` of an event. The same plan always gets the same id.")
-        .request_schema(|_| json!({"type": "object", "description": "A plan in any format of POST /venue/{id}/plan."}))
+        .request_schema(|_| {
+            json!({
+                "type": "object",
+                "description": "A plan in any format of POST /venue/{id}/plan.",
+            })
+        })
         .request(json!({"standing": {"capacity": 500}}))
         .response(201, "The layout, with warnings about the plan.")
         .location();
 }
 
-async fn list(State(app): State<App>, cx: Context, paging: Paging) -> JsonResult<ListOut<VenueOut<'static>>> {
+async fn list(
+    State(app): State<App>,
+    cx: Context,
+    paging: Paging,
+) -> JsonResult<ListOut<VenueOut<'static>>> {
     let found = app.backend.venues(cx, paging.limit, paging.cursor()).await?;
     Ok(JsonResponse::page(&found, &paging, |venue| VenueOut::new(venue)).cacheable())
 }
 
-async fn show(State(app): State<App>, cx: Context, Path(venue): Path<VenueId>) -> JsonResult<VenueOut<'static>> {
+async fn show(
+    State(app): State<App>,
+    cx: Context,
+    Path(venue): Path<VenueId>,
+) -> JsonResult<VenueOut<'static>> {
     let found = app.backend.venue(cx, venue).await?;
-    Ok(JsonResponse::read(&found, VenueOut::new(&found.value)).etag(found.value.version).cacheable())
+    Ok(JsonResponse::read(&found, VenueOut::new(&found.value))
+        .etag(found.value.version)
+        .cacheable())
 }
 
-async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<VenueInput>) -> JsonResult<VenueOut<'static>> {
+async fn create(
+    State(app): State<App>,
+    write: WriteContext,
+    Json(body): Json<VenueInput>,
+) -> JsonResult<VenueOut<'static>> {
     let done = app.backend.put_venue(write, None, checked(&body, true)?).await?;
     Ok(written(&done).created(format!("/venue/{}", done.value.id)))
 }
@@ -112,11 +162,14 @@ async fn change(
     IfMatch(version): IfMatch,
     Json(body): Json<VenueInput>,
 ) -> JsonResult<VenueOut<'static>> {
-    Ok(written(&app.backend.put_venue(write, Some((venue, version)), checked(&body, false)?).await?))
+    Ok(written(
+        &app.backend.put_venue(write, Some((venue, version)), checked(&body, false)?).await?,
+    ))
 }
 
 fn written(done: &Written<Arc<Venue>>) -> JsonResponse<VenueOut<'static>> {
-    JsonResponse::written(done, VenueOut::new(&done.value).at(done.revision)).etag(done.value.version)
+    JsonResponse::written(done, VenueOut::new(&done.value).at(done.revision))
+        .etag(done.value.version)
 }
 
 #[derive(Deserialize, JsonSchema)]
@@ -136,7 +189,9 @@ async fn put_plan(
     let imported = query.read(body).await?;
     let done = app.backend.put_plan(write, venue, imported.plan).await?;
     let venue = VenueOut::new(&done.value).at(done.revision);
-    Ok(JsonResponse::written(&done, VenuePlanOut::new(venue, &imported.warnings)).status(StatusCode::CREATED).etag(done.value.version))
+    Ok(JsonResponse::written(&done, VenuePlanOut::new(venue, &imported.warnings))
+        .status(StatusCode::CREATED)
+        .etag(done.value.version))
 }
 
 async fn put_layout(
@@ -149,25 +204,43 @@ async fn put_layout(
     let hash = app.backend.store_plan(cx, &plan).await?;
     let levels = plan.levels.iter().map(|level| level.name.as_str()).collect();
     let warnings = WarningOut::list(&warnings);
-    let out = StoredLayoutOut { object: "layout", id: Text(hash), capacity: plan.capacity(), levels, warnings };
+    let out = StoredLayoutOut {
+        object: "layout",
+        id: Text(hash),
+        capacity: plan.capacity(),
+        levels,
+        warnings,
+    };
     Ok(JsonResponse::new(out).created(format!("/layout/{hash}")))
 }
 
 impl PlanQuery {
     async fn read(&self, upload: Bytes) -> HttpResult<Imported> {
         let fix = self.fix.as_deref().map_or(Ok(Fix::None), str::parse);
-        let fix = fix.map_err(|error: UnknownFix| HttpProblem::field("?fix", "invalid", error.to_string()))?;
+        let fix = fix.map_err(|error: UnknownFix| {
+            HttpProblem::field("?fix", "invalid", error.to_string())
+        })?;
         read_plan(upload, fix).await?.map_err(refused)
     }
 }
 
-/// Reads an uploaded plan on another thread: parsing several megabytes would block one that serves other requests.
+/// Reads an uploaded plan on another thread: parsing several megabytes would block one that serves
+/// other requests.
 pub async fn read_plan(upload: Bytes, fix: Fix) -> HttpResult<Result<Imported, ImportError>> {
-    let read = tokio::task::spawn_blocking(move || boxoffice_import::read_plan(&text::normalize_json(&upload), fix)).await;
+    let read = tokio::task::spawn_blocking(move || {
+        boxoffice_import::read_plan(&text::normalize_json(&upload), fix)
+    })
+    .await;
     let read = read.map_err(|_| HttpProblem::new(Code::Internal, "The plan could not be read."))?;
     if let Ok(Err(problems)) = read.as_ref().map(|imported| imported.plan.validate()) {
-        let problems: Vec<Problem> =
-            problems.iter().map(|problem| Problem { pointer: String::new(), code: "invalid_plan", detail: problem.to_string() }).collect();
+        let problems: Vec<Problem> = problems
+            .iter()
+            .map(|problem| Problem {
+                pointer: String::new(),
+                code: "invalid_plan",
+                detail: problem.to_string(),
+            })
+            .collect();
         return Err(HttpProblem::invalid(&problems));
     }
     Ok(read)
@@ -194,7 +267,10 @@ fn refused(error: ImportError) -> HttpProblem {
         ImportError::UnknownFormat => HttpProblem::field("", "unknown_format", detail),
         ImportError::Invalid(problems) => {
             let problem = HttpProblem::new(Code::ValidationFailed, detail)
-                .with("errors", serde_json::to_value(WarningOut::list(&problems)).unwrap_or_default())
+                .with(
+                    "errors",
+                    serde_json::to_value(WarningOut::list(&problems)).unwrap_or_default(),
+                )
                 .with("errors_total", problems.total().into());
             match problems.fix() {
                 Some(fix) => problem.with("fix", format!("?fix={fix}").into()),
@@ -215,26 +291,43 @@ impl VenueInput {
     /// Checks the fields. `pointer` is that of the body within its request.
     pub(super) fn checked(&self, check: &mut Check, pointer: &str, is_new: bool) -> Self {
         let field = |name| format!("{pointer}/{name}");
-        for (name, value) in [("name", &self.name), ("city", &self.city), ("time_zone", &self.time_zone)] {
+        for (name, value) in
+            [("name", &self.name), ("city", &self.city), ("time_zone", &self.time_zone)]
+        {
             if is_new && value.is_none() {
                 check.add_problem(field(name), "missing", "is required for a new venue");
             }
         }
+
         let input = Self {
             name: self.name.as_deref().map(|text| check.line(&field("name"), text, NAME_CHARS_MAX)),
-            city: self.city.as_deref().map(|text| check.line(&field("city"), text, LABEL_CHARS_MAX)),
+            city: self
+                .city
+                .as_deref()
+                .map(|text| check.line(&field("city"), text, LABEL_CHARS_MAX)),
             country: self.country.clone(),
             time_zone: self.time_zone.clone(),
-            address: self.address.as_deref().map(|text| check.optional_line(&field("address"), text, STREET_ADDRESS_CHARS_MAX)),
+            address: self
+                .address
+                .as_deref()
+                .map(|text| check.optional_line(&field("address"), text, STREET_ADDRESS_CHARS_MAX)),
         };
         if let Some(country) = &input.country
             && !country.is_empty()
             && !(country.len() == 2 && country.bytes().all(|byte| byte.is_ascii_uppercase()))
         {
-            check.add_problem(field("country"), "invalid", "must be an ISO 3166 alpha-2 code such as DE");
+            check.add_problem(
+                field("country"),
+                "invalid",
+                "must be an ISO 3166 alpha-2 code such as DE",
+            );
         }
         if input.time_zone.as_deref().is_some_and(|zone| zones::find(zone).is_none()) {
-            check.add_problem(field("time_zone"), "invalid", "must be an IANA time zone such as Europe/Berlin");
+            check.add_problem(
+                field("time_zone"),
+                "invalid",
+                "must be an IANA time zone such as Europe/Berlin",
+            );
         }
         input
     }
@@ -313,7 +406,11 @@ impl WarningOut {
         problems
             .listed
             .iter()
-            .map(|one| Self { pointer: one.pointer.clone(), code: one.code.into_str(), detail: one.detail.clone() })
+            .map(|one| Self {
+                pointer: one.pointer.clone(),
+                code: one.code.into_str(),
+                detail: one.detail.clone(),
+            })
             .collect()
     }
 }

@@ -46,13 +46,18 @@ const STREAM_DURATION_MAX: Duration = Duration::from_secs(15 * 60);
 const READ_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub fn routes(routes: &mut Routes) {
-    let events: SchemaOf = |_| json!({"type": "string", "description": "The changes as server-sent events. `Last-Event-ID` resumes them."});
+    let events: SchemaOf = |_| {
+        json!({
+            "type": "string",
+            "description": "The changes as server-sent events. `Last-Event-ID` resumes them.",
+        })
+    };
     routes
         .get("/changes", COORDINATOR, EVENTS, follow)
         .summary("getChanges", "Read the change feed")
         .description(
-            "One change per line. The changes of each group \
-             are in order. To continue, set `after` to the id of the last change of each group. A change can be delivered more than once, \
+            "One change per line. The changes of each group are in order. To continue, set `after` \
+             to the id of the last change of each group. A change can be delivered more than once, \
              always with the same id.",
         )
         .local()
@@ -65,7 +70,8 @@ pub fn routes(routes: &mut Routes) {
 
 #[derive(Deserialize, JsonSchema)]
 struct ChangeQuery {
-    /// Only return changes after these ids, at most one for each group, separated by commas. `now` only returns new changes.
+    /// Only return changes after these ids, at most one for each group, separated by commas. `now`
+    /// only returns new changes.
     #[schemars(pattern("^(now|chg_[0-9]+_[0-9]+_[0-9]+(,chg_[0-9]+_[0-9]+_[0-9]+)*)$"))]
     after: Option<String>,
     /// Filter by group.
@@ -97,7 +103,12 @@ async fn follow(
     let filter = query.filter()?;
     let limit = extract::limit(query.limit.as_deref(), LIMIT_DEFAULT, CHANGES_MAX)?;
     let text = |name| headers.get(name).and_then(|value: &HeaderValue| value.to_str().ok());
-    let form = if text("accept").is_some_and(|accept| accept.contains("text/event-stream")) { Form::Events } else { Form::Lines };
+    let form = if text("accept").is_some_and(|accept| accept.contains("text/event-stream")) {
+        Form::Events
+    } else {
+        Form::Lines
+    };
+
     // A browser sends `Last-Event-ID` when it reconnects, so that takes precedence.
     let after = parse_after(text("last-event-id").or(query.after.as_deref()))?;
     let is_stream = match query.follow.as_deref() {
@@ -109,24 +120,47 @@ async fn follow(
     let page = app.backend.changes(cx, caller, &filter, &after, limit).await?;
     if !is_stream {
         let mut response = with_media_type(form.media(), form.write(&page));
-        response.headers_mut().extend(crate::http::headers::next_link(&uri, "after", &joined(&page.next)).map(|link| (header::LINK, link)));
+        response.headers_mut().extend(
+            crate::http::headers::next_link(&uri, "after", &joined(&page.next))
+                .map(|link| (header::LINK, link)),
+        );
         return Ok(response);
     }
+
     let permit = app.limits.socket(from)?;
     let drained = app.hub.drained();
     let until = Instant::now() + STREAM_DURATION_MAX;
     let after = After::Places(page.next.clone());
-    let reader = Reader { app, caller, headers, filter, limit, form, after, page: Some(page), news, until, drained, _permit: permit };
+    let reader = Reader {
+        app,
+        caller,
+        headers,
+        filter,
+        limit,
+        form,
+        after,
+        page: Some(page),
+        news,
+        until,
+        drained,
+        _permit: permit,
+    };
     Ok(with_media_type(form.media(), Body::from_stream(stream::unfold(reader, Reader::next))))
 }
 
 impl ChangeQuery {
     fn filter(&self) -> HttpResult<ChangeFilter> {
         let event = self.event.as_deref().map(str::parse).transpose();
-        let event = event.map_err(|_| HttpProblem::field("?event", "invalid", "must be the id of an event"))?;
-        let types: Vec<String> = self.types.iter().flat_map(|names| names.split(',')).map(str::to_owned).collect();
+        let event = event
+            .map_err(|_| HttpProblem::field("?event", "invalid", "must be the id of an event"))?;
+        let types: Vec<String> =
+            self.types.iter().flat_map(|names| names.split(',')).map(str::to_owned).collect();
         if types.iter().any(|name| !KINDS.contains(&name.as_str())) {
-            return Err(HttpProblem::field("?type", "invalid", "must be a comma-separated list of change types"));
+            return Err(HttpProblem::field(
+                "?type",
+                "invalid",
+                "must be a comma-separated list of change types",
+            ));
         }
         Ok(ChangeFilter { group: self.group.map(|group| group.0), event, types })
     }
@@ -143,7 +177,13 @@ fn parse_after(text: Option<&str>) -> HttpResult<After> {
                 let groups: BTreeSet<u32> = places.iter().map(|place| place.group).collect();
                 groups.len() == places.len() && places.len() <= PLACES_MAX
             });
-            let wrong = || HttpProblem::field("?after", "invalid", "must be now, or a list of change ids, at most one for each group");
+            let wrong = || {
+                HttpProblem::field(
+                    "?after",
+                    "invalid",
+                    "must be now, or a list of change ids, at most one for each group",
+                )
+            };
             places.map(After::Places).ok_or_else(wrong)
         }
     }
@@ -178,12 +218,18 @@ impl Form {
 
     fn write(self, page: &ChangePage) -> Bytes {
         let mut bytes = Vec::with_capacity(page.items.len() * 256);
-        // The id of a server-sent event is the position after it in all groups, so that `Last-Event-ID` resumes every group.
-        let mut places: BTreeMap<u32, ChangeId> = page.start.iter().map(|place| (place.group, *place)).collect();
+        // The id of a server-sent event is the position after it in all groups, so that
+        // `Last-Event-ID` resumes every group.
+        let mut places: BTreeMap<u32, ChangeId> =
+            page.start.iter().map(|place| (place.group, *place)).collect();
         for item in &page.items {
             if self == Self::Events {
                 places.insert(item.id.group, item.id);
-                let head = format!("id: {}\nevent: {}\ndata: ", joined(places.values()), kind(&item.change).unwrap_or_default());
+                let head = format!(
+                    "id: {}\nevent: {}\ndata: ",
+                    joined(places.values()),
+                    kind(&item.change).unwrap_or_default()
+                );
                 bytes.extend_from_slice(head.as_bytes());
             }
             bytes.extend_from_slice(&message(item));
@@ -229,7 +275,8 @@ impl Reader {
             if Instant::now() >= heartbeat {
                 return Some((Ok(Bytes::from_static(self.form.pause())), self));
             }
-            let are_here = page.next.iter().all(|place| self.app.backend.holds(Owner::Group(place.group)));
+            let are_here =
+                page.next.iter().all(|place| self.app.backend.holds(Owner::Group(place.group)));
             let next_poll = if are_here { heartbeat } else { Instant::now() + POLL_EVERY };
             tokio::select! {
                 news = self.news.changed(), if are_here => news.ok()?,
@@ -240,7 +287,8 @@ impl Reader {
         None
     }
 
-    /// Reads the next page. `None` ends the stream; the client learns the reason when it reconnects.
+    /// Reads the next page. `None` ends the stream; the client learns the reason when it
+    /// reconnects.
     async fn next_page(&self) -> Option<ChangePage> {
         let cx = Context {
             deadline: Instant::now() + READ_TIMEOUT,

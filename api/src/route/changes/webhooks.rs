@@ -1,4 +1,5 @@
-//! Customers' webhooks, which deliver changes to their programs. `payments/pay.rs` has the one that the payment provider calls.
+//! Customers' webhooks, which deliver changes to their programs. `payments/pay.rs` has the one that
+//! the payment provider calls.
 
 use axum::extract::State;
 use boxoffice_ledger::ids::{EventId, WebhookId};
@@ -8,7 +9,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use crate::backend::{Caller, Context, DeliveryView, Replay, Replayed, WebhookInput, WebhookPatch, WebhookView, WriteContext};
+use crate::backend::{
+    Caller, Context, DeliveryView, Replay, Replayed, WebhookInput, WebhookPatch, WebhookView,
+    WriteContext,
+};
 use crate::changes::{KINDS, Kind};
 use crate::endpoint::extract::{Json, Linearizable, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
@@ -24,20 +28,31 @@ pub fn routes(routes: &mut Routes) {
         .post("/webhook", COORDINATOR, EVENTS, create)
         .summary("createWebhook", "Create a webhook")
         .description(
-            "Sends future changes to a URL, signed as specified by Standard Webhooks. Delivery is at least once, and in order for each \
-             event. Failed deliveries are retried for three days. The secret is returned only in this response.",
+            "Sends future changes to a URL, signed as specified by Standard Webhooks. Delivery is \
+             at least once, and in order for each event. Failed deliveries are retried for three \
+             days. The secret is returned only in this response.",
         )
         .request(json!({"url": "https://shop.example/changes", "types": ["order.confirmed"]}))
         .response(201, "The webhook, with its secret.")
         .written()
         .location()
         .problems(&[NotFound, WrongState]);
-    routes.get("/webhook", COORDINATOR, EVENTS, list).summary("listWebhooks", "List webhooks").response(200, "The webhooks.").read();
-    routes.get("/webhook/{id}", COORDINATOR, EVENTS, show).summary("getWebhook", "Retrieve a webhook").response(200, "The webhook.").read();
+    routes
+        .get("/webhook", COORDINATOR, EVENTS, list)
+        .summary("listWebhooks", "List webhooks")
+        .response(200, "The webhooks.")
+        .read();
+    routes
+        .get("/webhook/{id}", COORDINATOR, EVENTS, show)
+        .summary("getWebhook", "Retrieve a webhook")
+        .response(200, "The webhook.")
+        .read();
     routes
         .patch("/webhook/{id}", COORDINATOR, EVENTS, change)
         .summary("changeWebhook", "Update a webhook")
-        .description("`active: true` also resumes a webhook that was disabled after three days of failures.")
+        .description(
+            "`active: true` also resumes a webhook that was disabled after three days of failures.",
+        )
         .request(json!({"active": false}))
         .response(200, "The webhook.")
         .written()
@@ -50,18 +65,27 @@ pub fn routes(routes: &mut Routes) {
     routes
         .post("/webhook/{id}/rotate", COORDINATOR, EVENTS, rotate)
         .summary("rotateWebhook", "Rotate the secret of a webhook")
-        .description("For one day, messages are also signed with the previous secret. The new secret is returned only in this response.")
+        .description(
+            "For one day, messages are also signed with the previous secret. The new secret is \
+             returned only in this response.",
+        )
         .response(200, "The webhook, with its secret.")
         .written();
     delivery_routes(routes);
 }
 
 fn delivery_routes(routes: &mut Routes) {
-    routes.post("/webhook/{id}/test", COORDINATOR, EVENTS, test).summary("testWebhook", "Send a test message").response(200, "The result.");
+    routes
+        .post("/webhook/{id}/test", COORDINATOR, EVENTS, test)
+        .summary("testWebhook", "Send a test message")
+        .response(200, "The result.");
     routes
         .post("/webhook/{id}/replay", COORDINATOR, EVENTS, replay)
         .summary("replayWebhook", "Resend changes")
-        .description("`after` resends all changes of a group after this one. `change` resends one change immediately.")
+        .description(
+            "`after` resends all changes of a group after this one. `change` resends one change \
+             immediately.",
+        )
         .request(json!({"after": "chg_3_81263_0"}))
         .response(200, "The result.")
         .problems(&[ChangesGone]);
@@ -72,7 +96,11 @@ fn delivery_routes(routes: &mut Routes) {
         .read();
 }
 
-async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<WebhookBody>) -> JsonResult<WebhookOut<'static>> {
+async fn create(
+    State(app): State<App>,
+    write: WriteContext,
+    Json(body): Json<WebhookBody>,
+) -> JsonResult<WebhookOut<'static>> {
     let mut check = Check::default();
     let url = url(&mut check, &body.url);
     let types = types(&mut check, body.types.unwrap_or_default());
@@ -86,7 +114,8 @@ async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<We
     check.done()?;
     let new = WebhookInput { url, types, event };
     let done = app.backend.create_webhook(write, new).await?;
-    Ok(JsonResponse::written(&done, WebhookOut::new(&done.value)).created(format!("/webhook/{}", done.value.webhook.id)))
+    Ok(JsonResponse::written(&done, WebhookOut::new(&done.value))
+        .created(format!("/webhook/{}", done.value.webhook.id)))
 }
 
 fn url(check: &mut Check, text: &str) -> String {
@@ -95,17 +124,29 @@ fn url(check: &mut Check, text: &str) -> String {
 
 fn types(check: &mut Check, names: Vec<String>) -> Vec<String> {
     if names.len() > TYPES_MAX {
-        check.add_problem("/types", "out_of_range", format!("must contain at most {TYPES_MAX} types; an empty list selects all types"));
+        check.add_problem(
+            "/types",
+            "out_of_range",
+            format!("must contain at most {TYPES_MAX} types; an empty list selects all types"),
+        );
     }
     for (place, name) in names.iter().enumerate() {
         if !KINDS.contains(&name.as_str()) {
-            check.add_problem(format!("/types/{place}"), "invalid", "must be a change type such as order.confirmed");
+            check.add_problem(
+                format!("/types/{place}"),
+                "invalid",
+                "must be a change type such as order.confirmed",
+            );
         }
     }
     names
 }
 
-async fn list(State(app): State<App>, Linearizable(cx): Linearizable, caller: Caller) -> JsonResult<ListOut<WebhookOut<'static>>> {
+async fn list(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+) -> JsonResult<ListOut<WebhookOut<'static>>> {
     let found = app.backend.webhooks(cx, caller).await?;
     Ok(JsonResponse::list(&found, WebhookOut::new))
 }
@@ -135,16 +176,29 @@ async fn change(
     Ok(JsonResponse::written(&done, WebhookOut::new(&done.value)))
 }
 
-async fn delete(State(app): State<App>, write: WriteContext, Path(id): Path<WebhookId>) -> HttpResult<NoContent> {
+async fn delete(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(id): Path<WebhookId>,
+) -> HttpResult<NoContent> {
     Ok(NoContent::written(&app.backend.delete_webhook(write, id).await?))
 }
 
-async fn rotate(State(app): State<App>, write: WriteContext, Path(id): Path<WebhookId>) -> JsonResult<WebhookOut<'static>> {
+async fn rotate(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(id): Path<WebhookId>,
+) -> JsonResult<WebhookOut<'static>> {
     let done = app.backend.rotate_webhook(write, id).await?;
     Ok(JsonResponse::written(&done, WebhookOut::new(&done.value)))
 }
 
-async fn test(State(app): State<App>, cx: Context, caller: Caller, Path(id): Path<WebhookId>) -> JsonResult<Replayed> {
+async fn test(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    Path(id): Path<WebhookId>,
+) -> JsonResult<Replayed> {
     Ok(JsonResponse::new(app.backend.test_webhook(cx, caller, id).await?))
 }
 
@@ -155,12 +209,19 @@ async fn replay(
     Json(body): Json<ReplayBody>,
 ) -> JsonResult<Replayed> {
     let place = |pointer: &'static str, text: &str| {
-        ChangeId::parse(text).ok_or_else(|| HttpProblem::field(pointer, "invalid", "must be the id of a change"))
+        ChangeId::parse(text)
+            .ok_or_else(|| HttpProblem::field(pointer, "invalid", "must be the id of a change"))
     };
     let replay = match (&body.after, &body.change) {
         (Some(after), None) => Replay::After(place("/after", after)?),
         (None, Some(change)) => Replay::One(place("/change", change)?),
-        _ => return Err(HttpProblem::field("/after", "invalid", "either after or change is required, but not both")),
+        _ => {
+            return Err(HttpProblem::field(
+                "/after",
+                "invalid",
+                "either after or change is required, but not both",
+            ));
+        }
     };
     let done = app.backend.replay_webhook(write, id, replay).await?;
     Ok(JsonResponse::new(done))
@@ -247,7 +308,8 @@ impl<'a> WebhookOut<'a> {
             created_at: Rfc3339(hook.created_at),
             failing_since: view.failing_since.map(Rfc3339),
             disabled_at: hook.disabled_at.map(Rfc3339),
-            old_secret_until: (hook.old_secret_until.0 > 0).then_some(Rfc3339(hook.old_secret_until)),
+            old_secret_until: (hook.old_secret_until.0 > 0)
+                .then_some(Rfc3339(hook.old_secret_until)),
             secret: view.secret.as_deref(),
         }
     }

@@ -1,4 +1,5 @@
-//! Diagnostics of a group's replica, for operators: its digest, its invariants and its log. Also both sides of all payments.
+//! Diagnostics of a group's replica, for operators: its digest, its invariants and its log. Also
+//! both sides of all payments.
 
 use axum::extract::State;
 use schemars::JsonSchema;
@@ -28,38 +29,57 @@ pub fn routes(routes: &mut Routes) {
     routes
         .get("/check/{group}", OPERATOR, OPERATE, check)
         .summary("checkGroup", "Check this node's replica of a group")
-        .description("Checks all invariants on a frozen copy of the replica. Booking continues meanwhile.")
+        .description(
+            "Checks all invariants on a frozen copy of the replica. Booking continues meanwhile.",
+        )
         .local()
         .response(200, "One finding for each invariant.");
     routes
         .get("/log/{group}", OPERATOR, OPERATE, log)
         .summary("getLog", "Read entries of a group's log")
-        .description("Lists commands by name, with the ids of the objects that they concern. Secrets and personal data are left out.")
+        .description(
+            "Lists commands by name, with the ids of the objects that they concern. Secrets and \
+             personal data are left out.",
+        )
         .local()
         .response(200, "A page of entries, oldest first.");
     routes
         .get("/check/payment/ledger", OPERATOR, OPERATE, ledger_payments)
         .summary("listLedgerPayments", "List all payments as the ledger has them")
-        .description("`boxoffice check payments` compares them with the provider's. A page has all attempts of its last order.")
+        .description(
+            "`boxoffice check payments` compares them with the provider's. A page has all attempts \
+             of its last order.",
+        )
         .response(200, "A page of payments.")
         .read()
         .paged();
     routes
         .get("/check/payment/provider", OPERATOR, OPERATE, provider_payments)
         .summary("listProviderPayments", "List all payments as the payment provider has them")
-        .description("A page has this cluster's payments among 100 of the provider's account, whatever `limit` is. It may be empty.")
+        .description(
+            "A page has this cluster's payments among 100 of the provider's account, whatever \
+             `limit` is. It may be empty.",
+        )
         .response(200, "A page of payments, newest first.")
         .read()
         .paged()
         .problems(&[PaymentsUnavailable]);
 }
 
-async fn ledger_payments(State(app): State<App>, cx: Context, paging: Paging) -> JsonResult<ListOut<PaymentRecord>> {
+async fn ledger_payments(
+    State(app): State<App>,
+    cx: Context,
+    paging: Paging,
+) -> JsonResult<ListOut<PaymentRecord>> {
     let found = app.backend.ledger_payments(cx, paging.limit, paging.cursor()).await?;
     Ok(JsonResponse::page(&found, &paging, Clone::clone))
 }
 
-async fn provider_payments(State(app): State<App>, cx: Context, paging: Paging) -> JsonResult<ListOut<PaymentRecord>> {
+async fn provider_payments(
+    State(app): State<App>,
+    cx: Context,
+    paging: Paging,
+) -> JsonResult<ListOut<PaymentRecord>> {
     let found = app.backend.provider_payments(cx, paging.cursor()).await?;
     Ok(JsonResponse::page(&found, &paging, Clone::clone))
 }
@@ -75,7 +95,10 @@ impl PathParam for Group {
     }
 
     fn describe() -> (String, Value) {
-        ("Number of the group.".into(), json!({"type": "integer", "minimum": 0, "maximum": u32::MAX}))
+        (
+            "Number of the group.".into(),
+            json!({"type": "integer", "minimum": 0, "maximum": u32::MAX}),
+        )
     }
 }
 
@@ -85,11 +108,19 @@ struct DigestQuery {
     index: Option<Number<u64>>,
 }
 
-async fn digest(State(app): State<App>, Path(Group(group)): Path<Group>, Query(query): Query<DigestQuery>) -> JsonResult<Digest> {
+async fn digest(
+    State(app): State<App>,
+    Path(Group(group)): Path<Group>,
+    Query(query): Query<DigestQuery>,
+) -> JsonResult<Digest> {
     Ok(JsonResponse::new(app.backend.digest(group, query.index.map(|index| index.0))?))
 }
 
-async fn check(State(app): State<App>, cx: Context, Path(Group(group)): Path<Group>) -> JsonResult<GroupCheck> {
+async fn check(
+    State(app): State<App>,
+    cx: Context,
+    Path(Group(group)): Path<Group>,
+) -> JsonResult<GroupCheck> {
     Ok(JsonResponse::new(app.backend.check_group(cx, group).await?))
 }
 
@@ -102,7 +133,14 @@ struct LogQuery {
     limit: Option<String>,
 }
 
-async fn log(State(app): State<App>, cx: Context, Path(Group(group)): Path<Group>, Query(query): Query<LogQuery>) -> JsonResult<LogPage> {
+async fn log(
+    State(app): State<App>,
+    cx: Context,
+    Path(Group(group)): Path<Group>,
+    Query(query): Query<LogQuery>,
+) -> JsonResult<LogPage> {
     let limit = extract::limit(query.limit.as_deref(), ENTRIES, ENTRIES_MAX)?;
-    Ok(JsonResponse::new(app.backend.log_page(cx, group, query.from.map_or(0, |from| from.0), limit).await?))
+    Ok(JsonResponse::new(
+        app.backend.log_page(cx, group, query.from.map_or(0, |from| from.0), limit).await?,
+    ))
 }

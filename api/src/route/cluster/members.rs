@@ -1,4 +1,5 @@
-//! The members of the cluster: bootstrap, list, invite, join, drain and remove them, and move leadership between them.
+//! The members of the cluster: bootstrap, list, invite, join, drain and remove them, and move
+//! leadership between them.
 
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -11,7 +12,10 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::inspection::Group;
-use crate::backend::{Bootstrapped, Caller, ClusterStatus, Context, Invited, Joined, MemberView, NewLeader, TimeReset, WriteContext};
+use crate::backend::{
+    Bootstrapped, Caller, ClusterStatus, Context, Invited, Joined, MemberView, NewLeader,
+    TimeReset, WriteContext,
+};
 use crate::endpoint::extract::{AnonymousWrite, Json, Path, PathParam, Query, number};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{ADMIN, NO_SCOPE, OPERATE, OPERATOR, PUBLIC, Routes};
@@ -39,11 +43,18 @@ pub fn routes(routes: &mut Routes) {
         .post("/cluster/member", ADMIN, NO_SCOPE, invite)
         .summary("inviteMember", "Invite a node")
         .description(
-            "Assigns a node number, which is never reused, and creates a token that works once. The new node joins with `boxoffice \
-             cluster join`.",
+            "Assigns a node number, which is never reused, and creates a token that works once. \
+             The new node joins with `boxoffice cluster join`.",
         )
-        .request(json!({"peer": "box4.example.net:7580", "http": "http://box4.example.net:7480", "ttl_s": 3600}))
-        .response(201, "The node number and the token. The token is returned only in this response.")
+        .request(json!({
+            "peer": "box4.example.net:7580",
+            "http": "http://box4.example.net:7480",
+            "ttl_s": 3600,
+        }))
+        .response(
+            201,
+            "The node number and the token. The token is returned only in this response.",
+        )
         .written()
         .problems(&[WrongState]);
     routes
@@ -59,8 +70,8 @@ pub fn routes(routes: &mut Routes) {
         .post("/cluster/member/{id}/drain", OPERATOR, OPERATE, drain)
         .summary("drainMember", "Drain a node")
         .description(
-            "Moves leadership and votes to other nodes, before maintenance or removal. The node keeps its replicas and continues to \
-             serve reads.",
+            "Moves leadership and votes to other nodes, before maintenance or removal. The node \
+             keeps its replicas and continues to serve reads.",
         )
         .response(200, "The node.")
         .written()
@@ -74,7 +85,10 @@ pub fn routes(routes: &mut Routes) {
     routes
         .delete("/cluster/member/{id}", ADMIN, NO_SCOPE, remove)
         .summary("removeMember", "Remove a node")
-        .description("Cannot be undone. Also removes a node that is unreachable. Refused if a quorum or data would be lost.")
+        .description(
+            "Cannot be undone. Also removes a node that is unreachable. Refused if a quorum or \
+             data would be lost.",
+        )
         .response(204, "The node is removed.")
         .header("Boxoffice-Revision", true)
         .problems(&[NotFound, WrongState]);
@@ -87,7 +101,9 @@ fn status_route(routes: &mut Routes) {
     routes
         .get("/cluster/status", OPERATOR, OPERATE, status)
         .summary("getClusterStatus", "Check whether the cluster can sell")
-        .description("Asks every member for its status, and waits up to 1.5 s for it. Needs no quorum.")
+        .description(
+            "Asks every member for its status, and waits up to 1.5 s for it. Needs no quorum.",
+        )
         .local()
         .response(200, "The verdict, the nodes, the groups and the backups.")
         .problems(&[NotReady]);
@@ -99,8 +115,8 @@ fn bootstrap_route(routes: &mut Routes) {
         .no_idempotency_key()
         .summary("bootstrapCluster", "Create the cluster")
         .description(
-            "Used by `boxoffice cluster bootstrap`. Every configured member must respond, and none may belong to a cluster. A repeated \
-             request is refused, and changes nothing.",
+            "Used by `boxoffice cluster bootstrap`. Every configured member must respond, and none \
+             may belong to a cluster. A repeated request is refused, and changes nothing.",
         )
         .response(201, "The new cluster.")
         .problems(&[WrongState, NotReady]);
@@ -111,7 +127,10 @@ fn leader_routes(routes: &mut Routes) {
         .post("/cluster/group/{group}/leader", OPERATOR, OPERATE, move_leader)
         .no_idempotency_key()
         .summary("moveLeader", "Move the leadership of a group")
-        .description("The node stays leader for ten minutes. After that, leaders are distributed evenly again.")
+        .description(
+            "The node stays leader for ten minutes. After that, leaders are distributed \
+             evenly again.",
+        )
         .request(json!({"node": 2}))
         .response(200, "The new leader.")
         .problems(&[NotFound, WrongState]);
@@ -125,7 +144,10 @@ fn leader_routes(routes: &mut Routes) {
         .post("/cluster/reset-time", OPERATOR, OPERATE, reset_time)
         .no_idempotency_key()
         .summary("resetTime", "Reset the time of groups that are ahead")
-        .description("Use this after clocks were ahead and have been corrected. Groups with the correct time do not change.")
+        .description(
+            "Use this after clocks were ahead and have been corrected. Groups with the correct \
+             time do not change.",
+        )
         .response(200, "The groups that were ahead.");
 }
 
@@ -140,7 +162,10 @@ impl PathParam for NodeNumber {
     }
 
     fn describe() -> (String, Value) {
-        ("Number of the node.".into(), json!({"type": "integer", "minimum": 1, "maximum": u64::MAX}))
+        (
+            "Number of the node.".into(),
+            json!({"type": "integer", "minimum": 1, "maximum": u64::MAX}),
+        )
     }
 }
 
@@ -157,13 +182,22 @@ async fn list(State(app): State<App>, cx: Context) -> JsonResult<ListOut<MemberV
     Ok(JsonResponse::list(&found, MemberView::clone))
 }
 
-async fn invite(State(app): State<App>, write: WriteContext, Json(body): Json<InviteBody>) -> JsonResult<Invited> {
+async fn invite(
+    State(app): State<App>,
+    write: WriteContext,
+    Json(body): Json<InviteBody>,
+) -> JsonResult<Invited> {
     let mut check = Check::default();
     let peer = check.line("/peer", &body.peer, ADDRESS_BYTES_MAX);
-    let has_port = |address: &str| address.rsplit_once(':').is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok());
+    let has_port = |address: &str| {
+        address
+            .rsplit_once(':')
+            .is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok())
+    };
     if !has_port(&peer) || !is_plain(&peer) {
         check.add_problem("/peer", "invalid", "must be an address such as host:7580");
     }
+
     let http = check.line("/http", &body.http, ADDRESS_BYTES_MAX);
     if !(http.starts_with("http://") || http.starts_with("https://")) || !is_plain(&http) {
         check.add_problem("/http", "invalid", "must be a URL such as http://host:7480");
@@ -173,6 +207,7 @@ async fn invite(State(app): State<App>, write: WriteContext, Json(body): Json<In
             check.add_problem(pointer, "invalid", HOST_ADVICE);
         }
     }
+
     let ttl_s = body.ttl_s.unwrap_or(TTL_DEFAULT_S);
     if !(1..=TTL_MAX_S).contains(&ttl_s) {
         check.add_problem("/ttl_s", "out_of_range", format!("must be from 1 to {TTL_MAX_S}"));
@@ -182,7 +217,8 @@ async fn invite(State(app): State<App>, write: WriteContext, Json(body): Json<In
         Shard::WHOLE
     });
     check.done()?;
-    let done = app.backend.invite_member(write, peer, http, shard, Millis::from_secs(ttl_s)).await?;
+    let done =
+        app.backend.invite_member(write, peer, http, shard, Millis::from_secs(ttl_s)).await?;
     Ok(JsonResponse::from(done).status(StatusCode::CREATED))
 }
 
@@ -191,21 +227,44 @@ fn is_plain(address: &str) -> bool {
     address.bytes().all(|byte| byte.is_ascii_graphic())
 }
 
-async fn join(State(app): State<App>, write: AnonymousWrite, Json(body): Json<JoinBody>) -> JsonResult<Joined> {
-    Ok(JsonResponse::from(app.backend.join_cluster(write.cx, write.request(&body.token), body.node, Level(body.level), &body.token).await?))
+async fn join(
+    State(app): State<App>,
+    write: AnonymousWrite,
+    Json(body): Json<JoinBody>,
+) -> JsonResult<Joined> {
+    Ok(JsonResponse::from(
+        app.backend
+            .join_cluster(
+                write.cx,
+                write.request(&body.token),
+                body.node,
+                Level(body.level),
+                &body.token,
+            )
+            .await?,
+    ))
 }
 
-async fn drain(State(app): State<App>, write: WriteContext, Path(node): Path<NodeNumber>) -> JsonResult<MemberView> {
+async fn drain(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(node): Path<NodeNumber>,
+) -> JsonResult<MemberView> {
     Ok(JsonResponse::from(app.backend.drain_member(write, node.0, true).await?))
 }
 
-async fn undrain(State(app): State<App>, write: WriteContext, Path(node): Path<NodeNumber>) -> JsonResult<MemberView> {
+async fn undrain(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(node): Path<NodeNumber>,
+) -> JsonResult<MemberView> {
     Ok(JsonResponse::from(app.backend.drain_member(write, node.0, false).await?))
 }
 
 #[derive(Deserialize, JsonSchema)]
 struct RemoveQuery {
-    /// Removes the node even if it has the last copy of images, join lists, archive files, or changes that a webhook waits for.
+    /// Removes the node even if it has the last copy of images, join lists, archive files, or
+    /// changes that a webhook waits for.
     force: Option<bool>,
 }
 
@@ -215,7 +274,9 @@ async fn remove(
     Path(node): Path<NodeNumber>,
     Query(query): Query<RemoveQuery>,
 ) -> HttpResult<NoContent> {
-    Ok(NoContent::written(&app.backend.remove_member(write, node.0, query.force.unwrap_or(false)).await?))
+    Ok(NoContent::written(
+        &app.backend.remove_member(write, node.0, query.force.unwrap_or(false)).await?,
+    ))
 }
 
 async fn move_leader(
@@ -229,12 +290,20 @@ async fn move_leader(
     Ok(JsonResponse::new(NewLeader { group, node: body.node }))
 }
 
-async fn rebalance(State(app): State<App>, cx: Context, caller: Caller) -> JsonResult<ListOut<NewLeader>> {
+async fn rebalance(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+) -> JsonResult<ListOut<NewLeader>> {
     let moved = app.backend.rebalance(cx, caller).await?;
     Ok(JsonResponse::new(json::list(moved, None)))
 }
 
-async fn reset_time(State(app): State<App>, cx: Context, caller: Caller) -> JsonResult<ListOut<TimeReset>> {
+async fn reset_time(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+) -> JsonResult<ListOut<TimeReset>> {
     let reset = app.backend.reset_time(cx, caller).await?;
     Ok(JsonResponse::new(json::list(reset, None)))
 }

@@ -30,7 +30,10 @@ pub fn routes(routes: &mut Routes) {
         .get("/metrics", OPTIONAL, NO_SCOPE, metrics)
         .probe()
         .summary("getMetrics", "Retrieve the metrics of this node")
-        .description("OpenMetrics text for Prometheus. Requires the role operator, except for callers from a network in `metrics_readers`.")
+        .description(
+            "OpenMetrics text for Prometheus. Requires the role operator, except for callers from \
+             a network in `metrics_readers`.",
+        )
         .local()
         .response(200, "The metrics.")
         .media("application/openmetrics-text", |_| json!({"type": "string"}))
@@ -46,7 +49,10 @@ pub fn routes(routes: &mut Routes) {
         .get("/readyz/reads", PUBLIC, NO_SCOPE, read_readiness)
         .probe()
         .summary("getReadReadiness", "Check whether this node can serve reads")
-        .description("Unlike `/readyz`, this needs no quorum. A load balancer falls back to it when no node is ready for bookings.")
+        .description(
+            "Unlike `/readyz`, this needs no quorum. A load balancer falls back to it when no node \
+             is ready for bookings.",
+        )
         .local()
         .response(200, "The node can serve reads. They may be old.")
         .problems(&[NotReady]);
@@ -60,15 +66,27 @@ async fn health() -> JsonResponse<HealthOut> {
     JsonResponse::new(HealthOut::default())
 }
 
-async fn metrics(State(app): State<App>, caller: Option<Caller>, ClientAddress(from): ClientAddress) -> HttpResult {
+async fn metrics(
+    State(app): State<App>,
+    caller: Option<Caller>,
+    ClientAddress(from): ClientAddress,
+) -> HttpResult {
     let is_reader = app.config.metrics_readers.iter().any(|network| network.contains(from));
     if !is_reader && caller.ok_or_else(HttpProblem::unauthenticated)?.role < Role::Operator {
         return Err(HttpProblem::new(Code::Forbidden, "Metrics require the role operator."));
     }
+
     let mut node_metrics = app.backend.metrics();
-    node_metrics.push(Metric::gauge("live_sockets", "Open live sockets and streams", app.limits.sockets_open() as f64));
+    node_metrics.push(Metric::gauge(
+        "live_sockets",
+        "Open live sockets and streams",
+        app.limits.sockets_open() as f64,
+    ));
     node_metrics.extend(app.limits.declines.metrics());
-    let text = app.metrics.text(node_metrics).map_err(|_| HttpProblem::new(Code::Internal, "The metrics could not be encoded."))?;
+    let text = app
+        .metrics
+        .text(node_metrics)
+        .map_err(|_| HttpProblem::new(Code::Internal, "The metrics could not be encoded."))?;
     Ok(with_media_type(crate::metrics::CONTENT_TYPE, text))
 }
 
@@ -78,7 +96,9 @@ async fn readiness(State(app): State<App>) -> JsonResult<ReadyOut> {
 }
 
 async fn read_readiness(State(app): State<App>) -> JsonResult<ReadyOut> {
-    app.backend.ready_for_reads().map_err(|why| HttpProblem::new(Code::NotReady, why).after_ms(1_000))?;
+    app.backend
+        .ready_for_reads()
+        .map_err(|why| HttpProblem::new(Code::NotReady, why).after_ms(1_000))?;
     Ok(JsonResponse::new(ReadyOut::default()))
 }
 

@@ -9,7 +9,9 @@ use schemars::JsonSchema;
 use serde::ser::SerializeSeq;
 use serde::{Serialize, Serializer};
 
-use crate::backend::{AttemptView, Caller, DisputeView, OrderView, Payment, Progress, RefundView, Revision};
+use crate::backend::{
+    AttemptView, Caller, DisputeView, OrderView, Payment, Progress, RefundView, Revision,
+};
 use crate::endpoint::extract::{Linearizable, Paging, Path};
 use crate::endpoint::response::{JsonResponse, JsonResult};
 use crate::endpoint::{GUEST, Routes, TICKETS};
@@ -21,8 +23,8 @@ pub fn routes(routes: &mut Routes) {
         .get("/order/{id}", GUEST, TICKETS, show)
         .summary("getOrder", "Retrieve an order")
         .description(
-            "Available to its buyer and to the staff of its event. Read it when the buyer returns from their bank: that asks \
-             the payment provider for the result.",
+            "Available to its buyer and to the staff of its event. Read it when the buyer returns \
+             from their bank: that asks the payment provider for the result.",
         )
         .response(200, "The order.")
         .read();
@@ -34,7 +36,12 @@ pub fn routes(routes: &mut Routes) {
         .paged();
 }
 
-async fn show(State(app): State<App>, Linearizable(cx): Linearizable, caller: Caller, Path(order): Path<OrderId>) -> JsonResult<OrderOut> {
+async fn show(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+    Path(order): Path<OrderId>,
+) -> JsonResult<OrderOut> {
     let found = app.backend.order(cx, caller, order).await?;
     Ok(JsonResponse::read(&found, OrderOut::new(&found.value)))
 }
@@ -79,7 +86,8 @@ pub struct OrderOut {
     /// The amount of lost disputes.
     #[serde(skip_serializing_if = "Option::is_none")]
     charged_back: Option<MoneyOut>,
-    /// What the buyer lacks because refunds failed, or wait at the box office. Staff must refund this amount.
+    /// What the buyer lacks because refunds failed, or wait at the box office. Staff must refund
+    /// this amount.
     #[serde(skip_serializing_if = "Option::is_none")]
     owed: Option<MoneyOut>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -112,7 +120,9 @@ impl Serialize for Tickets {
             Self::OfOrder(order, count) => {
                 let mut list = serializer.serialize_seq(Some(*count as usize))?;
                 let count = u16::try_from(*count).unwrap_or(u16::MAX);
-                (0..count).try_for_each(|ordinal| list.serialize_element(&Text(TicketId::of_order(*order, ordinal))))?;
+                (0..count).try_for_each(|ordinal| {
+                    list.serialize_element(&Text(TicketId::of_order(*order, ordinal)))
+                })?;
                 list.end()
             }
         }
@@ -135,7 +145,8 @@ impl OrderOut {
             tax: order.tax.ppm().map(|_| money(order.tax.included_in(order.total), order.currency)),
             in_person: order.in_person.map(Named),
             refunded: money(order.refunded, order.currency),
-            charged_back: (order.charged_back > 0).then(|| money(order.charged_back, order.currency)),
+            charged_back: (order.charged_back > 0)
+                .then(|| money(order.charged_back, order.currency)),
             owed: (order.owed > 0).then(|| money(order.owed, order.currency)),
             receipt: order.receipt.map(Text),
             tickets: Tickets::Listed(order.tickets.clone()),

@@ -1,4 +1,5 @@
-//! Paying a hold, and the payment provider: its name for checkout pages, and the webhook that it calls.
+//! Paying a hold, and the payment provider: its name for checkout pages, and the webhook that it
+//! calls.
 
 use std::time::{Duration, Instant};
 
@@ -16,15 +17,17 @@ use serde_json::json;
 
 use super::orders::OrderOut;
 use crate::backend::Failure;
-use crate::backend::{BackendResult, Context, Freshness, InPersonSale, Payment, Person, WriteContext, Written};
+use crate::backend::{
+    BackendResult, Context, Freshness, InPersonSale, Payment, Person, WriteContext, Written,
+};
 use crate::endpoint::extract::{Json, Path, RawBody};
 use crate::endpoint::response::{HttpResult, JsonResponse, NoContent, OneOf};
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{BOOK, GUEST, NO_SCOPE, PUBLIC, Routes};
 use crate::http::check::{Check, email};
 use crate::http::error::Code::{
-    AmountMismatch, BadSignature, CardLimit, HoldEnded, HoldExpired, PaymentDeclined, PaymentInProgress, PaymentsUnavailable, Restoring,
-    SaleNotOpen, WrongState,
+    AmountMismatch, BadSignature, CardLimit, HoldEnded, HoldExpired, PaymentDeclined,
+    PaymentInProgress, PaymentsUnavailable, Restoring, SaleNotOpen, WrongState,
 };
 use crate::http::error::{Code, HttpProblem};
 use crate::http::json::Named;
@@ -40,14 +43,16 @@ const SIGNATURE: &str = "stripe-signature";
 const BANK_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 pub fn routes(routes: &mut Routes) {
-    let message: SchemaOf = |_| json!({"type": "object", "description": "An event object of the provider's API."});
+    let message: SchemaOf =
+        |_| json!({"type": "object", "description": "An event object of the provider's API."});
     routes
         .post("/event/{id}/hold/{hold}/pay", GUEST, BOOK, pay)
         .summary("payHold", "Pay a hold")
         .description(
-            "If the total is zero, no payment method is needed. If the buyer must confirm the payment, `next_action.url` is the page for \
-             that. Until then, another payment replaces it. If more people pay than the provider accepts, `payment` is `queued`: the \
-             seats stay held, and the payment is sent in its turn.",
+            "If the total is zero, no payment method is needed. If the buyer must confirm the \
+             payment, `next_action.url` is the page for that. Until then, another payment replaces \
+             it. If more people pay than the provider accepts, `payment` is `queued`: the seats \
+             stay held, and the payment is sent in its turn.",
         )
         .request(json!({"payment_method": "pm_test_ok"}))
         .response(200, "The order, with its tickets.")
@@ -79,11 +84,16 @@ pub fn routes(routes: &mut Routes) {
         .no_idempotency_key()
         .summary("receivePaymentEvent", "Receive a webhook of the payment provider")
         .description(
-            "For the payment provider. Messages may be lost, repeated or out of order: the cluster also lists the provider's events.",
+            "For the payment provider. Messages may be lost, repeated or out of order: the cluster \
+             also lists the provider's events.",
         )
         .request_header("Stripe-Signature", true, "The provider's signature over the raw body.")
         .request_schema(message)
-        .request(json!({"id": "evt_1", "type": "payment_intent.succeeded", "data": {"object": {"id": "pi_1"}}}))
+        .request(json!({
+            "id": "evt_1",
+            "type": "payment_intent.succeeded",
+            "data": {"object": {"id": "pi_1"}},
+        }))
         .response(204, "The message is received.")
         .problems(&[BadSignature, PaymentsUnavailable]);
 }
@@ -97,17 +107,23 @@ async fn pay(
     let price_list = app.price_lists.cached(event);
     let paid = match body.in_person_sale()? {
         Some(sale) => app.backend.sell_in_person(write, event, hold, sale).await,
-        None => pay_online(&app, write, event, hold, body.payment_method.unwrap_or_default()).await?,
+        None => {
+            pay_online(&app, write, event, hold, body.payment_method.unwrap_or_default()).await?
+        }
     };
     let done = paid.map_err(|failure| not_paid(failure, price_list.as_deref()))?;
     match (&done.value, OrderOut::paid(&done.value, event, done.revision)) {
         (_, Some(order)) => Ok(OneOf::First(JsonResponse::written(&done, order))),
         (Payment::Pending(view), None) => {
-            let out = HoldOut::new(&view.hold, price_list.as_deref(), Some(event)).paying(view.payment.as_ref()).at(done.revision);
+            let out = HoldOut::new(&view.hold, price_list.as_deref(), Some(event))
+                .paying(view.payment.as_ref())
+                .at(done.revision);
             let response = JsonResponse::written(&done, out).status(StatusCode::ACCEPTED);
             Ok(OneOf::Second(response.location(format!("/event/{event}/hold/{}", view.hold.hold))))
         }
-        (Payment::Confirmed(_), None) => Err(HttpProblem::new(Code::Internal, "A confirmed payment has no order.")),
+        (Payment::Confirmed(_), None) => {
+            Err(HttpProblem::new(Code::Internal, "A confirmed payment has no order."))
+        }
     }
 }
 
@@ -119,7 +135,8 @@ async fn pay_online(
     hold: HoldId,
     method: String,
 ) -> HttpResult<BackendResult<Written<Payment>>> {
-    let Some(from) = write.cx.from.filter(|from| !method.is_empty() && !app.limits.trusts(*from)) else {
+    let Some(from) = write.cx.from.filter(|from| !method.is_empty() && !app.limits.trusts(*from))
+    else {
         return Ok(app.backend.pay(write, event, hold, method).await);
     };
     let mut attempt = app.limits.declines.admit(from).await?;
@@ -129,8 +146,14 @@ async fn pay_online(
         app.limits.declines.settle(hold, PaymentResult::Declined);
     }
     attempt.result = match &paid {
-        Err(Failure::Declined { .. } | Failure::Rejected(Rejection::CardLimit { .. }, _)) => PaymentResult::Declined,
-        Ok(Written { value: Payment::Confirmed(order), replayed: false, .. }) if order.total > 0 => PaymentResult::Paid,
+        Err(Failure::Declined { .. } | Failure::Rejected(Rejection::CardLimit { .. }, _)) => {
+            PaymentResult::Declined
+        }
+        Ok(Written { value: Payment::Confirmed(order), replayed: false, .. })
+            if order.total > 0 =>
+        {
+            PaymentResult::Paid
+        }
         Ok(Written { value: Payment::Pending(_), replayed: false, .. }) => {
             app.limits.declines.add_pending(hold, from);
             tokio::spawn(count_when_decided(app.clone(), write, event, hold));
@@ -141,12 +164,22 @@ async fn pay_online(
     Ok(paid)
 }
 
-/// Watches this node's replica while the buyer is at the bank. Where most cards need that, most orders are paid after their request.
+/// Watches this node's replica while the buyer is at the bank. Where most cards need that, most
+/// orders are paid after their request.
 async fn count_when_decided(app: App, write: WriteContext, event: EventId, hold: HoldId) {
     let result = loop {
         tokio::time::sleep(BANK_POLL_INTERVAL).await;
-        let cx = Context { deadline: Instant::now() + BANK_POLL_INTERVAL, freshness: Freshness::Local, ..write.cx };
-        match app.backend.get_hold(cx, write.caller, event, hold).await.map(|found| found.value.hold.state) {
+        let cx = Context {
+            deadline: Instant::now() + BANK_POLL_INTERVAL,
+            freshness: Freshness::Local,
+            ..write.cx
+        };
+        match app
+            .backend
+            .get_hold(cx, write.caller, event, hold)
+            .await
+            .map(|found| found.value.hold.state)
+        {
             Ok(HoldState::Paying) => {}
             Ok(HoldState::Converted) => break PaymentResult::Paid,
             Ok(_) => break PaymentResult::Declined,
@@ -156,7 +189,8 @@ async fn count_when_decided(app: App, write: WriteContext, event: EventId, hold:
     app.limits.declines.settle(hold, result);
 }
 
-/// The problem for a failed payment. A declined one shows the hold, which can be paid in another way.
+/// The problem for a failed payment. A declined one shows the hold, which can be paid in another
+/// way.
 fn not_paid(failure: Failure, price_list: Option<&PriceList>) -> HttpProblem {
     let problem = from_failure(failure.clone(), price_list);
     let Failure::Declined { hold, .. } = failure.first() else { return problem };
@@ -169,9 +203,16 @@ async fn provider(State(app): State<App>) -> JsonResponse<ProviderOut> {
     JsonResponse::new(ProviderOut { object: "payment_provider", name, publishable_key })
 }
 
-async fn receive_event(State(app): State<App>, cx: Context, headers: HeaderMap, RawBody(body): RawBody) -> HttpResult<NoContent> {
+async fn receive_event(
+    State(app): State<App>,
+    cx: Context,
+    headers: HeaderMap,
+    RawBody(body): RawBody,
+) -> HttpResult<NoContent> {
     let signature = headers.get(SIGNATURE).and_then(|value| value.to_str().ok());
-    let signature = signature.ok_or_else(|| HttpProblem::new(Code::MalformedRequest, "The Stripe-Signature header is missing."))?;
+    let signature = signature.ok_or_else(|| {
+        HttpProblem::new(Code::MalformedRequest, "The Stripe-Signature header is missing.")
+    })?;
     app.backend.payment_event(cx, &body, signature).await?;
     Ok(NoContent::default())
 }
@@ -181,7 +222,8 @@ async fn receive_event(State(app): State<App>, cx: Context, headers: HeaderMap, 
 struct ProviderOut {
     #[schemars(extend("const" = "payment_provider"))]
     object: &'static str,
-    /// `sandbox` moves no money, and accepts test methods such as `pm_test_ok`. With `none`, only free orders can be paid.
+    /// `sandbox` moves no money, and accepts test methods such as `pm_test_ok`. With `none`, only
+    /// free orders can be paid.
     name: Named<ProviderKind>,
     /// The key for Stripe.js. Always present with `stripe`.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -192,15 +234,18 @@ struct ProviderOut {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PayBody {
-    /// A confirmation token from Stripe.js (`ctoken_...`), or the id of a payment method (`pm_...`). Not needed if the total is zero.
+    /// A confirmation token from Stripe.js (`ctoken_...`), or the id of a payment method
+    /// (`pm_...`). Not needed if the total is zero.
     #[schemars(length(max = PAYMENT_METHOD_BYTES_MAX))]
     pub payment_method: Option<String>,
-    /// For those who manage the event: how the buyer pays at the box office. The order is confirmed at once, without the provider.
+    /// For those who manage the event: how the buyer pays at the box office. The order is confirmed
+    /// at once, without the provider.
     in_person: Option<Named<Tender>>,
     /// With `in_person`: the buyer's name, for the door list.
     #[schemars(length(max = PERSON_NAME_CHARS_MAX))]
     name: Option<String>,
-    /// With `in_person`: the address to which the tickets are mailed. Without one, POST /order/{id}/print has them.
+    /// With `in_person`: the address to which the tickets are mailed. Without one, POST
+    /// /order/{id}/print has them.
     email: Option<String>,
 }
 
@@ -208,7 +253,11 @@ impl PayBody {
     /// Checks the body. `None` for a payment through the provider.
     fn in_person_sale(&self) -> HttpResult<Option<InPersonSale>> {
         let mut check = Check::default();
-        check.optional_line("/payment_method", self.payment_method.as_deref().unwrap_or_default(), PAYMENT_METHOD_BYTES_MAX);
+        check.optional_line(
+            "/payment_method",
+            self.payment_method.as_deref().unwrap_or_default(),
+            PAYMENT_METHOD_BYTES_MAX,
+        );
         for (pointer, field) in [("/name", &self.name), ("/email", &self.email)] {
             if field.is_some() && self.in_person.is_none() {
                 check.add_problem(pointer, "conflict", "is only for a sale with in_person");
@@ -217,12 +266,28 @@ impl PayBody {
         if self.in_person.is_some() && self.payment_method.is_some() {
             check.add_problem("/payment_method", "conflict", "must not be combined with in_person");
         }
-        let name = check.optional_line("/name", self.name.as_deref().unwrap_or_default(), PERSON_NAME_CHARS_MAX);
-        let email = self.email.as_deref().filter(|text| !text.trim().is_empty()).map_or(Some(String::new()), email);
+
+        let name = check.optional_line(
+            "/name",
+            self.name.as_deref().unwrap_or_default(),
+            PERSON_NAME_CHARS_MAX,
+        );
+        let email = self
+            .email
+            .as_deref()
+            .filter(|text| !text.trim().is_empty())
+            .map_or(Some(String::new()), email);
         if email.is_none() {
-            check.add_problem("/email", "invalid", "must be an e-mail address of at most 254 bytes");
+            check.add_problem(
+                "/email",
+                "invalid",
+                "must be an e-mail address of at most 254 bytes",
+            );
         }
         check.done()?;
-        Ok(self.in_person.map(|Named(tender)| InPersonSale { tender, buyer: Person { name, email: email.unwrap_or_default() } }))
+        Ok(self.in_person.map(|Named(tender)| InPersonSale {
+            tender,
+            buyer: Person { name, email: email.unwrap_or_default() },
+        }))
     }
 }

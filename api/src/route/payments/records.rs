@@ -27,10 +27,18 @@ pub fn routes(routes: &mut Routes) {
     routes
         .get("/event/{id}/order", SELLER, EVENTS, list)
         .summary("listEventOrders", "Find or export the orders of an event")
-        .description("With `Accept: text/csv`, the response is a file of all matching orders, and the export is in the audit trail.")
+        .description(
+            "With `Accept: text/csv`, the response is a file of all matching orders, and the \
+             export is in the audit trail.",
+        )
         .response(200, "A page of orders, newest first.")
         .json::<ListOut<EventOrderOut>>()
-        .media("text/csv", |_| json!({"type": "string", "description": "Amounts are decimals, and times are those at the venue."}))
+        .media("text/csv", |_| {
+            json!({
+                "type": "string",
+                "description": "Amounts are decimals, and times are those at the venue.",
+            })
+        })
         .read()
         .paged();
     routes
@@ -41,15 +49,19 @@ pub fn routes(routes: &mut Routes) {
     routes
         .post("/order/{id}/resend", SELLER, EVENTS, resend)
         .summary("resendOrder", "Mail an order to its buyer again")
-        .description("It goes to the buyer's address, which staff cannot change. It is recorded in the audit trail.")
+        .description(
+            "It goes to the buyer's address, which staff cannot change. It is recorded in the \
+             audit trail.",
+        )
         .response(202, "The mail server accepted the e-mail.")
         .problems(&[WrongState]);
 }
 
 #[derive(Deserialize, JsonSchema)]
 struct OrderQuery {
-    /// A part of the name or e-mail address of the buyer or of a ticket's holder, without case and accents. Or a receipt number (`#12`
-    /// finds nothing else), the id of an order, ticket or payment, or a seat such as `B 12`.
+    /// A part of the name or e-mail address of the buyer or of a ticket's holder, without case and
+    /// accents. Or a receipt number (`#12` finds nothing else), the id of an order, ticket or
+    /// payment, or a seat such as `B 12`.
     q: Option<String>,
     /// By default, all orders that got a receipt.
     #[schemars(with = "Option<Named<OrderState>>")]
@@ -59,7 +71,11 @@ struct OrderQuery {
 /// The text of a search. `None` if it is empty.
 pub fn search_text(text: Option<String>) -> HttpResult<Option<String>> {
     if text.as_ref().is_some_and(|text| text.chars().count() > EMAIL_BYTES_MAX) {
-        return Err(HttpProblem::field("?q", "too_long", format!("must have at most {EMAIL_BYTES_MAX} characters")));
+        return Err(HttpProblem::field(
+            "?q",
+            "too_long",
+            format!("must have at most {EMAIL_BYTES_MAX} characters"),
+        ));
     }
     Ok(text.filter(|text| !text.trim().is_empty()))
 }
@@ -73,26 +89,58 @@ async fn list(
     Query(query): Query<OrderQuery>,
     headers: HeaderMap,
 ) -> HttpResult {
-    let invalid = |_| HttpProblem::field("?state", "invalid", format!("must be one of {}", OrderState::VARIANTS.join(", ")));
+    let invalid = |_| {
+        HttpProblem::field(
+            "?state",
+            "invalid",
+            format!("must be one of {}", OrderState::VARIANTS.join(", ")),
+        )
+    };
     let text = search_text(query.q)?;
     let state = query.state.map(|name| name.parse().map_err(invalid)).transpose()?;
     if export::is_wanted(&headers) {
-        let found = app.backend.find_orders(cx, caller, event, RecordQuery { text, state, after: None, limit: usize::MAX }).await?;
-        app.backend.record_export(cx, caller, event, &format!("{} orders as CSV", found.value.ids.len())).await?;
+        let found = app
+            .backend
+            .find_orders(
+                cx,
+                caller,
+                event,
+                RecordQuery { text, state, after: None, limit: usize::MAX },
+            )
+            .await?;
+        app.backend
+            .record_export(cx, caller, event, &format!("{} orders as CSV", found.value.ids.len()))
+            .await?;
         return Ok(export::response(app, cx, found.value, &ORDERS));
     }
-    let query = RecordQuery { text, state, after: paging.position(|text| text.parse().ok())?, limit: paging.limit };
+
+    let query = RecordQuery {
+        text,
+        state,
+        after: paging.position(|text| text.parse().ok())?,
+        limit: paging.limit,
+    };
     let read = app.backend.find_orders(cx, caller, event, query).await?;
-    let orders: Vec<&Order> = read.value.ids.iter().filter_map(|&id| read.value.sale.order_ref(id)).collect();
+    let orders: Vec<&Order> =
+        read.value.ids.iter().filter_map(|&id| read.value.sale.order_ref(id)).collect();
     let people = app.backend.people(cx, orders.iter().map(|order| order.user).collect()).await?;
     let data = orders.iter().map(|order| EventOrderOut::new(&read.value, order, &people)).collect();
     let next = read.value.next_cursor();
-    Ok(JsonResponse::read(&read, json::list(data, next.clone())).next_page(&paging, next.as_deref()).into_response())
+    Ok(JsonResponse::read(&read, json::list(data, next.clone()))
+        .next_page(&paging, next.as_deref())
+        .into_response())
 }
 
-async fn print(State(app): State<App>, write: WriteContext, Path(order): Path<OrderId>) -> JsonResult<ListOut<TicketOut<'static>>> {
+async fn print(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(order): Path<OrderId>,
+) -> JsonResult<ListOut<TicketOut<'static>>> {
     let tickets = app.backend.print_order(write, order).await?;
-    Ok(JsonResponse::new(json::list(tickets.iter().map(|view| TicketOut::new(view, false)).collect(), None)))
+    Ok(JsonResponse::new(json::list(
+        tickets.iter().map(|view| TicketOut::new(view, false)).collect(),
+        None,
+    )))
 }
 
 async fn resend(
@@ -118,7 +166,8 @@ pub struct PersonOut<'a> {
 
 impl<'a> PersonOut<'a> {
     pub fn new(user: UserId, people: &'a People) -> Self {
-        let (name, email) = people.get(&user).map_or(("", ""), |person| (&person.name, &person.email));
+        let (name, email) =
+            people.get(&user).map_or(("", ""), |person| (&person.name, &person.email));
         Self { id: Text(user), name, email }
     }
 }
@@ -207,8 +256,11 @@ fn row(found: &Found<OrderId>, id: OrderId, people: &People, cells: &Cells) -> O
     let order = found.sale.order_ref(id)?;
     let buyer = PersonOut::new(order.user, people);
     let takings = order.takings();
-    let (receipt, time) =
-        if order.receipt.serial > 0 { (order.receipt.to_string(), cells.time(order.confirmed_at)) } else { Default::default() };
+    let (receipt, time) = if order.receipt.serial > 0 {
+        (order.receipt.to_string(), cells.time(order.confirmed_at))
+    } else {
+        Default::default()
+    };
     Some(vec![
         receipt,
         id.to_string(),

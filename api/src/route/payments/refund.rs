@@ -24,17 +24,24 @@ const REFUND_TICKETS_MAX: usize = 50;
 pub fn routes(routes: &mut Routes) {
     routes
         .get("/order/{id}/options", GUEST, TICKETS, options)
-        .summary("getOrderOptions", "Ask what a refund would pay, and whether tickets can be transferred")
-        .description("Available to the buyer, to staff who may refund the order, and to the holder of the named tickets.")
+        .summary(
+            "getOrderOptions",
+            "Ask what a refund would pay, and whether tickets can be transferred",
+        )
+        .description(
+            "Available to the buyer, to staff who may refund the order, and to the holder of the \
+             named tickets.",
+        )
         .response(200, "The result of the ledger's rules at this moment.")
         .read();
     routes
         .post("/order/{id}/refund", GUEST, BOOK, refund_order)
         .summary("refundOrder", "Refund an order, or some of its tickets")
         .description(
-            "The event's refund policy applies to buyers, but not to its staff. Only staff can set `amount` and `block`. Without \
-             `tickets` and `amount`, the whole order is refunded. To repeat a failed refund, staff send the amount that the order has as \
-             `owed`. While the payment is disputed, refunds are refused.",
+            "The event's refund policy applies to buyers, but not to its staff. Only staff can set \
+             `amount` and `block`. Without `tickets` and `amount`, the whole order is refunded. To \
+             repeat a failed refund, staff send the amount that the order has as `owed`. While the \
+             payment is disputed, refunds are refused.",
         )
         .request(json!({"reason": "We are ill."}))
         .response(201, "The refund.")
@@ -44,7 +51,8 @@ pub fn routes(routes: &mut Routes) {
         .post("/order/{id}/cancel", COORDINATOR, EVENTS, cancel_order)
         .summary("cancelOrder", "Cancel an order")
         .description(
-            "For staff of the event. Refunds everything that has not been refunded yet. With `block`, the seats do not go back on sale.",
+            "For staff of the event. Refunds everything that has not been refunded yet. With \
+             `block`, the seats do not go back on sale.",
         )
         .request(json!({"reason": "Bought by a bot."}))
         .response(201, "The refund.")
@@ -73,7 +81,8 @@ async fn options(
     Query(query): Query<OptionsQuery>,
 ) -> JsonResult<OrderOptions> {
     let mut check = Check::default();
-    let named: Vec<String> = query.tickets.unwrap_or_default().split_terminator(',').map(str::to_owned).collect();
+    let named: Vec<String> =
+        query.tickets.unwrap_or_default().split_terminator(',').map(str::to_owned).collect();
     let tickets = tickets_of(order, &mut check, "?tickets", &named);
     check.done()?;
     let read = app.backend.order_options(cx, caller, order, tickets).await?;
@@ -83,15 +92,24 @@ async fn options(
 /// Parses the ids of distinct tickets of an order.
 fn tickets_of(order: OrderId, check: &mut Check, pointer: &str, named: &[String]) -> Vec<TicketId> {
     if named.len() > REFUND_TICKETS_MAX {
-        check.add_problem(pointer, "too_many", format!("must contain at most {REFUND_TICKETS_MAX} tickets"));
+        check.add_problem(
+            pointer,
+            "too_many",
+            format!("must contain at most {REFUND_TICKETS_MAX} tickets"),
+        );
     }
+
     let mut tickets: Vec<TicketId> = Vec::with_capacity(named.len().min(REFUND_TICKETS_MAX));
     for (at, text) in named.iter().take(REFUND_TICKETS_MAX).enumerate() {
         match check.id::<TicketId>(&format!("{pointer}/{at}"), text) {
-            Some(ticket) if order_of(ticket).0 != order => {
-                check.add_problem(format!("{pointer}/{at}"), "wrong_order", "belongs to another order")
+            Some(ticket) if order_of(ticket).0 != order => check.add_problem(
+                format!("{pointer}/{at}"),
+                "wrong_order",
+                "belongs to another order",
+            ),
+            Some(ticket) if tickets.contains(&ticket) => {
+                check.add_problem(format!("{pointer}/{at}"), "duplicate", "is listed twice")
             }
-            Some(ticket) if tickets.contains(&ticket) => check.add_problem(format!("{pointer}/{at}"), "duplicate", "is listed twice"),
             Some(ticket) => tickets.push(ticket),
             None => {}
         }
@@ -111,14 +129,29 @@ async fn refund_order(
     if body.amount == Some(0) {
         check.add_problem("/amount", "out_of_range", "must be at least 1 minor unit");
     }
-    let reason = check.optional_line("/reason", body.reason.as_deref().unwrap_or_default(), REASON_CHARS_MAX);
+
+    let reason = check.optional_line(
+        "/reason",
+        body.reason.as_deref().unwrap_or_default(),
+        REASON_CHARS_MAX,
+    );
     let block = body.block.unwrap_or_default();
     let paid_elsewhere = body.paid_elsewhere.unwrap_or_default();
     if paid_elsewhere && (block || body.amount.is_some() || !named.is_empty()) {
-        check.add_problem("/paid_elsewhere", "conflict", "cannot be combined with tickets, amount or block");
+        check.add_problem(
+            "/paid_elsewhere",
+            "conflict",
+            "cannot be combined with tickets, amount or block",
+        );
     }
     check.done()?;
-    refund(&app, write, order, RefundInput { tickets, amount: body.amount, reason, block, paid_elsewhere, staff: false }).await
+    refund(
+        &app,
+        write,
+        order,
+        RefundInput { tickets, amount: body.amount, reason, block, paid_elsewhere, staff: false },
+    )
+    .await
 }
 
 async fn cancel_order(
@@ -130,7 +163,18 @@ async fn cancel_order(
     let mut check = Check::default();
     let reason = check.line("/reason", &body.reason, REASON_CHARS_MAX);
     check.done()?;
-    refund(&app, write, order, RefundInput { reason, block: body.block.unwrap_or_default(), staff: true, ..RefundInput::default() }).await
+    refund(
+        &app,
+        write,
+        order,
+        RefundInput {
+            reason,
+            block: body.block.unwrap_or_default(),
+            staff: true,
+            ..RefundInput::default()
+        },
+    )
+    .await
 }
 
 async fn refund_ticket(
@@ -140,12 +184,27 @@ async fn refund_ticket(
     Json(body): Json<TicketRefundBody>,
 ) -> JsonResult<RefundView> {
     let mut check = Check::default();
-    let reason = check.optional_line("/reason", body.reason.as_deref().unwrap_or_default(), REASON_CHARS_MAX);
+    let reason = check.optional_line(
+        "/reason",
+        body.reason.as_deref().unwrap_or_default(),
+        REASON_CHARS_MAX,
+    );
     check.done()?;
-    refund(&app, write, order_of(ticket).0, RefundInput { tickets: vec![ticket], reason, ..RefundInput::default() }).await
+    refund(
+        &app,
+        write,
+        order_of(ticket).0,
+        RefundInput { tickets: vec![ticket], reason, ..RefundInput::default() },
+    )
+    .await
 }
 
-async fn refund(app: &AppState, write: WriteContext, order: OrderId, input: RefundInput) -> JsonResult<RefundView> {
+async fn refund(
+    app: &AppState,
+    write: WriteContext,
+    order: OrderId,
+    input: RefundInput,
+) -> JsonResult<RefundView> {
     let done = app.backend.refund(write, order, input).await?;
     Ok(JsonResponse::from(done).status(StatusCode::CREATED))
 }
@@ -161,7 +220,8 @@ struct RefundBody {
     #[schemars(length(max = REASON_CHARS_MAX))]
     reason: Option<String>,
     block: Option<bool>,
-    /// For staff who have paid what the order has as `owed` in another way, such as by bank transfer. It is then no longer owed.
+    /// For staff who have paid what the order has as `owed` in another way, such as by bank
+    /// transfer. It is then no longer owed.
     paid_elsewhere: Option<bool>,
 }
 

@@ -23,7 +23,10 @@ pub fn routes(routes: &mut Routes) {
     routes
         .get("/event/{id}/report", COORDINATOR, EVENTS, show)
         .summary("getReport", "Retrieve the takings of an event")
-        .description("Each breakdown except `by_seller` adds up to `total`, and so does the export of the orders.")
+        .description(
+            "Each breakdown except `by_seller` adds up to `total`, and so does the export of \
+             the orders.",
+        )
         .response(200, "The report. Amounts are in minor units.")
         .read();
 }
@@ -38,13 +41,15 @@ async fn show(
     let (view, report) = &read.value;
     let terms = &view.event.terms;
     let layout = app.price_lists.layout(&*app.backend, cx, view.event.plan).await?;
-    let people = app.backend.people(cx, report.by_seller.keys().map(|till| till.seller).collect()).await?;
-    let by_seller = report.by_seller.iter().map(|(&Till { day, seller, tender }, &takings)| SellerLine {
-        day: day.to_string(),
-        seller: PersonOut::new(seller, &people),
-        payment: payment_name(Some(tender)),
-        takings: takings.into(),
-    });
+    let people =
+        app.backend.people(cx, report.by_seller.keys().map(|till| till.seller).collect()).await?;
+    let by_seller =
+        report.by_seller.iter().map(|(&Till { day, seller, tender }, &takings)| SellerLine {
+            day: day.to_string(),
+            seller: PersonOut::new(seller, &people),
+            payment: payment_name(Some(tender)),
+            takings: takings.into(),
+        });
     let out = SalesReportOut {
         object: "report",
         event: Text(event),
@@ -53,8 +58,12 @@ async fn show(
         orders: report.orders,
         total: report.total.into(),
         by_day: lines(&report.by_day, |day| Some(day.to_string())),
-        by_level: lines(&report.by_level, |level| Some(layout.plan().levels.get(usize::from(level.0))?.name.clone())),
-        by_ticket_type: lines(&report.by_type, |number| type_name(terms, *number).map(str::to_owned)),
+        by_level: lines(&report.by_level, |level| {
+            Some(layout.plan().levels.get(usize::from(level.0))?.name.clone())
+        }),
+        by_ticket_type: lines(&report.by_type, |number| {
+            type_name(terms, *number).map(str::to_owned)
+        }),
         by_payment: lines(&report.by_tender, |tender| Some(payment_name(*tender).into())),
         by_seller: by_seller.collect(),
     };
@@ -62,7 +71,9 @@ async fn show(
 }
 
 fn lines<K>(sums: &BTreeMap<K, Takings>, name: impl Fn(&K) -> Option<String>) -> Vec<ReportLine> {
-    sums.iter().map(|(key, &takings)| ReportLine { key: name(key), takings: takings.into() }).collect()
+    sums.iter()
+        .map(|(key, &takings)| ReportLine { key: name(key), takings: takings.into() })
+        .collect()
 }
 
 /// The takings of an event.
@@ -77,7 +88,8 @@ struct SalesReportOut<'a> {
     /// The number of confirmed orders, including those that were refunded.
     orders: u64,
     total: TakingsOut,
-    /// By the day at the venue, such as `2031-05-01`. A past day never changes, so later ones can be negative.
+    /// By the day at the venue, such as `2031-05-01`. A past day never changes, so later ones can
+    /// be negative.
     by_day: Vec<ReportLine>,
     /// By the name of the price level.
     by_level: Vec<ReportLine>,
@@ -85,7 +97,8 @@ struct SalesReportOut<'a> {
     by_ticket_type: Vec<ReportLine>,
     /// By `online`, `cash`, `terminal` or `free`.
     by_payment: Vec<ReportLine>,
-    /// What each member of staff took and handed back at the box office. The `net` of `cash` is what their till gained on that day.
+    /// What each member of staff took and handed back at the box office. The `net` of `cash` is
+    /// what their till gained on that day.
     by_seller: Vec<SellerLine<'a>>,
 }
 

@@ -35,8 +35,15 @@ pub fn routes(routes: &mut Routes) {
     routes
         .post("/event/{id}/queue/create", COORDINATOR, EVENTS, create)
         .summary("createQueue", "Create a queue")
-        .description("From then on, only people who entered from the queue can hold seats. Existing holds stay.")
-        .request(json!({"closes_at": "2031-04-01T09:50:00+02:00", "active_max": 20_000, "rate_max": 1_000}))
+        .description(
+            "From then on, only people who entered from the queue can hold seats. Existing \
+             holds stay.",
+        )
+        .request(json!({
+            "closes_at": "2031-04-01T09:50:00+02:00",
+            "active_max": 20_000,
+            "rate_max": 1_000,
+        }))
         .response(201, "The signed terms of the queue. Publish them.")
         .written()
         .location()
@@ -49,12 +56,26 @@ pub fn routes(routes: &mut Routes) {
             "Pause a queue",
             "Nobody enters. People who have entered can hold seats and pay.",
         ),
-        ("/event/{id}/queue/resume", QueueAction::Resume, "resumeQueue", "Resume a paused queue", ""),
-        ("/event/{id}/queue/drain", QueueAction::Drain, "drainQueue", "Let everyone enter", "Cannot be undone."),
+        (
+            "/event/{id}/queue/resume",
+            QueueAction::Resume,
+            "resumeQueue",
+            "Resume a paused queue",
+            "",
+        ),
+        (
+            "/event/{id}/queue/drain",
+            QueueAction::Drain,
+            "drainQueue",
+            "Let everyone enter",
+            "Cannot be undone.",
+        ),
     ];
     for (path, action, id, summary, description) in controls {
         routes
-            .post(path, COORDINATOR, EVENTS, move |app, write, event, body| control(app, write, event, body, action))
+            .post(path, COORDINATOR, EVENTS, move |app, write, event, body| {
+                control(app, write, event, body, action)
+            })
             .summary(id, summary)
             .description(description)
             .request(json!({"reason": "The doors open in five minutes."}))
@@ -66,7 +87,8 @@ pub fn routes(routes: &mut Routes) {
         .post("/event/{id}/queue/bypass", COORDINATOR, EVENTS, bypass)
         .summary("bypassQueue", "Let a person bypass the queue")
         .description(
-            "For people who cannot wait or be quick. They have three times the usual session, and get the code for their pass by e-mail.",
+            "For people who cannot wait or be quick. They have three times the usual session, and \
+             get the code for their pass by e-mail.",
         )
         .request(json!({"email": "ada@example.com", "reason": "Needs an assistant."}))
         .response(204, "The person can join and enter at once.")
@@ -76,10 +98,14 @@ pub fn routes(routes: &mut Routes) {
         .post("/event/{id}/queue/beacon", COORDINATOR, EVENTS, beacon)
         .summary("enterQueueBeacon", "Enter the signature of the beacon's round")
         .description(
-            "Performs the draw. The nodes fetch the signature themselves, so this is only needed if `beacon_late` says so. Send the \
-             `signature` that is published at the draw's `beacon_url`. Any other one is refused.",
+            "Performs the draw. The nodes fetch the signature themselves, so this is only needed \
+             if `beacon_late` says so. Send the `signature` that is published at the draw's \
+             `beacon_url`. Any other one is refused.",
         )
-        .request(json!({"signature": "b44679b9a59af2ec876b1a6b1ad52ea9b1615fc3982b19576350f93447cb1125e342b73a8dd2bacbe47e4b6b63ed5e39"}))
+        .request(json!({
+            "signature": "b44679b9a59af2ec876b1a6b1ad52ea9b1615fc3982b19576350f93447cb1125e342b73a8\
+                          dd2bacbe47e4b6b63ed5e39",
+        }))
         .response(204, "The draw is done.")
         .written()
         .problems(&[WrongState]);
@@ -96,8 +122,9 @@ pub fn limit_routes(routes: &mut Routes) {
         .delete("/event/{id}/queue", COORDINATOR, EVENTS, remove)
         .summary("removeQueue", "Remove a queue")
         .description(
-            "If nobody has joined, the queue is deleted, and the event can get another one. Otherwise, drain it first. Its state then \
-             becomes `removed`, its draw stays public, and the event cannot get another queue.",
+            "If nobody has joined, the queue is deleted, and the event can get another one. \
+             Otherwise, drain it first. Its state then becomes `removed`, its draw stays public, \
+             and the event cannot get another queue.",
         )
         .response(204, "Everyone can hold seats without a pass.")
         .written()
@@ -105,8 +132,15 @@ pub fn limit_routes(routes: &mut Routes) {
     routes
         .patch("/event/{id}/queue", COORDINATOR, EVENTS, change)
         .summary("changeQueue", "Change how fast a queue admits, or postpone its close")
-        .description("The limits can change at any time, and nobody's position changes. `closes_at` is final once the list is closed.")
-        .request(json!({"active_max": 5_000, "rate_max": 200, "reason": "The cluster has room for more."}))
+        .description(
+            "The limits can change at any time, and nobody's position changes. `closes_at` is \
+             final once the list is closed.",
+        )
+        .request(json!({
+            "active_max": 5_000,
+            "rate_max": 200,
+            "reason": "The cluster has room for more.",
+        }))
         .response(204, "The queue has these terms.")
         .written()
         .problems(&[WrongState]);
@@ -138,16 +172,37 @@ async fn change(
 ) -> HttpResult<NoContent> {
     let mut check = Check::default();
     if active_max.is_none() && rate_max.is_none() && closes_at.is_none() {
-        check.add_problem("/active_max", "missing", "one of active_max, rate_max and closes_at is required");
+        check.add_problem(
+            "/active_max",
+            "missing",
+            "one of active_max, rate_max and closes_at is required",
+        );
     }
+
     let closes_at = closes_at.map(|text| check.timestamp("/closes_at", &text));
-    let reason = check.optional_line("/reason", reason.as_deref().unwrap_or_default(), REASON_CHARS_MAX);
+    let reason =
+        check.optional_line("/reason", reason.as_deref().unwrap_or_default(), REASON_CHARS_MAX);
     check.done()?;
-    Ok(NoContent::written(&app.backend.control_queue(write, event, QueueAction::Change { active_max, rate_max, closes_at }, reason).await?))
+    Ok(NoContent::written(
+        &app.backend
+            .control_queue(
+                write,
+                event,
+                QueueAction::Change { active_max, rate_max, closes_at },
+                reason,
+            )
+            .await?,
+    ))
 }
 
-async fn remove(State(app): State<App>, write: WriteContext, Path(event): Path<EventId>) -> HttpResult<NoContent> {
-    Ok(NoContent::written(&app.backend.control_queue(write, event, QueueAction::Remove, String::new()).await?))
+async fn remove(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(event): Path<EventId>,
+) -> HttpResult<NoContent> {
+    Ok(NoContent::written(
+        &app.backend.control_queue(write, event, QueueAction::Remove, String::new()).await?,
+    ))
 }
 
 async fn create(
@@ -164,7 +219,8 @@ async fn create(
 fn terms(body: &QueueBody, now: Timestamp) -> HttpResult<QueueTerms> {
     let mut check = Check::default();
     let closes_at = check.timestamp("/closes_at", &body.closes_at);
-    let opened_before = body.opened_before.as_ref().map(|text| check.timestamp("/opened_before", text));
+    let opened_before =
+        body.opened_before.as_ref().map(|text| check.timestamp("/opened_before", text));
     if opened_before.is_some_and(|before| before > now) {
         check.add_problem(
             "/opened_before",
@@ -173,18 +229,29 @@ fn terms(body: &QueueBody, now: Timestamp) -> HttpResult<QueueTerms> {
         );
     }
     if body.beacon.is_some() && closes_at <= now && !check.has_problem("/closes_at") {
-        check.add_problem("/beacon", "conflict", "has no effect, because closes_at has passed and there is no draw");
+        check.add_problem(
+            "/beacon",
+            "conflict",
+            "has no effect, because closes_at has passed and there is no draw",
+        );
     }
+
     let mut identities = BTreeSet::new();
     for (at, name) in body.identities.iter().flatten().enumerate() {
         match name.parse() {
             Ok(identity) => drop(identities.insert(identity)),
-            Err(_) => check.add_problem(format!("/identities/{at}"), "invalid", "must be account, mail, work or partner"),
+            Err(_) => check.add_problem(
+                format!("/identities/{at}"),
+                "invalid",
+                "must be account, mail, work or partner",
+            ),
         }
     }
     match &body.identities {
         None => identities.extend([Identity::Account, Identity::Mail]),
-        Some(names) if names.is_empty() => check.add_problem("/identities", "empty", "must contain at least one"),
+        Some(names) if names.is_empty() => {
+            check.add_problem("/identities", "empty", "must contain at least one")
+        }
         Some(_) => {}
     }
     check.range("/active_max", body.active_max.into(), 1, u32::MAX.into());
@@ -196,7 +263,11 @@ fn terms(body: &QueueBody, now: Timestamp) -> HttpResult<QueueTerms> {
     check.range("/spread_s", spread_s, 0, QUEUE_SPREAD_MAX.0 / 1000);
     let beacon = body.beacon.clone();
     if beacon.as_ref().is_some_and(|name| name != drand::NAME) {
-        check.add_problem("/beacon", "invalid", "must be \"drand quicknet\", the only beacon whose values everyone can check");
+        check.add_problem(
+            "/beacon",
+            "invalid",
+            "must be \"drand quicknet\", the only beacon whose values everyone can check",
+        );
     }
     check.done()?;
     let session = Millis::from_secs(session_s);
@@ -204,8 +275,19 @@ fn terms(body: &QueueBody, now: Timestamp) -> HttpResult<QueueTerms> {
     let active_max = body.active_max;
     let rate_max = body.rate_max;
     let identities = identities.into_iter().collect();
-    let terms = QueueTerms { closes_at, identities, opened_before, active_max, rate_max, session, spread, beacon };
-    terms.invalid_field().map_or(Ok(terms), |InvalidField { pointer, detail }| Err(HttpProblem::field(pointer, "conflict", detail)))
+    let terms = QueueTerms {
+        closes_at,
+        identities,
+        opened_before,
+        active_max,
+        rate_max,
+        session,
+        spread,
+        beacon,
+    };
+    terms.invalid_field().map_or(Ok(terms), |InvalidField { pointer, detail }| {
+        Err(HttpProblem::field(pointer, "conflict", detail))
+    })
 }
 
 async fn control(
@@ -247,16 +329,28 @@ async fn beacon(
 ) -> HttpResult<NoContent> {
     let mut check = Check::default();
     let signature = body.signature.parse().unwrap_or_else(|_| {
-        check.add_problem("/signature", "invalid", "must be the signature of the round: 96 hexadecimal digits, in lower case");
+        check.add_problem(
+            "/signature",
+            "invalid",
+            "must be the signature of the round: 96 hexadecimal digits, in lower case",
+        );
         drand::Signature([0; 48])
     });
     check.done()?;
     Ok(NoContent::written(&app.backend.draw_with_beacon(cx, caller, event, signature).await?))
 }
 
-async fn status(State(app): State<App>, cx: Context, caller: Caller, Path(event): Path<EventId>) -> JsonResult<QueueStatusOut> {
+async fn status(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    Path(event): Path<EventId>,
+) -> JsonResult<QueueStatusOut> {
     let found = app.backend.queue_status(cx, caller, event).await?;
-    Ok(JsonResponse::read(&found, QueueStatusOut::new(event, &found.value, app.passes.partner_key(event))))
+    Ok(JsonResponse::read(
+        &found,
+        QueueStatusOut::new(event, &found.value, app.passes.partner_key(event)),
+    ))
 }
 
 /// Body of `POST /event/{id}/queue/create`.
@@ -269,7 +363,8 @@ struct QueueBody {
     /// The accepted proofs of identity. The default is `account` and `mail`.
     #[schemars(with = "Option<Vec<Named<Identity>>>")]
     identities: Option<Vec<String>>,
-    /// Accounts that were opened or changed their e-mail address later cannot join. It needs `identities` without `mail` and `work`.
+    /// Accounts that were opened or changed their e-mail address later cannot join. It needs
+    /// `identities` without `mail` and `work`.
     #[schemars(with = "Option<Rfc3339>")]
     opened_before: Option<String>,
     /// How many people may choose or hold seats at a time.
@@ -279,9 +374,12 @@ struct QueueBody {
     #[schemars(range(min = 1))]
     rate_max: u32,
     /// How long a person can hold seats after entering. The default is 10 minutes.
-    #[schemars(range(min = QUEUE_SESSION_RANGE.start().0 / 1000, max = QUEUE_SESSION_RANGE.end().0 / 1000))]
+    #[schemars(
+        range(min = QUEUE_SESSION_RANGE.start().0 / 1000, max = QUEUE_SESSION_RANGE.end().0 / 1000)
+    )]
     session_s: Option<u64>,
-    /// The time after the opening within which all pages ask for their turn once. The default is 30 seconds.
+    /// The time after the opening within which all pages ask for their turn once. The default is 30
+    /// seconds.
     #[schemars(range(max = QUEUE_SPREAD_MAX.0 / 1000))]
     spread_s: Option<u64>,
     /// The public random value that goes into the draw. The only one is `drand quicknet`.
@@ -337,6 +435,14 @@ struct QueueStatusOut {
 impl QueueStatusOut {
     fn new(event: EventId, status: &QueueStatus, partner_key: Hash) -> Self {
         let QueueStatus { entered, holding, bypasses, voided } = *status;
-        Self { object: "queue_status", event: Text(event), entered, holding, bypasses, voided, partner_key: Text(partner_key) }
+        Self {
+            object: "queue_status",
+            event: Text(event),
+            entered,
+            holding,
+            bypasses,
+            voided,
+            partner_key: Text(partner_key),
+        }
     }
 }

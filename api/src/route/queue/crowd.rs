@@ -29,18 +29,28 @@ pub fn routes(routes: &mut Routes) {
         .post("/event/{id}/queue/void", COORDINATOR, EVENTS, void)
         .summary("voidQueuePlaces", "Void the places of people")
         .description(
-            "Ends their sessions and revokes their holds, except those that are being paid. Tickets stay valid. The people can join again, \
-             at the end. GET /event/{id}/queue/entry shows everyone whose places were voided, but not the reason.",
+            "Ends their sessions and revokes their holds, except those that are being paid. \
+             Tickets stay valid. The people can join again, at the end. GET \
+             /event/{id}/queue/entry shows everyone whose places were voided, but not the reason.",
         )
-        .request(json!({"people": [PersonId(1).to_string()], "reason": "Ten guests with one mail domain hold a seat each."}))
+        .request(json!({
+            "people": [PersonId(1).to_string()],
+            "reason": "Ten guests with one mail domain hold a seat each.",
+        }))
         .response(204, "The places are void.")
         .written()
         .problems(&[WrongState]);
 }
 
-async fn list(State(app): State<App>, cx: Context, caller: Caller, Path(event): Path<EventId>) -> JsonResult<ListOut<InsideOut<'static>>> {
+async fn list(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    Path(event): Path<EventId>,
+) -> JsonResult<ListOut<InsideOut<'static>>> {
     let found = app.backend.queue_inside(cx, caller, event, QUEUE_VOIDS_MAX).await?;
-    let people = app.backend.people(cx, found.value.iter().map(|one| one.entry.user).collect()).await?;
+    let people =
+        app.backend.people(cx, found.value.iter().map(|one| one.entry.user).collect()).await?;
     let data = found.value.iter().map(|&Inside { entry, held, in_network }| InsideOut {
         object: "queue_visitor",
         person: Text(entry.person),
@@ -61,7 +71,13 @@ async fn void(
     let mut check = Check::default();
     check.range("/people", body.people.len() as u64, 1, QUEUE_VOIDS_MAX as u64);
     let person = |(at, text): (usize, &String)| {
-        let invalid = |_| check.add_problem(format!("/people/{at}"), "invalid_id", "must be the id of a person in the join list");
+        let invalid = |_| {
+            check.add_problem(
+                format!("/people/{at}"),
+                "invalid_id",
+                "must be the id of a person in the join list",
+            )
+        };
         text.parse::<PersonId>().map_err(invalid).ok()
     };
     let people = body.people.iter().take(QUEUE_VOIDS_MAX).enumerate().filter_map(person).collect();
@@ -92,7 +108,8 @@ struct InsideOut<'a> {
     account: PersonOut<'a>,
     /// Seats and places that they hold.
     held: u32,
-    /// The same for all who entered from one /24 of IPv4 or /48 of IPv6. Absent for trusted addresses.
+    /// The same for all who entered from one /24 of IPv4 or /48 of IPv6. Absent for trusted
+    /// addresses.
     #[serde(skip_serializing_if = "Option::is_none")]
     network: Option<String>,
     /// How many people inside are from this network.

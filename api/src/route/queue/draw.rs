@@ -11,7 +11,9 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::not_signed;
-use crate::backend::{Context, DrawView, QueueCloseTime, QueueClosing, QueueEntry, QueueProof, QueueTile};
+use crate::backend::{
+    Context, DrawView, QueueCloseTime, QueueClosing, QueueEntry, QueueProof, QueueTile,
+};
 use crate::endpoint::extract::{Paging, Path, PathParam, number};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, with_media_type};
 use crate::endpoint::schemas::SchemaOf;
@@ -25,13 +27,18 @@ pub fn routes(routes: &mut Routes) {
     routes
         .get("/event/{id}/queue/draw", PUBLIC, NO_SCOPE, draw)
         .summary("getQueueDraw", "Retrieve the terms and the draw of a queue")
-        .description("The response is signed. With the join list, everyone can recompute the position of everyone from it.")
+        .description(
+            "The response is signed. With the join list, everyone can recompute the position of \
+             everyone from it.",
+        )
         .local()
         .response(200, "The terms and the draw.");
     routes
         .get("/event/{id}/queue/tile/{tile}", PUBLIC, NO_SCOPE, tile)
         .summary("getQueueTile", "Retrieve a part of the join list")
-        .description("The ids of 65,536 people, in the order in which they joined. The last tile has fewer.")
+        .description(
+            "The ids of 65,536 people, in the order in which they joined. The last tile has fewer.",
+        )
         .local()
         .response(200, "The ids.")
         .media("application/octet-stream", ids);
@@ -39,23 +46,34 @@ pub fn routes(routes: &mut Routes) {
         .get("/event/{id}/queue/proof/{number}", PUBLIC, NO_SCOPE, proof)
         .summary("getQueueProof", "Retrieve the proof for a place in the join list")
         .description(
-            "Leads from the person with this number to the root, as in RFC 9162. Once early joining has ended, the proof for someone who \
-             joined early is about the list at that time.",
+            "Leads from the person with this number to the root, as in RFC 9162. Once early \
+             joining has ended, the proof for someone who joined early is about the list \
+             at that time.",
         )
         .local()
         .response(200, "The proof.");
     routes
         .get("/event/{id}/queue/entry", PUBLIC, NO_SCOPE, entries)
         .summary("listQueueEntries", "List the people who entered")
-        .description("In order, with the threshold at that moment, so that everyone can check that nobody entered too early.")
+        .description(
+            "In order, with the threshold at that moment, so that everyone can check that nobody \
+             entered too early.",
+        )
         .response(200, "A page of entries.")
         .read()
         .paged();
 }
 
-async fn draw(State(app): State<App>, cx: Context, Path(event): Path<EventId>) -> JsonResult<QueueDrawOut<'static>> {
+async fn draw(
+    State(app): State<App>,
+    cx: Context,
+    Path(event): Path<EventId>,
+) -> JsonResult<QueueDrawOut<'static>> {
     let found = app.backend.queue_draw(cx, event).await?;
-    Ok(JsonResponse::new(QueueDrawOut::new(event, &found.value, found.revision.incarnation).signed(&app)?).cacheable())
+    Ok(JsonResponse::new(
+        QueueDrawOut::new(event, &found.value, found.revision.incarnation).signed(&app)?,
+    )
+    .cacheable())
 }
 
 /// The number of a part of the join list, in a path.
@@ -69,14 +87,24 @@ impl PathParam for Tile {
     }
 
     fn describe() -> (String, Value) {
-        ("Number of the part, from 0.".into(), json!({"type": "integer", "minimum": 0, "maximum": u64::MAX}))
+        (
+            "Number of the part, from 0.".into(),
+            json!({"type": "integer", "minimum": 0, "maximum": u64::MAX}),
+        )
     }
 }
 
-async fn tile(State(app): State<App>, cx: Context, Path((event, Tile(tile))): Path<(EventId, Tile)>) -> HttpResult {
+async fn tile(
+    State(app): State<App>,
+    cx: Context,
+    Path((event, Tile(tile))): Path<(EventId, Tile)>,
+) -> HttpResult {
     let QueueTile { ids, is_complete } = app.backend.queue_tile(cx, event, tile).await?;
     let mut response = with_media_type("application/octet-stream", ids);
-    response.headers_mut().insert(header::CACHE_CONTROL, if is_complete { headers::CACHE_FOREVER } else { headers::CACHE_BRIEFLY });
+    response.headers_mut().insert(
+        header::CACHE_CONTROL,
+        if is_complete { headers::CACHE_FOREVER } else { headers::CACHE_BRIEFLY },
+    );
     Ok(response)
 }
 
@@ -91,21 +119,34 @@ impl PathParam for JoinNumber {
     }
 
     fn describe() -> (String, Value) {
-        ("The person's number, from 0.".into(), json!({"type": "integer", "minimum": 0, "maximum": u64::MAX}))
+        (
+            "The person's number, from 0.".into(),
+            json!({"type": "integer", "minimum": 0, "maximum": u64::MAX}),
+        )
     }
 }
 
-async fn proof(State(app): State<App>, cx: Context, Path((event, number)): Path<(EventId, JoinNumber)>) -> JsonResult<QueueProof> {
+async fn proof(
+    State(app): State<App>,
+    cx: Context,
+    Path((event, number)): Path<(EventId, JoinNumber)>,
+) -> JsonResult<QueueProof> {
     let proof = app.backend.queue_proof(cx, event, number.0).await?;
     Ok(JsonResponse::new(proof).cacheable())
 }
 
-async fn entries(State(app): State<App>, cx: Context, Path(event): Path<EventId>, paging: Paging) -> JsonResult<ListOut<QueueEntry>> {
+async fn entries(
+    State(app): State<App>,
+    cx: Context,
+    Path(event): Path<EventId>,
+    paging: Paging,
+) -> JsonResult<ListOut<QueueEntry>> {
     let found = app.backend.queue_entries(cx, event, paging.limit, paging.cursor()).await?;
     Ok(JsonResponse::page(&found, &paging, QueueEntry::from).cacheable())
 }
 
-/// The terms of a queue and its draw. With the join list, everyone can recompute all positions from it.
+/// The terms of a queue and its draw. With the join list, everyone can recompute all positions from
+/// it.
 #[derive(Serialize, JsonSchema)]
 pub struct QueueDrawOut<'a> {
     #[schemars(extend("const" = "queue_draw"))]
@@ -136,7 +177,8 @@ pub struct QueueDrawOut<'a> {
     /// Present once the draw has taken place. If nobody joined early, there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     draw: Option<ResultOut>,
-    /// `<kid>.<signature>`: signs the text of the response up to the comma before this member, with a key of `/.well-known/jwks.json`.
+    /// `<kid>.<signature>`: signs the text of the response up to the comma before this member, with
+    /// a key of `/.well-known/jwks.json`.
     #[serde(skip_serializing_if = "Option::is_none")]
     signature: Option<String>,
 }
@@ -156,7 +198,10 @@ impl ClosingOut {
     fn new(closing: Closing, beacon: Option<&str>) -> Self {
         let Closing { at, early, root } = closing;
         let round = beacon.map(|_| drand::round(at));
-        Self { closing: QueueClosing { at, early, root, beacon_round: round }, beacon_url: round.map(drand::url) }
+        Self {
+            closing: QueueClosing { at, early, root, beacon_round: round },
+            beacon_url: round.map(drand::url),
+        }
     }
 }
 
@@ -178,7 +223,16 @@ struct ResultOut {
 
 impl<'a> QueueDrawOut<'a> {
     pub fn new(event: EventId, view: &'a DrawView, incarnation: u64) -> Self {
-        let QueueTerms { closes_at, identities, opened_before, active_max, rate_max, session, spread, beacon } = &view.terms;
+        let QueueTerms {
+            closes_at,
+            identities,
+            opened_before,
+            active_max,
+            rate_max,
+            session,
+            spread,
+            beacon,
+        } = &view.terms;
         let result = view.draw.as_ref().map(|draw| ResultOut {
             secret: Text(draw.secret),
             beacon_value: draw.beacon.as_ref().map(drand::Signature::value),
@@ -207,6 +261,9 @@ impl<'a> QueueDrawOut<'a> {
     }
 
     pub fn signed(self, app: &App) -> HttpResult<Self> {
-        Ok(Self { signature: Some(app.queues.sign_terms(&self, &app.tokens).map_err(not_signed)?), ..self })
+        Ok(Self {
+            signature: Some(app.queues.sign_terms(&self, &app.tokens).map_err(not_signed)?),
+            ..self
+        })
     }
 }

@@ -38,9 +38,10 @@ pub fn routes(routes: &mut Routes) {
         .no_idempotency_key()
         .summary("createQueuePass", "Prove who you are")
         .description(
-            "Returns a pass, which the client keeps. The proof is one of these, if the queue accepts it: the caller's account (without a \
-             body), `email`, `work` or `partner`. With `email` alone, a code is mailed to the address; repeat the request with this \
-             `code`. The same person always gets the same place in the queue.",
+            "Returns a pass, which the client keeps. The proof is one of these, if the queue \
+             accepts it: the caller's account (without a body), `email`, `work` or `partner`. With \
+             `email` alone, a code is mailed to the address; repeat the request with this `code`. \
+             The same person always gets the same place in the queue.",
         )
         .request(json!({"email": "ada@example.com"}))
         .response(200, "The pass.")
@@ -57,8 +58,13 @@ async fn create(
     Json(body): Json<QueuePassBody>,
 ) -> HttpResult<OneOf<QueuePassOut, QueueCodeOut>> {
     Ok(match prove(&app, cx, caller, from, event, &body).await? {
-        Some((person, pass)) => OneOf::First(JsonResponse::new(QueuePassOut::new(app.passes.issue(event, pass), person))),
-        None => OneOf::Second(JsonResponse::new(QueueCodeOut::default()).status(StatusCode::ACCEPTED)),
+        Some((person, pass)) => OneOf::First(JsonResponse::new(QueuePassOut::new(
+            app.passes.issue(event, pass),
+            person,
+        ))),
+        None => {
+            OneOf::Second(JsonResponse::new(QueueCodeOut::default()).status(StatusCode::ACCEPTED))
+        }
     })
 }
 
@@ -77,7 +83,9 @@ pub async fn prove(
     let draw = app.backend.queue_draw(cx, event).await?.value;
     let pass = match proof_of(body)? {
         Identity::Mail => prove_by_mail(app, from, event, &draw, body)?.map(Pass::Email),
-        Identity::Account => Some(Pass::Account(prove_by_account(app, cx, caller, event, &draw).await?)),
+        Identity::Account => {
+            Some(Pass::Account(prove_by_account(app, cx, caller, event, &draw).await?))
+        }
         Identity::Work => Some(Pass::Work(prove_by_work(app, event, &draw, body)?)),
         Identity::Partner => Some(Pass::Partner(prove_by_partner(app, event, &draw, body)?)),
     };
@@ -92,8 +100,16 @@ fn proof_of(body: &QueuePassBody) -> HttpResult<Identity> {
         (Some(_), None, None) => Ok(Identity::Mail),
         (None, Some(_), None) if code.is_none() => Ok(Identity::Work),
         (None, None, Some(_)) if code.is_none() => Ok(Identity::Partner),
-        (None, None, None) => Err(HttpProblem::field("/email", "missing", "must be set, because the code was sent to it")),
-        _ => Err(HttpProblem::field("", "conflict", "must have only one proof: email (with code), work or partner")),
+        (None, None, None) => Err(HttpProblem::field(
+            "/email",
+            "missing",
+            "must be set, because the code was sent to it",
+        )),
+        _ => Err(HttpProblem::field(
+            "",
+            "conflict",
+            "must have only one proof: email (with code), work or partner",
+        )),
     }
 }
 
@@ -101,16 +117,28 @@ fn check_accepted(draw: &DrawView, identity: Identity, pointer: &'static str) ->
     if draw.terms.identities.contains(&identity) {
         return Ok(());
     }
-    let accepted: Vec<&str> = draw.terms.identities.iter().map(|&identity| identity.into_str()).collect();
-    Err(HttpProblem::field(pointer, "not_accepted", format!("this queue accepts: {}", accepted.join(", "))))
+    let accepted: Vec<&str> =
+        draw.terms.identities.iter().map(|&identity| identity.into_str()).collect();
+    Err(HttpProblem::field(
+        pointer,
+        "not_accepted",
+        format!("this queue accepts: {}", accepted.join(", ")),
+    ))
 }
 
 /// The person whose e-mail address the body has. `None` if the code for it was mailed.
-fn prove_by_mail(app: &AppState, from: IpAddr, event: EventId, draw: &DrawView, body: &QueuePassBody) -> HttpResult<Option<PersonId>> {
+fn prove_by_mail(
+    app: &AppState,
+    from: IpAddr,
+    event: EventId,
+    draw: &DrawView,
+    body: &QueuePassBody,
+) -> HttpResult<Option<PersonId>> {
     let mut check = Check::default();
     let email = email_field(&mut check, body.email.as_deref().unwrap_or_default());
     check.done()?;
-    // Anyone who may bypass the queue gets a code, too, even if the queue does not accept this proof from others.
+    // Anyone who may bypass the queue gets a code, too, even if the queue does not accept this
+    // proof from others.
     if let Some(code) = &body.code {
         let person = app.passes.person(event, Subject::Email(&email));
         let is_right = app.passes.is_code(event, &email, code);
@@ -121,6 +149,7 @@ fn prove_by_mail(app: &AppState, from: IpAddr, event: EventId, draw: &DrawView, 
         };
     }
     check_accepted(draw, Identity::Mail, "/email")?;
+
     // Requests that are refused during a backlog must not use up the limits.
     app.backend.check_mail_capacity()?;
     app.limits.guest(from)?;
@@ -134,28 +163,55 @@ fn prove_by_mail(app: &AppState, from: IpAddr, event: EventId, draw: &DrawView, 
 }
 
 /// The owner of the caller's account.
-async fn prove_by_account(app: &AppState, cx: Context, caller: Option<Caller>, event: EventId, draw: &DrawView) -> HttpResult<PersonId> {
+async fn prove_by_account(
+    app: &AppState,
+    cx: Context,
+    caller: Option<Caller>,
+    event: EventId,
+    draw: &DrawView,
+) -> HttpResult<PersonId> {
     check_accepted(draw, Identity::Account, "")?;
     let caller = caller.filter(|caller| caller.role >= Role::Customer);
-    let caller = caller.ok_or_else(|| HttpProblem::field("/email", "missing", "must be set, unless you are logged in"))?;
+    let caller = caller.ok_or_else(|| {
+        HttpProblem::field("/email", "missing", "must be set, unless you are logged in")
+    })?;
     let email = app.backend.queue_email(cx, caller, draw.terms.opened_before).await?;
     Ok(app.passes.person(event, Subject::Email(&email)))
 }
 
-fn prove_by_work(app: &AppState, event: EventId, draw: &DrawView, body: &QueuePassBody) -> HttpResult<PersonId> {
+fn prove_by_work(
+    app: &AppState,
+    event: EventId,
+    draw: &DrawView,
+    body: &QueuePassBody,
+) -> HttpResult<PersonId> {
     check_accepted(draw, Identity::Work, "/work")?;
     let work = body.work.as_ref().map(|work| Work { hour: work.hour, nonce: work.nonce });
     let done = work.filter(|work| work.is_valid_for(event, app.config.now_us() / HOUR_US));
-    let done = done.ok_or_else(|| HttpProblem::field("/work", "not_solved", "must be a solution for this event and the present hour"))?;
+    let done = done.ok_or_else(|| {
+        HttpProblem::field(
+            "/work",
+            "not_solved",
+            "must be a solution for this event and the present hour",
+        )
+    })?;
     Ok(app.passes.person(event, Subject::Work(done)))
 }
 
-fn prove_by_partner(app: &AppState, event: EventId, draw: &DrawView, body: &QueuePassBody) -> HttpResult<PersonId> {
+fn prove_by_partner(
+    app: &AppState,
+    event: EventId,
+    draw: &DrawView,
+    body: &QueuePassBody,
+) -> HttpResult<PersonId> {
     check_accepted(draw, Identity::Partner, "/partner")?;
     let Some(partner) = &body.partner else { return Err(invalid_pass()) };
     let mut check = Check::default();
     check.line("/partner/name", &partner.name, PARTNER_NAME_CHARS_MAX);
-    let is_signed = partner.signature.parse::<Hash>().is_ok_and(|signature| app.passes.is_signed(event, &partner.name, &signature));
+    let is_signed = partner
+        .signature
+        .parse::<Hash>()
+        .is_ok_and(|signature| app.passes.is_signed(event, &partner.name, &signature));
     if !is_signed {
         check.add_problem(
             "/partner/signature",
@@ -190,17 +246,31 @@ impl PassHeader {
     ///
     /// # Errors
     /// 422 if the pass does not identify a person, or belongs to somebody else.
-    pub async fn identity(&self, app: &AppState, cx: Context, caller: Caller, event: EventId) -> HttpResult<(PersonId, Identity)> {
-        let (person, proof) = self.read(app, event).and_then(Pass::identity).ok_or_else(invalid_pass)?;
-        // Anyone can register with an address that leads to the same mailbox, but only its owner can confirm it.
+    pub async fn identity(
+        &self,
+        app: &AppState,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+    ) -> HttpResult<(PersonId, Identity)> {
+        let (person, proof) =
+            self.read(app, event).and_then(Pass::identity).ok_or_else(invalid_pass)?;
+        // Anyone can register with an address that leads to the same mailbox, but only its owner
+        // can confirm it.
         if proof == Identity::Account && !is_confirmed(app, cx, caller).await? {
-            return Err(HttpProblem::field("Boxoffice-Pass", "other_person", "belongs to an account: log in to use it"));
+            return Err(HttpProblem::field(
+                "Boxoffice-Pass",
+                "other_person",
+                "belongs to an account: log in to use it",
+            ));
         }
+
         // Otherwise, a place in the queue could be sold.
         if matches!(proof, Identity::Account | Identity::Mail) {
             let account = app.backend.account(cx, caller.user).await?.value;
             if app.passes.person(event, Subject::Email(&account.email)) != person {
-                let detail = "belongs to another e-mail address than your account: log in, or continue as a guest, with that address";
+                let detail = "belongs to another e-mail address than your account: log in, or \
+                              continue as a guest, with that address";
                 return Err(HttpProblem::field("Boxoffice-Pass", "other_person", detail));
             }
         }
@@ -209,7 +279,11 @@ impl PassHeader {
 }
 
 pub fn invalid_pass() -> HttpProblem {
-    HttpProblem::field("Boxoffice-Pass", "invalid", "must be a pass for this event, from POST /event/{id}/queue/pass")
+    HttpProblem::field(
+        "Boxoffice-Pass",
+        "invalid",
+        "must be a pass for this event, from POST /event/{id}/queue/pass",
+    )
 }
 
 /// Whether the caller has an account with a confirmed e-mail address.
@@ -221,7 +295,8 @@ async fn is_confirmed(app: &AppState, cx: Context, caller: Caller) -> HttpResult
     }
 }
 
-/// Body of `POST /event/{id}/queue/pass`. Set one proof. Without any, the caller's account is the proof.
+/// Body of `POST /event/{id}/queue/pass`. Set one proof. Without any, the caller's account is the
+/// proof.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct QueuePassBody {

@@ -1,4 +1,5 @@
-//! The door list: who has which ticket, so that a gate can admit people by name and decide while it is offline.
+//! The door list: who has which ticket, so that a gate can admit people by name and decide while it
+//! is offline.
 
 use axum::extract::State;
 use boxoffice_ledger::ids::{EventId, TicketId};
@@ -27,8 +28,8 @@ pub fn routes(routes: &mut Routes) {
         .get("/event/{id}/gate/ticket", GATE, SCAN, list)
         .summary("listDoorTickets", "Retrieve the door list")
         .description(
-            "For everyone who may scan at the event, until its doors close. It has names, but no addresses. Each reader is recorded in \
-             the audit trail, once an hour.",
+            "For everyone who may scan at the event, until its doors close. It has names, but no \
+             addresses. Each reader is recorded in the audit trail, once an hour.",
         )
         .response(200, "A page of up to 1,000 tickets, including void ones, ordered by id.")
         .read()
@@ -48,12 +49,19 @@ async fn list(
     Path(event): Path<EventId>,
     Query(query): Query<DoorQuery>,
 ) -> JsonResult<ListOut<DoorTicketOut<'static>>> {
-    let invalid = |_| HttpProblem::field("?cursor", "bad_cursor", "use the next_cursor of the previous page, unchanged");
+    let invalid = |_| {
+        HttpProblem::field(
+            "?cursor",
+            "bad_cursor",
+            "use the next_cursor of the previous page, unchanged",
+        )
+    };
     let after = query.cursor.map(|text| TicketId::parse(&text).map_err(invalid)).transpose()?;
     let read = app.backend.door_list(cx, caller, event, after, PAGE).await?;
     let sale = &*read.value.sale;
     let tickets = StaffTicket::all(&read.value);
-    let people = app.backend.people(cx, tickets.iter().map(|ticket| ticket.record.user).collect()).await?;
+    let people =
+        app.backend.people(cx, tickets.iter().map(|ticket| ticket.record.user).collect()).await?;
     let data = tickets.iter().map(|StaffTicket { record, state, last_scan }| DoorTicketOut {
         id: Text(record.id),
         epoch: record.epoch,

@@ -40,8 +40,8 @@ pub fn routes(routes: &mut Routes) {
         .post("/event/{id}/gate", COORDINATOR, EVENTS, set)
         .summary("setGate", "Create or update a gate")
         .description(
-            "Accounts with the role `gate` can scan only at the gates that list them. Sellers and higher roles can scan at any gate, also \
-             without creating it.",
+            "Accounts with the role `gate` can scan only at the gates that list them. Sellers and \
+             higher roles can scan at any gate, also without creating it.",
         )
         .request(json!({"name": "North 2", "users": ["usr_01jz3p7kq8v2c4m6n8r0t2w4y6"]}))
         .response(204, "The gate is saved.")
@@ -51,8 +51,9 @@ pub fn routes(routes: &mut Routes) {
         .post("/event/{id}/gate/{name}/token", COORDINATOR, EVENTS, create_token)
         .summary("createGateToken", "Let a steward without an account scan at a gate")
         .description(
-            "Creates or opens the gate, and registers a new user id there. The token can do nothing but scan. It admits nobody and reads \
-             no names once the doors have closed, but lasts a day longer, so that offline scans can be uploaded. It lasts at most 30 days. \
+            "Creates or opens the gate, and registers a new user id there. The token can do \
+             nothing but scan. It admits nobody and reads no names once the doors have closed, but \
+             lasts a day longer, so that offline scans can be uploaded. It lasts at most 30 days. \
              Closing the gate ends it.",
         )
         .response(201, "The token.")
@@ -66,22 +67,42 @@ pub fn routes(routes: &mut Routes) {
         .problems(&[WrongState]);
 }
 
-async fn show(State(app): State<App>, cx: Context, caller: Caller, Path(event): Path<EventId>) -> JsonResult<GateOut<'static>> {
+async fn show(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    Path(event): Path<EventId>,
+) -> JsonResult<GateOut<'static>> {
     let found = app.backend.gate(cx, caller, event).await?;
     let out = GateOut::new(&found.value, &app.backend.ticket_keys());
     let version = headers::content_version(&serde_json::to_vec(&out).unwrap_or_default());
     Ok(JsonResponse::read(&found, out).etag(version))
 }
 
-async fn set(State(app): State<App>, write: WriteContext, Path(event): Path<EventId>, Json(body): Json<GateBody>) -> HttpResult<NoContent> {
+async fn set(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(event): Path<EventId>,
+    Json(body): Json<GateBody>,
+) -> HttpResult<NoContent> {
     let mut check = Check::default();
     let users = body.users.unwrap_or_default();
     if users.len() > GATE_USERS_MAX {
-        check.add_problem("/users", "too_many", format!("must contain at most {GATE_USERS_MAX} accounts"));
+        check.add_problem(
+            "/users",
+            "too_many",
+            format!("must contain at most {GATE_USERS_MAX} accounts"),
+        );
     }
+
     let ids = users.iter().take(GATE_USERS_MAX).enumerate();
-    let users = ids.filter_map(|(at, text)| check.id::<UserId>(&format!("/users/{at}"), text)).collect();
-    let gate = GateInput { name: check.line("/name", &body.name, GATE_CHARS_MAX), users, is_closed: false };
+    let users =
+        ids.filter_map(|(at, text)| check.id::<UserId>(&format!("/users/{at}"), text)).collect();
+    let gate = GateInput {
+        name: check.line("/name", &body.name, GATE_CHARS_MAX),
+        users,
+        is_closed: false,
+    };
     check.done()?;
     Ok(NoContent::written(&app.backend.set_gate(write, event, gate).await?))
 }
@@ -101,7 +122,11 @@ impl PathParam for GateName {
     }
 }
 
-async fn close(State(app): State<App>, write: WriteContext, Path((event, name)): Path<(EventId, GateName)>) -> HttpResult<NoContent> {
+async fn close(
+    State(app): State<App>,
+    write: WriteContext,
+    Path((event, name)): Path<(EventId, GateName)>,
+) -> HttpResult<NoContent> {
     let gate = GateInput { name: name.0, users: Vec::new(), is_closed: true };
     Ok(NoContent::written(&app.backend.set_gate(write, event, gate).await?))
 }
@@ -118,12 +143,18 @@ async fn create_token(
     let (user, doors_close) = done.value;
     let now = app.now();
     let ttl = Duration::from_millis(doors_close.plus(UPLOAD_TIME).since(now).0).min(TTL_MAX);
-    let token =
-        app.tokens.issue_for_scans(user, ttl, now.0).map_err(|_| HttpProblem::new(Code::Internal, "The token could not be signed."))?;
+    let token = app
+        .tokens
+        .issue_for_scans(user, ttl, now.0)
+        .map_err(|_| HttpProblem::new(Code::Internal, "The token could not be signed."))?;
     let fields = [("event", event.to_string()), ("gate", gate.clone()), ("token", token.clone())];
-    let page = format!("/gate#{}", form_urlencoded::Serializer::new(String::new()).extend_pairs(fields).finish());
+    let page = format!(
+        "/gate#{}",
+        form_urlencoded::Serializer::new(String::new()).extend_pairs(fields).finish()
+    );
     let expires_at = Rfc3339(now.plus(Millis::from_secs(ttl.as_secs())));
-    let out = GateTokenOut { object: "gate_token", gate, user: Text(user), token, page, expires_at };
+    let out =
+        GateTokenOut { object: "gate_token", gate, user: Text(user), token, page, expires_at };
     Ok(JsonResponse::written(&done, out).status(StatusCode::CREATED))
 }
 
@@ -135,7 +166,8 @@ struct GateTokenOut {
     gate: String,
     user: Text<UserId>,
     token: String,
-    /// The path of the scanner page. The token is in the fragment, which browsers do not send to servers.
+    /// The path of the scanner page. The token is in the fragment, which browsers do not send to
+    /// servers.
     page: String,
     expires_at: Rfc3339,
 }
@@ -170,7 +202,8 @@ struct GateOut<'a> {
     keys: Vec<JwkOut>,
     /// `[ticket, first valid epoch]`, with null for a void ticket. Ordered by ticket.
     revoked: Vec<(Text<TicketId>, Option<u32>)>,
-    /// Present after a restore. If a ticket's id is older, and a newer door list lacks it, then the restore has lost it: refuse it.
+    /// Present after a restore. If a ticket's id is older, and a newer door list lacks it, then the
+    /// restore has lost it: refuse it.
     #[serde(skip_serializing_if = "Option::is_none")]
     restored_at: Option<Rfc3339>,
     /// Present after a postponement. Scans before this time no longer count.
@@ -192,7 +225,11 @@ impl<'a> GateOut<'a> {
             keys: key_list(keys),
             restored_at: gate.restored_at.map(Rfc3339),
             scans_from: gate.event.terms.entry.scans_from.map(Rfc3339),
-            revoked: gate.dead.iter().map(|dead: &DeadCode| (Text(dead.ticket), dead.good_from)).collect(),
+            revoked: gate
+                .dead
+                .iter()
+                .map(|dead: &DeadCode| (Text(dead.ticket), dead.good_from))
+                .collect(),
         }
     }
 }

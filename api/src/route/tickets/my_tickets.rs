@@ -11,7 +11,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::backend::{Caller, TicketFilter, TicketFormat, TicketKey, TicketView, When, WriteContext};
+use crate::backend::{
+    Caller, TicketFilter, TicketFormat, TicketKey, TicketView, When, WriteContext,
+};
 use crate::endpoint::extract::{Linearizable, Paging, Path, PathParam, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent, with_media_type};
 use crate::endpoint::schemas::SchemaOf;
@@ -32,13 +34,20 @@ pub fn routes(routes: &mut Routes) {
     routes
         .get("/user/ticket", GUEST, TICKETS, list)
         .summary("listTickets", "List the caller's tickets")
-        .response(200, "A page of tickets with their codes, newest first. `complete` says whether all groups could be read.")
+        .response(
+            200,
+            "A page of tickets with their codes, newest first. `complete` says whether all groups \
+             could be read.",
+        )
         .read()
         .paged();
     routes
         .get("/user/ticket/{id}", GUEST, TICKETS, show)
         .summary("getTicket", "Retrieve a ticket")
-        .description("Add `.svg` or `.pdf` to the id to get the ticket with its QR code, for a screen or a printer.")
+        .description(
+            "Add `.svg` or `.pdf` to the id to get the ticket with its QR code, for a screen \
+             or a printer.",
+        )
         .response(200, "The ticket. It includes the code if the ticket admits.")
         .json::<TicketOut>()
         .media("image/svg+xml", drawing)
@@ -49,7 +58,10 @@ pub fn routes(routes: &mut Routes) {
     routes
         .post("/user/ticket/{id}/reissue", GUEST, NO_SCOPE, reissue)
         .summary("reissueTicket", "Replace the code of a ticket")
-        .description("Use it if somebody else may have a copy of the code. Printouts and screenshots of the old code no longer admit.")
+        .description(
+            "Use it if somebody else may have a copy of the code. Printouts and screenshots of the \
+             old code no longer admit.",
+        )
         .response(204, "The ticket has a new code.")
         .written()
         .problems(&[WrongState]);
@@ -78,7 +90,8 @@ async fn list(
     expand: Expand,
     Query(query): Query<TicketQuery>,
 ) -> JsonResult<ListOut<TicketOut<'static>>> {
-    let found = app.backend.tickets(cx, caller, filter(&query)?, paging.limit, paging.cursor()).await?;
+    let found =
+        app.backend.tickets(cx, caller, filter(&query)?, paging.limit, paging.cursor()).await?;
     let page = &found.value.page;
     let data = page.items.iter().map(|ticket| TicketOut::new(ticket, expand.event)).collect();
     let list = json::list(data, page.next.clone()).complete(found.value.complete);
@@ -118,7 +131,13 @@ impl PathParam for TicketFile {
     }
 
     fn describe() -> (String, Value) {
-        ("Id of the ticket.".into(), json!({"type": "string", "pattern": TicketId::pattern().replace('$', r"(\.svg|\.pdf)?$")}))
+        (
+            "Id of the ticket.".into(),
+            json!({
+                "type": "string",
+                "pattern": TicketId::pattern().replace('$', r"(\.svg|\.pdf)?$"),
+            }),
+        )
     }
 }
 
@@ -131,7 +150,9 @@ async fn show(
 ) -> HttpResult {
     let Some(drawing) = drawing else {
         let found = app.backend.ticket(cx, caller, ticket).await?;
-        return Ok(JsonResponse::read(&found, TicketOut::new(&found.value, expand.event)).into_response());
+        return Ok(
+            JsonResponse::read(&found, TicketOut::new(&found.value, expand.event)).into_response()
+        );
     };
     let found = app.backend.draw_ticket(cx, caller, ticket, drawing).await?;
     let (kind, ending) = match drawing {
@@ -141,6 +162,7 @@ async fn show(
     let mut response = with_media_type(kind, found.value);
     let headers = response.headers_mut();
     headers.insert(header::CONTENT_SECURITY_POLICY, headers::SANDBOX);
+
     // The name contains the id only, so no user input gets into the header.
     if let Ok(value) = HeaderValue::try_from(format!("inline; filename=\"{ticket}.{ending}\"")) {
         headers.insert(header::CONTENT_DISPOSITION, value);
@@ -149,7 +171,11 @@ async fn show(
     Ok(response)
 }
 
-async fn reissue(State(app): State<App>, write: WriteContext, Path(ticket): Path<TicketId>) -> HttpResult<NoContent> {
+async fn reissue(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(ticket): Path<TicketId>,
+) -> HttpResult<NoContent> {
     // As few as e-mails: concurrent requests must not get far beyond the limit on codes per ticket.
     app.limits.mail(&format!("reissue {ticket} {}", write.caller.user))?;
     Ok(NoContent::written(&app.backend.reissue_ticket(write, ticket).await?))
@@ -218,7 +244,8 @@ struct EventSummary<'a> {
 }
 
 impl<'a> TicketOut<'a> {
-    /// A ticket. Its event is included as a whole object if that is requested and the event is known.
+    /// A ticket. Its event is included as a whole object if that is requested and the event is
+    /// known.
     pub fn new(view: &'a TicketView, expand_event: bool) -> Self {
         let ticket: &TicketRecord = &view.ticket;
         let summary = view.event.as_ref().map(|found| EventSummary {
@@ -231,7 +258,9 @@ impl<'a> TicketOut<'a> {
             city: &found.venue.city,
         });
         let event = match &view.event {
-            Some(found) if expand_event => EventRef::Whole(Box::new(EventOut::new(found, Expand::default()))),
+            Some(found) if expand_event => {
+                EventRef::Whole(Box::new(EventOut::new(found, Expand::default())))
+            }
             _ => EventRef::Id(Text(ticket.event)),
         };
         let offer = ticket.offer.as_ref().filter(|_| view.state == TicketState::Offered);
@@ -246,11 +275,17 @@ impl<'a> TicketOut<'a> {
             seat: SeatOut::of_ticket(ticket),
             area: AreaOut::of_ticket(ticket),
             level: ticket.level.0,
-            ticket_type: view.event.as_ref().and_then(|found| type_name(&found.event.terms, ticket.ticket_type)),
+            ticket_type: view
+                .event
+                .as_ref()
+                .and_then(|found| type_name(&found.event.terms, ticket.ticket_type)),
             price: money(ticket.price, ticket.currency),
             epoch: ticket.epoch,
             issued_at: Rfc3339(ticket.issued_at),
-            offer: offer.map(|offer: &TicketOffer| OfferOut { to: &offer.to, expires_at: Rfc3339(offer.until) }),
+            offer: offer.map(|offer: &TicketOffer| OfferOut {
+                to: &offer.to,
+                expires_at: Rfc3339(offer.until),
+            }),
             code: view.code.as_deref(),
         }
     }

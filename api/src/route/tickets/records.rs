@@ -28,17 +28,29 @@ pub fn routes(routes: &mut Routes) {
     routes
         .get("/event/{id}/ticket", SELLER, EVENTS, list)
         .summary("listEventTickets", "Find or export the tickets of an event")
-        .description("With `Accept: text/csv`, the response is a file of all matching tickets, and the export is in the audit trail.")
+        .description(
+            "With `Accept: text/csv`, the response is a file of all matching tickets, and the \
+             export is in the audit trail.",
+        )
         .response(200, "A page of tickets with their last scan, oldest first.")
         .json::<ListOut<EventTicketOut>>()
-        .media("text/csv", |_| json!({"type": "string", "description": "Amounts are decimals, and times are those at the venue."}))
+        .media("text/csv", |_| {
+            json!({
+                "type": "string",
+                "description": "Amounts are decimals, and times are those at the venue.",
+            })
+        })
         .read()
         .paged();
     routes
         .get("/event/{id}/waitlist/entry", COORDINATOR, EVENTS, waiting)
         .summary("listWaitingBuyers", "List the waiting list of an event")
         .description("GET /event/{id}/sale has its length.")
-        .response(200, "A page of entries: first those for whom seats are held, then the others in their order.")
+        .response(
+            200,
+            "A page of entries: first those for whom seats are held, then the others in \
+             their order.",
+        )
         .read()
         .paged();
 }
@@ -61,22 +73,54 @@ async fn list(
     Query(query): Query<TicketQuery>,
     headers: HeaderMap,
 ) -> HttpResult {
-    let invalid = || HttpProblem::field("?state", "invalid", "must be issued, offered, checked_in, checked_out or void");
-    let is_listed = |state: &TicketState| !matches!(state, TicketState::Transferred | TicketState::Past);
-    let state = query.state.map(|name| name.parse().ok().filter(is_listed).ok_or_else(invalid)).transpose()?;
+    let invalid = || {
+        HttpProblem::field(
+            "?state",
+            "invalid",
+            "must be issued, offered, checked_in, checked_out or void",
+        )
+    };
+    let is_listed =
+        |state: &TicketState| !matches!(state, TicketState::Transferred | TicketState::Past);
+    let state = query
+        .state
+        .map(|name| name.parse().ok().filter(is_listed).ok_or_else(invalid))
+        .transpose()?;
     let text = search_text(query.q)?;
     if export::is_wanted(&headers) {
-        let found = app.backend.find_tickets(cx, caller, event, RecordQuery { text, state, after: None, limit: usize::MAX }).await?;
-        app.backend.record_export(cx, caller, event, &format!("{} tickets as CSV", found.value.ids.len())).await?;
+        let found = app
+            .backend
+            .find_tickets(
+                cx,
+                caller,
+                event,
+                RecordQuery { text, state, after: None, limit: usize::MAX },
+            )
+            .await?;
+        app.backend
+            .record_export(cx, caller, event, &format!("{} tickets as CSV", found.value.ids.len()))
+            .await?;
         return Ok(export::response(app, cx, found.value, &TICKETS));
     }
-    let query = RecordQuery { text, state, after: paging.position(|text| text.parse().ok())?, limit: paging.limit };
+
+    let query = RecordQuery {
+        text,
+        state,
+        after: paging.position(|text| text.parse().ok())?,
+        limit: paging.limit,
+    };
     let read = app.backend.find_tickets(cx, caller, event, query).await?;
     let tickets = StaffTicket::all(&read.value);
-    let people = app.backend.people(cx, tickets.iter().map(|ticket| ticket.record.user).collect()).await?;
-    let data = tickets.iter().map(|ticket| EventTicketOut::new(&read.value.sale, ticket, &people)).collect();
+    let people =
+        app.backend.people(cx, tickets.iter().map(|ticket| ticket.record.user).collect()).await?;
+    let data = tickets
+        .iter()
+        .map(|ticket| EventTicketOut::new(&read.value.sale, ticket, &people))
+        .collect();
     let next = read.value.next_cursor();
-    Ok(JsonResponse::read(&read, json::list(data, next.clone())).next_page(&paging, next.as_deref()).into_response())
+    Ok(JsonResponse::read(&read, json::list(data, next.clone()))
+        .next_page(&paging, next.as_deref())
+        .into_response())
 }
 
 async fn waiting(
@@ -88,7 +132,8 @@ async fn waiting(
 ) -> JsonResult<ListOut<WaitingBuyerOut<'static>>> {
     let from: usize = paging.position(number)?.unwrap_or(0);
     let read = app.backend.waiting_buyers(cx, caller, event).await?;
-    let page: Vec<&(UserId, WaitlistView)> = read.value.iter().skip(from).take(paging.limit).collect();
+    let page: Vec<&(UserId, WaitlistView)> =
+        read.value.iter().skip(from).take(paging.limit).collect();
     let people = app.backend.people(cx, page.iter().map(|(user, _)| *user).collect()).await?;
     let data = page.iter().map(|(user, entry)| WaitingBuyerOut {
         object: "waitlist_entry",
@@ -98,8 +143,11 @@ async fn waiting(
         position: entry.position,
         offered_until: entry.offer.as_ref().map(|hold| Rfc3339(hold.expires_at)),
     });
-    let next = Some(from.saturating_add(paging.limit)).filter(|next| *next < read.value.len()).map(|next| next.to_string());
-    Ok(JsonResponse::read(&read, json::list(data.collect(), next.clone())).next_page(&paging, next.as_deref()))
+    let next = Some(from.saturating_add(paging.limit))
+        .filter(|next| *next < read.value.len())
+        .map(|next| next.to_string());
+    Ok(JsonResponse::read(&read, json::list(data.collect(), next.clone()))
+        .next_page(&paging, next.as_deref()))
 }
 
 /// A ticket with what only its event's group knows.
@@ -115,7 +163,11 @@ impl StaffTicket {
     }
 
     fn new(sale: &EventSale, id: TicketId, now: Timestamp) -> Option<Self> {
-        Some(Self { record: sale.ticket(id)?, state: sale.ticket_state(id, now)?, last_scan: sale.last_scan(id) })
+        Some(Self {
+            record: sale.ticket(id)?,
+            state: sale.ticket_state(id, now)?,
+            last_scan: sale.last_scan(id),
+        })
     }
 }
 
@@ -228,7 +280,8 @@ static TICKETS: Table<TicketId> = Table {
 fn row(found: &Found<TicketId>, id: TicketId, people: &People, cells: &Cells) -> Option<Row> {
     let sale = &*found.sale;
     let StaffTicket { record, state, last_scan } = StaffTicket::new(sale, id, found.at)?;
-    let (scanned_at, gate) = last_scan.map(|scan| (cells.time(scan.at), scan.gate)).unwrap_or_default();
+    let (scanned_at, gate) =
+        last_scan.map(|scan| (cells.time(scan.at), scan.gate)).unwrap_or_default();
     let holder = PersonOut::new(record.user, people);
     Some(vec![
         id.to_string(),

@@ -1,7 +1,7 @@
 //! Online and offline scans of tickets, and their statistics.
 //!
-//! A scan carries a nonce instead of an Idempotency-Key. The device draws it once and sends it with each retry, also when it uploads
-//! its offline scans.
+//! A scan carries a nonce instead of an Idempotency-Key. The device draws it once and sends it with
+//! each retry, also when it uploads its offline scans.
 
 use axum::extract::State;
 use boxoffice_ledger::ids::{EventId, TicketId, UserId};
@@ -11,7 +11,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use crate::backend::{Caller, Context, OfflineScan, ScanInput, ScanMethod, ScanReport, ScanView, Uploaded, WriteContext};
+use crate::backend::{
+    Caller, Context, OfflineScan, ScanInput, ScanMethod, ScanReport, ScanView, Uploaded,
+    WriteContext,
+};
 use crate::endpoint::extract::{Json, Linearizable, Paging, Path, number};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{COORDINATOR, EVENTS, GATE, Routes, SCAN};
@@ -35,9 +38,12 @@ pub fn routes(routes: &mut Routes) {
         .no_idempotency_key()
         .summary("scanTicket", "Scan a ticket")
         .description(
-            "The device generates a random `nonce` for each scan and repeats it in retries. A retry gets the result of the first attempt.",
+            "The device generates a random `nonce` for each scan and repeats it in retries. A \
+             retry gets the result of the first attempt.",
         )
-        .request(json!({"code": "BX1...", "gate": "North 2", "nonce": "5f2c7c1e", "direction": "in"}))
+        .request(
+            json!({"code": "BX1...", "gate": "North 2", "nonce": "5f2c7c1e", "direction": "in"}),
+        )
         .response(200, "The scan is accepted.")
         .written()
         .problems(&[NotFound, TicketRefused, WrongState]);
@@ -46,7 +52,10 @@ pub fn routes(routes: &mut Routes) {
         .no_idempotency_key()
         .body_max(UPLOAD_BYTES_MAX)
         .summary("uploadScans", "Upload offline scans")
-        .request(json!({"gate": "North 2", "scans": [{"code": "BX1...", "nonce": "5f2c7c1e", "at": "2031-05-01T19:02:11Z"}]}))
+        .request(json!({
+            "gate": "North 2",
+            "scans": [{"code": "BX1...", "nonce": "5f2c7c1e", "at": "2031-05-01T19:02:11Z"}],
+        }))
         .response(200, "One result for each scan, in order. Conflicts are recorded, too.")
         .written()
         .problems(&[IdempotencyKeyReused, TicketRefused, WrongState]);
@@ -60,7 +69,8 @@ pub fn routes(routes: &mut Routes) {
         .post("/event/{id}/scan/undo", GATE, SCAN, undo)
         .summary("undoScan", "Take back the entry of a ticket")
         .description(
-            "The ticket admits again, also if it was scanned out since. Stewards must name their gate. It is recorded in the audit trail.",
+            "The ticket admits again, also if it was scanned out since. Stewards must name their \
+             gate. It is recorded in the audit trail.",
         )
         .request(json!({"ticket": "tkt_01jz3p7kq8v2c4m6n8r0t20000", "gate": "North 2"}))
         .response(204, "The entry no longer counts.")
@@ -68,7 +78,12 @@ pub fn routes(routes: &mut Routes) {
         .problems(&[WrongState]);
 }
 
-async fn scan(State(app): State<App>, cx: Context, caller: Caller, Json(body): Json<ScanBody>) -> JsonResult<ScanOut<'static>> {
+async fn scan(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    Json(body): Json<ScanBody>,
+) -> JsonResult<ScanOut<'static>> {
     let mut check = Check::default();
     let scan = ScanInput {
         gate: check.line("/gate", &body.gate, GATE_CHARS_MAX),
@@ -86,9 +101,18 @@ async fn scan(State(app): State<App>, cx: Context, caller: Caller, Json(body): J
 }
 
 /// `pointer` is that of the scan.
-fn shown(check: &mut Check, pointer: &str, code: Option<String>, ticket: Option<&str>) -> ScanMethod {
+fn shown(
+    check: &mut Check,
+    pointer: &str,
+    code: Option<String>,
+    ticket: Option<&str>,
+) -> ScanMethod {
     if code.is_some() == ticket.is_some() {
-        check.add_problem(format!("{pointer}/code"), "missing", "exactly one of code and ticket is required");
+        check.add_problem(
+            format!("{pointer}/code"),
+            "missing",
+            "exactly one of code and ticket is required",
+        );
     }
     let ticket = ticket.and_then(|text| check.id(&format!("{pointer}/ticket"), text));
     ticket.map_or_else(|| ScanMethod::Code(code.unwrap_or_default()), ScanMethod::Ticket)
@@ -113,12 +137,17 @@ async fn upload(
     if body.scans.is_empty() || body.scans.len() > SCANS_MAX {
         check.add_problem("/scans", "out_of_range", format!("must contain 1 to {SCANS_MAX} scans"));
     }
+
     let mut scans = Vec::with_capacity(body.scans.len().min(SCANS_MAX));
     for (at, scan) in body.scans.into_iter().take(SCANS_MAX).enumerate() {
         scans.push(OfflineScan {
             nonce: check.line(&format!("/scans/{at}/nonce"), &scan.nonce, NONCE_BYTES_MAX),
             at: check.timestamp(&format!("/scans/{at}/at"), &scan.at),
-            direction: direction(&mut check, &format!("/scans/{at}/direction"), scan.direction.as_deref()),
+            direction: direction(
+                &mut check,
+                &format!("/scans/{at}/direction"),
+                scan.direction.as_deref(),
+            ),
             shown: shown(&mut check, &format!("/scans/{at}"), scan.code, scan.ticket.as_deref()),
             is_refused: scan.refused.unwrap_or(false),
         });
@@ -138,7 +167,8 @@ async fn report(
     let from = paging.position(number)?.unwrap_or(0);
     let found = app.backend.scan_report(cx, caller, event, paging.limit, from).await?;
     let next = found.value.next.map(|next| next.to_string());
-    Ok(JsonResponse::read(&found, ScanReportOut::new(event, &found.value)).next_page(&paging, next.as_deref()))
+    Ok(JsonResponse::read(&found, ScanReportOut::new(event, &found.value))
+        .next_page(&paging, next.as_deref()))
 }
 
 async fn undo(
@@ -218,7 +248,8 @@ struct OfflineScanBody {
     /// `in` (the default) or `out`.
     #[schemars(with = "Option<Named<Direction>>")]
     direction: Option<String>,
-    /// Whether the gate refused the ticket as used. The scan then only counts in the gate's `refused`.
+    /// Whether the gate refused the ticket as used. The scan then only counts in the gate's
+    /// `refused`.
     refused: Option<bool>,
 }
 
@@ -258,7 +289,11 @@ impl<'a> ScanOut<'a> {
             seat: SeatOut::of_ticket(&scan.ticket),
             area: AreaOut::of_ticket(&scan.ticket),
             ticket_type: scan.ticket_type.as_ref().map(|known| known.name.as_str()),
-            gate_note: scan.ticket_type.as_ref().map(|known| known.gate_note.as_str()).filter(|note| !note.is_empty()),
+            gate_note: scan
+                .ticket_type
+                .as_ref()
+                .map(|known| known.gate_note.as_str())
+                .filter(|note| !note.is_empty()),
             owner_initials: &scan.initials,
             entries: scan.entries,
             at: Rfc3339(scan.at),
@@ -296,7 +331,8 @@ struct ScanReportOut<'a> {
     event: Text<EventId>,
     issued: u32,
     admitted: u32,
-    /// Tickets that entered and have not left. At an event of several days, only those that entered today.
+    /// Tickets that entered and have not left. At an event of several days, only those that entered
+    /// today.
     inside: u32,
     gates: Vec<GateCountOut<'a>>,
     conflict_count: u32,
@@ -358,7 +394,10 @@ impl<'a> ScanReportOut<'a> {
             inside: report.inside,
             gates: gates.collect(),
             conflict_count: report.conflict_count,
-            conflicts: json::list(report.conflicts.iter().map(conflict).collect(), report.next.map(|next| next.to_string())),
+            conflicts: json::list(
+                report.conflicts.iter().map(conflict).collect(),
+                report.next.map(|next| next.to_string()),
+            ),
         }
     }
 }

@@ -24,8 +24,9 @@ pub fn routes(routes: &mut Routes) {
         .post("/user/ticket/{id}/transfer", GUEST, NO_SCOPE, offer)
         .summary("offerTicket", "Offer a ticket to another person")
         .description(
-            "The response is the same whether or not the e-mail address has an account. The ticket does not admit while the offer is \
-             open. A guest needs a session from their mailed link, and otherwise gets `email_unconfirmed`.",
+            "The response is the same whether or not the e-mail address has an account. The ticket \
+             does not admit while the offer is open. A guest needs a session from their mailed \
+             link, and otherwise gets `email_unconfirmed`.",
         )
         .request(json!({"to": "friend@example.com"}))
         .response(201, "The offer.")
@@ -59,22 +60,38 @@ async fn offer(
     Path(ticket): Path<TicketId>,
     Json(body): Json<TransferBody>,
 ) -> JsonResult<TransferOut<'static>> {
-    let to = email(&body.to).ok_or_else(|| HttpProblem::field("/to", "invalid", "must be an e-mail address of at most 254 bytes"))?;
+    let to = email(&body.to).ok_or_else(|| {
+        HttpProblem::field("/to", "invalid", "must be an e-mail address of at most 254 bytes")
+    })?;
     // Anybody can type an address, and would send offers in the name of its owner.
-    if write.caller.role == Role::Guest && write.cx.grant.and_then(|grant| grant.session) == Some(unproved_session(write.caller.user)) {
+    if write.caller.role == Role::Guest
+        && write.cx.grant.and_then(|grant| grant.session)
+            == Some(unproved_session(write.caller.user))
+    {
         return Err(Failure::EmailUnconfirmed.into());
     }
-    // One e-mail leads to all offers for its recipient. Above the limit, the offer is made without another e-mail.
+
+    // One e-mail leads to all offers for its recipient. Above the limit, the offer is made without
+    // another e-mail.
     let notify = app.limits.mail_for("offer", &to, from).is_ok();
     let done = app.backend.offer_ticket(write, ticket, to, notify).await?;
-    Ok(JsonResponse::written(&done, TransferOut::new(&done.value, done.revision)).created(format!("/user/ticket/{ticket}")))
+    Ok(JsonResponse::written(&done, TransferOut::new(&done.value, done.revision))
+        .created(format!("/user/ticket/{ticket}")))
 }
 
-async fn withdraw(State(app): State<App>, write: WriteContext, Path(ticket): Path<TicketId>) -> HttpResult<NoContent> {
+async fn withdraw(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(ticket): Path<TicketId>,
+) -> HttpResult<NoContent> {
     Ok(NoContent::written(&app.backend.withdraw_offer(write, ticket).await?))
 }
 
-async fn list(State(app): State<App>, Linearizable(cx): Linearizable, caller: Caller) -> JsonResult<ListOut<TicketOut<'static>>> {
+async fn list(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+) -> JsonResult<ListOut<TicketOut<'static>>> {
     let found = app.backend.offers(cx, caller).await?;
     let data = found.value.page.items.iter().map(|ticket| TicketOut::new(ticket, false)).collect();
     Ok(JsonResponse::read(&found, json::list(data, None).complete(found.value.complete)))
@@ -95,7 +112,11 @@ impl PathParam for TransferId {
     }
 }
 
-async fn accept(State(app): State<App>, write: WriteContext, Path(TransferId(ticket)): Path<TransferId>) -> JsonResult<TicketOut<'static>> {
+async fn accept(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(TransferId(ticket)): Path<TransferId>,
+) -> JsonResult<TicketOut<'static>> {
     let done = app.backend.accept_offer(write, ticket).await?;
     Ok(JsonResponse::written(&done, TicketOut::new(&done.value, false)))
 }
@@ -126,6 +147,13 @@ impl<'a> TransferOut<'a> {
     fn new(transfer: &'a Transfer, revision: Revision) -> Self {
         let ticket = Text(transfer.ticket);
         let expires_at = Rfc3339(transfer.until);
-        Self { object: "transfer", ticket, state: "pending", to: &transfer.to, expires_at, revision: Text(revision) }
+        Self {
+            object: "transfer",
+            ticket,
+            state: "pending",
+            to: &transfer.to,
+            expires_at,
+            revision: Text(revision),
+        }
     }
 }

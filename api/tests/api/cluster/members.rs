@@ -10,7 +10,13 @@ async fn an_invitation_lasts_for_a_day() {
     let app = TestApp::new();
     let new = r#"{"peer":"box4:7580","http":"http://box4:7480"}"#;
     assert_eq!(app.as_role(Role::Admin, "POST", "/cluster/member", new).await.status, 201);
-    assert!(app.fake.inner.lock().calls.contains(&"invite_member box4:7580 http://box4:7480 86400000".to_owned()));
+    assert!(
+        app.fake
+            .inner
+            .lock()
+            .calls
+            .contains(&"invite_member box4:7580 http://box4:7480 86400000".to_owned())
+    );
 }
 
 #[tokio::test]
@@ -24,8 +30,13 @@ async fn invalid_members_are_refused() {
         (r#"{"peer":"box4:7580","http":"http://box4:7480","ttl_s":0}"#, "/ttl_s"),
     ] {
         let reply = app.as_role(Role::Admin, "POST", "/cluster/member", bad).await;
-        assert_eq!((reply.status.as_u16(), &reply.json["errors"][0]["pointer"]), (422, &json!(pointer)), "{bad}");
+        assert_eq!(
+            (reply.status.as_u16(), &reply.json["errors"][0]["pointer"]),
+            (422, &json!(pointer)),
+            "{bad}"
+        );
     }
+
     for (method, path, status) in [
         ("POST", "/cluster/member/1/drain", 200),
         ("POST", "/cluster/member/1/undrain", 200),
@@ -40,6 +51,11 @@ async fn invalid_members_are_refused() {
         let reply = app.as_role(Role::Admin, method, path, "").await;
         assert_eq!(reply.status.as_u16(), status, "{method} {path}: {}", reply.text);
     }
-    let moved = app.as_role(Role::Operator, "POST", "/cluster/group/3/leader", r#"{"node":2}"#).await;
-    assert_eq!((moved.status.as_u16(), &moved.json["group"], &moved.json["node"]), (200, &json!(3), &json!(2)));
+
+    let moved =
+        app.as_role(Role::Operator, "POST", "/cluster/group/3/leader", r#"{"node":2}"#).await;
+    assert_eq!(
+        (moved.status.as_u16(), &moved.json["group"], &moved.json["node"]),
+        (200, &json!(3), &json!(2))
+    );
 }

@@ -14,7 +14,9 @@ use boxoffice_ledger::states::{AttemptState, HoldState, OrderState, RefundState,
 use boxoffice_macros::async_trait;
 use bytes::Bytes;
 
-use super::{EXPIRES, Fake, GROUP, ROUND, captured, euro, event_id, performer_id, plan_hash, venue_id};
+use super::{
+    EXPIRES, Fake, GROUP, ROUND, captured, euro, event_id, performer_id, plan_hash, venue_id,
+};
 
 impl Backend for Fake {}
 
@@ -22,7 +24,13 @@ const RECEIPT: Receipt = Receipt { prefix: 1, serial: 17 };
 
 #[async_trait]
 impl Catalog for Fake {
-    async fn find_venue(&self, _: Context, name: &str, _: &str, zone: &str) -> BackendResult<Option<Arc<Venue>>> {
+    async fn find_venue(
+        &self,
+        _: Context,
+        name: &str,
+        _: &str,
+        zone: &str,
+    ) -> BackendResult<Option<Arc<Venue>>> {
         Ok(Some(self.the_venue()).filter(|venue| venue.name == name && venue.time_zone == zone))
     }
 
@@ -39,39 +47,75 @@ impl Catalog for Fake {
 
     async fn layout(&self, _: Context, hash: PlanHash) -> BackendResult<Arc<Plan>> {
         self.enter("layout")?;
-        if hash == plan_hash() { Ok(Arc::clone(&self.plan)) } else { Err(Failure::NotFound("layout")) }
+        if hash == plan_hash() {
+            Ok(Arc::clone(&self.plan))
+        } else {
+            Err(Failure::NotFound("layout"))
+        }
     }
 
-    async fn venues(&self, cx: Context, _: usize, _: Option<&str>) -> BackendResult<Read<Page<Arc<Venue>>>> {
+    async fn venues(
+        &self,
+        cx: Context,
+        _: usize,
+        _: Option<&str>,
+    ) -> BackendResult<Read<Page<Arc<Venue>>>> {
         self.enter("venues")?;
         self.read(cx, Page { items: vec![self.the_venue()], next: None })
     }
 
     async fn venue(&self, cx: Context, venue: VenueId) -> BackendResult<Read<Arc<Venue>>> {
         self.enter("venue")?;
-        if venue == venue_id() { self.read(cx, self.the_venue()) } else { Err(Failure::NotFound("venue")) }
+        if venue == venue_id() {
+            self.read(cx, self.the_venue())
+        } else {
+            Err(Failure::NotFound("venue"))
+        }
     }
 
-    async fn put_venue(&self, _: WriteContext, _: Option<(VenueId, u64)>, input: VenueInput) -> BackendResult<Written<Arc<Venue>>> {
+    async fn put_venue(
+        &self,
+        _: WriteContext,
+        _: Option<(VenueId, u64)>,
+        input: VenueInput,
+    ) -> BackendResult<Written<Arc<Venue>>> {
         self.enter("put_venue")?;
         let mut venue = (*self.the_venue()).clone();
         venue.name = input.name.unwrap_or(venue.name);
         self.written(Arc::new(venue))
     }
 
-    async fn put_plan(&self, _: WriteContext, _: VenueId, plan: Plan) -> BackendResult<Written<Arc<Venue>>> {
+    async fn put_plan(
+        &self,
+        _: WriteContext,
+        _: VenueId,
+        plan: Plan,
+    ) -> BackendResult<Written<Arc<Venue>>> {
         self.enter(&format!("put_plan {}", plan.seat_count()))?;
         self.written(self.the_venue())
     }
 
-    async fn performers(&self, cx: Context, _: usize, _: Option<&str>) -> BackendResult<Read<Page<Arc<Performer>>>> {
+    async fn performers(
+        &self,
+        cx: Context,
+        _: usize,
+        _: Option<&str>,
+    ) -> BackendResult<Read<Page<Arc<Performer>>>> {
         self.enter("performers")?;
         self.read(cx, Page { items: vec![self.the_performer()], next: None })
     }
 
-    async fn performer(&self, cx: Context, performer: PerformerId) -> BackendResult<Read<Arc<Performer>>> {
+    async fn performer(
+        &self,
+        cx: Context,
+        performer: PerformerId,
+    ) -> BackendResult<Read<Arc<Performer>>> {
         self.enter("performer")?;
-        if performer == performer_id() { self.read(cx, self.the_performer()) } else { Err(Failure::NotFound("performer")) }
+        if performer == performer_id() {
+            self.read(cx, self.the_performer())
+        } else {
+            Err(Failure::NotFound("performer"))
+        }
     }
 
     async fn put_performer(
@@ -87,7 +131,13 @@ impl Catalog for Fake {
 
 #[async_trait]
 impl Booking for Fake {
-    async fn set_ticket_types(&self, _: WriteContext, _: EventId, _: HoldId, _: Vec<Option<String>>) -> BackendResult<Written<HoldInfo>> {
+    async fn set_ticket_types(
+        &self,
+        _: WriteContext,
+        _: EventId,
+        _: HoldId,
+        _: Vec<Option<String>>,
+    ) -> BackendResult<Written<HoldInfo>> {
         self.stub()
     }
 
@@ -95,33 +145,52 @@ impl Booking for Fake {
         if self.inner.lock().is_overloaded { Err(Failure::Overloaded(1_000)) } else { Ok(()) }
     }
 
-    async fn hold(&self, write: WriteContext, event: EventId, input: HoldInput) -> BackendResult<Written<HoldInfo>> {
+    async fn hold(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        input: HoldInput,
+    ) -> BackendResult<Written<HoldInfo>> {
         let WriteContext { caller, request, .. } = write;
         self.enter("hold")?;
         self.known(event)?;
         let HoldInput { choice, promo, sale_round, has_entered, .. } = input;
         self.inner.lock().has_entered = has_entered;
         if sale_round.is_some_and(|round| round != ROUND) {
-            return Err(Failure::Rejected(Rejection::SaleRoundChanged { current: ROUND.number }, self.revision()));
+            return Err(Failure::Rejected(
+                Rejection::SaleRoundChanged { current: ROUND.number },
+                self.revision(),
+            ));
         }
+
         let discount = self.discount(promo.as_deref())?;
         let before = self.inner.lock().requests.get(&request.id).cloned();
         if let Some((fingerprint, hold, index)) = before {
             if fingerprint != request.fingerprint {
                 return Err(Failure::Rejected(Rejection::RequestReused, self.revision()));
             }
-            return Ok(Written { value: hold, revision: Revision { incarnation: 0, group: GROUP, index }, replayed: true });
+            return Ok(Written {
+                value: hold,
+                revision: Revision { incarnation: 0, group: GROUP, index },
+                replayed: true,
+            });
         }
+
         let (seats, areas) = match choice {
             Choice::Chosen { seats, areas } => (seats, areas),
             Choice::Best { quantity, .. } => ((0..quantity).map(SeatIndex).collect(), Vec::new()),
         };
         let taken = |seat: &SeatIndex| (*seat, self.inner.lock().seats[seat.0 as usize]);
-        let conflicts: Vec<_> = seats.iter().map(taken).filter(|(_, state)| *state != SeatState::Available).collect();
+        let conflicts: Vec<_> =
+            seats.iter().map(taken).filter(|(_, state)| *state != SeatState::Available).collect();
         if !conflicts.is_empty() {
             let alternatives = vec![vec![SeatIndex(6), SeatIndex(8)]];
-            return Err(Failure::Rejected(Rejection::SeatsUnavailable { conflicts, areas: vec![], alternatives }, self.revision()));
+            return Err(Failure::Rejected(
+                Rejection::SeatsUnavailable { conflicts, areas: vec![], alternatives },
+                self.revision(),
+            ));
         }
+
         let numbers: Vec<u32> = seats.iter().map(|seat| seat.0).collect();
         let index = self.move_seats(&numbers, SeatState::Held);
         let hold = HoldInfo {
@@ -144,23 +213,43 @@ impl Booking for Fake {
         inner.holds.insert(hold.hold, hold.clone());
         inner.requests.insert(request.id, (request.fingerprint, hold.clone(), index));
         drop(inner);
-        Ok(Written { value: hold, revision: Revision { incarnation: 0, group: GROUP, index }, replayed: false })
+        Ok(Written {
+            value: hold,
+            revision: Revision { incarnation: 0, group: GROUP, index },
+            replayed: false,
+        })
     }
 
-    async fn get_hold(&self, cx: Context, caller: Caller, _: EventId, hold: HoldId) -> BackendResult<Read<HoldView>> {
+    async fn get_hold(
+        &self,
+        cx: Context,
+        caller: Caller,
+        _: EventId,
+        hold: HoldId,
+    ) -> BackendResult<Read<HoldView>> {
         self.enter("get_hold")?;
         let hold = self.the_hold(caller, hold)?;
         self.read(cx, HoldView { hold, payment: None })
     }
 
-    async fn extend_hold(&self, write: WriteContext, _: EventId, hold: HoldId) -> BackendResult<Written<HoldInfo>> {
+    async fn extend_hold(
+        &self,
+        write: WriteContext,
+        _: EventId,
+        hold: HoldId,
+    ) -> BackendResult<Written<HoldInfo>> {
         let WriteContext { caller, .. } = write;
         self.enter("extend_hold")?;
         let hold = self.the_hold(caller, hold)?;
         self.written(hold)
     }
 
-    async fn release_hold(&self, write: WriteContext, _: EventId, hold: HoldId) -> BackendResult<Written<HoldInfo>> {
+    async fn release_hold(
+        &self,
+        write: WriteContext,
+        _: EventId,
+        hold: HoldId,
+    ) -> BackendResult<Written<HoldInfo>> {
         let WriteContext { caller, .. } = write;
         self.enter("release_hold")?;
         let hold = self.the_hold(caller, hold)?;
@@ -172,11 +261,22 @@ impl Booking for Fake {
 
 #[async_trait]
 impl Refunds for Fake {
-    async fn order_options(&self, _: Context, _: Caller, _: OrderId, _: Vec<TicketId>) -> BackendResult<Read<OrderOptions>> {
+    async fn order_options(
+        &self,
+        _: Context,
+        _: Caller,
+        _: OrderId,
+        _: Vec<TicketId>,
+    ) -> BackendResult<Read<OrderOptions>> {
         self.stub()
     }
 
-    async fn refund(&self, write: WriteContext, order: OrderId, input: RefundInput) -> BackendResult<Written<RefundView>> {
+    async fn refund(
+        &self,
+        write: WriteContext,
+        order: OrderId,
+        input: RefundInput,
+    ) -> BackendResult<Written<RefundView>> {
         let WriteContext { request, .. } = write;
         self.enter("refund")?;
         if order != self.order_id() {
@@ -199,7 +299,12 @@ impl Refunds for Fake {
 
 #[async_trait]
 impl Orders for Fake {
-    async fn sale_status(&self, cx: Context, _: Caller, event: EventId) -> BackendResult<Read<SaleStatus>> {
+    async fn sale_status(
+        &self,
+        cx: Context,
+        _: Caller,
+        event: EventId,
+    ) -> BackendResult<Read<SaleStatus>> {
         self.enter("sale_status")?;
         self.known(event)?;
         let state = Named(SaleStage::Cancelled);
@@ -222,7 +327,12 @@ impl Orders for Fake {
         )
     }
 
-    async fn order(&self, cx: Context, caller: Caller, order: OrderId) -> BackendResult<Read<OrderView>> {
+    async fn order(
+        &self,
+        cx: Context,
+        caller: Caller,
+        order: OrderId,
+    ) -> BackendResult<Read<OrderView>> {
         self.enter("order")?;
         if order != self.order_id() {
             return Err(Failure::NotFound("order"));
@@ -255,7 +365,13 @@ impl Orders for Fake {
 
 #[async_trait]
 impl Tickets for Fake {
-    async fn orders(&self, cx: Context, caller: Caller, _: usize, _: Option<&str>) -> BackendResult<Read<Page<OrderRecord>>> {
+    async fn orders(
+        &self,
+        cx: Context,
+        caller: Caller,
+        _: usize,
+        _: Option<&str>,
+    ) -> BackendResult<Read<Page<OrderRecord>>> {
         self.enter("orders")?;
         let record = OrderRecord {
             id: self.order_id(),
@@ -275,19 +391,43 @@ impl Tickets for Fake {
         self.read(cx, Page { items: vec![record], next: None })
     }
 
-    async fn tickets(&self, cx: Context, caller: Caller, _: TicketFilter, _: usize, _: Option<&str>) -> BackendResult<Read<TicketPage>> {
+    async fn tickets(
+        &self,
+        cx: Context,
+        caller: Caller,
+        _: TicketFilter,
+        _: usize,
+        _: Option<&str>,
+    ) -> BackendResult<Read<TicketPage>> {
         self.enter("tickets")?;
-        self.read(cx, TicketPage { page: Page { items: self.tickets_of(caller.user), next: None }, complete: false })
+        self.read(
+            cx,
+            TicketPage {
+                page: Page { items: self.tickets_of(caller.user), next: None },
+                complete: false,
+            },
+        )
     }
 
-    async fn ticket(&self, cx: Context, caller: Caller, ticket: TicketId) -> BackendResult<Read<TicketView>> {
+    async fn ticket(
+        &self,
+        cx: Context,
+        caller: Caller,
+        ticket: TicketId,
+    ) -> BackendResult<Read<TicketView>> {
         self.enter("ticket")?;
         let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);
         let found = found.ok_or(Failure::NotFound("ticket"))?;
         self.read(cx, TicketView { code: Some("CODE".into()), ..found })
     }
 
-    async fn draw_ticket(&self, cx: Context, caller: Caller, ticket: TicketId, drawing: TicketFormat) -> BackendResult<Read<Bytes>> {
+    async fn draw_ticket(
+        &self,
+        cx: Context,
+        caller: Caller,
+        ticket: TicketId,
+        drawing: TicketFormat,
+    ) -> BackendResult<Read<Bytes>> {
         self.enter(&format!("draw_ticket {drawing:?}"))?;
         let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);
         found.ok_or(Failure::NotFound("ticket"))?;
@@ -297,7 +437,13 @@ impl Tickets for Fake {
 
 #[async_trait]
 impl Transfers for Fake {
-    async fn offer_ticket(&self, write: WriteContext, ticket: TicketId, to: String, notify: bool) -> BackendResult<Written<Transfer>> {
+    async fn offer_ticket(
+        &self,
+        write: WriteContext,
+        ticket: TicketId,
+        to: String,
+        notify: bool,
+    ) -> BackendResult<Written<Transfer>> {
         let WriteContext { caller, .. } = write;
         self.enter(&format!("offer_ticket {to} {notify}"))?;
         let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);
@@ -317,23 +463,41 @@ impl Transfers for Fake {
         self.stub()
     }
 
-    async fn accept_offer(&self, _: WriteContext, _: TicketId) -> BackendResult<Written<TicketView>> {
+    async fn accept_offer(
+        &self,
+        _: WriteContext,
+        _: TicketId,
+    ) -> BackendResult<Written<TicketView>> {
         self.stub()
     }
 }
 
 #[async_trait]
 impl Payments for Fake {
-    async fn sell_in_person(&self, _: WriteContext, _: EventId, _: HoldId, _: InPersonSale) -> BackendResult<Written<Payment>> {
+    async fn sell_in_person(
+        &self,
+        _: WriteContext,
+        _: EventId,
+        _: HoldId,
+        _: InPersonSale,
+    ) -> BackendResult<Written<Payment>> {
         self.stub()
     }
 
-    async fn pay(&self, write: WriteContext, _: EventId, hold: HoldId, method: String) -> BackendResult<Written<Payment>> {
+    async fn pay(
+        &self,
+        write: WriteContext,
+        _: EventId,
+        hold: HoldId,
+        method: String,
+    ) -> BackendResult<Written<Payment>> {
         let WriteContext { caller, .. } = write;
         self.enter(&format!("pay {method}"))?;
         let mut hold = self.the_hold(caller, hold)?;
         match method.as_str() {
-            "declined" => Err(Failure::Declined { code: "card_declined".into(), hold: Box::new(hold) }),
+            "declined" => {
+                Err(Failure::Declined { code: "card_declined".into(), hold: Box::new(hold) })
+            }
             "slow" => {
                 hold.state = HoldState::Paying;
                 hold.order = Some(self.order_id());
@@ -357,14 +521,22 @@ impl Payments for Fake {
 impl PaymentMessages for Fake {
     async fn payment_event(&self, _: Context, body: &[u8], signature: &str) -> BackendResult<()> {
         self.enter(&format!("payment_event {signature} {}", body.len()))?;
-        if signature == "forged" { Err(Failure::BadSignature("The signature does not match a configured webhook secret.")) } else { Ok(()) }
+        if signature == "forged" {
+            Err(Failure::BadSignature("The signature does not match a configured webhook secret."))
+        } else {
+            Ok(())
+        }
     }
 }
 
 impl Diagnostics for Fake {
     fn digest(&self, group: u32, index: Option<u64>) -> BackendResult<Digest> {
         self.enter("digest")?;
-        if group == GROUP { Ok(Digest::new(group, index.unwrap_or(100), 0xfeed)) } else { Err(Failure::NotFound("group")) }
+        if group == GROUP {
+            Ok(Digest::new(group, index.unwrap_or(100), 0xfeed))
+        } else {
+            Err(Failure::NotFound("group"))
+        }
     }
 
     fn status(&self) -> NodeView {
@@ -372,7 +544,11 @@ impl Diagnostics for Fake {
     }
 
     fn ready(&self) -> Result<(), String> {
-        if self.inner.lock().failure.is_some() { Err("no leader for group 3".into()) } else { Ok(()) }
+        if self.inner.lock().failure.is_some() {
+            Err("no leader for group 3".into())
+        } else {
+            Ok(())
+        }
     }
 
     fn ready_for_reads(&self) -> Result<(), String> {

@@ -18,7 +18,15 @@ fn ended(failure: &str) -> BackupView {
     let started_at = Timestamp(1_000_000);
     let ended_at = Timestamp(3_000_000);
     let until = Timestamp(2_000_000);
-    BackupView::ended(BackupNote { backup: BackupId(76), started_at, ended_at, node: 2, bytes: 12_345, until, failure: failure.into() })
+    BackupView::ended(BackupNote {
+        backup: BackupId(76),
+        started_at,
+        ended_at,
+        node: 2,
+        bytes: 12_345,
+        until,
+        failure: failure.into(),
+    })
 }
 
 fn status() -> BackupStatus {
@@ -73,7 +81,11 @@ impl Backups for Fake {
 
 #[async_trait]
 impl Restores for Fake {
-    async fn lost_payments(&self, _: Context, _: Option<&str>) -> BackendResult<Read<Page<LostPayment>>> {
+    async fn lost_payments(
+        &self,
+        _: Context,
+        _: Option<&str>,
+    ) -> BackendResult<Read<Page<LostPayment>>> {
         self.stub()
     }
 

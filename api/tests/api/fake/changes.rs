@@ -19,9 +19,29 @@ fn all() -> Vec<ChangeView> {
     let order = OrderId::for_tickets(1_790_000_000_000, Slot::new(9), 1 << 20);
     let changes = [
         (0, 5, 0, Change::CatalogEvent { event, what: EventChange::Published }),
-        (GROUP, 7, 0, Change::Seats { event, seats: vec![SeatIndex(3)], from: SeatState::Pinned, state: SeatState::Sold }),
+        (
+            GROUP,
+            7,
+            0,
+            Change::Seats {
+                event,
+                seats: vec![SeatIndex(3)],
+                from: SeatState::Pinned,
+                state: SeatState::Sold,
+            },
+        ),
         (GROUP, 7, 1, Change::Order { event, order, user, state: OrderState::Confirmed }),
-        (GROUP, 7, 3, Change::Ticket { event, ticket: TicketId::of_order(order, 0), user, what: TicketChange::Issued }),
+        (
+            GROUP,
+            7,
+            3,
+            Change::Ticket {
+                event,
+                ticket: TicketId::of_order(order, 0),
+                user,
+                what: TicketChange::Issued,
+            },
+        ),
         (GROUP, 9, 0, Change::Sale { event, from: SaleState::OnSale, state: SaleState::Paused }),
     ];
     let view = |(group, index, number, change)| {
@@ -33,13 +53,23 @@ fn all() -> Vec<ChangeView> {
 
 #[async_trait]
 impl ChangeFeed for Fake {
-    async fn changes(&self, _: Context, _: Caller, filter: &ChangeFilter, after: &After, limit: usize) -> BackendResult<ChangePage> {
+    async fn changes(
+        &self,
+        _: Context,
+        _: Caller,
+        filter: &ChangeFilter,
+        after: &After,
+        limit: usize,
+    ) -> BackendResult<ChangePage> {
         self.enter(&format!("changes {filter:?} {after:?} {limit}"))?;
-        let start: Vec<ChangeId> = [0, GROUP].map(|group| ChangeId { group, index: 0, number: 0 }).to_vec();
+        let start: Vec<ChangeId> =
+            [0, GROUP].map(|group| ChangeId { group, index: 0, number: 0 }).to_vec();
         let seen = |id: ChangeId| match after {
             After::Oldest => false,
             After::Newest => true,
-            After::Places(places) => places.iter().any(|place| place.group == id.group && *place >= id),
+            After::Places(places) => {
+                places.iter().any(|place| place.group == id.group && *place >= id)
+            }
         };
         let mut items: Vec<ChangeView> = all().into_iter().filter(|item| !seen(item.id)).collect();
         let is_end = items.len() <= limit;
@@ -56,7 +86,11 @@ impl ChangeFeed for Fake {
 
 #[async_trait]
 impl WebhookAdmin for Fake {
-    async fn create_webhook(&self, _: WriteContext, _: WebhookInput) -> BackendResult<Written<WebhookView>> {
+    async fn create_webhook(
+        &self,
+        _: WriteContext,
+        _: WebhookInput,
+    ) -> BackendResult<Written<WebhookView>> {
         self.stub()
     }
 
@@ -64,15 +98,29 @@ impl WebhookAdmin for Fake {
         self.stub()
     }
 
-    async fn webhook(&self, _: Context, _: Caller, _: WebhookId) -> BackendResult<Read<WebhookView>> {
+    async fn webhook(
+        &self,
+        _: Context,
+        _: Caller,
+        _: WebhookId,
+    ) -> BackendResult<Read<WebhookView>> {
         self.stub()
     }
 
-    async fn change_webhook(&self, _: WriteContext, _: WebhookId, _: WebhookPatch) -> BackendResult<Written<WebhookView>> {
+    async fn change_webhook(
+        &self,
+        _: WriteContext,
+        _: WebhookId,
+        _: WebhookPatch,
+    ) -> BackendResult<Written<WebhookView>> {
         self.stub()
     }
 
-    async fn rotate_webhook(&self, _: WriteContext, _: WebhookId) -> BackendResult<Written<WebhookView>> {
+    async fn rotate_webhook(
+        &self,
+        _: WriteContext,
+        _: WebhookId,
+    ) -> BackendResult<Written<WebhookView>> {
         self.stub()
     }
 
@@ -84,15 +132,31 @@ impl WebhookAdmin for Fake {
         self.stub()
     }
 
-    async fn replay_webhook(&self, _: WriteContext, _: WebhookId, _: Replay) -> BackendResult<Replayed> {
+    async fn replay_webhook(
+        &self,
+        _: WriteContext,
+        _: WebhookId,
+        _: Replay,
+    ) -> BackendResult<Replayed> {
         self.stub()
     }
 
-    async fn deliveries(&self, cx: Context, _: Caller, _: WebhookId) -> BackendResult<Read<Vec<DeliveryView>>> {
+    async fn deliveries(
+        &self,
+        cx: Context,
+        _: Caller,
+        _: WebhookId,
+    ) -> BackendResult<Read<Vec<DeliveryView>>> {
         self.enter("deliveries")?;
         let error = "no connection".to_owned();
-        let delivery =
-            WebhookDelivery { message: "chg_3_7_1".into(), kind: "order.confirmed".into(), at: EXPIRES, attempts: 3, status: 0, error };
+        let delivery = WebhookDelivery {
+            message: "chg_3_7_1".into(),
+            kind: "order.confirmed".into(),
+            at: EXPIRES,
+            attempts: 3,
+            status: 0,
+            error,
+        };
         self.read(cx, vec![DeliveryView { delivery, next_try: Some(EXPIRES) }])
     }
 }

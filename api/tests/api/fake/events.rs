@@ -15,7 +15,13 @@ use super::{Fake, event_id};
 
 #[async_trait]
 impl Events for Fake {
-    async fn list_events(&self, cx: Context, _: &EventFilter, _: usize, _: Option<&str>) -> BackendResult<Read<Page<EventView>>> {
+    async fn list_events(
+        &self,
+        cx: Context,
+        _: &EventFilter,
+        _: usize,
+        _: Option<&str>,
+    ) -> BackendResult<Read<Page<EventView>>> {
         self.enter("list_events")?;
         self.read(cx, self.page())
     }
@@ -24,10 +30,16 @@ impl Events for Fake {
         0
     }
 
-    async fn event(&self, cx: Context, caller: Option<Caller>, event: EventId) -> BackendResult<Read<EventView>> {
+    async fn event(
+        &self,
+        cx: Context,
+        caller: Option<Caller>,
+        event: EventId,
+    ) -> BackendResult<Read<EventView>> {
         self.enter("event")?;
         self.known(event)?;
-        let hidden = self.inner.lock().draft && caller.is_none_or(|caller| caller.role == Role::Customer);
+        let hidden =
+            self.inner.lock().draft && caller.is_none_or(|caller| caller.role == Role::Customer);
         if hidden { Err(Failure::NotFound("event")) } else { self.read(cx, self.view(None)) }
     }
 
@@ -43,7 +55,11 @@ impl Events for Fake {
         self.stub()
     }
 
-    async fn save_event(&self, _: WriteContext, input: EventInput) -> BackendResult<Written<SavedEvent>> {
+    async fn save_event(
+        &self,
+        _: WriteContext,
+        input: EventInput,
+    ) -> BackendResult<Written<SavedEvent>> {
         let EventInput { event, problems, .. } = input;
         if !problems.is_empty() {
             return Err(Failure::Invalid(problems));
@@ -52,11 +68,18 @@ impl Events for Fake {
         let version = match event.version {
             0 => 4,
             4 => 5,
-            _ => return Err(Failure::Rejected(Rejection::VersionMismatch { current: 4 }, self.revision())),
+            _ => {
+                return Err(Failure::Rejected(
+                    Rejection::VersionMismatch { current: 4 },
+                    self.revision(),
+                ));
+            }
         };
         let ready = !self.inner.lock().not_ready || event.status == EventStatus::Draft;
         let mut view = self.view(Some(Event { id: event_id(), version, ..event }));
-        view.sale.iter_mut().for_each(|sale| sale.has_dynamic_pricing = !view.event.terms.pricing.is_empty());
+        view.sale
+            .iter_mut()
+            .for_each(|sale| sale.has_dynamic_pricing = !view.event.terms.pricing.is_empty());
         self.written(SavedEvent { view, ready })
     }
 
@@ -68,11 +91,22 @@ impl Events for Fake {
         self.stub()
     }
 
-    async fn set_capacity(&self, _: WriteContext, _: EventId, _: AreaIndex, _: u32) -> BackendResult<Written<()>> {
+    async fn set_capacity(
+        &self,
+        _: WriteContext,
+        _: EventId,
+        _: AreaIndex,
+        _: u32,
+    ) -> BackendResult<Written<()>> {
         self.stub()
     }
 
-    async fn publish_event(&self, _: WriteContext, event: EventId, _: Option<bool>) -> BackendResult<Written<EventView>> {
+    async fn publish_event(
+        &self,
+        _: WriteContext,
+        event: EventId,
+        _: Option<bool>,
+    ) -> BackendResult<Written<EventView>> {
         self.enter("publish_event")?;
         self.known(event)?;
         self.written(self.view(None))
@@ -96,15 +130,30 @@ impl Events for Fake {
         self.written(view)
     }
 
-    async fn cancel_event(&self, write: WriteContext, event: EventId, _: String) -> BackendResult<Written<SaleState>> {
+    async fn cancel_event(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        _: String,
+    ) -> BackendResult<Written<SaleState>> {
         self.move_sale(write, event, SaleAction::Cancel).await
     }
 
-    async fn count_recipients(&self, _: Context, _: Caller, _: EventId) -> BackendResult<Read<u64>> {
+    async fn count_recipients(
+        &self,
+        _: Context,
+        _: Caller,
+        _: EventId,
+    ) -> BackendResult<Read<u64>> {
         self.stub()
     }
 
-    async fn move_sale(&self, _: WriteContext, event: EventId, action: SaleAction) -> BackendResult<Written<SaleState>> {
+    async fn move_sale(
+        &self,
+        _: WriteContext,
+        event: EventId,
+        action: SaleAction,
+    ) -> BackendResult<Written<SaleState>> {
         self.enter(&format!("move_sale {action:?}"))?;
         self.known(event)?;
         self.written(SaleState::Paused)

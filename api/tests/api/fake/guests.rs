@@ -7,17 +7,37 @@ use super::*;
 
 #[async_trait]
 impl Guests for Fake {
-    async fn open_guest(&self, _: Context, email: &str, name: String, visitor: Visitor) -> BackendResult<OpenedSession> {
+    async fn open_guest(
+        &self,
+        _: Context,
+        email: &str,
+        name: String,
+        visitor: Visitor,
+    ) -> BackendResult<OpenedSession> {
         self.enter(&format!("open_guest {email} {name} {}", visitor.address))?;
-        let account = Account { role: Role::Guest, ..self.account_of(UserId::new(5, Slot::new(1), 7), email) };
-        Ok(OpenedSession { account, session: SESSION, refresh_token: "refresh-1".into(), device: None })
+        let account = Account {
+            role: Role::Guest,
+            ..self.account_of(UserId::new(5, Slot::new(1), 7), email)
+        };
+        Ok(OpenedSession {
+            account,
+            session: SESSION,
+            refresh_token: "refresh-1".into(),
+            device: None,
+        })
     }
 
     async fn open_guest_link(&self, _: Context, _: &str) -> BackendResult<OpenedSession> {
         self.stub()
     }
 
-    async fn claim_guest(&self, _: Context, _: Request, _: &str, _: String) -> BackendResult<Written<()>> {
+    async fn claim_guest(
+        &self,
+        _: Context,
+        _: Request,
+        _: &str,
+        _: String,
+    ) -> BackendResult<Written<()>> {
         self.stub()
     }
 

@@ -1,4 +1,5 @@
-//! The fake's accounts, sessions and API keys. Their text decides whether passwords, tokens and keys are valid.
+//! The fake's accounts, sessions and API keys. Their text decides whether passwords, tokens and
+//! keys are valid.
 
 use boxoffice_ledger::audit::Trail;
 use boxoffice_ledger::audit::{AuditAction, AuditEntry};
@@ -29,7 +30,12 @@ impl Fake {
 
 #[async_trait]
 impl Identity for Fake {
-    async fn register(&self, _: Context, request: Request, account: NewAccount) -> BackendResult<Written<Account>> {
+    async fn register(
+        &self,
+        _: Context,
+        request: Request,
+        account: NewAccount,
+    ) -> BackendResult<Written<Account>> {
         self.enter(&format!("register {:032x}", request.id.0))?;
         self.written(self.account_of(UserId(1), &account.email))
     }
@@ -39,24 +45,51 @@ impl Identity for Fake {
         self.read(cx, self.account_of(user, "ada@example.org"))
     }
 
-    async fn set_role(&self, _: WriteContext, user: UserId, role: Role) -> BackendResult<Written<Account>> {
+    async fn set_role(
+        &self,
+        _: WriteContext,
+        user: UserId,
+        role: Role,
+    ) -> BackendResult<Written<Account>> {
         self.enter("set_role")?;
         self.written(Account { role, ..self.account_of(user, "ada@example.org") })
     }
 
-    async fn log_in(&self, _: Context, email: &str, password: String, _: Option<String>, visitor: Visitor) -> BackendResult<OpenedSession> {
+    async fn log_in(
+        &self,
+        _: Context,
+        email: &str,
+        password: String,
+        _: Option<String>,
+        visitor: Visitor,
+    ) -> BackendResult<OpenedSession> {
         let _turn = self.log_ins.read().await;
         self.enter(&format!("log_in {} {}", visitor.address, visitor.user_agent))?;
-        if password == "correct horse" { Ok(self.opened(email, "refresh-1")) } else { Err(Failure::BadCredentials) }
+        if password == "correct horse" {
+            Ok(self.opened(email, "refresh-1"))
+        } else {
+            Err(Failure::BadCredentials)
+        }
     }
 
     async fn refresh(&self, _: Context, token: &str) -> BackendResult<OpenedSession> {
         self.enter(&format!("refresh {token}"))?;
-        if token == "refresh-1" { Ok(self.opened("ada@example.org", "refresh-2")) } else { Err(Failure::LoggedOut) }
+        if token == "refresh-1" {
+            Ok(self.opened("ada@example.org", "refresh-2"))
+        } else {
+            Err(Failure::LoggedOut)
+        }
     }
 
-    async fn known_device(&self, _: Context, email: &str, device: Option<&str>) -> BackendResult<Option<UserId>> {
-        Ok(device.filter(|text| text.starts_with("device-") && email == "ada@example.org").map(|_| UserId(1)))
+    async fn known_device(
+        &self,
+        _: Context,
+        email: &str,
+        device: Option<&str>,
+    ) -> BackendResult<Option<UserId>> {
+        Ok(device
+            .filter(|text| text.starts_with("device-") && email == "ada@example.org")
+            .map(|_| UserId(1)))
     }
 
     fn new_device(&self, account: &Account, _known: Option<&str>) -> String {
@@ -69,24 +102,49 @@ impl Identity for Fake {
 
     async fn sessions(&self, cx: Context, _: UserId) -> BackendResult<Read<Vec<SessionView>>> {
         self.enter("sessions")?;
-        let [created_at, last_used_at, expires_at] = [Timestamp(0), Timestamp(1_000_000), EXPIRES].map(Rfc3339);
+        let [created_at, last_used_at, expires_at] =
+            [Timestamp(0), Timestamp(1_000_000), EXPIRES].map(Rfc3339);
         let address = "192.0.2.1".into();
         let user_agent = "Browser".into();
         let current = cx.grant.and_then(|grant| grant.session) == Some(SESSION);
-        self.read(cx, vec![SessionView { id: Text(SESSION), created_at, last_used_at, expires_at, address, user_agent, current }])
+        self.read(
+            cx,
+            vec![SessionView {
+                id: Text(SESSION),
+                created_at,
+                last_used_at,
+                expires_at,
+                address,
+                user_agent,
+                current,
+            }],
+        )
     }
 
-    async fn end_session(&self, _: Context, _: UserId, session: SessionId) -> BackendResult<Written<()>> {
+    async fn end_session(
+        &self,
+        _: Context,
+        _: UserId,
+        session: SessionId,
+    ) -> BackendResult<Written<()>> {
         self.enter(&format!("end_session {session}"))?;
         if session == SESSION { self.written(()) } else { Err(Failure::NotFound("session")) }
     }
 
-    async fn end_sessions(&self, _: WriteContext, device: Option<&str>) -> BackendResult<Written<Option<String>>> {
+    async fn end_sessions(
+        &self,
+        _: WriteContext,
+        device: Option<&str>,
+    ) -> BackendResult<Written<Option<String>>> {
         self.enter("end_sessions")?;
         self.written(device.map(|_| "device-3".into()))
     }
 
-    async fn token_status(&self, _: Context, _: &Grant) -> BackendResult<(TokenStatus, Option<bool>)> {
+    async fn token_status(
+        &self,
+        _: Context,
+        _: &Grant,
+    ) -> BackendResult<(TokenStatus, Option<bool>)> {
         Ok((self.inner.lock().standing.unwrap_or(TokenStatus::Good), None))
     }
 
@@ -95,7 +153,13 @@ impl Identity for Fake {
         Ok(TokenStatus::Good)
     }
 
-    async fn change_password(&self, write: WriteContext, _: Option<SessionId>, old: String, _: String) -> BackendResult<Written<Account>> {
+    async fn change_password(
+        &self,
+        write: WriteContext,
+        _: Option<SessionId>,
+        old: String,
+        _: String,
+    ) -> BackendResult<Written<Account>> {
         let WriteContext { caller, .. } = write;
         self.enter("change_password")?;
         if old != "correct horse" {
@@ -108,20 +172,47 @@ impl Identity for Fake {
         self.inner.lock().calls.push(format!("ask_password_reset {email}"));
     }
 
-    async fn reset_password(&self, _: Context, _: Request, _: &str, _: String) -> BackendResult<Written<String>> {
+    async fn reset_password(
+        &self,
+        _: Context,
+        _: Request,
+        _: &str,
+        _: String,
+    ) -> BackendResult<Written<String>> {
         self.stub()
     }
 
-    async fn request_email_change(&self, _: Context, _: Caller, _: String, email: String) -> BackendResult<()> {
+    async fn request_email_change(
+        &self,
+        _: Context,
+        _: Caller,
+        _: String,
+        email: String,
+    ) -> BackendResult<()> {
         self.enter(&format!("ask_email_change {email}"))
     }
 
-    async fn change_email(&self, _: Context, _: Option<Caller>, token: &str) -> BackendResult<Account> {
+    async fn change_email(
+        &self,
+        _: Context,
+        _: Option<Caller>,
+        token: &str,
+    ) -> BackendResult<Account> {
         self.enter("change_email")?;
-        if token == "link" { Ok(self.account_of(UserId(1), "new@example.org")) } else { Err(Failure::LinkExpired) }
+        if token == "link" {
+            Ok(self.account_of(UserId(1), "new@example.org"))
+        } else {
+            Err(Failure::LinkExpired)
+        }
     }
 
-    async fn undo_email_change(&self, _: Context, _: Request, _: &str, _: String) -> BackendResult<Written<String>> {
+    async fn undo_email_change(
+        &self,
+        _: Context,
+        _: Request,
+        _: &str,
+        _: String,
+    ) -> BackendResult<Written<String>> {
         self.stub()
     }
 
@@ -132,8 +223,18 @@ impl Identity for Fake {
 
     async fn keys(&self, cx: Context, _: UserId) -> BackendResult<Read<Vec<KeyView>>> {
         self.enter("keys")?;
-        let new = NewKey { name: "Shop".into(), scopes: Scopes::from_iter([Scope::Book]), expires_at: None };
-        self.read(cx, vec![KeyView { created_at: Some(Rfc3339(Timestamp(0))), ..KeyView::new(KeyId(9), new) }])
+        let new = NewKey {
+            name: "Shop".into(),
+            scopes: Scopes::from_iter([Scope::Book]),
+            expires_at: None,
+        };
+        self.read(
+            cx,
+            vec![KeyView {
+                created_at: Some(Rfc3339(Timestamp(0))),
+                ..KeyView::new(KeyId(9), new)
+            }],
+        )
     }
 
     async fn revoke_key(&self, _: Context, _: Caller, _: KeyId) -> BackendResult<Written<()>> {
@@ -151,10 +252,17 @@ impl Identity for Fake {
         if epochs.is_empty() { vec![KeyEpoch::default()] } else { epochs }
     }
 
-    async fn rotate_signing_key(&self, _: WriteContext, overlap: Millis) -> BackendResult<Written<u32>> {
+    async fn rotate_signing_key(
+        &self,
+        _: WriteContext,
+        overlap: Millis,
+    ) -> BackendResult<Written<u32>> {
         self.enter(&format!("rotate_signing_key {}", overlap.0))?;
         let until = Some(Timestamp(u64::MAX));
-        self.inner.lock().epochs = vec![KeyEpoch { until, ..KeyEpoch::default() }, KeyEpoch { number: 1, ..KeyEpoch::default() }];
+        self.inner.lock().epochs = vec![
+            KeyEpoch { until, ..KeyEpoch::default() },
+            KeyEpoch { number: 1, ..KeyEpoch::default() },
+        ];
         self.written(1)
     }
 
@@ -163,7 +271,13 @@ impl Identity for Fake {
         Ok(false)
     }
 
-    async fn claim(&self, _: Context, _: Request, token: &str, account: NewAccount) -> BackendResult<Written<Account>> {
+    async fn claim(
+        &self,
+        _: Context,
+        _: Request,
+        token: &str,
+        account: NewAccount,
+    ) -> BackendResult<Written<Account>> {
         self.enter("claim")?;
         if token != "link" {
             return Err(Failure::LinkExpired);
@@ -190,8 +304,14 @@ impl Identity for Fake {
             address: "192.0.2.7".into(),
             hash: [0xcd; 32],
         };
-        let page =
-            AuditPage { group: group.unwrap_or(9), groups: vec![9, 10], first: 7, root: [0xab; 32], entries: vec![entry], more: true };
+        let page = AuditPage {
+            group: group.unwrap_or(9),
+            groups: vec![9, 10],
+            first: 7,
+            root: [0xab; 32],
+            entries: vec![entry],
+            more: true,
+        };
         self.read(cx, page)
     }
 

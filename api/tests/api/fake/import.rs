@@ -6,7 +6,13 @@ use super::*;
 
 #[async_trait]
 impl Imports for Fake {
-    async fn import_events(&self, _: Context, _: Caller, items: Vec<ImportItem>, _: bool) -> BackendResult<Written<ImportReport>> {
+    async fn import_events(
+        &self,
+        _: Context,
+        _: Caller,
+        items: Vec<ImportItem>,
+        _: bool,
+    ) -> BackendResult<Written<ImportReport>> {
         let keys: Vec<&str> = items.iter().map(|item| item.key.as_str()).collect();
         self.enter(&format!("import {}", keys.join(" ")))?;
         let outcome = |item: &ImportItem| match item.key.as_str() {

@@ -1,8 +1,8 @@
 //! The fake's diagnostics: a check that found one violation, and a log with one entry of each kind.
 
 use boxoffice_api::backend::{
-    BackendResult, CommandDetail, CommandView, Context, EntryView, Failure, Finding, GroupCheck, Inspection, LogPage, Page, PaymentRecord,
-    PaymentRecords, Read,
+    BackendResult, CommandDetail, CommandView, Context, EntryView, Failure, Finding, GroupCheck,
+    Inspection, LogPage, Page, PaymentRecord, PaymentRecords, Read,
 };
 use boxoffice_api::wire::Rfc3339;
 use boxoffice_ledger::time::Timestamp;
@@ -24,29 +24,61 @@ impl Inspection for Fake {
         Ok(GroupCheck::new(1, group, "events", 77, at, 0xfeed, vec![seats]))
     }
 
-    async fn log_page(&self, _: Context, group: u32, from: u64, limit: usize) -> BackendResult<LogPage> {
+    async fn log_page(
+        &self,
+        _: Context,
+        group: u32,
+        from: u64,
+        limit: usize,
+    ) -> BackendResult<LogPage> {
         self.enter("log_page")?;
         if group != GROUP {
             return Err(Failure::NotFound("group"));
         }
-        let hold = CommandView { name: "hold".into(), about: vec![CommandDetail { name: "quantity", value: "2".into() }] };
-        let entry = |index, kind| EntryView { index, term: 2, leader: 1, kind, ..EntryView::default() };
+
+        let hold = CommandView {
+            name: "hold".into(),
+            about: vec![CommandDetail { name: "quantity", value: "2".into() }],
+        };
+        let entry =
+            |index, kind| EntryView { index, term: 2, leader: 1, kind, ..EntryView::default() };
         let all = [
-            EntryView { voters: Some(vec![vec![1, 2, 3]]), nodes: Some(vec![1, 2, 3]), ..entry(1, "membership") },
+            EntryView {
+                voters: Some(vec![vec![1, 2, 3]]),
+                nodes: Some(vec![1, 2, 3]),
+                ..entry(1, "membership")
+            },
             entry(2, "blank"),
-            EntryView { at: Some(Rfc3339(Timestamp(1_790_000_000_000_000))), commands: Some(vec![hold]), ..entry(3, "batch") },
+            EntryView {
+                at: Some(Rfc3339(Timestamp(1_790_000_000_000_000))),
+                commands: Some(vec![hold]),
+                ..entry(3, "batch")
+            },
         ];
-        Ok(LogPage::new(1, 3, all.into_iter().filter(|entry| entry.index >= from).take(limit).collect()))
+        Ok(LogPage::new(
+            1,
+            3,
+            all.into_iter().filter(|entry| entry.index >= from).take(limit).collect(),
+        ))
     }
 }
 
 #[async_trait]
 impl PaymentRecords for Fake {
-    async fn ledger_payments(&self, _: Context, _: usize, _: Option<&str>) -> BackendResult<Read<Page<PaymentRecord>>> {
+    async fn ledger_payments(
+        &self,
+        _: Context,
+        _: usize,
+        _: Option<&str>,
+    ) -> BackendResult<Read<Page<PaymentRecord>>> {
         self.stub()
     }
 
-    async fn provider_payments(&self, _: Context, _: Option<&str>) -> BackendResult<Read<Page<PaymentRecord>>> {
+    async fn provider_payments(
+        &self,
+        _: Context,
+        _: Option<&str>,
+    ) -> BackendResult<Read<Page<PaymentRecord>>> {
         self.stub()
     }
 }

@@ -53,11 +53,23 @@ impl Membership for Fake {
         self.written(Invited { node: 4, token: "bon_good".into(), expires_at: Rfc3339(EXPIRES) })
     }
 
-    async fn join_cluster(&self, _: Context, _: Request, _: u64, _: Level, _: &str) -> BackendResult<Written<Joined>> {
+    async fn join_cluster(
+        &self,
+        _: Context,
+        _: Request,
+        _: u64,
+        _: Level,
+        _: &str,
+    ) -> BackendResult<Written<Joined>> {
         self.stub()
     }
 
-    async fn drain_member(&self, _: WriteContext, node: u64, drain: bool) -> BackendResult<Written<MemberView>> {
+    async fn drain_member(
+        &self,
+        _: WriteContext,
+        node: u64,
+        drain: bool,
+    ) -> BackendResult<Written<MemberView>> {
         self.enter(&format!("drain_member {node} {drain}"))?;
         if node != 1 {
             return Err(Failure::NotFound("member"));
@@ -65,7 +77,12 @@ impl Membership for Fake {
         self.written(member(1, if drain { MemberState::Draining } else { MemberState::Active }))
     }
 
-    async fn remove_member(&self, _: WriteContext, node: u64, _: bool) -> BackendResult<Written<MemberView>> {
+    async fn remove_member(
+        &self,
+        _: WriteContext,
+        node: u64,
+        _: bool,
+    ) -> BackendResult<Written<MemberView>> {
         self.enter(&format!("remove_member {node}"))?;
         if node != 2 {
             let detail = format!("n{node} is needed");

@@ -28,12 +28,20 @@ impl PersonalData for Fake {
         self.read(cx, export)
     }
 
-    async fn erase_account(&self, _: Context, _: Caller, password: String) -> BackendResult<Written<()>> {
+    async fn erase_account(
+        &self,
+        _: Context,
+        _: Caller,
+        password: String,
+    ) -> BackendResult<Written<()>> {
         self.enter("erase_account")?;
         let done = self.written(())?;
         match password.as_str() {
             "correct horse" => Ok(done),
-            "has tickets" => Err(Failure::Rejected(Rejection::ErasureRefused { reason: Obstacle::Tickets }, done.revision)),
+            "has tickets" => Err(Failure::Rejected(
+                Rejection::ErasureRefused { reason: Obstacle::Tickets },
+                done.revision,
+            )),
             _ => Err(Failure::BadCredentials),
         }
     }

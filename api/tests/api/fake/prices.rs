@@ -2,7 +2,9 @@
 
 use boxoffice_api::backend::{PolicyChange, PriceHistory, PricePosition, PricesView, Pricing};
 use boxoffice_ledger::model::plan::LevelIndex;
-use boxoffice_ledger::model::pricing::{CurvePoint, Demand, Inputs, Policy, PriceCause, PriceChange, PriceRange, Trail};
+use boxoffice_ledger::model::pricing::{
+    CurvePoint, Demand, Inputs, Policy, PriceCause, PriceChange, PriceRange, Trail,
+};
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::seats::PriceView;
 use boxoffice_ledger::time::{Millis, Timestamp};
@@ -25,9 +27,21 @@ fn demand() -> Policy {
 
 /// The price change of the first level.
 fn changed() -> PriceChange {
-    let inputs =
-        Inputs { capacity: 20, sold: 12, sold_before: 9, since: Timestamp(1_790_000_000_000_000), held: 2, smoothed_held_before: 0 };
-    PriceChange { version: 1, at: Timestamp(1_790_000_060_000_001), from: 12_000, to: 12_500, cause: PriceCause::Demand(inputs) }
+    let inputs = Inputs {
+        capacity: 20,
+        sold: 12,
+        sold_before: 9,
+        since: Timestamp(1_790_000_000_000_000),
+        held: 2,
+        smoothed_held_before: 0,
+    };
+    PriceChange {
+        version: 1,
+        at: Timestamp(1_790_000_060_000_001),
+        from: 12_000,
+        to: 12_500,
+        cause: PriceCause::Demand(inputs),
+    }
 }
 
 impl Fake {
@@ -45,7 +59,10 @@ impl Fake {
             root: Trail { version: 0, price: 12_000, policy: policy.clone() },
             policy,
         };
-        let levels = vec![("Stalls".into(), level(0, 12_500, 1, policy)), ("Floor".into(), level(1, 9_900, 0, Policy::Fixed))];
+        let levels = vec![
+            ("Stalls".into(), level(0, 12_500, 1, policy)),
+            ("Floor".into(), level(1, 9_900, 0, Policy::Fixed)),
+        ];
         PricesView { event, stage: SaleStage::OnSale, currency: euro(), levels }
     }
 }
@@ -76,16 +93,32 @@ impl Pricing for Fake {
     ) -> BackendResult<Read<PriceHistory>> {
         self.enter(&format!("price_history {level:?} {after:?} {limit}"))?;
         self.known(event)?;
-        self.read(cx, PriceHistory { currency: euro(), changes: vec![(LevelIndex(0), changed())], next: Some((LevelIndex(0), 1)) })
+        self.read(
+            cx,
+            PriceHistory {
+                currency: euro(),
+                changes: vec![(LevelIndex(0), changed())],
+                next: Some((LevelIndex(0), 1)),
+            },
+        )
     }
 
-    async fn set_price_policy(&self, _: WriteContext, event: EventId, change: PolicyChange) -> BackendResult<Written<PricesView>> {
+    async fn set_price_policy(
+        &self,
+        _: WriteContext,
+        event: EventId,
+        change: PolicyChange,
+    ) -> BackendResult<Written<PricesView>> {
         self.enter(&format!("set_price_policy {change:?}"))?;
         self.known(event)?;
         let PriceRange { min: low, max: high } = change.policy.bounds(12_500);
         if low < 10_000 || high > 15_000 {
-            let detail = "the price must stay between 10000 and 15000, as announced before the sale".into();
-            return Err(Failure::Rejected(Rejection::Frozen { pointer: "/policy".into(), detail }, self.revision()));
+            let detail =
+                "the price must stay between 10000 and 15000, as announced before the sale".into();
+            return Err(Failure::Rejected(
+                Rejection::Frozen { pointer: "/policy".into(), detail },
+                self.revision(),
+            ));
         }
         self.written(self.the_prices(event, change.policy))
     }

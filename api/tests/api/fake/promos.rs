@@ -31,40 +31,100 @@ impl Fake {
 
 #[async_trait]
 impl Promotions for Fake {
-    async fn put_promo(&self, _: WriteContext, event: EventId, action: PromoAction) -> BackendResult<Written<PromoView>> {
+    async fn put_promo(
+        &self,
+        _: WriteContext,
+        event: EventId,
+        action: PromoAction,
+    ) -> BackendResult<Written<PromoView>> {
         self.enter(&format!("put_promo {action:?}"))?;
         self.known(event)?;
         match action {
-            PromoAction::Create { code, terms, .. } => self.written(self.the_promo(&code, terms, true)),
-            PromoAction::Change { code, active, terms } => {
-                self.written(self.the_promo(&code, terms.unwrap_or(self.summer()), active.unwrap_or(true)))
+            PromoAction::Create { code, terms, .. } => {
+                self.written(self.the_promo(&code, terms, true))
             }
+            PromoAction::Change { code, active, terms } => self.written(self.the_promo(
+                &code,
+                terms.unwrap_or(self.summer()),
+                active.unwrap_or(true),
+            )),
             PromoAction::Allocate { .. } => Err(Failure::Unknown),
         }
     }
 
-    async fn promos(&self, cx: Context, _: Caller, event: EventId, _: usize, _: Option<&str>) -> BackendResult<Read<Page<PromoView>>> {
+    async fn promos(
+        &self,
+        cx: Context,
+        _: Caller,
+        event: EventId,
+        _: usize,
+        _: Option<&str>,
+    ) -> BackendResult<Read<Page<PromoView>>> {
         self.enter("promos")?;
         self.known(event)?;
-        self.read(cx, Page { items: vec![self.the_promo("SUMMER", self.summer(), true)], next: Some("1".into()) })
+        self.read(
+            cx,
+            Page {
+                items: vec![self.the_promo("SUMMER", self.summer(), true)],
+                next: Some("1".into()),
+            },
+        )
     }
 
-    async fn promo(&self, cx: Context, _: Caller, event: EventId, code: &str) -> BackendResult<Read<PromoView>> {
+    async fn promo(
+        &self,
+        cx: Context,
+        _: Caller,
+        event: EventId,
+        code: &str,
+    ) -> BackendResult<Read<PromoView>> {
         self.enter("promo")?;
         self.known(event)?;
-        if code == "SUMMER" { self.read(cx, self.the_promo(code, self.summer(), true)) } else { Err(Failure::NotFound("code")) }
+        if code == "SUMMER" {
+            self.read(cx, self.the_promo(code, self.summer(), true))
+        } else {
+            Err(Failure::NotFound("code"))
+        }
     }
 
-    async fn allocate(&self, _: WriteContext, event: EventId, input: AllocationInput) -> BackendResult<Written<AllocationView>> {
-        self.enter(&format!("allocate {} {} {:?}", input.put_back, input.seats.len(), input.areas))?;
+    async fn allocate(
+        &self,
+        _: WriteContext,
+        event: EventId,
+        input: AllocationInput,
+    ) -> BackendResult<Written<AllocationView>> {
+        self.enter(&format!(
+            "allocate {} {} {:?}",
+            input.put_back,
+            input.seats.len(),
+            input.areas
+        ))?;
         self.known(event)?;
         let free = input.seats.len() as u32;
-        self.written(AllocationView { name: input.name.as_str().into(), seats: input.seats, free, areas: input.areas })
+        self.written(AllocationView {
+            name: input.name.as_str().into(),
+            seats: input.seats,
+            free,
+            areas: input.areas,
+        })
     }
 
-    async fn allocations(&self, cx: Context, _: Caller, event: EventId) -> BackendResult<Read<Vec<AllocationView>>> {
+    async fn allocations(
+        &self,
+        cx: Context,
+        _: Caller,
+        event: EventId,
+    ) -> BackendResult<Read<Vec<AllocationView>>> {
         self.enter("allocations")?;
         self.known(event)?;
-        self.read(cx, vec![AllocationView { name: "Fans".into(), seats: vec![SeatIndex(3)], free: 1, areas: vec![(AreaIndex(0), 5)] }])
+        self.read(
+            cx,
+            vec![AllocationView {
+                name: "Fans".into(),
+                seats: vec![SeatIndex(3)],
+                free: 1,
+                areas: vec![(AreaIndex(0), 5)],
+            }],
+        )
     }
 }

@@ -4,7 +4,9 @@ use boxoffice_api::backend::QueueTile;
 use boxoffice_ledger::model::merkle::{Hash, sha256};
 use boxoffice_ledger::model::pricing::PriceRange;
 use boxoffice_ledger::model::queue::drand::Signature;
-use boxoffice_ledger::model::queue::{CloseCause, CloseTime, Identity, QueueAction, QueueReason, QueueSession, QueueTerms};
+use boxoffice_ledger::model::queue::{
+    CloseCause, CloseTime, Identity, QueueAction, QueueReason, QueueSession, QueueTerms,
+};
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::seats::{Inside, QueueEntry, QueueState};
 use boxoffice_macros::async_trait;
@@ -26,43 +28,95 @@ impl Fake {
         });
         let at = Timestamp(0);
         let commitment = sha256(&[&[7; 32]]);
-        let closes = vec![CloseTime { at, joined: 0, closes_at: terms.closes_at, commitment, cause: CloseCause::Created }];
-        DrawView { terms, commitment, closes, closing: None, draw: None, seed: None, is_removed: false }
+        let closes = vec![CloseTime {
+            at,
+            joined: 0,
+            closes_at: terms.closes_at,
+            commitment,
+            cause: CloseCause::Created,
+        }];
+        DrawView {
+            terms,
+            commitment,
+            closes,
+            closing: None,
+            draw: None,
+            seed: None,
+            is_removed: false,
+        }
     }
 }
 
 #[async_trait]
 impl Queues for Fake {
-    async fn create_queue(&self, _: WriteContext, event: EventId, terms: QueueTerms) -> BackendResult<Written<DrawView>> {
+    async fn create_queue(
+        &self,
+        _: WriteContext,
+        event: EventId,
+        terms: QueueTerms,
+    ) -> BackendResult<Written<DrawView>> {
         self.enter("create_queue")?;
         self.known(event)?;
         self.written(self.the_draw(Some(terms)))
     }
 
-    async fn control_queue(&self, _: WriteContext, event: EventId, action: QueueAction, reason: String) -> BackendResult<Written<()>> {
-        let action = if let QueueAction::Bypass(_) = action { "Bypass".into() } else { format!("{action:?}") };
+    async fn control_queue(
+        &self,
+        _: WriteContext,
+        event: EventId,
+        action: QueueAction,
+        reason: String,
+    ) -> BackendResult<Written<()>> {
+        let action = if let QueueAction::Bypass(_) = action {
+            "Bypass".into()
+        } else {
+            format!("{action:?}")
+        };
         self.enter(&format!("control_queue {action} {reason}"))?;
         self.known(event)?;
         self.written(())
     }
 
-    async fn draw_with_beacon(&self, _: Context, _: Caller, event: EventId, signature: Signature) -> BackendResult<Written<()>> {
+    async fn draw_with_beacon(
+        &self,
+        _: Context,
+        _: Caller,
+        event: EventId,
+        signature: Signature,
+    ) -> BackendResult<Written<()>> {
         self.enter(&format!("draw_with_beacon {signature}"))?;
         self.known(event)?;
         self.written(())
     }
 
-    async fn queue_status(&self, cx: Context, _: Caller, event: EventId) -> BackendResult<Read<QueueStatus>> {
+    async fn queue_status(
+        &self,
+        cx: Context,
+        _: Caller,
+        event: EventId,
+    ) -> BackendResult<Read<QueueStatus>> {
         self.enter("queue_status")?;
         self.known(event)?;
         self.read(cx, QueueStatus { entered: 3, holding: 2, bypasses: 1, voided: 0 })
     }
 
-    async fn queue_inside(&self, _: Context, _: Caller, _: EventId, _: usize) -> BackendResult<Read<Vec<Inside>>> {
+    async fn queue_inside(
+        &self,
+        _: Context,
+        _: Caller,
+        _: EventId,
+        _: usize,
+    ) -> BackendResult<Read<Vec<Inside>>> {
         self.stub()
     }
 
-    async fn void_places(&self, _: WriteContext, _: EventId, _: Vec<PersonId>, _: String) -> BackendResult<Written<()>> {
+    async fn void_places(
+        &self,
+        _: WriteContext,
+        _: EventId,
+        _: Vec<PersonId>,
+        _: String,
+    ) -> BackendResult<Written<()>> {
         self.stub()
     }
 
@@ -104,20 +158,35 @@ impl Queues for Fake {
     async fn queue_tile(&self, _: Context, event: EventId, tile: u64) -> BackendResult<QueueTile> {
         self.enter("queue_tile")?;
         self.known(event)?;
-        if tile == 0 { Ok(QueueTile { ids: Bytes::from_static(&[5; 16]), is_complete: false }) } else { Err(Failure::NotFound("tile")) }
+        if tile == 0 {
+            Ok(QueueTile { ids: Bytes::from_static(&[5; 16]), is_complete: false })
+        } else {
+            Err(Failure::NotFound("tile"))
+        }
     }
 
     async fn queue_proof(&self, _: Context, _: EventId, _: u64) -> BackendResult<QueueProof> {
         self.stub()
     }
 
-    async fn queue_entries(&self, cx: Context, event: EventId, _: usize, _: Option<&str>) -> BackendResult<Read<Page<QueueEntry>>> {
+    async fn queue_entries(
+        &self,
+        cx: Context,
+        event: EventId,
+        _: usize,
+        _: Option<&str>,
+    ) -> BackendResult<Read<Page<QueueEntry>>> {
         self.enter("queue_entries")?;
         self.known(event)?;
         self.read(cx, Page { items: vec![], next: None })
     }
 
-    async fn queue_email(&self, _: Context, _: Caller, _: Option<Timestamp>) -> BackendResult<String> {
+    async fn queue_email(
+        &self,
+        _: Context,
+        _: Caller,
+        _: Option<Timestamp>,
+    ) -> BackendResult<String> {
         self.enter("queue_email")?;
         Ok("ada@example.org".into())
     }
@@ -139,11 +208,21 @@ impl Queues for Fake {
         }))
     }
 
-    async fn enter_queue(&self, _: Context, user: UserId, event: EventId, person: PersonId, _: Identity) -> BackendResult<QueueSession> {
+    async fn enter_queue(
+        &self,
+        _: Context,
+        user: UserId,
+        event: EventId,
+        person: PersonId,
+        _: Identity,
+    ) -> BackendResult<QueueSession> {
         self.enter("enter_queue")?;
         self.known(event)?;
         if person.0 % 2 == 1 {
-            return Err(Failure::Rejected(Rejection::QueueRefused { reason: QueueReason::NotYourTurn }, self.revision()));
+            return Err(Failure::Rejected(
+                Rejection::QueueRefused { reason: QueueReason::NotYourTurn },
+                self.revision(),
+            ));
         }
         Ok(QueueSession { person, user, until: EXPIRES })
     }

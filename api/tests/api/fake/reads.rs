@@ -1,10 +1,11 @@
-//! The fake's revisions, seat map and availability. The catalog and the event always have the same index.
+//! The fake's revisions, seat map and availability. The catalog and the event always have the same
+//! index.
 
 use std::sync::Arc;
 
 use boxoffice_api::backend::{
-    BackendResult, Context, EventAvailability, Failure, ForwardedRequest, ForwardedResponse, Owner, Read, ReadPosition, Reads, Revision,
-    SaleStage, SeatMap, SectionCount, Shards,
+    BackendResult, Context, EventAvailability, Failure, ForwardedRequest, ForwardedResponse, Owner,
+    Read, ReadPosition, Reads, Revision, SaleStage, SeatMap, SectionCount, Shards,
 };
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::money::Money;
@@ -18,30 +19,58 @@ use super::{Fake, ROUND, euro, event_id, plan_hash};
 impl Reads for Fake {
     fn read_position(&self, _: EventId) -> ReadPosition {
         self.inner.lock().freshness = Some(boxoffice_api::backend::Freshness::Local);
-        ReadPosition { catalog: Revision { group: 0, ..self.revision() }, sale: self.revision(), age_ms: 12 }
+        ReadPosition {
+            catalog: Revision { group: 0, ..self.revision() },
+            sale: self.revision(),
+            age_ms: 12,
+        }
     }
 
-    async fn fresh_read_position(&self, cx: Context, event: EventId) -> BackendResult<ReadPosition> {
+    async fn fresh_read_position(
+        &self,
+        cx: Context,
+        event: EventId,
+    ) -> BackendResult<ReadPosition> {
         self.enter("reached")?;
         let reach = self.read_position(event);
         self.inner.lock().freshness = Some(cx.freshness);
         Ok(reach)
     }
 
-    async fn seat_map_as_of(&self, cx: Context, event: EventId, revision: Revision) -> BackendResult<Read<SeatMap>> {
+    async fn seat_map_as_of(
+        &self,
+        cx: Context,
+        event: EventId,
+        revision: Revision,
+    ) -> BackendResult<Read<SeatMap>> {
         self.enter("seat_map_as_of")?;
         self.known(event)?;
         Ok(Read { revision, ..self.read(cx, self.map(event))? })
     }
 
-    async fn newer_seat_map(&self, cx: Context, event: EventId, after: u64) -> BackendResult<Option<Read<SeatMap>>> {
+    async fn newer_seat_map(
+        &self,
+        cx: Context,
+        event: EventId,
+        after: u64,
+    ) -> BackendResult<Option<Read<SeatMap>>> {
         Ok(Some(self.read(cx, self.map(event))?).filter(|map| map.revision.index > after))
     }
 
-    async fn availability(&self, _: Context, events: &[EventId]) -> BackendResult<Vec<EventAvailability>> {
+    async fn availability(
+        &self,
+        _: Context,
+        events: &[EventId],
+    ) -> BackendResult<Vec<EventAvailability>> {
         self.enter("availability")?;
         let from_price = Some(Money { amount: 9_900, currency: euro() });
-        let one = |event: EventId| EventAvailability { event, stage: SaleStage::OnSale, available: 5, capacity: 120, from_price };
+        let one = |event: EventId| EventAvailability {
+            event,
+            stage: SaleStage::OnSale,
+            available: 5,
+            capacity: 120,
+            from_price,
+        };
         Ok(events.iter().copied().filter(|event| *event == event_id()).map(one).collect())
     }
 }
@@ -53,7 +82,12 @@ impl Shards for Fake {
         true
     }
 
-    async fn forward(&self, _: Context, _: Owner, _: ForwardedRequest) -> BackendResult<ForwardedResponse> {
+    async fn forward(
+        &self,
+        _: Context,
+        _: Owner,
+        _: ForwardedRequest,
+    ) -> BackendResult<ForwardedResponse> {
         Err(Failure::Misrouted)
     }
 }
@@ -66,6 +100,7 @@ impl Fake {
         for (at, &state) in seats.iter().enumerate() {
             states[at / 4] |= state.two_bits() << (at % 4 * 2);
         }
+
         let count = |name: &str, all: &[SeatState]| SectionCount {
             section: name.into(),
             available: all.iter().filter(|&&state| state == SeatState::Available).count() as u32,
@@ -73,7 +108,13 @@ impl Fake {
             sold: all.iter().filter(|&&state| state == SeatState::Sold).count() as u32,
             capacity: all.len() as u32,
         };
-        let floor = SectionCount { section: "Floor".into(), available: 98, held: 1, sold: 1, capacity: 100 };
+        let floor = SectionCount {
+            section: "Floor".into(),
+            available: 98,
+            held: 1,
+            sold: 1,
+            capacity: 100,
+        };
         SeatMap {
             event,
             layout: plan_hash(),

@@ -36,11 +36,21 @@ impl Records for Fake {
         self.stub()
     }
 
-    async fn report(&self, _: Context, _: Caller, _: EventId) -> BackendResult<Read<(EventView, Report)>> {
+    async fn report(
+        &self,
+        _: Context,
+        _: Caller,
+        _: EventId,
+    ) -> BackendResult<Read<(EventView, Report)>> {
         self.stub()
     }
 
-    async fn waiting_buyers(&self, _: Context, _: Caller, _: EventId) -> BackendResult<Read<Vec<(UserId, WaitlistView)>>> {
+    async fn waiting_buyers(
+        &self,
+        _: Context,
+        _: Caller,
+        _: EventId,
+    ) -> BackendResult<Read<Vec<(UserId, WaitlistView)>>> {
         self.stub()
     }
 
@@ -59,11 +69,22 @@ impl Records for Fake {
 
 #[async_trait]
 impl Reservations for Fake {
-    async fn reservations(&self, _: Context, _: EventId, _: Option<String>) -> BackendResult<Read<Vec<Reservation>>> {
+    async fn reservations(
+        &self,
+        _: Context,
+        _: EventId,
+        _: Option<String>,
+    ) -> BackendResult<Read<Vec<Reservation>>> {
         self.stub()
     }
 
-    async fn change_reservation(&self, _: WriteContext, _: EventId, _: HoldId, _: ReservationAction) -> BackendResult<Written<()>> {
+    async fn change_reservation(
+        &self,
+        _: WriteContext,
+        _: EventId,
+        _: HoldId,
+        _: ReservationAction,
+    ) -> BackendResult<Written<()>> {
         self.stub()
     }
 }

@@ -11,14 +11,31 @@ use super::{EXPIRES, Fake};
 
 #[async_trait]
 impl Gates for Fake {
-    async fn set_gate(&self, _: WriteContext, _: EventId, _: GateInput) -> BackendResult<Written<()>> {
+    async fn set_gate(
+        &self,
+        _: WriteContext,
+        _: EventId,
+        _: GateInput,
+    ) -> BackendResult<Written<()>> {
         self.stub()
     }
 
-    async fn scan(&self, _: Context, caller: Caller, scan: ScanInput) -> BackendResult<Written<ScanView>> {
+    async fn scan(
+        &self,
+        _: Context,
+        caller: Caller,
+        scan: ScanInput,
+    ) -> BackendResult<Written<ScanView>> {
         self.enter(&format!("scan {} {} {:?}", scan.gate, scan.nonce, scan.direction))?;
         let ticket = self.tickets_of(caller.user).remove(0).ticket;
-        self.written(ScanView { ticket, initials: "AL".into(), direction: scan.direction, entries: 1, at: EXPIRES, ticket_type: None })
+        self.written(ScanView {
+            ticket,
+            initials: "AL".into(),
+            direction: scan.direction,
+            entries: 1,
+            at: EXPIRES,
+            ticket_type: None,
+        })
     }
 
     async fn upload_scans(
@@ -36,7 +53,14 @@ impl Gates for Fake {
         self.stub()
     }
 
-    async fn scan_report(&self, cx: Context, _: Caller, event: EventId, _: usize, from: u32) -> BackendResult<Read<ScanReport>> {
+    async fn scan_report(
+        &self,
+        cx: Context,
+        _: Caller,
+        event: EventId,
+        _: usize,
+        from: u32,
+    ) -> BackendResult<Read<ScanReport>> {
         self.enter(&format!("scan_report {from}"))?;
         self.known(event)?;
         let conflict = Conflict {
@@ -61,18 +85,47 @@ impl Gates for Fake {
         }];
         let conflicts = vec![(from, conflict)];
         let next = Some(from + 1);
-        self.read(cx, ScanReport { issued: 5, admitted: 3, inside: 2, gates, conflict_count: 9, conflicts, next })
+        self.read(
+            cx,
+            ScanReport {
+                issued: 5,
+                admitted: 3,
+                inside: 2,
+                gates,
+                conflict_count: 9,
+                conflicts,
+                next,
+            },
+        )
     }
 
-    async fn door_list(&self, _: Context, _: Caller, _: EventId, _: Option<TicketId>, _: usize) -> BackendResult<Read<Found<TicketId>>> {
+    async fn door_list(
+        &self,
+        _: Context,
+        _: Caller,
+        _: EventId,
+        _: Option<TicketId>,
+        _: usize,
+    ) -> BackendResult<Read<Found<TicketId>>> {
         self.stub()
     }
 
-    async fn add_scanner(&self, _: WriteContext, _: EventId, _: String) -> BackendResult<Written<(UserId, Timestamp)>> {
+    async fn add_scanner(
+        &self,
+        _: WriteContext,
+        _: EventId,
+        _: String,
+    ) -> BackendResult<Written<(UserId, Timestamp)>> {
         self.stub()
     }
 
-    async fn undo_scan(&self, _: WriteContext, _: EventId, _: TicketId, _: Option<String>) -> BackendResult<Written<()>> {
+    async fn undo_scan(
+        &self,
+        _: WriteContext,
+        _: EventId,
+        _: TicketId,
+        _: Option<String>,
+    ) -> BackendResult<Written<()>> {
         self.stub()
     }
 

@@ -10,15 +10,31 @@ impl Team for Fake {
         self.stub()
     }
 
-    async fn suspend(&self, _: WriteContext, _: UserId, _: bool) -> BackendResult<Written<Account>> {
+    async fn suspend(
+        &self,
+        _: WriteContext,
+        _: UserId,
+        _: bool,
+    ) -> BackendResult<Written<Account>> {
         self.stub()
     }
 
-    async fn staff(&self, _: Context, _: Caller, _: Option<UserId>, _: usize) -> BackendResult<Read<Page<Account>>> {
+    async fn staff(
+        &self,
+        _: Context,
+        _: Caller,
+        _: Option<UserId>,
+        _: usize,
+    ) -> BackendResult<Read<Page<Account>>> {
         self.stub()
     }
 
-    async fn set_staff_role(&self, _: WriteContext, _: &str, _: Role) -> BackendResult<Written<Account>> {
+    async fn set_staff_role(
+        &self,
+        _: WriteContext,
+        _: &str,
+        _: Role,
+    ) -> BackendResult<Written<Account>> {
         self.stub()
     }
 }

@@ -19,7 +19,8 @@ async fn say(address: &str, bytes: &[u8]) -> Vec<u8> {
     let mut stream = TcpStream::connect(address).await.unwrap();
     stream.write_all(bytes).await.unwrap();
     let mut response = Vec::new();
-    let _ = tokio::time::timeout(SOON, stream.read_to_end(&mut response)).await.expect("it hangs up");
+    let _ =
+        tokio::time::timeout(SOON, stream.read_to_end(&mut response)).await.expect("it hangs up");
     response
 }
 
@@ -28,7 +29,9 @@ async fn connections_without_a_tls_handshake_are_closed() {
     let dir = tempfile::tempdir().unwrap();
     let folder = Folder::at(dir.path(), "test");
     folder.make_ca(Validity::days(2), Existing::Keep).unwrap();
-    folder.make_node(1, &["localhost".into(), "127.0.0.1".into()], Validity::days(2), Existing::Keep).unwrap();
+    folder
+        .make_node(1, &["localhost".into(), "127.0.0.1".into()], Validity::days(2), Existing::Keep)
+        .unwrap();
     let mut config = config();
     config.tls = Some(Arc::new(Clients::open(folder.node(1).own).unwrap()));
     config.handshake_timeout = Duration::from_millis(500);
@@ -41,11 +44,16 @@ async fn connections_without_a_tls_handshake_are_closed() {
     assert!(!say(&address, b"GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n").await.starts_with(b"HTTP"));
     assert!(say(&address, b"").await.is_empty(), "who says nothing");
     assert!(say(&address, b"\x16\x03\x01\x02").await.len() < 20, "who begins and goes no further");
-    let root = reqwest::Certificate::from_pem(&std::fs::read(folder.ca().certificate).unwrap()).unwrap();
+    let root =
+        reqwest::Certificate::from_pem(&std::fs::read(folder.ca().certificate).unwrap()).unwrap();
     let client = boxoffice_api::client::http().no_proxy().tls_certs_only([root]).build().unwrap();
     let mut responded = false;
     for _ in 0..100 {
-        responded = client.get(format!("{url}/healthz")).send().await.is_ok_and(|response| response.status() == 200);
+        responded = client
+            .get(format!("{url}/healthz"))
+            .send()
+            .await
+            .is_ok_and(|response| response.status() == 200);
         if responded {
             break;
         }

@@ -14,7 +14,13 @@ fn tight() -> ApiConfig {
     let usual = config();
     let narrow = Rate { per_minute: 1, burst: 2 };
     ApiConfig {
-        limits: RateLimits { login_account: narrow, user: narrow, address: narrow, login_address: narrow, ..usual.limits },
+        limits: RateLimits {
+            login_account: narrow,
+            user: narrow,
+            address: narrow,
+            login_address: narrow,
+            ..usual.limits
+        },
         ..usual
     }
 }
@@ -61,10 +67,14 @@ async fn all_devices_of_an_address_count_towards_its_limit() {
 async fn one_address_does_not_occupy_the_threads_that_hash_passwords() {
     let app = TestApp::new();
     let busy = app.fake.log_ins.write().await;
-    let mut waiting: FuturesUnordered<_> = (0..20).map(|_| app.send("POST", "/session", &[], RIGHT)).collect();
+    let mut waiting: FuturesUnordered<_> =
+        (0..20).map(|_| app.send("POST", "/session", &[], RIGHT)).collect();
     for _ in 0..4 {
         let refused = waiting.next().await.unwrap();
-        assert_eq!((refused.status.as_u16(), refused.code(), refused.header("retry-after")), (503, "overloaded", "1"));
+        assert_eq!(
+            (refused.status.as_u16(), refused.code(), refused.header("retry-after")),
+            (503, "overloaded", "1")
+        );
     }
     drop(busy);
     assert_eq!(waiting.map(|reply| reply.status.as_u16()).collect::<Vec<_>>().await, [201; 16]);
@@ -81,7 +91,10 @@ async fn a_trusted_network_has_no_address_limit_but_its_users_have_theirs() {
     app.send("GET", "/event", &[&token], "").await;
     app.send("GET", "/event", &[&token], "").await;
     let reply = app.send("GET", "/event", &[&token], "").await;
-    assert_eq!((reply.status.as_u16(), reply.header("ratelimit-policy")), (429, "\"user\";q=1;w=60"));
+    assert_eq!(
+        (reply.status.as_u16(), reply.header("ratelimit-policy")),
+        (429, "\"user\";q=1;w=60")
+    );
     let other = format!("authorization: Bearer {}", app.token(Role::Customer, 2));
     assert_eq!(app.send("GET", "/event", &[&other], "").await.status, 200);
 }
@@ -95,9 +108,16 @@ async fn passwords_cannot_be_guessed_fast() {
         let reply = app.send("POST", "/session", &[], body).await;
         assert_eq!((reply.status.as_u16(), reply.code()), (401, "bad_credentials"));
     }
+
     let right = body.replace("wrong one", "correct horse").replace("Ada", " aDA");
-    assert_eq!(app.send("POST", "/session", &[], &right).await.status, 429, "the account, not the spelling, is limited");
-    let unknown = app.send("POST", "/session", &[], r#"{"email":"not an e-mail","password":"x"}"#).await;
+    assert_eq!(
+        app.send("POST", "/session", &[], &right).await.status,
+        429,
+        "the account, not the spelling, is limited"
+    );
+
+    let unknown =
+        app.send("POST", "/session", &[], r#"{"email":"not an e-mail","password":"x"}"#).await;
     assert_eq!((unknown.status.as_u16(), unknown.code()), (401, "bad_credentials"));
 }
 
@@ -106,17 +126,25 @@ async fn passwords_cannot_be_guessed_fast() {
 async fn one_address_cannot_open_guests_without_end() {
     let limits = RateLimits { guest_address: Rate { per_minute: 1, burst: 2 }, ..config().limits };
     let app = TestApp::with(ApiConfig { limits, ..config() });
-    let open = async |name: &str| app.send("POST", "/user/guest", &[], &format!(r#"{{"email":"{name}@example.org"}}"#)).await;
+    let open = async |name: &str| {
+        app.send("POST", "/user/guest", &[], &format!(r#"{{"email":"{name}@example.org"}}"#)).await
+    };
     assert_eq!([open("a").await.status.as_u16(), open("b").await.status.as_u16()], [201, 201]);
     let third = open("c").await;
-    assert_eq!((third.status.as_u16(), third.header("ratelimit-policy")), (429, "\"guest\";q=1;w=60"));
+    assert_eq!(
+        (third.status.as_u16(), third.header("ratelimit-policy")),
+        (429, "\"guest\";q=1;w=60")
+    );
 }
 
 #[tokio::test]
 async fn an_overloaded_node_refuses_at_once() {
     let app = TestApp::with(ApiConfig { requests_max: 0, ..config() });
     let reply = app.get("/event").await;
-    assert_eq!((reply.status.as_u16(), reply.code(), reply.header("retry-after")), (503, "overloaded", "1"));
+    assert_eq!(
+        (reply.status.as_u16(), reply.code(), reply.header("retry-after")),
+        (503, "overloaded", "1")
+    );
     assert_eq!(app.get("/healthz").await.status, 200);
     let app = TestApp::with(ApiConfig { sockets_max: 0, ..config() });
     let reply = app.get(&format!("/event/{}/seat/stream", event_id())).await;
@@ -129,10 +157,23 @@ async fn holds_are_shed_before_they_are_read_unless_they_have_a_pass() {
     let path = format!("/event/{}/hold", event_id());
     app.fake.inner.lock().is_overloaded = true;
     let reply = app.user("POST", &path, "not JSON").await;
-    assert_eq!((reply.status.as_u16(), reply.code(), reply.header("retry-after")), (503, "overloaded", "1"));
-    assert_eq!((reply.header("connection"), reply.json["request_id"].as_str()), ("", Some(reply.header("x-request-id"))));
+    assert_eq!(
+        (reply.status.as_u16(), reply.code(), reply.header("retry-after")),
+        (503, "overloaded", "1")
+    );
+    assert_eq!(
+        (reply.header("connection"), reply.json["request_id"].as_str()),
+        ("", Some(reply.header("x-request-id")))
+    );
     assert!(app.fake.inner.lock().calls.is_empty());
-    assert_eq!(app.send("POST", &path, &["expect: 100-continue"], "{}").await.header("connection"), "close");
-    assert_eq!(app.send("POST", &path, &["boxoffice-pass: any"], "{}").await.status, 401, "the route decides");
+    assert_eq!(
+        app.send("POST", &path, &["expect: 100-continue"], "{}").await.header("connection"),
+        "close"
+    );
+    assert_eq!(
+        app.send("POST", &path, &["boxoffice-pass: any"], "{}").await.status,
+        401,
+        "the route decides"
+    );
     assert_eq!(app.get(&path).await.status, 405);
 }

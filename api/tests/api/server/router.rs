@@ -18,6 +18,10 @@ async fn not_modified_has_no_length() {
     let known = format!("if-none-match: {}", app.get("/docs").await.header("etag"));
     for method in ["GET", "HEAD"] {
         let response = app.send(method, "/docs", &[&known], "").await;
-        assert_eq!((response.status.as_u16(), response.header("content-length")), (304, ""), "{method}");
+        assert_eq!(
+            (response.status.as_u16(), response.header("content-length")),
+            (304, ""),
+            "{method}"
+        );
     }
 }

@@ -57,8 +57,12 @@ impl Server {
     }
 
     async fn socket(&self) -> Socket {
-        let mut request = format!("ws://{}/event/{}/seat/live", self.address, event_id()).into_client_request().unwrap();
-        request.headers_mut().insert("sec-websocket-protocol", "boxoffice.seat.v1".parse().unwrap());
+        let mut request = format!("ws://{}/event/{}/seat/live", self.address, event_id())
+            .into_client_request()
+            .unwrap();
+        request
+            .headers_mut()
+            .insert("sec-websocket-protocol", "boxoffice.seat.v1".parse().unwrap());
         let (stream, response) = connect_async(request).await.unwrap();
         assert_eq!(response.headers()["sec-websocket-protocol"], "boxoffice.seat.v1");
         Socket { stream, seats: BTreeMap::new(), rev: 0, seen: Vec::new() }
@@ -76,7 +80,10 @@ pub async fn read_until(stream: &mut TcpStream, until: &str) -> String {
     let mut text = String::new();
     let mut buffer = [0; 4096];
     while until.is_empty() || !text.contains(until) {
-        match tokio::time::timeout(SOON, stream.read(&mut buffer)).await.unwrap_or_else(|_| panic!("nothing more after {text:?}")) {
+        match tokio::time::timeout(SOON, stream.read(&mut buffer))
+            .await
+            .unwrap_or_else(|_| panic!("nothing more after {text:?}"))
+        {
             Ok(0) | Err(_) => break,
             Ok(count) => text.push_str(&String::from_utf8_lossy(&buffer[..count])),
         }
@@ -100,7 +107,8 @@ impl Socket {
     /// Applies and returns the next message, or returns the close code.
     async fn next(&mut self) -> Result<Value, u16> {
         loop {
-            let message = tokio::time::timeout(SOON, self.stream.next()).await.expect("a message in time");
+            let message =
+                tokio::time::timeout(SOON, self.stream.next()).await.expect("a message in time");
             match message {
                 Some(Ok(Message::Text(text))) => {
                     let message: Value = serde_json::from_str(&text).unwrap();
@@ -108,7 +116,9 @@ impl Socket {
                     self.seen.push(message.clone());
                     return Ok(message);
                 }
-                Some(Ok(Message::Close(frame))) => return Err(frame.map_or(0, |frame| frame.code.into())),
+                Some(Ok(Message::Close(frame))) => {
+                    return Err(frame.map_or(0, |frame| frame.code.into()));
+                }
                 Some(Ok(_)) => {}
                 Some(Err(_)) | None => return Err(0),
             }
@@ -118,7 +128,9 @@ impl Socket {
     fn apply(&mut self, message: &Value) {
         match message["type"].as_str().unwrap() {
             "snapshot" => self.seats.clear(),
-            "delta" => assert_eq!(message["prev"].as_u64().unwrap(), self.rev, "a gap before {message}"),
+            "delta" => {
+                assert_eq!(message["prev"].as_u64().unwrap(), self.rev, "a gap before {message}")
+            }
             _ => return,
         }
         self.rev = message["rev"].as_u64().unwrap();
@@ -141,15 +153,22 @@ async fn a_socket_gets_a_snapshot_and_then_deltas_without_a_gap() {
     let mut socket = server.socket().await;
     socket.say(json!({"type": "subscribe", "sections": ["all"]})).await;
     let snapshot = socket.next().await.unwrap();
-    assert_eq!((&snapshot["type"], &snapshot["rev"], &snapshot["seats"]), (&json!("snapshot"), &json!(101), &json!(20)));
+    assert_eq!(
+        (&snapshot["type"], &snapshot["rev"], &snapshot["seats"]),
+        (&json!("snapshot"), &json!(101), &json!(20))
+    );
     assert_eq!((&snapshot["state"], &snapshot["sale"]), (&json!("AAgAAAA="), &json!("on_sale")));
-    assert_eq!((&snapshot["prices"], &snapshot["currency"]), (&json!({"0": 12_500, "1": 9_900}), &json!("EUR")));
+    assert_eq!(
+        (&snapshot["prices"], &snapshot["currency"]),
+        (&json!({"0": 12_500, "1": 9_900}), &json!("EUR"))
+    );
     assert_eq!(snapshot["agg"]["A"], json!([9, 0, 1]));
     assert_eq!(snapshot["agg"]["Floor"], json!([98, 1, 1]));
 
     let mut last = 0;
     for round in 0..50_u32 {
-        let state = [SeatState::Held, SeatState::Pinned, SeatState::Sold, SeatState::Available][round as usize % 4];
+        let state = [SeatState::Held, SeatState::Pinned, SeatState::Sold, SeatState::Available]
+            [round as usize % 4];
         last = server.app.fake.move_seats(&[round % 7, round % 3 + 10], state);
     }
     socket.until(last).await;
@@ -158,7 +177,8 @@ async fn a_socket_gets_a_snapshot_and_then_deltas_without_a_gap() {
     let names = ["available", "held", "sold", "blocked"];
     for seat in map.json["list"]["data"].as_array().unwrap() {
         let index = seat["index"].as_u64().unwrap() as u32;
-        let state = names[usize::from(*socket.seats.get(&index).unwrap_or(&if index == 5 { 2 } else { 0 }))];
+        let state = names
+            [usize::from(*socket.seats.get(&index).unwrap_or(&if index == 5 { 2 } else { 0 }))];
         assert_eq!(seat["state"], state, "seat {index}");
     }
     let last = socket.seen.last().unwrap();
@@ -173,10 +193,30 @@ async fn areas_and_the_sale_itself_are_live_too() {
     socket.say(json!({"type": "subscribe"})).await;
     socket.next().await.unwrap();
     let event = event_id();
-    let area = Change::Area { event, area: AreaIndex(0), available: 90, held: 3, sold: 7, before: [90, 4, 6] };
-    server.app.fake.publish(101, &[area, Change::Sale { event, from: SaleState::OnSale, state: SaleState::Paused }]);
+    let area = Change::Area {
+        event,
+        area: AreaIndex(0),
+        available: 90,
+        held: 3,
+        sold: 7,
+        before: [90, 4, 6],
+    };
+    server.app.fake.publish(
+        101,
+        &[area, Change::Sale { event, from: SaleState::OnSale, state: SaleState::Paused }],
+    );
     let delta = socket.next().await.unwrap();
-    assert_eq!(delta, json!({"type": "delta", "prev": 100, "rev": 101, "set": [], "agg": {"Floor": [90, 3, 7]}, "sale": "paused"}));
+    assert_eq!(
+        delta,
+        json!({
+            "type": "delta",
+            "prev": 100,
+            "rev": 101,
+            "set": [],
+            "agg": {"Floor": [90, 3, 7]},
+            "sale": "paused",
+        })
+    );
 }
 
 #[tokio::test]
@@ -185,12 +225,30 @@ async fn price_changes_are_in_deltas_and_snapshots() {
     let mut socket = server.socket().await;
     socket.say(json!({"type": "subscribe"})).await;
     assert_eq!(socket.next().await.unwrap()["prices"], json!({"0": 12_500, "1": 9_900}));
+
     let cause = PriceCause::TierExhausted { tier: 1, taken: 10 };
     let change = PriceChange { version: 1, at: Timestamp(5), from: 12_500, to: 13_000, cause };
-    server.app.fake.publish(101, &[Change::Price { event: event_id(), level: LevelIndex(0), change: change.into() }]);
-    let received = json!([{"level": 0, "amount": 13_000, "from": 12_500, "version": 1, "cause": "tier_exhausted"}]);
-    let delta = json!({"type": "delta", "prev": 100, "rev": 101, "set": [], "currency": "EUR", "prices": received});
+    server.app.fake.publish(
+        101,
+        &[Change::Price { event: event_id(), level: LevelIndex(0), change: change.into() }],
+    );
+    let received = json!([{
+        "level": 0,
+        "amount": 13_000,
+        "from": 12_500,
+        "version": 1,
+        "cause": "tier_exhausted",
+    }]);
+    let delta = json!({
+        "type": "delta",
+        "prev": 100,
+        "rev": 101,
+        "set": [],
+        "currency": "EUR",
+        "prices": received,
+    });
     assert_eq!(socket.next().await.unwrap(), delta);
+
     let mut late = server.socket().await;
     late.say(json!({"type": "subscribe"})).await;
     assert_eq!(late.next().await.unwrap()["prices"], json!({"0": 13_000, "1": 9_900}));
@@ -212,17 +270,23 @@ async fn a_reader_resumes_where_it_was() {
         let rev = fake.move_seats(&[seat], SeatState::Held);
         one.until(rev).await;
     }
+
     // From a revision that this node remembers: only the changes since then.
     let mut two = server.socket().await;
     two.rev = 101;
     two.say(json!({"type": "subscribe", "since": 101})).await;
     let delta = two.next().await.unwrap();
-    assert_eq!((&delta["prev"], &delta["rev"], &delta["set"]), (&json!(101), &json!(103), &json!([[1, 1], [2, 1]])));
+    assert_eq!(
+        (&delta["prev"], &delta["rev"], &delta["set"]),
+        (&json!(101), &json!(103), &json!([[1, 1], [2, 1]]))
+    );
+
     // From a revision that is too old: a snapshot.
     let mut three = server.socket().await;
     three.say(json!({"type": "subscribe", "since": 7})).await;
     assert_eq!(three.next().await.unwrap()["type"], "snapshot");
-    // From a revision that only another node has applied: an empty delta reports when this node has applied it too.
+    // From a revision that only another node has applied: an empty delta reports when this node has
+    // applied it too.
     let mut four = server.socket().await;
     four.rev = 104;
     four.say(json!({"type": "subscribe", "since": 104})).await;
@@ -231,11 +295,13 @@ async fn a_reader_resumes_where_it_was() {
     let rev = fake.move_seats(&[9], SeatState::Sold);
     one.until(rev).await;
     assert!(one.seen.iter().skip(1).all(|message| message["type"] == "delta"));
+
     while four.rev < rev {
         let message = four.next().await.unwrap();
         assert_ne!(message["type"], "snapshot", "{message}");
     }
     assert_eq!(four.seats, BTreeMap::from([(9, 2)]));
+
     // A second subscribe message on the same socket.
     one.say(json!({"type": "subscribe"})).await;
     assert_eq!(one.next().await.unwrap()["type"], "snapshot");
@@ -254,7 +320,11 @@ async fn an_installed_snapshot_is_sent_as_a_delta() {
     }
     server.app.fake.hub.get().unwrap().reset(GROUP);
     let delta = socket.next().await.unwrap();
-    assert_eq!((&delta["prev"], &delta["rev"], &delta["set"]), (&json!(100), &json!(500), &json!([[3, 2]])));
+    assert_eq!(
+        (&delta["prev"], &delta["rev"], &delta["set"]),
+        (&json!(100), &json!(500), &json!([[3, 2]]))
+    );
+
     // The state is from an earlier index: readers start over with a snapshot.
     server.app.fake.inner.lock().index = 50;
     server.app.fake.hub.get().unwrap().reset(GROUP);
@@ -277,11 +347,14 @@ async fn bad_sockets_are_closed_with_a_reason() {
         socket.stream.send(Message::text(message.clone())).await.unwrap();
         assert_eq!(socket.next().await, Err(code), "{message}");
     }
-    let missing = format!("ws://{}/event/{}/seat/live", server.address, boxoffice_ledger::ids::EventId(5));
+
+    let missing =
+        format!("ws://{}/event/{}/seat/live", server.address, boxoffice_ledger::ids::EventId(5));
     let (stream, _) = connect_async(missing).await.unwrap();
     let mut socket = Socket { stream, seats: BTreeMap::new(), rev: 0, seen: Vec::new() };
     socket.say(json!({"type": "subscribe"})).await;
     assert_eq!(socket.next().await, Err(4404));
+
     let mut socket = server.socket().await;
     let _ = socket.stream.send(Message::text("x".repeat(100_000))).await;
     assert!(socket.next().await.is_err(), "a message of 100 kB");
@@ -295,17 +368,35 @@ async fn a_stream_sends_the_same_and_resumes() {
     stream.write_all(format!("GET {path} HTTP/1.1\r\nhost: x\r\n\r\n").as_bytes()).await.unwrap();
     let text = read_until(&mut stream, "}}\n\n").await;
     assert!(
-        text.contains("content-type: text/event-stream") && text.contains("event: snapshot\nid: 100\ndata: {\"type\":\"snapshot\""),
+        text.contains("content-type: text/event-stream")
+            && text.contains("event: snapshot\nid: 100\ndata: {\"type\":\"snapshot\""),
         "{text}"
     );
     server.app.fake.move_seats(&[1], SeatState::Held);
     let text = read_until(&mut stream, "}\n\n").await;
-    assert!(text.contains("event: delta\nid: 101\ndata: {\"type\":\"delta\",\"prev\":100,\"rev\":101,\"set\":[[1,1]]"), "{text}");
+    assert!(
+        text.contains(
+            "event: delta\nid: 101\ndata: \
+             {\"type\":\"delta\",\"prev\":100,\"rev\":101,\"set\":[[1,1]]"
+        ),
+        "{text}"
+    );
     server.app.fake.move_seats(&[2], SeatState::Held);
     let text = read_until(&mut stream, "}\n\n").await;
     assert!(text.contains("id: 102"), "{text}");
-    let again = server.raw(format!("GET {path} HTTP/1.1\r\nhost: x\r\nlast-event-id: 101\r\n\r\n").as_bytes(), "}\n\n").await;
-    assert!(again.contains("id: 102\ndata: {\"type\":\"delta\",\"prev\":101,\"rev\":102,\"set\":[[2,1]]"), "{again}");
+
+    let again = server
+        .raw(
+            format!("GET {path} HTTP/1.1\r\nhost: x\r\nlast-event-id: 101\r\n\r\n").as_bytes(),
+            "}\n\n",
+        )
+        .await;
+    assert!(
+        again.contains(
+            "id: 102\ndata: {\"type\":\"delta\",\"prev\":101,\"rev\":102,\"set\":[[2,1]]"
+        ),
+        "{again}"
+    );
 }
 
 #[tokio::test]
@@ -318,11 +409,17 @@ async fn a_node_that_shuts_down_tells_its_clients() {
     idle.write_all(b"GET /healthz HTTP/1.1\r\nhost: x\r\n\r\n").await.unwrap();
     read_until(&mut idle, "\"up\"}").await;
     let mut stream = TcpStream::connect(server.address).await.unwrap();
-    stream.write_all(format!("GET /event/{}/seat/stream HTTP/1.1\r\nhost: x\r\n\r\n", event_id()).as_bytes()).await.unwrap();
+    stream
+        .write_all(
+            format!("GET /event/{}/seat/stream HTTP/1.1\r\nhost: x\r\n\r\n", event_id()).as_bytes(),
+        )
+        .await
+        .unwrap();
     read_until(&mut stream, "}}\n\n").await;
     server.stop.take().unwrap().send(()).unwrap();
     let received = read_until(&mut stream, "").await;
     assert!(received.contains("event: bye\n") && received.contains("retry: "), "{received}");
+
     let bye = socket.next().await.unwrap();
     assert_eq!((&bye["type"], &bye["reason"]), (&json!("bye"), &json!("draining")));
     assert_eq!(socket.next().await, Err(1012));
@@ -340,22 +437,37 @@ async fn slow_and_huge_requests_are_ended() {
     let strict = Server::start(quick).await;
     let slow = strict.raw(b"GET /healthz HT", "").await;
     assert!(slow.is_empty() || slow.starts_with("HTTP/1.1 408"), "{slow}");
-    let body =
-        strict.raw(b"POST /session HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: 50\r\n\r\n{", "instance").await;
+
+    let body = strict
+        .raw(
+            b"POST /session HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\n\
+              content-length: 50\r\n\r\n{",
+            "instance",
+        )
+        .await;
     assert!(body.starts_with("HTTP/1.1 408") && body.contains("request_timeout"), "{body}");
+
     // A server with the default timeouts, because a busy machine may send these requests slowly.
     let server = Server::start(config()).await;
     let many: String = (0..200).map(|number| format!("x-{number}: 1\r\n")).collect();
-    let many = server.raw(format!("GET /healthz HTTP/1.1\r\nhost: x\r\n{many}\r\n").as_bytes(), "").await;
+    let many =
+        server.raw(format!("GET /healthz HTTP/1.1\r\nhost: x\r\n{many}\r\n").as_bytes(), "").await;
     assert!(many.starts_with("HTTP/1.1 431"), "{many}");
+
     let long = format!("GET /event/search/{} HTTP/1.1\r\nhost: x\r\n\r\n", "x".repeat(1_000_000));
     let mut stream = TcpStream::connect(server.address).await.unwrap();
     let _ = stream.write_all(long.as_bytes()).await;
     let long = read_until(&mut stream, "\r\n").await;
     assert!(long.is_empty() || long.starts_with("HTTP/1.1 4"), "{long}");
-    let huge = server.raw(b"POST /session HTTP/1.1\r\nhost: x\r\ncontent-length: 2000000000\r\n\r\n", "instance").await;
+
+    let huge = server
+        .raw(b"POST /session HTTP/1.1\r\nhost: x\r\ncontent-length: 2000000000\r\n\r\n", "instance")
+        .await;
     assert!(huge.starts_with("HTTP/1.1 413"), "{huge}");
-    let chunks = format!("POST /session HTTP/1.1\r\nhost: x\r\ntransfer-encoding: chunked\r\n\r\n11000\r\n{}\r\n", "x".repeat(0x11000));
+    let chunks = format!(
+        "POST /session HTTP/1.1\r\nhost: x\r\ntransfer-encoding: chunked\r\n\r\n11000\r\n{}\r\n",
+        "x".repeat(0x11000)
+    );
     let chunks = server.raw(chunks.as_bytes(), "instance").await;
     assert!(chunks.starts_with("HTTP/1.1 413"), "{chunks}");
 }
@@ -363,24 +475,41 @@ async fn slow_and_huge_requests_are_ended() {
 #[tokio::test]
 async fn a_connection_survives_a_refusal_or_announces_its_end() {
     let server = Server::start(config()).await;
-    // Refused by its head, while most of the body is still on its way. The next request on the connection is served.
+    // Refused by its head, while most of the body is still on its way. The next request on the
+    // connection is served.
     let mut stream = TcpStream::connect(server.address).await.unwrap();
     let body = "x".repeat(1_000_000);
     let path = format!("/event/{}/hold", event_id());
     let length = body.len();
-    stream.write_all(format!("POST {path} HTTP/1.1\r\nhost: x\r\ncontent-length: {length}\r\n\r\n").as_bytes()).await.unwrap();
+    stream
+        .write_all(
+            format!("POST {path} HTTP/1.1\r\nhost: x\r\ncontent-length: {length}\r\n\r\n")
+                .as_bytes(),
+        )
+        .await
+        .unwrap();
     stream.write_all(body.as_bytes()).await.unwrap();
     let refused = read_until(&mut stream, "instance").await;
-    assert!(refused.starts_with("HTTP/1.1 401") && !refused.contains("connection: close"), "{refused}");
+    assert!(
+        refused.starts_with("HTTP/1.1 401") && !refused.contains("connection: close"),
+        "{refused}"
+    );
     stream.write_all(b"GET /healthz HTTP/1.1\r\nhost: x\r\n\r\n").await.unwrap();
     assert!(read_until(&mut stream, "\"up\"}").await.contains("HTTP/1.1 200"));
-    // The rest of the body is too large to read: the server closes the connection, and the response says so.
+
+    // The rest of the body is too large to read: the server closes the connection, and the response
+    // says so.
     let head = format!("POST {path} HTTP/1.1\r\nhost: x\r\ncontent-length: 2000000000\r\n\r\n");
     assert!(server.raw(head.as_bytes(), "instance").await.contains("connection: close"));
     // A client that waits for `100 Continue` is refused before it sends the body.
-    let head = format!("POST {path} HTTP/1.1\r\nhost: x\r\nexpect: 100-continue\r\ncontent-length: 1000\r\n\r\n");
+    let head = format!(
+        "POST {path} HTTP/1.1\r\nhost: x\r\nexpect: 100-continue\r\ncontent-length: 1000\r\n\r\n"
+    );
     let response = server.raw(head.as_bytes(), "instance").await;
-    assert!(response.starts_with("HTTP/1.1 401") && response.contains("connection: close"), "{response}");
+    assert!(
+        response.starts_with("HTTP/1.1 401") && response.contains("connection: close"),
+        "{response}"
+    );
 }
 
 #[tokio::test]
@@ -392,9 +521,18 @@ async fn idle_connections_are_closed_and_streams_stay_open() {
     let head = format!("GET /event/{}/seat/stream HTTP/1.1\r\nhost: x\r\n\r\n", event_id());
     stream.write_all(head.as_bytes()).await.unwrap();
     read_until(&mut stream, "}}\n\n").await;
-    // Each of these connections is closed when it becomes idle. The stream is older than all of them.
+
+    // Each of these connections is closed when it becomes idle. The stream is older than all of
+    // them.
     for _ in 0..3 {
-        assert_eq!(server.raw(b"GET /healthz HTTP/1.1\r\nhost: x\r\n\r\n", "").await.matches("HTTP/1.1 200").count(), 1);
+        assert_eq!(
+            server
+                .raw(b"GET /healthz HTTP/1.1\r\nhost: x\r\n\r\n", "")
+                .await
+                .matches("HTTP/1.1 200")
+                .count(),
+            1
+        );
     }
     server.app.fake.move_seats(&[3], SeatState::Held);
     assert!(read_until(&mut stream, "}\n\n").await.contains("delta"));
@@ -412,8 +550,8 @@ async fn connections_above_the_limit_are_closed_at_once() {
     assert_eq!(second, "");
 }
 
-/// A trusted proxy has one address and thousands of clients. A new connection must not close another one of the proxy that is idle, as it
-/// does at the limit for other addresses.
+/// A trusted proxy has one address and thousands of clients. A new connection must not close
+/// another one of the proxy that is idle, as it does at the limit for other addresses.
 #[tokio::test]
 async fn a_trusted_proxy_may_have_more_connections_than_a_client() {
     let proxies = vec![Network::parse("127.0.0.1").unwrap()];
@@ -425,17 +563,20 @@ async fn a_trusted_proxy_may_have_more_connections_than_a_client() {
     let mut open = Vec::new();
     for number in 0..=ADDRESS_MAX {
         if number == ADDRESS_MAX {
-            tokio::time::sleep(IDLE_MIN).await; // Connections that have been idle for less are never closed.
+            // Connections that have been idle for less are never closed.
+            tokio::time::sleep(IDLE_MIN).await;
         }
         open.push(TcpStream::connect(server.address).await.unwrap());
         assert!(ask(open.last_mut().unwrap()).await);
     }
+
     for stream in &mut open {
         assert!(ask(stream).await, "a connection of the proxy was closed");
     }
 }
 
-/// A client that sends requests and reads no response holds the only permit until the kernel closes the connection.
+/// A client that sends requests and reads no response holds the only permit until the kernel closes
+/// the connection.
 #[tokio::test]
 #[cfg(target_os = "linux")]
 async fn a_client_that_stops_reading_is_disconnected() {
@@ -445,17 +586,27 @@ async fn a_client_that_stops_reading_is_disconnected() {
     let server = Server::start(quick).await;
     let mut stalled = TcpStream::connect(server.address).await.unwrap();
     let request = format!("GET /event/{}/seat HTTP/1.1\r\nhost: x\r\n\r\n", event_id()).repeat(100);
+
     // Until the buffers of both sides are full.
-    while tokio::time::timeout(Duration::from_secs(1), stalled.write_all(request.as_bytes())).await.is_ok_and(|done| done.is_ok()) {}
+    while tokio::time::timeout(Duration::from_secs(1), stalled.write_all(request.as_bytes()))
+        .await
+        .is_ok_and(|done| done.is_ok())
+    {}
+
     let healthy = async {
-        while !server.raw(b"GET /healthz HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n", "\"up\"}").await.contains("200") {
+        while !server
+            .raw(b"GET /healthz HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n", "\"up\"}")
+            .await
+            .contains("200")
+        {
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     };
     tokio::time::timeout(Duration::from_secs(60), healthy).await.expect("the place is free again");
 }
 
-/// Readers that watch while the map changes under load end up with exactly the current map, whatever the interleaving.
+/// Readers that watch while the map changes under load end up with exactly the current map,
+/// whatever the interleaving.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn many_readers_and_writers_agree_in_the_end() {
     let server = Arc::new(Server::start(config()).await);
@@ -464,7 +615,8 @@ async fn many_readers_and_writers_agree_in_the_end() {
             let server = Arc::clone(&server);
             tokio::spawn(async move {
                 for round in 0..200_u32 {
-                    // Each writer has its own seats. Changes are published one at a time, as a group applies its log.
+                    // Each writer has its own seats. Changes are published one at a time, as a
+                    // group applies its log.
                     let state = if round % 2 == 0 { SeatState::Held } else { SeatState::Sold };
                     server.app.fake.apply_seats(&[writer * 5 + round % 5], state);
                     tokio::task::yield_now().await;
@@ -486,12 +638,14 @@ async fn many_readers_and_writers_agree_in_the_end() {
     for writer in writers {
         writer.await.unwrap();
     }
+
     let last = server.app.fake.apply_seats(&[0], SeatState::Available);
     for reader in readers {
         let mut socket = reader.await.unwrap();
         let base = socket.seen[0]["state"].as_str().unwrap().to_owned();
         socket.until(last).await;
-        let packed = base64::Engine::decode(&base64::engine::general_purpose::STANDARD, base).unwrap();
+        let packed =
+            base64::Engine::decode(&base64::engine::general_purpose::STANDARD, base).unwrap();
         for (seat, &state) in (0..).zip(&server.app.fake.inner.lock().seats) {
             let first = packed[seat as usize / 4] >> (seat % 4 * 2) & 3;
             assert_eq!(*socket.seats.get(&seat).unwrap_or(&first), state.two_bits(), "seat {seat}");

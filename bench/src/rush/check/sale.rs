@@ -11,7 +11,8 @@ use crate::rush::observer::Usage;
 const LOG_BYTES_MAX: u64 = 24;
 /// Bytes of log for everything else while people join: heartbeats, elections, restarts.
 const LOG_BYTES_OTHER: u64 = 2 << 20;
-/// The most memory of a node for each person who waits: the index that finds their number, and their part of the newest log entries.
+/// The most memory of a node for each person who waits: the index that finds their number, and
+/// their part of the newest log entries.
 const MEMORY_BYTES_MAX: u64 = 64;
 /// Memory that does not depend on the number of people, such as the buffers of connections.
 const MEMORY_BYTES_OTHER: u64 = 256 << 20;
@@ -24,14 +25,25 @@ pub struct Ticket {
     pub owner: UserId,
 }
 
-/// Checks that each seat has one ticket, of the buyer who was told so. `maps` has the sold seats that each node shows.
-pub fn seats(purchases: &[Purchase], tickets: &[Ticket], maps: &[(String, BTreeSet<u32>)]) -> Check {
-    let mut check = Check::new("seats", "no seat was sold twice, every sale has its tickets, and every node shows them");
+/// Checks that each seat has one ticket, of the buyer who was told so. `maps` has the sold seats
+/// that each node shows.
+pub fn seats(
+    purchases: &[Purchase],
+    tickets: &[Ticket],
+    maps: &[(String, BTreeSet<u32>)],
+) -> Check {
+    let mut check = Check::new(
+        "seats",
+        "no seat was sold twice, every sale has its tickets, and every node shows them",
+    );
     let mut owners = BTreeMap::new();
     for Ticket { order, seat, .. } in tickets {
         let other = owners.insert(*seat, *order);
-        check.expect(other.is_none(), || format!("seat {seat} has tickets of {order} and another order"));
+        check.expect(other.is_none(), || {
+            format!("seat {seat} has tickets of {order} and another order")
+        });
     }
+
     let mut orders = BTreeSet::<OrderId>::new();
     let mut unsure = BTreeSet::<u32>::new();
     for Purchase { order, seats } in purchases {
@@ -41,24 +53,36 @@ pub fn seats(purchases: &[Purchase], tickets: &[Ticket], maps: &[(String, BTreeS
         };
         orders.insert(*order);
         for seat in seats {
-            check.expect(owners.get(seat) == Some(order), || format!("seat {seat} was sold to {order}, which has no ticket for it"));
+            check.expect(owners.get(seat) == Some(order), || {
+                format!("seat {seat} was sold to {order}, which has no ticket for it")
+            });
         }
     }
+
     for (seat, order) in &owners {
-        check.expect(orders.contains(order) || unsure.contains(seat), || format!("seat {seat} has a ticket of {order}, which nobody paid"));
+        check.expect(orders.contains(order) || unsure.contains(seat), || {
+            format!("seat {seat} has a ticket of {order}, which nobody paid")
+        });
     }
+
     let sold: BTreeSet<u32> = owners.keys().copied().collect();
     for (node, shown) in maps {
         let missing = sold.difference(shown).count();
         let phantom = shown.difference(&sold).count();
-        check.expect(missing + phantom == 0, || format!("{node} shows {missing} seats with tickets as free, and {phantom} others as sold"));
+        check.expect(missing + phantom == 0, || {
+            format!(
+                "{node} shows {missing} seats with tickets as free, and {phantom} others as sold"
+            )
+        });
     }
     check
 }
 
-/// Checks that the payment provider has taken the price of the tickets for each order, and nothing else. `paid` has the amounts by order.
+/// Checks that the payment provider has taken the price of the tickets for each order, and nothing
+/// else. `paid` has the amounts by order.
 pub fn payments(paid: &BTreeMap<OrderId, u64>, tickets: &[Ticket], price: u64) -> Check {
-    let mut check = Check::new("payments", "no payment without a ticket, and no ticket without a payment");
+    let mut check =
+        Check::new("payments", "no payment without a ticket, and no ticket without a payment");
     let mut due = BTreeMap::<OrderId, u64>::new();
     for ticket in tickets {
         *due.entry(ticket.order).or_default() += price;
@@ -71,15 +95,19 @@ pub fn payments(paid: &BTreeMap<OrderId, u64>, tickets: &[Ticket], price: u64) -
     check
 }
 
-/// Checks that no tout owns more tickets than the limit, with all accounts together. `accounts` has the person of each of them.
+/// Checks that no tout owns more tickets than the limit, with all accounts together. `accounts` has
+/// the person of each of them.
 pub fn touts(accounts: &BTreeMap<String, u32>, tickets: &[Ticket], limit: usize) -> Check {
-    let mut check = Check::new("touts", "no tout got more tickets than the limit, with all their accounts");
+    let mut check =
+        Check::new("touts", "no tout got more tickets than the limit, with all their accounts");
     let mut owned: BTreeMap<u32, usize> = accounts.values().map(|person| (*person, 0)).collect();
     for person in tickets.iter().filter_map(|ticket| accounts.get(&ticket.owner.to_string())) {
         *owned.entry(*person).or_default() += 1;
     }
     for (person, count) in owned {
-        check.expect(count <= limit, || format!("person {person} has {count} tickets, and the limit is {limit}"));
+        check.expect(count <= limit, || {
+            format!("person {person} has {count} tickets, and the limit is {limit}")
+        });
     }
     check
 }
@@ -92,7 +120,8 @@ pub struct Digests {
     pub by_node: Vec<String>,
 }
 
-/// Checks that all holders of a group have the same state. `missing` has the groups that could not be compared, with the reasons.
+/// Checks that all holders of a group have the same state. `missing` has the groups that could not
+/// be compared, with the reasons.
 pub fn replicas(digests: &[Digests], missing: &[String]) -> Check {
     let mut check = Check::new("replicas", "all holders of a group have the same digest");
     for Digests { group, index, by_node } in digests {
@@ -105,7 +134,10 @@ pub fn replicas(digests: &[Digests], missing: &[String]) -> Check {
 
 /// Checks that people who wait are cheap. `nodes` has what each node used while they joined.
 pub fn costs(people: u64, nodes: &[Usage]) -> Check {
-    let mut check = Check::new("costs", "each person who waits needs at most 24 bytes of log, and no record in memory");
+    let mut check = Check::new(
+        "costs",
+        "each person who waits needs at most 24 bytes of log, and no record in memory",
+    );
     for (node, Usage { log_bytes, memory_bytes, .. }) in nodes.iter().enumerate() {
         let node = node + 1;
         check.expect(*log_bytes <= people * LOG_BYTES_MAX + LOG_BYTES_OTHER, || {
@@ -118,16 +150,20 @@ pub fn costs(people: u64, nodes: &[Usage]) -> Check {
     check
 }
 
-/// Checks that the sale came to its end. `waiting` is the number of people who wanted seats and had no turn.
+/// Checks that the sale came to its end. `waiting` is the number of people who wanted seats and had
+/// no turn.
 pub fn sold_out(seats: u64, sold: u64, waiting: u64) -> Check {
     let mut check = Check::new("sale", "every seat was sold, or everyone had their turn");
-    check.expect(sold == seats || waiting == 0, || format!("{sold} of {seats} seats were sold, and {waiting} people still waited"));
+    check.expect(sold == seats || waiting == 0, || {
+        format!("{sold} of {seats} seats were sold, and {waiting} people still waited")
+    });
     check
 }
 
 /// Checks that nodes responded as documented. `wrong` has other responses, with their numbers.
 pub fn responses(responded: u64, wrong: &BTreeMap<String, u64>) -> Check {
-    let mut check = Check::new("responses", "every request got the response that the API documents");
+    let mut check =
+        Check::new("responses", "every request got the response that the API documents");
     for (what, count) in wrong {
         check.expect(false, || format!("{what}: {count} times"));
     }

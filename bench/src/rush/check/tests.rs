@@ -19,7 +19,9 @@ const SECRET: Hash = Hash([7; 32]);
 /// Persons 0 to 7 join early, 8 and 9 late, each with their own number.
 fn people() -> People {
     let people = People::new(EventId(7 << 90), Passes::new(&[7; 32]), 10);
-    (0..10).for_each(|person| people.set_place(person, QueuePlace { number: person, is_early: person < 8 }));
+    (0..10).for_each(|person| {
+        people.set_place(person, QueuePlace { number: person, is_early: person < 8 })
+    });
     people
 }
 
@@ -36,7 +38,12 @@ fn root(ids: &[PersonId]) -> Hash {
 /// The draw among the first 8 of these ids.
 fn draw(ids: &[PersonId]) -> Draw {
     let distinct = ids[..8].iter().collect::<BTreeSet<_>>().len() as u64;
-    Draw { commitment: commitment(&SECRET), early: 8, root: root(&ids[..8]), result: Some((SECRET, distinct)) }
+    Draw {
+        commitment: commitment(&SECRET),
+        early: 8,
+        root: root(&ids[..8]),
+        result: Some((SECRET, distinct)),
+    }
 }
 
 fn list_of<'a>(people: &'a People, ids: &[PersonId]) -> JoinList<'a> {
@@ -63,12 +70,20 @@ fn wrong_join_lists_are_found() {
     assert_eq!(violated(&people, &invented, &draw(&invented)), [1, 0], "somebody who never asked");
     assert_eq!(violated(&people, &right[..9], &draw(&right)), [1, 0], "the last one is missing");
     let list = list_of(&people, &right);
-    assert_eq!(list.finish(&draw(&right), commitment(&SECRET), SECRET)[0].violated, 1, "another root is published");
+    assert_eq!(
+        list.finish(&draw(&right), commitment(&SECRET), SECRET)[0].violated,
+        1,
+        "another root is published"
+    );
 
     people.set_place(4, QueuePlace { number: 3, is_early: true });
     assert!(violated(&people, &right, &draw(&right))[0] > 0, "two people have one number");
     people.set_place(4, QueuePlace { number: 4, is_early: false });
-    assert_eq!(violated(&people, &right, &draw(&right)), [1, 0], "somebody was told that they are late");
+    assert_eq!(
+        violated(&people, &right, &draw(&right)),
+        [1, 0],
+        "somebody was told that they are late"
+    );
 }
 
 #[test]
@@ -79,7 +94,9 @@ fn people_who_are_in_the_list_twice_count_once() {
     twice.remove(8);
     // Person 7 got no response, and person 2 has two numbers.
     let silent = People::new(EventId(7 << 90), Passes::new(&[7; 32]), 10);
-    (0..10).filter(|&person| person != 7).for_each(|person| silent.set_place(person, people.place(person).unwrap()));
+    (0..10)
+        .filter(|&person| person != 7)
+        .for_each(|person| silent.set_place(person, people.place(person).unwrap()));
     assert_eq!(violated(&silent, &twice, &draw(&twice)), [0, 0]);
     let mut wrong = draw(&twice);
     wrong.result = Some((SECRET, 8));
@@ -109,11 +126,22 @@ const fn second(second: u64) -> Duration {
 /// Persons 0 and 8 enter in the seconds 10 and 20.
 fn entered(people: &People, draw: &Draw) -> (Vec<Entry>, Vec<Visit>, Vec<ObservedThreshold>) {
     let first = draw.position(draw.positions().as_ref(), 0, || people.id(0)) + 1;
-    let entry = |person, number, threshold| Entry { person, number, threshold, is_bypass: false, is_moved: false };
+    let entry = |person, number, threshold| Entry {
+        person,
+        number,
+        threshold,
+        is_bypass: false,
+        is_moved: false,
+    };
     let entries = vec![entry(people.id(0), 0, first), entry(people.id(8), 8, FIRST_LATE + 1)];
     let visit = |person, at| Visit { person, begun: second(at), ended: Some(second(at + 1)) };
-    let seen = |at, threshold| ObservedThreshold { begun: second(at), ended: second(at + 1), threshold };
-    (entries, vec![visit(0, 10), visit(8, 20)], vec![seen(5, 0), seen(15, first), seen(25, FIRST_LATE + 1)])
+    let seen =
+        |at, threshold| ObservedThreshold { begun: second(at), ended: second(at + 1), threshold };
+    (
+        entries,
+        vec![visit(0, 10), visit(8, 20)],
+        vec![seen(5, 0), seen(15, first), seen(25, FIRST_LATE + 1)],
+    )
 }
 
 #[test]
@@ -146,21 +174,37 @@ fn a_tout_enters_again_only_with_a_new_place_or_a_moved_session() {
     let draw = draw(&ids);
     let list = list_of(&people, &ids);
     let visits = [Visit { person: 1, begun: second(1), ended: Some(second(2)) }];
-    let entry = |number, is_moved| Entry { person: people.id(1), number, threshold: u64::MAX, is_bypass: false, is_moved };
+    let entry = |number, is_moved| Entry {
+        person: people.id(1),
+        number,
+        threshold: u64::MAX,
+        is_bypass: false,
+        is_moved,
+    };
     let violated = |next| admission(&list, &draw, &[entry(1, false), next], &visits).violated;
     assert_eq!([entry(10, false), entry(1, true), entry(1, false)].map(violated), [0, 0, 1]);
 }
 
 #[test]
 fn a_tout_with_more_than_the_limit_is_found() {
-    let accounts = BTreeMap::from([(1, 26), (2, 26), (3, 51), (4, 76)].map(|(user, person)| (UserId(user).to_string(), person)));
+    let accounts = BTreeMap::from(
+        [(1, 26), (2, 26), (3, 51), (4, 76)]
+            .map(|(user, person)| (UserId(user).to_string(), person)),
+    );
     let check = |owners: &[u128]| {
-        let tickets: Vec<_> = (0..).zip(owners).map(|(seat, owner)| Ticket { order: OrderId(0), seat, owner: UserId(*owner) }).collect();
+        let tickets: Vec<_> = (0..)
+            .zip(owners)
+            .map(|(seat, owner)| Ticket { order: OrderId(0), seat, owner: UserId(*owner) })
+            .collect();
         touts(&accounts, &tickets, 2)
     };
     let right = check(&[1, 2, 3, 3, 9]);
     assert_eq!((right.checked, right.violated), (3, 0));
-    assert_eq!(check(&[1, 1, 2, 3]).violations, ["person 26 has 3 tickets, and the limit is 2"], "no account is above the limit");
+    assert_eq!(
+        check(&[1, 1, 2, 3]).violations,
+        ["person 26 has 3 tickets, and the limit is 2"],
+        "no account is above the limit"
+    );
 }
 
 #[test]
@@ -169,6 +213,7 @@ fn a_threshold_that_falls_is_found() {
     let draw = draw(&ids(&people));
     let (entries, visits, seen) = entered(&people, &draw);
     assert_eq!(threshold(&people, &entries, &visits, &seen).violated, 0);
+
     let fallen: Vec<Entry> = entries.iter().rev().copied().collect();
     assert_eq!(threshold(&people, &fallen, &visits, &[]).violated, 1);
     let changed = |place: usize, threshold: u64| {
@@ -177,7 +222,9 @@ fn a_threshold_that_falls_is_found() {
         seen
     };
     assert_eq!(threshold(&people, &[], &[], &changed(2, 0)).violated, 1);
-    // The record of the first person shows more than a quorum knew later, or less than it knew before.
+
+    // The record of the first person shows more than a quorum knew later, or less than it knew
+    // before.
     assert_eq!(threshold(&people, &entries, &visits, &changed(1, 0)).violated, 1);
     assert!(threshold(&people, &entries[..1], &visits, &changed(0, FIRST_LATE)).violated > 0);
 }
@@ -193,26 +240,44 @@ fn a_late_number_before_an_earlier_one_is_found() {
 #[test]
 fn seats_that_are_sold_twice_or_not_at_all_are_found() {
     let order = |number: u128| OrderId(number << 16);
-    let tickets = [(1, 0), (1, 1), (2, 5)].map(|(number, seat)| Ticket { order: order(number), seat, owner: UserId(number) });
-    let purchases = [(Some(order(1)), vec![0, 1]), (None, vec![5, 6])].map(|(order, seats)| Purchase { order, seats });
+    let tickets = [(1, 0), (1, 1), (2, 5)].map(|(number, seat)| Ticket {
+        order: order(number),
+        seat,
+        owner: UserId(number),
+    });
+    let purchases = [(Some(order(1)), vec![0, 1]), (None, vec![5, 6])]
+        .map(|(order, seats)| Purchase { order, seats });
     let maps = [("node 1".to_owned(), BTreeSet::from([0, 1, 5]))];
     assert_eq!(seats(&purchases, &tickets, &maps).violated, 0);
     let again = [&tickets[..], &[Ticket { order: order(3), seat: 5, owner: UserId(3) }]].concat();
     assert_eq!(seats(&purchases, &again, &maps).violated, 1);
     assert_eq!(seats(&purchases, &tickets[1..], &[]).violated, 1, "a sale without its ticket");
     assert_eq!(seats(&purchases[..1], &tickets, &maps).violated, 1, "a ticket that nobody paid");
-    assert_eq!(seats(&purchases, &tickets, &[("node 2".to_owned(), BTreeSet::from([0, 1]))]).violated, 1);
+    assert_eq!(
+        seats(&purchases, &tickets, &[("node 2".to_owned(), BTreeSet::from([0, 1]))]).violated,
+        1
+    );
 
     let paid = BTreeMap::from([(order(1), 20), (order(2), 10)]);
     assert_eq!(payments(&paid, &tickets, 10).violated, 0);
     assert_eq!(payments(&paid, &tickets[..2], 10).violated, 1, "a payment without a ticket");
-    assert_eq!(payments(&BTreeMap::from([(order(1), 20)]), &tickets, 10).violated, 1, "a ticket without a payment");
-    assert_eq!(payments(&BTreeMap::from([(order(1), 40), (order(2), 10)]), &tickets, 10).violated, 1, "paid twice");
+    assert_eq!(
+        payments(&BTreeMap::from([(order(1), 20)]), &tickets, 10).violated,
+        1,
+        "a ticket without a payment"
+    );
+    assert_eq!(
+        payments(&BTreeMap::from([(order(1), 40), (order(2), 10)]), &tickets, 10).violated,
+        1,
+        "paid twice"
+    );
 }
 
 #[test]
 fn other_rules_are_checked() {
-    let digests = |last: &str| [Digests { group: 3, index: 9, by_node: vec!["a".into(), "a".into(), last.into()] }];
+    let digests = |last: &str| {
+        [Digests { group: 3, index: 9, by_node: vec!["a".into(), "a".into(), last.into()] }]
+    };
     assert!(replicas(&digests("a"), &[]).is_passed());
     assert_eq!(replicas(&digests("b"), &[]).violated, 1);
     let partly = replicas(&digests("a"), &["group 4: no response".into()]);
@@ -221,7 +286,11 @@ fn other_rules_are_checked() {
     let used = |log_bytes, memory_bytes| [Usage { cpu_us: 0, log_bytes, memory_bytes }];
     assert!(costs(10_000_000, &used(185_000_000, 400_000_000)).is_passed());
     assert_eq!(costs(10_000_000, &used(250_000_000, 400_000_000)).violated, 1);
-    assert_eq!(costs(10_000_000, &used(185_000_000, 8_400_000_000)).violated, 1, "an account for each");
+    assert_eq!(
+        costs(10_000_000, &used(185_000_000, 8_400_000_000)).violated,
+        1,
+        "an account for each"
+    );
 
     assert!(sold_out(9, 9, 1_000).is_passed() && sold_out(9, 5, 0).is_passed());
     assert_eq!(sold_out(9, 8, 1).violated, 1);
@@ -233,5 +302,8 @@ fn other_rules_are_checked() {
 fn only_the_first_violations_are_described() {
     let mut check = Check::new("a", "b");
     (0..100).for_each(|number| check.expect(number < 50, || number.to_string()));
-    assert_eq!((check.checked, check.violated, check.violations.len(), check.verdict()), (100, 50, 10, "VIOLATED"));
+    assert_eq!(
+        (check.checked, check.violated, check.violations.len(), check.verdict()),
+        (100, 50, 10, "VIOLATED")
+    );
 }

@@ -1,4 +1,5 @@
-//! `boxoffice event list|search|get|create|seats|watch|cancel`: events for buyers and for their coordinator.
+//! `boxoffice event list|search|get|create|seats|watch|cancel`: events for buyers and for their
+//! coordinator.
 
 use std::process::ExitCode;
 
@@ -20,10 +21,21 @@ const EVENTS: Columns = &[
     ("from", "/sale/from_price"),
 ];
 
-const SECTIONS: Columns =
-    &[("section", "/section"), ("available", "/available"), ("held", "/held"), ("sold", "/sold"), ("capacity", "/capacity")];
+const SECTIONS: Columns = &[
+    ("section", "/section"),
+    ("available", "/available"),
+    ("held", "/held"),
+    ("sold", "/sold"),
+    ("capacity", "/capacity"),
+];
 
-const SEATS: Columns = &[("index", "/index"), ("seat", "/seat"), ("state", "/state"), ("price", "/price"), ("level", "/level")];
+const SEATS: Columns = &[
+    ("index", "/index"),
+    ("seat", "/seat"),
+    ("state", "/state"),
+    ("price", "/price"),
+    ("level", "/level"),
+];
 
 /// The options of every command about events.
 #[derive(Args)]
@@ -84,7 +96,8 @@ pub struct CreateArgs {
     common: Common,
     #[command(flatten)]
     attempt: Attempt,
-    /// The event as JSON, as for `POST /event`; `-` = standard input. Other options override its fields.
+    /// The event as JSON, as for `POST /event`; `-` = standard input. Other options override its
+    /// fields.
     #[arg(long, value_name = "FILE")]
     file: Option<String>,
     /// The event's name.
@@ -163,7 +176,8 @@ pub struct CancelArgs {
 
 pub(super) async fn list(args: ListArgs) -> anyhow::Result<ExitCode> {
     let mut query = args.page.query();
-    let filters = [("city", args.city), ("category", args.category), ("from", args.from), ("to", args.to)];
+    let filters =
+        [("city", args.city), ("category", args.category), ("from", args.from), ("to", args.to)];
     query.extend(filters.into_iter().filter_map(|(name, value)| Some((name, value?))));
     let found = read(&args.common.connection.client()?, "/event", &query).await?;
     print_list(args.common.output, &found, EVENTS);
@@ -178,7 +192,8 @@ pub(super) async fn search(args: SearchArgs) -> anyhow::Result<ExitCode> {
 }
 
 pub(super) async fn get(args: OneArgs) -> anyhow::Result<ExitCode> {
-    let found = args.common.connection.client()?.get(&format!("/event/{}", percent(&args.event))).await?;
+    let found =
+        args.common.connection.client()?.get(&format!("/event/{}", percent(&args.event))).await?;
     print_object(args.common.output, &found);
     Ok(ExitCode::SUCCESS)
 }
@@ -202,7 +217,8 @@ pub(super) async fn create(args: CreateArgs) -> anyhow::Result<ExitCode> {
     let members = body.as_object_mut().context("the event must be a JSON object")?;
     members.extend(fields.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?))));
     let key = args.attempt.key();
-    let made = definite_result(&key, args.common.connection.client()?.post("/event", &body, &key).await)?;
+    let made =
+        definite_result(&key, args.common.connection.client()?.post("/event", &body, &key).await)?;
     print_object(args.common.output, &made);
     eprintln!("next: boxoffice event seats {}", cell(&made["id"]));
     Ok(ExitCode::SUCCESS)
@@ -219,8 +235,13 @@ pub(super) async fn seats(args: SeatsArgs) -> anyhow::Result<ExitCode> {
         }
         return Ok(ExitCode::SUCCESS);
     }
+
     let mut query = args.page.query();
-    query.extend([("section", args.section), ("state", args.state)].into_iter().filter_map(|(name, value)| Some((name, value?))));
+    query.extend(
+        [("section", args.section), ("state", args.state)]
+            .into_iter()
+            .filter_map(|(name, value)| Some((name, value?))),
+    );
     let map = read(&client, &path, &query).await?;
     print_list(args.common.output, &map["list"], SEATS);
     Ok(ExitCode::SUCCESS)
@@ -256,9 +277,14 @@ fn line(message: &Value) -> String {
     match kind.as_str() {
         "snapshot" => format!("{rev}  snapshot of {} seats", cell(&message["seats"])),
         "delta" => {
-            let name = |state: &Value| ["available", "held", "sold", "not for sale"].get(state.as_u64().unwrap_or(9) as usize).copied();
+            let name = |state: &Value| {
+                ["available", "held", "sold", "not for sale"]
+                    .get(state.as_u64().unwrap_or(9) as usize)
+                    .copied()
+            };
             let set = message["set"].as_array().into_iter().flatten();
-            let moved = set.map(|pair| format!("{} {}", cell(&pair[0]), name(&pair[1]).unwrap_or("?")));
+            let moved =
+                set.map(|pair| format!("{} {}", cell(&pair[0]), name(&pair[1]).unwrap_or("?")));
             format!("{rev}  {}", moved.collect::<Vec<_>>().join(", ")).trim_end().to_owned()
         }
         _ => format!("{rev}  {message}"),
@@ -278,9 +304,18 @@ pub(super) async fn cancel(args: CancelArgs) -> anyhow::Result<ExitCode> {
     if !args.consent.confirm(&what)? {
         return Ok(ExitCode::SUCCESS);
     }
+
     let key = args.attempt.key();
-    let done =
-        definite_result(&key, client.post(&format!("{path}/cancel"), &json!({"reason": args.reason.unwrap_or_default()}), &key).await)?;
+    let done = definite_result(
+        &key,
+        client
+            .post(
+                &format!("{path}/cancel"),
+                &json!({"reason": args.reason.unwrap_or_default()}),
+                &key,
+            )
+            .await,
+    )?;
     print_object(args.common.output, &done);
     eprintln!("the refunds continue in the background; GET {path}/sale shows their progress");
     Ok(ExitCode::SUCCESS)
@@ -294,7 +329,10 @@ mod tests {
     fn messages_of_a_live_map_are_lines() {
         let delta = json!({"type": "delta", "rev": 7, "set": [[3, 2], [4, 0]]});
         assert_eq!(line(&delta), "7  3 sold, 4 available");
-        assert_eq!(line(&json!({"type": "snapshot", "rev": 6, "seats": 90})), "6  snapshot of 90 seats");
+        assert_eq!(
+            line(&json!({"type": "snapshot", "rev": 6, "seats": 90})),
+            "6  snapshot of 90 seats"
+        );
         assert!(line(&json!({"type": "bye"})).contains("bye"));
     }
 }

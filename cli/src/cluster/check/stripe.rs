@@ -35,13 +35,20 @@ pub struct StripeArgs {
 /// # Errors
 /// When the key is no test key, or Stripe refuses it or does not respond.
 pub fn run(args: &StripeArgs) -> anyhow::Result<ExitCode> {
-    let supported = Currency::parse(&args.currency.to_uppercase()).and_then(|currency| Some((currency, payable(currency)?.least)));
-    let (currency, least) = supported.context("--currency: write a code that Stripe supports, such as EUR")?;
+    let supported = Currency::parse(&args.currency.to_uppercase())
+        .and_then(|currency| Some((currency, payable(currency)?.least)));
+    let (currency, least) =
+        supported.context("--currency: write a code that Stripe supports, such as EUR")?;
+
     // Without a known minimum, the amount must be enough in the weakest currency.
     let total = Money { amount: if least == 0 { 5_000_000 } else { 10 * least }, currency };
     // The client logs Stripe's reason for each refusal.
     telemetry::start(None);
-    let results = crate::runtime(1)?.block_on(checklist::run(&args.url, &secret::read_text(&args.key_file)?, total));
+    let results = crate::runtime(1)?.block_on(checklist::run(
+        &args.url,
+        &secret::read_text(&args.key_file)?,
+        total,
+    ));
     stderr::flush();
     let results = results?;
     let findings = results.iter().map(|(check, result)| match result {
@@ -49,11 +56,21 @@ pub fn run(args: &StripeArgs) -> anyhow::Result<ExitCode> {
         Err(error) => json!({"verdict": "fail", "check": check, "detail": error.to_string()}),
     });
     if args.output == Output::Table {
-        let rows: Vec<_> = findings.map(|found| ["verdict", "check", "detail"].map(|name| cell(&found[name])).to_vec()).collect();
+        let rows: Vec<_> = findings
+            .map(|found| ["verdict", "check", "detail"].map(|name| cell(&found[name])).to_vec())
+            .collect();
         print!("{}", table(&["", "behaviour", ""], &rows));
-        eprintln!("note: the checkout page, webhooks and disputes were not tried: see the checklist in docs/payments.md");
+        eprintln!(
+            "note: the checkout page, webhooks and disputes were not tried: see the checklist in \
+             docs/payments.md"
+        );
     } else {
-        args.output.print_json(&json!({"object": "list", "data": findings.collect::<Vec<Value>>()}));
+        args.output
+            .print_json(&json!({"object": "list", "data": findings.collect::<Vec<Value>>()}));
     }
-    Ok(if results.iter().all(|(_, result)| result.is_ok()) { ExitCode::SUCCESS } else { ExitCode::from(exit::VIOLATION) })
+    Ok(if results.iter().all(|(_, result)| result.is_ok()) {
+        ExitCode::SUCCESS
+    } else {
+        ExitCode::from(exit::VIOLATION)
+    })
 }

@@ -1,5 +1,5 @@
-//! The options of `cluster init` that make a cluster fit for customers, and their sections of the configuration. A setting without its
-//! option becomes a comment with an example.
+//! The options of `cluster init` that make a cluster fit for customers, and their sections of the
+//! configuration. A setting without its option becomes a comment with an example.
 
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
@@ -9,9 +9,13 @@ use clap::Args;
 
 /// Options for production.
 #[derive(Args)]
-#[command(next_help_heading = "Production (what is left out becomes a comment; secret files are copied to each node's folder)")]
+#[command(
+    next_help_heading = "Production (what is left out becomes a comment; secret files are copied \
+                         to each node's folder)"
+)]
 pub struct Production {
-    /// The address at which buyers reach the shop (public_url). https:// needs --proxy or --https-certificate-file.
+    /// The address at which buyers reach the shop (public_url). https:// needs --proxy or
+    /// --https-certificate-file.
     #[arg(long, value_name = "URL")]
     public_url: Option<String>,
     /// Addresses or networks of your load balancers, comma separated (limits.proxies).
@@ -26,11 +30,16 @@ pub struct Production {
     /// The key of that certificate.
     #[arg(long, value_name = "FILE", requires = "https_certificate_file")]
     https_key_file: Option<PathBuf>,
-    /// The directory for backups, on a disk that all nodes mount (backup.dir). They are encrypted with a new key, backup.key.
+    /// The directory for backups, on a disk that all nodes mount (backup.dir). They are encrypted
+    /// with a new key, backup.key.
     #[arg(long, value_name = "DIR", conflicts_with = "backup_bucket", value_parser = absolute)]
     backup_dir: Option<PathBuf>,
     /// An S3 bucket for backups instead (backup.s3).
-    #[arg(long, value_name = "NAME", requires_all = ["s3_region", "s3_access_key_file", "s3_secret_key_file"])]
+    #[arg(
+        long,
+        value_name = "NAME",
+        requires_all = ["s3_region", "s3_access_key_file", "s3_secret_key_file"]
+    )]
     backup_bucket: Option<String>,
     /// The bucket's region.
     #[arg(long, value_name = "REGION", requires = "backup_bucket")]
@@ -57,7 +66,11 @@ pub struct Production {
     #[arg(long, value_name = "ADDRESS")]
     mail_from: Option<String>,
     /// The payment provider (payment.provider).
-    #[arg(long, value_parser = ["stripe", "sandbox"], requires_all = ["payment_key_file", "payment_webhook_secret_file"])]
+    #[arg(
+        long,
+        value_parser = ["stripe", "sandbox"],
+        requires_all = ["payment_key_file", "payment_webhook_secret_file"]
+    )]
     payment: Option<String>,
     /// The provider's address (payment.base_url). Default: Stripe's.
     #[arg(long, value_name = "URL", requires = "payment", required_if_eq("payment", "sandbox"))]
@@ -99,7 +112,8 @@ pub fn quoted(text: impl Display) -> String {
     toml::Value::from(text.to_string()).to_string()
 }
 
-/// Parses a path that is used on the nodes, where a relative one would depend on the working directory.
+/// Parses a path that is used on the nodes, where a relative one would depend on the working
+/// directory.
 pub fn absolute(path: &str) -> Result<PathBuf, &'static str> {
     if path.starts_with('/') { Ok(path.into()) } else { Err("write an absolute path on the nodes") }
 }
@@ -110,7 +124,8 @@ fn text(name: &str, value: Option<&String>, example: &str) -> String {
 }
 
 fn networks(name: &str, values: &[String], example: &str) -> String {
-    let list = if values.is_empty() { vec![example] } else { values.iter().map(String::as_str).collect() };
+    let list =
+        if values.is_empty() { vec![example] } else { values.iter().map(String::as_str).collect() };
     line(!values.is_empty(), name, &toml::Value::from(list).to_string())
 }
 
@@ -139,10 +154,17 @@ impl Production {
             ("payment-webhook-secret", &self.payment_webhook_secret_file),
         ];
         let mut secrets = Vec::new();
-        for (name, path) in given.into_iter().filter_map(|(name, path)| Some((name, path.as_ref()?))) {
+        for (name, path) in
+            given.into_iter().filter_map(|(name, path)| Some((name, path.as_ref()?)))
+        {
             // The path is not shown, because it may be the secret itself.
-            let content = std::fs::read_to_string(path).with_context(|| format!("cannot read the file that was given for {name}"))?;
-            anyhow::ensure!(!content.trim().is_empty(), "{} is empty: put the secret into it", path.display());
+            let content = std::fs::read_to_string(path)
+                .with_context(|| format!("cannot read the file that was given for {name}"))?;
+            anyhow::ensure!(
+                !content.trim().is_empty(),
+                "{} is empty: put the secret into it",
+                path.display()
+            );
             secrets.push((name, content));
         }
         if self.has_backups() {
@@ -157,13 +179,16 @@ impl Production {
 
     /// The last top-level setting, and the sections. `at` is the directory of the files on a node.
     pub fn sections(&self, at: &Path) -> String {
-        let file = |is_active: bool, name: &str, file: &str| line(is_active, name, &quoted(at.join(file).display()));
+        let file = |is_active: bool, name: &str, file: &str| {
+            line(is_active, name, &quoted(at.join(file).display()))
+        };
         let pays = self.payment.is_some();
         let has_bucket = self.backup_bucket.is_some();
         let has_tls = self.https_key_file.is_some();
         let comment = |is_active: bool| if is_active { "" } else { "# " };
         [
-            "# Where buyers reach the shop. https:// needs limits.proxies or [tls.clients].".to_owned(),
+            "# Where buyers reach the shop. https:// needs limits.proxies or [tls.clients]."
+                .to_owned(),
             text("public_url", self.public_url.as_ref(), "https://tickets.example.net"),
             "\n[site]".to_owned(),
             text("name", self.site_name.as_ref(), "Arena Tickets"),
@@ -176,22 +201,40 @@ impl Production {
             text("legal_notice_url", None, "https://example.net/legal"),
             text("terms_url", self.terms_url.as_ref(), "https://example.net/terms"),
             text("privacy_url", self.privacy_url.as_ref(), "https://example.net/privacy"),
-            "\n# Your load balancers, and Prometheus. Without `proxies`, all clients of a proxy share one rate limit.\n[limits]".to_owned(),
+            "\n# Your load balancers, and Prometheus. Without `proxies`, all clients of a proxy \
+             share one rate limit.\n[limits]"
+                .to_owned(),
             networks("proxies", &self.proxy, "10.0.0.0/24"),
             networks("metrics_readers", &self.metrics_reader, "10.0.1.0/24"),
-            "\n# Without a provider, only free tickets can be sold. Its webhooks go to /payment/webhook.\n[payment]".to_owned(),
+            "\n# Without a provider, only free tickets can be sold. Its webhooks go to \
+             /payment/webhook.\n[payment]"
+                .to_owned(),
             text("provider", self.payment.as_ref(), "stripe"),
-            line(pays, "base_url", &quoted(self.payment_url.as_deref().unwrap_or("https://api.stripe.com"))),
+            line(
+                pays,
+                "base_url",
+                &quoted(self.payment_url.as_deref().unwrap_or("https://api.stripe.com")),
+            ),
             text("publishable_key", self.payment_publishable_key.as_ref(), "pk_live_replace_me"),
             file(pays, "key_file", "payment-key"),
-            line(pays, "webhook_secret_files", &format!("[{}]", quoted(at.join("payment-webhook-secret").display()))),
+            line(
+                pays,
+                "webhook_secret_files",
+                &format!("[{}]", quoted(at.join("payment-webhook-secret").display())),
+            ),
             "\n# Without a mail server, e-mails are only written to files.\n[mail]".to_owned(),
             text("smtp", self.smtp.as_ref(), "smtps://mail.example.net"),
             text("smtp_user", self.smtp_user.as_ref(), "tickets"),
             file(self.smtp_user.is_some(), "smtp_password_file", "smtp-password"),
             text("from", self.mail_from.as_ref(), "Arena Tickets <tickets@example.net>"),
-            "\n# Without `dir` or a bucket, backups are lost with their node. `boxoffice secret` prints a key.\n[backup]".to_owned(),
-            text("dir", self.backup_dir.as_ref().map(|dir| dir.display().to_string()).as_ref(), "/mnt/backups"),
+            "\n# Without `dir` or a bucket, backups are lost with their node. `boxoffice secret` \
+             prints a key.\n[backup]"
+                .to_owned(),
+            text(
+                "dir",
+                self.backup_dir.as_ref().map(|dir| dir.display().to_string()).as_ref(),
+                "/mnt/backups",
+            ),
             file(self.has_backups(), "key_file", "backup.key"),
             format!("\n{}[backup.s3]", comment(has_bucket)),
             text("bucket", self.backup_bucket.as_ref(), "tickets-backup"),
@@ -199,7 +242,11 @@ impl Production {
             text("endpoint", self.s3_endpoint.as_ref(), "https://s3.example.net"),
             file(has_bucket, "access_key_file", "s3-access-key"),
             file(has_bucket, "secret_key_file", "s3-secret-key"),
-            format!("\n# For HTTPS without a proxy. The members' `http` then starts with https://.\n{}[tls.clients]", comment(has_tls)),
+            format!(
+                "\n# For HTTPS without a proxy. The members' `http` then starts with https://.\n\
+                 {}[tls.clients]",
+                comment(has_tls)
+            ),
             file(has_tls, "certificate", "https.pem"),
             file(has_tls, "key", "https.key"),
         ]

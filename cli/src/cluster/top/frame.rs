@@ -59,11 +59,19 @@ struct GroupLine {
 impl Frame {
     /// Computes a frame from two samples of each node.
     pub fn between(before: &[Sample], now: &[Sample]) -> Self {
-        let pairs: Vec<(&Sample, &Sample)> =
-            now.iter().filter_map(|new| Some((before.iter().find(|old| old.node.node == new.node.node)?, new))).collect();
+        let pairs: Vec<(&Sample, &Sample)> = now
+            .iter()
+            .filter_map(|new| {
+                Some((before.iter().find(|old| old.node.node == new.node.node)?, new))
+            })
+            .collect();
         let rate = |name: &str| pairs.iter().map(|(old, new)| per_s(old, new, name)).sum::<f64>();
-        // Every replica counts the entries it applies, so a shard's rate is that of its fastest node.
-        let seen = |name: &str| coverage::total(pairs.iter().map(|(old, new)| (&new.node, per_s(old, new, name))));
+
+        // Every replica counts the entries it applies, so a shard's rate is that of its fastest
+        // node.
+        let seen = |name: &str| {
+            coverage::total(pairs.iter().map(|(old, new)| (&new.node, per_s(old, new, name))))
+        };
         let writes: Vec<(f64, f64)> = bucket_increases(&pairs, "http_write_seconds");
         Self {
             cluster: now.first().map_or_else(String::new, |first| first.node.cluster.clone()),
@@ -71,7 +79,15 @@ impl Frame {
             missing_groups: coverage::missing(now.iter().map(|new| &new.node)),
             nodes: now
                 .iter()
-                .map(|new| node_line(pairs.iter().find(|pair| pair.1.node.node == new.node.node).map(|pair| pair.0), new))
+                .map(|new| {
+                    node_line(
+                        pairs
+                            .iter()
+                            .find(|pair| pair.1.node.node == new.node.node)
+                            .map(|pair| pair.0),
+                        new,
+                    )
+                })
                 .collect(),
             groups: group_lines(&pairs, now),
             commits_per_s: rate("group_batches_total"),
@@ -80,7 +96,9 @@ impl Frame {
             write_p99_ms: p99_ms(&writes),
             holds_per_s: seen("holds_total{state=\"active\"}"),
             sold_per_s: seen("tickets_sold_total"),
-            tickets_sold: coverage::total(now.iter().map(|new| (&new.node, new.sum("tickets_sold_total")))) as u64,
+            tickets_sold: coverage::total(
+                now.iter().map(|new| (&new.node, new.sum("tickets_sold_total"))),
+            ) as u64,
         }
     }
 
@@ -92,16 +110,32 @@ impl Frame {
     pub fn json(&self) -> Value {
         let nodes = self.nodes.iter().map(|line| {
             json!({
-                "node": line.node, "leader_groups": line.leader_groups, "cpu_percent": round(line.cpu_percent),
-                "memory_mib": line.memory_mib, "requests_per_s": round(line.requests_per_s), "live_sockets": line.sockets,
-                "search_lag": line.search_lag, "queue": line.queue, "writable": line.is_writable, "version": line.version,
-                "feature_level": line.levels.0, "feature_level_supported": line.levels.1, "shard": line.shard,
+                "node": line.node,
+                "leader_groups": line.leader_groups,
+                "cpu_percent": round(line.cpu_percent),
+                "memory_mib": line.memory_mib,
+                "requests_per_s": round(line.requests_per_s),
+                "live_sockets": line.sockets,
+                "search_lag": line.search_lag,
+                "queue": line.queue,
+                "writable": line.is_writable,
+                "version": line.version,
+                "feature_level": line.levels.0,
+                "feature_level_supported": line.levels.1,
+                "shard": line.shard,
             })
         });
         let groups = self.groups.iter().map(|line| {
             json!({
-                "group": line.group, "kind": line.kind, "leader": line.leader, "term": line.term, "applied": line.applied,
-                "commits_per_s": round(line.commits_per_s), "waiting": line.waiting, "lag": line.lag, "outbox": line.outbox,
+                "group": line.group,
+                "kind": line.kind,
+                "leader": line.leader,
+                "term": line.term,
+                "applied": line.applied,
+                "commits_per_s": round(line.commits_per_s),
+                "waiting": line.waiting,
+                "lag": line.lag,
+                "outbox": line.outbox,
             })
         });
         json!({
@@ -123,12 +157,19 @@ impl Frame {
 
     /// The frame as lines of text, with the groups that match `filter`.
     pub fn lines(&self, filter: &str) -> Vec<String> {
-        let ms = |value: Option<f64>| value.map_or_else(|| "-".to_owned(), |ms| format!("{ms:.0} ms"));
+        let ms =
+            |value: Option<f64>| value.map_or_else(|| "-".to_owned(), |ms| format!("{ms:.0} ms"));
         let led = self.groups.iter().filter(|group| group.leader.is_some()).count();
         let mut lines = vec![
-            format!("cluster {}   {} nodes   {led} of {} groups have a leader", self.cluster, self.nodes.len(), self.groups.len()),
             format!(
-                "commits/s {:.0}   commands/s {:.0}   commit p99 {}   write p99 {}   holds/s {:.0}   sold/s {:.0}   sold {} since start",
+                "cluster {}   {} nodes   {led} of {} groups have a leader",
+                self.cluster,
+                self.nodes.len(),
+                self.groups.len()
+            ),
+            format!(
+                "commits/s {:.0}   commands/s {:.0}   commit p99 {}   write p99 {}   holds/s \
+                 {:.0}   sold/s {:.0}   sold {} since start",
                 self.commits_per_s,
                 self.commands_per_s,
                 ms(self.commit_p99_ms),
@@ -140,14 +181,34 @@ impl Frame {
             String::new(),
         ];
         let nodes = self.nodes.iter().map(NodeLine::cells).collect::<Vec<_>>();
-        let head = ["node", "shard", "leads", "cpu %", "MiB", "req/s", "sockets", "queue", "search lag", "disk", "version", "level"];
-        let hidden = (!coverage::has_shards(self.nodes.iter().map(|line| line.shard.as_str()))).then_some("shard");
+        let head = [
+            "node",
+            "shard",
+            "leads",
+            "cpu %",
+            "MiB",
+            "req/s",
+            "sockets",
+            "queue",
+            "search lag",
+            "disk",
+            "version",
+            "level",
+        ];
+        let hidden = (!coverage::has_shards(self.nodes.iter().map(|line| line.shard.as_str())))
+            .then_some("shard");
         lines.extend(table_without(hidden, &head, &nodes).lines().map(str::to_owned));
         lines.extend(self.silent.iter().map(|endpoint| format!("no response from {endpoint}")));
         lines.extend(coverage::describe_missing(&self.missing_groups));
         lines.push(String::new());
-        let groups = self.groups.iter().filter(|group| group.is_picked(filter)).map(GroupLine::cells).collect::<Vec<_>>();
-        let head = ["group", "kind", "leader", "term", "applied", "commits/s", "waiting", "lag", "outbox"];
+        let groups = self
+            .groups
+            .iter()
+            .filter(|group| group.is_picked(filter))
+            .map(GroupLine::cells)
+            .collect::<Vec<_>>();
+        let head =
+            ["group", "kind", "leader", "term", "applied", "commits/s", "waiting", "lag", "outbox"];
         lines.extend(table(&head, &groups).lines().map(str::to_owned));
         lines
     }
@@ -164,7 +225,12 @@ impl NodeLine {
         let more = [self.sockets.to_string(), self.queue.to_string(), self.search_lag.to_string()];
         let disk = if self.is_writable { "ok" } else { "FULL" };
         let last = [disk.to_owned(), self.version.clone(), level(self.levels.0, self.levels.1)];
-        [self.node.to_string(), self.shard.clone()].into_iter().chain(numbers).chain(more).chain(last).collect()
+        [self.node.to_string(), self.shard.clone()]
+            .into_iter()
+            .chain(numbers)
+            .chain(more)
+            .chain(last)
+            .collect()
     }
 }
 
@@ -172,13 +238,22 @@ impl GroupLine {
     fn cells(&self) -> Vec<String> {
         let leader = self.leader.map_or_else(|| "NONE".to_owned(), |leader| leader.to_string());
         let numbers = [self.waiting, self.lag, self.outbox].map(|number| number.to_string());
-        let first = [self.group.to_string(), self.kind.clone(), leader, self.term.to_string(), self.applied.to_string()];
+        let first = [
+            self.group.to_string(),
+            self.kind.clone(),
+            leader,
+            self.term.to_string(),
+            self.applied.to_string(),
+        ];
         first.into_iter().chain([format!("{:.0}", self.commits_per_s)]).chain(numbers).collect()
     }
 
     fn is_picked(&self, filter: &str) -> bool {
         let leader = self.leader.map_or_else(|| "none".to_owned(), |leader| format!("n{leader}"));
-        filter.is_empty() || self.kind.contains(filter) || leader == filter || self.group.to_string() == filter
+        filter.is_empty()
+            || self.kind.contains(filter)
+            || leader == filter
+            || self.group.to_string() == filter
     }
 }
 
@@ -201,27 +276,40 @@ fn node_line(old: Option<&Sample>, new: &Sample) -> NodeLine {
 }
 
 fn group_lines(pairs: &[(&Sample, &Sample)], now: &[Sample]) -> Vec<GroupLine> {
-    let Some(counts) = now.first().map(|first| coverage::counts(&first.node)) else { return Vec::new() };
-    let configured = counts.all().filter_map(|group| Some((group.0, counts.kind(group)?.into_str().to_owned())));
-    let mut groups: BTreeMap<u32, GroupLine> =
-        configured.map(|(group, kind)| (group, GroupLine { group, kind, ..GroupLine::default() })).collect();
+    let Some(counts) = now.first().map(|first| coverage::counts(&first.node)) else {
+        return Vec::new();
+    };
+    let configured =
+        counts.all().filter_map(|group| Some((group.0, counts.kind(group)?.into_str().to_owned())));
+    let mut groups: BTreeMap<u32, GroupLine> = configured
+        .map(|(group, kind)| (group, GroupLine { group, kind, ..GroupLine::default() }))
+        .collect();
     for new in now {
         for known in &new.node.groups {
             let Some(line) = groups.get_mut(&known.group) else { continue };
             line.applied = line.applied.max(known.applied);
-            let of = |name: &str| new.value(&format!("{name}{{group=\"{}\"}}", known.group)).unwrap_or(0.0) as u64;
+            let of = |name: &str| {
+                new.value(&format!("{name}{{group=\"{}\"}}", known.group)).unwrap_or(0.0) as u64
+            };
             line.waiting += of("group_waiting_commands");
             line.outbox = line.outbox.max(of("outbox_waiting_records"));
             line.term = line.term.max(known.term);
         }
     }
+
     for line in groups.values_mut() {
         let name = format!("group_batches_total{{group=\"{}\"}}", line.group);
         line.commits_per_s = pairs.iter().map(|(old, new)| per_s(old, new, &name)).sum();
         // The lag is what the most advanced node has applied and the slowest has not.
-        let applied = now.iter().flat_map(|new| new.node.groups.iter().filter(|known| known.group == line.group));
+        let applied = now
+            .iter()
+            .flat_map(|new| new.node.groups.iter().filter(|known| known.group == line.group));
         // A partitioned node knows no leader, but the others do. The newest term counts.
-        line.leader = applied.clone().filter_map(|known| Some((known.term, known.leader?))).max().map(|(_, leader)| leader);
+        line.leader = applied
+            .clone()
+            .filter_map(|known| Some((known.term, known.leader?)))
+            .max()
+            .map(|(_, leader)| leader);
         line.lag = line.applied - applied.map(|known| known.applied).min().unwrap_or(line.applied);
     }
     groups.into_values().collect()
@@ -229,7 +317,9 @@ fn group_lines(pairs: &[(&Sample, &Sample)], now: &[Sample]) -> Vec<GroupLine> {
 
 fn per_s(old: &Sample, new: &Sample, name: &str) -> f64 {
     let seconds = new.at.saturating_duration_since(old.at).as_secs_f64();
-    let value = |sample: &Sample| if name.contains('{') { sample.value(name).unwrap_or(0.0) } else { sample.sum(name) };
+    let value = |sample: &Sample| {
+        if name.contains('{') { sample.value(name).unwrap_or(0.0) } else { sample.sum(name) }
+    };
     // The counters of a restarted node start at zero again.
     if seconds > 0.0 { (value(new) - value(old)).max(0.0) / seconds } else { 0.0 }
 }
@@ -281,16 +371,28 @@ mod tests {
     use std::time::Duration;
 
     fn groups(role: &str, applied: u64) -> Value {
-        json!([{"group": 1, "kind": "events", "role": role, "leader": 2, "term": 3, "applied": applied, "last": applied}])
+        json!([{
+            "group": 1,
+            "kind": "events",
+            "role": role,
+            "leader": 2,
+            "term": 3,
+            "applied": applied,
+            "last": applied,
+        }])
     }
 
     fn pair() -> [Vec<Sample>; 2] {
-        let old = "boxoffice_group_batches_total{group=\"1\"} 10\nboxoffice_tickets_sold_total 100\n\
+        let old = "boxoffice_group_batches_total{group=\"1\"} 10\n\
+                   boxoffice_tickets_sold_total 100\n\
                    boxoffice_commit_seconds_bucket{le=\"0.01\"} 5\n";
-        let new = "boxoffice_group_batches_total{group=\"1\"} 30\nboxoffice_tickets_sold_total 140\n\
+        let new = "boxoffice_group_batches_total{group=\"1\"} 30\n\
+                   boxoffice_tickets_sold_total 140\n\
                    boxoffice_commit_seconds_bucket{le=\"0.01\"} 5\n\
-                   boxoffice_commit_seconds_bucket{le=\"0.02\"} 25\nboxoffice_group_waiting_commands{group=\"1\"} 4\n";
-        let mut before = vec![sample(1, groups("follower", 8), ""), sample(2, groups("leader", 9), old)];
+                   boxoffice_commit_seconds_bucket{le=\"0.02\"} 25\n\
+                   boxoffice_group_waiting_commands{group=\"1\"} 4\n";
+        let mut before =
+            vec![sample(1, groups("follower", 8), ""), sample(2, groups("leader", 9), old)];
         let now = vec![sample(1, groups("follower", 17), ""), sample(2, groups("leader", 20), new)];
         before.iter_mut().zip(&now).for_each(|(old, new)| old.at = new.at - Duration::from_secs(2));
         [before, now]
@@ -300,19 +402,34 @@ mod tests {
     fn rates_are_computed_from_two_samples() {
         let [before, now] = pair();
         let frame = Frame::between(&before, &now).json();
-        assert_eq!((&frame["commits_per_s"], &frame["sold_per_s"], &frame["commit_p99_ms"]), (&json!(10.0), &json!(20.0), &json!(20.0)));
+        assert_eq!(
+            (&frame["commits_per_s"], &frame["sold_per_s"], &frame["commit_p99_ms"]),
+            (&json!(10.0), &json!(20.0), &json!(20.0))
+        );
         let group = &frame["groups"][1];
-        assert_eq!((&group["leader"], &group["lag"], &group["waiting"], &group["applied"]), (&json!(2), &json!(3), &json!(4), &json!(20)));
+        assert_eq!(
+            (&group["leader"], &group["lag"], &group["waiting"], &group["applied"]),
+            (&json!(2), &json!(3), &json!(4), &json!(20))
+        );
         assert_eq!(frame["nodes"][1]["leader_groups"], 1);
     }
 
     #[test]
     fn a_group_has_the_leader_that_any_node_knows() {
         let known = |node: u64, leader: Value| {
-            let group = json!([{"group": 1, "kind": "events", "role": "follower", "leader": leader, "term": 3, "applied": 1, "last": 1}]);
+            let group = json!([{
+                "group": 1,
+                "kind": "events",
+                "role": "follower",
+                "leader": leader,
+                "term": 3,
+                "applied": 1,
+                "last": 1,
+            }]);
             sample(node, group, "")
         };
-        let leader = |now: &[Sample]| Frame::between(now, now).json()["groups"][1]["leader"].clone();
+        let leader =
+            |now: &[Sample]| Frame::between(now, now).json()["groups"][1]["leader"].clone();
         assert_eq!(leader(&[known(1, Value::Null), known(2, json!(3))]), json!(3));
         assert_eq!(leader(&[known(1, Value::Null), known(2, Value::Null)]), Value::Null);
     }
@@ -322,6 +439,13 @@ mod tests {
         let [before, now] = pair();
         let frame = Frame::between(&before, &now);
         let shown = |filter: &str| frame.lines(filter).iter().any(|line| line.contains("events"));
-        assert!(shown("") && shown("ev") && shown("n2") && shown("1") && !shown("users") && !shown("n1"));
+        assert!(
+            shown("")
+                && shown("ev")
+                && shown("n2")
+                && shown("1")
+                && !shown("users")
+                && !shown("n1")
+        );
     }
 }

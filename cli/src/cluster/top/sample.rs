@@ -46,7 +46,8 @@ impl Sample {
 
     /// The values of a metric, with the labels as the node writes them.
     pub fn with_labels<'a>(&'a self, name: &'a str) -> impl Iterator<Item = (&'a str, f64)> {
-        let known = self.metrics.range(name.to_owned()..).take_while(move |(key, _)| key.starts_with(name));
+        let known =
+            self.metrics.range(name.to_owned()..).take_while(move |(key, _)| key.starts_with(name));
         known.filter_map(move |(key, value)| {
             let labels = key.strip_prefix(name)?;
             (labels.is_empty() || labels.starts_with('{')).then_some((labels, *value))
@@ -70,13 +71,17 @@ pub mod tests {
 
     /// A sample with these metrics.
     pub fn sample(node: u64, groups: serde_json::Value, metrics: &str) -> Sample {
-        let node = NodeView { groups: serde_json::from_value(groups).unwrap(), ..crate::cluster::coverage::tests::status(node, "1/1") };
+        let node = NodeView {
+            groups: serde_json::from_value(groups).unwrap(),
+            ..crate::cluster::coverage::tests::status(node, "1/1")
+        };
         Sample { at: Instant::now(), node, metrics: read(metrics) }
     }
 
     #[test]
     fn metrics_are_found_by_name_and_summed_over_labels() {
-        let text = "# HELP x\nboxoffice_a_total{g=\"1\"} 2\nboxoffice_a_total{g=\"2\"} 5\nboxoffice_a_total_b 9\nboxoffice_c 1.5\n\
+        let text = "# HELP x\nboxoffice_a_total{g=\"1\"} 2\nboxoffice_a_total{g=\"2\"} 5\n\
+                    boxoffice_a_total_b 9\nboxoffice_c 1.5\n\
                     boxoffice_t_bucket{le=\"0.5\"} 3\nboxoffice_t_bucket{le=\"+Inf\"} 4\n# EOF\n";
         let sample = sample(1, json!([]), text);
         assert_eq!((sample.sum("a_total"), sample.value("c")), (7.0, Some(1.5)));

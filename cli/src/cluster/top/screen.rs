@@ -4,12 +4,16 @@ use super::frame::Frame;
 
 const HELP: &[&str] = &[
     "commits/s   log entries committed per second; commands/s: the commands in them",
-    "commit p99  time in which 99% of the batches since the last update were committed and applied; write p99: the same for requests",
-    "queue       operations waiting for the log writer           search lag  catalog entries that are not in the search index yet",
-    "waiting     commands waiting for a batch                    lag         entries that the slowest node has not applied yet",
+    "commit p99  time in which 99% of the batches since the last update were committed and \
+     applied; write p99: the same for requests",
+    "queue       operations waiting for the log writer           search lag  catalog entries that \
+     are not in the search index yet",
+    "waiting     commands waiting for a batch                    lag         entries that the \
+     slowest node has not applied yet",
     "outbox      records on their way to the users' groups",
     "",
-    "q quits   ? closes this help   / filters groups by number, kind (events) or leader (n2); Enter keeps the filter, Esc clears it",
+    "q quits   ? closes this help   / filters groups by number, kind (events) or leader (n2); \
+     Enter keeps the filter, Esc clears it",
 ];
 
 /// The state of the view.
@@ -37,7 +41,9 @@ impl View {
                 self.filter.clear();
             }
             BACKSPACE if self.types => drop(self.filter.pop()),
-            letter if self.types && (letter.is_ascii_alphanumeric()) => self.filter.push(char::from(letter.to_ascii_lowercase())),
+            letter if self.types && (letter.is_ascii_alphanumeric()) => {
+                self.filter.push(char::from(letter.to_ascii_lowercase()))
+            }
             _ if self.types => {}
             b'q' => return true,
             b'?' => self.explains = !self.explains,
@@ -77,7 +83,10 @@ mod tests {
     fn keys_end_explain_and_pick() {
         let mut view = View::default();
         let last = |view: &View| view.lines(&Frame::default()).pop().unwrap_or_default();
-        assert!(!view.handle_key(b'?') && view.lines(&Frame::default()).iter().any(|line| line.starts_with("queue")));
+        assert!(
+            !view.handle_key(b'?')
+                && view.lines(&Frame::default()).iter().any(|line| line.starts_with("queue"))
+        );
         for key in *b"/n2q" {
             assert!(!view.handle_key(key), "while typing, q is a letter");
         }

@@ -1,4 +1,5 @@
-//! The terminal, in raw mode while it is open; its settings are restored afterwards. Only common escape sequences are used.
+//! The terminal, in raw mode while it is open; its settings are restored afterwards. Only common
+//! escape sequences are used.
 
 use std::io::{BufReader, Read as _, Write as _};
 
@@ -25,9 +26,11 @@ impl Terminal {
         let before = tcgetattr(std::io::stdin()).context("cannot read the terminal's settings")?;
         let mut raw = before.clone();
         raw.make_raw();
-        tcsetattr(std::io::stdin(), OptionalActions::Now, &raw).context("cannot change the terminal's settings")?;
+        tcsetattr(std::io::stdin(), OptionalActions::Now, &raw)
+            .context("cannot change the terminal's settings")?;
         print!("\x1b[?1049h\x1b[?25l");
         let (sender, keys) = mpsc::unbounded_channel();
+
         // The thread ends with the process, or with the first key after the view is closed.
         std::thread::spawn(move || {
             for byte in BufReader::new(std::io::stdin()).bytes().map_while(Result::ok) {

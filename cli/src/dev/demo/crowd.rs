@@ -1,4 +1,5 @@
-//! Simulated buyers of the demo's events. Some buy tickets during setup, others continue while `dev` runs.
+//! Simulated buyers of the demo's events. Some buy tickets during setup, others continue while
+//! `dev` runs.
 
 use std::time::Duration;
 
@@ -43,12 +44,19 @@ impl<'a> Crowd<'a> {
     /// A client with the token of a new customer.
     fn buyer(&self) -> anyhow::Result<Client> {
         let user = UserId::new(0, new_id::random_slot(), new_id::entropy());
-        Ok(self.client.with_token(&token::sign(self.config, Role::Customer, Some(user), Duration::from_secs(600))?))
+        Ok(self.client.with_token(&token::sign(
+            self.config,
+            Role::Customer,
+            Some(user),
+            Duration::from_secs(600),
+        )?))
     }
 
-    /// Buys the first tickets of new events. A failure is only reported, because somebody may have stopped a sale or a node.
+    /// Buys the first tickets of new events. A failure is only reported, because somebody may have
+    /// stopped a sale or a node.
     pub async fn buy_shares(&self, events: &[DemoEvent]) {
-        let events: Vec<&DemoEvent> = events.iter().filter(|event| event.percent_to_sell > 0).collect();
+        let events: Vec<&DemoEvent> =
+            events.iter().filter(|event| event.percent_to_sell > 0).collect();
         if !events.is_empty() {
             stderr::print(&format!("selling tickets of {} events ...", events.len()));
         }
@@ -59,21 +67,27 @@ impl<'a> Crowd<'a> {
         }
     }
 
-    /// Buys this percentage of the seats, in groups all over the venue. Seats that are sold already count.
+    /// Buys this percentage of the seats, in groups all over the venue. Seats that are sold already
+    /// count.
     async fn buy_share(&self, event: &DemoEvent, percent: usize) -> anyhow::Result<()> {
-        // A companion seat is refused while its wheelchair space is free. The second round gets those that are left.
+        // A companion seat is refused while its wheelchair space is free. The second round gets
+        // those that are left.
         for _ in 0..2 {
             let free = self.free(event).await?;
             let wanted = free.len().saturating_sub(event.seats as usize * (100 - percent) / 100);
             let mut groups: Vec<&[u32]> = free.chunks(ORDER).collect();
             groups.sort_by_cached_key(|_| new_id::entropy());
-            let orders = groups.into_iter().take(wanted.div_ceil(ORDER)).map(|seats| self.try_to_buy(event, seats));
+            let orders = groups
+                .into_iter()
+                .take(wanted.div_ceil(ORDER))
+                .map(|seats| self.try_to_buy(event, seats));
             stream::iter(orders).buffer_unordered(CONCURRENCY).try_collect::<()>().await?;
         }
         Ok(())
     }
 
-    /// Buys a few neighbouring seats of an event every few seconds, so that its map and its prices change. Leaves the last fifth to people.
+    /// Buys a few neighbouring seats of an event every few seconds, so that its map and its prices
+    /// change. Leaves the last fifth to people.
     pub async fn keep_buying(&self, event: &DemoEvent) {
         for quantity in (1..=4).cycle() {
             tokio::time::sleep(PACE).await;
@@ -100,7 +114,8 @@ impl<'a> Crowd<'a> {
 
     /// The event's free seats.
     async fn free(&self, event: &DemoEvent) -> anyhow::Result<Vec<u32>> {
-        let states = seat_map(&self.client, event).await?.unpack().context("the seat map is damaged")?;
+        let states =
+            seat_map(&self.client, event).await?.unpack().context("the seat map is damaged")?;
         Ok((0..).zip(states).filter(|(_, state)| *state == 0).map(|(seat, _)| seat).collect())
     }
 }
@@ -111,7 +126,9 @@ pub(super) async fn seat_map(client: &Client, event: &DemoEvent) -> anyhow::Resu
         loop {
             match client.seats(&event.id).await {
                 Ok(map) if map.sale != "published" => return Ok(map),
-                Ok(_) | Err(ClientError::Refused { status: 404, .. }) => tokio::time::sleep(Duration::from_millis(50)).await,
+                Ok(_) | Err(ClientError::Refused { status: 404, .. }) => {
+                    tokio::time::sleep(Duration::from_millis(50)).await
+                }
                 Err(error) => return Err(error.into()),
             }
         }

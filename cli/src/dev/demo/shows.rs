@@ -1,4 +1,5 @@
-//! The venues and events of the demo, from `demo/shows.toml`. Their dates count from the day on which the demo is created.
+//! The venues and events of the demo, from `demo/shows.toml`. Their dates count from the day on
+//! which the demo is created.
 
 use std::collections::BTreeMap;
 
@@ -101,24 +102,34 @@ pub struct Show {
 impl Programme {
     /// Reads the programme, with one show for each date of a series.
     pub fn read() -> anyhow::Result<Self> {
-        let mut programme: Self = toml::from_str(include_str!("../../../../demo/shows.toml")).context("cannot read the demo's events")?;
+        let mut programme: Self = toml::from_str(include_str!("../../../../demo/shows.toml"))
+            .context("cannot read the demo's events")?;
         for show in programme.shows.clone() {
-            programme.shows.extend(show.more_dates.iter().map(|&(in_days, sold_percent)| Show { in_days, sold_percent, ..show.clone() }));
+            programme.shows.extend(show.more_dates.iter().map(|&(in_days, sold_percent)| Show {
+                in_days,
+                sold_percent,
+                ..show.clone()
+            }));
         }
         Ok(programme)
     }
 }
 
 impl Show {
-    /// When it starts. If that leaves less than an hour to buy tickets, it starts later today, or else tomorrow.
+    /// When it starts. If that leaves less than an hour to buy tickets, it starts later today, or
+    /// else tomorrow.
     pub fn start(&self, venue: &Venue, now: Timestamp) -> anyhow::Result<Timestamp> {
-        let now = now.to_zoned(boxoffice_import::zones::find(&venue.time_zone).ok_or_else(|| anyhow::anyhow!("unknown time zone"))?);
+        let now = now.to_zoned(
+            boxoffice_import::zones::find(&venue.time_zone)
+                .ok_or_else(|| anyhow::anyhow!("unknown time zone"))?,
+        );
         let days = match self.weekday {
             Some(weekday) => Weekday::from_monday_one_offset(weekday)?.since(now.weekday()).into(),
             None => self.in_days,
         };
         let planned = now.checked_add(days.days())?.with().time(self.time).build()?;
-        let half_hours = ZonedRound::new().smallest(Unit::Minute).increment(30).mode(RoundMode::Ceil);
+        let half_hours =
+            ZonedRound::new().smallest(Unit::Minute).increment(30).mode(RoundMode::Ceil);
         let earliest = now.checked_add(1.hour())?.round(half_hours)?;
         if planned >= earliest {
             return Ok(planned.timestamp());
@@ -137,9 +148,15 @@ mod tests {
         // A week with the change to summer time.
         let first: Timestamp = "2027-03-24T00:10:00Z".parse().unwrap();
         for now in (0..7 * 24).map(|hours: i64| first + hours.hours()) {
-            let starts = programme.shows.iter().map(|show| show.start(&programme.venues[&show.venue], now).unwrap());
+            let starts = programme
+                .shows
+                .iter()
+                .map(|show| show.start(&programme.venues[&show.venue], now).unwrap());
             let next = starts.min().unwrap();
-            assert!(next >= now + 1.hour() && next < now + 24.hours(), "at {now}, the next show is at {next}");
+            assert!(
+                next >= now + 1.hour() && next < now + 24.hours(),
+                "at {now}, the next show is at {next}"
+            );
         }
     }
 }

@@ -1,7 +1,9 @@
-//! What a sold order must look like, derived from the clients' history and the provider's ledger, not from the cluster's own refunds.
+//! What a sold order must look like, derived from the clients' history and the provider's ledger,
+//! not from the cluster's own refunds.
 //!
 //! - A ticket is void once a refund that named it was acknowledged, even if that refund fails.
-//! - All tickets are void once a dispute is lost, or once all money has gone back and some of it was refunded at the provider.
+//! - All tickets are void once a dispute is lost, or once all money has gone back and some of it
+//!   was refunded at the provider.
 //! - Nothing else voids a ticket.
 //! - The buyer gets the price of each returned ticket once, or the order shows it as owed.
 
@@ -12,8 +14,10 @@ use crate::history::{Kind, Op};
 use crate::provider::{Intent, Refund};
 
 pub(super) fn findings(case: &Case<'_>) -> Vec<Finding> {
-    let acknowledged: Vec<&Op> = case.ops.iter().copied().filter(|op| op.f == "refund" && op.end == Kind::Ok).collect();
-    let returned: BTreeSet<&str> = acknowledged.iter().flat_map(|op| items(&op.asked["tickets"])).map(text).collect();
+    let acknowledged: Vec<&Op> =
+        case.ops.iter().copied().filter(|op| op.f == "refund" && op.end == Kind::Ok).collect();
+    let returned: BTreeSet<&str> =
+        acknowledged.iter().flat_map(|op| items(&op.asked["tickets"])).map(text).collect();
     let mut found = check_tickets(case, &returned);
     found.extend(check_requests(case, &acknowledged));
     if case.is_captured() {
@@ -24,15 +28,22 @@ pub(super) fn findings(case: &Case<'_>) -> Vec<Finding> {
 }
 
 fn check_tickets(case: &Case<'_>, returned: &BTreeSet<&str>) -> Vec<Finding> {
-    let is_reversed =
-        |intent: &&Intent| intent.charged_back > 0 || is_all_back(intent, intent.refunds.iter().filter(|refund| !refund.has_failed()));
+    let is_reversed = |intent: &&Intent| {
+        intent.charged_back > 0
+            || is_all_back(intent, intent.refunds.iter().filter(|refund| !refund.has_failed()))
+    };
     let are_all_void = !case.is_captured() || case.intents.iter().any(is_reversed);
+
     // The nodes may have seen it before one of the refunds failed, or not.
     let may_all_be_void = case.intents.iter().any(|intent| was_all_back(intent));
     let mut found = Vec::new();
     if case.tickets.len() as u64 * PRICE != cents(&case.order["total"]) {
-        found.push(("tickets_are_not_the_order", format!("its buyer has {} tickets for {}", case.tickets.len(), case.order["total"])));
+        found.push((
+            "tickets_are_not_the_order",
+            format!("its buyer has {} tickets for {}", case.tickets.len(), case.order["total"]),
+        ));
     }
+
     for ticket in &case.tickets {
         let is_void = are_all_void || returned.contains(ticket.id.as_str());
         let name = if is_void && (ticket.is_valid || !ticket.is_revoked) {
@@ -46,7 +57,10 @@ fn check_tickets(case: &Case<'_>, returned: &BTreeSet<&str>) -> Vec<Finding> {
         };
         found.push((
             name,
-            format!("{}: valid for its buyer = {}, revoked at the gates = {}", ticket.id, ticket.is_valid, ticket.is_revoked),
+            format!(
+                "{}: valid for its buyer = {}, revoked at the gates = {}",
+                ticket.id, ticket.is_valid, ticket.is_revoked
+            ),
         ));
     }
     found
@@ -54,13 +68,17 @@ fn check_tickets(case: &Case<'_>, returned: &BTreeSet<&str>) -> Vec<Finding> {
 
 /// Whether these refunds return the whole payment, and one of them was made at the provider.
 fn is_all_back<'a>(intent: &Intent, mut refunds: impl Iterator<Item = &'a Refund> + Clone) -> bool {
-    refunds.clone().map(|refund| refund.amount).sum::<u64>() == intent.captured && refunds.any(|refund| refund.refund.is_none())
+    refunds.clone().map(|refund| refund.amount).sum::<u64>() == intent.captured
+        && refunds.any(|refund| refund.refund.is_none())
 }
 
 /// Whether [`is_all_back`] was true at any time. It can only become true when a refund is created.
 fn was_all_back(intent: &Intent) -> bool {
     intent.refunds.iter().enumerate().any(|(place, newest)| {
-        let is_alive = |refund: &&Refund| !refund.has_failed_at_once() && refund.failed_ms.is_none_or(|at| at >= newest.created_ms);
+        let is_alive = |refund: &&Refund| {
+            !refund.has_failed_at_once()
+                && refund.failed_ms.is_none_or(|at| at >= newest.created_ms)
+        };
         is_all_back(intent, intent.refunds[..=place].iter().filter(is_alive))
     })
 }
@@ -69,20 +87,31 @@ fn was_all_back(intent: &Intent) -> bool {
 fn check_requests(case: &Case<'_>, acknowledged: &[&Op]) -> Vec<Finding> {
     let mut found = Vec::new();
     let mut paid = BTreeSet::new();
-    for (id, refund) in case.refunds().filter_map(|refund| Some((refund.refund.as_deref()?, refund))) {
+    for (id, refund) in
+        case.refunds().filter_map(|refund| Some((refund.refund.as_deref()?, refund)))
+    {
         if !acknowledged.iter().any(|op| op.got["refund"] == id) {
-            found.push(("refund_without_request", format!("no client was told of {id}, which is {} at the provider", refund.id)));
+            found.push((
+                "refund_without_request",
+                format!("no client was told of {id}, which is {} at the provider", refund.id),
+            ));
         }
         if !refund.has_failed() && !paid.insert(id) {
-            found.push(("refunded_twice", format!("the provider paid {id} again, as {}", refund.id)));
+            found.push((
+                "refunded_twice",
+                format!("the provider paid {id} again, as {}", refund.id),
+            ));
         }
     }
     found
 }
 
-/// `returned` is the price of the returned tickets, and `goodwill` what staff refunded in addition. Retries add to neither.
+/// `returned` is the price of the returned tickets, and `goodwill` what staff refunded in addition.
+/// Retries add to neither.
 fn check_payout(case: &Case<'_>, returned: u64, goodwill: u64) -> Option<Finding> {
-    let sum = |is_meant: fn(&Refund) -> bool| case.refunds().filter(|refund| is_meant(refund)).map(|refund| refund.amount).sum::<u64>();
+    let sum = |is_meant: fn(&Refund) -> bool| {
+        case.refunds().filter(|refund| is_meant(refund)).map(|refund| refund.amount).sum::<u64>()
+    };
     let promised = cents(&case.order["owed"]) + case.postponed();
     let charged_back: u64 = case.intents.iter().map(|intent| intent.charged_back).sum();
     let in_any_way = sum(|refund| !refund.has_failed()) + charged_back + promised;
@@ -92,8 +121,14 @@ fn check_payout(case: &Case<'_>, returned: u64, goodwill: u64) -> Option<Finding
             format!("tickets for {returned} were returned, but {in_any_way} is paid or owed"),
         ));
     }
+
     // Staff may also repeat a failed refund that was made at the provider.
     let most = returned + goodwill + sum(|refund| refund.refund.is_none() && refund.has_failed());
     let by_cluster = sum(|refund| refund.refund.is_some() && !refund.has_failed()) + promised;
-    (by_cluster > most).then(|| ("refunded_too_much", format!("{by_cluster} is paid or owed, but at most {most} was asked for")))
+    (by_cluster > most).then(|| {
+        (
+            "refunded_too_much",
+            format!("{by_cluster} is paid or owed, but at most {most} was asked for"),
+        )
+    })
 }

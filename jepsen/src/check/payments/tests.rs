@@ -4,7 +4,8 @@ use serde_json::{Value, json};
 
 use super::*;
 
-/// The order `o` with the tickets `t0` and `t1`. Each step changes both sides as a correct cluster would.
+/// The order `o` with the tickets `t0` and `t1`. Each step changes both sides as a correct cluster
+/// would.
 #[derive(Clone)]
 struct Sale {
     books: Books,
@@ -14,16 +15,46 @@ struct Sale {
 impl Sale {
     fn new() -> Self {
         let order = json!({
-            "id": "o", "hold": "h", "state": "confirmed", "payment": "captured", "total": {"amount": 2 * PRICE}, "refunds": [],
+            "id": "o",
+            "hold": "h",
+            "state": "confirmed",
+            "payment": "captured",
+            "total": {"amount": 2 * PRICE},
+            "refunds": [],
         });
-        let ticket = |id: &str| Ticket { id: id.into(), order: "o".into(), is_valid: true, ..Ticket::default() };
-        let intent = Intent { order: "o".into(), status: "succeeded".into(), captured: 2 * PRICE, ..Intent::default() };
-        let books = Books { orders: vec![order], tickets: vec![ticket("t0"), ticket("t1")], intents: vec![intent] };
+        let ticket = |id: &str| Ticket {
+            id: id.into(),
+            order: "o".into(),
+            is_valid: true,
+            ..Ticket::default()
+        };
+        let intent = Intent {
+            order: "o".into(),
+            status: "succeeded".into(),
+            captured: 2 * PRICE,
+            ..Intent::default()
+        };
+        let books = Books {
+            orders: vec![order],
+            tickets: vec![ticket("t0"), ticket("t1")],
+            intents: vec![intent],
+        };
         Self { books, ops: Vec::new() }.op("confirm", json!({"hold": "h"}), json!({"order": "o"}))
     }
 
     fn op(mut self, f: &str, asked: Value, got: Value) -> Self {
-        self.ops.push(Op { index: 0, process: 0, f: f.into(), asked, from: 0, to: 0, end: Kind::Ok, got, position: None, error: None });
+        self.ops.push(Op {
+            index: 0,
+            process: 0,
+            f: f.into(),
+            asked,
+            from: 0,
+            to: 0,
+            end: Kind::Ok,
+            got,
+            position: None,
+            error: None,
+        });
         self
     }
 
@@ -40,29 +71,40 @@ impl Sale {
         self
     }
 
-    /// A refund on both sides, 10 ms after the previous one. Without `id` it was made at the provider.
+    /// A refund on both sides, 10 ms after the previous one. Without `id` it was made at the
+    /// provider.
     fn paid(self, id: Option<&str>, amount: u64) -> Self {
         self.with(|order, intent| {
             let provider_id = format!("re_{}", intent.refunds.len());
             let created_ms = 10 * intent.refunds.len() as u64;
-            order["refunds"]
-                .as_array_mut()
-                .unwrap()
-                .push(json!({"provider_id": provider_id, "amount": {"amount": amount}, "state": "done"}));
+            order["refunds"].as_array_mut().unwrap().push(
+                json!({"provider_id": provider_id, "amount": {"amount": amount}, "state": "done"}),
+            );
             let refund = id.map(str::to_owned);
             let status = "succeeded".into();
-            intent.refunds.push(Refund { id: provider_id, refund, amount, status, created_ms, ..Refund::default() });
+            intent.refunds.push(Refund {
+                id: provider_id,
+                refund,
+                amount,
+                status,
+                created_ms,
+                ..Refund::default()
+            });
             order["refunded"] = json!({"amount": intent.refunded()});
         })
     }
 
     /// The buyer returns `t0`.
     fn returned(self) -> Self {
-        self.op("refund", json!({"order": "o", "tickets": ["t0"]}), json!({"refund": "r"})).paid(Some("r"), PRICE).void(&[0])
+        self.op("refund", json!({"order": "o", "tickets": ["t0"]}), json!({"refund": "r"}))
+            .paid(Some("r"), PRICE)
+            .void(&[0])
     }
 
     fn retried(self, id: &str) -> Self {
-        self.op("refund", json!({"order": "o", "retry": PRICE}), json!({"refund": id})).paid(Some(id), PRICE).owed(0)
+        self.op("refund", json!({"order": "o", "retry": PRICE}), json!({"refund": id}))
+            .paid(Some(id), PRICE)
+            .owed(0)
     }
 
     /// The first refund fails at this time, at the provider only.
@@ -128,7 +170,12 @@ fn orders_that_match_the_providers_ledger_are_good() {
     Sale::new().has(&[]);
     Sale::new().returned().has(&[]);
     Sale::new().refused().unsold("canceled").has(&[]);
-    Sale::new().unsold("canceled").refused().paid(None, 100).with(|_, intent| intent.captured = 100).has(&[]);
+    Sale::new()
+        .unsold("canceled")
+        .refused()
+        .paid(None, 100)
+        .with(|_, intent| intent.captured = 100)
+        .has(&[]);
     let cancelled = Sale::new().with(|order, intent| {
         order["state"] = "cancelled".into();
         order["payment"] = "capture_failed".into();
@@ -142,8 +189,13 @@ fn orders_that_match_the_providers_ledger_are_good() {
 #[test]
 fn wrong_amounts_and_lost_purchases_are_found() {
     Sale::new().with(|_, intent| intent.captured *= 2).has(&["money_is_not_the_order"]);
-    Sale::new().with(|order, _| order["payment"] = "authorized".into()).has(&["order_is_not_settled"]);
-    Sale::new().returned().with(|order, _| order["refunded"]["amount"] = (PRICE + 1).into()).has(&["money_is_not_the_order"]);
+    Sale::new()
+        .with(|order, _| order["payment"] = "authorized".into())
+        .has(&["order_is_not_settled"]);
+    Sale::new()
+        .returned()
+        .with(|order, _| order["refunded"]["amount"] = (PRICE + 1).into())
+        .has(&["money_is_not_the_order"]);
     Sale::new().unsold("canceled").has(&["lost_purchase"]);
     let mut stray = Sale::new().refused();
     stray.books.orders.clear();
@@ -157,7 +209,8 @@ fn wrong_amounts_and_lost_purchases_are_found() {
 fn a_failed_payment_must_leave_nothing_behind() {
     Sale::new().refused().has(&["failed_payment_was_charged"]);
     Sale::new().refused().unsold("requires_payment_method").has(&["intent_left_open"]);
-    let late = Sale::new().refused().unsold("requires_capture").with(|_, intent| intent.reserved = PRICE);
+    let late =
+        Sale::new().refused().unsold("requires_capture").with(|_, intent| intent.reserved = PRICE);
     late.has(&["intent_left_open", "money_is_not_the_order"]);
 }
 
@@ -178,7 +231,11 @@ fn a_failed_refund_leaves_the_ticket_void_and_the_money_owed() {
     let mut revived = failed.owed(PRICE);
     revived.books.tickets = Sale::new().books.tickets;
     revived.has(&["ticket_without_money"]);
-    Sale::new().returned().failed_there(5).has(&["buyer_has_neither_ticket_nor_money", "money_is_not_the_order", "refunds_differ"]);
+    Sale::new().returned().failed_there(5).has(&[
+        "buyer_has_neither_ticket_nor_money",
+        "money_is_not_the_order",
+        "refunds_differ",
+    ]);
 }
 
 #[test]
@@ -188,7 +245,11 @@ fn a_refund_may_stay_unsent_only_during_a_dispute() {
         order["refunds"] = json!([{"amount": {"amount": PRICE}, "state": "requested"}]);
     });
     unsent.clone().disputed("needs_response", "open").has(&[]);
-    unsent.disputed("won", "won").has(&["buyer_has_neither_ticket_nor_money", "money_is_not_the_order", "refunds_differ"]);
+    unsent.disputed("won", "won").has(&[
+        "buyer_has_neither_ticket_nor_money",
+        "money_is_not_the_order",
+        "refunds_differ",
+    ]);
 }
 
 #[test]
@@ -199,7 +260,12 @@ fn only_a_full_refund_at_the_provider_voids_tickets() {
         full.has(&["ticket_without_money"]);
         full.void(&[0, 1]).has(&[]);
     }
-    let goodwill = Sale::new().op("refund", json!({"order": "o", "goodwill": 2 * PRICE}), json!({"refund": "r"}));
+
+    let goodwill = Sale::new().op(
+        "refund",
+        json!({"order": "o", "goodwill": 2 * PRICE}),
+        json!({"refund": "r"}),
+    );
     goodwill.paid(Some("r"), 2 * PRICE).has(&[]);
     let unseen = Sale::new().paid(None, 1).with(|order, _| {
         order["refunds"] = json!([]);
@@ -228,7 +294,9 @@ fn only_a_lost_dispute_voids_tickets() {
     Sale::new().disputed("lost", "lost").has(&["ticket_without_money"]);
     let mut lost = Sale::new().disputed("lost", "lost").void(&[0, 1]);
     lost.has(&[]);
-    lost.clone().with(|order, _| order["charged_back"] = Value::Null).has(&["money_is_not_the_order"]);
+    lost.clone()
+        .with(|order, _| order["charged_back"] = Value::Null)
+        .has(&["money_is_not_the_order"]);
     lost.books.tickets[0].is_revoked = false;
     lost.has(&["ticket_without_money"]);
 }
@@ -236,13 +304,23 @@ fn only_a_lost_dispute_voids_tickets() {
 #[test]
 fn seats_that_are_pinned_for_too_long_are_found() {
     let long = PIN_MAX_MS + 1;
-    let order = json!({"attempts": [
-        {"id": "a", "pinned_ms": 5}, {"id": "b", "pinned_ms": long}, {"id": "c", "pinned_ms": long}, {"id": "d", "state": "unknown"},
-    ]});
-    let intent = |attempt: &str, method: &str| Intent { attempt: attempt.into(), method: method.into(), ..Intent::default() };
+    let order = json!({
+        "attempts": [
+            {"id": "a", "pinned_ms": 5},
+            {"id": "b", "pinned_ms": long},
+            {"id": "c", "pinned_ms": long},
+            {"id": "d", "state": "unknown"},
+        ],
+    });
+    let intent = |attempt: &str, method: &str| Intent {
+        attempt: attempt.into(),
+        method: method.into(),
+        ..Intent::default()
+    };
     let intents = vec![intent("b", "pm_test_ok"), intent("c", CARD_WITH_BANK)];
     let verdict = check_pins(&Books { orders: vec![order], intents, ..Books::default() });
-    let attempts: Vec<&str> = verdict.anomalies.iter().map(|anomaly| &anomaly.detail[..1]).collect();
+    let attempts: Vec<&str> =
+        verdict.anomalies.iter().map(|anomaly| &anomaly.detail[..1]).collect();
     assert_eq!(attempts, ["b", "d"]);
     assert_eq!(verdict.counts["milliseconds of the longest pin"], long);
 }

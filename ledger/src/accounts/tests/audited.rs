@@ -1,4 +1,5 @@
-//! Privileged requests are recorded with their network address; denied requests have a separate audit trail.
+//! Privileged requests are recorded with their network address; denied requests have a separate
+//! audit trail.
 
 use alloc::boxed::Box;
 use alloc::string::ToString;
@@ -16,14 +17,25 @@ use crate::testing::checks::{check_round_trips, restore};
 use crate::time::Timestamp;
 
 fn asked(command: AccountCommand) -> AccountCommand {
-    AccountCommand::Audited(Audited { actor: UserId(9), address: "2001:db8::7".to_string(), version: None, command: Box::new(command) })
+    AccountCommand::Audited(Audited {
+        actor: UserId(9),
+        address: "2001:db8::7".to_string(),
+        version: None,
+        command: Box::new(command),
+    })
 }
 
 fn denied(times: u32) -> AccountCommand {
-    AccountCommand::Denied { actor: UserId(8), address: "192.0.2.7".to_string(), what: "POST /event".to_string(), times }
+    AccountCommand::Denied {
+        actor: UserId(8),
+        address: "192.0.2.7".to_string(),
+        what: "POST /event".to_string(),
+        times,
+    }
 }
 
-/// For random tests: turns a third of the commands into audited ones, and a few into denied requests.
+/// For random tests: turns a third of the commands into audited ones, and a few into denied
+/// requests.
 pub(super) fn wrapped(command: AccountCommand, key: u64) -> AccountCommand {
     match key {
         59 => denied(3),
@@ -34,15 +46,27 @@ pub(super) fn wrapped(command: AccountCommand, key: u64) -> AccountCommand {
 
 fn promoted() -> AccountCommand {
     let request = Request { id: RequestId(7000), fingerprint: 1 };
-    AccountCommand::SetRole { request, user: UserId(1), role: Role::Gate, actor: UserId(9), email: None }
+    AccountCommand::SetRole {
+        request,
+        user: UserId(1),
+        role: Role::Gate,
+        actor: UserId(9),
+        email: None,
+    }
 }
 
 #[test]
 fn the_audit_trail_has_the_network_address() {
     let mut ledger = full();
-    assert_eq!(ledger.apply(Timestamp(500), &asked(promoted()), &mut vec![]).outcome, AccountOutcome::Done);
+    assert_eq!(
+        ledger.apply(Timestamp(500), &asked(promoted()), &mut vec![]).outcome,
+        AccountOutcome::Done
+    );
     let noted = ledger.audit().entries().into_iter().last().unwrap();
-    assert_eq!((noted.action, noted.actor, &*noted.address), (AuditAction::RoleChanged, Some(UserId(9)), "2001:db8::7"));
+    assert_eq!(
+        (noted.action, noted.actor, &*noted.address),
+        (AuditAction::RoleChanged, Some(UserId(9)), "2001:db8::7")
+    );
     restore(&ledger);
 }
 
@@ -57,7 +81,10 @@ fn denied_requests_do_not_displace_other_entries() {
     assert_eq!(ledger.audit().get(crate::audit::Trail::Done).range(), before);
     assert_eq!(ledger.audit().get(audit::Trail::Denied).range(), 2..audit::ENTRIES_MAX as u64 + 2);
     let last = ledger.audit().get(audit::Trail::Denied).entry(100).unwrap();
-    assert_eq!((last.action, &*last.object, &*last.detail), (AuditAction::RequestDenied, "POST /event", "2 times"));
+    assert_eq!(
+        (last.action, &*last.object, &*last.detail),
+        (AuditAction::RequestDenied, "POST /event", "2 times")
+    );
     assert_eq!(ledger.check_invariants(), Ok(()));
     restore(&ledger);
 }
@@ -66,8 +93,14 @@ fn denied_requests_do_not_displace_other_entries() {
 fn an_audited_command_holds_no_other() {
     let nested = asked(asked(promoted()));
     let reply = full().apply(Timestamp(500), &nested, &mut vec![]);
-    assert!(matches!(reply.outcome, AccountOutcome::Rejected(Rejection::Malformed { .. })), "{reply:?}");
-    assert!(matches!(AccountLedger::decode_command(&AccountLedger::encode_command(&nested)), Err(CodecError::Broken(_))));
+    assert!(
+        matches!(reply.outcome, AccountOutcome::Rejected(Rejection::Malformed { .. })),
+        "{reply:?}"
+    );
+    assert!(matches!(
+        AccountLedger::decode_command(&AccountLedger::encode_command(&nested)),
+        Err(CodecError::Broken(_))
+    ));
 }
 
 #[test]

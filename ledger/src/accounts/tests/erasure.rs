@@ -12,20 +12,38 @@ pub fn parse(line: &Line<'_>, step: u64) -> Option<AccountCommand> {
     let email = line.repeated("email", "a@b");
     let command = match line.verb {
         "close" => ErasureCommand::Close { attempt, version: line.number("version", 0) as u32 },
-        "forget" => ErasureCommand::ForgetAddress { email, is_confirmed: line.text("confirmed").is_some() },
+        "forget" => {
+            ErasureCommand::ForgetAddress { email, is_confirmed: line.text("confirmed").is_some() }
+        }
         "reopen" => ErasureCommand::Reopen { attempt },
         "decide" => ErasureCommand::Decide { attempt },
         "finish" => ErasureCommand::Finish,
-        "wrong-password" => return Some(AccountCommand::WrongPassword { name: email, account: None, address: String::new() }),
+        "wrong-password" => {
+            return Some(AccountCommand::WrongPassword {
+                name: email,
+                account: None,
+                address: String::new(),
+            });
+        }
         "rename" => {
-            let request = Request { id: RequestId(line.number("r", 1000 + step).into()), fingerprint: 1 };
-            return Some(AccountCommand::Rename { request, user, name: line.repeated("name", "Name") });
+            let request =
+                Request { id: RequestId(line.number("r", 1000 + step).into()), fingerprint: 1 };
+            return Some(AccountCommand::Rename {
+                request,
+                user,
+                name: line.repeated("name", "Name"),
+            });
         }
         "offer" => {
-            let Delivery::Ticket(record) = ticket(user.0 as u64, line.number("id", 0), 2, false) else { unreachable!("a ticket") };
+            let Delivery::Ticket(record) = ticket(user.0 as u64, line.number("id", 0), 2, false)
+            else {
+                unreachable!("a ticket")
+            };
             let until = Timestamp(line.number("day", 0) * 86_400_000_000).plus(OFFER_TTL);
             let offer = Some(TicketOffer { to: email, until, is_silent: false });
-            return Some(AccountCommand::Deliver { records: vec![Delivery::Ticket(TicketRecord { offer, ..record })] });
+            return Some(AccountCommand::Deliver {
+                records: vec![Delivery::Ticket(TicketRecord { offer, ..record })],
+            });
         }
         _ => return None,
     };
@@ -35,19 +53,34 @@ pub fn parse(line: &Line<'_>, step: u64) -> Option<AccountCommand> {
 fn run(bench: &mut Bench, line: &Line<'_>) -> String {
     let ledger = &bench.ledger;
     let user = UserId(line.number("user", 0).into());
-    let list = |ids: Vec<UserId>| ids.iter().map(|user| user.0.to_string()).collect::<Vec<_>>().join(" ");
+    let list =
+        |ids: Vec<UserId>| ids.iter().map(|user| user.0.to_string()).collect::<Vec<_>>().join(" ");
     match line.verb {
         "snapshot-has" => {
             let text = line.text("text").unwrap().as_bytes();
-            frames(&restore(ledger)).concat().windows(text.len()).any(|bytes| bytes == text).to_string()
+            frames(&restore(ledger))
+                .concat()
+                .windows(text.len())
+                .any(|bytes| bytes == text)
+                .to_string()
         }
         "name" => ledger.user(user).unwrap().name.clone(),
         "erasing" => list(ledger.pending_erasures().collect()),
         "guests-of" => list(ledger.guests_of(user, line.text("email")).into_iter().collect()),
         "buying-guests" => list(ledger.buying_guests().map(|(user, _)| user).collect()),
-        "pointers" => ledger.pointers_to(user).iter().map(|(email, change)| format!("{email}:{change}")).collect::<Vec<_>>().join(" "),
+        "pointers" => ledger
+            .pointers_to(user)
+            .iter()
+            .map(|(email, change)| format!("{email}:{change}"))
+            .collect::<Vec<_>>()
+            .join(" "),
         "guessed" => ledger.guesses.records().count().to_string(),
-        "declined" => ledger.notices.all().filter(|queued| matches!(queued.notice.news, NoticeKind::OfferDeclined(_))).count().to_string(),
+        "declined" => ledger
+            .notices
+            .all()
+            .filter(|queued| matches!(queued.notice.news, NoticeKind::OfferDeclined(_)))
+            .count()
+            .to_string(),
         _ => bench.run(line),
     }
 }
@@ -94,7 +127,11 @@ proptest! {
 
     #[test]
     fn random_erasures_keep_the_invariants_and_replay_to_the_same_digest(
-        steps in proptest::collection::vec((0..ERASURES.len(), 0_u64..60, 0_u64..200_000_000_000), 1..150), cut in 0_usize..150
+        steps in proptest::collection::vec(
+            (0..ERASURES.len(), 0_u64..60, 0_u64..200_000_000_000),
+            1..150,
+        ),
+        cut in 0_usize..150,
     ) {
         check_random(&commands_of_erasures(), steps, cut, |command, _| command);
     }
@@ -102,5 +139,10 @@ proptest! {
 
 #[test]
 fn erasures_survive_encoding() {
-    check_round_trips::<AccountLedger>("erasure", &commands_of_erasures(), &[], &ledger_after(&commands_of_erasures()));
+    check_round_trips::<AccountLedger>(
+        "erasure",
+        &commands_of_erasures(),
+        &[],
+        &ledger_after(&commands_of_erasures()),
+    );
 }

@@ -12,7 +12,10 @@ use crate::ids::RequestId;
 
 /// Parses the commands of guests; `None` for others.
 pub fn parse(line: &Line<'_>, step: u64) -> Option<AccountCommand> {
-    let request = Request { id: RequestId(line.number("r", 1000 + step).into()), fingerprint: line.number("fingerprint", 1) };
+    let request = Request {
+        id: RequestId(line.number("r", 1000 + step).into()),
+        fingerprint: line.number("fingerprint", 1),
+    };
     let user = UserId(line.number("user", 0).into());
     let token = hash(line.text("token").unwrap_or("t"));
     let command = match line.verb {
@@ -23,8 +26,12 @@ pub fn parse(line: &Line<'_>, step: u64) -> Option<AccountCommand> {
             session: None,
         },
         "guest-ask" => GuestCommand::Ask { token },
-        "guest-claim" => GuestCommand::Claim { request, token, hash: line.repeated("hash", "$new") },
-        "hand-over" => GuestCommand::HandOver { token, heir: UserId(line.number("heir", 0).into()) },
+        "guest-claim" => {
+            GuestCommand::Claim { request, token, hash: line.repeated("hash", "$new") }
+        }
+        "hand-over" => {
+            GuestCommand::HandOver { token, heir: UserId(line.number("heir", 0).into()) }
+        }
         _ => return None,
     };
     Some(AccountCommand::Guest { user, command })
@@ -42,8 +49,12 @@ fn too_many_idle_guests_are_deleted_after_a_day() {
     let left = |count: usize| {
         let mut ledger = AccountLedger::default();
         let mut open = |number: usize, at: u64| {
-            let command =
-                GuestCommand::Open { email: alloc::format!("g{number}@b"), name: "Gus".into(), link: hash("first"), session: None };
+            let command = GuestCommand::Open {
+                email: alloc::format!("g{number}@b"),
+                name: "Gus".into(),
+                link: hash("first"),
+                session: None,
+            };
             let command = AccountCommand::Guest { user: UserId(number as u128), command };
             ledger.apply(Timestamp(at), &command, &mut vec![]);
         };
@@ -86,7 +97,11 @@ proptest! {
 
     #[test]
     fn random_guests_keep_the_invariants_and_replay_to_the_same_digest(
-        steps in proptest::collection::vec((0_usize..17, 0_u64..60, 0_u64..600_000_000_000), 1..120), cut in 0_usize..120
+        steps in proptest::collection::vec(
+            (0_usize..17, 0_u64..60, 0_u64..600_000_000_000),
+            1..120,
+        ),
+        cut in 0_usize..120,
     ) {
         check_random(&commands_of_guests(), steps, cut, |command, _| command);
     }
@@ -94,5 +109,10 @@ proptest! {
 
 #[test]
 fn guests_survive_encoding() {
-    check_round_trips::<AccountLedger>("guests", &commands_of_guests(), &[], &ledger_after(&commands_of_guests()));
+    check_round_trips::<AccountLedger>(
+        "guests",
+        &commands_of_guests(),
+        &[],
+        &ledger_after(&commands_of_guests()),
+    );
 }

@@ -1,4 +1,5 @@
-//! Tests of sessions, passwords, e-mails, API keys and the cluster's identity: a table of cases, random commands.
+//! Tests of sessions, passwords, e-mails, API keys and the cluster's identity: a table of cases,
+//! random commands.
 
 use alloc::string::ToString;
 use alloc::vec;
@@ -7,7 +8,8 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::command::{
-    AccessCommand, ClusterCommand, Delivery, EmailCommand, GuestCommand, KeyCommand, PasswordCommand, Scope, Scopes, SessionCommand, Totp,
+    AccessCommand, ClusterCommand, Delivery, EmailCommand, GuestCommand, KeyCommand,
+    PasswordCommand, Scope, Scopes, SessionCommand, Totp,
 };
 use crate::ids::SecretHash;
 use crate::ids::{KeyId, RequestId, SessionId};
@@ -19,7 +21,10 @@ pub(super) fn hash(name: &str) -> SecretHash {
 }
 
 pub(super) fn parse(line: &Line<'_>, step: u64) -> AccountCommand {
-    let request = Request { id: RequestId(line.number("r", 1000 + step).into()), fingerprint: line.number("fingerprint", 1) };
+    let request = Request {
+        id: RequestId(line.number("r", 1000 + step).into()),
+        fingerprint: line.number("fingerprint", 1),
+    };
     let id = |key: &str| u128::from(line.number(key, 0));
     let user = UserId(id("user"));
     let session = SessionId(id("session"));
@@ -40,7 +45,9 @@ pub(super) fn parse(line: &Line<'_>, step: u64) -> AccountCommand {
             address: line.repeated("address", "192.0.2.1"),
             agent: line.repeated("agent", "Browser"),
         }),
-        "rotate" => of_session(SessionCommand::Rotate { session, old: secret("old"), new: secret("new") }),
+        "rotate" => {
+            of_session(SessionCommand::Rotate { session, old: secret("old"), new: secret("new") })
+        }
         "end" => of_session(SessionCommand::End { session }),
         "end-all" => of_session(SessionCommand::EndAll { request }),
         "set" => of_password(PasswordCommand::Set {
@@ -50,8 +57,15 @@ pub(super) fn parse(line: &Line<'_>, step: u64) -> AccountCommand {
             keep: line.text("session").is_some().then_some(session),
         }),
         "rehash" => of_password(PasswordCommand::Rehash { version, hash: password() }),
-        "ask-reset" => of_password(PasswordCommand::AskReset { token: secret("token"), email: line.repeated("email", "a@b") }),
-        "reset" => of_password(PasswordCommand::Reset { request, token: secret("token"), hash: password() }),
+        "ask-reset" => of_password(PasswordCommand::AskReset {
+            token: secret("token"),
+            email: line.repeated("email", "a@b"),
+        }),
+        "reset" => of_password(PasswordCommand::Reset {
+            request,
+            token: secret("token"),
+            hash: password(),
+        }),
         "ask" => of_email(EmailCommand::Ask { email: email(), token: secret("token") }),
         "confirm" => of_email(EmailCommand::Confirm { token: secret("token") }),
         "reserve" => of_email(EmailCommand::Reserve { email: email(), change }),
@@ -59,31 +73,62 @@ pub(super) fn parse(line: &Line<'_>, step: u64) -> AccountCommand {
         "abandon" => of_email(EmailCommand::Abandon { change }),
         "release" => of_email(EmailCommand::Release { email: email(), change }),
         "expire" => of_email(EmailCommand::Expire),
-        "undo" => of_email(EmailCommand::Undo { request, link: line.number("link", 0), hash: password() }),
+        "undo" => {
+            of_email(EmailCommand::Undo { request, link: line.number("link", 0), hash: password() })
+        }
         "key" => {
-            let scopes = if line.text("scopes").is_some() { Scopes::default() } else { [Scope::Book, Scope::Scan].into_iter().collect() };
-            let expires_at = line.text("until_s").map(|_| Timestamp(line.number("until_s", 0) * 1_000_000));
+            let scopes = if line.text("scopes").is_some() {
+                Scopes::default()
+            } else {
+                [Scope::Book, Scope::Scan].into_iter().collect()
+            };
+            let expires_at =
+                line.text("until_s").map(|_| Timestamp(line.number("until_s", 0) * 1_000_000));
             let name = line.repeated("name", "Gate 4");
             let secret = secret("token");
             let key = KeyId(id("key"));
-            AccountCommand::Key { user, command: KeyCommand::Create { request, key, name, secret, scopes, expires_at } }
+            AccountCommand::Key {
+                user,
+                command: KeyCommand::Create { request, key, name, secret, scopes, expires_at },
+            }
         }
-        "revoke" => AccountCommand::Key { user, command: KeyCommand::Revoke { key: KeyId(id("key")), actor: UserId(id("actor")) } },
+        "revoke" => AccountCommand::Key {
+            user,
+            command: KeyCommand::Revoke { key: KeyId(id("key")), actor: UserId(id("actor")) },
+        },
         "claim" => AccountCommand::Cluster(ClusterCommand::Claim { user }),
         "enrol" => {
             let totp = Totp { seed: 1, used_step: line.number("step", 0) };
-            AccountCommand::Access { user, command: AccessCommand::EnrolTotp { totp, session: SessionId(id("session")) } }
+            AccountCommand::Access {
+                user,
+                command: AccessCommand::EnrolTotp { totp, session: SessionId(id("session")) },
+            }
         }
-        "remove-totp" => AccountCommand::Access { user, command: AccessCommand::RemoveTotp { request, actor: UserId(9) } },
+        "remove-totp" => AccountCommand::Access {
+            user,
+            command: AccessCommand::RemoveTotp { request, actor: UserId(9) },
+        },
         "suspend" | "unsuspend" => {
-            let command = AccessCommand::Suspend { request, actor: UserId(id("actor")), is_suspended: line.verb == "suspend" };
+            let command = AccessCommand::Suspend {
+                request,
+                actor: UserId(id("actor")),
+                is_suspended: line.verb == "suspend",
+            };
             AccountCommand::Access { user, command }
         }
         "set-role" => {
             let role = if line.text("role") == Some("admin") { Role::Admin } else { Role::Gate };
-            AccountCommand::SetRole { request, user, role, actor: UserId(id("actor")), email: line.text("email").map(Into::into) }
+            AccountCommand::SetRole {
+                request,
+                user,
+                role,
+                actor: UserId(id("actor")),
+                email: line.text("email").map(Into::into),
+            }
         }
-        _ => super::guests::parse(line, step).or_else(|| super::erasure::parse(line, step)).unwrap_or_else(|| command(line, step)),
+        _ => super::guests::parse(line, step)
+            .or_else(|| super::erasure::parse(line, step))
+            .unwrap_or_else(|| command(line, step)),
     }
 }
 
@@ -92,19 +137,46 @@ fn show(ledger: &AccountLedger, line: &Line<'_>, at: Timestamp) -> Option<String
     Some(match line.verb {
         "sessions" => {
             let account = ledger.user(user)?;
-            let live = account.sessions.iter().filter(|session| account.session(session.id, at).is_some());
+            let live =
+                account.sessions.iter().filter(|session| account.session(session.id, at).is_some());
             live.map(|session| session.id.0.to_string()).collect::<Vec<_>>().join(" ")
         }
         "version" => ledger.user(user)?.version.to_string(),
         "password" => ledger.user(user)?.password_hash.clone(),
         "email" => ledger.user(user)?.email.to_string(),
         "address-since" => ledger.user(user)?.address_since.0.to_string(),
-        "undoable" => ledger.user(user)?.undoable_changes(at).map(|former| &*former.email).collect::<Vec<_>>().join(" "),
-        "reserved" => ledger.user(user)?.former_addresses.iter().map(|former| &*former.email).collect::<Vec<_>>().join(" "),
-        "pointer" => ledger.pointer(line.text("email")?).map_or("none".into(), |pointer| format!("{} {}", pointer.user.0, pointer.change)),
-        "moving" => ledger.pending_email_changes().map(|user| user.0.to_string()).collect::<Vec<_>>().join(" "),
-        "has-key" => ledger.user(user)?.key(hash(line.text("token")?), at).map_or("none".into(), |key| format!("{:?}", key.scopes)),
-        "audit" => ledger.audit().entries().iter().map(|entry| format!("{:?}", entry.action)).collect::<Vec<_>>().join(" "),
+        "undoable" => ledger
+            .user(user)?
+            .undoable_changes(at)
+            .map(|former| &*former.email)
+            .collect::<Vec<_>>()
+            .join(" "),
+        "reserved" => ledger
+            .user(user)?
+            .former_addresses
+            .iter()
+            .map(|former| &*former.email)
+            .collect::<Vec<_>>()
+            .join(" "),
+        "pointer" => ledger
+            .pointer(line.text("email")?)
+            .map_or("none".into(), |pointer| format!("{} {}", pointer.user.0, pointer.change)),
+        "moving" => ledger
+            .pending_email_changes()
+            .map(|user| user.0.to_string())
+            .collect::<Vec<_>>()
+            .join(" "),
+        "has-key" => ledger
+            .user(user)?
+            .key(hash(line.text("token")?), at)
+            .map_or("none".into(), |key| format!("{:?}", key.scopes)),
+        "audit" => ledger
+            .audit()
+            .entries()
+            .iter()
+            .map(|entry| format!("{:?}", entry.action))
+            .collect::<Vec<_>>()
+            .join(" "),
         "heir" => ledger.user(user)?.heir.map_or("none".into(), |heir| heir.0.to_string()),
         "known" => {
             if ledger.user(user).is_some() {
@@ -142,7 +214,9 @@ impl Bench {
         self.step += 1;
         self.at += 1;
         let mut command = parse(line, self.step);
-        if let (AccountCommand::Email { command: EmailCommand::Undo { link, .. }, .. }, Some(to)) = (&mut command, line.text("to")) {
+        if let (AccountCommand::Email { command: EmailCommand::Undo { link, .. }, .. }, Some(to)) =
+            (&mut command, line.text("to"))
+        {
             *link = self.link_mailed_to(to);
         }
         if let AccountCommand::Deliver { records } = &mut command {
@@ -152,6 +226,7 @@ impl Bench {
                 }
             }
         }
+
         let reply = apply_recorded(&mut self.ledger, Timestamp(self.at), &command, &mut vec![]);
         self.ledger.check_invariants().unwrap();
         words(&reply)
@@ -165,9 +240,16 @@ impl Bench {
         let change = self.ledger.user(user).unwrap().email_changes + 1;
         let ask = EmailCommand::Ask { email: email.clone(), token };
         let reserve = EmailCommand::Reserve { email, change };
-        for command in [ask, EmailCommand::Confirm { token }, reserve, EmailCommand::Switch { change }] {
+        for command in
+            [ask, EmailCommand::Confirm { token }, reserve, EmailCommand::Switch { change }]
+        {
             self.at += 1;
-            let reply = apply_recorded(&mut self.ledger, Timestamp(self.at), &AccountCommand::Email { user, command }, &mut vec![]);
+            let reply = apply_recorded(
+                &mut self.ledger,
+                Timestamp(self.at),
+                &AccountCommand::Email { user, command },
+                &mut vec![],
+            );
             self.ledger.check_invariants().unwrap();
             if reply.outcome != AccountOutcome::Done {
                 return words(&reply);
@@ -178,8 +260,15 @@ impl Bench {
 
     /// The newest link to undo a change that this address got; 0 if it got none.
     fn link_mailed_to(&self, address: &str) -> u64 {
-        let notices = self.ledger.notices().all().map(|queued| &queued.notice).filter(|notice| notice.to.as_deref() == Some(address));
-        notices.fold(0, |last, notice| if let NoticeKind::EmailChanged { link, .. } = notice.news { link } else { last })
+        let notices = self
+            .ledger
+            .notices()
+            .all()
+            .map(|queued| &queued.notice)
+            .filter(|notice| notice.to.as_deref() == Some(address));
+        notices.fold(0, |last, notice| {
+            if let NoticeKind::EmailChanged { link, .. } = notice.news { link } else { last }
+        })
     }
 }
 
@@ -246,10 +335,15 @@ pub(super) fn with_request(command: &mut AccountCommand, new: Request) {
         | AccountCommand::SetRole { request, .. }
         | AccountCommand::Rename { request, .. }
         | AccountCommand::Session { command: SessionCommand::EndAll { request }, .. }
-        | AccountCommand::Password { command: PasswordCommand::Set { request, .. } | PasswordCommand::Reset { request, .. }, .. }
+        | AccountCommand::Password {
+            command: PasswordCommand::Set { request, .. } | PasswordCommand::Reset { request, .. },
+            ..
+        }
         | AccountCommand::Email { command: EmailCommand::Undo { request, .. }, .. }
         | AccountCommand::Key { command: KeyCommand::Create { request, .. }, .. }
-        | AccountCommand::Guest { command: GuestCommand::Claim { request, .. }, .. } => *request = new,
+        | AccountCommand::Guest { command: GuestCommand::Claim { request, .. }, .. } => {
+            *request = new
+        }
         _ => {}
     }
 }
@@ -259,7 +353,11 @@ proptest! {
 
     #[test]
     fn random_commands_of_identity_keep_the_invariants_and_replay_to_the_same_digest(
-        steps in proptest::collection::vec((0..IDENTITY.len(), 0_u64..60, 0_u64..400_000_000), 1..150), cut in 0_usize..150
+        steps in proptest::collection::vec(
+            (0..IDENTITY.len(), 0_u64..60, 0_u64..400_000_000),
+            1..150,
+        ),
+        cut in 0_usize..150,
     ) {
         check_random(&commands_of_identity(), steps, cut, super::audited::wrapped);
     }
@@ -267,9 +365,17 @@ proptest! {
 
 #[test]
 fn identity_survives_encoding() {
-    let outcomes =
-        [AccountOutcome::SessionEnded, AccountOutcome::VersionRaised { version: 7 }, AccountOutcome::KeyCreated { key: KeyId(1 << 90) }];
-    check_round_trips::<AccountLedger>("identity", &commands_of_identity(), &outcomes, &ledger_after(&commands_of_identity()));
+    let outcomes = [
+        AccountOutcome::SessionEnded,
+        AccountOutcome::VersionRaised { version: 7 },
+        AccountOutcome::KeyCreated { key: KeyId(1 << 90) },
+    ];
+    check_round_trips::<AccountLedger>(
+        "identity",
+        &commands_of_identity(),
+        &outcomes,
+        &ledger_after(&commands_of_identity()),
+    );
 }
 
 #[test]
@@ -279,9 +385,21 @@ fn a_new_session_replaces_the_one_unused_the_longest() {
     for number in 0..SESSIONS_MAX as u64 + 3 {
         let session = SessionId(number.into());
         let token = hash(&number.to_string());
-        let command = SessionCommand::Open { session, version: 0, token, address: String::new(), agent: String::new(), totp_step: None };
-        ledger.apply(Timestamp(1 + number), &AccountCommand::Session { user: UserId(1), command }, &mut vec![]);
+        let command = SessionCommand::Open {
+            session,
+            version: 0,
+            token,
+            address: String::new(),
+            agent: String::new(),
+            totp_step: None,
+        };
+        ledger.apply(
+            Timestamp(1 + number),
+            &AccountCommand::Session { user: UserId(1), command },
+            &mut vec![],
+        );
     }
+
     let account = ledger.user(UserId(1)).unwrap();
     assert_eq!(account.sessions.len(), SESSIONS_MAX);
     assert_eq!(account.sessions[0].id, SessionId(3));

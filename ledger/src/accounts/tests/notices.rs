@@ -25,10 +25,15 @@ fn waiting(ledger: &AccountLedger, mail: Mail) -> Vec<Notice> {
 }
 
 fn deliver(ledger: &mut AccountLedger, records: Vec<Delivery>) -> Vec<(u64, NoticeKind)> {
-    let waiting = |ledger: &AccountLedger| [Mail::Transactional, Mail::Urgent, Mail::Bulk].map(|mail| waiting(ledger, mail));
+    let waiting = |ledger: &AccountLedger| {
+        [Mail::Transactional, Mail::Urgent, Mail::Bulk].map(|mail| waiting(ledger, mail))
+    };
     let before = waiting(ledger).map(|queue| queue.len());
     ledger.apply(Timestamp(9), &AccountCommand::Deliver { records }, &mut vec![]);
-    let new = waiting(ledger).into_iter().zip(before).flat_map(|(queue, before)| queue.into_iter().skip(before));
+    let new = waiting(ledger)
+        .into_iter()
+        .zip(before)
+        .flat_map(|(queue, before)| queue.into_iter().skip(before));
     new.map(|notice| (notice.user.0 as u64, notice.news)).collect()
 }
 
@@ -36,43 +41,94 @@ fn deliver(ledger: &mut AccountLedger, records: Vec<Delivery>) -> Vec<(u64, Noti
 fn each_change_of_orders_and_tickets_queues_one_notice() {
     let mut ledger = AccountLedger::default();
     let id = order_id(5);
-    let sale = vec![bought(ADA, 1, OrderState::Confirmed, 0), ticket(ADA, 10, 1, false), ticket(ADA, 11, 1, false)];
+    let sale = vec![
+        bought(ADA, 1, OrderState::Confirmed, 0),
+        ticket(ADA, 10, 1, false),
+        ticket(ADA, 11, 1, false),
+    ];
     assert_eq!(deliver(&mut ledger, sale.clone()), [(ADA, NoticeKind::Ordered(id))]);
     assert_eq!(deliver(&mut ledger, sale), []);
-    assert_eq!(deliver(&mut ledger, vec![ticket(ADA, 10, 2, false)]), [(ADA, NoticeKind::NewCode(ticket_id(10)))]);
+    assert_eq!(
+        deliver(&mut ledger, vec![ticket(ADA, 10, 2, false)]),
+        [(ADA, NoticeKind::NewCode(ticket_id(10)))]
+    );
+
     let given = vec![moved(ticket(ADA, 10, 3, false)), ticket(BOB, 10, 3, false)];
-    assert_eq!(deliver(&mut ledger, given), [(ADA, NoticeKind::Given(ticket_id(10))), (BOB, NoticeKind::Received(ticket_id(10)))]);
-    let back = vec![bought(ADA, 2, OrderState::PartiallyRefunded, 12_500), ticket(BOB, 10, 4, true)];
+    assert_eq!(
+        deliver(&mut ledger, given),
+        [(ADA, NoticeKind::Given(ticket_id(10))), (BOB, NoticeKind::Received(ticket_id(10)))]
+    );
+
+    let back =
+        vec![bought(ADA, 2, OrderState::PartiallyRefunded, 12_500), ticket(BOB, 10, 4, true)];
     assert_eq!(
         deliver(&mut ledger, back),
-        [(ADA, NoticeKind::Refunded { order: id, amount: 12_500 }), (BOB, NoticeKind::Lost(ticket_id(10)))]
+        [
+            (ADA, NoticeKind::Refunded { order: id, amount: 12_500 }),
+            (BOB, NoticeKind::Lost(ticket_id(10)))
+        ]
     );
+
     let back = vec![bought(ADA, 3, OrderState::Refunded, 25_000), ticket(ADA, 11, 2, true)];
-    assert_eq!(deliver(&mut ledger, back), [(ADA, NoticeKind::Refunded { order: id, amount: 12_500 })]);
+    assert_eq!(
+        deliver(&mut ledger, back),
+        [(ADA, NoticeKind::Refunded { order: id, amount: 12_500 })]
+    );
+
     let refused = vec![bought(ADA, 4, OrderState::Refunded, 12_500)];
-    assert_eq!(deliver(&mut ledger, refused), [(ADA, NoticeKind::RefundFailed { order: id, amount: 12_500 })]);
-    let failed = vec![bought(BOB, 1, OrderState::Confirmed, 0), bought(BOB, 2, OrderState::Cancelled, 0)];
-    assert_eq!(deliver(&mut ledger, failed), [(BOB, NoticeKind::Ordered(id)), (BOB, NoticeKind::PaymentFailed(id))]);
-    assert_eq!(deliver(&mut ledger, vec![bought(ADA, 5, OrderState::ChargedBack, 0)]), [(ADA, NoticeKind::ChargedBack(id))]);
+    assert_eq!(
+        deliver(&mut ledger, refused),
+        [(ADA, NoticeKind::RefundFailed { order: id, amount: 12_500 })]
+    );
+
+    let failed =
+        vec![bought(BOB, 1, OrderState::Confirmed, 0), bought(BOB, 2, OrderState::Cancelled, 0)];
+    assert_eq!(
+        deliver(&mut ledger, failed),
+        [(BOB, NoticeKind::Ordered(id)), (BOB, NoticeKind::PaymentFailed(id))]
+    );
+    assert_eq!(
+        deliver(&mut ledger, vec![bought(ADA, 5, OrderState::ChargedBack, 0)]),
+        [(ADA, NoticeKind::ChargedBack(id))]
+    );
     ledger.check_invariants().unwrap();
 }
 
 #[test]
 fn an_organiser_is_told_of_each_incident_once() {
     let mut ledger = AccountLedger::default();
-    let incident =
-        |number| crate::command::Incident { order: OrderId(7), kind: crate::command::IncidentKind::RefundFailed, amount: 500, number };
-    let record = |number| Delivery::Incident { user: UserId(ADA.into()), event: EventId(900), incident: incident(number) };
+    let incident = |number| crate::command::Incident {
+        order: OrderId(7),
+        kind: crate::command::IncidentKind::RefundFailed,
+        amount: 500,
+        number,
+    };
+    let record = |number| Delivery::Incident {
+        user: UserId(ADA.into()),
+        event: EventId(900),
+        incident: incident(number),
+    };
     assert_eq!(deliver(&mut ledger, vec![record(0)]), [(ADA, NoticeKind::Incident(incident(0)))]);
-    assert_eq!(deliver(&mut ledger, vec![record(0), record(1)]), [(ADA, NoticeKind::Incident(incident(1)))]);
+    assert_eq!(
+        deliver(&mut ledger, vec![record(0), record(1)]),
+        [(ADA, NoticeKind::Incident(incident(1)))]
+    );
 }
 
 #[test]
 fn a_buyer_on_a_waiting_list_is_notified_of_each_hold_once() {
     let mut ledger = AccountLedger::default();
-    let held = |hold| Delivery::SeatsHeld { user: UserId(ADA.into()), event: EventId(900), hold: HoldId(hold), is_revoked: false };
+    let held = |hold| Delivery::SeatsHeld {
+        user: UserId(ADA.into()),
+        event: EventId(900),
+        hold: HoldId(hold),
+        is_revoked: false,
+    };
     assert_eq!(deliver(&mut ledger, vec![held(7)]), [(ADA, NoticeKind::SeatsHeld(HoldId(7)))]);
-    assert_eq!(deliver(&mut ledger, vec![held(7), held(8)]), [(ADA, NoticeKind::SeatsHeld(HoldId(8)))]);
+    assert_eq!(
+        deliver(&mut ledger, vec![held(7), held(8)]),
+        [(ADA, NoticeKind::SeatsHeld(HoldId(8)))]
+    );
     ledger.check_invariants().unwrap();
     let command = AccountCommand::Deliver { records: vec![held(7)] };
     assert_eq!(emails(&check_round_trips("seats-held", &[command], &[], &ledger)), emails(&ledger));
@@ -81,15 +137,26 @@ fn a_buyer_on_a_waiting_list_is_notified_of_each_hold_once() {
 #[test]
 fn ticket_holders_are_notified_of_a_new_start_once_and_sent_notices_are_removed() {
     let mut ledger = AccountLedger::default();
-    deliver(&mut ledger, vec![ticket(ADA, 10, 1, false), ticket(ADA, 11, 1, false), ticket(BOB, 12, 1, true)]);
+    deliver(
+        &mut ledger,
+        vec![ticket(ADA, 10, 1, false), ticket(ADA, 11, 1, false), ticket(BOB, 12, 1, true)],
+    );
     let request = Request { id: RequestId(7), fingerprint: 0 };
     let known_start = Timestamp(5);
     let starts_at = Timestamp(6);
     let topics = crate::command::Topics { has_details: true, announcement: Some(1) };
-    let command = AccountCommand::EventChanged { request, event: EventId(900), known_start, starts_at, waiting: vec![], topics };
+    let command = AccountCommand::EventChanged {
+        request,
+        event: EventId(900),
+        known_start,
+        starts_at,
+        waiting: vec![],
+        topics,
+    };
     for _ in 0..2 {
         ledger.apply(Timestamp(10), &command, &mut vec![]);
     }
+
     let news = NoticeKind::Changed { known_start, starts_at, is_waiting: false, topics };
     let changed = Notice { user: UserId(ADA.into()), event: Some(EventId(900)), news, to: None };
     assert_eq!(waiting(&ledger, Mail::Bulk), [changed]);
@@ -97,8 +164,15 @@ fn ticket_holders_are_notified_of_a_new_start_once_and_sent_notices_are_removed(
     let received = waiting(&ledger, Mail::Transactional);
     let bulk = ledger.notices().waiting(Mail::Bulk).next().unwrap().clone();
     assert_eq!(bulk.queued_at, Steady(10));
-    ledger.apply(Timestamp(11), &AccountCommand::Mailed { numbers: vec![bulk.number] }, &mut vec![]);
-    assert_eq!((waiting(&ledger, Mail::Bulk), waiting(&ledger, Mail::Transactional)), (vec![], received));
+    ledger.apply(
+        Timestamp(11),
+        &AccountCommand::Mailed { numbers: vec![bulk.number] },
+        &mut vec![],
+    );
+    assert_eq!(
+        (waiting(&ledger, Mail::Bulk), waiting(&ledger, Mail::Transactional)),
+        (vec![], received)
+    );
     restore(&ledger);
     ledger.check_invariants().unwrap();
 }
@@ -108,7 +182,11 @@ fn notices_are_removed_while_an_older_one_waits() {
     let mut ledger = AccountLedger::default();
     deliver(&mut ledger, (0..4).map(|id| ticket(ADA, id, 1, false)).collect());
     for _ in 0..2 {
-        ledger.apply(Timestamp(11), &AccountCommand::Mailed { numbers: vec![1, 3, 99] }, &mut vec![]);
+        ledger.apply(
+            Timestamp(11),
+            &AccountCommand::Mailed { numbers: vec![1, 3, 99] },
+            &mut vec![],
+        );
     }
     let mut ledger = restore(&ledger);
     deliver(&mut ledger, vec![ticket(ADA, 4, 1, false)]);
@@ -116,11 +194,16 @@ fn notices_are_removed_while_an_older_one_waits() {
     ledger.check_invariants().unwrap();
 }
 
-/// The recipient and the reason of each pending e-mail that is not bulk mail; without a recipient, it goes to the account's address.
+/// The recipient and the reason of each pending e-mail that is not bulk mail; without a recipient,
+/// it goes to the account's address.
 fn emails(ledger: &AccountLedger) -> Vec<(String, NoticeKind)> {
-    let mut all: Vec<_> = ledger.notices().all().filter(|queued| queued.notice.news.mail() != Mail::Bulk).collect();
+    let mut all: Vec<_> =
+        ledger.notices().all().filter(|queued| queued.notice.news.mail() != Mail::Bulk).collect();
     all.sort_by_key(|queued| queued.number);
-    all.into_iter().map(|queued| queued.notice.clone()).map(|notice| (notice.to.unwrap_or_default(), notice.news)).collect()
+    all.into_iter()
+        .map(|queued| queued.notice.clone())
+        .map(|notice| (notice.to.unwrap_or_default(), notice.news))
+        .collect()
 }
 
 fn registered() -> AccountLedger {
@@ -130,14 +213,24 @@ fn registered() -> AccountLedger {
     let email = "ada@b".to_string();
     let name = "Ada".to_string();
     let password_hash = "$hash".to_string();
-    let command = AccountCommand::Register { request, user, email, name, password_hash, role: Role::Customer };
+    let command = AccountCommand::Register {
+        request,
+        user,
+        email,
+        name,
+        password_hash,
+        role: Role::Customer,
+    };
     ledger.apply(Timestamp(1), &command, &mut vec![]);
     ledger
 }
 
 fn offered(epoch: u64, to: &str, is_silent: bool) -> Delivery {
     let Delivery::Ticket(record) = ticket(ADA, 10, epoch, false) else { unreachable!("a ticket") };
-    Delivery::Ticket(TicketRecord { offer: Some(TicketOffer { to: to.into(), until: Timestamp(50), is_silent }), ..record })
+    Delivery::Ticket(TicketRecord {
+        offer: Some(TicketOffer { to: to.into(), until: Timestamp(50), is_silent }),
+        ..record
+    })
 }
 
 #[test]
@@ -155,17 +248,35 @@ fn offers_of_tickets_queue_notices_to_both_sides() {
     expected.extend([made(&ben), (ben.clone(), NoticeKind::Offered(id))]);
     assert_eq!(emails(&ledger), expected);
     deliver(&mut ledger, vec![ticket(ADA, 10, 3, false)]);
-    expected.extend([(String::new(), NoticeKind::NewCode(id)), (ben.clone(), NoticeKind::OfferWithdrawn(id))]);
+    expected.extend([
+        (String::new(), NoticeKind::NewCode(id)),
+        (ben.clone(), NoticeKind::OfferWithdrawn(id)),
+    ]);
     assert_eq!(emails(&ledger), expected);
     deliver(&mut ledger, vec![offered(4, &ben, true), ticket(ADA, 10, 5, false)]);
     expected.extend([made(&ben), (String::new(), NoticeKind::NewCode(id))]);
-    assert_eq!(emails(&ledger), expected, "only the owner hears of an offer whose recipient got too many e-mails");
+    assert_eq!(
+        emails(&ledger),
+        expected,
+        "only the owner hears of an offer whose recipient got too many e-mails"
+    );
     deliver(&mut ledger, vec![offered(6, &ben, false), moved(ticket(ADA, 10, 7, false))]);
-    expected.extend([made(&ben), (ben.clone(), NoticeKind::Offered(id)), (String::new(), NoticeKind::Given(id))]);
+    expected.extend([
+        made(&ben),
+        (ben.clone(), NoticeKind::Offered(id)),
+        (String::new(), NoticeKind::Given(id)),
+    ]);
     assert_eq!(emails(&ledger), expected, "an accepted offer was not withdrawn");
-    let again = (8..2000).map(|epoch| if epoch % 2 == 0 { offered(epoch, &ben, false) } else { ticket(ADA, 10, epoch, false) });
+
+    let again = (8..2000).map(|epoch| {
+        if epoch % 2 == 0 { offered(epoch, &ben, false) } else { ticket(ADA, 10, epoch, false) }
+    });
     deliver(&mut ledger, again.collect());
-    assert_eq!(emails(&ledger).len(), expected.len() + 7 * 4 + 1, "offered and withdrawn seven times, and received back once");
+    assert_eq!(
+        emails(&ledger).len(),
+        expected.len() + 7 * 4 + 1,
+        "offered and withdrawn seven times, and received back once"
+    );
     ledger.check_invariants().unwrap();
 }
 
@@ -177,7 +288,9 @@ fn offering(is_silent: bool) -> AccountLedger {
 }
 
 fn expired(ledger: &AccountLedger) -> Vec<String> {
-    let emails = emails(ledger).into_iter().filter(|(_, news)| *news == NoticeKind::OfferExpired(ticket_id(10)));
+    let emails = emails(ledger)
+        .into_iter()
+        .filter(|(_, news)| *news == NoticeKind::OfferExpired(ticket_id(10)));
     emails.map(|(to, _)| to).collect()
 }
 
@@ -211,7 +324,11 @@ fn offers_that_end_in_another_way_do_not_expire() {
     assert_eq!(after(true, vec![]), [""], "the other person got no e-mail about the offer");
     assert_eq!(after(false, vec![ticket(ADA, 10, 3, false)]), Vec::<String>::new(), "withdrawn");
     assert_eq!(after(false, vec![ticket(ADA, 10, 3, true)]), Vec::<String>::new(), "refunded");
-    assert_eq!(after(false, vec![moved(ticket(ADA, 10, 3, false)), ticket(BOB, 10, 3, false)]), Vec::<String>::new(), "accepted");
+    assert_eq!(
+        after(false, vec![moved(ticket(ADA, 10, 3, false)), ticket(BOB, 10, 3, false)]),
+        Vec::<String>::new(),
+        "accepted"
+    );
 }
 
 /// One command for each kind of access to the account, then those that end all access.
@@ -222,19 +339,44 @@ fn takeover() -> Vec<AccountCommand> {
     let open = |session, version| {
         let address = String::new();
         let agent = String::new();
-        let command = SessionCommand::Open { session: SessionId(session), version, token: hash("s"), address, agent, totp_step: None };
+        let command = SessionCommand::Open {
+            session: SessionId(session),
+            version,
+            token: hash("s"),
+            address,
+            agent,
+            totp_step: None,
+        };
         AccountCommand::Session { user, command }
     };
     let name = "Backdoor".to_string();
     let scopes = Scopes::from_iter([Scope::Book]);
-    let key = KeyCommand::Create { request: request(2), key: KeyId(5), name, secret: hash("k"), scopes, expires_at: None };
-    let set = PasswordCommand::Set { request: request(4), version: 1, hash: "$new".to_string(), keep: Some(SessionId(8)) };
+    let key = KeyCommand::Create {
+        request: request(2),
+        key: KeyId(5),
+        name,
+        secret: hash("k"),
+        scopes,
+        expires_at: None,
+    };
+    let set = PasswordCommand::Set {
+        request: request(4),
+        version: 1,
+        hash: "$new".to_string(),
+        keep: Some(SessionId(8)),
+    };
     vec![
         open(6, 0),
         open(7, 0),
         AccountCommand::Key { user, command: key },
-        AccountCommand::Email { user, command: EmailCommand::Ask { email: "eve@b".to_string(), token: hash("e") } },
-        AccountCommand::Password { user, command: PasswordCommand::AskReset { token: hash("r"), email: "ada@b".to_string() } },
+        AccountCommand::Email {
+            user,
+            command: EmailCommand::Ask { email: "eve@b".to_string(), token: hash("e") },
+        },
+        AccountCommand::Password {
+            user,
+            command: PasswordCommand::AskReset { token: hash("r"), email: "ada@b".to_string() },
+        },
         AccountCommand::Deliver { records: vec![offered(2, "eve@b", true)] },
         AccountCommand::Session { user, command: SessionCommand::EndAll { request: request(3) } },
         open(8, 1),
@@ -251,8 +393,12 @@ fn owners_are_notified_of_what_ended_at_the_address_that_they_had() {
         assert!(!matches!(reply.outcome, AccountOutcome::Rejected(_)), "{reply:?}");
         // A retry queues no second notice.
         let again = ledger.apply(Timestamp(9), &command, &mut vec![]);
-        assert!(again.replayed || !matches!(command, AccountCommand::WebhookDisabled { .. }), "{again:?}");
+        assert!(
+            again.replayed || !matches!(command, AccountCommand::WebhookDisabled { .. }),
+            "{again:?}"
+        );
     }
+
     let ended = AccessEnded {
         has_new_password: false,
         sessions: 2,
@@ -261,7 +407,14 @@ fn owners_are_notified_of_what_ended_at_the_address_that_they_had() {
         had_reset_links: true,
         offers: 1,
     };
-    let later = AccessEnded { has_new_password: true, sessions: 0, keys: vec![], email_change: None, had_reset_links: false, offers: 1 };
+    let later = AccessEnded {
+        has_new_password: true,
+        sessions: 0,
+        keys: vec![],
+        email_change: None,
+        had_reset_links: false,
+        offers: 1,
+    };
     let asked = NoticeKind::EmailChangeAsked { email: "eve@b".to_string() };
     let expected = [
         asked.clone(),
@@ -271,8 +424,12 @@ fn owners_are_notified_of_what_ended_at_the_address_that_they_had() {
         NoticeKind::AccessEnded(later.into()),
         NoticeKind::WebhookDisabled(WebhookId(9)),
     ];
+
     // The e-mail about the new ticket is another matter.
-    let emails: Vec<_> = emails(&ledger).into_iter().filter(|(_, news)| !matches!(news, NoticeKind::Received(_))).collect();
+    let emails: Vec<_> = emails(&ledger)
+        .into_iter()
+        .filter(|(_, news)| !matches!(news, NoticeKind::Received(_)))
+        .collect();
     assert_eq!(emails, expected.map(|news| ("ada@b".to_string(), news)));
     ledger.check_invariants().unwrap();
 }
@@ -290,6 +447,11 @@ fn notices_survive_encoding() {
 #[test]
 fn everyone_on_a_waiting_list_is_told_of_a_cancellation_once() {
     let mut ledger = AccountLedger::default();
-    deliver(&mut ledger, [ADA, BOB, ADA].map(|user| Delivery::WaitlistEnded { user: UserId(user.into()), event: EventId(900) }).into());
+    deliver(
+        &mut ledger,
+        [ADA, BOB, ADA]
+            .map(|user| Delivery::WaitlistEnded { user: UserId(user.into()), event: EventId(900) })
+            .into(),
+    );
     assert_eq!(waiting(&ledger, Mail::Bulk).len(), 2);
 }

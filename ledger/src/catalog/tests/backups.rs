@@ -54,7 +54,10 @@ fn apply(ledger: &mut CatalogLedger, command: &CatalogCommand) -> CatalogOutcome
     let reply = apply_recorded(ledger, at, command, &mut Vec::new());
     ledger.check_invariants().unwrap();
     assert_eq!(restore(ledger).backup_status(), ledger.backup_status());
-    assert_eq!(CatalogLedger::decode_command(&CatalogLedger::encode_command(command)).as_ref(), Ok(command));
+    assert_eq!(
+        CatalogLedger::decode_command(&CatalogLedger::encode_command(command)).as_ref(),
+        Ok(command)
+    );
     reply.outcome
 }
 
@@ -68,6 +71,7 @@ fn a_requested_backup_is_pending_until_it_ends() {
     assert_eq!(ledger.backup_status().asked, Some(BackupId(10)), "that was another one");
     apply(&mut ledger, &note(10, "the disk is full"));
     assert_eq!(ledger.backup_status().asked, None);
+
     let known = |ledger: &CatalogLedger| {
         let id = |note: &Option<BackupNote>| note.as_ref().map(|note| note.backup.0);
         (id(&ledger.backup_status().last), id(&ledger.backup_status().failed))
@@ -84,7 +88,8 @@ fn a_requested_backup_is_pending_until_it_ends() {
 #[test]
 fn the_catalog_has_the_last_entries_of_the_newest_backup() {
     let mut ledger = CatalogLedger::default();
-    let shipped = |ends: &[(u32, u64)]| CatalogCommand::BackupStatus(BackupCommand::Shipped(ends.to_vec()));
+    let shipped =
+        |ends: &[(u32, u64)]| CatalogCommand::BackupStatus(BackupCommand::Shipped(ends.to_vec()));
     assert_eq!(apply(&mut ledger, &shipped(&[(0, 7), (3, 9)])), CatalogOutcome::Done);
     assert_eq!([0, 1, 3].map(|group| ledger.backup_status().shipped(group)), [7, 0, 9]);
     for bad in [&[(3, 1), (0, 1)][..], &[(3, 1), (3, 1)], &[(0, 0); 1001]] {
@@ -115,10 +120,23 @@ fn after_a_restore_nothing_is_sold_until_payments_are_settled() {
     apply(&mut ledger, &note(9, ""));
     assert!(ledger.backup_status().is_open());
     apply(&mut ledger, &restored());
-    assert_eq!((ledger.backup_status().is_open(), ledger.backup_status().asked, &ledger.backup_status().last), (false, None, &None));
-    let activate = |incarnation| audited::asked(CatalogCommand::BackupStatus(BackupCommand::Activate { incarnation }));
+    assert_eq!(
+        (
+            ledger.backup_status().is_open(),
+            ledger.backup_status().asked,
+            &ledger.backup_status().last
+        ),
+        (false, None, &None)
+    );
+
+    let activate = |incarnation| {
+        audited::asked(CatalogCommand::BackupStatus(BackupCommand::Activate { incarnation }))
+    };
     apply(&mut ledger, &reconciled(30));
-    assert!(matches!(apply(&mut ledger, &activate(29)), CatalogOutcome::Rejected(_)) && ledger.backup_status().is_standby());
+    assert!(
+        matches!(apply(&mut ledger, &activate(29)), CatalogOutcome::Rejected(_))
+            && ledger.backup_status().is_standby()
+    );
     apply(&mut ledger, &activate(30));
     assert_eq!(apply(&mut ledger, &activate(30)), CatalogOutcome::Done);
     apply(&mut ledger, &reconciled(29));
@@ -131,8 +149,17 @@ fn after_a_restore_nothing_is_sold_until_payments_are_settled() {
 #[test]
 fn a_restore_removes_the_members_of_the_previous_incarnation() {
     let mut ledger = CatalogLedger::default();
-    let founder = |node| Founder { node, peer: "box:7580".to_string(), http: "http://box:7480".to_string(), shard: (1, 1) };
-    let found = |nodes: &[u64]| CatalogCommand::Member(MemberCommand::Found(nodes.iter().map(|node| founder(*node)).collect()));
+    let founder = |node| Founder {
+        node,
+        peer: "box:7580".to_string(),
+        http: "http://box:7480".to_string(),
+        shard: (1, 1),
+    };
+    let found = |nodes: &[u64]| {
+        CatalogCommand::Member(MemberCommand::Found(
+            nodes.iter().map(|node| founder(*node)).collect(),
+        ))
+    };
     apply(&mut ledger, &found(&[1, 2, 3]));
     apply(&mut ledger, &restored());
     assert!(ledger.members().is_empty());
@@ -142,8 +169,17 @@ fn a_restore_removes_the_members_of_the_previous_incarnation() {
 
 #[test]
 fn backups_survive_encoding() {
-    let commands = [ask(1, 10), audited::asked(ask(2, 11)), note(10, ""), note(10, "the disk is full"), restored(), reconciled(30)];
+    let commands = [
+        ask(1, 10),
+        audited::asked(ask(2, 11)),
+        note(10, ""),
+        note(10, "the disk is full"),
+        restored(),
+        reconciled(30),
+    ];
     let mut ledger = CatalogLedger::default();
-    [restored(), note(9, ""), ask(1, 10), note(8, "no room")].iter().for_each(|command| drop(apply(&mut ledger, command)));
+    [restored(), note(9, ""), ask(1, 10), note(8, "no room")]
+        .iter()
+        .for_each(|command| drop(apply(&mut ledger, command)));
     check_round_trips("backups", &commands, &[], &ledger);
 }

@@ -61,9 +61,12 @@ proptest! {
 
     #[test]
     fn demand_replays_and_restores_to_the_same_digest(
-        steps in proptest::collection::vec((0_usize..21, 0_u64..400_000_000_000), 1..80), cut in 0_usize..80
+        steps in proptest::collection::vec((0_usize..21, 0_u64..400_000_000_000), 1..80),
+        cut in 0_usize..80,
     ) {
         let all = [commands(), more()].concat();
-        check_replay(steps, cut, |_: &CatalogLedger, _, (choice, later)| (later, all[choice].clone()));
+        check_replay(steps, cut, |_: &CatalogLedger, _, (choice, later)| {
+            (later, all[choice].clone())
+        });
     }
 }

@@ -29,48 +29,82 @@ fn doors_stay_open_until_the_event_ends_unless_the_terms_close_them() {
     event.terms.entry.doors_after = Some(hours(1));
     event.terms.entry.reentry = Reentry::None;
     event.set_duration(Some(hours(96)));
-    assert_eq!((event.doors().close, event.terms.entry.reentry), (hour(101), Reentry::None), "the organiser's choices stay");
+    assert_eq!(
+        (event.doors().close, event.terms.entry.reentry),
+        (hour(101), Reentry::None),
+        "the organiser's choices stay"
+    );
 }
 
 #[test]
 fn a_relative_deadline_follows_the_start_in_both_directions_and_a_fixed_one_only_forward() {
-    let relative = RefundPolicy { who: RefundWho::Buyer, before_start: Some(hours(24)), ..RefundPolicy::default() };
+    let relative = RefundPolicy {
+        who: RefundWho::Buyer,
+        before_start: Some(hours(24)),
+        ..RefundPolicy::default()
+    };
     let fixed = RefundPolicy { until: Some(hour(70)), ..relative };
     let mut event = published();
     for (start, deadlines) in [(100, (76, 70)), (2260, (2236, 70)), (90, (66, 60))] {
         event.move_start(hour(start));
-        assert_eq!((event.refunds_until(&relative), event.refunds_until(&fixed)), (Some(hour(deadlines.0)), Some(hour(deadlines.1))));
+        assert_eq!(
+            (event.refunds_until(&relative), event.refunds_until(&fixed)),
+            (Some(hour(deadlines.0)), Some(hour(deadlines.1)))
+        );
     }
 }
 
 #[test]
 fn the_ends_of_the_sale_and_of_transfers_move_with_the_start() {
-    for (status, until, previous) in [(EventStatus::Published, 70, Some(hour(100))), (EventStatus::Draft, 120, None)] {
+    for (status, until, previous) in
+        [(EventStatus::Published, 70, Some(hour(100))), (EventStatus::Draft, 120, None)]
+    {
         let mut event = Event { status, sales_end: Some(hour(101)), ..published() };
         event.terms.entry.transfer_until = Some(hour(98));
         event.terms.refunds.until = Some(hour(70));
         event.move_start(hour(150));
-        assert_eq!((event.sales_end(), event.terms.entry.transfer_until), (hour(151), Some(hour(148))));
-        assert_eq!((event.terms.refunds.until, event.previous_start), (Some(hour(until)), previous));
+        assert_eq!(
+            (event.sales_end(), event.terms.entry.transfer_until),
+            (hour(151), Some(hour(148)))
+        );
+        assert_eq!(
+            (event.terms.refunds.until, event.previous_start),
+            (Some(hour(until)), previous)
+        );
     }
 }
 
 #[test]
 fn no_deadline_passes_while_an_event_has_no_date() {
-    let policy = RefundPolicy { who: RefundWho::Buyer, before_start: Some(hours(24)), ..RefundPolicy::default() };
+    let policy = RefundPolicy {
+        who: RefundWho::Buyer,
+        before_start: Some(hours(24)),
+        ..RefundPolicy::default()
+    };
     let mut event = Event { is_undated: true, sales_end: Some(hour(99)), ..published() };
-    let times = [event.sales_end(), event.over_at(), event.doors().open, event.refunds_until(&policy).unwrap()];
+    let times = [
+        event.sales_end(),
+        event.over_at(),
+        event.doors().open,
+        event.refunds_until(&policy).unwrap(),
+    ];
     assert!(times.iter().all(|time| *time > hour(1000 * 365 * 24)), "{times:?}");
     assert_eq!(Event { status: EventStatus::Cancelled, ..event.clone() }.over_at(), hour(100));
     event.move_start(hour(200));
-    assert_eq!((event.is_undated, event.sales_end(), event.refunds_until(&policy)), (false, hour(199), Some(hour(176))));
+    assert_eq!(
+        (event.is_undated, event.sales_end(), event.refunds_until(&policy)),
+        (false, hour(199), Some(hour(176)))
+    );
 }
 
 #[test]
 fn scans_count_after_a_delay_but_not_after_a_postponement() {
     for (start, is_postponed, opened) in [(90, false, 84), (106, false, 94), (107, true, 101)] {
         let event = Event { starts_at: hour(start), ..published() };
-        assert_eq!((event.is_postponed_from(hour(100)), event.doors_before_delay().open), (is_postponed, hour(opened)));
+        assert_eq!(
+            (event.is_postponed_from(hour(100)), event.doors_before_delay().open),
+            (is_postponed, hour(opened))
+        );
     }
     assert!(Event { is_undated: true, ..published() }.is_postponed_from(hour(100)));
 }
@@ -79,9 +113,13 @@ fn scans_count_after_a_delay_but_not_after_a_postponement() {
 fn published_events_have_their_own_receipt_prefixes_and_keep_them() {
     let mut ledger = full();
     let prefixes = [(71, 0), (72, 0), (71, 1)].map(|(id, version)| {
-        let event = Event { id: EventId(id), version, status: EventStatus::Published, ..published() };
+        let event =
+            Event { id: EventId(id), version, status: EventStatus::Published, ..published() };
         let request = Request { id: RequestId(id + 100 * u128::from(version)), fingerprint: 0 };
-        assert!(apply(&mut ledger, 9, &CatalogCommand::PutEvent { request, event }).starts_with("stored"));
+        assert!(
+            apply(&mut ledger, 9, &CatalogCommand::PutEvent { request, event })
+                .starts_with("stored")
+        );
         ledger.event(EventId(id)).unwrap().terms.receipt_prefix
     });
     assert!(prefixes[0] < prefixes[1] && prefixes[0] == prefixes[2], "{prefixes:?}");

@@ -21,7 +21,12 @@ fn request(number: u128) -> Request {
 }
 
 fn founder(node: u64) -> Founder {
-    Founder { node, peer: alloc::format!("box{node}:7580"), http: alloc::format!("http://box{node}:7480"), shard: (1, 1) }
+    Founder {
+        node,
+        peer: alloc::format!("box{node}:7580"),
+        http: alloc::format!("http://box{node}:7480"),
+        shard: (1, 1),
+    }
 }
 
 fn found() -> CatalogCommand {
@@ -31,11 +36,22 @@ fn found() -> CatalogCommand {
 fn invite(number: u128, node: u64) -> CatalogCommand {
     let Founder { peer, http, .. } = founder(node);
     let token = SecretHash([node as u8; 32]);
-    CatalogCommand::Member(MemberCommand::Invite { request: request(number), peer, http, token, ttl: INVITATION_MIN, shard: (1, 1) })
+    CatalogCommand::Member(MemberCommand::Invite {
+        request: request(number),
+        peer,
+        http,
+        token,
+        ttl: INVITATION_MIN,
+        shard: (1, 1),
+    })
 }
 
 fn join(number: u128, token: u8) -> CatalogCommand {
-    CatalogCommand::Member(MemberCommand::Join { request: request(number), token: SecretHash([token; 32]), level: Level::FIRST })
+    CatalogCommand::Member(MemberCommand::Join {
+        request: request(number),
+        token: SecretHash([token; 32]),
+        level: Level::FIRST,
+    })
 }
 
 fn change(number: u128, what: u8, node: u64) -> CatalogCommand {
@@ -50,7 +66,16 @@ fn change(number: u128, what: u8, node: u64) -> CatalogCommand {
 }
 
 fn commands() -> Vec<CatalogCommand> {
-    vec![found(), invite(1, 4), join(2, 4), change(0, 3, 4), change(3, 0, 1), change(4, 1, 1), invite(5, 5), change(6, 2, 2)]
+    vec![
+        found(),
+        invite(1, 4),
+        join(2, 4),
+        change(0, 3, 4),
+        change(3, 0, 1),
+        change(4, 1, 1),
+        invite(5, 5),
+        change(6, 2, 2),
+    ]
 }
 
 fn populated() -> CatalogLedger {
@@ -68,7 +93,11 @@ fn a_node_joins_once_and_is_removed_for_good() {
     assert_eq!(apply(&mut ledger, 2, &found()), "done");
     let other = CatalogCommand::Member(MemberCommand::Found(vec![founder(7)]));
     assert_eq!(apply(&mut ledger, 3, &other), "done");
-    assert_eq!(states(&ledger), [1, 2, 3].map(|node| (node, MemberState::Active)), "the first ones stay");
+    assert_eq!(
+        states(&ledger),
+        [1, 2, 3].map(|node| (node, MemberState::Active)),
+        "the first ones stay"
+    );
     assert_eq!(apply(&mut ledger, 4, &invite(2, 4)), "stored 4 v1");
     assert_eq!(apply(&mut ledger, 4, &invite(2, 4)), "again stored 4 v1");
     assert_eq!(apply(&mut ledger, 5, &invite(3, 4)), "wrong state", "somebody is reached there");
@@ -87,7 +116,11 @@ fn a_node_joins_once_and_is_removed_for_good() {
     assert_eq!(apply(&mut ledger, 14, &change(11, 2, 4)), "wrong state");
     assert_eq!(apply(&mut ledger, 15, &change(12, 1, 4)), "wrong state");
     assert_eq!(apply(&mut ledger, 16, &change(13, 2, 9)), "no member");
-    assert_eq!(apply(&mut ledger, 17, &invite(14, 4)), "stored 5 v1", "the place is free, the number is not");
+    assert_eq!(
+        apply(&mut ledger, 17, &invite(14, 4)),
+        "stored 5 v1",
+        "the place is free, the number is not"
+    );
     assert_eq!(ledger.members().next(), 6);
 }
 
@@ -98,29 +131,50 @@ fn an_invitation_expires_and_the_last_active_node_stays() {
     apply(&mut ledger, 2, &invite(1, 4));
     let over = Timestamp(2).plus(INVITATION_MIN).0;
     assert_eq!(apply(&mut ledger, over, &join(2, 4)), "no invitation");
+
     for (number, node) in [(3, 1), (4, 2)] {
-        assert_eq!(apply(&mut ledger, over, &change(number, 2, node)), alloc::format!("stored {node} v2"));
+        assert_eq!(
+            apply(&mut ledger, over, &change(number, 2, node)),
+            alloc::format!("stored {node} v2")
+        );
     }
     assert_eq!(apply(&mut ledger, over, &change(5, 2, 3)), "wrong state");
     assert_eq!(apply(&mut ledger, over, &change(6, 0, 3)), "wrong state");
-    assert_eq!(apply(&mut ledger, over, &change(7, 2, 4)), "stored 4 v2", "an invitation can be taken back");
+    assert_eq!(
+        apply(&mut ledger, over, &change(7, 2, 4)),
+        "stored 4 v2",
+        "an invitation can be taken back"
+    );
 }
 
 #[test]
 fn every_group_keeps_an_active_holder_and_only_removed_nodes_are_gone() {
     let shards = [(1, 1), (1, 2), (2, 4), (4, 4)];
-    let founders = (1..).zip(shards).map(|(node, shard)| Founder { shard, ..founder(node) }).collect();
+    let founders =
+        (1..).zip(shards).map(|(node, shard)| Founder { shard, ..founder(node) }).collect();
     let mut ledger = ledger_after(&[CatalogCommand::Member(MemberCommand::Found(founders))]);
     assert_eq!(apply(&mut ledger, 10, &change(1, 0, 4)), "stored 4 v2");
-    assert_eq!(apply(&mut ledger, 10, &change(2, 2, 1)), "wrong state", "only a drained node would have g4");
+    assert_eq!(
+        apply(&mut ledger, 10, &change(2, 2, 1)),
+        "wrong state",
+        "only a drained node would have g4"
+    );
     assert_eq!(apply(&mut ledger, 10, &change(3, 1, 4)), "stored 4 v3");
     assert_eq!(apply(&mut ledger, 10, &change(4, 2, 1)), "stored 1 v2");
+
     for (number, what, node) in [(5, 0, 2), (6, 2, 2), (7, 2, 3), (8, 0, 4)] {
         assert_eq!(apply(&mut ledger, 11, &change(number, what, node)), "wrong state");
     }
-    let gone =
-        |ledger: &CatalogLedger| ledger.members().all().filter(|member| member.is_gone).map(|member| member.node).collect::<Vec<_>>();
+    let gone = |ledger: &CatalogLedger| {
+        ledger
+            .members()
+            .all()
+            .filter(|member| member.is_gone)
+            .map(|member| member.node)
+            .collect::<Vec<_>>()
+    };
     assert!(gone(&ledger).is_empty());
+
     for command in [change(0, 4, 1), change(0, 4, 2), invite(9, 5), change(10, 2, 5)] {
         apply(&mut ledger, 12, &command);
     }
@@ -133,25 +187,63 @@ fn the_level_rises_when_all_nodes_know_it_and_applies_to_later_nodes() {
     let next = Level(2);
     let runs = |node, level| CatalogCommand::Member(MemberCommand::Runs { node, level });
     let comes = |number, token, level| {
-        CatalogCommand::Member(MemberCommand::Join { request: request(number), token: SecretHash([token; 32]), level })
+        CatalogCommand::Member(MemberCommand::Join {
+            request: request(number),
+            token: SecretHash([token; 32]),
+            level,
+        })
     };
-    assert_eq!(apply(&mut ledger, 1, &CatalogCommand::Raise(next)), "wrong state", "nobody is noted yet");
-    for command in [found(), invite(1, 4), invite(2, 5), invite(3, 6), runs(1, next), runs(2, next)] {
+    assert_eq!(
+        apply(&mut ledger, 1, &CatalogCommand::Raise(next)),
+        "wrong state",
+        "nobody is noted yet"
+    );
+
+    for command in [found(), invite(1, 4), invite(2, 5), invite(3, 6), runs(1, next), runs(2, next)]
+    {
         apply(&mut ledger, 2, &command);
     }
-    assert_eq!(apply(&mut ledger, 3, &CatalogCommand::Raise(next)), "wrong state", "node 3 does not know it");
+    assert_eq!(
+        apply(&mut ledger, 3, &CatalogCommand::Raise(next)),
+        "wrong state",
+        "node 3 does not know it"
+    );
     apply(&mut ledger, 4, &runs(3, next));
     apply(&mut ledger, 4, &comes(4, 4, Level::FIRST));
-    assert_eq!(apply(&mut ledger, 5, &CatalogCommand::Raise(next)), "wrong state", "node 4 joined meanwhile");
-    assert_eq!(apply(&mut ledger, 6, &runs(1, Level::FIRST)), "done", "until then, a node can go back");
+    assert_eq!(
+        apply(&mut ledger, 5, &CatalogCommand::Raise(next)),
+        "wrong state",
+        "node 4 joined meanwhile"
+    );
+    assert_eq!(
+        apply(&mut ledger, 6, &runs(1, Level::FIRST)),
+        "done",
+        "until then, a node can go back"
+    );
     apply(&mut ledger, 7, &runs(4, next));
-    assert_eq!(apply(&mut ledger, 8, &CatalogCommand::Raise(next)), "wrong state", "node 1 went back");
+    assert_eq!(
+        apply(&mut ledger, 8, &CatalogCommand::Raise(next)),
+        "wrong state",
+        "node 1 went back"
+    );
     apply(&mut ledger, 9, &runs(1, next));
-    assert_eq!(apply(&mut ledger, 10, &CatalogCommand::Raise(next)), "done", "who is only invited has no build");
+    assert_eq!(
+        apply(&mut ledger, 10, &CatalogCommand::Raise(next)),
+        "done",
+        "who is only invited has no build"
+    );
     assert_eq!(ledger.level(), next);
-    assert_eq!(apply(&mut ledger, 11, &runs(1, Level::FIRST)), "wrong state", "from then on it cannot");
+    assert_eq!(
+        apply(&mut ledger, 11, &runs(1, Level::FIRST)),
+        "wrong state",
+        "from then on it cannot"
+    );
     assert_eq!(apply(&mut ledger, 12, &comes(5, 5, Level::FIRST)), "wrong state");
-    assert_eq!(apply(&mut ledger, 13, &comes(6, 5, next)), "stored 5 v2", "the token was not used up");
+    assert_eq!(
+        apply(&mut ledger, 13, &comes(6, 5, next)),
+        "stored 5 v2",
+        "the token was not used up"
+    );
     assert_eq!(apply(&mut ledger, 14, &runs(6, next)), "no member", "it has not come yet");
     assert_eq!(apply(&mut ledger, 15, &CatalogCommand::Raise(Level::FIRST)), "done");
     assert_eq!(ledger.level(), next, "it never falls");
@@ -160,7 +252,9 @@ fn the_level_rises_when_all_nodes_know_it_and_applies_to_later_nodes() {
 #[test]
 fn malformed_commands_are_refused_with_a_pointer() {
     let mut ledger = CatalogLedger::default();
-    let founding = |nodes: &[u64]| CatalogCommand::Member(MemberCommand::Found(nodes.iter().copied().map(founder).collect()));
+    let founding = |nodes: &[u64]| {
+        CatalogCommand::Member(MemberCommand::Found(nodes.iter().copied().map(founder).collect()))
+    };
     for nodes in [&[][..], &[0], &[2, 1], &[1, 1], &[u64::MAX], &(1..=65).collect::<Vec<_>>()] {
         assert_eq!(apply(&mut ledger, 1, &founding(nodes)), "malformed /founders");
     }
@@ -175,7 +269,14 @@ fn malformed_commands_are_refused_with_a_pointer() {
     ] {
         let peer = peer.to_string();
         let http = http.to_string();
-        let bad = MemberCommand::Invite { request: request(1), peer, http, token: SecretHash([1; 32]), ttl, shard: (1, 1) };
+        let bad = MemberCommand::Invite {
+            request: request(1),
+            peer,
+            http,
+            token: SecretHash([1; 32]),
+            ttl,
+            shard: (1, 1),
+        };
         assert_eq!(apply(&mut ledger, 3, &CatalogCommand::Member(bad)), pointer);
     }
 }
@@ -187,16 +288,28 @@ fn membership_changes_by_staff_are_in_the_audit_trail() {
     for command in [invite(1, 4), change(2, 0, 1), change(3, 1, 1), change(4, 2, 1)] {
         apply(&mut ledger, 2, &audited::asked(command));
     }
-    let noted: Vec<(String, String)> =
-        ledger.audit().entries().into_iter().map(|entry| (entry.object.clone(), entry.detail.clone())).collect();
-    let expected =
-        [("n4", "created: invited, box4:7580"), ("n1", "changed: draining"), ("n1", "changed: active"), ("n1", "changed: removed")];
+
+    let noted: Vec<(String, String)> = ledger
+        .audit()
+        .entries()
+        .into_iter()
+        .map(|entry| (entry.object.clone(), entry.detail.clone()))
+        .collect();
+    let expected = [
+        ("n4", "created: invited, box4:7580"),
+        ("n1", "changed: draining"),
+        ("n1", "changed: active"),
+        ("n1", "changed: removed"),
+    ];
     assert_eq!(noted, expected.map(|(node, what)| (node.to_string(), what.to_string())));
 }
 
 #[test]
 fn members_survive_encoding() {
-    assert_eq!(states(&check_round_trips("members", &commands(), &[], &populated())), states(&populated()));
+    assert_eq!(
+        states(&check_round_trips("members", &commands(), &[], &populated())),
+        states(&populated())
+    );
 }
 
 proptest! {
@@ -204,7 +317,8 @@ proptest! {
 
     #[test]
     fn random_commands_about_nodes_keep_the_invariants_and_replay_to_the_same_digest(
-        steps in proptest::collection::vec((0_u8..10, 0_u64..7, 0_u64..90_000_000), 1..60), cut in 0_usize..60
+        steps in proptest::collection::vec((0_u8..10, 0_u64..7, 0_u64..90_000_000), 1..60),
+        cut in 0_usize..60,
     ) {
         check_replay(steps, cut, |_: &CatalogLedger, number, (choice, node, later)| {
             let id = number as u128 + 1;

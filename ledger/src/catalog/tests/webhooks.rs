@@ -11,7 +11,8 @@ use crate::command::CatalogCommand;
 use crate::ids::{EventId, Request, RequestId, UserId, WebhookId};
 use crate::model::change::ChangeId;
 use crate::model::webhooks::{
-    GIVE_UP_AFTER, OLD_SECRET_FOR, OWNED_MAX, RECENT_MAX, Webhook, WebhookCommand, WebhookDelivery, WebhookReport, Webhooks,
+    GIVE_UP_AFTER, OLD_SECRET_FOR, OWNED_MAX, RECENT_MAX, Webhook, WebhookCommand, WebhookDelivery,
+    WebhookReport, Webhooks,
 };
 use crate::testing::checks::{check_replay, check_round_trips, ledger_after};
 use crate::time::Timestamp;
@@ -43,28 +44,49 @@ fn place(group: u32, index: u64) -> ChangeId {
 }
 
 fn put(number: u128, webhook: Webhook) -> CatalogCommand {
-    CatalogCommand::Webhook(WebhookCommand::Put { request: request(number), webhook, after: vec![place(0, 4), place(1, 5)] })
+    CatalogCommand::Webhook(WebhookCommand::Put {
+        request: request(number),
+        webhook,
+        after: vec![place(0, 4), place(1, 5)],
+    })
 }
 
 fn delivery(index: u64, status: u16) -> WebhookDelivery {
     let error = if status == 200 { String::new() } else { "it answered with an error".to_string() };
     let message = place(1, index).to_string();
-    WebhookDelivery { message, kind: "order.confirmed".to_string(), at: Timestamp(3), attempts: 1, status, error }
+    WebhookDelivery {
+        message,
+        kind: "order.confirmed".to_string(),
+        at: Timestamp(3),
+        attempts: 1,
+        status,
+        error,
+    }
 }
 
 fn report(from: u64, to: u64, failed: bool) -> CatalogCommand {
-    let mut deliveries: Vec<WebhookDelivery> = (from..to).map(|index| delivery(index + 1, 200)).collect();
+    let mut deliveries: Vec<WebhookDelivery> =
+        (from..to).map(|index| delivery(index + 1, 200)).collect();
     if failed {
         deliveries.push(delivery(to + 1, 500));
     }
     let from = place(1, from);
     let to = place(1, to);
     let next_try = failed.then_some(Timestamp(77));
-    CatalogCommand::Webhook(WebhookCommand::Report(WebhookReport { webhook: WebhookId(1), from, to, deliveries, next_try }))
+    CatalogCommand::Webhook(WebhookCommand::Report(WebhookReport {
+        webhook: WebhookId(1),
+        from,
+        to,
+        deliveries,
+        next_try,
+    }))
 }
 
 fn notified(disabled_at: u64) -> CatalogCommand {
-    CatalogCommand::Webhook(WebhookCommand::MarkNotified { webhook: WebhookId(1), disabled_at: Timestamp(disabled_at) })
+    CatalogCommand::Webhook(WebhookCommand::MarkNotified {
+        webhook: WebhookId(1),
+        disabled_at: Timestamp(disabled_at),
+    })
 }
 
 fn asked(number: u128, what: u8, id: u128) -> CatalogCommand {
@@ -106,17 +128,38 @@ fn fields_set_by_the_ledger_cannot_be_written() {
     assert_eq!(apply(&mut ledger, 10, &put(1, hook(1, 0))), "stored 1 v1");
     assert_eq!(apply(&mut ledger, 11, &put(1, hook(1, 0))), "again stored 1 v1");
     let made = ledger.webhooks().get(WebhookId(1)).unwrap();
-    assert_eq!((made.secret_epoch, made.old_secret_until.0, made.created_at.0, made.disabled_at), (1, 0, 10, None));
+    assert_eq!(
+        (made.secret_epoch, made.old_secret_until.0, made.created_at.0, made.disabled_at),
+        (1, 0, 10, None)
+    );
     assert_eq!(apply(&mut ledger, 12, &asked(2, 0, 1)), "stored 1 v2");
+
     let rotated = ledger.webhooks().get(WebhookId(1)).unwrap();
-    assert_eq!((rotated.secret_epoch, rotated.old_secret_until), (2, Timestamp(12).plus(OLD_SECRET_FOR)));
+    assert_eq!(
+        (rotated.secret_epoch, rotated.old_secret_until),
+        (2, Timestamp(12).plus(OLD_SECRET_FOR))
+    );
     assert_eq!(apply(&mut ledger, 13, &put(3, hook(1, 1))), "version is 2");
-    let other = Webhook { owner: UserId(8), url: "https://b.example".to_string(), types: vec![], ..hook(1, 2) };
+
+    let other = Webhook {
+        owner: UserId(8),
+        url: "https://b.example".to_string(),
+        types: vec![],
+        ..hook(1, 2)
+    };
     assert_eq!(apply(&mut ledger, 14, &put(4, other)), "stored 1 v3");
+
     let changed = ledger.webhooks().get(WebhookId(1)).unwrap();
-    assert_eq!((changed.owner, changed.url.as_str(), changed.secret_epoch), (UserId(7), "https://b.example", 2));
+    assert_eq!(
+        (changed.owner, changed.url.as_str(), changed.secret_epoch),
+        (UserId(7), "https://b.example", 2)
+    );
     assert_eq!(apply(&mut ledger, 15, &asked(5, 1, 1)), "stored 1 v4");
-    assert_eq!((ledger.webhooks().all().count(), ledger.webhooks().cursors(WebhookId(1)).count()), (0, 0));
+    assert_eq!(
+        (ledger.webhooks().all().count(), ledger.webhooks().cursors(WebhookId(1)).count()),
+        (0, 0)
+    );
+
     for what in 0..3 {
         assert_eq!(apply(&mut ledger, 16, &asked(6 + u128::from(what), what, 1)), "no webhook");
     }
@@ -134,15 +177,37 @@ fn malformed_webhooks_are_refused_and_their_number_is_limited() {
     ] {
         assert_eq!(apply(&mut ledger, 1, &put(1, bad)), pointer);
     }
-    let twice = WebhookCommand::Put { request: request(1), webhook: hook(1, 0), after: vec![place(1, 5), place(1, 6)] };
+
+    let twice = WebhookCommand::Put {
+        request: request(1),
+        webhook: hook(1, 0),
+        after: vec![place(1, 5), place(1, 6)],
+    };
     assert_eq!(apply(&mut ledger, 1, &CatalogCommand::Webhook(twice)), "malformed /after");
+
     for number in 0..OWNED_MAX as u128 {
-        assert_eq!(apply(&mut ledger, 2, &put(10 + number, hook(10 + number, 0))), alloc::format!("stored {} v1", 10 + number));
+        assert_eq!(
+            apply(&mut ledger, 2, &put(10 + number, hook(10 + number, 0))),
+            alloc::format!("stored {} v1", 10 + number)
+        );
     }
     assert_eq!(apply(&mut ledger, 3, &put(99, hook(99, 0))), "wrong state");
-    assert_eq!(apply(&mut ledger, 3, &put(98, Webhook { owner: UserId(8), ..hook(99, 0) })), "stored 99 v1");
-    let far = WebhookReport { webhook: WebhookId(1), from: place(1, 1), to: place(2, 1), deliveries: vec![], next_try: None };
-    assert_eq!(apply(&mut ledger, 4, &CatalogCommand::Webhook(WebhookCommand::Report(far))), "malformed /to");
+    assert_eq!(
+        apply(&mut ledger, 3, &put(98, Webhook { owner: UserId(8), ..hook(99, 0) })),
+        "stored 99 v1"
+    );
+
+    let far = WebhookReport {
+        webhook: WebhookId(1),
+        from: place(1, 1),
+        to: place(2, 1),
+        deliveries: vec![],
+        next_try: None,
+    };
+    assert_eq!(
+        apply(&mut ledger, 4, &CatalogCommand::Webhook(WebhookCommand::Report(far))),
+        "malformed /to"
+    );
 }
 
 #[test]
@@ -173,7 +238,10 @@ fn a_webhook_that_fails_for_three_days_is_disabled_until_its_owner_enables_it() 
     assert!(ledger.webhooks().get(WebhookId(1)).unwrap().active);
     apply(&mut ledger, late, &report(5, 5, true));
     let given_up = ledger.webhooks().get(WebhookId(1)).unwrap();
-    assert_eq!((given_up.active, given_up.disabled_at, given_up.version), (false, Some(Timestamp(late)), 2));
+    assert_eq!(
+        (given_up.active, given_up.disabled_at, given_up.version),
+        (false, Some(Timestamp(late)), 2)
+    );
     assert!(ledger.webhooks().unannounced().eq([given_up]), "the owner must get an e-mail");
     apply(&mut ledger, late, &notified(late - 1));
     assert_eq!(ledger.webhooks().unannounced().count(), 1, "that was about an earlier time");
@@ -195,18 +263,36 @@ proptest! {
 
     #[test]
     fn random_webhook_commands_keep_the_invariants_and_replay_to_the_same_digest(
-        steps in proptest::collection::vec((0_usize..9, 0_u64..20, 0_u64..8, 0_u64..100_000_000_000), 1..60), cut in 0_usize..60
+        steps in proptest::collection::vec(
+            (0_usize..9, 0_u64..20, 0_u64..8, 0_u64..100_000_000_000),
+            1..60,
+        ),
+        cut in 0_usize..60,
     ) {
-        check_replay(steps, cut, |ledger: &CatalogLedger, number, (choice, place, further, later)| {
-            let version = ledger.webhooks().get(WebhookId(1)).map_or(0, |hook| hook.version);
-            let command = match choice {
-                0 | 1 => put(number as u128, Webhook { active: further % 2 == 0, ..hook(1, version) }),
-                2..=5 => report(place, place + further, choice > 3),
-                6 => asked(number as u128, further as u8 % 3, 1),
-                7 => report(ledger.webhooks().cursor(WebhookId(1), 1).map_or(0, |cursor| cursor.after.index), 30, further > 4),
-                _ => audited::asked(asked(place.into(), further as u8 % 3, 1)),
-            };
-            (later, command)
-        });
+        check_replay(
+            steps,
+            cut,
+            |ledger: &CatalogLedger, number, (choice, place, further, later)| {
+                let version = ledger.webhooks().get(WebhookId(1)).map_or(0, |hook| hook.version);
+                let command = match choice {
+                    0 | 1 => put(
+                        number as u128,
+                        Webhook { active: further % 2 == 0, ..hook(1, version) },
+                    ),
+                    2..=5 => report(place, place + further, choice > 3),
+                    6 => asked(number as u128, further as u8 % 3, 1),
+                    7 => report(
+                        ledger
+                            .webhooks()
+                            .cursor(WebhookId(1), 1)
+                            .map_or(0, |cursor| cursor.after.index),
+                        30,
+                        further > 4,
+                    ),
+                    _ => audited::asked(asked(place.into(), further as u8 % 3, 1)),
+                };
+                (later, command)
+            },
+        );
     }
 }

@@ -12,7 +12,20 @@ use crate::time::Timestamp;
 pub const DISPUTES_MAX: usize = 8;
 
 /// The state of a dispute. It only moves to later variants, so reports may arrive in any order.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Encode,
+    Decode,
+    CborLen,
+    IntoStaticStr,
+    VariantNames,
+)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum DisputeState {
@@ -51,16 +64,23 @@ pub struct Dispute {
 impl Order {
     /// The amount of its disputes in this state, in minor units.
     pub fn disputed(&self, state: DisputeState) -> u64 {
-        self.disputes.iter().filter(|dispute| dispute.state == state).fold(0, |sum, dispute| sum.saturating_add(dispute.amount))
+        self.disputes
+            .iter()
+            .filter(|dispute| dispute.state == state)
+            .fold(0, |sum, dispute| sum.saturating_add(dispute.amount))
     }
 
     /// Whether a dispute waits for a response from staff, or for the bank's decision.
     pub fn has_undecided_dispute(&self) -> bool {
-        self.disputes.iter().any(|dispute| matches!(dispute.state, DisputeState::Inquiry | DisputeState::Open))
+        self.disputes
+            .iter()
+            .any(|dispute| matches!(dispute.state, DisputeState::Inquiry | DisputeState::Open))
     }
 
     /// Whether the bank has withdrawn money. A refund would pay the buyer twice.
     pub fn is_disputed(&self) -> bool {
-        self.disputes.iter().any(|dispute| matches!(dispute.state, DisputeState::Open | DisputeState::Lost))
+        self.disputes
+            .iter()
+            .any(|dispute| matches!(dispute.state, DisputeState::Open | DisputeState::Lost))
     }
 }

@@ -1,10 +1,12 @@
-//! The money of an order, as dated movements for each of its tickets. Reports add them up by day, price level, type or seller.
+//! The money of an order, as dated movements for each of its tickets. Reports add them up by day,
+//! price level, type or seller.
 //!
-//! A movement never changes. Those of the sale follow from the receipt. After each later change of the order, the difference between its
-//! state and its movements is appended. So a refund that fails next week is reversed next week, whichever rule made it fail.
+//! A movement never changes. Those of the sale follow from the receipt. After each later change of
+//! the order, the difference between its state and its movements is appended. So a refund that
+//! fails next week is reversed next week, whichever rule made it fail.
 //!
-//! Every amount is divided among the tickets in whole minor units, and tax is rounded once per order. So all sums agree with each other,
-//! and with the orders, to the minor unit.
+//! Every amount is divided among the tickets in whole minor units, and tax is rounded once per
+//! order. So all sums agree with each other, and with the orders, to the minor unit.
 
 use alloc::vec;
 use alloc::vec::Vec;
@@ -17,7 +19,8 @@ use crate::ids::UserId;
 use crate::states::{OrderState, RefundState};
 use crate::time::Timestamp;
 
-/// Sums of tickets and money. Amounts are in minor units. A negative figure reverses an earlier one.
+/// Sums of tickets and money. Amounts are in minor units. A negative figure reverses an earlier
+/// one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct Takings {
     /// Tickets that were issued.
@@ -87,10 +90,13 @@ impl AddAssign for Takings {
 }
 
 impl Order {
-    /// What the buyer paid and did not get back, in minor units. It is negative if their bank took back what was refunded already.
+    /// What the buyer paid and did not get back, in minor units. It is negative if their bank took
+    /// back what was refunded already.
     pub fn net(&self) -> i64 {
         let sold = self.receipt.issued().map_or(0, |_| signed(self.total));
-        self.adjustments.iter().fold(sold, |net, movement| net.saturating_add(movement.takings.net()))
+        self.adjustments
+            .iter()
+            .fold(sold, |net, movement| net.saturating_add(movement.takings.net()))
     }
 
     /// The sum of its movements.
@@ -103,20 +109,26 @@ impl Order {
     /// Oldest first. There are none before it is confirmed.
     pub fn movements(&self) -> impl Iterator<Item = Movement> {
         let seller = self.in_person.as_ref().map(|sale| sale.seller);
-        self.with_tax(self.sale(), 0, self.confirmed_at, seller).chain(self.adjustments.iter().copied())
+        self.with_tax(self.sale(), 0, self.confirmed_at, seller)
+            .chain(self.adjustments.iter().copied())
     }
 
     /// Appends the movements that a change of the order has caused.
     pub(crate) fn record_movements(&mut self, at: Timestamp) {
-        if self.refunds.is_empty() && self.disputes.is_empty() && self.state != OrderState::Cancelled {
+        if self.refunds.is_empty()
+            && self.disputes.is_empty()
+            && self.state != OrderState::Cancelled
+        {
             return;
         }
+
         let mut changes = self.balances();
         for Movement { ordinal, takings, .. } in self.movements() {
             if let Some(change) = changes.get_mut(ordinal) {
                 change.combine(Takings { tax: 0, ..takings }, i64::saturating_sub);
             }
         }
+
         // At the box office, only a new refund moves money.
         let by = match self.refunds.last().map(|refund| refund.by) {
             Some(Actor::Staff(user)) if self.in_person.is_some() => Some(user),
@@ -143,12 +155,16 @@ impl Order {
             return vec![Takings::default(); self.tickets.len()];
         }
         let mut balances = self.sale();
-        balances.iter_mut().zip(self.tickets.iter()).for_each(|(balance, ticket)| balance.refunded_tickets = ticket.void.into());
+        balances
+            .iter_mut()
+            .zip(self.tickets.iter())
+            .for_each(|(balance, ticket)| balance.refunded_tickets = ticket.void.into());
         let mut lacking = vec![0; balances.len()];
         for refund in &self.refunds {
             let mut amount = refund.amount.saturating_add(refund.paid_elsewhere);
             let has_failed = refund.state == RefundState::Failed;
-            // An amount without tickets first makes up for failed refunds, and belongs to their tickets.
+            // An amount without tickets first makes up for failed refunds, and belongs to their
+            // tickets.
             if refund.tickets.is_empty() && !has_failed {
                 for (balance, lack) in balances.iter_mut().zip(&mut lacking) {
                     let part = signed(amount).min(*lack);
@@ -162,11 +178,14 @@ impl Order {
                 balances[ordinal].refunded += if has_failed { 0 } else { part };
             }
         }
+
         for dispute in &self.disputes {
             for (ordinal, part) in self.divide(dispute.amount, &[]) {
                 balances[ordinal] += match dispute.state {
                     DisputeState::Lost => Takings { charged_back: part, ..Takings::default() },
-                    DisputeState::Inquiry | DisputeState::Open => Takings { disputed: part, ..Takings::default() },
+                    DisputeState::Inquiry | DisputeState::Open => {
+                        Takings { disputed: part, ..Takings::default() }
+                    }
                     DisputeState::Closed | DisputeState::Won => continue,
                 };
             }
@@ -174,23 +193,40 @@ impl Order {
         balances
     }
 
-    /// The movements for a change of each ticket, with the change that they make to the order's tax. `net` is the amount before them.
-    fn with_tax(&self, changes: Vec<Takings>, mut net: i64, at: Timestamp, by: Option<UserId>) -> impl Iterator<Item = Movement> + use<> {
+    /// The movements for a change of each ticket, with the change that they make to the order's
+    /// tax. `net` is the amount before them.
+    fn with_tax(
+        &self,
+        changes: Vec<Takings>,
+        mut net: i64,
+        at: Timestamp,
+        by: Option<UserId>,
+    ) -> impl Iterator<Item = Movement> + use<> {
         let rate = self.tax;
         let tax_in = move |net: i64| signed(rate.included_in(net.max(0) as u64));
-        changes.into_iter().enumerate().filter(|(_, change)| *change != Takings::default()).map(move |(ordinal, change)| {
-            let before = tax_in(net);
-            net = net.saturating_add(change.net());
-            Movement { ordinal, at, by, takings: Takings { tax: tax_in(net) - before, ..change } }
-        })
+        changes.into_iter().enumerate().filter(|(_, change)| *change != Takings::default()).map(
+            move |(ordinal, change)| {
+                let before = tax_in(net);
+                net = net.saturating_add(change.net());
+                Movement {
+                    ordinal,
+                    at,
+                    by,
+                    takings: Takings { tax: tax_in(net) - before, ..change },
+                }
+            },
+        )
     }
 
-    /// Divides an amount among some tickets, or among all, in proportion to their prices; equally if they were all free.
+    /// Divides an amount among some tickets, or among all, in proportion to their prices; equally
+    /// if they were all free.
     fn divide(&self, amount: u64, ordinals: &[u16]) -> Vec<(usize, i64)> {
-        let is_chosen = |ordinal: &usize| ordinals.is_empty() || ordinals.contains(&(*ordinal as u16));
+        let is_chosen =
+            |ordinal: &usize| ordinals.is_empty() || ordinals.contains(&(*ordinal as u16));
         let chosen = (0..self.tickets.len()).filter(is_chosen);
         let is_free = chosen.clone().all(|ordinal| self.tickets[ordinal].price == 0);
-        let weight = |ordinal: usize| if is_free { 1 } else { u128::from(self.tickets[ordinal].price) };
+        let weight =
+            |ordinal: usize| if is_free { 1 } else { u128::from(self.tickets[ordinal].price) };
         let total: u128 = chosen.clone().map(weight).sum();
         let mut weighed = 0;
         let mut given = 0;

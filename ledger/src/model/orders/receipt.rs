@@ -1,4 +1,5 @@
-//! What a receipt states besides the tickets: its number, and the rate of the tax. An order keeps both for ever.
+//! What a receipt states besides the tickets: its number, and the rate of the tax. An order keeps
+//! both for ever.
 
 use alloc::format;
 use core::fmt::{self, Write};
@@ -28,7 +29,9 @@ impl Receipt {
 impl fmt::Display for Receipt {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for place in (0..if self.prefix >> 30 == 0 { 6 } else { 7 }).rev() {
-            f.write_char(ALPHABET[(self.prefix >> (5 * place)) as usize % 32].to_ascii_uppercase().into())?;
+            f.write_char(
+                ALPHABET[(self.prefix >> (5 * place)) as usize % 32].to_ascii_uppercase().into(),
+            )?;
         }
         write!(f, "-{}", self.serial)
     }
@@ -58,6 +61,12 @@ impl TaxRate {
 /// Such as `8.875%`.
 impl fmt::Display for TaxRate {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}%", format!("{}.{:04}", self.0 / 10_000, self.0 % 10_000).trim_end_matches('0').trim_end_matches('.'))
+        write!(
+            f,
+            "{}%",
+            format!("{}.{:04}", self.0 / 10_000, self.0 % 10_000)
+                .trim_end_matches('0')
+                .trim_end_matches('.')
+        )
     }
 }

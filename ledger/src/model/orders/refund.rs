@@ -29,7 +29,8 @@ pub enum Actor {
     Provider,
 }
 
-/// The most partial refunds without tickets per order. After that, only the full remaining amount can be refunded.
+/// The most partial refunds without tickets per order. After that, only the full remaining amount
+/// can be refunded.
 pub const REFUNDS_MAX: usize = 100;
 
 /// A refund.
@@ -37,7 +38,8 @@ pub const REFUNDS_MAX: usize = 100;
 pub struct Refund {
     #[n(0)]
     pub id: RefundId,
-    /// In minor units. Until the provider has the refund, it shrinks if the money reaches the buyer in another way.
+    /// In minor units. Until the provider has the refund, it shrinks if the money reaches the buyer
+    /// in another way.
     #[n(1)]
     pub amount: u64,
     /// Ordinals of the tickets that the refund voided, ascending.
@@ -51,7 +53,8 @@ pub struct Refund {
     pub requested_at: Timestamp,
     #[n(6)]
     pub by: Actor,
-    /// If the refund failed, the provider's code, or `in_person` if only staff can pay it; else empty.
+    /// If the refund failed, the provider's code, or `in_person` if only staff can pay it; else
+    /// empty.
     #[cbor(n(7), with = "crate::codec::shared")]
     pub code: Arc<str>,
     /// The provider's own id of the refund; empty until the provider reports it.
@@ -60,7 +63,8 @@ pub struct Refund {
     /// The part of a failed refund that no later refund has made up for, in minor units.
     #[n(9)]
     pub owed: u64,
-    /// What staff paid the buyer without the provider, in minor units. Such a refund has the amount 0.
+    /// What staff paid the buyer without the provider, in minor units. Such a refund has the
+    /// amount 0.
     #[n(10)]
     pub paid_elsewhere: u64,
 }
@@ -74,7 +78,8 @@ pub struct RefundReport {
     /// Our id of it; `None` if it was made at the provider.
     #[n(1)]
     pub refund: Option<RefundId>,
-    /// Ordinals of the tickets that we refunded with it. They matter after a restore, when the ledger may not have the refund.
+    /// Ordinals of the tickets that we refunded with it. They matter after a restore, when the
+    /// ledger may not have the refund.
     #[n(2)]
     pub tickets: Vec<u16>,
     /// In minor units.
@@ -89,13 +94,26 @@ pub struct RefundReport {
 }
 
 impl Refund {
-    /// A refund without tickets that the provider does not have yet. A refund of zero is done at once.
+    /// A refund without tickets that the provider does not have yet. A refund of zero is done at
+    /// once.
     pub(crate) fn new(id: RefundId, amount: u64, by: Actor, reason: &str, at: Timestamp) -> Self {
         let state = if amount == 0 { RefundState::Done } else { RefundState::Requested };
         let tickets = Vec::new();
         let code = Arc::default();
         let reference = Arc::default();
-        Self { id, amount, tickets, reason: reason.into(), state, requested_at: at, by, code, reference, owed: 0, paid_elsewhere: 0 }
+        Self {
+            id,
+            amount,
+            tickets,
+            reason: reason.into(),
+            state,
+            requested_at: at,
+            by,
+            code,
+            reference,
+            owed: 0,
+            paid_elsewhere: 0,
+        }
     }
 
     /// Whether the provider must still be asked for it.
@@ -112,7 +130,8 @@ impl Refund {
     pub fn is_before(&self, state: RefundState) -> bool {
         matches!(
             (self.state, state),
-            (RefundState::Requested, RefundState::Done | RefundState::Failed) | (RefundState::Done, RefundState::Failed)
+            (RefundState::Requested, RefundState::Done | RefundState::Failed)
+                | (RefundState::Done, RefundState::Failed)
         )
     }
 
@@ -138,9 +157,12 @@ impl Order {
         self.refunds.iter().fold(0, |sum, refund| sum.saturating_add(refund.paid_elsewhere))
     }
 
-    /// The most that all refunds may add up to: the total, less what reached the buyer through their bank or from staff.
+    /// The most that all refunds may add up to: the total, less what reached the buyer through
+    /// their bank or from staff.
     fn refund_limit(&self) -> u64 {
-        self.total.saturating_sub(self.disputed(DisputeState::Lost)).saturating_sub(self.paid_elsewhere())
+        self.total
+            .saturating_sub(self.disputed(DisputeState::Lost))
+            .saturating_sub(self.paid_elsewhere())
     }
 
     /// The total of the refunds that the provider has paid or is paying, in minor units.
@@ -148,9 +170,13 @@ impl Order {
         total(self.refunds.iter().filter(|refund| refund.is_at_provider()))
     }
 
-    /// What the buyer lacks because refunds failed, or wait at the box office, in minor units. Staff must pay it.
+    /// What the buyer lacks because refunds failed, or wait at the box office, in minor units.
+    /// Staff must pay it.
     pub fn owed(&self) -> u64 {
-        self.refunds.iter().fold(0_u64, |sum, refund| sum.saturating_add(refund.owed)).min(self.refundable())
+        self.refunds
+            .iter()
+            .fold(0_u64, |sum, refund| sum.saturating_add(refund.owed))
+            .min(self.refundable())
     }
 
     /// Counts an amount towards the failed refunds, oldest first.
@@ -162,7 +188,8 @@ impl Order {
         }
     }
 
-    /// Reduces unsent refunds to what the provider has left of the payment, and recomputes `refunded`.
+    /// Reduces unsent refunds to what the provider has left of the payment, and recomputes
+    /// `refunded`.
     pub(crate) fn recount_refunds(&mut self) {
         let mut left = self.refund_limit().saturating_sub(self.refunded_at_provider());
         for refund in self.refunds.iter_mut().filter(|refund| refund.is_unsent()) {
@@ -172,7 +199,8 @@ impl Order {
                 refund.state = RefundState::Done;
             }
         }
-        self.refunded = total(self.refunds.iter().filter(|refund| refund.state != RefundState::Failed));
+        self.refunded =
+            total(self.refunds.iter().filter(|refund| refund.state != RefundState::Failed));
     }
 
     /// The discount of the promo code, in minor units.
@@ -185,15 +213,17 @@ impl Order {
         self.tickets.iter().any(|ticket| !ticket.void)
     }
 
-    /// Whether the order was fully refunded: no ticket is valid, and the whole total is refunded. If its reservation was not captured yet,
-    /// it is released instead.
+    /// Whether the order was fully refunded: no ticket is valid, and the whole total is refunded.
+    /// If its reservation was not captured yet, it is released instead.
     pub fn is_fully_refunded(&self) -> bool {
         self.is_confirmed() && !self.has_valid_ticket() && self.refunded == self.total
     }
 
     /// The state of a confirmed order that follows from its tickets, refunds and disputes.
     pub(crate) fn state_by_refunds(&self) -> OrderState {
-        if self.state == OrderState::ChargedBack || self.disputes.iter().any(|dispute| dispute.state == DisputeState::Lost) {
+        if self.state == OrderState::ChargedBack
+            || self.disputes.iter().any(|dispute| dispute.state == DisputeState::Lost)
+        {
             OrderState::ChargedBack
         } else if !self.has_valid_ticket() {
             OrderState::Refunded

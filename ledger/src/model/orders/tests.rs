@@ -2,9 +2,12 @@
 
 use super::*;
 
-use AttemptState::{Authorized, CaptureFailed, Captured, Created, Failed, RequiresAction, Unknown, Voided};
+use AttemptState::{
+    Authorized, CaptureFailed, Captured, Created, Failed, RequiresAction, Unknown, Voided,
+};
 
-const STATES: [AttemptState; 8] = [Created, Unknown, RequiresAction, Authorized, Captured, Voided, CaptureFailed, Failed];
+const STATES: [AttemptState; 8] =
+    [Created, Unknown, RequiresAction, Authorized, Captured, Voided, CaptureFailed, Failed];
 
 fn attempt(state: AttemptState) -> Attempt {
     Attempt {
@@ -80,11 +83,23 @@ fn a_ticket_id_contains_its_order() {
 #[test]
 fn included_tax_rounds_half_a_unit_up() {
     // (amount, rate in basis points, tax)
-    let cases = [(11_900, 1900, 1900), (2500, 1900, 399), (2500, 700, 164), (3, 2000, 1), (2, 2000, 0), (1, 10_000, 1), (2500, 0, 0)];
+    let cases = [
+        (11_900, 1900, 1900),
+        (2500, 1900, 399),
+        (2500, 700, 164),
+        (3, 2000, 1),
+        (2, 2000, 0),
+        (1, 10_000, 1),
+        (2500, 0, 0),
+    ];
     for (amount, bps, tax) in cases {
         assert_eq!(TaxRate(bps * 100).included_in(amount), tax, "{amount} at {bps}");
     }
     assert_eq!(TaxRate(TaxRate::PPM_MAX).included_in(u64::MAX), 1 << 63);
+
     let receipt = Receipt { prefix: 32 * 32 + 31, serial: 12 };
-    assert_eq!(alloc::format!("{} {} {receipt}", TaxRate(88_750), TaxRate(100_000)), "8.875% 10% 00010Z-12");
+    assert_eq!(
+        alloc::format!("{} {} {receipt}", TaxRate(88_750), TaxRate(100_000)),
+        "8.875% 10% 00010Z-12"
+    );
 }

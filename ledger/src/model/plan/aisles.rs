@@ -1,7 +1,8 @@
 //! Finds the aisles of a plan from the positions of its seats, so that no format has to state them.
 //!
-//! A step is the distance from a seat to the next one in its row. The pitch of a row is its usual step, and a step that is clearly wider
-//! is an aisle. So is the gap that a pillar or a missing seat leaves. Seats without positions share one point, and have no aisles.
+//! A step is the distance from a seat to the next one in its row. The pitch of a row is its usual
+//! step, and a step that is clearly wider is an aisle. So is the gap that a pillar or a missing
+//! seat leaves. Seats without positions share one point, and have no aisles.
 
 use alloc::vec::Vec;
 
@@ -9,22 +10,33 @@ use super::{Plan, Point, Row, SeatKind};
 
 /// The widest step between neighbours, in percent of the row's pitch.
 const STEP_PERCENT_MAX: u64 = 150;
-/// The same if seats may be wider than the pitch: next to a wheelchair space, or with the pitch of other rows. A missing seat is 200.
+/// The same if seats may be wider than the pitch: next to a wheelchair space, or with the pitch of
+/// other rows. A missing seat is 200.
 const WIDE_STEP_PERCENT_MAX: u64 = 190;
-/// The widest pitch of a row, in percent of its section's. A row with a wider one consists of single seats.
+/// The widest pitch of a row, in percent of its section's. A row with a wider one consists of
+/// single seats.
 const PITCH_PERCENT_MAX: u64 = 250;
 
 impl Plan {
-    /// For each row in plan order, the seats that have an aisle before them, by their number within the row, from 0 and ascending.
+    /// For each row in plan order, the seats that have an aisle before them, by their number within
+    /// the row, from 0 and ascending.
     pub fn aisles(&self) -> Vec<Vec<u32>> {
         let rows = || self.sections.iter().flat_map(|section| &section.rows);
         let pitches: Vec<Option<u64>> = rows().map(pitch).collect();
-        let of_plan = typical(&pitches).or_else(|| median(rows().flat_map(steps).filter(|&step| step > 0).collect())).unwrap_or(0);
+        let of_plan = typical(&pitches)
+            .or_else(|| median(rows().flat_map(steps).filter(|&step| step > 0).collect()))
+            .unwrap_or(0);
         let mut aisles = Vec::with_capacity(pitches.len());
         for section in &self.sections {
             let pitches = &pitches[aisles.len()..][..section.rows.len()];
             let of_section = typical(pitches).unwrap_or(of_plan);
-            aisles.extend(section.rows.iter().zip(pitches).map(|(row, &pitch)| aisles_of(row, pitch, of_section)));
+            aisles.extend(
+                section
+                    .rows
+                    .iter()
+                    .zip(pitches)
+                    .map(|(row, &pitch)| aisles_of(row, pitch, of_section)),
+            );
         }
         aisles
     }
@@ -53,14 +65,18 @@ fn aisles_of(row: &Row, pitch: Option<u64>, of_section: u64) -> Vec<u32> {
     let mut aisles = Vec::new();
     for (place, (pair, step)) in (1..).zip(row.seats.windows(2).zip(steps(row))) {
         let is_wide = own.is_none() || pair.iter().any(|seat| seat.kind == SeatKind::Accessible);
-        if step * 100 > own.unwrap_or(of_section) * if is_wide { WIDE_STEP_PERCENT_MAX } else { STEP_PERCENT_MAX } {
+        if step * 100
+            > own.unwrap_or(of_section)
+                * if is_wide { WIDE_STEP_PERCENT_MAX } else { STEP_PERCENT_MAX }
+        {
             aisles.push(place);
         }
     }
     aisles
 }
 
-/// The step at the lower third, because most steps of a short row can be aisles. `None` for a row of two seats or fewer.
+/// The step at the lower third, because most steps of a short row can be aisles. `None` for a row
+/// of two seats or fewer.
 fn pitch(row: &Row) -> Option<u64> {
     let mut steps: Vec<u64> = steps(row).collect();
     let third = steps.len().checked_sub(1).filter(|&last| last > 0)? / 3;
@@ -85,9 +101,16 @@ mod tests {
 
     /// One section whose rows run diagonally. Each number is a seat's position along its row.
     fn plan(rows: &[&[i32]]) -> Plan {
-        let seat =
-            |&at: &i32| Seat { name: String::new(), level: LevelIndex(0), at: Point { x: 3 * at, y: -4 * at }, kind: SeatKind::Standard };
-        let rows = rows.iter().map(|seats| Row { name: String::new(), seats: seats.iter().map(seat).collect() }).collect();
+        let seat = |&at: &i32| Seat {
+            name: String::new(),
+            level: LevelIndex(0),
+            at: Point { x: 3 * at, y: -4 * at },
+            kind: SeatKind::Standard,
+        };
+        let rows = rows
+            .iter()
+            .map(|seats| Row { name: String::new(), seats: seats.iter().map(seat).collect() })
+            .collect();
         Plan { sections: vec![Section { name: String::new(), rows }], ..Plan::default() }
     }
 
@@ -96,7 +119,11 @@ mod tests {
         assert_eq!(plan(&[&[0, 25, 50, 75, 400, 425, 450, 475]]).aisles(), [[4]]);
         assert_eq!(plan(&[&[0, 25, 75, 100, 150, 175]]).aisles(), [[2, 4]]);
         assert_eq!(plan(&[&[0, 100, 125, 225]]).aisles(), [[1, 3]]);
-        assert_eq!(plan(&[&[0, 24, 55, 80, 100], &[0, 45, 90, 135]]).aisles(), [[0; 0]; 2], "uneven steps, and armchairs");
+        assert_eq!(
+            plan(&[&[0, 24, 55, 80, 100], &[0, 45, 90, 135]]).aisles(),
+            [[0; 0]; 2],
+            "uneven steps, and armchairs"
+        );
     }
 
     #[test]
@@ -109,7 +136,11 @@ mod tests {
     #[test]
     fn seats_without_positions_are_adjacent() {
         assert_eq!(plan(&[&[0, 0, 0], &[0, 0], &[7, 7, 7], &[0, 25, 50]]).aisles(), [[0; 0]; 4]);
-        assert_eq!(plan(&[&[0, 0, 300, 300]]).aisles(), [[2]], "only the halves of the row have positions");
+        assert_eq!(
+            plan(&[&[0, 0, 300, 300]]).aisles(),
+            [[2]],
+            "only the halves of the row have positions"
+        );
     }
 
     #[test]

@@ -1,7 +1,9 @@
-//! Encoding of seating plans. It is compact (a stadium of 82,500 seats takes 250 kB) and safe to decode from untrusted input.
+//! Encoding of seating plans. It is compact (a stadium of 82,500 seats takes 250 kB) and safe to
+//! decode from untrusted input.
 //!
-//! Rows are compressed where they are regular: consecutive names, runs of levels, and coordinates as second differences, which are zero
-//! along a straight row. The decoder reads sections one by one, so that it never allocates more than the limits of a plan allow.
+//! Rows are compressed where they are regular: consecutive names, runs of levels, and coordinates
+//! as second differences, which are zero along a straight row. The decoder reads sections one by
+//! one, so that it never allocates more than the limits of a plan allow.
 
 mod row;
 
@@ -28,8 +30,15 @@ pub fn encode_plan(plan: &Plan) -> Vec<u8> {
     encoder.into_writer()
 }
 
-fn write<W: Write>(plan: &Plan, encoder: &mut Encoder<W>) -> Result<(), minicbor::encode::Error<W::Error>> {
-    encoder.array(PLAN_FIELDS)?.str(&plan.name)?.encode(&plan.levels)?.array(plan.sections.len() as u64)?;
+fn write<W: Write>(
+    plan: &Plan,
+    encoder: &mut Encoder<W>,
+) -> Result<(), minicbor::encode::Error<W::Error>> {
+    encoder
+        .array(PLAN_FIELDS)?
+        .str(&plan.name)?
+        .encode(&plan.levels)?
+        .array(plan.sections.len() as u64)?;
     for section in &plan.sections {
         encoder.array(SECTION_FIELDS)?.str(&section.name)?.array(section.rows.len() as u64)?;
         for row in &section.rows {
@@ -39,11 +48,12 @@ fn write<W: Write>(plan: &Plan, encoder: &mut Encoder<W>) -> Result<(), minicbor
     encoder.encode(&plan.areas)?.encode(plan.focal)?.ok()
 }
 
-/// Decodes a plan. The result is within the size limits, but [`Plan::validate`] has not checked it yet.
+/// Decodes a plan. The result is within the size limits, but [`Plan::validate`] has not checked it
+/// yet.
 ///
 /// # Errors
-/// [`CodecError::Unknown`] for another version or an unknown field; [`CodecError::Broken`] if the bytes are not a plan or the plan exceeds
-/// the limits.
+/// [`CodecError::Unknown`] for another version or an unknown field; [`CodecError::Broken`] if the
+/// bytes are not a plan or the plan exceeds the limits.
 pub fn decode_plan(bytes: &[u8]) -> Result<Plan, CodecError> {
     let mut decoder = Decoder::new(check_version(bytes)?);
     fields(&mut decoder, PLAN_FIELDS)?;
@@ -52,21 +62,36 @@ pub fn decode_plan(bytes: &[u8]) -> Result<Plan, CodecError> {
         fields(&mut decoder, 2)?;
         plan.levels.push(Level { name: name(&mut decoder)?, color: decoder.u32()? });
     }
+
     let mut rows_left = SEATS_MAX as usize;
     let mut seats_left = SEATS_MAX as usize;
     for _ in 0..count(&mut decoder, "sections", SECTIONS_MAX)? {
         plan.sections.push(section(&mut decoder, &mut rows_left, &mut seats_left)?);
     }
+
     for _ in 0..count(&mut decoder, "areas", SECTIONS_MAX)? {
         fields(&mut decoder, 4)?;
         let name = name(&mut decoder)?;
-        plan.areas.push(Area { name, capacity: decoder.u32()?, level: decoder.decode()?, at: decoder.decode()? });
+        plan.areas.push(Area {
+            name,
+            capacity: decoder.u32()?,
+            level: decoder.decode()?,
+            at: decoder.decode()?,
+        });
     }
     plan.focal = decoder.decode()?;
-    if decoder.position() == decoder.input().len() { Ok(plan) } else { Err(CodecError::unknown("data after the end of a plan")) }
+    if decoder.position() == decoder.input().len() {
+        Ok(plan)
+    } else {
+        Err(CodecError::unknown("data after the end of a plan"))
+    }
 }
 
-fn section(decoder: &mut Decoder<'_>, rows_left: &mut usize, seats_left: &mut usize) -> Result<Section, CodecError> {
+fn section(
+    decoder: &mut Decoder<'_>,
+    rows_left: &mut usize,
+    seats_left: &mut usize,
+) -> Result<Section, CodecError> {
     fields(decoder, SECTION_FIELDS)?;
     let mut section = Section { name: name(decoder)?, rows: Vec::new() };
     for _ in 0..count(decoder, "rows", *rows_left)? {
@@ -90,12 +115,18 @@ fn fields(decoder: &mut Decoder<'_>, known: u64) -> Result<(), CodecError> {
 /// Reads the length of a list. Refuses lists that are too long.
 fn count(decoder: &mut Decoder<'_>, what: &str, most: usize) -> Result<usize, CodecError> {
     let count = decoder.array()?.and_then(|count| usize::try_from(count).ok());
-    count.filter(|count| *count <= most).ok_or_else(|| CodecError::Broken(format!("more {what} than {most}")))
+    count
+        .filter(|count| *count <= most)
+        .ok_or_else(|| CodecError::Broken(format!("more {what} than {most}")))
 }
 
 fn name(decoder: &mut Decoder<'_>) -> Result<String, CodecError> {
     let text = decoder.str()?;
-    if text.len() <= NAME_BYTES_MAX { Ok(text.into()) } else { Err(CodecError::broken("a name is too long")) }
+    if text.len() <= NAME_BYTES_MAX {
+        Ok(text.into())
+    } else {
+        Err(CodecError::broken("a name is too long"))
+    }
 }
 
 #[cfg(test)]

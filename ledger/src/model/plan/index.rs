@@ -38,8 +38,8 @@ impl LocatedSeat<'_> {
     }
 }
 
-/// A plan with its lookup tables. Rows are numbered through the whole plan. The seats of a row are contiguous, and so are the rows of a
-/// section.
+/// A plan with its lookup tables. Rows are numbered through the whole plan. The seats of a row are
+/// contiguous, and so are the rows of a section.
 #[derive(Clone, Debug)]
 pub struct PlanIndex {
     plan: Arc<Plan>,
@@ -55,7 +55,8 @@ pub struct PlanIndex {
 }
 
 impl PlanIndex {
-    /// Indexes a plan that passed [`Plan::validate`]. With any other plan it does not fail, but lookups may miss seats.
+    /// Indexes a plan that passed [`Plan::validate`]. With any other plan it does not fail, but
+    /// lookups may miss seats.
     pub fn new(plan: Arc<Plan>) -> Self {
         let seats = plan.seat_count() as usize;
         let mut index = Self {
@@ -81,7 +82,8 @@ impl PlanIndex {
         for seat in &row.seats {
             let index = SeatIndex(self.seat_rows.len() as u32);
             self.seat_rows.push(row_number);
-            // The table stores no hashes, so it could not rehash its entries to grow. It was created with room for all seats.
+            // The table stores no hashes, so it could not rehash its entries to grow. It was
+            // created with room for all seats.
             let hash = label_of(section, row, seat).as_str().hash64();
             self.labels.insert_unique(hash, index, |_| hash);
         }
@@ -107,7 +109,12 @@ impl PlanIndex {
         let row = *self.seat_rows.get(seat.0 as usize)?;
         let section = self.row_section(row)?;
         let row_in_section = row - self.section_starts[usize::from(section.0)];
-        Some(SeatPlace { section, row, row_in_section, seat: seat.0 - self.row_starts[row as usize] })
+        Some(SeatPlace {
+            section,
+            row,
+            row_in_section,
+            seat: seat.0 - self.row_starts[row as usize],
+        })
     }
 
     pub fn seat(&self, seat: SeatIndex) -> Option<&Seat> {
@@ -129,7 +136,9 @@ impl PlanIndex {
 
     /// The seat with this label.
     pub fn find(&self, label: &str) -> Option<SeatIndex> {
-        self.labels.find(label.hash64(), |&seat| self.label(seat).is_some_and(|known| known == label)).copied()
+        self.labels
+            .find(label.hash64(), |&seat| self.label(seat).is_some_and(|known| known == label))
+            .copied()
     }
 
     /// The section of a row.
@@ -174,7 +183,11 @@ mod tests {
         assert_eq!(index.section_seats(SectionIndex(0)), Some(0..5));
         assert_eq!(index.section_seats(SectionIndex(1)), Some(5..7));
         assert_eq!(index.section_seats(SectionIndex(2)), None);
-        assert_eq!((index.row_seats(1), index.section_rows(SectionIndex(1))), (Some(3..5), Some(2..3)));
+        assert_eq!(
+            (index.row_seats(1), index.section_rows(SectionIndex(1))),
+            (Some(3..5), Some(2..3))
+        );
+
         let place = SeatPlace { section: SectionIndex(0), row: 1, row_in_section: 1, seat: 1 };
         assert_eq!(index.place(SeatIndex(4)), Some(place));
         assert_eq!(index.label(SeatIndex(4)).as_deref(), Some("Stalls-B-2"));
@@ -188,6 +201,9 @@ mod tests {
     #[test]
     fn an_empty_plan_has_no_seats() {
         let index = PlanIndex::new(Arc::new(Plan::default()));
-        assert_eq!((index.seat_count(), index.find("A-1-1"), index.place(SeatIndex(0))), (0, None, None));
+        assert_eq!(
+            (index.seat_count(), index.find("A-1-1"), index.place(SeatIndex(0))),
+            (0, None, None)
+        );
     }
 }

@@ -1,4 +1,5 @@
-//! Curves of the share that should be sold at each time: linear between their points, constant before the first and after the last.
+//! Curves of the share that should be sold at each time: linear between their points, constant
+//! before the first and after the last.
 
 use alloc::format;
 
@@ -42,14 +43,25 @@ pub(super) fn invalid_field(curve: &[CurvePoint]) -> Option<InvalidField> {
     }
     for (number, point) in curve.iter().enumerate() {
         if point.sold_bps > BPS {
-            return Some(InvalidField::new(format!("/{number}/sold_bps"), format!("at most {BPS} basis points")));
+            return Some(InvalidField::new(
+                format!("/{number}/sold_bps"),
+                format!("at most {BPS} basis points"),
+            ));
         }
-        let Some(before) = number.checked_sub(1).and_then(|place| curve.get(place)) else { continue };
+        let Some(before) = number.checked_sub(1).and_then(|place| curve.get(place)) else {
+            continue;
+        };
         if before.at >= point.at {
-            return Some(InvalidField::new(format!("/{number}/at"), "must be later than the previous point"));
+            return Some(InvalidField::new(
+                format!("/{number}/at"),
+                "must be later than the previous point",
+            ));
         }
         if before.sold_bps > point.sold_bps {
-            return Some(InvalidField::new(format!("/{number}/sold_bps"), "must not be less than at the previous point"));
+            return Some(InvalidField::new(
+                format!("/{number}/sold_bps"),
+                "must not be less than at the previous point",
+            ));
         }
     }
     None

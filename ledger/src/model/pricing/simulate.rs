@@ -39,9 +39,16 @@ pub struct Simulation {
     pub truncated: bool,
 }
 
-/// Simulates the prices of a level. `course` has the sales in order of time; between two points they are interpolated linearly. Under a
-/// demand policy the price changes once per interval, as in a real sale. The simulation stops after `steps_max` steps.
-pub fn simulate(policy: &Policy, price: u64, capacity: u32, course: &[SalePoint], steps_max: usize) -> Simulation {
+/// Simulates the prices of a level. `course` has the sales in order of time; between two points
+/// they are interpolated linearly. Under a demand policy the price changes once per interval, as in
+/// a real sale. The simulation stops after `steps_max` steps.
+pub fn simulate(
+    policy: &Policy,
+    price: u64,
+    capacity: u32,
+    course: &[SalePoint],
+    steps_max: usize,
+) -> Simulation {
     let Some(first) = course.first() else { return Simulation::default() };
     let price = policy.opening_price(price, first.sold.saturating_add(first.held));
     let mut run = Run {
@@ -51,7 +58,10 @@ pub fn simulate(policy: &Policy, price: u64, capacity: u32, course: &[SalePoint]
         smooth: 0,
         stepped: *first,
         last: *first,
-        out: Simulation { prices: alloc::vec![Simulated { at: first.at, sold: first.sold, price }], ..Simulation::default() },
+        out: Simulation {
+            prices: alloc::vec![Simulated { at: first.at, sold: first.sold, price }],
+            ..Simulation::default()
+        },
     };
     run.sell(SalePoint { sold: 0, ..*first }, *first);
     let mut steps = 0;
@@ -136,6 +146,8 @@ impl Run<'_> {
 fn interpolate(from: SalePoint, to: SalePoint, at: Timestamp) -> SalePoint {
     let width = i128::from(to.at.0.saturating_sub(from.at.0)).max(1);
     let gone = i128::from(at.0.saturating_sub(from.at.0)).min(width);
-    let line = |from: u32, to: u32| (i128::from(from) + (i128::from(to) - i128::from(from)) * gone / width) as u32;
+    let line = |from: u32, to: u32| {
+        (i128::from(from) + (i128::from(to) - i128::from(from)) * gone / width) as u32
+    };
     SalePoint { at, sold: line(from.sold, to.sold), held: line(from.held, to.held) }
 }

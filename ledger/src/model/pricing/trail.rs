@@ -1,4 +1,5 @@
-//! The record of each price change, and the check that every change follows from its recorded inputs.
+//! The record of each price change, and the check that every change follows from its recorded
+//! inputs.
 
 use alloc::format;
 use alloc::string::String;
@@ -43,7 +44,8 @@ pub enum PriceCause {
         taken: u32,
         #[n(2)]
         reason: String,
-        /// The corrected price from which the policy starts, in minor units; `None` = the previous price.
+        /// The corrected price from which the policy starts, in minor units; `None` = the previous
+        /// price.
         #[n(3)]
         price: Option<u64>,
     },
@@ -100,14 +102,24 @@ impl Trail {
             return Err(format!("version {version} follows version {}", self.version));
         }
         if change.from != self.price {
-            return Err(format!("version {version} changes a price of {}, but the price was {}", change.from, self.price));
+            return Err(format!(
+                "version {version} changes a price of {}, but the price was {}",
+                change.from, self.price
+            ));
         }
+
         let (to, bounds) = self.expected_price(change)?;
         if to != change.to {
-            return Err(format!("version {version} has the price {}, but its inputs result in {to}", change.to));
+            return Err(format!(
+                "version {version} has the price {}, but its inputs result in {to}",
+                change.to
+            ));
         }
         if change.to < bounds.min || change.to > bounds.max {
-            return Err(format!("version {version} has the price {}, outside its bounds of {} to {}", change.to, bounds.min, bounds.max));
+            return Err(format!(
+                "version {version} has the price {}, outside its bounds of {} to {}",
+                change.to, bounds.min, bounds.max
+            ));
         }
         self.apply_unchecked(change);
         Ok(())
@@ -119,16 +131,29 @@ impl Trail {
         let to = match (&change.cause, policy) {
             (PriceCause::Demand(inputs), Policy::Demand(demand)) => {
                 if change.at < inputs.since.plus(demand.interval) {
-                    return Err(format!("version {} follows too soon after the previous change", change.version));
+                    return Err(format!(
+                        "version {} follows too soon after the previous change",
+                        change.version
+                    ));
                 }
                 if change.to.abs_diff(change.from) > demand.step_max {
-                    return Err(format!("version {} changes the price by more than {}", change.version, demand.step_max));
+                    return Err(format!(
+                        "version {} changes the price by more than {}",
+                        change.version, demand.step_max
+                    ));
                 }
                 demand.step(change.from, change.at, inputs).price
             }
-            (PriceCause::TierExhausted { tier, taken } | PriceCause::TierReopened { tier, taken }, Policy::Tiers(_)) => {
+            (
+                PriceCause::TierExhausted { tier, taken }
+                | PriceCause::TierReopened { tier, taken },
+                Policy::Tiers(_),
+            ) => {
                 if policy.tier(*taken) != *tier {
-                    return Err(format!("version {} has tier {tier}, but {taken} places are taken", change.version));
+                    return Err(format!(
+                        "version {} has tier {tier}, but {taken} places are taken",
+                        change.version
+                    ));
                 }
                 policy.opening_price(change.from, *taken)
             }
@@ -136,7 +161,13 @@ impl Trail {
                 let to = policy.opening_price(price.unwrap_or(change.from), *taken);
                 return Ok((to, policy.bounds(to)));
             }
-            _ => return Err(format!("version {} does not match the policy \"{}\"", change.version, policy.into_str())),
+            _ => {
+                return Err(format!(
+                    "version {} does not match the policy \"{}\"",
+                    change.version,
+                    policy.into_str()
+                ));
+            }
         };
         Ok((to, policy.bounds(change.from)))
     }

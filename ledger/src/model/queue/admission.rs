@@ -1,8 +1,9 @@
-//! Admission: whose turn it is. One number, the threshold, rises once a second and never falls. How far it rises depends on the free seats,
-//! on the people who are inside, and on how many of those whose turn has come really enter (`docs/queue.md`).
+//! Admission: whose turn it is. One number, the threshold, rises once a second and never falls. How
+//! far it rises depends on the free seats, on the people who are inside, and on how many of those
+//! whose turn has come really enter (`docs/queue.md`).
 //!
-//! Time is counted in steps, which happen once a second while the sale is on. So a pause of the sale or a failed leader takes nothing from
-//! anyone's session.
+//! Time is counted in steps, which happen once a second while the sale is on. So a pause of the
+//! sale or a failed leader takes nothing from anyone's session.
 
 use super::{FIRST_LATE, QueueTerms, people_before, seconds};
 use crate::time::{Millis, Steady};
@@ -10,11 +11,13 @@ use minicbor::{CborLen, Decode, Encode};
 
 const STEP: Millis = Millis::from_secs(1);
 
-/// Pages ask at least this often, in seconds, when their turn is near. People whose turn came within this time may still be on their way.
+/// Pages ask at least this often, in seconds, when their turn is near. People whose turn came
+/// within this time may still be on their way.
 const ARRIVAL_WINDOW_S: usize = 15;
 
-/// If nobody's turn has come for this many seconds, those who were inside all that time no longer count for `active_max`. They may be bots
-/// that never leave. In a real crowd, somebody finishes sooner.
+/// If nobody's turn has come for this many seconds, those who were inside all that time no longer
+/// count for `active_max`. They may be bots that never leave. In a real crowd, somebody finishes
+/// sooner.
 const STALL_S: u32 = 30;
 
 /// The share of people who enter is measured over this many seconds.
@@ -38,7 +41,8 @@ pub(crate) struct AdmissionInputs {
     pub(crate) free: u32,
     /// People who hold seats.
     pub(crate) holding: u32,
-    /// People who do not count for `active_max`, because they are idle or their network has filled its part.
+    /// People who do not count for `active_max`, because they are idle or their network has filled
+    /// its part.
     pub(crate) uncounted_active: u32,
     /// People who do not count for the free seats, because their network has filled its part.
     pub(crate) uncounted_choosing: u32,
@@ -77,7 +81,8 @@ pub(crate) struct Admission {
     /// People with a lower position may enter.
     #[n(0)]
     pub(crate) threshold: u64,
-    /// The most people whose turn comes in the next second. It falls when the system is slow, and recovers within half a minute.
+    /// The most people whose turn comes in the next second. It falls when the system is slow, and
+    /// recovers within half a minute.
     #[n(1)]
     rate: u32,
     /// The number of the current second.
@@ -136,28 +141,42 @@ impl Admission {
 
     /// How many people's turn comes now.
     fn next_people(&self, terms: &QueueTerms, crowd: &AdmissionInputs) -> u64 {
-        let entered = |count: usize| self.last(count).iter().map(|second| u64::from(second.entered)).sum::<u64>();
+        let entered = |count: usize| {
+            self.last(count).iter().map(|second| u64::from(second.entered)).sum::<u64>()
+        };
         let below = |ago: usize| self.past[REMEMBERED - 1 - ago].below;
         let let_in = below(ARRIVAL_WINDOW_S).saturating_sub(below(REMEMBERED - 1));
+
         // Percent of the people whose turn had come.
-        let came = entered(MEASURED).saturating_mul(100).checked_div(let_in).map_or(100, |share| share.clamp(5, 100));
+        let came = entered(MEASURED)
+            .saturating_mul(100)
+            .checked_div(let_in)
+            .map_or(100, |share| share.clamp(5, 100));
         let expected = below(0).saturating_sub(below(ARRIVAL_WINDOW_S)).saturating_mul(came) / 100;
         let coming = expected.saturating_sub(entered(ARRIVAL_WINDOW_S));
         let choosing = self.choosing(terms);
-        let inside = choosing.saturating_add(crowd.holding.into()).saturating_sub(crowd.uncounted_active.into());
-        let for_seats = u64::from(buyers_for(crowd.free)).saturating_sub(choosing.saturating_sub(crowd.uncounted_choosing.into()));
-        let room = u64::from(terms.active_max).saturating_sub(inside).min(for_seats).saturating_sub(coming);
+        let inside = choosing
+            .saturating_add(crowd.holding.into())
+            .saturating_sub(crowd.uncounted_active.into());
+        let for_seats = u64::from(buyers_for(crowd.free))
+            .saturating_sub(choosing.saturating_sub(crowd.uncounted_choosing.into()));
+        let room = u64::from(terms.active_max)
+            .saturating_sub(inside)
+            .min(for_seats)
+            .saturating_sub(coming);
         (room.saturating_mul(100) / came).min(self.rate.into())
     }
 
     /// Raises the threshold by this number of people.
     fn raise(&mut self, people: u64, crowd: &AdmissionInputs) {
         self.threshold = if self.threshold < FIRST_LATE {
-            // A drawn person is a step of about 2^63 / drawn, a late one a step of 1. So no step goes beyond the border.
+            // A drawn person is a step of about 2^63 / drawn, a late one a step of 1. So no step
+            // goes beyond the border.
             let step = u128::from(people) * u128::from(FIRST_LATE) / u128::from(crowd.drawn.max(1));
             u128::from(self.threshold).saturating_add(step).min(FIRST_LATE.into()) as u64
         } else {
-            // While nobody waits, the threshold stays close to the last position. Otherwise the next thousands could enter at once.
+            // While nobody waits, the threshold stays close to the last position. Otherwise the
+            // next thousands could enter at once.
             let reached = self.threshold.min(FIRST_LATE.saturating_add(crowd.late));
             self.threshold.max(reached.saturating_add(people))
         };
@@ -193,18 +212,25 @@ impl Admission {
     /// Whether somebody's turn has not come, or has come so recently that they may be on their way.
     pub(crate) fn is_awaited(&self, crowd: &AdmissionInputs) -> bool {
         let below = crowd.below(self.threshold);
-        let entered: u64 = self.last(ARRIVAL_WINDOW_S).iter().map(|second| u64::from(second.entered)).sum();
-        below < crowd.drawn.saturating_add(crowd.late) || below.saturating_sub(self.past[REMEMBERED - 1 - ARRIVAL_WINDOW_S].below) > entered
+        let entered: u64 =
+            self.last(ARRIVAL_WINDOW_S).iter().map(|second| u64::from(second.entered)).sum();
+        below < crowd.drawn.saturating_add(crowd.late)
+            || below.saturating_sub(self.past[REMEMBERED - 1 - ARRIVAL_WINDOW_S].below) > entered
     }
 
     /// The first second whose people count as choosing, unless they have held seats.
     pub(crate) fn choosing_since(&self, terms: &QueueTerms) -> u32 {
-        self.second.saturating_add(1).saturating_sub(terms.choosing_seconds().min(REMEMBERED as u32))
+        self.second
+            .saturating_add(1)
+            .saturating_sub(terms.choosing_seconds().min(REMEMBERED as u32))
     }
 
     /// People who entered recently and have not held anything yet.
     fn choosing(&self, terms: &QueueTerms) -> u64 {
-        self.last(terms.choosing_seconds() as usize).iter().map(|second| u64::from(second.choosing)).sum()
+        self.last(terms.choosing_seconds() as usize)
+            .iter()
+            .map(|second| u64::from(second.choosing))
+            .sum()
     }
 
     /// The number of people whose turn came within the last minute.

@@ -1,5 +1,5 @@
-//! Lists of person ids as one run of bytes, 16 for each id. Log entries, tiles and the nodes' join lists have this form. For the fields of
-//! commands: `#[cbor(with = "crate::queue::packed")]`.
+//! Lists of person ids as one run of bytes, 16 for each id. Log entries, tiles and the nodes' join
+//! lists have this form. For the fields of commands: `#[cbor(with = "crate::queue::packed")]`.
 
 use alloc::vec::Vec;
 
@@ -22,7 +22,11 @@ pub fn unpack(bytes: &[u8]) -> Option<Vec<PersonId>> {
     rest.is_empty().then(|| ids.iter().map(|&id| PersonId(u128::from_be_bytes(id))).collect())
 }
 
-pub(crate) fn encode<C, W: Write>(people: &[PersonId], encoder: &mut Encoder<W>, _: &mut C) -> Result<(), encode::Error<W::Error>> {
+pub(crate) fn encode<C, W: Write>(
+    people: &[PersonId],
+    encoder: &mut Encoder<W>,
+    _: &mut C,
+) -> Result<(), encode::Error<W::Error>> {
     encoder.bytes(&pack(people))?.ok()
 }
 

@@ -1,4 +1,5 @@
-//! What an event group knows about its archived events: a stub for each, and the pieces of those that are coming back.
+//! What an event group knows about its archived events: a stub for each, and the pieces of those
+//! that are coming back.
 
 use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
@@ -22,7 +23,8 @@ const PIECE: u8 = 81;
 /// The last kind of these snapshot records.
 pub(crate) const FENCES: u8 = 82;
 
-/// What stays in memory of an archived event. It also stays when the event comes back, because backups need its files.
+/// What stays in memory of an archived event. It also stays when the event comes back, because
+/// backups need its files.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct Stub {
     #[n(0)]
@@ -63,7 +65,8 @@ pub struct ListedFile {
     pub event: EventId,
     #[n(1)]
     pub id: ArchiveId,
-    /// Whether the event's orders are only in this file now. Other files are only needed to restore an earlier time.
+    /// Whether the event's orders are only in this file now. Other files are only needed to restore
+    /// an earlier time.
     #[n(2)]
     pub is_needed: bool,
 }
@@ -93,7 +96,11 @@ impl Stub {
 
     /// All its files, the newest last.
     pub fn files(&self) -> impl Iterator<Item = ListedFile> + '_ {
-        let earlier = self.earlier_files.iter().map(|&id| ListedFile { event: self.event, id, is_needed: false });
+        let earlier = self.earlier_files.iter().map(|&id| ListedFile {
+            event: self.event,
+            id,
+            is_needed: false,
+        });
         earlier.chain([self.newest_file()])
     }
 
@@ -138,7 +145,11 @@ impl Stubs {
     /// The archived events that may have this order.
     pub fn covering(&self, order: OrderId) -> impl Iterator<Item = &Stub> {
         let stubs = self.by_slot.get(&order.slot()).into_iter().flat_map(|stubs| stubs.iter());
-        stubs.filter(move |stub| stub.is_archived && stub.has_orders() && (stub.orders.0..=stub.orders.1).contains(&order))
+        stubs.filter(move |stub| {
+            stub.is_archived
+                && stub.has_orders()
+                && (stub.orders.0..=stub.orders.1).contains(&order)
+        })
     }
 
     /// The events of which some pieces have come back.
@@ -165,7 +176,9 @@ impl Stubs {
         self.digest.add(hash_record(STUB, &stub));
         let stubs = Arc::make_mut(self.by_slot.entry(stub.event.slot()).or_default());
         match stubs.binary_search_by_key(&stub.event, |known| known.event) {
-            Ok(place) => self.digest.remove(hash_record(STUB, &core::mem::replace(&mut stubs[place], stub))),
+            Ok(place) => {
+                self.digest.remove(hash_record(STUB, &core::mem::replace(&mut stubs[place], stub)))
+            }
             Err(place) => {
                 // Stubs are kept for ever, so spare room would be, too.
                 stubs.reserve_exact(1);
@@ -183,7 +196,10 @@ impl Stubs {
     /// Removes the pieces of an event, and returns them joined.
     pub(super) fn take_pieces(&mut self, event: EventId) -> Vec<u8> {
         let pieces = self.recalls.remove(&event).unwrap_or_default();
-        pieces.iter().enumerate().for_each(|(number, piece)| self.digest.remove(hash_piece(event, number, piece)));
+        pieces
+            .iter()
+            .enumerate()
+            .for_each(|(number, piece)| self.digest.remove(hash_piece(event, number, piece)));
         pieces.concat()
     }
 
@@ -198,16 +214,24 @@ impl Stubs {
         let mut digest = Accumulator::default();
         self.all().for_each(|stub| digest.add(hash_record(STUB, stub)));
         for (&event, pieces) in &self.recalls {
-            pieces.iter().enumerate().for_each(|(number, piece)| digest.add(hash_piece(event, number, piece)));
+            pieces
+                .iter()
+                .enumerate()
+                .for_each(|(number, piece)| digest.add(hash_piece(event, number, piece)));
         }
-        let is_unfinished = |event| self.archived(event).is_some_and(|stub| self.recalled_bytes(event) < stub.file.bytes as usize);
+        let is_unfinished = |event| {
+            self.archived(event)
+                .is_some_and(|stub| self.recalled_bytes(event) < stub.file.bytes as usize)
+        };
         digest == self.digest && self.recalls().all(is_unfinished)
     }
 
     pub(crate) fn write_snapshot(&self, writer: &mut FrameWriter<'_>) {
         self.all().for_each(|stub| writer.record(STUB, stub));
         for (event, pieces) in &self.recalls {
-            pieces.iter().for_each(|piece| writer.record(PIECE, &(event, <&ByteSlice>::from(&piece[..]))));
+            pieces
+                .iter()
+                .for_each(|piece| writer.record(PIECE, &(event, <&ByteSlice>::from(&piece[..]))));
         }
         if self.fences > 0 {
             writer.record(FENCES, &self.fences);

@@ -1,4 +1,5 @@
-//! What the copy of an event takes from the original's sale: its current prices, and the seats that are off sale.
+//! What the copy of an event takes from the original's sale: its current prices, and the seats that
+//! are off sale.
 
 use alloc::vec::Vec;
 
@@ -10,18 +11,31 @@ use crate::seats::transaction::Transaction;
 use crate::states::SeatState;
 
 impl EventSale {
-    /// The terms with the current prices, policies and blocked seats. Tiers start at the first. Seats that are set aside count as blocked.
+    /// The terms with the current prices, policies and blocked seats. Tiers start at the first.
+    /// Seats that are set aside count as blocked.
     pub fn current_terms(&self) -> SaleTerms {
-        let mut terms = SaleTerms { prices: self.prices(), pricing: Vec::new(), blocked: Vec::new(), ..SaleTerms::clone(&self.terms) };
+        let mut terms = SaleTerms {
+            prices: self.prices(),
+            pricing: Vec::new(),
+            blocked: Vec::new(),
+            ..SaleTerms::clone(&self.terms)
+        };
         if self.has_dynamic_pricing() {
             let levels = self.prices.levels.iter().map(|level| &level.now);
-            (terms.prices, terms.pricing) = levels.map(|now| (now.policy.opening_price(now.price, 0), now.policy.clone())).unzip();
+            (terms.prices, terms.pricing) = levels
+                .map(|now| (now.policy.opening_price(now.price, 0), now.policy.clone()))
+                .unzip();
         }
+
         for seat in 0..self.plan().seat_count() {
             let action = match self.seat_state(SeatIndex(seat)) {
                 _ if self.is_reserved(SeatIndex(seat)) => continue,
                 Some(SeatState::Killed) => BlockAction::Kill,
-                state if state == Some(SeatState::Blocked) || self.promos.members.contains(&seat) => BlockAction::Block,
+                state
+                    if state == Some(SeatState::Blocked) || self.promos.members.contains(&seat) =>
+                {
+                    BlockAction::Block
+                }
                 _ => continue,
             };
             match terms.blocked.last_mut() {
@@ -38,7 +52,10 @@ impl Transaction<'_> {
     pub(crate) fn block_as_in_original(&mut self) -> Result<(), Rejection> {
         let count = self.sale.plan().seat_count();
         for (seats, action) in self.sale.terms.blocked.clone() {
-            self.block(&(seats.start..seats.end.min(count)).map(SeatIndex).collect::<Vec<_>>(), action)?;
+            self.block(
+                &(seats.start..seats.end.min(count)).map(SeatIndex).collect::<Vec<_>>(),
+                action,
+            )?;
         }
         Ok(())
     }

@@ -1,6 +1,8 @@
-//! Corrections of a sale after it was created: its terms, and the capacity of its areas. Those of prices are in `reprice`.
+//! Corrections of a sale after it was created: its terms, and the capacity of its areas. Those of
+//! prices are in `reprice`.
 //!
-//! A correction applies to what happens next. Holds and tickets keep their prices and deadlines, and stay valid above a lower limit.
+//! A correction applies to what happens next. Holds and tickets keep their prices and deadlines,
+//! and stay valid above a lower limit.
 
 use alloc::format;
 use alloc::sync::Arc;
@@ -19,7 +21,8 @@ use crate::time::Timestamp;
 impl EventSale {
     /// Whether buyers could hold seats at some time up to `clock`.
     pub fn has_opened(&self, clock: Timestamp) -> bool {
-        self.head.state != SaleState::Published && self.terms.opens_at.is_none_or(|opens_at| opens_at <= clock)
+        self.head.state != SaleState::Published
+            && self.terms.opens_at.is_none_or(|opens_at| opens_at <= clock)
     }
 
     /// Whether someone relies on the terms, because seats are held or sold.
@@ -29,14 +32,21 @@ impl EventSale {
 }
 
 impl Transaction<'_> {
-    /// Takes newer terms. It never refuses them, because the catalog has stored them already. The node that wrote them has checked them
-    /// against this sale, but the sale may have opened or found a buyer since. Then the opening and a better refund policy stay.
+    /// Takes newer terms. It never refuses them, because the catalog has stored them already. The
+    /// node that wrote them has checked them against this sale, but the sale may have opened or
+    /// found a buyer since. Then the opening and a better refund policy stay.
     pub(crate) fn correct_terms(&mut self, new: &SaleTerms, start: Timestamp) -> SeatOutcome {
         let old = self.sale.terms.clone();
         if new.version <= old.version {
             return SeatOutcome::Done;
         }
-        let mut terms = SaleTerms { currency: old.currency, prices: old.prices.clone(), pricing: old.pricing.clone(), ..new.clone() };
+
+        let mut terms = SaleTerms {
+            currency: old.currency,
+            prices: old.prices.clone(),
+            pricing: old.pricing.clone(),
+            ..new.clone()
+        };
         terms.ticket_types.extend(old.ticket_types.iter().skip(new.ticket_types.len()).cloned());
         if self.sale.has_buyers() && !new.refunds.is_as_good_as(&old.refunds, start) {
             terms.refunds = old.refunds;
@@ -45,6 +55,7 @@ impl Transaction<'_> {
             terms.opens_at = old.opens_at;
             terms.opens_by_hand = old.opens_by_hand;
         }
+
         let has_moved = (terms.opens_at, terms.opens_by_hand) != (old.opens_at, old.opens_by_hand);
         let state = self.sale.head.state;
         let next = match state {
@@ -56,7 +67,9 @@ impl Transaction<'_> {
             self.undo_all_scans();
         }
         self.set_terms(terms);
-        // Only a scheduled sale announces a new opening. Any other state would be reported as if it had just begun.
+
+        // Only a scheduled sale announces a new opening. Any other state would be reported as if it
+        // had just begun.
         if has_moved && (next != state || next == SaleState::OnSale) {
             self.set_sale(next);
         }
@@ -75,21 +88,35 @@ impl Transaction<'_> {
     }
 
     /// Adds places to an area, or removes free ones.
-    pub(crate) fn set_capacity(&mut self, area: AreaIndex, capacity: u32) -> Result<SeatOutcome, Rejection> {
+    pub(crate) fn set_capacity(
+        &mut self,
+        area: AreaIndex,
+        capacity: u32,
+    ) -> Result<SeatOutcome, Rejection> {
         if self.sale.head.state == SaleState::Cancelled {
             return Err(Rejection::InvalidSaleTransition { state: SaleState::Cancelled });
         }
         let cell = *self.sale.areas.get(usize::from(area.0)).ok_or_else(|| not_found("area"))?;
         let taken = cell.capacity.saturating_sub(cell.available);
         if capacity < taken {
-            return Err(wrong(&format!("{taken} places of the area are sold, held or set aside: the capacity cannot be lower")));
+            return Err(wrong(&format!(
+                "{taken} places of the area are sold, held or set aside: the capacity \
+                 cannot be lower"
+            )));
         }
+
         // Places enter and leave the sale as blocked ones, so that all counters follow.
         if capacity > cell.capacity {
             let added = capacity - cell.capacity;
-            self.sale.totals.total().checked_add(added).ok_or_else(|| wrong("the event would have too many places"))?;
+            self.sale
+                .totals
+                .total()
+                .checked_add(added)
+                .ok_or_else(|| wrong("the event would have too many places"))?;
             self.resize_area(area, capacity, |blocked| blocked.saturating_add(added));
-            self.release_wave(|tx| tx.move_places(area, SeatState::Blocked, SeatState::Available, added));
+            self.release_wave(|tx| {
+                tx.move_places(area, SeatState::Blocked, SeatState::Available, added)
+            });
         } else if capacity < cell.capacity {
             let removed = cell.capacity - capacity;
             self.move_places(area, SeatState::Available, SeatState::Blocked, removed);

@@ -1,5 +1,6 @@
-//! The free seats of an event as bits, by row, with an index that skips rows without room for a party. Derived from the states of the
-//! seats: not part of snapshots, and verified by the invariants.
+//! The free seats of an event as bits, by row, with an index that skips rows without room for a
+//! party. Derived from the states of the seats: not part of snapshots, and verified by the
+//! invariants.
 
 use alloc::vec;
 use alloc::vec::Vec;
@@ -17,7 +18,8 @@ pub(crate) struct FreeSeats {
     free: Vec<u64>,
     /// The longest run of free ordinary seats in each row.
     longest: Vec<u32>,
-    /// `fits[k]` has a bit for each row, by rank. It is set if the row's longest run has more than `k` seats.
+    /// `fits[k]` has a bit for each row, by rank. It is set if the row's longest run has more than
+    /// `k` seats.
     fits: [Vec<u64>; FITS],
 }
 
@@ -25,7 +27,11 @@ impl FreeSeats {
     /// A set in which no seat is free.
     pub(crate) fn taken(seating: &SeatingIndex) -> Self {
         let ranks = seating.rows.len().div_ceil(64);
-        Self { free: vec![0; seating.ordinary.len()], longest: vec![0; seating.rows.len()], fits: core::array::from_fn(|_| vec![0; ranks]) }
+        Self {
+            free: vec![0; seating.ordinary.len()],
+            longest: vec![0; seating.rows.len()],
+            fits: core::array::from_fn(|_| vec![0; ranks]),
+        }
     }
 
     /// A set in which the given seats are free.
@@ -53,11 +59,13 @@ impl FreeSeats {
         if row.words > 1 {
             return self.measure(seating, number);
         }
+
         // The row's longest run changes only if the run around this seat is, or was, the longest.
         let ordinary = seating.ordinary[row.word as usize];
         if ordinary & bit == 0 {
             return;
         }
+
         let run = *word & ordinary | bit;
         let length = (run >> place).trailing_ones() + (run << (63 - place)).leading_ones() - 1;
         if free {
@@ -79,7 +87,11 @@ impl FreeSeats {
 
     /// The number of free ordinary seats.
     pub(crate) fn ordinary(&self, seating: &SeatingIndex) -> u32 {
-        self.free.iter().zip(&seating.ordinary).map(|(free, ordinary)| (free & ordinary).count_ones()).sum()
+        self.free
+            .iter()
+            .zip(&seating.ordinary)
+            .map(|(free, ordinary)| (free & ordinary).count_ones())
+            .sum()
     }
 
     /// The bits of the row's free seats.
@@ -93,15 +105,25 @@ impl FreeSeats {
     }
 
     /// Rows with a run of at least `size` free ordinary seats, best rows first.
-    pub(crate) fn rows_for<'a>(&'a self, seating: &'a SeatingIndex, size: u32) -> impl Iterator<Item = usize> + 'a {
+    pub(crate) fn rows_for<'a>(
+        &'a self,
+        seating: &'a SeatingIndex,
+        size: u32,
+    ) -> impl Iterator<Item = usize> + 'a {
         let index = (size.max(1) as usize).min(FITS) - 1;
-        ones(&self.fits[index]).map(|rank| seating.by_rank[rank] as usize).filter(move |&row| self.longest[row] >= size)
+        ones(&self.fits[index])
+            .map(|rank| seating.by_rank[rank] as usize)
+            .filter(move |&row| self.longest[row] >= size)
     }
 
     fn measure(&mut self, seating: &SeatingIndex, number: usize) {
         let row = &seating.rows[number];
         let mut longest = 0;
-        runs_of(row, |word| self.free[word] & seating.ordinary[word], |begin, end| longest = longest.max(end - begin));
+        runs_of(
+            row,
+            |word| self.free[word] & seating.ordinary[word],
+            |begin, end| longest = longest.max(end - begin),
+        );
         self.update_longest(seating, number, longest);
     }
 
@@ -116,7 +138,8 @@ impl FreeSeats {
     }
 }
 
-/// Calls `found(begin, end)` for each run of set bits in the row. `bits` returns a word by its index in the whole plan.
+/// Calls `found(begin, end)` for each run of set bits in the row. `bits` returns a word by its
+/// index in the whole plan.
 pub(crate) fn runs_of(row: &RowSpan, bits: impl Fn(usize) -> u64, mut found: impl FnMut(u32, u32)) {
     let mut open: Option<u32> = None;
     for number in 0..row.words {
@@ -180,14 +203,20 @@ mod tests {
                 _ => SeatKind::Standard,
             },
         };
-        let row = |length: u32| Row { name: length.to_string(), seats: (0..length).map(|place| seat(length, place)).collect() };
+        let row = |length: u32| Row {
+            name: length.to_string(),
+            seats: (0..length).map(|place| seat(length, place)).collect(),
+        };
         let lengths = [0, 1, 2, 7, 8, 63, 64, 65, 128, 130];
-        let section = Section { name: "S".to_string(), rows: lengths.into_iter().map(row).collect() };
+        let section =
+            Section { name: "S".to_string(), rows: lengths.into_iter().map(row).collect() };
         let level = Level { name: "L".to_string(), color: 0 };
-        SeatingIndex::new(&Plan { levels: vec![level], sections: vec![section], ..Plan::default() }).unwrap()
+        SeatingIndex::new(&Plan { levels: vec![level], sections: vec![section], ..Plan::default() })
+            .unwrap()
     }
 
-    /// Frees and takes seats at random. Compares the board with one built from scratch, and with runs counted seat by seat.
+    /// Frees and takes seats at random. Compares the board with one built from scratch, and with
+    /// runs counted seat by seat.
     #[test]
     fn an_updated_board_equals_one_built_from_scratch() {
         let seating = seating();
@@ -201,7 +230,8 @@ mod tests {
             if step % 16 != 0 {
                 continue;
             }
-            let ordinary = (0..seating.seat_count()).filter(|&seat| free[seat as usize] && seating.is_ordinary(SeatIndex(seat)));
+            let ordinary = (0..seating.seat_count())
+                .filter(|&seat| free[seat as usize] && seating.is_ordinary(SeatIndex(seat)));
             assert_eq!(board.ordinary(&seating), ordinary.count() as u32);
             assert_eq!(board, FreeSeats::of(&seating, |seat| free[seat.0 as usize]), "step {step}");
             for (number, row) in seating.rows.iter().enumerate() {
@@ -216,7 +246,8 @@ mod tests {
                 assert_eq!(board.longest(number), longest, "row {number}, step {step}");
             }
             for size in [1, 2, 3, 8, 9, 30] {
-                let mut expected: Vec<usize> = (0..seating.rows.len()).filter(|&row| board.longest(row) >= size).collect();
+                let mut expected: Vec<usize> =
+                    (0..seating.rows.len()).filter(|&row| board.longest(row) >= size).collect();
                 expected.sort_by_key(|&row| seating.rank_of[row]);
                 assert!(board.rows_for(&seating, size).eq(expected), "size {size}, step {step}");
             }

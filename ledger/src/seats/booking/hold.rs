@@ -43,7 +43,12 @@ pub(super) fn ascending(seats: &[SeatIndex]) -> Vec<SeatIndex> {
 
 impl Transaction<'_> {
     /// Holds what the buyer chose. The choice must have been validated.
-    pub(crate) fn hold(&mut self, buyer: &Buyer, choice: &Choice, promo: Option<&str>) -> Result<SeatOutcome, Rejection> {
+    pub(crate) fn hold(
+        &mut self,
+        buyer: &Buyer,
+        choice: &Choice,
+        promo: Option<&str>,
+    ) -> Result<SeatOutcome, Rejection> {
         self.advance_sale_round();
         let is_in_person = buyer.bounds.is_in_person;
         if is_in_person {
@@ -53,23 +58,33 @@ impl Transaction<'_> {
             self.check_admitted(buyer.user)?;
             self.check_lapses(self.sale.user_count(buyer.user))?;
         }
-        let usable: Option<Usable> = promo.map(|code| self.find_usable_promo(code, buyer.user)).transpose()?;
+
+        let usable: Option<Usable> =
+            promo.map(|code| self.find_usable_promo(code, buyer.user)).transpose()?;
         let allocation = usable.and_then(|usable| usable.allocation);
         if allocation.is_none() && !is_in_person && self.sale.has_ordinary(choice) {
             self.check_sale_round(buyer.bounds.sale_round)?;
         }
+
         let picked = match (choice, buyer.bounds.reservation) {
             (Choice::Chosen { seats, areas }, Some(id)) => {
                 self.check_reserved(id, seats, areas).map(|_| (ascending(seats), areas.clone()))?
             }
-            (Choice::Chosen { seats, areas }, None) => self.check_chosen(seats, areas, allocation, is_in_person)?,
+            (Choice::Chosen { seats, areas }, None) => {
+                self.check_chosen(seats, areas, allocation, is_in_person)?
+            }
             (Choice::Best { .. }, _) => self.best(choice, allocation, false)?,
         };
         self.create_hold(buyer, picked, usable)
     }
 
     /// Creates the hold of free seats and places, if that is within the buyer's limits.
-    pub(crate) fn create_hold(&mut self, buyer: &Buyer, (seats, areas): Picked, usable: Option<Usable>) -> Result<SeatOutcome, Rejection> {
+    pub(crate) fn create_hold(
+        &mut self,
+        buyer: &Buyer,
+        (seats, areas): Picked,
+        usable: Option<Usable>,
+    ) -> Result<SeatOutcome, Rejection> {
         let Buyer { hold: id, user, expect_total, bounds, is_offer } = *buyer;
         let allocation = usable.and_then(|usable| usable.allocation);
         let items = self.quote(&seats, &areas);
@@ -79,14 +94,21 @@ impl Transaction<'_> {
         if !bounds.is_in_person {
             self.check_user_limit(user, count)?;
             self.check_unpaid_limit(&bounds, has, count)?;
-            if let Some((_, limit)) = origin.and_then(|origin| self.sale.full_origin(origin, count)) {
+            if let Some((_, limit)) = origin.and_then(|origin| self.sale.full_origin(origin, count))
+            {
                 return Err(Rejection::AddressLimit { limit });
             }
         }
+
         let promo = usable.map(|usable| self.promo_effect(usable, &items, &bounds)).transpose()?;
         let extras = bounds.is_in_person.then(|| {
             let blocked = seats.iter().copied().filter(|&seat| self.is_blocked(seat)).collect();
-            Arc::new(Extras { is_in_person: true, blocked, reservation: bounds.reservation, ..Extras::default() })
+            Arc::new(Extras {
+                is_in_person: true,
+                blocked,
+                reservation: bounds.reservation,
+                ..Extras::default()
+            })
         });
         let ttl = if is_offer { self.offer_time() } else { self.sale.terms.hold_ttl };
         let hold = Hold {
@@ -108,11 +130,14 @@ impl Transaction<'_> {
         let total = hold.total();
         if !bounds.allow(total) {
             let total = Money { amount: total, currency: self.sale.terms.currency };
-            return Err(Rejection::WrongState { detail: format!("a total of {total} cannot be paid: choose more seats, or others") });
+            return Err(Rejection::WrongState {
+                detail: format!("a total of {total} cannot be paid: choose more seats, or others"),
+            });
         }
         if expect_total.is_some_and(|expected| expected < total) {
             return Err(Rejection::PriceChanged { total, currency: self.sale.terms.currency });
         }
+
         let promo = hold.promo.clone();
         let info = hold.info(&self.sale.terms, self.now);
         if !self.add_hold(hold) {
@@ -121,7 +146,9 @@ impl Transaction<'_> {
         self.set_seats(seats, Cell::new(SeatState::Held, id.0));
         if let Some(reservation) = bounds.reservation {
             self.change_reservation(reservation, |reservation| reservation.hold = Some(id));
-            areas.into_iter().for_each(|(area, count)| self.move_places(area, SeatState::Blocked, SeatState::Held, count));
+            areas.into_iter().for_each(|(area, count)| {
+                self.move_places(area, SeatState::Blocked, SeatState::Held, count)
+            });
         } else {
             areas.into_iter().for_each(|(area, count)| self.take_places(area, count, allocation));
         }
@@ -144,18 +171,24 @@ impl Transaction<'_> {
     /// Fails if the event is cancelled, or `end` has passed.
     fn check_not_over(&self, end: Option<Timestamp>) -> Result<(), Rejection> {
         match self.sale.head.state {
-            SaleState::Cancelled => Err(Rejection::SaleNotOpen { state: SaleState::Cancelled, opens_at: None }),
-            _ if end.is_some_and(|end| end <= self.now.clock) => Err(Rejection::SaleNotOpen { state: SaleState::Closed, opens_at: None }),
+            SaleState::Cancelled => {
+                Err(Rejection::SaleNotOpen { state: SaleState::Cancelled, opens_at: None })
+            }
+            _ if end.is_some_and(|end| end <= self.now.clock) => {
+                Err(Rejection::SaleNotOpen { state: SaleState::Closed, opens_at: None })
+            }
             _ => Ok(()),
         }
     }
 
-    /// Whether staff took a seat off sale, and did not set it aside for an allocation or a reservation.
+    /// Whether staff took a seat off sale, and did not set it aside for an allocation or a
+    /// reservation.
     fn is_blocked(&self, seat: SeatIndex) -> bool {
         self.sale.cells.get(seat.0 as usize) == Some(Cell::new(SeatState::Blocked, 0))
     }
 
-    /// Checks a buyer's own choice: all of it must be free, and no rule broken. Returns the seats in ascending order.
+    /// Checks a buyer's own choice: all of it must be free, and no rule broken. Returns the seats
+    /// in ascending order.
     fn check_chosen(
         &self,
         seats: &[SeatIndex],
@@ -170,31 +203,61 @@ impl Transaction<'_> {
         let free_cell = of.map_or(Cell::FREE, kept_for);
         let state = |seat: SeatIndex| self.sale.seat_state(seat).unwrap_or(SeatState::Killed);
         let free = |area: AreaIndex| self.free_places_of(area, of);
-        let taken = |&seat: &SeatIndex| self.sale.cells.get(seat.0 as usize) != Some(free_cell) && !(is_in_person && self.is_blocked(seat));
+        let taken = |&seat: &SeatIndex| {
+            self.sale.cells.get(seat.0 as usize) != Some(free_cell)
+                && !(is_in_person && self.is_blocked(seat))
+        };
         let short = |&(area, count): &(AreaIndex, u32)| free(area) < count;
         if seats.iter().any(taken) || areas.iter().any(short) {
-            let conflicts: Vec<_> = seats.iter().copied().filter(|seat| taken(seat)).map(|seat| (seat, state(seat))).collect();
-            let other = if conflicts.is_empty() { Vec::new() } else { alternatives(&self.sale.seating, board, &seats) };
+            let conflicts: Vec<_> = seats
+                .iter()
+                .copied()
+                .filter(|seat| taken(seat))
+                .map(|seat| (seat, state(seat)))
+                .collect();
+            let other = if conflicts.is_empty() {
+                Vec::new()
+            } else {
+                alternatives(&self.sale.seating, board, &seats)
+            };
             return Err(Rejection::SeatsUnavailable {
                 conflicts,
-                areas: areas.iter().copied().filter(short).map(|(area, _)| (area, free(area))).collect(),
+                areas: areas
+                    .iter()
+                    .copied()
+                    .filter(short)
+                    .map(|(area, _)| (area, free(area)))
+                    .collect(),
                 alternatives: other,
             });
         }
         if is_in_person {
             return Ok((seats, areas.to_vec()));
         }
+
         let mut alone = without_companion(&self.sale.seating, board, &seats);
         if self.sale.terms.orphan_rule {
             alone.extend(orphans(&self.sale.seating, board, &seats));
             alone.sort_unstable();
         }
-        if alone.is_empty() { Ok((seats, areas.to_vec())) } else { Err(Rejection::Orphans { seats: alone }) }
+        if alone.is_empty() {
+            Ok((seats, areas.to_vec()))
+        } else {
+            Err(Rejection::Orphans { seats: alone })
+        }
     }
 
-    /// The best free seats. Places of an area will do if there are no numbered seats, and with `or_places` also if none of them fit.
-    pub(crate) fn best(&mut self, choice: &Choice, of: Option<AllocationIndex>, or_places: bool) -> Result<Picked, Rejection> {
-        let Choice::Best { quantity, section, max_price, split, accessible } = *choice else { return Err(Rejection::NoMatchingSeats) };
+    /// The best free seats. Places of an area will do if there are no numbered seats, and with
+    /// `or_places` also if none of them fit.
+    pub(crate) fn best(
+        &mut self,
+        choice: &Choice,
+        of: Option<AllocationIndex>,
+        or_places: bool,
+    ) -> Result<Picked, Rejection> {
+        let Choice::Best { quantity, section, max_price, split, accessible } = *choice else {
+            return Err(Rejection::NoMatchingSeats);
+        };
         let levels: Option<Vec<bool>> = max_price.map(|most| self.affordable_levels(most));
         let query = SeatQuery { quantity, section, levels: levels.as_deref(), split, accessible };
         let seating = self.sale.seating.clone();
@@ -205,20 +268,27 @@ impl Transaction<'_> {
         if let Some(seats) = seats {
             return Ok((seats, Vec::new()));
         }
-        let area = if or_places || seating.seat_count() == 0 { self.best_area(&query, of) } else { None };
+
+        let area =
+            if or_places || seating.seat_count() == 0 { self.best_area(&query, of) } else { None };
         Ok((Vec::new(), alloc::vec![(area.ok_or(Rejection::NoMatchingSeats)?, quantity)]))
     }
 
     /// For each level, whether its price is at most `most`.
     fn affordable_levels(&self, most: u64) -> Vec<bool> {
-        (0..self.sale.terms.prices.len() as u16).map(|level| self.sale.price(LevelIndex(level)) <= most).collect()
+        (0..self.sale.terms.prices.len() as u16)
+            .map(|level| self.sale.price(LevelIndex(level)) <= most)
+            .collect()
     }
 
     /// The area nearest to the focal point that has room for the whole party.
     fn best_area(&self, query: &SeatQuery<'_>, of: Option<AllocationIndex>) -> Option<AreaIndex> {
         let seating = &self.sale.seating;
         let mut areas = seating.areas_by_cost.iter().copied();
-        areas.find(|&area| query.allows(seating.area_level(area)) && self.free_places_of(area, of) >= query.quantity)
+        areas.find(|&area| {
+            query.allows(seating.area_level(area))
+                && self.free_places_of(area, of) >= query.quantity
+        })
     }
 
     /// Free places of an area: those on sale, or those kept for an allocation.
@@ -229,7 +299,11 @@ impl Transaction<'_> {
 
     fn quote(&self, seats: &[SeatIndex], areas: &[(AreaIndex, u32)]) -> Items {
         let seating = &self.sale.seating;
-        let seat = |&seat: &SeatIndex| Item { place: TicketPlace::Seat(seat), count: 1, price: self.sale.price(seating.level(seat)) };
+        let seat = |&seat: &SeatIndex| Item {
+            place: TicketPlace::Seat(seat),
+            count: 1,
+            price: self.sale.price(seating.level(seat)),
+        };
         let area = |&(area, count): &(AreaIndex, u32)| Item {
             place: TicketPlace::Area(area),
             count,
@@ -253,19 +327,29 @@ impl Transaction<'_> {
     /// The most seats that a buyer may hold or own; 0 = no limit.
     pub(crate) fn user_limit(&self) -> u32 {
         #[cfg(debug_assertions)]
-        return crate::testing::next_level::per_user_limit(self.level, self.sale.terms.per_user_limit);
+        return crate::testing::next_level::per_user_limit(
+            self.level,
+            self.sale.terms.per_user_limit,
+        );
         #[cfg(not(debug_assertions))]
         self.sale.terms.per_user_limit
     }
 
     /// Refuses seats beyond the limit. Those of all accounts of the same person count.
     pub(crate) fn check_user_limit(&self, user: UserId, count: u32) -> Result<(), Rejection> {
-        self.check_room(self.sale.persons.total(user).unwrap_or_else(|| self.sale.user_count(user).total()), count)
+        self.check_room(
+            self.sale.persons.total(user).unwrap_or_else(|| self.sale.user_count(user).total()),
+            count,
+        )
     }
 
     /// Refuses seats beyond the limit for a buyer who has so many.
     pub(crate) fn check_room(&self, have: u32, count: u32) -> Result<(), Rejection> {
         let limit = self.user_limit();
-        if limit > 0 && have.saturating_add(count) > limit { Err(Rejection::LimitReached { limit, have }) } else { Ok(()) }
+        if limit > 0 && have.saturating_add(count) > limit {
+            Err(Rejection::LimitReached { limit, have })
+        } else {
+            Ok(())
+        }
     }
 }

@@ -30,11 +30,13 @@ impl Transaction<'_> {
     pub(crate) fn extend(&mut self, id: HoldId, actor: Actor) -> Result<SeatOutcome, Rejection> {
         let ttl = self.sale.terms.hold_ttl;
         let hold = self.active_hold(id, actor)?;
-        // Buyers without a confirmed e-mail address must start a payment first. Otherwise they could keep seats from others at no cost.
+        // Buyers without a confirmed e-mail address must start a payment first. Otherwise they
+        // could keep seats from others at no cost.
         if hold.origin.is_some() && hold.order.is_none() && !hold.extends_unpaid {
             let detail = "pay first or confirm your e-mail address: then the hold can be extended";
             return Err(Rejection::WrongState { detail: detail.into() });
         }
+
         let extended_at = hold.extended_at;
         let expires_at = hold.expires_at;
         let limit = hold.hard_limit(ttl);
@@ -42,6 +44,7 @@ impl Transaction<'_> {
         if expires_at >= limit {
             return Err(Rejection::TooSoon { retry_at: None });
         }
+
         let next = extended_at.plus(EXTEND_INTERVAL);
         if extended_at.0 != 0 && self.now.steady < next {
             return Err(Rejection::TooSoon { retry_at: Some(self.now.moment(next)) });
@@ -83,8 +86,17 @@ impl Transaction<'_> {
     }
 
     /// The hold, if the actor may act on it and it is Active.
-    pub(crate) fn active_hold(&self, id: HoldId, actor: Actor) -> Result<&crate::seats::records::Hold, Rejection> {
-        let hold = self.sale.holds.get(&id).filter(|hold| may_act(actor, hold.user)).ok_or_else(|| not_found("hold"))?;
+    pub(crate) fn active_hold(
+        &self,
+        id: HoldId,
+        actor: Actor,
+    ) -> Result<&crate::seats::records::Hold, Rejection> {
+        let hold = self
+            .sale
+            .holds
+            .get(&id)
+            .filter(|hold| may_act(actor, hold.user))
+            .ok_or_else(|| not_found("hold"))?;
         match hold.state {
             HoldState::Active => Ok(hold),
             HoldState::Paying => Err(Rejection::AttemptLive),

@@ -1,5 +1,6 @@
-//! The people behind accounts. Anyone can open many accounts, so the limit of tickets counts per person wherever the ledger learns who
-//! that is: when they enter from a queue, or join the waiting list.
+//! The people behind accounts. Anyone can open many accounts, so the limit of tickets counts per
+//! person wherever the ledger learns who that is: when they enter from a queue, or join the waiting
+//! list.
 
 use super::address_limits::tally;
 use crate::cow::CowMap;
@@ -33,7 +34,10 @@ impl Persons {
 
     /// Adds every record to a digest.
     pub(crate) fn add_hashes(&self, event: EventId, digest: &mut Accumulator) {
-        self.of.sorted().into_iter().for_each(|(&user, &person)| digest.add(hash(event, user, person)));
+        self.of
+            .sorted()
+            .into_iter()
+            .for_each(|(&user, &person)| digest.add(hash(event, user, person)));
     }
 }
 
@@ -53,8 +57,8 @@ impl EventSale {
 }
 
 impl Transaction<'_> {
-    /// Counts the seats of an account for this person. An account that has seats stays with its person: otherwise it could take them away
-    /// from that person's limit.
+    /// Counts the seats of an account for this person. An account that has seats stays with its
+    /// person: otherwise it could take them away from that person's limit.
     pub(crate) fn set_person(&mut self, user: UserId, person: PersonId) {
         let event = self.sale.id;
         let total = self.sale.user_count(user).total();

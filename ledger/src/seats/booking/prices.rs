@@ -14,7 +14,9 @@ use crate::digest::{Accumulator, RecordHasher};
 use crate::ids::{EventId, UserId};
 use crate::model::orders::TicketPlace;
 use crate::model::plan::LevelIndex;
-use crate::model::pricing::{CHANGES_MAX, HELD_WEIGHT, Inputs, Policy, PriceChange, PriceRange, TIER_REOPEN_DELAY, Trail};
+use crate::model::pricing::{
+    CHANGES_MAX, HELD_WEIGHT, Inputs, Policy, PriceChange, PriceRange, TIER_REOPEN_DELAY, Trail,
+};
 use crate::seats::event::EventSale;
 use crate::seats::records::Item;
 use crate::states::SeatState;
@@ -41,7 +43,8 @@ pub(crate) struct LevelPrice {
     /// Its current version, price and policy.
     #[n(0)]
     pub(crate) now: Trail,
-    /// The lowest and highest price possible, in minor units. Only corrections by staff change them.
+    /// The lowest and highest price possible, in minor units. Only corrections by staff change
+    /// them.
     #[n(1)]
     pub(crate) bounds: PriceRange,
     /// Index of the current tier.
@@ -50,7 +53,8 @@ pub(crate) struct LevelPrice {
     /// Time of the last change; 0 = never.
     #[n(3)]
     pub(crate) changed_at: Timestamp,
-    /// Time of the last step, whether or not it changed the price. Before the first step, the time at which the sale opened; 0 = not yet.
+    /// Time of the last step, whether or not it changed the price. Before the first step, the time
+    /// at which the sale opened; 0 = not yet.
     #[n(4)]
     pub(crate) stepped_at: Timestamp,
     /// Places sold at the last step.
@@ -91,7 +95,8 @@ pub struct PriceView {
     pub tier: u16,
     /// Time of the last change.
     pub changed_at: Option<Timestamp>,
-    /// The earliest time of the next step; `None` if the price does not follow demand, or does not do so yet.
+    /// The earliest time of the next step; `None` if the price does not follow demand, or does not
+    /// do so yet.
     pub next_step_at: Option<Timestamp>,
     /// Held or sold places.
     pub taken: u32,
@@ -131,7 +136,8 @@ impl Use {
 impl LevelPrice {
     /// A level that starts under a policy, with no places taken.
     pub(crate) fn new(policy: &Policy, price: u64) -> Self {
-        let now = Trail { version: 0, price: policy.opening_price(price, 0), policy: policy.clone() };
+        let now =
+            Trail { version: 0, price: policy.opening_price(price, 0), policy: policy.clone() };
         Self { bounds: policy.bounds(price), root: now.clone(), now, ..Self::default() }
     }
 
@@ -144,10 +150,14 @@ impl LevelPrice {
         }
     }
 
-    /// Like [`LevelPrice::next_step_at`], for a sale that is open. If the last step is later than `at`, the group's time was set back
-    /// since. Then the next step is due at once.
+    /// Like [`LevelPrice::next_step_at`], for a sale that is open. If the last step is later than
+    /// `at`, the group's time was set back since. Then the next step is due at once.
     pub(crate) fn due_at(&self, at: Timestamp) -> Option<Timestamp> {
-        let last = if matches!(self.now.policy, Policy::Tiers(_)) { self.changed_at } else { self.stepped_at };
+        let last = if matches!(self.now.policy, Policy::Tiers(_)) {
+            self.changed_at
+        } else {
+            self.stepped_at
+        };
         self.next_step_at().map(|due| if last > at { at } else { due })
     }
 
@@ -178,7 +188,12 @@ impl PriceBook {
     /// Creates the records of all levels from the terms.
     pub(crate) fn open(&mut self, terms: &SaleTerms) {
         let policies = terms.pricing.iter().chain(core::iter::repeat(&Policy::Fixed));
-        self.levels = terms.prices.iter().zip(policies).map(|(&price, policy)| LevelPrice::new(policy, price)).collect();
+        self.levels = terms
+            .prices
+            .iter()
+            .zip(policies)
+            .map(|(&price, policy)| LevelPrice::new(policy, price))
+            .collect();
     }
 
     /// Whether there are no price records: all prices are fixed, and no policy was ever set.
@@ -187,7 +202,13 @@ impl PriceBook {
     }
 
     /// Updates the uses after places changed their state.
-    pub(crate) fn recount(&mut self, level: LevelIndex, from: SeatState, to: SeatState, count: u32) {
+    pub(crate) fn recount(
+        &mut self,
+        level: LevelIndex,
+        from: SeatState,
+        to: SeatState,
+        count: u32,
+    ) {
         let Some(uses) = self.uses.get_mut(usize::from(level.0)) else { return };
         if let Some(places) = uses.of(from) {
             *places = places.saturating_sub(count);
@@ -232,7 +253,11 @@ pub(crate) fn hash_change(event: EventId, number: LevelIndex, change: &PriceChan
 impl EventSale {
     /// The current price of each level, in minor units.
     pub fn prices(&self) -> Vec<u64> {
-        if self.prices.is_fixed() { self.terms.prices.clone() } else { self.prices.levels.iter().map(|level| level.now.price).collect() }
+        if self.prices.is_fixed() {
+            self.terms.prices.clone()
+        } else {
+            self.prices.levels.iter().map(|level| level.now.price).collect()
+        }
     }
 
     /// The version of each level's price; empty if all prices have always been fixed.
@@ -260,14 +285,17 @@ impl EventSale {
             policy: known.now.policy.clone(),
             tier: known.tier,
             changed_at: Some(known.changed_at).filter(|at| at.0 != 0),
-            next_step_at: known.next_step_at().filter(|_| known.stepped_at.0 != 0 && matches!(known.now.policy, Policy::Demand(_))),
+            next_step_at: known.next_step_at().filter(|_| {
+                known.stepped_at.0 != 0 && matches!(known.now.policy, Policy::Demand(_))
+            }),
             taken: uses.taken(),
             free: self.free_by_level.get(place).copied().unwrap_or(0),
             root: known.root.clone(),
         })
     }
 
-    /// The changes of a level's price after version `after`, oldest first, at most `limit`. Only the last [`CHANGES_MAX`] are kept.
+    /// The changes of a level's price after version `after`, oldest first, at most `limit`. Only
+    /// the last [`CHANGES_MAX`] are kept.
     pub fn price_changes(&self, level: LevelIndex, after: u32, limit: usize) -> Vec<PriceChange> {
         let Some(known) = self.prices.levels.get(usize::from(level.0)) else { return Vec::new() };
         let first = known.changes.first_number();
@@ -276,17 +304,26 @@ impl EventSale {
         numbers.take(limit).filter_map(|number| known.changes.get(number)).cloned().collect()
     }
 
-    /// Price steps that may be due. The sale must be open. A level with tiers is included only if freed places can reopen an earlier tier.
+    /// Price steps that may be due. The sale must be open. A level with tiers is included only if
+    /// freed places can reopen an earlier tier.
     pub fn due_steps(&self, at: Timestamp) -> impl Iterator<Item = DueStep> {
         (0_u16..).zip(&self.prices.levels).filter_map(move |(number, level)| {
             let place = usize::from(number);
             let moves = match &level.now.policy {
                 Policy::Fixed => false,
-                Policy::Tiers(_) => level.now.policy.tier(self.prices.uses.get(place).map_or(0, Use::taken)) < level.tier,
+                Policy::Tiers(_) => {
+                    level.now.policy.tier(self.prices.uses.get(place).map_or(0, Use::taken))
+                        < level.tier
+                }
                 Policy::Demand(_) => true,
             };
             let at = level.due_at(at).filter(|_| moves)?;
-            Some(DueStep { level: LevelIndex(number), version: level.now.version, from: level.now.price, at })
+            Some(DueStep {
+                level: LevelIndex(number),
+                version: level.now.version,
+                from: level.now.price,
+                at,
+            })
         })
     }
 
@@ -314,7 +351,8 @@ impl EventSale {
         }
     }
 
-    /// Adds the lines of a hold to the places that its account holds, or removes them. Does nothing if all prices are fixed.
+    /// Adds the lines of a hold to the places that its account holds, or removes them. Does nothing
+    /// if all prices are fixed.
     pub(crate) fn update_held_items(&mut self, user: UserId, items: &[Item], more: bool) {
         for item in items {
             let level = self.level_of(item.place);
@@ -348,11 +386,15 @@ impl EventSale {
         if self.prices.is_fixed() {
             return;
         }
+
         let levels = self.prices.levels.len() as u16;
         self.prices.uses = (0..levels).map(|level| self.uses_of(LevelIndex(level))).collect();
         let live: Vec<(UserId, Vec<Item>)> = {
             let holds = self.holds.sorted().into_iter();
-            holds.filter(|(_, hold)| hold.is_live()).map(|(_, hold)| (hold.user, hold.items.as_slice().to_vec())).collect()
+            holds
+                .filter(|(_, hold)| hold.is_live())
+                .map(|(_, hold)| (hold.user, hold.items.as_slice().to_vec()))
+                .collect()
         };
         for (user, items) in live {
             self.update_held_items(user, &items, true);

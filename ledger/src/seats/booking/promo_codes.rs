@@ -8,7 +8,9 @@ use super::lifecycle::not_found;
 use super::promos::{Promo, Stage, Tally, hash_promo};
 use crate::command::HoldBounds;
 use crate::ids::{OrderId, UserId};
-use crate::model::promos::{AllocationIndex, Applied, CODES_MAX, PromoAction, PromoReason, PromoTerms};
+use crate::model::promos::{
+    AllocationIndex, Applied, CODES_MAX, PromoAction, PromoReason, PromoTerms,
+};
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::seats::payments::pay::wrong;
 use crate::seats::records::{Hold, Items};
@@ -30,9 +32,15 @@ impl Transaction<'_> {
     pub(crate) fn promo_action(&mut self, action: &PromoAction) -> Result<SeatOutcome, Rejection> {
         match action {
             PromoAction::Create { code, terms, .. } => self.create_promo(code, terms),
-            PromoAction::Change { code, active, terms } => self.change_promo(code, *active, terms.as_ref()),
-            PromoAction::Allocate { name, put_back: false, seats, areas } => self.set_aside(name, seats, areas),
-            PromoAction::Allocate { name, put_back: true, seats, areas } => self.put_back(name, seats, areas),
+            PromoAction::Change { code, active, terms } => {
+                self.change_promo(code, *active, terms.as_ref())
+            }
+            PromoAction::Allocate { name, put_back: false, seats, areas } => {
+                self.set_aside(name, seats, areas)
+            }
+            PromoAction::Allocate { name, put_back: true, seats, areas } => {
+                self.put_back(name, seats, areas)
+            }
         }
     }
 
@@ -44,16 +52,30 @@ impl Transaction<'_> {
         if book.codes.len() >= CODES_MAX {
             return Err(wrong("the event has the maximum number of codes"));
         }
+
         let named = terms.allocation.as_deref();
-        let allocation = named.map(|name| book.allocation(name).ok_or_else(|| not_found("allocation"))).transpose()?;
-        let promo = Promo { code: code.into(), terms: terms.clone(), active: true, created_at: self.now.at, allocation };
+        let allocation = named
+            .map(|name| book.allocation(name).ok_or_else(|| not_found("allocation")))
+            .transpose()?;
+        let promo = Promo {
+            code: code.into(),
+            terms: terms.clone(),
+            active: true,
+            created_at: self.now.at,
+            allocation,
+        };
         self.digest.add(hash_promo(self.sale.id, &promo));
         Arc::make_mut(&mut book.codes).push(promo);
         book.tallies.push(Tally::default());
         Ok(SeatOutcome::Done)
     }
 
-    fn change_promo(&mut self, code: &str, active: Option<bool>, terms: Option<&PromoTerms>) -> Result<SeatOutcome, Rejection> {
+    fn change_promo(
+        &mut self,
+        code: &str,
+        active: Option<bool>,
+        terms: Option<&PromoTerms>,
+    ) -> Result<SeatOutcome, Rejection> {
         let event = self.sale.id;
         let number = self.sale.promos.number(code).ok_or_else(|| not_found("code"))?;
         terms.map_or(Ok(()), |terms| self.check_new_terms(number, terms))?;
@@ -69,24 +91,43 @@ impl Transaction<'_> {
 
     fn check_new_terms(&self, number: usize, new: &PromoTerms) -> Result<(), Rejection> {
         let book = &self.sale.promos;
-        let (promo, tally) = book.codes.get(number).zip(book.tallies.get(number)).ok_or_else(|| not_found("code"))?;
+        let (promo, tally) = book
+            .codes
+            .get(number)
+            .zip(book.tallies.get(number))
+            .ok_or_else(|| not_found("code"))?;
         if (promo.terms.discount, &promo.terms.allocation) != (new.discount, &new.allocation) {
-            return Err(wrong("the discount and the allocation of a code cannot change: create another code"));
+            return Err(wrong(
+                "the discount and the allocation of a code cannot change: create another code",
+            ));
         }
-        let by_user = book.users.sorted().into_iter().filter(|((code, _), _)| usize::from(*code) == number).map(|(_, uses)| *uses);
+
+        let by_user = book
+            .users
+            .sorted()
+            .into_iter()
+            .filter(|((code, _), _)| usize::from(*code) == number)
+            .map(|(_, uses)| *uses);
         let limits = [
             ("uses_max", new.uses_max.map(u64::from), u64::from(tally.uses())),
             ("tickets_max", new.tickets_max.map(u64::from), u64::from(tally.tickets)),
-            ("per_user_max", new.per_user_max.map(u64::from), u64::from(by_user.max().unwrap_or(0))),
+            (
+                "per_user_max",
+                new.per_user_max.map(u64::from),
+                u64::from(by_user.max().unwrap_or(0)),
+            ),
             ("budget", new.budget, tally.discount()),
         ];
         match limits.into_iter().find(|(_, most, used)| most.is_some_and(|most| most < *used)) {
-            Some((name, _, used)) => Err(wrong(&format!("{name} cannot be lower than what is used already: {used}"))),
+            Some((name, _, used)) => {
+                Err(wrong(&format!("{name} cannot be lower than what is used already: {used}")))
+            }
             None => Ok(()),
         }
     }
 
-    /// Finds a code with which this user can make a hold. Refuses unknown, expired and used-up codes.
+    /// Finds a code with which this user can make a hold. Refuses unknown, expired and used-up
+    /// codes.
     pub(crate) fn find_usable_promo(&self, code: &str, user: UserId) -> Result<Usable, Rejection> {
         let book = &self.sale.promos;
         let unknown = || refused(PromoReason::Unknown);
@@ -99,6 +140,7 @@ impl Transaction<'_> {
         if terms.until.is_some_and(|until| until <= self.now.clock) {
             return Err(refused(PromoReason::Expired));
         }
+
         let uses = book.tallies.get(number).map_or(0, Tally::uses);
         let own = book.users.get(&(number as u16, user)).copied().unwrap_or(0);
         if terms.uses_max.is_some_and(|most| uses >= most) {
@@ -110,8 +152,14 @@ impl Transaction<'_> {
         Ok(Usable { number, allocation: promo.allocation })
     }
 
-    /// The effect of a code on a hold with these lines. Refuses the code if its budget or its limit of tickets is too small for them.
-    pub(crate) fn promo_effect(&self, usable: Usable, items: &Items, bounds: &HoldBounds) -> Result<Arc<Applied>, Rejection> {
+    /// The effect of a code on a hold with these lines. Refuses the code if its budget or its limit
+    /// of tickets is too small for them.
+    pub(crate) fn promo_effect(
+        &self,
+        usable: Usable,
+        items: &Items,
+        bounds: &HoldBounds,
+    ) -> Result<Arc<Applied>, Rejection> {
         let book = &self.sale.promos;
         let price = items.total();
         let tickets = items.count();
@@ -121,17 +169,26 @@ impl Transaction<'_> {
             discount => price.saturating_sub(bounds.rounded(price.saturating_sub(discount))),
         };
         let used = book.tallies.get(usable.number).copied().unwrap_or_default();
-        let budget_left = promo.terms.budget.map_or(u64::MAX, |budget| budget.saturating_sub(used.discount()));
-        let tickets_left = promo.terms.tickets_max.map_or(u32::MAX, |most| most.saturating_sub(used.tickets));
+        let budget_left =
+            promo.terms.budget.map_or(u64::MAX, |budget| budget.saturating_sub(used.discount()));
+        let tickets_left =
+            promo.terms.tickets_max.map_or(u32::MAX, |most| most.saturating_sub(used.tickets));
         let discount = discount_of(price);
         if discount > budget_left || tickets > tickets_left {
             return Err(refused(match (budget_left, tickets_left) {
                 (0, _) | (_, 0) => PromoReason::UsedUp,
-                _ if items.as_slice().iter().any(|item| discount_of(item.price) <= budget_left) => PromoReason::TooManyTickets,
+                _ if items.as_slice().iter().any(|item| discount_of(item.price) <= budget_left) => {
+                    PromoReason::TooManyTickets
+                }
                 _ => PromoReason::OverBudget,
             }));
         }
-        Ok(Arc::new(Applied { code: promo.code.clone(), discount, allocation: usable.allocation, tickets }))
+        Ok(Arc::new(Applied {
+            code: promo.code.clone(),
+            discount,
+            allocation: usable.allocation,
+            tickets,
+        }))
     }
 
     /// Counts the use of a code by a hold when the hold begins, and removes it when the hold ends.
@@ -141,13 +198,25 @@ impl Transaction<'_> {
         }
     }
 
-    /// Refuses to sell another account's hold to a buyer who has used its code as often as one account may.
+    /// Refuses to sell another account's hold to a buyer who has used its code as often as one
+    /// account may.
     pub(crate) fn check_code_for(&self, hold: &Hold, buyer: UserId) -> Result<(), Rejection> {
         let book = &self.sale.promos;
-        let Some(number) = hold.promo.as_ref().and_then(|applied| book.number(&applied.code)) else { return Ok(()) };
+        let Some(number) = hold.promo.as_ref().and_then(|applied| book.number(&applied.code))
+        else {
+            return Ok(());
+        };
         let own = book.users.get(&(number as u16, buyer)).copied().unwrap_or(0);
-        let is_used_up = book.codes.get(number).and_then(|promo| promo.terms.per_user_max).is_some_and(|most| own >= most);
-        if is_used_up && buyer != hold.user { Err(refused(PromoReason::AlreadyUsed)) } else { Ok(()) }
+        let is_used_up = book
+            .codes
+            .get(number)
+            .and_then(|promo| promo.terms.per_user_max)
+            .is_some_and(|most| own >= most);
+        if is_used_up && buyer != hold.user {
+            Err(refused(PromoReason::AlreadyUsed))
+        } else {
+            Ok(())
+        }
     }
 
     /// Counts the use of a code by an order instead of by its hold.

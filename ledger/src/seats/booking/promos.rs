@@ -1,14 +1,15 @@
-//! An event's promo codes and allocations: their records, and the uses of each code. An event without any stores nothing here.
+//! An event's promo codes and allocations: their records, and the uses of each code. An event
+//! without any stores nothing here.
 //!
 //! ```text
-//!  codes        terms, active or not                      } records: in the digest and in snapshots
-//!  allocations  name, free places of areas                }
+//!  codes        terms, active or not                      } records: in the digest
+//!  allocations  name, free places of areas                } and in snapshots
 //!  members      the allocation of each seat that has one  }
 //!  tallies      uses and discounts, by holds and orders   } derived
 //!  users        uses by account                           }
 //! ```
-//! A free seat of an allocation has the state `Blocked`, and the allocation as its owner. So counters, boards and seat maps do not show
-//! it as on sale.
+//! A free seat of an allocation has the state `Blocked`, and the allocation as its owner. So
+//! counters, boards and seat maps do not show it as on sale.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -81,7 +82,8 @@ pub struct Tally {
 pub(crate) struct Allocation {
     #[cbor(n(0), with = "crate::codec::shared")]
     pub(crate) name: Arc<str>,
-    /// Free places that are kept for it, ascending by area; never zero. The area counts them as blocked.
+    /// Free places that are kept for it, ascending by area; never zero. The area counts them as
+    /// blocked.
     #[n(1)]
     pub(crate) areas: Vec<(AreaIndex, u32)>,
 }
@@ -123,7 +125,10 @@ impl PromoBook {
 
     /// An allocation's number.
     pub(crate) fn allocation(&self, name: &str) -> Option<AllocationIndex> {
-        self.allocations.iter().position(|known| &*known.name == name).map(|place| AllocationIndex(place as u16))
+        self.allocations
+            .iter()
+            .position(|known| &*known.name == name)
+            .map(|place| AllocationIndex(place as u16))
     }
 
     /// The record of a seat when it is free.
@@ -137,8 +142,12 @@ impl PromoBook {
     /// Adds every record to a digest.
     pub(crate) fn add_hashes(&self, event: EventId, digest: &mut Accumulator) {
         self.codes.iter().for_each(|promo| digest.add(hash_promo(event, promo)));
-        (0_u16..).zip(&*self.allocations).for_each(|(number, kept)| digest.add(hash_allocation(event, AllocationIndex(number), kept)));
-        self.members.sorted().into_iter().for_each(|(&seat, &allocation)| digest.add(hash_member(event, SeatIndex(seat), allocation)));
+        (0_u16..).zip(&*self.allocations).for_each(|(number, kept)| {
+            digest.add(hash_allocation(event, AllocationIndex(number), kept))
+        });
+        self.members.sorted().into_iter().for_each(|(&seat, &allocation)| {
+            digest.add(hash_member(event, SeatIndex(seat), allocation))
+        });
     }
 
     /// Adds a use by a hold or an order, or removes it.
@@ -150,10 +159,18 @@ impl PromoBook {
                 Stage::Used => (&mut tally.used, &mut tally.spent),
             };
             *uses = if more { uses.saturating_add(1) } else { uses.saturating_sub(1) };
-            *discount = if more { discount.saturating_add(applied.discount) } else { discount.saturating_sub(applied.discount) };
-            tally.tickets =
-                if more { tally.tickets.saturating_add(applied.tickets) } else { tally.tickets.saturating_sub(applied.tickets) };
+            *discount = if more {
+                discount.saturating_add(applied.discount)
+            } else {
+                discount.saturating_sub(applied.discount)
+            };
+            tally.tickets = if more {
+                tally.tickets.saturating_add(applied.tickets)
+            } else {
+                tally.tickets.saturating_sub(applied.tickets)
+            };
         }
+
         let key = (number as u16, user);
         let uses = self.users.get_or_insert_with(key, || 0);
         *uses = if more { uses.saturating_add(1) } else { uses.saturating_sub(1) };
@@ -181,9 +198,20 @@ pub(crate) fn hash_promo(event: EventId, promo: &Promo) -> u128 {
     hasher.u64(promo.active.into()).u64(promo.created_at.0).finish()
 }
 
-pub(crate) fn hash_allocation(event: EventId, number: AllocationIndex, allocation: &Allocation) -> u128 {
-    let hasher = RecordHasher::new(ALLOCATION).u128(event.0).u32(number.0.into()).bytes(allocation.name.as_bytes());
-    allocation.areas.iter().fold(hasher, |hasher, (area, free)| hasher.u32(area.0.into()).u32(*free)).finish()
+pub(crate) fn hash_allocation(
+    event: EventId,
+    number: AllocationIndex,
+    allocation: &Allocation,
+) -> u128 {
+    let hasher = RecordHasher::new(ALLOCATION)
+        .u128(event.0)
+        .u32(number.0.into())
+        .bytes(allocation.name.as_bytes());
+    allocation
+        .areas
+        .iter()
+        .fold(hasher, |hasher, (area, free)| hasher.u32(area.0.into()).u32(*free))
+        .finish()
 }
 
 pub(crate) fn hash_member(event: EventId, seat: SeatIndex, allocation: AllocationIndex) -> u128 {
@@ -200,7 +228,10 @@ impl EventSale {
     /// A code with its uses, by its normal form.
     pub fn promo(&self, code: &str) -> Option<(&Promo, Tally)> {
         let number = self.promos.number(code)?;
-        Some((self.promos.codes.get(number)?, self.promos.tallies.get(number).copied().unwrap_or_default()))
+        Some((
+            self.promos.codes.get(number)?,
+            self.promos.tallies.get(number).copied().unwrap_or_default(),
+        ))
     }
 
     /// All allocations, oldest first. Reads all their seats.

@@ -1,5 +1,5 @@
-//! Price changes: steps of a price, exhausted tiers, new policies. The inputs are read from the state when the entry is applied, so no
-//! client can forge them. They are stored with the change.
+//! Price changes: steps of a price, exhausted tiers, new policies. The inputs are read from the
+//! state when the entry is applied, so no client can forge them. They are stored with the change.
 
 use alloc::boxed::Box;
 use alloc::format;
@@ -19,13 +19,25 @@ use crate::states::SaleState;
 use crate::time::Timestamp;
 
 impl Transaction<'_> {
-    /// Takes the next step of a level's price, if it is due and the proposer knew the current price.
-    pub(crate) fn reprice(&mut self, level: LevelIndex, version: u32, from: u64) -> Result<SeatOutcome, Rejection> {
+    /// Takes the next step of a level's price, if it is due and the proposer knew the current
+    /// price.
+    pub(crate) fn reprice(
+        &mut self,
+        level: LevelIndex,
+        version: u32,
+        from: u64,
+    ) -> Result<SeatOutcome, Rejection> {
         self.check_on_sale(None)?;
-        let known = self.sale.prices.levels.get(usize::from(level.0)).ok_or_else(|| not_found("price level"))?;
+        let known = self
+            .sale
+            .prices
+            .levels
+            .get(usize::from(level.0))
+            .ok_or_else(|| not_found("price level"))?;
         if (known.now.version, known.now.price) != (version, from) {
             return Err(wrong("the price has changed"));
         }
+
         let due = known.due_at(self.now.at).ok_or_else(|| wrong("the price is fixed"))?;
         if self.now.at < due {
             return Err(Rejection::TooSoon { retry_at: Some(due) });
@@ -39,7 +51,8 @@ impl Transaction<'_> {
             Policy::Demand(demand) => {
                 let inputs = self.sale.price_inputs(level);
                 let step = demand.step(from, self.now.at, &inputs);
-                let change = (step.price != from).then_some((step.price, PriceCause::Demand(inputs)));
+                let change =
+                    (step.price != from).then_some((step.price, PriceCause::Demand(inputs)));
                 let at = self.now.at;
                 self.change_price(level, change, |level| {
                     level.stepped_at = at;
@@ -51,7 +64,8 @@ impl Transaction<'_> {
         }
     }
 
-    /// Records when the sale opens: now, or at `opens_at` if that is later. Prices take their first step one interval after it.
+    /// Records when the sale opens: now, or at `opens_at` if that is later. Prices take their first
+    /// step one interval after it.
     pub(crate) fn start_prices(&mut self) {
         let from = self.first_step_from();
         for level in 0..self.sale.prices.levels.len() as u16 {
@@ -66,7 +80,8 @@ impl Transaction<'_> {
         }
     }
 
-    /// Moves a level to the tier that fits the places taken: only to a later tier, or with `back` only to an earlier one.
+    /// Moves a level to the tier that fits the places taken: only to a later tier, or with `back`
+    /// only to an earlier one.
     fn move_tier(&mut self, number: LevelIndex, back: bool) {
         let place = usize::from(number.0);
         let Some(level) = self.sale.prices.levels.get(place) else { return };
@@ -77,7 +92,11 @@ impl Transaction<'_> {
             return;
         }
         let price = level.now.policy.opening_price(level.now.price, taken);
-        let cause = if back { PriceCause::TierReopened { tier, taken } } else { PriceCause::TierExhausted { tier, taken } };
+        let cause = if back {
+            PriceCause::TierReopened { tier, taken }
+        } else {
+            PriceCause::TierExhausted { tier, taken }
+        };
         self.change_price(number, Some((price, cause)), |level| level.tier = tier);
     }
 
@@ -86,13 +105,16 @@ impl Transaction<'_> {
         if self.sale.prices.is_fixed() {
             return;
         }
-        if let Some((user, items)) = self.sale.holds.get(&hold).map(|hold| (hold.user, hold.items.clone())) {
+        if let Some((user, items)) =
+            self.sale.holds.get(&hold).map(|hold| (hold.user, hold.items.clone()))
+        {
             self.sale.update_held_items(user, items.as_slice(), begins);
         }
     }
 
-    /// Gives a level another price policy, which starts from a corrected price or from the current one. Prices can always be lowered. They
-    /// cannot exceed the level's highest announced price while the sale runs and the level has buyers.
+    /// Gives a level another price policy, which starts from a corrected price or from the current
+    /// one. Prices can always be lowered. They cannot exceed the level's highest announced price
+    /// while the sale runs and the level has buyers.
     pub(crate) fn set_policy(
         &mut self,
         level: LevelIndex,
@@ -104,20 +126,32 @@ impl Transaction<'_> {
         if self.sale.head.state == SaleState::Cancelled {
             return Err(Rejection::InvalidSaleTransition { state: SaleState::Cancelled });
         }
+
         let price = policy.opening_price(corrected.unwrap_or(view.price), view.taken);
         let taken = view.taken;
         let PriceRange { min: floor, max: ceiling } = policy.bounds(price);
         let is_bound = taken > 0 && self.sale.check_open(self.now.clock).is_ok();
         if is_bound && ceiling > view.bounds.max {
             let highest = Money { amount: view.bounds.max, currency: self.sale.terms.currency };
-            let detail = format!("buyers were told that the price is at most {highest}: pause the sale to raise it");
-            return Err(Rejection::Frozen { pointer: if corrected.is_some() { "/price" } else { "/policy" }.into(), detail });
+            let detail = format!(
+                "buyers were told that the price is at most {highest}: pause the sale to raise it"
+            );
+            return Err(Rejection::Frozen {
+                pointer: if corrected.is_some() { "/price" } else { "/policy" }.into(),
+                detail,
+            });
         }
+
         // A narrower policy keeps the announced bounds, so that staff can return to a wider one.
         let keeps_bounds = is_bound && floor >= view.bounds.min && corrected.is_none();
         self.open_prices();
         let tier = policy.tier(taken);
-        let cause = PriceCause::Policy { policy: policy.clone(), taken, reason: reason.to_string(), price: corrected };
+        let cause = PriceCause::Policy {
+            policy: policy.clone(),
+            taken,
+            reason: reason.to_string(),
+            price: corrected,
+        };
         let at = self.first_step_from();
         let sold = self.sale.price_inputs(level).sold;
         self.change_price(level, Some((price, cause)), |level| {
@@ -151,17 +185,33 @@ impl Transaction<'_> {
         self.sale.prices.uses.get(usize::from(level.0)).map_or(0, Use::taken)
     }
 
-    /// Changes the price record of a level. With a new price and its cause, it also stores the price change and emits it.
-    fn change_price(&mut self, number: LevelIndex, new: Option<(u64, PriceCause)>, change: impl FnOnce(&mut LevelPrice)) {
+    /// Changes the price record of a level. With a new price and its cause, it also stores the
+    /// price change and emits it.
+    fn change_price(
+        &mut self,
+        number: LevelIndex,
+        new: Option<(u64, PriceCause)>,
+        change: impl FnOnce(&mut LevelPrice),
+    ) {
         let event = self.sale.id;
         let at = self.now.at;
         let Some(level) = self.sale.prices.levels.get_mut(usize::from(number.0)) else { return };
         self.digest.remove(hash_level(event, number, level));
         change(level);
         if let Some((to, cause)) = new {
-            let noted = PriceChange { version: level.now.version.saturating_add(1), at, from: level.now.price, to, cause };
+            let noted = PriceChange {
+                version: level.now.version.saturating_add(1),
+                at,
+                from: level.now.price,
+                to,
+                cause,
+            };
             self.digest.add(hash_change(event, number, &noted));
-            self.changes.push(Change::Price { event, level: number, change: Box::new(noted.clone()) });
+            self.changes.push(Change::Price {
+                event,
+                level: number,
+                change: Box::new(noted.clone()),
+            });
             self.sale.waitlist.is_outdated = true;
             if let Some(forgotten) = level.record_change(noted) {
                 self.digest.remove(hash_change(event, number, &forgotten));

@@ -1,8 +1,9 @@
-//! Reservations: seats and places that the box office blocks under a caller's name. They have no price and no deadline.
+//! Reservations: seats and places that the box office blocks under a caller's name. They have no
+//! price and no deadline.
 //!
 //! ```text
 //!  a hold of the box office -- Create --> reserved -- Release --> on sale
-//!                                         reserved <--> a hold with `HoldBounds::reservation` --> sold
+//!  reserved <--> a hold with `HoldBounds::reservation` --> sold
 //! ```
 
 use alloc::format;
@@ -28,7 +29,8 @@ use crate::seats::records::{Cell, Extras, Hold};
 use crate::seats::transaction::Transaction;
 use crate::states::{HoldState, SeatState};
 
-/// What is kept for one caller. It is removed, with the name, when its last place is sold or released.
+/// What is kept for one caller. It is removed, with the name, when its last place is sold or
+/// released.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct Reservation {
     /// That of the hold from which it was made.
@@ -50,13 +52,21 @@ pub struct Reservation {
 impl Reservation {
     /// Its numbered seats, ascending.
     pub fn seats(&self) -> impl Iterator<Item = SeatIndex> + '_ {
-        self.places.iter().filter_map(|place| if let TicketPlace::Seat(seat) = place { Some(*seat) } else { None })
+        self.places.iter().filter_map(|place| {
+            if let TicketPlace::Seat(seat) = place { Some(*seat) } else { None }
+        })
     }
 
     /// Its number of places in each area.
     pub fn areas(&self) -> impl Iterator<Item = (AreaIndex, u32)> + '_ {
         let runs = self.places.chunk_by(|left, right| left == right);
-        runs.filter_map(|run| if let [TicketPlace::Area(area), ..] = run { Some((*area, run.len() as u32)) } else { None })
+        runs.filter_map(|run| {
+            if let [TicketPlace::Area(area), ..] = run {
+                Some((*area, run.len() as u32))
+            } else {
+                None
+            }
+        })
     }
 
     /// Removes one place. Returns whether it had it.
@@ -78,43 +88,77 @@ impl EventSale {
     /// Whether a seat belongs to a reservation, also while a seller holds it.
     pub(crate) fn is_reserved(&self, seat: SeatIndex) -> bool {
         match self.cells.get(seat.0 as usize) {
-            Some(cell) if cell.state == SeatState::Held => self.holds.get(&HoldId(cell.owner())).and_then(Hold::reservation).is_some(),
+            Some(cell) if cell.state == SeatState::Held => {
+                self.holds.get(&HoldId(cell.owner())).and_then(Hold::reservation).is_some()
+            }
             cell => cell == Some(Cell::RESERVED),
         }
     }
 }
 
 impl Transaction<'_> {
-    pub(crate) fn reservation_action(&mut self, id: HoldId, action: &ReservationAction) -> Result<SeatOutcome, Rejection> {
+    pub(crate) fn reservation_action(
+        &mut self,
+        id: HoldId,
+        action: &ReservationAction,
+    ) -> Result<SeatOutcome, Rejection> {
         match action {
-            ReservationAction::Create { seller, name, note } => self.create_reservation(id, *seller, name, note)?,
+            ReservationAction::Create { seller, name, note } => {
+                self.create_reservation(id, *seller, name, note)?
+            }
             ReservationAction::Release { seats, areas } => {
                 let rest = self.check_reserved(id, seats, areas)?;
                 self.change_reservation(id, |reservation| *reservation = rest);
                 self.free_seats(ascending(seats));
-                areas.iter().for_each(|&(area, count)| self.free_places(area, SeatState::Blocked, count, None));
+                areas.iter().for_each(|&(area, count)| {
+                    self.free_places(area, SeatState::Blocked, count, None)
+                });
             }
         }
         Ok(SeatOutcome::Done)
     }
 
-    fn create_reservation(&mut self, id: HoldId, seller: UserId, name: &str, note: &str) -> Result<(), Rejection> {
+    fn create_reservation(
+        &mut self,
+        id: HoldId,
+        seller: UserId,
+        name: &str,
+        note: &str,
+    ) -> Result<(), Rejection> {
         let hold = self.active_hold(id, Actor::User(seller))?;
-        let extras = hold.extras.as_deref().filter(|extras| extras.is_in_person && hold.promo.is_none());
-        let extras = extras.ok_or_else(|| wrong("hold the seats with in_person and without a code: then they can be reserved"))?;
+        let extras =
+            hold.extras.as_deref().filter(|extras| extras.is_in_person && hold.promo.is_none());
+        let extras = extras.ok_or_else(|| {
+            wrong("hold the seats with in_person and without a code: then they can be reserved")
+        })?;
         if extras.reservation.is_some() || self.sale.reservations.contains(&id) {
             return Err(wrong("the seats are already reserved"));
         }
-        // Otherwise a seller could put the organiser's blocked seats on sale, by releasing the reservation.
+
+        // Otherwise a seller could put the organiser's blocked seats on sale, by releasing the
+        // reservation.
         if !extras.blocked.is_empty() {
             let conflicts = extras.blocked.iter().map(|&seat| (seat, SeatState::Blocked)).collect();
-            return Err(Rejection::SeatsUnavailable { conflicts, areas: Vec::new(), alternatives: Vec::new() });
+            return Err(Rejection::SeatsUnavailable {
+                conflicts,
+                areas: Vec::new(),
+                alternatives: Vec::new(),
+            });
         }
         if self.sale.reservations.len() >= RESERVATIONS_MAX {
-            return Err(wrong(&format!("the event has {RESERVATIONS_MAX} reservations: sell or release one first")));
+            return Err(wrong(&format!(
+                "the event has {RESERVATIONS_MAX} reservations: sell or release one first"
+            )));
         }
+
         let extras = Extras { reservation: Some(id), ..extras.clone() };
-        let reservation = Reservation { id, name: name.into(), note: note.into(), places: places_of(hold).collect(), hold: Some(id) };
+        let reservation = Reservation {
+            id,
+            name: name.into(),
+            note: note.into(),
+            places: places_of(hold).collect(),
+            hold: Some(id),
+        };
         self.digest.add(hashes::reservation(self.sale.id, &reservation));
         self.sale.reservations.insert(id, reservation);
         self.change_hold(id, |hold| hold.extras = Some(Arc::new(extras)));
@@ -122,15 +166,35 @@ impl Transaction<'_> {
         Ok(())
     }
 
-    /// Checks that a reservation has these seats and places, and that nobody is selling it. Returns it without them.
-    pub(crate) fn check_reserved(&self, id: HoldId, seats: &[SeatIndex], areas: &[(AreaIndex, u32)]) -> Result<Reservation, Rejection> {
-        let mut rest = self.sale.reservations.get(&id).ok_or_else(|| not_found("reservation"))?.clone();
+    /// Checks that a reservation has these seats and places, and that nobody is selling it. Returns
+    /// it without them.
+    pub(crate) fn check_reserved(
+        &self,
+        id: HoldId,
+        seats: &[SeatIndex],
+        areas: &[(AreaIndex, u32)],
+    ) -> Result<Reservation, Rejection> {
+        let mut rest =
+            self.sale.reservations.get(&id).ok_or_else(|| not_found("reservation"))?.clone();
         if rest.hold.is_some() {
-            return Err(wrong("a seller is selling the reservation: wait until their hold has ended"));
+            return Err(wrong(
+                "a seller is selling the reservation: wait until their hold has ended",
+            ));
         }
-        let standing = areas.iter().flat_map(|&(area, count)| repeat_n(TicketPlace::Area(area), count as usize));
-        let has_all = seats.iter().map(|&seat| TicketPlace::Seat(seat)).chain(standing).all(|place| rest.take(place));
-        if has_all { Ok(rest) } else { Err(wrong("the reservation does not have all of these seats and places: read it again")) }
+
+        let standing = areas
+            .iter()
+            .flat_map(|&(area, count)| repeat_n(TicketPlace::Area(area), count as usize));
+        let has_all = seats
+            .iter()
+            .map(|&seat| TicketPlace::Seat(seat))
+            .chain(standing)
+            .all(|place| rest.take(place));
+        if has_all {
+            Ok(rest)
+        } else {
+            Err(wrong("the reservation does not have all of these seats and places: read it again"))
+        }
     }
 
     /// Takes what a hold has sold out of its reservation, if it has one.

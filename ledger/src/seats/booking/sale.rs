@@ -1,4 +1,5 @@
-//! Changes of the sale's state, and seats that staff take off sale. Both can revoke holds. Refunds are in `refund`.
+//! Changes of the sale's state, and seats that staff take off sale. Both can revoke holds. Refunds
+//! are in `refund`.
 
 use alloc::vec::Vec;
 
@@ -14,13 +15,18 @@ use crate::seats::transaction::Transaction;
 use crate::states::{HoldState, SaleState, SeatState};
 
 impl Transaction<'_> {
-    /// Changes the sale's state. Cancelling revokes every hold, fails the payments in progress, and leaves a backlog of orders to refund.
+    /// Changes the sale's state. Cancelling revokes every hold, fails the payments in progress, and
+    /// leaves a backlog of orders to refund.
     pub(crate) fn move_sale(&mut self, action: SaleAction) -> Result<SeatOutcome, Rejection> {
         use SaleState::{Cancelled, Closed, OnSale, Paused, Published};
         let state = self.sale.head.state;
         let next = match (action, state) {
-            (SaleAction::Open, Published | Closed) | (SaleAction::Resume, Paused | Closed) => OnSale,
-            (SaleAction::Open, OnSale) if self.sale.terms.opens_at.is_some_and(|opens_at| opens_at > self.now.clock) => {
+            (SaleAction::Open, Published | Closed) | (SaleAction::Resume, Paused | Closed) => {
+                OnSale
+            }
+            (SaleAction::Open, OnSale)
+                if self.sale.terms.opens_at.is_some_and(|opens_at| opens_at > self.now.clock) =>
+            {
                 self.set_terms(SaleTerms { opens_at: None, ..SaleTerms::clone(&self.sale.terms) });
                 OnSale
             }
@@ -37,7 +43,10 @@ impl Transaction<'_> {
         if next == Cancelled {
             self.dismiss_waitlist();
             let holds = self.sale.holds.sorted().into_iter();
-            let live: Vec<_> = holds.filter(|(_, hold)| hold.is_live()).map(|(&id, hold)| (id, hold.state, hold.order)).collect();
+            let live: Vec<_> = holds
+                .filter(|(_, hold)| hold.is_live())
+                .map(|(&id, hold)| (id, hold.state, hold.order))
+                .collect();
             for (hold, state, order) in live {
                 match order.filter(|_| state == HoldState::Paying) {
                     Some(order) => self.fail_attempt(order, failure::EVENT_CANCELLED),
@@ -46,17 +55,27 @@ impl Transaction<'_> {
             }
             let event = self.sale.id;
             let orders = self.sale.orders.sorted().into_iter();
-            self.schedule.backlog.extend(orders.filter(|(_, order)| order.has_valid_ticket()).map(|(&id, _)| (event, id)));
+            self.schedule.backlog.extend(
+                orders.filter(|(_, order)| order.has_valid_ticket()).map(|(&id, _)| (event, id)),
+            );
         }
         Ok(SeatOutcome::Sale(next))
     }
 
     /// Takes seats off sale or puts them back, all or none. Revokes the holds of these seats.
-    pub(crate) fn block(&mut self, seats: &[SeatIndex], action: BlockAction) -> Result<SeatOutcome, Rejection> {
+    pub(crate) fn block(
+        &mut self,
+        seats: &[SeatIndex],
+        action: BlockAction,
+    ) -> Result<SeatOutcome, Rejection> {
         use SeatState::{Available, Blocked, Held, Killed};
         if seats.iter().any(|&seat| self.sale.is_reserved(seat)) {
-            return Err(Rejection::WrongState { detail: "a seat is reserved under a name: release it at the box office first".into() });
+            return Err(Rejection::WrongState {
+                detail: "a seat is reserved under a name: release it at the box office first"
+                    .into(),
+            });
         }
+
         let to = |sale: &EventSale, seat: SeatIndex| match action {
             BlockAction::Block => Cell::new(Blocked, 0),
             BlockAction::Unblock => sale.promos.free_cell(seat),
@@ -73,12 +92,25 @@ impl Transaction<'_> {
                     BlockAction::Kill => matches!(from, Available | Held | Blocked),
                 }
         };
-        let conflicts: Vec<_> = seats.iter().copied().filter(|&seat| !fits(seat)).map(|seat| (seat, state(seat))).collect();
+        let conflicts: Vec<_> = seats
+            .iter()
+            .copied()
+            .filter(|&seat| !fits(seat))
+            .map(|seat| (seat, state(seat)))
+            .collect();
         if !conflicts.is_empty() {
-            return Err(Rejection::SeatsUnavailable { conflicts, areas: Vec::new(), alternatives: Vec::new() });
+            return Err(Rejection::SeatsUnavailable {
+                conflicts,
+                areas: Vec::new(),
+                alternatives: Vec::new(),
+            });
         }
+
         let mut revoked: Vec<HoldId> = {
-            let held = seats.iter().filter_map(|seat| self.sale.cells.get(seat.0 as usize)).filter(|cell| cell.state == Held);
+            let held = seats
+                .iter()
+                .filter_map(|seat| self.sale.cells.get(seat.0 as usize))
+                .filter(|cell| cell.state == Held);
             held.map(|cell| HoldId(cell.owner())).collect()
         };
         revoked.sort_unstable();

@@ -1,22 +1,26 @@
 //! Sale rounds: when nothing is left, every node refuses holds by itself, without a log entry.
 //!
-//! Copies of one hold can reach several nodes, some of them late. If a node refused one copy, and a seat came back, another copy could
-//! still succeed. So a node may refuse by itself only what no copy can get any more. For that, a hold names the sale round that its buyer
-//! saw:
+//! Copies of one hold can reach several nodes, some of them late. If a node refused one copy, and a
+//! seat came back, another copy could still succeed. So a node may refuse by itself only what no
+//! copy can get any more. For that, a hold names the sale round that its buyer saw:
 //!
 //! ```text
-//!  a hold finds something --> round 1 is open -- a hold finds nothing --> round 1 is over -- a hold finds something --> round 2 is open
+//!  a hold finds something --> round 1 is open
+//!  a hold finds nothing   --> round 1 is over
+//!  a hold finds something --> round 2 is open
 //! ```
-//! - **Apply** accepts a hold only in the round that it names, while that round is open. Numbers only rise, and a round that is over never
-//!   opens again.
-//! - **A node** refuses a hold if its own replica knows that the round is over, however far that replica is behind. A copy that succeeded
-//!   did so before the end of its round. So this replica has its reply, and returns that instead.
+//! - **Apply** accepts a hold only in the round that it names, while that round is open. Numbers
+//!   only rise, and a round that is over never opens again.
+//! - **A node** refuses a hold if its own replica knows that the round is over, however far that
+//!   replica is behind. A copy that succeeded did so before the end of its round. So this replica
+//!   has its reply, and returns that instead.
 //!
-//! Only holds turn rounds. Whatever makes seats available or takes them (refunds, expiry, allocations, a pause, the opening time) does not
-//! have to know about rounds: the next hold looks at the result.
+//! Only holds turn rounds. Whatever makes seats available or takes them (refunds, expiry,
+//! allocations, a pause, the opening time) does not have to know about rounds: the next hold looks
+//! at the result.
 //!
-//! Rounds concern the seats and places on general sale. Accessible and companion seats are separate, and so are allocations. Their holds go
-//! to the log, like holds that name no round.
+//! Rounds concern the seats and places on general sale. Accessible and companion seats are
+//! separate, and so are allocations. Their holds go to the log, like holds that name no round.
 
 use crate::codec;
 use crate::command::Choice;
@@ -34,8 +38,9 @@ use minicbor::{CborLen, Decode, Encode};
 /// This many refused holds after the end of a round show that a crowd is waiting.
 const CROWD: u32 = 20;
 
-/// While a crowd is waiting, the next round begins at the earliest this long after the end of the last one. Seats that come back until then
-/// are sold together. Otherwise every seat would have a round of its own, and everyone would send another hold for it.
+/// While a crowd is waiting, the next round begins at the earliest this long after the end of the
+/// last one. Seats that come back until then are sold together. Otherwise every seat would have a
+/// round of its own, and everyone would send another hold for it.
 const PAUSE: Millis = Millis::from_secs(5);
 
 const TAG: u32 = 112;
@@ -62,7 +67,9 @@ impl SaleRound {
         let pauses = self.refused == CROWD && now < self.ended_at.plus(PAUSE);
         match (self.is_open, sells) {
             (true, false) => Self { is_open: false, ended_at: now, ..self },
-            (false, true) if !pauses => Self { number: self.number.saturating_add(1), is_open: true, ..Self::default() },
+            (false, true) if !pauses => {
+                Self { number: self.number.saturating_add(1), is_open: true, ..Self::default() }
+            }
             _ => self,
         }
     }
@@ -108,12 +115,15 @@ impl EventSale {
 
     /// Whether a hold of ordinary seats can find something.
     pub(crate) fn has_ordinary_on_sale(&self, clock: Timestamp) -> bool {
-        self.check_open(clock).is_ok() && (self.board.has_ordinary() || self.areas.iter().any(|area| area.available > 0))
+        self.check_open(clock).is_ok()
+            && (self.board.has_ordinary() || self.areas.iter().any(|area| area.available > 0))
     }
 
     /// The number of free seats and places that a hold of ordinary seats can take.
     pub fn ordinary_free(&self) -> u32 {
-        self.areas.iter().fold(self.board.ordinary(&self.seating), |free, area| free.saturating_add(area.available))
+        self.areas.iter().fold(self.board.ordinary(&self.seating), |free, area| {
+            free.saturating_add(area.available)
+        })
     }
 
     /// Whether any of the chosen seats and places belongs to those that sale rounds are about.
@@ -121,7 +131,9 @@ impl EventSale {
         match choice {
             // Without numbered seats, places count as accessible, too.
             Choice::Best { accessible, .. } => !accessible || self.seating.seat_count() == 0,
-            Choice::Chosen { seats, areas } => !areas.is_empty() || seats.iter().any(|&seat| self.seating.is_ordinary(seat)),
+            Choice::Chosen { seats, areas } => {
+                !areas.is_empty() || seats.iter().any(|&seat| self.seating.is_ordinary(seat))
+            }
         }
     }
 
@@ -141,7 +153,8 @@ impl Transaction<'_> {
         self.set_round(self.sale.next_round(self.now));
     }
 
-    /// Refuses a hold of ordinary seats that names another round than the open one, and any such hold while none is open.
+    /// Refuses a hold of ordinary seats that names another round than the open one, and any such
+    /// hold while none is open.
     pub(crate) fn check_sale_round(&mut self, named: Option<u64>) -> Result<(), Rejection> {
         let round = self.sale.round;
         if round.is_open && named.is_none_or(|named| named == round.number) {
@@ -167,16 +180,17 @@ impl Transaction<'_> {
 }
 
 impl SeatLedger {
-    /// The number of the sale round that a new hold of an event should name; `None` = the group does not have the event.
+    /// The number of the sale round that a new hold of an event should name; `None` = the group
+    /// does not have the event.
     pub fn sale_round(&self, event: EventId, now: Now) -> Option<u64> {
         self.event(event).map(|sale| sale.sale_round(now))
     }
 
-    /// The reply to a hold of which no copy can succeed any more: the first reply if the request is known, or else a refusal. `None` =
-    /// the log must decide.
+    /// The reply to a hold of which no copy can succeed any more: the first reply if the request is
+    /// known, or else a refusal. `None` = the log must decide.
     ///
-    /// `named` is the sale round that the hold names; `None` = it names none, or it has a promo code. `now` only affects the reason of the
-    /// refusal.
+    /// `named` is the sale round that the hold names; `None` = it names none, or it has a promo
+    /// code. `now` only affects the reason of the refusal.
     pub fn decided_hold(
         &self,
         request: Request,
@@ -186,14 +200,20 @@ impl SeatLedger {
         now: Now,
     ) -> Option<Reply<SeatOutcome>> {
         let sale = self.event(event)?;
-        // A closed sale is not final: it can reopen before another copy of the hold reaches the log.
+        // A closed sale is not final: it can reopen before another copy of the hold reaches the
+        // log.
         let is_final = sale.head.state == SaleState::Cancelled;
-        let is_over = named.is_some_and(|named| sale.round.is_over(named)) && sale.has_ordinary(choice);
+        let is_over =
+            named.is_some_and(|named| sale.round.is_over(named)) && sale.has_ordinary(choice);
         (is_final || is_over).then(|| self.first_reply_or(request, || sale.refusal(now)))
     }
 
     /// The first reply to a request; a refusal if there is none.
-    pub(crate) fn first_reply_or(&self, request: Request, refusal: impl FnOnce() -> Rejection) -> Reply<SeatOutcome> {
+    pub(crate) fn first_reply_or(
+        &self,
+        request: Request,
+        refusal: impl FnOnce() -> Rejection,
+    ) -> Reply<SeatOutcome> {
         match self.requests.first_reply(request, codec::decode) {
             Ok(Some(first)) => first,
             Ok(None) => refused(refusal()),

@@ -1,20 +1,25 @@
-//! A seating plan's index, which is built once and shared by all events on the plan. It has what the rules need to know about each seat:
-//! the position of its bit, its level, its kind and its cost.
+//! A seating plan's index, which is built once and shared by all events on the plan. It has what
+//! the rules need to know about each seat: the position of its bit, its level, its kind and its
+//! cost.
 //!
-//! Aisles cut a row of the plan into several [`RowSpan`]s. The rules treat each as a row of its own, so none of them reaches across an
-//! aisle, and a hold spends no time on aisles. Only the rules that look at other rows need the [`WholeRow`].
+//! Aisles cut a row of the plan into several [`RowSpan`]s. The rules treat each as a row of its
+//! own, so none of them reaches across an aisle, and a hold spends no time on aisles. Only the
+//! rules that look at other rows need the [`WholeRow`].
 
 use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use crate::model::plan::{AreaIndex, LevelIndex, Plan, Point, Row, SeatIndex, SeatKind, Section, SectionIndex, median};
+use crate::model::plan::{
+    AreaIndex, LevelIndex, Plan, Point, Row, SeatIndex, SeatKind, Section, SectionIndex, median,
+};
 
 /// Added to the cost of a seat with an obstructed view, so that every other seat is preferred.
 const RESTRICTED_COST: u64 = 1 << 40;
 
-/// The greatest distance between neighbouring rows, in percent of the usual one in their section. A greater one is a gangway.
+/// The greatest distance between neighbouring rows, in percent of the usual one in their section. A
+/// greater one is a gangway.
 const DEPTH_PERCENT_MAX: u64 = 175;
 
 /// A plan's index. It is immutable and takes about 33 bytes per seat.
@@ -84,9 +89,11 @@ impl SeatingIndex {
     /// Builds the index.
     ///
     /// # Errors
-    /// A description of the fault in the plan: too many places to count, or a seat or area with an unknown price level.
+    /// A description of the fault in the plan: too many places to count, or a seat or area with an
+    /// unknown price level.
     pub(crate) fn new(plan: &Plan) -> Result<Self, String> {
-        let seat_total: usize = plan.sections.iter().flat_map(|section| &section.rows).map(|row| row.seats.len()).sum();
+        let seat_total: usize =
+            plan.sections.iter().flat_map(|section| &section.rows).map(|row| row.seats.len()).sum();
         let mut seating = Self::empty(plan, seat_total)?;
         let mut aisles = plan.aisles().into_iter();
         for (number, section) in plan.sections.iter().enumerate() {
@@ -99,7 +106,9 @@ impl SeatingIndex {
                     seating.add_row(plan, SectionIndex(number as u16), &row.seats[from..to])?;
                     from = to;
                 }
-                seating.whole_rows.push(WholeRow { spans: first_span..seating.rows.len(), depth_max });
+                seating
+                    .whole_rows
+                    .push(WholeRow { spans: first_span..seating.rows.len(), depth_max });
             }
             seating.sections.push(begin..seating.whole_rows.len() as u32);
         }
@@ -162,10 +171,15 @@ impl SeatingIndex {
         self.points[seat as usize]
     }
 
-    /// The parts of the next row in the same section, as a range of `rows`. Empty behind the last row.
+    /// The parts of the next row in the same section, as a range of `rows`. Empty behind the last
+    /// row.
     pub(crate) fn spans_behind(&self, row: &RowSpan) -> Range<usize> {
         let next = row.whole_row + 1;
-        if self.sections[usize::from(row.section.0)].contains(&next) { self.whole_rows[next as usize].spans.clone() } else { 0..0 }
+        if self.sections[usize::from(row.section.0)].contains(&next) {
+            self.whole_rows[next as usize].spans.clone()
+        } else {
+            0..0
+        }
     }
 
     /// The index in `rows` of the seat's row.
@@ -181,14 +195,22 @@ impl SeatingIndex {
     fn empty(plan: &Plan, seat_total: usize) -> Result<Self, String> {
         let levels = plan.levels.len();
         if let Some(area) = plan.areas.iter().find(|area| usize::from(area.level.0) >= levels) {
-            return Err(alloc::format!("area {:?} refers to a price level that does not exist", area.name));
+            return Err(alloc::format!(
+                "area {:?} refers to a price level that does not exist",
+                area.name
+            ));
         }
-        let places = plan.areas.iter().fold(seat_total as u64, |sum, area| sum + u64::from(area.capacity));
+
+        let places =
+            plan.areas.iter().fold(seat_total as u64, |sum, area| sum + u64::from(area.capacity));
         if u32::try_from(places).is_err() {
             return Err(String::from("too many places"));
         }
-        let mut areas_by_cost: Vec<AreaIndex> = (0..plan.areas.len()).map(|number| AreaIndex(number as u16)).collect();
-        areas_by_cost.sort_by_key(|area| (plan.areas[usize::from(area.0)].at.distance(plan.focal), *area));
+
+        let mut areas_by_cost: Vec<AreaIndex> =
+            (0..plan.areas.len()).map(|number| AreaIndex(number as u16)).collect();
+        areas_by_cost
+            .sort_by_key(|area| (plan.areas[usize::from(area.0)].at.distance(plan.focal), *area));
         let mut cost_before = Vec::with_capacity(seat_total + 1);
         cost_before.push(0);
         Ok(Self {
@@ -211,7 +233,12 @@ impl SeatingIndex {
         })
     }
 
-    fn add_row(&mut self, plan: &Plan, section: SectionIndex, seats: &[crate::model::plan::Seat]) -> Result<(), String> {
+    fn add_row(
+        &mut self,
+        plan: &Plan,
+        section: SectionIndex,
+        seats: &[crate::model::plan::Seat],
+    ) -> Result<(), String> {
         let number = self.rows.len() as u32;
         let first = self.seats.len() as u32;
         let word = self.ordinary.len();
@@ -219,10 +246,14 @@ impl SeatingIndex {
         for mask in [&mut self.ordinary, &mut self.accessible, &mut self.companion] {
             mask.resize(word + words, 0);
         }
+
         let mut cheapest = u64::MAX;
         for (place, seat) in seats.iter().enumerate() {
             if usize::from(seat.level.0) >= self.levels {
-                return Err(alloc::format!("seat {:?} refers to a price level that does not exist", seat.name));
+                return Err(alloc::format!(
+                    "seat {:?} refers to a price level that does not exist",
+                    seat.name
+                ));
             }
             let bit = 1_u64 << (place % 64);
             let at = word + place / 64;
@@ -247,9 +278,22 @@ impl SeatingIndex {
         if self.accessible[word..].iter().any(|&bits| bits != 0) {
             self.accessible_rows.push(number);
         }
-        let level = seats.first().map(|seat| seat.level).filter(|&level| seats.iter().all(|seat| seat.level == level));
+
+        let level = seats
+            .first()
+            .map(|seat| seat.level)
+            .filter(|&level| seats.iter().all(|seat| seat.level == level));
         let whole_row = self.whole_rows.len() as u32;
-        let span = RowSpan { section, whole_row, first, len: seats.len() as u32, word: word as u32, words: words as u32, cheapest, level };
+        let span = RowSpan {
+            section,
+            whole_row,
+            first,
+            len: seats.len() as u32,
+            word: word as u32,
+            words: words as u32,
+            cheapest,
+            level,
+        };
         self.rows.push(span);
         Ok(())
     }
@@ -265,11 +309,17 @@ impl SeatingIndex {
     }
 }
 
-/// The usual distance between the rows of a section: from the middle seat of a row to the nearest seat of the next.
+/// The usual distance between the rows of a section: from the middle seat of a row to the nearest
+/// seat of the next.
 fn row_depth(section: &Section) -> u64 {
     let depth = |rows: &[Row]| {
         let middle = rows[0].seats.get(rows[0].seats.len() / 2)?.at;
-        rows[1].seats.iter().map(|seat| seat.at).min_by_key(|at| at.distance_squared(middle)).map(|at| at.distance(middle))
+        rows[1]
+            .seats
+            .iter()
+            .map(|seat| seat.at)
+            .min_by_key(|at| at.distance_squared(middle))
+            .map(|at| at.distance(middle))
     };
     median(section.rows.windows(2).filter_map(depth).collect()).unwrap_or(0)
 }

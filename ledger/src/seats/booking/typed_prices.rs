@@ -1,4 +1,5 @@
-//! Choosing the ticket types of a hold. A type's price follows from the price at which the seat was held, and is fixed from then on.
+//! Choosing the ticket types of a hold. A type's price follows from the price at which the seat was
+//! held, and is fixed from then on.
 
 use alloc::format;
 use alloc::sync::Arc;
@@ -15,7 +16,8 @@ use crate::seats::records::{Extras, Hold};
 use crate::seats::transaction::Transaction;
 
 impl Transaction<'_> {
-    /// Gives each ticket of a hold a type. The box office is not bound by the conditions of the types.
+    /// Gives each ticket of a hold a type. The box office is not bound by the conditions of the
+    /// types.
     pub(crate) fn set_types(
         &mut self,
         id: HoldId,
@@ -25,8 +27,12 @@ impl Transaction<'_> {
     ) -> Result<SeatOutcome, Rejection> {
         let hold = self.active_hold(id, Actor::User(user))?;
         if hold.order.is_some() {
-            return Err(wrong("a payment has been started, so the total is fixed: release the hold and choose again"));
+            return Err(wrong(
+                "a payment has been started, so the total is fixed: release the hold and \
+                 choose again",
+            ));
         }
+
         let terms = &*self.sale.terms;
         let quotes = quote(hold, terms, types, bounds.total_step)?;
         if hold.discount() > 0 && quotes.iter().any(|quote| quote.price < quote.full_price) {
@@ -34,22 +40,37 @@ impl Transaction<'_> {
         }
         if !hold.is_in_person() {
             check_conditions(terms, &quotes)?;
-            let total = quotes.iter().fold(0_u64, |sum, quote| sum.saturating_add(quote.price)).saturating_sub(hold.discount());
+            let total = quotes
+                .iter()
+                .fold(0_u64, |sum, quote| sum.saturating_add(quote.price))
+                .saturating_sub(hold.discount());
             if !bounds.allow(total) {
                 let total = Money { amount: total, currency: terms.currency };
-                return Err(wrong(&format!("a total of {total} cannot be paid: choose other types, or more seats")));
+                return Err(wrong(&format!(
+                    "a total of {total} cannot be paid: choose other types, or more seats"
+                )));
             }
         }
+
         let extras = Extras { quotes, ..hold.extras.as_deref().cloned().unwrap_or_default() };
         self.change_hold(id, |hold| hold.extras = Some(Arc::new(extras)));
         self.hold_outcome(id)
     }
 }
 
-/// The tickets of a hold with these types. A ticket that keeps its type keeps its price, even if the type was changed since.
-fn quote(hold: &Hold, terms: &SaleTerms, types: &[Option<TypeNumber>], step: u64) -> Result<Vec<TicketQuote>, Rejection> {
+/// The tickets of a hold with these types. A ticket that keeps its type keeps its price, even if
+/// the type was changed since.
+fn quote(
+    hold: &Hold,
+    terms: &SaleTerms,
+    types: &[Option<TypeNumber>],
+    step: u64,
+) -> Result<Vec<TicketQuote>, Rejection> {
     if types.len() != hold.items.count() as usize {
-        return Err(wrong(&format!("the hold has {} tickets: give one type for each", hold.items.count())));
+        return Err(wrong(&format!(
+            "the hold has {} tickets: give one type for each",
+            hold.items.count()
+        )));
     }
     let priced = |(known, &ticket_type): (TicketQuote, &Option<TypeNumber>)| {
         let price = match ticket_type {
@@ -57,7 +78,10 @@ fn quote(hold: &Hold, terms: &SaleTerms, types: &[Option<TypeNumber>], step: u64
             None => known.full_price,
             Some(number) => {
                 let chosen = terms.ticket_type(number).filter(|chosen| chosen.is_active);
-                chosen.ok_or_else(|| wrong("this ticket type is not on sale"))?.price.of(known.full_price, step)
+                chosen
+                    .ok_or_else(|| wrong("this ticket type is not on sale"))?
+                    .price
+                    .of(known.full_price, step)
             }
         };
         Ok(TicketQuote { price, ticket_type, ..known })
@@ -66,14 +90,24 @@ fn quote(hold: &Hold, terms: &SaleTerms, types: &[Option<TypeNumber>], step: u64
 }
 
 fn check_conditions(terms: &SaleTerms, quotes: &[TicketQuote]) -> Result<(), Rejection> {
-    for (number, chosen) in quotes.iter().filter_map(|quote| Some((quote.ticket_type, terms.ticket_type(quote.ticket_type?)?))) {
+    for (number, chosen) in quotes
+        .iter()
+        .filter_map(|quote| Some((quote.ticket_type, terms.ticket_type(quote.ticket_type?)?)))
+    {
         let count = quotes.iter().filter(|other| other.ticket_type == number).count();
         if chosen.per_order_max.is_some_and(|most| count > most as usize) {
-            return Err(Rejection::TypeRefused { reason: TypeReason::TooMany, name: chosen.name.clone() });
+            return Err(Rejection::TypeRefused {
+                reason: TypeReason::TooMany,
+                name: chosen.name.clone(),
+            });
         }
     }
-    let tickets =
-        quotes.iter().map(|quote| TypedPrice { ticket_type: quote.ticket_type, price: quote.price, full_price: quote.full_price });
+
+    let tickets = quotes.iter().map(|quote| TypedPrice {
+        ticket_type: quote.ticket_type,
+        price: quote.price,
+        full_price: quote.full_price,
+    });
     let Some(alone) = unaccompanied(terms, tickets) else { return Ok(()) };
     Err(Rejection::TypeRefused { reason: TypeReason::Unaccompanied, name: alone.name.clone() })
 }
@@ -85,17 +119,26 @@ pub(crate) struct TypedPrice {
     pub(crate) full_price: u64,
 }
 
-/// A type that needs company, if these tickets have none for it. A ticket that is free by its type is no company, and a cheap place is none
-/// for an expensive seat: the reduction is at most the company's full price.
-pub(crate) fn unaccompanied(terms: &SaleTerms, tickets: impl Iterator<Item = TypedPrice>) -> Option<&TicketType> {
+/// A type that needs company, if these tickets have none for it. A ticket that is free by its type
+/// is no company, and a cheap place is none for an expensive seat: the reduction is at most the
+/// company's full price.
+pub(crate) fn unaccompanied(
+    terms: &SaleTerms,
+    tickets: impl Iterator<Item = TypedPrice>,
+) -> Option<&TicketType> {
     let mut company = None;
     let mut accompanied = Vec::new();
     for TypedPrice { ticket_type: number, price, full_price } in tickets {
         match number.and_then(|number| terms.ticket_type(number)) {
-            Some(chosen) if chosen.is_accompanied => accompanied.push((chosen, full_price.saturating_sub(price))),
+            Some(chosen) if chosen.is_accompanied => {
+                accompanied.push((chosen, full_price.saturating_sub(price)))
+            }
             Some(_) if price == 0 && full_price > 0 => (),
             _ => company = company.max(Some(full_price)),
         }
     }
-    accompanied.into_iter().find(|(_, reduction)| Some(*reduction) > company).map(|(chosen, _)| chosen)
+    accompanied
+        .into_iter()
+        .find(|(_, reduction)| Some(*reduction) > company)
+        .map(|(chosen, _)| chosen)
 }

@@ -1,11 +1,14 @@
-//! The waiting list of an event: buyers who want seats although nothing is left for them. Seats that come back are held for the first of
-//! them who can use them. The same entry does both, so nobody else can take the seats in between. Only what nobody on the list can use goes
-//! back on sale. If the event has a queue, this begins when everything was sold: until then, seats that come back are for those who enter.
+//! The waiting list of an event: buyers who want seats although nothing is left for them. Seats
+//! that come back are held for the first of them who can use them. The same entry does both, so
+//! nobody else can take the seats in between. Only what nobody on the list can use goes back on
+//! sale. If the event has a queue, this begins when everything was sold: until then, seats that
+//! come back are for those who enter.
 //!
 //! ```text
-//!  a refund, a hold that ended, unblocked seats, a lower price --> an offer, which is a hold (`offers.rs`)
-//!  the offer is bought, released or expires                    --> the buyer leaves the list
-//!  staff revoke the offer                                      --> the buyer waits again, at the same place
+//!  a refund, a hold that ended,             --> an offer, which is a hold (`offers.rs`)
+//!    unblocked seats, a lower price
+//!  the offer is bought, released or expires --> the buyer leaves the list
+//!  staff revoke the offer                   --> the buyer waits again, at the same place
 //! ```
 
 mod lines;
@@ -50,7 +53,8 @@ pub(crate) struct Waitlist {
     pub(crate) lines: Lines,
     /// The account with which each mailbox is on the list. Derived from `buyers`.
     accounts: CowMap<PersonId, UserId>,
-    /// Whether there may be seats that a buyer could not use before. Always false between two commands.
+    /// Whether there may be seats that a buyer could not use before. Always false between two
+    /// commands.
     pub(crate) is_outdated: bool,
 }
 
@@ -89,8 +93,8 @@ pub(crate) struct WaitlistEntry {
     pub(crate) mailbox: Option<PersonId>,
 }
 
-/// A place in the event's queue that somebody used to join the list. It serves one account, and only until that has had an offer or bought
-/// seats: a person can have many accounts.
+/// A place in the event's queue that somebody used to join the list. It serves one account, and
+/// only until that has had an offer or bought seats: a person can have many accounts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub(crate) struct ListedPlace {
     #[n(0)]
@@ -120,30 +124,48 @@ pub struct WaitlistView {
 impl Waiting {
     /// Whether seats can fit these terms that do not fit the others.
     fn takes_more_than(self, other: Self) -> bool {
-        self.quantity < other.quantity || self.max_price.unwrap_or(u64::MAX) > other.max_price.unwrap_or(u64::MAX)
+        self.quantity < other.quantity
+            || self.max_price.unwrap_or(u64::MAX) > other.max_price.unwrap_or(u64::MAX)
     }
 }
 
 impl Waitlist {
     /// Stores or removes the record of a buyer. Returns the previous one.
-    pub(crate) fn set(&mut self, user: UserId, entry: Option<WaitlistEntry>) -> Option<WaitlistEntry> {
+    pub(crate) fn set(
+        &mut self,
+        user: UserId,
+        entry: Option<WaitlistEntry>,
+    ) -> Option<WaitlistEntry> {
         let old = match entry {
             Some(entry) => self.buyers.insert(user, entry),
             None => self.buyers.remove(&user),
         };
-        let in_line = |entry: Option<WaitlistEntry>| entry.filter(|entry| entry.offer.is_none()).map(|entry| entry.waiting);
+        let in_line = |entry: Option<WaitlistEntry>| {
+            entry.filter(|entry| entry.offer.is_none()).map(|entry| entry.waiting)
+        };
         in_line(old).into_iter().for_each(|old| self.lines.remove(old));
         in_line(entry).into_iter().for_each(|new| self.lines.insert(new));
-        old.and_then(|old| old.mailbox).into_iter().for_each(|person| _ = self.accounts.remove(&person));
-        entry.and_then(|new| new.mailbox).into_iter().for_each(|person| _ = self.accounts.insert(person, user));
+        old.and_then(|old| old.mailbox)
+            .into_iter()
+            .for_each(|person| _ = self.accounts.remove(&person));
+        entry
+            .and_then(|new| new.mailbox)
+            .into_iter()
+            .for_each(|person| _ = self.accounts.insert(person, user));
         old
     }
 
     /// Adds every record to a digest.
     pub(crate) fn add_hashes(&self, event: EventId, digest: &mut Accumulator) {
         digest.add(hash_end(event, self.sales_end));
-        self.buyers.sorted().into_iter().for_each(|(_, entry)| digest.add(hash_entry(event, entry)));
-        self.places.sorted().into_iter().for_each(|(_, place)| digest.add(hash_place(event, place)));
+        self.buyers
+            .sorted()
+            .into_iter()
+            .for_each(|(_, entry)| digest.add(hash_entry(event, entry)));
+        self.places
+            .sorted()
+            .into_iter()
+            .for_each(|(_, place)| digest.add(hash_place(event, place)));
     }
 }
 
@@ -166,12 +188,19 @@ impl EventSale {
         let WaitlistEntry { waiting, offer, .. } = *self.waitlist.buyers.get(&user)?;
         let position = offer.is_none().then(|| self.waitlist.lines.order().rank(waiting) + 1);
         let offer = offer.and_then(|hold| self.hold(hold, now));
-        Some(WaitlistView { quantity: waiting.quantity, max_price: waiting.max_price, position, offer })
+        Some(WaitlistView {
+            quantity: waiting.quantity,
+            max_price: waiting.max_price,
+            position,
+            offer,
+        })
     }
 
-    /// The buyers on the waiting list with their entries: first those with an offer, then the others in their order. Reads all entries.
+    /// The buyers on the waiting list with their entries: first those with an offer, then the
+    /// others in their order. Reads all entries.
     pub fn waitlist(&self, now: Now) -> Vec<(UserId, WaitlistView)> {
-        let mut entries: Vec<&WaitlistEntry> = self.waitlist.buyers.sorted().into_iter().map(|(_, entry)| entry).collect();
+        let mut entries: Vec<&WaitlistEntry> =
+            self.waitlist.buyers.sorted().into_iter().map(|(_, entry)| entry).collect();
         entries.sort_by_key(|entry| (entry.offer.is_none(), entry.waiting));
         let offers = entries.iter().filter(|entry| entry.offer.is_some()).count();
         let view = |(at, entry): (usize, &WaitlistEntry)| {
@@ -193,7 +222,8 @@ impl EventSale {
         self.waitlist.buyers.len()
     }
 
-    /// How often this replica has looked at an entry of the waiting list to offer it seats, since it loaded the event.
+    /// How often this replica has looked at an entry of the waiting list to offer it seats, since
+    /// it loaded the event.
     pub fn waitlist_checks(&self) -> u64 {
         self.waitlist.lines.checks
     }
@@ -203,7 +233,8 @@ impl EventSale {
         self.waitlist.sales_end.filter(|_| !self.waitlist.buyers.is_empty())
     }
 
-    /// The highest present price that is not above this one. Buyers for whom it is the same can use the same seats.
+    /// The highest present price that is not above this one. Buyers for whom it is the same can use
+    /// the same seats.
     fn highest_affordable_price(&self, max_price: Option<u64>) -> Option<u64> {
         let prices = (0..self.terms.prices.len() as u16).map(|level| self.price(LevelIndex(level)));
         prices.filter(|&price| max_price.is_none_or(|most| price <= most)).max()
@@ -211,8 +242,9 @@ impl EventSale {
 }
 
 impl Transaction<'_> {
-    /// Adds a buyer for whom nothing is on sale. A buyer who is on the list keeps their place, or gets a better one. But with terms that
-    /// more seats fit, they count as joining now. Otherwise anyone could join early, with terms that no seat fits.
+    /// Adds a buyer for whom nothing is on sale. A buyer who is on the list keeps their place, or
+    /// gets a better one. But with terms that more seats fit, they count as joining now. Otherwise
+    /// anyone could join early, with terms that no seat fits.
     pub(crate) fn join_waitlist(
         &mut self,
         new: Waiting,
@@ -228,26 +260,52 @@ impl Transaction<'_> {
         if known.is_none() && self.sale.waitlist.buyers.len() >= BUYERS_MAX {
             return Err(wrong("the waiting list is full"));
         }
+
         let has = self.sale.user_count(new.user);
-        if mailbox.and_then(|mailbox| self.sale.waitlist.accounts.get(&mailbox)).is_some_and(|user| *user != new.user) {
+        if mailbox
+            .and_then(|mailbox| self.sale.waitlist.accounts.get(&mailbox))
+            .is_some_and(|user| *user != new.user)
+        {
             return Err(wrong("you are on the waiting list with another account"));
         }
+
         // An account with a queue session must stay with the person who entered.
         let unlinked = person.filter(|_| !self.sale.persons.of.contains(&new.user));
         if let Some(person) = unlinked {
-            let have = self.sale.persons.totals.get(&person).map_or(0, |total| *total).saturating_add(has.total());
+            let have = self
+                .sale
+                .persons
+                .totals
+                .get(&person)
+                .map_or(0, |total| *total)
+                .saturating_add(has.total());
             self.check_room(have, new.quantity)?;
         }
         self.check_user_limit(new.user, new.quantity)?;
-        if self.sale.highest_affordable_price(new.max_price).is_some_and(|price| self.seats_for(new.quantity, price).is_ok()) {
+        if self
+            .sale
+            .highest_affordable_price(new.max_price)
+            .is_some_and(|price| self.seats_for(new.quantity, price).is_ok())
+        {
             return Err(wrong("seats that fit are on sale"));
         }
         unlinked.into_iter().for_each(|person| self.set_person(new.user, person));
-        let since = known.filter(|known| !new.takes_more_than(known.waiting)).map_or(new.since, |known| known.waiting.since);
+        let since = known
+            .filter(|known| !new.takes_more_than(known.waiting))
+            .map_or(new.since, |known| known.waiting.since);
         let position = known.map_or(NO_PLACE, |known| known.waiting.position);
-        let position = if position == NO_PLACE && has.owned == 0 { self.claim_place(new.position, new.user) } else { position };
+        let position = if position == NO_PLACE && has.owned == 0 {
+            self.claim_place(new.position, new.user)
+        } else {
+            position
+        };
         let waiting = Waiting { position, since, ..new };
-        let entry = WaitlistEntry { waiting, bounds: HoldBounds { sales_end: None, reservation: None, ..bounds }, offer: None, mailbox };
+        let entry = WaitlistEntry {
+            waiting,
+            bounds: HoldBounds { sales_end: None, reservation: None, ..bounds },
+            offer: None,
+            mailbox,
+        };
         self.set_waitlist_entry(new.user, Some(entry));
         self.set_sales_end(bounds.sales_end);
         Ok((SeatOutcome::Done, false))
@@ -255,7 +313,13 @@ impl Transaction<'_> {
 
     /// Removes a buyer, and releases the seats that they are offered.
     pub(crate) fn leave_waitlist(&mut self, user: UserId) -> Decision {
-        let entry = self.sale.waitlist.buyers.get(&user).copied().ok_or_else(|| not_found("waiting list entry"))?;
+        let entry = self
+            .sale
+            .waitlist
+            .buyers
+            .get(&user)
+            .copied()
+            .ok_or_else(|| not_found("waiting list entry"))?;
         match entry.offer {
             Some(hold) => drop(self.release(hold, Actor::User(user))?),
             None => {
@@ -277,10 +341,16 @@ impl Transaction<'_> {
 
     /// Lets nobody use this place again. Anyone who waits with it comes after everyone who has one.
     pub(crate) fn use_up_place(&mut self, position: u64) {
-        let Some(user) = self.sale.waitlist.places.get(&position).and_then(|place| place.user) else { return };
+        let Some(user) = self.sale.waitlist.places.get(&position).and_then(|place| place.user)
+        else {
+            return;
+        };
         self.set_place(position, Some(ListedPlace { position, user: None }));
         let entry = self.sale.waitlist.buyers.get(&user).copied();
-        let without = |entry: WaitlistEntry| WaitlistEntry { waiting: Waiting { position: NO_PLACE, ..entry.waiting }, ..entry };
+        let without = |entry: WaitlistEntry| WaitlistEntry {
+            waiting: Waiting { position: NO_PLACE, ..entry.waiting },
+            ..entry
+        };
         self.set_waitlist_entry(user, entry.map(without));
     }
 
@@ -311,7 +381,8 @@ impl Transaction<'_> {
         }
     }
 
-    /// Tells everyone who waits that the event is cancelled. Those with an offer learn it when that is revoked.
+    /// Tells everyone who waits that the event is cancelled. Those with an offer learn it when that
+    /// is revoked.
     pub(crate) fn dismiss_waitlist(&mut self) {
         let event = self.sale.id;
         for Waiting { user, .. } in self.sale.waitlist.lines.order().clone().iter() {

@@ -1,4 +1,5 @@
-//! Promo codes are within their limits on uses and their budgets. Allocations keep exactly what belongs to them.
+//! Promo codes are within their limits on uses and their budgets. Allocations keep exactly what
+//! belongs to them.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -15,8 +16,16 @@ pub(super) fn check(sale: &EventSale) -> Check {
     check_allocations(sale)?;
     let mut fresh = sale.clone();
     fresh.derive_promos();
-    must!(fresh.promos.tallies == sale.promos.tallies, "uses of codes are {:?}, not {:?}", fresh.promos.tallies, sale.promos.tallies);
-    must!(fresh.promos.users.sorted() == sale.promos.users.sorted(), "the uses of codes by an account do not match");
+    must!(
+        fresh.promos.tallies == sale.promos.tallies,
+        "uses of codes are {:?}, not {:?}",
+        fresh.promos.tallies,
+        sale.promos.tallies
+    );
+    must!(
+        fresh.promos.users.sorted() == sale.promos.users.sorted(),
+        "the uses of codes by an account do not match"
+    );
     Ok(())
 }
 
@@ -26,7 +35,12 @@ fn check_codes(sale: &EventSale) -> Check {
     must!(codes.len() == book.codes.len(), "a duplicate code");
     for (promo, tally) in sale.promos() {
         let terms = &promo.terms;
-        must!(terms.tickets_max.is_none_or(|most| tally.tickets <= most), "code {} was used for {} tickets", promo.code, tally.tickets);
+        must!(
+            terms.tickets_max.is_none_or(|most| tally.tickets <= most),
+            "code {} was used for {} tickets",
+            promo.code,
+            tally.tickets
+        );
         must!(
             terms.uses_max.is_none_or(|most| tally.uses() <= most),
             "code {} was used {} times, more than its limit",
@@ -39,38 +53,61 @@ fn check_codes(sale: &EventSale) -> Check {
             promo.code,
             tally.discount()
         );
-        must!(promo.allocation.is_some() == terms.allocation.is_some(), "code {} does not match the allocation in its terms", promo.code);
+        must!(
+            promo.allocation.is_some() == terms.allocation.is_some(),
+            "code {} does not match the allocation in its terms",
+            promo.code
+        );
     }
+
     for (&(number, user), &uses) in book.users.sorted() {
         let most = book.codes.get(usize::from(number)).and_then(|promo| promo.terms.per_user_max);
-        must!(uses > 0 && most.is_none_or(|most| uses <= most), "user {user} used a code {uses} times");
+        must!(
+            uses > 0 && most.is_none_or(|most| uses <= most),
+            "user {user} used a code {uses} times"
+        );
     }
     Ok(())
 }
 
 fn check_allocations(sale: &EventSale) -> Check {
     let book = &sale.promos;
-    let names: BTreeSet<&str> = book.allocations.iter().map(|allocation| &*allocation.name).collect();
+    let names: BTreeSet<&str> =
+        book.allocations.iter().map(|allocation| &*allocation.name).collect();
     must!(names.len() == book.allocations.len(), "a duplicate allocation");
     for (&seat, &allocation) in book.members.sorted() {
-        must!(usize::from(allocation.0) < book.allocations.len(), "seat {seat} belongs to an unknown allocation");
-        must!(sale.cells.get(seat as usize).is_some_and(|cell| cell != Cell::FREE), "seat {seat} belongs to an allocation but is on sale");
+        must!(
+            usize::from(allocation.0) < book.allocations.len(),
+            "seat {seat} belongs to an unknown allocation"
+        );
+        must!(
+            sale.cells.get(seat as usize).is_some_and(|cell| cell != Cell::FREE),
+            "seat {seat} belongs to an allocation but is on sale"
+        );
     }
+
     let mut kept = BTreeMap::new();
     for &(area, count) in book.allocations.iter().flat_map(|allocation| &allocation.areas) {
         must!(count > 0, "an allocation has an area without places");
         *kept.entry(area).or_insert(0_u64) += u64::from(count);
     }
+
     for (area, kept) in kept {
         let blocked = sale.areas.get(usize::from(area.0)).map_or(0, |cell| cell.blocked);
-        must!(kept <= u64::from(blocked), "allocations have {kept} places of area {}, but only {blocked} are blocked", area.0);
+        must!(
+            kept <= u64::from(blocked),
+            "allocations have {kept} places of area {}, but only {blocked} are blocked",
+            area.0
+        );
     }
     Ok(())
 }
 
 /// Whether a seat without a hold or ticket may have this record.
 pub(super) fn may_be_off_sale(sale: &EventSale, seat: u32, cell: Cell) -> bool {
-    cell.owner() == 0 || cell == Cell::RESERVED || sale.promos.members.get(&seat).is_some_and(|&allocation| cell == kept_for(allocation))
+    cell.owner() == 0
+        || cell == Cell::RESERVED
+        || sale.promos.members.get(&seat).is_some_and(|&allocation| cell == kept_for(allocation))
 }
 
 /// A hold's promo code exists and opens the hold's allocation.
@@ -86,7 +123,9 @@ pub(super) fn check_order(sale: &EventSale, order: &Order) -> Check {
 }
 
 fn check_applied(sale: &EventSale, applied: &Applied) -> Check {
-    let Some((promo, _)) = sale.promo(&applied.code) else { return Err(format!("its code {} does not exist", applied.code)) };
+    let Some((promo, _)) = sale.promo(&applied.code) else {
+        return Err(format!("its code {} does not exist", applied.code));
+    };
     must!(promo.allocation == applied.allocation, "its code belongs to another allocation");
     Ok(())
 }

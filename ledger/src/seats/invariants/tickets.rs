@@ -1,4 +1,5 @@
-//! A buyer pays the price that their hold promised, for the types that they chose. Only the box office sells to another account.
+//! A buyer pays the price that their hold promised, for the types that they chose. Only the box
+//! office sells to another account.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
@@ -11,15 +12,34 @@ use crate::seats::records::Hold;
 
 /// The chosen types exist, and cost no more than the seats.
 pub(super) fn check_hold(sale: &EventSale, hold: &Hold) -> Check {
-    let full = hold.items.as_slice().iter().flat_map(|item| core::iter::repeat_n(item.price, item.count as usize));
-    must!(hold.quotes().map(|quote| quote.full_price).eq(full), "its tickets do not match its lines");
+    let full = hold
+        .items
+        .as_slice()
+        .iter()
+        .flat_map(|item| core::iter::repeat_n(item.price, item.count as usize));
+    must!(
+        hold.quotes().map(|quote| quote.full_price).eq(full),
+        "its tickets do not match its lines"
+    );
     for quote in hold.quotes() {
-        must!(quote.ticket_type.is_none_or(|number| sale.terms.ticket_type(number).is_some()), "a ticket has an unknown type");
+        must!(
+            quote.ticket_type.is_none_or(|number| sale.terms.ticket_type(number).is_some()),
+            "a ticket has an unknown type"
+        );
         let may_be_reduced = quote.ticket_type.is_some() && hold.discount() == 0;
-        must!(quote.price == quote.full_price || (may_be_reduced && quote.price < quote.full_price), "a ticket has the price {quote:?}");
+        must!(
+            quote.price == quote.full_price || (may_be_reduced && quote.price < quote.full_price),
+            "a ticket has the price {quote:?}"
+        );
     }
+
     let blocked = hold.extras.iter().flat_map(|extras| &extras.blocked);
-    must!(blocked.into_iter().all(|seat| hold.is_in_person() && hold.items.seats().any(|own| own == *seat)), "it has a blocked seat");
+    must!(
+        blocked
+            .into_iter()
+            .all(|seat| hold.is_in_person() && hold.items.seats().any(|own| own == *seat)),
+        "it has a blocked seat"
+    );
     Ok(())
 }
 
@@ -27,21 +47,36 @@ pub(super) fn check_hold(sale: &EventSale, hold: &Hold) -> Check {
 pub(super) fn check_order_of(hold: &Hold, order: &Order) -> Check {
     let holder = order.in_person.as_ref().map_or(order.user, |sale| sale.seller);
     must!(order.hold == hold.id && holder == hold.user, "its order belongs to another hold");
-    must!(!hold.is_in_person() || order.in_person.is_some(), "it was made at the box office, but paid online");
+    must!(
+        !hold.is_in_person() || order.in_person.is_some(),
+        "it was made at the box office, but paid online"
+    );
     let is_given_away = order.in_person.as_ref().is_some_and(|sale| sale.tender == Tender::Free);
     let total = if is_given_away { 0 } else { hold.total() };
-    must!(order.total == total && order.promo == hold.promo, "the total of its order differs from its quote");
-    let is_as_quoted = order
-        .tickets
-        .iter()
-        .zip(hold.quotes())
-        .all(|(ticket, quote)| ticket.ticket_type == quote.ticket_type && ticket.price <= quote.price);
+    must!(
+        order.total == total && order.promo == hold.promo,
+        "the total of its order differs from its quote"
+    );
+    let is_as_quoted = order.tickets.iter().zip(hold.quotes()).all(|(ticket, quote)| {
+        ticket.ticket_type == quote.ticket_type && ticket.price <= quote.price
+    });
     must!(is_as_quoted, "a ticket of its order differs from its quote");
     Ok(())
 }
 
 /// Sellers with holds of the box office, and its buyers.
 pub(super) fn users_of_box_office(sale: &EventSale) -> BTreeSet<UserId> {
-    let sellers = sale.holds.sorted_where(|hold| hold.is_live() && hold.is_in_person()).into_iter().map(|(_, hold)| hold.user);
-    sellers.chain(sale.orders.sorted_where(|order| order.in_person.is_some()).into_iter().map(|(_, order)| order.user)).collect()
+    let sellers = sale
+        .holds
+        .sorted_where(|hold| hold.is_live() && hold.is_in_person())
+        .into_iter()
+        .map(|(_, hold)| hold.user);
+    sellers
+        .chain(
+            sale.orders
+                .sorted_where(|order| order.in_person.is_some())
+                .into_iter()
+                .map(|(_, order)| order.user),
+        )
+        .collect()
 }

@@ -1,7 +1,9 @@
-//! Limits by payment card. A guest needs only an e-mail address, and network addresses are cheap. So a person who poses as fifty guests in
-//! fifty places is recognised by the card. A card can pay for a family, but not for a whole venue.
+//! Limits by payment card. A guest needs only an e-mail address, and network addresses are cheap.
+//! So a person who poses as fifty guests in fifty places is recognised by the card. A card can pay
+//! for a family, but not for a whole venue.
 //!
-//! A free order has no card. It has the buyer's network address instead, and its tickets count towards the limits of that address.
+//! A free order has no card. It has the buyer's network address instead, and its tickets count
+//! towards the limits of that address.
 
 use alloc::vec::Vec;
 
@@ -14,7 +16,8 @@ use crate::seats::event::EventSale;
 /// A card can pay for as many places as this many buyers.
 const BUYERS: u32 = 2;
 
-/// The places that an order paid for, by the key under which they count: its card, or its address and network if it is free.
+/// The places that an order paid for, by the key under which they count: its card, or its address
+/// and network if it is free.
 pub(crate) type CardUse = [Option<(u64, u32)>; 2];
 
 impl EventSale {
@@ -27,14 +30,21 @@ impl EventSale {
     /// Updates the counts of cards after an order changed.
     pub(crate) fn recount_card(&mut self, before: CardUse, after: CardUse) {
         if before != after {
-            before.into_iter().flatten().for_each(|(key, count)| tally(&mut self.cards, key, -i64::from(count)));
-            after.into_iter().flatten().for_each(|(key, count)| tally(&mut self.cards, key, count.into()));
+            before
+                .into_iter()
+                .flatten()
+                .for_each(|(key, count)| tally(&mut self.cards, key, -i64::from(count)));
+            after
+                .into_iter()
+                .flatten()
+                .for_each(|(key, count)| tally(&mut self.cards, key, count.into()));
         }
     }
 
     /// Rebuilds the counts from all orders.
     pub(crate) fn derive_cards(&mut self) {
-        let used: Vec<_> = self.orders.sorted().into_iter().map(|(_, order)| self.card_use(order)).collect();
+        let used: Vec<_> =
+            self.orders.sorted().into_iter().map(|(_, order)| self.card_use(order)).collect();
         self.cards = CowMap::new();
         used.into_iter().for_each(|used| self.recount_card(CardUse::default(), used));
     }
@@ -46,6 +56,7 @@ impl EventSale {
 
     /// Whether `count` more tickets would put the card over its limit.
     pub(crate) fn exceeds_card_limit(&self, card: u64, count: u32) -> bool {
-        self.card_limit() > 0 && self.cards.get(&card).copied().unwrap_or(0).saturating_add(count) > self.card_limit()
+        self.card_limit() > 0
+            && self.cards.get(&card).copied().unwrap_or(0).saturating_add(count) > self.card_limit()
     }
 }

@@ -1,10 +1,13 @@
-//! From a hold to tickets: pin, authorize, confirm. Also what happens when the provider declines or does not respond in time.
+//! From a hold to tickets: pin, authorize, confirm. Also what happens when the provider declines or
+//! does not respond in time.
 //!
-//! `PayBegin` pins the seats, so that they cannot expire. `Confirm` sells them in one entry. After `PayFail`, or the attempt's deadline,
-//! the buyer can try again while attempts and time are left. Messages about an attempt carry no request id. They are recognised by order
-//! and attempt, and a repeat gets the first reply, marked as replayed.
+//! `PayBegin` pins the seats, so that they cannot expire. `Confirm` sells them in one entry. After
+//! `PayFail`, or the attempt's deadline, the buyer can try again while attempts and time are left.
+//! Messages about an attempt carry no request id. They are recognised by order and attempt, and a
+//! repeat gets the first reply, marked as replayed.
 //!
-//! The first reference that is recorded for an attempt is its only one. If the provider has the attempt twice, the other is cancelled.
+//! The first reference that is recorded for an attempt is its only one. If the provider has the
+//! attempt twice, the other is cancelled.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -13,7 +16,8 @@ use crate::command::Delivery;
 use crate::ids::{AttemptId, HoldId, OrderId, UserId};
 use crate::model::orders::Actor;
 use crate::model::orders::{
-    Attempt, BANK_TIME_MIN, InPerson, Move, Order, QUEUE_TIME, RESPONSE_TIME, Tender, Ticket, TicketPlace, failure, push_exact,
+    Attempt, BANK_TIME_MIN, InPerson, Move, Order, QUEUE_TIME, RESPONSE_TIME, Tender, Ticket,
+    TicketPlace, failure, push_exact,
 };
 use crate::model::promos::Shares;
 use crate::model::ticket_types::TicketQuote;
@@ -31,8 +35,8 @@ pub(crate) type Decision = Result<(SeatOutcome, bool), Rejection>;
 enum Payment<'a> {
     /// The total is zero.
     Free,
-    /// By this attempt, which is authorized under this reference at the provider, and with this card. An empty reference keeps the known
-    /// one.
+    /// By this attempt, which is authorized under this reference at the provider, and with this
+    /// card. An empty reference keeps the known one.
     Attempt(AttemptId, &'a str, Option<u64>),
     /// At the box office, by this buyer.
     InPerson(UserId, InPerson),
@@ -52,9 +56,12 @@ impl Transaction<'_> {
         if hold.is_in_person() {
             return Err(wrong("the hold was made at the box office: pay it with in_person"));
         }
+
         let order = match hold.order {
             Some(order) => self.check_can_retry(order, attempt)?,
-            None if self.sale.orders.contains(&order) => return Err(wrong("an order with this id exists")),
+            None if self.sale.orders.contains(&order) => {
+                return Err(wrong("an order with this id exists"));
+            }
             None => order,
         };
         if hold.total() == 0 {
@@ -69,7 +76,11 @@ impl Transaction<'_> {
             hold.order = Some(order);
         });
         let deadline = self.now.steady.plus(RESPONSE_TIME);
-        let new = Attempt { method: method.into(), deadline, ..Attempt::new(attempt, AttemptState::Created, self.now) };
+        let new = Attempt {
+            method: method.into(),
+            deadline,
+            ..Attempt::new(attempt, AttemptState::Created, self.now)
+        };
         self.change_order(order, |order| push_exact(&mut order.attempts, new));
         self.change_attempt(order, attempt, |_| ());
         match self.sale.hold(id, self.now) {
@@ -79,43 +90,75 @@ impl Transaction<'_> {
     }
 
     /// Sells the seller's hold to a buyer, who pays at the box office.
-    pub(crate) fn sell_in_person(&mut self, id: HoldId, order: OrderId, buyer: UserId, sale: InPerson) -> Result<SeatOutcome, Rejection> {
+    pub(crate) fn sell_in_person(
+        &mut self,
+        id: HoldId,
+        order: OrderId,
+        buyer: UserId,
+        sale: InPerson,
+    ) -> Result<SeatOutcome, Rejection> {
         let hold = self.active_hold(id, Actor::User(sale.seller))?.clone();
         if hold.order.is_some() {
-            return Err(wrong("an online payment has been started for the hold: release it, and hold the seats again"));
+            return Err(wrong(
+                "an online payment has been started for the hold: release it, and hold the \
+                 seats again",
+            ));
         }
         if self.sale.orders.contains(&order) {
             return Err(wrong("an order with this id exists"));
         }
         self.check_code_for(&hold, buyer)?;
-        self.sell(&hold, order, Payment::InPerson(buyer, sale)).inspect(|_| self.mark_collected(&hold))
+        self.sell(&hold, order, Payment::InPerson(buyer, sale))
+            .inspect(|_| self.mark_collected(&hold))
     }
 
-    /// Sells what an authorized attempt pays for. Fails the attempt instead if its card is beyond its limit.
-    pub(crate) fn confirm(&mut self, order: OrderId, attempt: AttemptId, authorized: u64, reference: &str, card: Option<u64>) -> Decision {
+    /// Sells what an authorized attempt pays for. Fails the attempt instead if its card is beyond
+    /// its limit.
+    pub(crate) fn confirm(
+        &mut self,
+        order: OrderId,
+        attempt: AttemptId,
+        authorized: u64,
+        reference: &str,
+        card: Option<u64>,
+    ) -> Decision {
         let (known, step) = self.attempt(order, attempt, AttemptState::Authorized)?;
         if authorized != known.total {
             return Err(Rejection::AmountMismatch { expected: known.total });
         }
         match step {
-            Move::Repeat => Ok((SeatOutcome::Confirmed(known.confirmation(self.sale.terms.currency)), true)),
-            Move::Refused => Err(wrong("the attempt already failed: void its authorization at the provider")),
-            Move::Moves if known.attempts.last().is_some_and(|last| is_duplicate(last, reference)) => {
-                Err(wrong("the attempt has another reference: void this authorization at the provider"))
+            Move::Repeat => {
+                Ok((SeatOutcome::Confirmed(known.confirmation(self.sale.terms.currency)), true))
+            }
+            Move::Refused => {
+                Err(wrong("the attempt already failed: void its authorization at the provider"))
+            }
+            Move::Moves
+                if known.attempts.last().is_some_and(|last| is_duplicate(last, reference)) =>
+            {
+                Err(wrong(
+                    "the attempt has another reference: void this authorization at the provider",
+                ))
             }
             Move::Moves => {
-                let hold = self.sale.hold_of(known).filter(|hold| hold.state == HoldState::Paying).cloned();
+                let hold = self
+                    .sale
+                    .hold_of(known)
+                    .filter(|hold| hold.state == HoldState::Paying)
+                    .cloned();
                 let hold = hold.ok_or_else(|| wrong("the order's hold is not being paid"))?;
                 if card.is_some_and(|card| self.sale.exceeds_card_limit(card, hold.items.count())) {
                     self.record_reference(order, attempt, reference, None)?;
                     return self.pay_fail(order, attempt, failure::CARD_LIMIT);
                 }
-                self.sell(&hold, order, Payment::Attempt(attempt, reference, card)).map(|outcome| (outcome, false))
+                self.sell(&hold, order, Payment::Attempt(attempt, reference, card))
+                    .map(|outcome| (outcome, false))
             }
         }
     }
 
-    /// Records that an attempt failed for good. The buyer can try again, or the hold ends if no attempts or time are left.
+    /// Records that an attempt failed for good. The buyer can try again, or the hold ends if no
+    /// attempts or time are left.
     pub(crate) fn pay_fail(&mut self, order: OrderId, attempt: AttemptId, code: &str) -> Decision {
         let (known, step) = self.attempt(order, attempt, AttemptState::Failed)?;
         if step == Move::Refused {
@@ -132,12 +175,24 @@ impl Transaction<'_> {
     pub(crate) fn give_up(&mut self, order: OrderId) {
         let last = self.sale.orders.get(&order).and_then(|order| order.attempts.last());
         let is_at_bank = last.is_some_and(|last| last.state == AttemptState::RequiresAction);
-        self.fail_attempt(order, if is_at_bank { failure::TIMED_OUT } else { failure::PROVIDER_ERROR });
+        self.fail_attempt(
+            order,
+            if is_at_bank { failure::TIMED_OUT } else { failure::PROVIDER_ERROR },
+        );
     }
 
-    /// Fails an order's live attempt, and unpins its seats. The payment worker then cancels it at the provider.
+    /// Fails an order's live attempt, and unpins its seats. The payment worker then cancels it at
+    /// the provider.
     pub(crate) fn fail_attempt(&mut self, id: OrderId, code: &str) {
-        let Some(last) = self.sale.orders.get(&id).and_then(|order| order.attempts.last()).filter(|last| last.is_live()) else { return };
+        let Some(last) = self
+            .sale
+            .orders
+            .get(&id)
+            .and_then(|order| order.attempts.last())
+            .filter(|last| last.is_live())
+        else {
+            return;
+        };
         self.change_attempt(id, last.id, |attempt| {
             attempt.state = AttemptState::Failed;
             attempt.code = code.into();
@@ -148,8 +203,8 @@ impl Transaction<'_> {
         self.unpin(order.hold, order.has_attempts_left());
     }
 
-    /// Returns a pinned hold to its owner after a payment did not succeed. Ends the hold instead if the sale is cancelled, or if no
-    /// attempts or time are left.
+    /// Returns a pinned hold to its owner after a payment did not succeed. Ends the hold instead if
+    /// the sale is cancelled, or if no attempts or time are left.
     fn unpin(&mut self, id: HoldId, has_attempts_left: bool) {
         let Some(hold) = self.sale.holds.get(&id).cloned() else { return };
         let ttl = self.sale.terms.hold_ttl;
@@ -171,20 +226,26 @@ impl Transaction<'_> {
         }
     }
 
-    /// Records that the provider's response was lost. It has no effect once another response is known.
+    /// Records that the provider's response was lost. It has no effect once another response is
+    /// known.
     pub(crate) fn pay_unknown(&mut self, order: OrderId, attempt: AttemptId) -> Decision {
         let (_, step) = self.attempt(order, attempt, AttemptState::Unknown)?;
         if step == Move::Moves {
             let now = self.now.steady;
-            self.change_attempt(order, attempt, |attempt| attempt.enter(AttemptState::Unknown, now));
+            self.change_attempt(order, attempt, |attempt| {
+                attempt.enter(AttemptState::Unknown, now)
+            });
         }
         Ok((SeatOutcome::Done, step != Move::Moves))
     }
 
-    /// Lets an attempt wait for the provider's rate limit. It has no effect once the provider is known to have the attempt.
+    /// Lets an attempt wait for the provider's rate limit. It has no effect once the provider is
+    /// known to have the attempt.
     pub(crate) fn queue_attempt(&mut self, order: OrderId, attempt: AttemptId) -> Decision {
         let (known, step) = self.attempt(order, attempt, AttemptState::Queued)?;
-        let Some(hold) = self.sale.hold_of(known).filter(|_| step == Move::Moves) else { return Ok((SeatOutcome::Done, true)) };
+        let Some(hold) = self.sale.hold_of(known).filter(|_| step == Move::Moves) else {
+            return Ok((SeatOutcome::Done, true));
+        };
         let limit = hold.hard_limit(self.sale.terms.hold_ttl).plus(QUEUE_TIME);
         self.change_attempt(order, attempt, |attempt| {
             attempt.state = AttemptState::Queued;
@@ -193,12 +254,24 @@ impl Transaction<'_> {
         Ok((SeatOutcome::Done, false))
     }
 
-    /// Records the provider's reference of an attempt. `action` is the URL at which the buyer must act, and how long they may take from
-    /// the start of the attempt. A late message changes nothing, except that a failed attempt learns what to cancel.
-    pub(crate) fn record_reference(&mut self, order: OrderId, id: AttemptId, reference: &str, action: Option<(&str, Millis)>) -> Decision {
-        let to = if action.is_some() { AttemptState::RequiresAction } else { AttemptState::Unknown };
+    /// Records the provider's reference of an attempt. `action` is the URL at which the buyer must
+    /// act, and how long they may take from the start of the attempt. A late message changes
+    /// nothing, except that a failed attempt learns what to cancel.
+    pub(crate) fn record_reference(
+        &mut self,
+        order: OrderId,
+        id: AttemptId,
+        reference: &str,
+        action: Option<(&str, Millis)>,
+    ) -> Decision {
+        let to =
+            if action.is_some() { AttemptState::RequiresAction } else { AttemptState::Unknown };
         let (known, step) = self.attempt(order, id, to)?;
-        let before = known.attempts.iter().find(|attempt| attempt.id == id).ok_or_else(|| not_found("attempt"))?;
+        let before = known
+            .attempts
+            .iter()
+            .find(|attempt| attempt.id == id)
+            .ok_or_else(|| not_found("attempt"))?;
         let mut attempt = before.clone();
         if attempt.reference.is_empty() && !reference.is_empty() {
             attempt.reference = reference.into();
@@ -207,9 +280,14 @@ impl Transaction<'_> {
         if step == Move::Moves {
             attempt.enter(to, self.now.steady);
         }
-        if let Some((url, time)) = action.filter(|_| attempt.state == AttemptState::RequiresAction) {
-            let limit = self.sale.hold_of(known).map_or(attempt.begun, |hold| hold.hard_limit(self.sale.terms.hold_ttl));
-            attempt.deadline = attempt.begun.plus(time).min(limit.max(attempt.begun.plus(BANK_TIME_MIN)));
+        if let Some((url, time)) = action.filter(|_| attempt.state == AttemptState::RequiresAction)
+        {
+            let limit = self
+                .sale
+                .hold_of(known)
+                .map_or(attempt.begun, |hold| hold.hard_limit(self.sale.terms.hold_ttl));
+            attempt.deadline =
+                attempt.begun.plus(time).min(limit.max(attempt.begun.plus(BANK_TIME_MIN)));
             attempt.action = Some(url.into());
         }
         if attempt == *before || is_duplicate(before, reference) {
@@ -225,15 +303,22 @@ impl Transaction<'_> {
             Move::Repeat => Ok((SeatOutcome::Done, true)),
             Move::Refused => Err(wrong("the attempt was never authorized")),
             Move::Moves => {
-                self.change_attempt(order, attempt, |attempt| attempt.state = AttemptState::Captured);
+                self.change_attempt(order, attempt, |attempt| {
+                    attempt.state = AttemptState::Captured
+                });
                 Ok((SeatOutcome::Done, false))
             }
         }
     }
 
-    /// An order, and the effect of a message that its attempt reached `state`. Only the last attempt can change: the earlier ones have
-    /// failed.
-    pub(crate) fn attempt(&self, order: OrderId, attempt: AttemptId, state: AttemptState) -> Result<(&Order, Move), Rejection> {
+    /// An order, and the effect of a message that its attempt reached `state`. Only the last
+    /// attempt can change: the earlier ones have failed.
+    pub(crate) fn attempt(
+        &self,
+        order: OrderId,
+        attempt: AttemptId,
+        state: AttemptState,
+    ) -> Result<(&Order, Move), Rejection> {
         let order = self.sale.orders.get(&order).ok_or_else(|| not_found("order"))?;
         let place = order.attempt(attempt).ok_or_else(|| not_found("attempt"))?;
         Ok((order, order.attempts[place].step(state)))
@@ -251,8 +336,14 @@ impl Transaction<'_> {
         Ok(id)
     }
 
-    /// Sells a hold in one entry: marks its seats as sold, issues tickets and a receipt number, updates the counters and fills the outbox.
-    fn sell(&mut self, hold: &Hold, id: OrderId, payment: Payment<'_>) -> Result<SeatOutcome, Rejection> {
+    /// Sells a hold in one entry: marks its seats as sold, issues tickets and a receipt number,
+    /// updates the counters and fills the outbox.
+    fn sell(
+        &mut self,
+        hold: &Hold,
+        id: OrderId,
+        payment: Payment<'_>,
+    ) -> Result<SeatOutcome, Rejection> {
         let (buyer, is_given_away) = match payment {
             Payment::InPerson(buyer, sale) => (buyer, sale.tender == Tender::Free),
             Payment::Free | Payment::Attempt(..) => (hold.user, false),
@@ -284,7 +375,12 @@ impl Transaction<'_> {
                 self.add_order(order);
             }
             Payment::InPerson(_, sale) => {
-                let mut order = Order { user: buyer, total, in_person: Some(Arc::new(sale)), ..new_order(hold, id) };
+                let mut order = Order {
+                    user: buyer,
+                    total,
+                    in_person: Some(Arc::new(sale)),
+                    ..new_order(hold, id)
+                };
                 confirm(&mut order);
                 self.add_order(order);
             }
@@ -341,9 +437,11 @@ impl Transaction<'_> {
         Ok(SeatOutcome::Confirmed(confirmation))
     }
 
-    /// Marks a hold's seats and places as sold. Returns their tickets in the order of its lines, which cost `total` together.
+    /// Marks a hold's seats and places as sold. Returns their tickets in the order of its lines,
+    /// which cost `total` together.
     fn issue(&mut self, hold: &Hold, order: OrderId, total: u64) -> Vec<Ticket> {
-        let from = if hold.state == HoldState::Paying { SeatState::Pinned } else { SeatState::Held };
+        let from =
+            if hold.state == HoldState::Paying { SeatState::Pinned } else { SeatState::Held };
         let seating = self.sale.seating.clone();
         let mut tickets = Vec::with_capacity(hold.items.count() as usize);
         let mut sold = Vec::new();
@@ -354,7 +452,10 @@ impl Transaction<'_> {
             let level = match item.place {
                 TicketPlace::Seat(seat) => {
                     let ticket = crate::ids::TicketId::of_order(order, tickets.len() as u16);
-                    self.set_seat(seat, crate::seats::records::Cell::new(SeatState::Sold, ticket.0));
+                    self.set_seat(
+                        seat,
+                        crate::seats::records::Cell::new(SeatState::Sold, ticket.0),
+                    );
                     sold.push(seat);
                     seating.level(seat)
                 }
@@ -363,8 +464,16 @@ impl Transaction<'_> {
                     seating.area_level(area)
                 }
             };
-            for TicketQuote { price, ticket_type, .. } in quotes.by_ref().take(item.count as usize) {
-                tickets.push(Ticket { place: item.place, level, price: shares.next_amount(price), epoch: 1, void: false, ticket_type });
+            for TicketQuote { price, ticket_type, .. } in quotes.by_ref().take(item.count as usize)
+            {
+                tickets.push(Ticket {
+                    place: item.place,
+                    level,
+                    price: shares.next_amount(price),
+                    epoch: 1,
+                    void: false,
+                    ticket_type,
+                });
             }
         }
         self.emit_seats(sold, from, SeatState::Sold);

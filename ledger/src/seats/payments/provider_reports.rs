@@ -1,6 +1,8 @@
-//! Refunds and disputes as the provider reports them. The provider is the truth about money, so the order follows the reports.
+//! Refunds and disputes as the provider reports them. The provider is the truth about money, so the
+//! order follows the reports.
 //!
-//! Reports may be late, repeated or out of order: each refund and dispute only moves forward, and void tickets stay void.
+//! Reports may be late, repeated or out of order: each refund and dispute only moves forward, and
+//! void tickets stay void.
 
 use alloc::vec::Vec;
 
@@ -9,7 +11,9 @@ use crate::command::{Delivery, Incident, IncidentKind};
 use crate::digest::RecordHasher;
 use crate::ids::{OrderId, RefundId, UserId};
 use crate::model::change::Change;
-use crate::model::orders::{Actor, DISPUTES_MAX, Dispute, DisputeState, Order, Refund, RefundReport, push_exact};
+use crate::model::orders::{
+    Actor, DISPUTES_MAX, Dispute, DisputeState, Order, Refund, RefundReport, push_exact,
+};
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::transaction::Transaction;
@@ -17,14 +21,21 @@ use crate::states::{OrderState, RefundState};
 use crate::time::Timestamp;
 
 impl Transaction<'_> {
-    /// Records the provider's refunds of an order. If all money has gone back, and neither the buyer nor staff asked for some of it in
-    /// this history, all tickets are void. The refunds that they ask for say themselves which tickets they void.
-    pub(crate) fn record_refunds(&mut self, id: OrderId, reports: &[RefundReport], organiser: UserId) -> Decision {
+    /// Records the provider's refunds of an order. If all money has gone back, and neither the
+    /// buyer nor staff asked for some of it in this history, all tickets are void. The refunds that
+    /// they ask for say themselves which tickets they void.
+    pub(crate) fn record_refunds(
+        &mut self,
+        id: OrderId,
+        reports: &[RefundReport],
+        organiser: UserId,
+    ) -> Decision {
         let mut order = self.captured_order(id)?;
         let mut void = Vec::new();
         for report in reports {
             merge(&mut order, report, self.now.at, &mut void);
         }
+
         let refunded = order.refunded_at_provider();
         if refunded > order.total {
             return Err(wrong("the refunds are more than the payment"));
@@ -32,8 +43,9 @@ impl Transaction<'_> {
         let mut rest = order.valid_ordinals();
         rest.retain(|ordinal| !void.contains(ordinal));
         let is_all_back = refunded.saturating_add(order.paid_elsewhere()) >= order.total;
-        let unasked =
-            order.refunds.iter_mut().rfind(|refund| matches!(refund.by, Actor::Provider | Actor::System) && refund.is_at_provider());
+        let unasked = order.refunds.iter_mut().rfind(|refund| {
+            matches!(refund.by, Actor::Provider | Actor::System) && refund.is_at_provider()
+        });
         if let Some(refund) = unasked.filter(|_| is_all_back) {
             refund.tickets.extend(&rest);
             refund.tickets.sort_unstable();
@@ -44,9 +56,20 @@ impl Transaction<'_> {
     }
 
     /// Records that the provider refused to create a refund of this amount.
-    pub(crate) fn record_refusal(&mut self, id: OrderId, refund: RefundId, amount: u64, code: &str, organiser: UserId) -> Decision {
+    pub(crate) fn record_refusal(
+        &mut self,
+        id: OrderId,
+        refund: RefundId,
+        amount: u64,
+        code: &str,
+        organiser: UserId,
+    ) -> Decision {
         let mut order = self.captured_order(id)?;
-        let known = order.refunds.iter_mut().find(|known| known.id == refund).ok_or_else(|| not_found("refund"))?;
+        let known = order
+            .refunds
+            .iter_mut()
+            .find(|known| known.id == refund)
+            .ok_or_else(|| not_found("refund"))?;
         if known.is_unsent() && known.amount == amount {
             known.fail(code);
         }
@@ -54,10 +77,19 @@ impl Transaction<'_> {
     }
 
     /// Records a dispute, or its new state. A lost one voids all tickets.
-    pub(crate) fn record_dispute(&mut self, id: OrderId, dispute: &str, state: DisputeState, amount: u64, organiser: UserId) -> Decision {
+    pub(crate) fn record_dispute(
+        &mut self,
+        id: OrderId,
+        dispute: &str,
+        state: DisputeState,
+        amount: u64,
+        organiser: UserId,
+    ) -> Decision {
         let mut order = self.captured_order(id)?;
         let number = match order.disputes.iter().position(|known| &*known.id == dispute) {
-            Some(number) if order.disputes[number].state >= state => return Ok((SeatOutcome::Done, true)),
+            Some(number) if order.disputes[number].state >= state => {
+                return Ok((SeatOutcome::Done, true));
+            }
             Some(number) => {
                 order.disputes[number].state = state;
                 order.disputes[number].amount = amount;
@@ -65,12 +97,25 @@ impl Transaction<'_> {
             }
             None => {
                 order.disputes.drain(..(order.disputes.len() + 1).saturating_sub(DISPUTES_MAX));
-                order.disputes.push(Dispute { id: dispute.into(), state, amount, opened_at: self.now.at });
+                order.disputes.push(Dispute {
+                    id: dispute.into(),
+                    state,
+                    amount,
+                    opened_at: self.now.at,
+                });
                 order.disputes.len() - 1
             }
         };
         self.changes.push(Change::Dispute { event: self.sale.id, order: id, state });
-        self.notify(organiser, Incident { order: id, kind: IncidentKind::Dispute(state), amount, number: number as u32 });
+        self.notify(
+            organiser,
+            Incident {
+                order: id,
+                kind: IncidentKind::Dispute(state),
+                amount,
+                number: number as u32,
+            },
+        );
         let void = if state == DisputeState::Lost { order.valid_ordinals() } else { Vec::new() };
         self.store(order, &void, organiser)
     }
@@ -81,7 +126,8 @@ impl Transaction<'_> {
         order.captured().map(|_| order.clone()).ok_or_else(|| wrong("the money was not captured"))
     }
 
-    /// Stores the refunds and disputes of a changed copy of an order, and voids these tickets. Tells the organiser of each new failure.
+    /// Stores the refunds and disputes of a changed copy of an order, and voids these tickets.
+    /// Tells the organiser of each new failure.
     fn store(&mut self, mut order: Order, void: &[u16], organiser: UserId) -> Decision {
         let id = order.id;
         order.recount_refunds();
@@ -89,11 +135,18 @@ impl Transaction<'_> {
         if *before == order && void.is_empty() {
             return Ok((SeatOutcome::Done, true));
         }
-        let has_moved = |refund: &Refund| before.refund(refund.id).is_none_or(|known| known.state != refund.state);
+
+        let has_moved = |refund: &Refund| {
+            before.refund(refund.id).is_none_or(|known| known.state != refund.state)
+        };
         let moved = order.refunds.iter().zip(0_u32..).filter(|(refund, _)| has_moved(refund));
-        let moved: Vec<_> = moved.map(|(refund, number)| (refund.id, refund.state, refund.amount, number)).collect();
-        let is_charged_back = order.state_by_refunds() == OrderState::ChargedBack && before.state != OrderState::ChargedBack;
-        let concerns_buyer = !void.is_empty() || order.refunded != before.refunded || is_charged_back;
+        let moved: Vec<_> = moved
+            .map(|(refund, number)| (refund.id, refund.state, refund.amount, number))
+            .collect();
+        let is_charged_back = order.state_by_refunds() == OrderState::ChargedBack
+            && before.state != OrderState::ChargedBack;
+        let concerns_buyer =
+            !void.is_empty() || order.refunded != before.refunded || is_charged_back;
         let change = |stored: &mut Order| {
             stored.refunds = order.refunds;
             stored.disputes = order.disputes;
@@ -106,25 +159,37 @@ impl Transaction<'_> {
             self.change_order(id, change);
             self.schedule_refunds(id);
         }
+
         for (refund, state, amount, number) in moved {
             self.emit_refund(id, refund, state);
             if state == RefundState::Failed {
-                self.notify(organiser, Incident { order: id, kind: IncidentKind::RefundFailed, amount, number });
+                self.notify(
+                    organiser,
+                    Incident { order: id, kind: IncidentKind::RefundFailed, amount, number },
+                );
             }
         }
         Ok((SeatOutcome::Done, false))
     }
 
     fn notify(&mut self, organiser: UserId, incident: Incident) {
-        self.deliver(organiser, [Delivery::Incident { user: organiser, event: self.sale.id, incident }]);
+        self.deliver(
+            organiser,
+            [Delivery::Incident { user: organiser, event: self.sale.id, incident }],
+        );
     }
 }
 
 /// Merges one report into an order. Adds the tickets that it voids to `void`.
 fn merge(order: &mut Order, report: &RefundReport, at: Timestamp, void: &mut Vec<u16>) {
     if !order.refunds.iter().any(|known| *known.reference == report.reference) {
-        match order.refunds.iter_mut().find(|known| Some(known.id) == report.refund && known.reference.is_empty()) {
-            // The provider's amount counts. The refund may have shrunk or been refused while an earlier request was under way.
+        match order
+            .refunds
+            .iter_mut()
+            .find(|known| Some(known.id) == report.refund && known.reference.is_empty())
+        {
+            // The provider's amount counts. The refund may have shrunk or been refused while an
+            // earlier request was under way.
             Some(ours) => {
                 ours.reference = report.reference.as_str().into();
                 ours.amount = report.amount;
@@ -135,7 +200,10 @@ fn merge(order: &mut Order, report: &RefundReport, at: Timestamp, void: &mut Vec
             None => return add(order, report, at, void),
         }
     }
-    let Some(known) = order.refunds.iter_mut().find(|known| *known.reference == report.reference) else { return };
+    let Some(known) = order.refunds.iter_mut().find(|known| *known.reference == report.reference)
+    else {
+        return;
+    };
     match report.state {
         state if !known.is_before(state) => (),
         RefundState::Failed => known.fail(&report.code),
@@ -143,12 +211,19 @@ fn merge(order: &mut Order, report: &RefundReport, at: Timestamp, void: &mut Vec
     }
 }
 
-/// Adds a refund that the order does not have: it was made at the provider, or by this cluster after the backup that it was restored from.
+/// Adds a refund that the order does not have: it was made at the provider, or by this cluster
+/// after the backup that it was restored from.
 fn add(order: &mut Order, report: &RefundReport, at: Timestamp, void: &mut Vec<u16>) {
     let mut refund = match report.refund.filter(|id| order.refund(*id).is_none()) {
-        Some(id) => Refund::new(id, report.amount, Actor::System, "refunded after the restored backup", at),
+        Some(id) => {
+            Refund::new(id, report.amount, Actor::System, "refunded after the restored backup", at)
+        }
         None => {
-            let id = RefundId::new(at.as_millis(), order.id.slot(), RecordHasher::new(0).bytes(report.reference.as_bytes()).finish());
+            let id = RefundId::new(
+                at.as_millis(),
+                order.id.slot(),
+                RecordHasher::new(0).bytes(report.reference.as_bytes()).finish(),
+            );
             Refund::new(id, report.amount, Actor::Provider, "refunded at the payment provider", at)
         }
     };
@@ -158,7 +233,9 @@ fn add(order: &mut Order, report: &RefundReport, at: Timestamp, void: &mut Vec<u
     refund.tickets.retain(|ordinal| report.tickets.contains(ordinal) && !void.contains(ordinal));
     void.extend(&refund.tickets);
     match report.state {
-        RefundState::Failed if refund.tickets.is_empty() => refund.code = report.code.as_str().into(),
+        RefundState::Failed if refund.tickets.is_empty() => {
+            refund.code = report.code.as_str().into()
+        }
         RefundState::Failed => refund.fail(&report.code),
         _ if refund.tickets.is_empty() => order.make_up(report.amount),
         _ => (),

@@ -1,7 +1,9 @@
-//! Refunds of orders and tickets, refunds of cancelled events, and failed captures. What the provider reports is in `provider_reports`.
+//! Refunds of orders and tickets, refunds of cancelled events, and failed captures. What the
+//! provider reports is in `provider_reports`.
 //!
-//! A refund voids its tickets, frees their seats and reserves its amount in one entry. The provider is asked afterwards. Refunds belong to
-//! an order and its payment, never to a seat: a seat that is sold again belongs to another order.
+//! A refund voids its tickets, frees their seats and reserves its amount in one entry. The provider
+//! is asked afterwards. Refunds belong to an order and its payment, never to a seat: a seat that is
+//! sold again belongs to another order.
 
 use alloc::vec::Vec;
 
@@ -18,7 +20,8 @@ use crate::seats::records::Cell;
 use crate::seats::transaction::Transaction;
 use crate::states::{AttemptState, OrderState, RefundState, SaleState, SeatState};
 
-/// The id of the refund that an order gets when its event is cancelled. It ends with an ordinal that no ticket has.
+/// The id of the refund that an order gets when its event is cancelled. It ends with an ordinal
+/// that no ticket has.
 pub(crate) const fn refund_of_cancellation(order: OrderId) -> RefundId {
     RefundId(order.0 | 0xffff)
 }
@@ -26,44 +29,69 @@ pub(crate) const fn refund_of_cancellation(order: OrderId) -> RefundId {
 impl Transaction<'_> {
     /// Opens a refund: all of it or nothing.
     pub(crate) fn refund(&mut self, wanted: &RefundRequest<'_>) -> Result<SeatOutcome, Rejection> {
-        let (ordinals, amount) = self.sale.quote_refund(wanted, self.now).map_err(|refusal| refusal.1)?;
+        let (ordinals, amount) =
+            self.sale.quote_refund(wanted, self.now).map_err(|refusal| refusal.1)?;
         let order = self.sale.orders.get(&wanted.order).ok_or_else(|| not_found("order"))?;
         let made_up = if ordinals.is_empty() { amount } else { wanted.owed(order) };
-        let mut refund =
-            Refund { tickets: ordinals.clone(), ..Refund::new(wanted.refund, amount, wanted.actor, wanted.reason, self.now.at) };
+        let mut refund = Refund {
+            tickets: ordinals.clone(),
+            ..Refund::new(wanted.refund, amount, wanted.actor, wanted.reason, self.now.at)
+        };
         match (order.in_person.is_some(), wanted.actor) {
             _ if amount == 0 => (),
             // Staff hand the money back. The provider is never asked.
             (true, Actor::Staff(_)) => refund.state = RefundState::Done,
-            // The event is cancelled. The money is owed until the buyer comes for it, or until their bank decides.
+            // The event is cancelled. The money is owed until the buyer comes for it, or until
+            // their bank decides.
             (true, _) => refund.fail("in_person"),
             (false, _) if order.is_disputed() => refund.fail("charge_disputed"),
             (false, _) => (),
         }
+
         let state = refund.state;
         self.void(wanted.order, &ordinals, wanted.block, |order| {
             order.make_up(made_up);
-            order.refunded = order.refunded.saturating_add(if state == RefundState::Failed { 0 } else { amount });
+            order.refunded = order.refunded.saturating_add(if state == RefundState::Failed {
+                0
+            } else {
+                amount
+            });
             push_exact(&mut order.refunds, refund);
             order.state = order.state_by_refunds();
         });
         self.emit_refund(wanted.order, wanted.refund, state);
-        Ok(SeatOutcome::Voided { order: wanted.order, refund: amount, currency: self.sale.terms.currency })
+        Ok(SeatOutcome::Voided {
+            order: wanted.order,
+            refund: amount,
+            currency: self.sale.terms.currency,
+        })
     }
 
-    /// Voids tickets of a confirmed order, frees or blocks their seats, changes the order, and delivers the new records.
-    pub(super) fn void(&mut self, id: OrderId, ordinals: &[u16], block: bool, change: impl FnOnce(&mut Order)) {
+    /// Voids tickets of a confirmed order, frees or blocks their seats, changes the order, and
+    /// delivers the new records.
+    pub(super) fn void(
+        &mut self,
+        id: OrderId,
+        ordinals: &[u16],
+        block: bool,
+        change: impl FnOnce(&mut Order),
+    ) {
         let Some(order) = self.sale.orders.get(&id) else { return };
         let user = order.user;
         let event = self.sale.id;
-        let places: Vec<TicketPlace> =
-            ordinals.iter().filter_map(|&ordinal| order.tickets.get(usize::from(ordinal))).map(|one| one.place).collect();
+        let places: Vec<TicketPlace> = ordinals
+            .iter()
+            .filter_map(|&ordinal| order.tickets.get(usize::from(ordinal)))
+            .map(|one| one.place)
+            .collect();
         let allocation = order.promo.as_ref().and_then(|applied| applied.allocation);
         let mut seats = Vec::new();
         for place in places {
             match place {
                 TicketPlace::Seat(seat) => seats.push(seat),
-                TicketPlace::Area(area) if block => self.move_places(area, SeatState::Sold, SeatState::Blocked, 1),
+                TicketPlace::Area(area) if block => {
+                    self.move_places(area, SeatState::Sold, SeatState::Blocked, 1)
+                }
                 TicketPlace::Area(area) => self.free_places(area, SeatState::Sold, 1, allocation),
             }
         }
@@ -72,6 +100,7 @@ impl Transaction<'_> {
         } else {
             self.free_seats(seats);
         }
+
         let count = ordinals.len() as u32;
         if count > 0 {
             self.count_user(user, |has| has.owned = has.owned.saturating_sub(count));
@@ -97,10 +126,12 @@ impl Transaction<'_> {
         if !order.has_valid_ticket() {
             self.schedule.backlog.remove(&(event, id));
         }
+
         let mut records = Vec::with_capacity(ordinals.len() + 1);
         records.push(self.sale.order_delivery(order));
         for &ordinal in ordinals {
-            let record = self.sale.ticket_record(order, ordinal, &order.tickets[usize::from(ordinal)]);
+            let record =
+                self.sale.ticket_record(order, ordinal, &order.tickets[usize::from(ordinal)]);
             records.push(Delivery::Ticket(record));
         }
         self.emit_tickets(&records);
@@ -135,7 +166,13 @@ impl Transaction<'_> {
     }
 
     /// Records that staff paid what failed refunds owed in another way.
-    pub(crate) fn paid_elsewhere(&mut self, id: OrderId, refund: RefundId, staff: UserId, reason: &str) -> Result<SeatOutcome, Rejection> {
+    pub(crate) fn paid_elsewhere(
+        &mut self,
+        id: OrderId,
+        refund: RefundId,
+        staff: UserId,
+        reason: &str,
+    ) -> Result<SeatOutcome, Rejection> {
         let order = self.sale.orders.get(&id).ok_or_else(|| not_found("order"))?;
         if order.refund(refund).is_some() {
             return Err(wrong("a refund with this id exists"));
@@ -143,7 +180,11 @@ impl Transaction<'_> {
         if order.owed() == 0 {
             return Err(wrong("the order has no failed refund that is still owed"));
         }
-        let record = Refund { paid_elsewhere: order.owed(), ..Refund::new(refund, 0, Actor::Staff(staff), reason, self.now.at) };
+
+        let record = Refund {
+            paid_elsewhere: order.owed(),
+            ..Refund::new(refund, 0, Actor::Staff(staff), reason, self.now.at)
+        };
         self.change_order(id, |order| {
             order.make_up(u64::MAX);
             push_exact(&mut order.refunds, record);
@@ -153,11 +194,15 @@ impl Transaction<'_> {
         Ok(SeatOutcome::Voided { order: id, refund: 0, currency: self.sale.terms.currency })
     }
 
-    /// Records that the provider cancelled a failed attempt, or the reservation of a fully refunded order. That order's refunds are done,
-    /// because no money was captured.
+    /// Records that the provider cancelled a failed attempt, or the reservation of a fully refunded
+    /// order. That order's refunds are done, because no money was captured.
     pub(crate) fn mark_voided(&mut self, order: OrderId, attempt: AttemptId) -> Decision {
         let (known, step) = self.attempt(order, attempt, AttemptState::Voided)?;
-        if let Some(failed) = known.attempts.iter().find(|known| known.id == attempt && known.state == AttemptState::Failed) {
+        if let Some(failed) = known
+            .attempts
+            .iter()
+            .find(|known| known.id == attempt && known.state == AttemptState::Failed)
+        {
             if !failed.must_cancel {
                 return Ok((SeatOutcome::Done, true));
             }
@@ -166,8 +211,12 @@ impl Transaction<'_> {
         }
         match step {
             Move::Repeat => return Ok((SeatOutcome::Done, true)),
-            Move::Refused => return Err(wrong("the attempt is not authorized, or already captured")),
-            Move::Moves if !known.is_fully_refunded() => return Err(wrong("the order is still valid: capture the money instead")),
+            Move::Refused => {
+                return Err(wrong("the attempt is not authorized, or already captured"));
+            }
+            Move::Moves if !known.is_fully_refunded() => {
+                return Err(wrong("the order is still valid: capture the money instead"));
+            }
             Move::Moves => (),
         }
         self.change_attempt(order, attempt, |attempt| attempt.state = AttemptState::Voided);
@@ -175,15 +224,24 @@ impl Transaction<'_> {
         Ok((SeatOutcome::Done, false))
     }
 
-    /// Records that the reserved money could not be captured. Voids the tickets and frees their seats.
-    pub(crate) fn mark_capture_failed(&mut self, order: OrderId, attempt: AttemptId, code: &str) -> Decision {
+    /// Records that the reserved money could not be captured. Voids the tickets and frees their
+    /// seats.
+    pub(crate) fn mark_capture_failed(
+        &mut self,
+        order: OrderId,
+        attempt: AttemptId,
+        code: &str,
+    ) -> Decision {
         let (known, step) = self.attempt(order, attempt, AttemptState::CaptureFailed)?;
         match step {
             Move::Repeat => return Ok((SeatOutcome::Done, true)),
-            Move::Refused => return Err(wrong("the attempt is not authorized, or already captured")),
+            Move::Refused => {
+                return Err(wrong("the attempt is not authorized, or already captured"));
+            }
             Move::Moves if known.is_fully_refunded() => return self.mark_voided(order, attempt),
             Move::Moves => (),
         }
+
         let valid = known.valid_ordinals();
         self.change_attempt(order, attempt, |attempt| {
             attempt.state = AttemptState::CaptureFailed;
@@ -236,7 +294,10 @@ impl Transaction<'_> {
                 let what = if ticket.void { TicketChange::Void } else { TicketChange::Issued };
                 Some(Change::Ticket { event, ticket: ticket.id, user: ticket.user, what })
             }
-            Delivery::Order(_) | Delivery::SeatsHeld { .. } | Delivery::Incident { .. } | Delivery::WaitlistEnded { .. } => None,
+            Delivery::Order(_)
+            | Delivery::SeatsHeld { .. }
+            | Delivery::Incident { .. }
+            | Delivery::WaitlistEnded { .. } => None,
         }));
     }
 }

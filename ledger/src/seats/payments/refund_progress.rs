@@ -1,4 +1,5 @@
-//! What staff must know about an event's money: the progress of its refunds, and the orders that need their attention.
+//! What staff must know about an event's money: the progress of its refunds, and the orders that
+//! need their attention.
 
 use alloc::vec::Vec;
 
@@ -36,9 +37,14 @@ impl EventSale {
         self.orders.sorted().into_iter().map(|(_, order)| order)
     }
 
-    /// The first `max` orders for which `fits` returns `true`, ascending by `key`, which must differ between orders. It reads all orders,
-    /// but sorts only those that it returns.
-    pub fn first_orders<K: Ord>(&self, max: usize, key: impl Fn(&Order) -> K, fits: impl Fn(&Order) -> bool) -> Vec<&Order> {
+    /// The first `max` orders for which `fits` returns `true`, ascending by `key`, which must
+    /// differ between orders. It reads all orders, but sorts only those that it returns.
+    pub fn first_orders<K: Ord>(
+        &self,
+        max: usize,
+        key: impl Fn(&Order) -> K,
+        fits: impl Fn(&Order) -> bool,
+    ) -> Vec<&Order> {
         self.orders.first_where(max, key, fits)
     }
 
@@ -47,7 +53,9 @@ impl EventSale {
         let mut progress = RefundProgress::default();
         for order in self.orders().filter(|order| order.is_confirmed()) {
             progress.orders += 1;
-            if order.has_valid_ticket() || order.refunds.iter().any(|refund| refund.state == RefundState::Requested) {
+            if order.has_valid_ticket()
+                || order.refunds.iter().any(|refund| refund.state == RefundState::Requested)
+            {
                 progress.pending += 1;
             } else if order.owed() > 0 {
                 progress.failed += 1;

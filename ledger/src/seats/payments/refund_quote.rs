@@ -1,4 +1,5 @@
-//! Who may refund what, and for how much. It changes nothing, so that pages can ask for the result before the user decides.
+//! Who may refund what, and for how much. It changes nothing, so that pages can ask for the result
+//! before the user decides.
 
 use alloc::format;
 use alloc::vec::Vec;
@@ -78,13 +79,21 @@ impl EventSale {
     ///
     /// # Errors
     /// Those of the refund.
-    pub fn quote_refund(&self, wanted: &RefundRequest<'_>, now: Now) -> Result<(Vec<u16>, u64), RefundRefusal> {
+    pub fn quote_refund(
+        &self,
+        wanted: &RefundRequest<'_>,
+        now: Now,
+    ) -> Result<(Vec<u16>, u64), RefundRefusal> {
         let missing = || not_found(if wanted.tickets.is_empty() { "order" } else { "ticket" });
         let order = self.orders.get(&wanted.order).ok_or_else(missing)?;
         match wanted.actor {
             Actor::User(user) if user == order.user => (),
             Actor::User(user) if self.is_holder(user, order, wanted.tickets) => {
-                return refuse(RefundReason::NotBuyer, "another account bought the ticket, and a refund would go there: ask the organiser");
+                return refuse(
+                    RefundReason::NotBuyer,
+                    "another account bought the ticket, and a refund would go there: ask \
+                     the organiser",
+                );
             }
             Actor::User(_) => return Err(missing().into()),
             _ => (),
@@ -92,18 +101,25 @@ impl EventSale {
         if order.refund(wanted.refund).is_some() {
             return Err(wrong("a refund with this id exists").into());
         }
+
         let ordinals = ordinals(order, wanted)?;
         if matches!(wanted.actor, Actor::User(_)) {
             self.check_returnable(order, &ordinals, wanted, now)?;
         }
         let amount = self.refund_amount(order, &ordinals, wanted)?;
         if amount > 0 && order.is_disputed() && wanted.actor != Actor::System {
-            let detail = "the payment is disputed, and the buyer's bank has withdrawn the money: refund it only if the dispute is won";
+            let detail = "the payment is disputed, and the buyer's bank has withdrawn the money: \
+                          refund it only if the dispute is won";
             return refuse(RefundReason::Disputed, detail);
         }
+
         let amounts = order.refunds.iter().filter(|refund| refund.tickets.is_empty()).count();
         if ordinals.is_empty() && amounts >= REFUNDS_MAX && amount < order.refundable() {
-            return Err(wrong("the order has the maximum number of partial refunds: refund the whole remaining amount").into());
+            return Err(wrong(
+                "the order has the maximum number of partial refunds: refund the whole \
+                 remaining amount",
+            )
+            .into());
         }
         Ok((ordinals, amount))
     }
@@ -114,40 +130,76 @@ impl EventSale {
     }
 
     /// The rules that bind the buyer, but not staff.
-    fn check_returnable(&self, order: &Order, ordinals: &[u16], wanted: &RefundRequest<'_>, now: Now) -> Result<(), RefundRefusal> {
+    fn check_returnable(
+        &self,
+        order: &Order,
+        ordinals: &[u16],
+        wanted: &RefundRequest<'_>,
+        now: Now,
+    ) -> Result<(), RefundRefusal> {
         for ticket in ordinals.iter().map(|&ordinal| TicketId::of_order(order.id, ordinal)) {
             if self.book.entries.contains(&ticket) {
                 return refuse(RefundReason::Used, "a ticket was used");
             }
-            if self.holder_of(order, ticket) != order.user || self.live_offer(ticket, now.at).is_some() {
+            if self.holder_of(order, ticket) != order.user
+                || self.live_offer(ticket, now.at).is_some()
+            {
                 return refuse(RefundReason::Transferred, "a ticket was transferred or is offered");
             }
         }
+
         let policy = &self.terms.refunds;
         if order.in_person.is_some() {
-            return refuse(RefundReason::InPerson, "the tickets were bought at the box office, and only the box office can refund them");
+            return refuse(
+                RefundReason::InPerson,
+                "the tickets were bought at the box office, and only the box office can \
+                 refund them",
+            );
         }
         if policy.who != RefundWho::Buyer {
-            return refuse(RefundReason::Policy, "the event's refund policy does not let buyers refund tickets");
+            return refuse(
+                RefundReason::Policy,
+                "the event's refund policy does not let buyers refund tickets",
+            );
         }
         if wanted.amount.is_some() {
             return Err(wrong("only staff can choose the amount").into());
         }
         if [policy.until, wanted.until].into_iter().flatten().any(|until| until <= now.clock) {
-            return refuse(RefundReason::Policy, "the period in which buyers can refund tickets has ended");
+            return refuse(
+                RefundReason::Policy,
+                "the period in which buyers can refund tickets has ended",
+            );
         }
-        let kept = (0..).zip(order.tickets.iter()).filter(|(ordinal, ticket)| !ticket.void && !ordinals.contains(ordinal));
+
+        let kept = (0..)
+            .zip(order.tickets.iter())
+            .filter(|(ordinal, ticket)| !ticket.void && !ordinals.contains(ordinal));
         let tickets = kept.map(|(_, ticket)| TypedPrice {
             ticket_type: ticket.ticket_type,
             price: ticket.price,
             full_price: self.price(ticket.level),
         });
         let Some(alone) = unaccompanied(&self.terms, tickets) else { return Ok(()) };
-        refuse(RefundReason::Accompanies, &format!("the ticket of the type \"{}\" needs a regular ticket: refund it first", alone.name))
+        refuse(
+            RefundReason::Accompanies,
+            &format!(
+                "the ticket of the type \"{}\" needs a regular ticket: refund it first",
+                alone.name
+            ),
+        )
     }
 
-    fn refund_amount(&self, order: &Order, ordinals: &[u16], wanted: &RefundRequest<'_>) -> Result<u64, Rejection> {
-        let prices = ordinals.iter().filter_map(|&ordinal| order.tickets.get(usize::from(ordinal))).map(|ticket| ticket.price);
+    fn refund_amount(
+        &self,
+        order: &Order,
+        ordinals: &[u16],
+        wanted: &RefundRequest<'_>,
+    ) -> Result<u64, Rejection> {
+        let prices = ordinals
+            .iter()
+            .filter_map(|&ordinal| order.tickets.get(usize::from(ordinal)))
+            .map(|ticket| ticket.price);
         let value = prices.clone().fold(0_u64, u64::saturating_add);
         let step = if order.in_person.is_some() { 1 } else { wanted.step.max(1) };
         match (wanted.amount, wanted.actor) {
@@ -155,13 +207,22 @@ impl EventSale {
                 let step = Money { amount: step, currency: self.terms.currency };
                 Err(wrong(&format!("the payment provider refunds only multiples of {step}")))
             }
-            (Some(amount), _) if amount > order.refundable() => Err(wrong("the amount is more than what is left to refund")),
-            (Some(amount), _) if !ordinals.is_empty() && amount > value => Err(wrong("the amount is more than the price of the tickets")),
+            (Some(amount), _) if amount > order.refundable() => {
+                Err(wrong("the amount is more than what is left to refund"))
+            }
+            (Some(amount), _) if !ordinals.is_empty() && amount > value => {
+                Err(wrong("the amount is more than the price of the tickets"))
+            }
             (Some(amount), _) => Ok(amount),
             (None, actor) => {
                 let is_buyer = matches!(actor, Actor::User(_));
-                let amount =
-                    if is_buyer { prices.map(|price| self.terms.refunds.refund(price)).fold(0, u64::saturating_add) } else { value };
+                let amount = if is_buyer {
+                    prices
+                        .map(|price| self.terms.refunds.refund(price))
+                        .fold(0, u64::saturating_add)
+                } else {
+                    value
+                };
                 let amount = amount.saturating_add(wanted.owed(order)).min(order.refundable());
                 Ok(amount - amount % step)
             }
@@ -183,7 +244,9 @@ fn ordinals(order: &Order, wanted: &RefundRequest<'_>) -> Result<Vec<u16>, Rejec
             return Err(wrong("a ticket is already void"));
         }
     }
-    if !order.is_confirmed() || (ordinals.is_empty() && wanted.amount.is_none() && wanted.owed(order) == 0) {
+    if !order.is_confirmed()
+        || (ordinals.is_empty() && wanted.amount.is_none() && wanted.owed(order) == 0)
+    {
         return Err(wrong("the order has no tickets to refund"));
     }
     Ok(ordinals)

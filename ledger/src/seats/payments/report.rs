@@ -34,8 +34,12 @@ pub struct Till<Day> {
 }
 
 impl EventSale {
-    /// Reads all orders. The ledger knows no time zones, so the caller says to which day a moment belongs.
-    pub fn report<Day: Copy + Default + Ord>(&self, day_of: impl Fn(Timestamp) -> Day) -> Report<Day> {
+    /// Reads all orders. The ledger knows no time zones, so the caller says to which day a moment
+    /// belongs.
+    pub fn report<Day: Copy + Default + Ord>(
+        &self,
+        day_of: impl Fn(Timestamp) -> Day,
+    ) -> Report<Day> {
         let mut report = Report::<Day>::default();
         for order in self.orders() {
             report.orders += u64::from(order.is_confirmed());
@@ -48,7 +52,10 @@ impl EventSale {
                 *report.by_type.entry(ticket.ticket_type).or_default() += takings;
                 *report.by_tender.entry(tender).or_default() += takings;
                 if let Some((seller, tender)) = by.zip(tender) {
-                    *report.by_seller.entry(Till { day: day_of(at), seller, tender }).or_default() += takings;
+                    *report
+                        .by_seller
+                        .entry(Till { day: day_of(at), seller, tender })
+                        .or_default() += takings;
                 }
             }
         }

@@ -1,15 +1,19 @@
-//! Commands of an event's queue, and its effects on holds and payments. Those of the waiting list are in `waitlist`, and those
-//! of the close in `close`.
+//! Commands of an event's queue, and its effects on holds and payments. Those of the waiting list
+//! are in `waitlist`, and those of the close in `close`.
 
 use alloc::sync::Arc;
 
-use super::{Closing, Draw, Queue, QueueEntry, QueueState, QueueStep, hash_bypass, hash_entry, hash_queue};
+use super::{
+    Closing, Draw, Queue, QueueEntry, QueueState, QueueStep, hash_bypass, hash_entry, hash_queue,
+};
 use crate::command::QueueCommand;
 use crate::ids::{PersonId, UserId};
 use crate::limits::QUEUE_PEOPLE_MAX;
 use crate::model::change::Change;
 use crate::model::origin::Origin;
-use crate::model::queue::{Commitment, Identity, QueueAction, QueueReason, QueueSession, QueueTerms, SESSIONS_MAX};
+use crate::model::queue::{
+    Commitment, Identity, QueueAction, QueueReason, QueueSession, QueueTerms, SESSIONS_MAX,
+};
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::booking::waitlist::{NO_PLACE, Waiting};
@@ -30,8 +34,16 @@ impl Transaction<'_> {
     pub(crate) fn queue_command(&mut self, command: &QueueCommand) -> Decision {
         let is_removed = self.sale.queue().is_some_and(|queue| queue.is_removed);
         match command {
-            QueueCommand::Create { .. } if is_removed => Err(wrong("people had joined the removed queue, and an event has only one draw")),
-            QueueCommand::Join { .. } | QueueCommand::Enter { .. } | QueueCommand::Control { .. } if is_removed => Err(not_found("queue")),
+            QueueCommand::Create { .. } if is_removed => {
+                Err(wrong("people had joined the removed queue, and an event has only one draw"))
+            }
+            QueueCommand::Join { .. }
+            | QueueCommand::Enter { .. }
+            | QueueCommand::Control { .. }
+                if is_removed =>
+            {
+                Err(not_found("queue"))
+            }
             QueueCommand::Create { terms, commitment, .. } => self.create_queue(terms, *commitment),
             QueueCommand::Join { people, .. } => self.join(people),
             QueueCommand::Close { .. } => self.close_queue(),
@@ -46,11 +58,26 @@ impl Transaction<'_> {
             QueueCommand::Admit { is_slow, .. } => self.admit(*is_slow),
             QueueCommand::Control { action, .. } => self.control_queue(*action),
             QueueCommand::Restored { commitment, .. } => self.queue_restored(*commitment),
-            QueueCommand::JoinWaitlist { user, position, quantity, max_price, bounds, person, mailbox, .. } => {
+            QueueCommand::JoinWaitlist {
+                user,
+                position,
+                quantity,
+                max_price,
+                bounds,
+                person,
+                mailbox,
+                ..
+            } => {
                 let position = position.unwrap_or(NO_PLACE);
                 let since = self.now.steady;
                 self.join_waitlist(
-                    Waiting { position, since, user: *user, quantity: *quantity, max_price: *max_price },
+                    Waiting {
+                        position,
+                        since,
+                        user: *user,
+                        quantity: *quantity,
+                        max_price: *max_price,
+                    },
                     *person,
                     *mailbox,
                     *bounds,
@@ -90,12 +117,18 @@ impl Transaction<'_> {
 
     /// Refuses a step that is not the next one, or not due.
     pub(crate) fn check_step_due(&self, step: QueueStep) -> Result<(), Rejection> {
-        if self.sale.queue_step(self.now) == Some(step) { Ok(()) } else { Err(wrong("this step of the queue is not due")) }
+        if self.sale.queue_step(self.now) == Some(step) {
+            Ok(())
+        } else {
+            Err(wrong("this step of the queue is not due"))
+        }
     }
 
     fn check_sale_not_over(&self) -> Result<(), Rejection> {
         match self.sale.head.state {
-            state @ (SaleState::Closed | SaleState::Cancelled) => Err(Rejection::SaleNotOpen { state, opens_at: None }),
+            state @ (SaleState::Closed | SaleState::Cancelled) => {
+                Err(Rejection::SaleNotOpen { state, opens_at: None })
+            }
             _ => Ok(()),
         }
     }
@@ -134,11 +167,17 @@ impl Transaction<'_> {
         self.check_step_due(QueueStep::Draw).map_err(|_| match (&queue.closing, &queue.draw) {
             (None, _) => wrong("the draw is not due: people can still join early"),
             (_, Some(_)) => wrong("the draw has already taken place"),
-            (Some(Closing { early: 0, .. }), _) => wrong("there is no draw, because nobody joined early"),
-            _ => wrong("the draw is not due: the beacon's value counts from a minute after the close"),
+            (Some(Closing { early: 0, .. }), _) => {
+                wrong("there is no draw, because nobody joined early")
+            }
+            _ => wrong(
+                "the draw is not due: the beacon's value counts from a minute after the close",
+            ),
         })?;
         if !queue.is_valid(&draw) {
-            return Err(wrong("the draw does not match the commitment, the terms or the join list"));
+            return Err(wrong(
+                "the draw does not match the commitment, the terms or the join list",
+            ));
         }
         self.change_queue(|queue| queue.draw = Some(draw));
         DONE
@@ -160,8 +199,14 @@ impl Transaction<'_> {
             self.postpone_close(closes_at)?;
         }
         let queue = self.queue()?;
-        if action == QueueAction::Remove && queue.list.count() > 0 && queue.state() != QueueState::Drained {
-            return Err(wrong("people have joined the queue: drain it first, which lets them all enter, and then remove it"));
+        if action == QueueAction::Remove
+            && queue.list.count() > 0
+            && queue.state() != QueueState::Drained
+        {
+            return Err(wrong(
+                "people have joined the queue: drain it first, which lets them all enter, and \
+                 then remove it",
+            ));
         }
         if let QueueAction::Bypass(person) = action {
             if queue.bypasses.contains(person) {
@@ -191,7 +236,8 @@ impl Transaction<'_> {
         DONE
     }
 
-    /// A queue that nobody joined has no list, and has not revealed its secret. So the event can get another one.
+    /// A queue that nobody joined has no list, and has not revealed its secret. So the event can
+    /// get another one.
     fn delete_queue_if_empty(&mut self) {
         let Some(queue) = self.sale.queue.take_if(|queue| queue.list.count() == 0) else { return };
         queue.hashes(self.sale.id).for_each(|hash| self.digest.remove(hash));
@@ -199,9 +245,18 @@ impl Transaction<'_> {
         self.sale.waitlist.is_outdated = true;
     }
 
-    fn enter(&mut self, person: PersonId, number: u64, user: UserId, proof: Identity, network: u32) -> Decision {
+    fn enter(
+        &mut self,
+        person: PersonId,
+        number: u64,
+        user: UserId,
+        proof: Identity,
+        network: u32,
+    ) -> Decision {
         let queue = self.queue()?;
-        if let Some(session) = queue.session(user, self.now).or_else(|| queue.session_of(person, self.now)) {
+        if let Some(session) =
+            queue.session(user, self.now).or_else(|| queue.session_of(person, self.now))
+        {
             return self.resume_session(session, user, network);
         }
         self.check_on_sale(None)?;
@@ -214,11 +269,21 @@ impl Transaction<'_> {
         if !queue.may_enter(person, number) {
             return Err(refused(QueueReason::NotYourTurn));
         }
+
         let is_bypass = queue.bypasses.contains(person);
         let is_proven = queue.terms.is_strong(proof);
-        let length = queue.terms.session_seconds().saturating_mul(if is_bypass { SESSIONS_MAX } else { 1 });
+        let length =
+            queue.terms.session_seconds().saturating_mul(if is_bypass { SESSIONS_MAX } else { 1 });
         let until = queue.admission.second.saturating_add(length);
-        let entry = QueueEntry { user, number, until, is_bypass, is_proven, network, ..queue.new_entry(person) };
+        let entry = QueueEntry {
+            user,
+            number,
+            until,
+            is_bypass,
+            is_proven,
+            network,
+            ..queue.new_entry(person)
+        };
         self.take_bypass(person);
         self.admit_person(entry)
     }
@@ -230,8 +295,9 @@ impl Transaction<'_> {
         }
     }
 
-    /// A person with an open session enters again. If they use another account now, such as that of a guest on another device, the session
-    /// moves to it, unless the previous account holds seats. Each move takes a second of the session, so nobody can add records forever.
+    /// A person with an open session enters again. If they use another account now, such as that of
+    /// a guest on another device, the session moves to it, unless the previous account holds seats.
+    /// Each move takes a second of the session, so nobody can add records forever.
     fn resume_session(&mut self, session: QueueSession, user: UserId, network: u32) -> Decision {
         let queue = self.queue()?;
         let joined = queue.list.count();
@@ -239,14 +305,26 @@ impl Transaction<'_> {
         let second = queue.admission.second;
         let moves = session.user != user && self.sale.user_count(session.user).held == 0;
         let last = queue.entry_of(session.user).map(|(number, last)| (number, *last));
-        let Some((number, last)) = last.filter(|(_, last)| moves && last.until.saturating_sub(1) > second) else {
+        let Some((number, last)) =
+            last.filter(|(_, last)| moves && last.until.saturating_sub(1) > second)
+        else {
             return Ok((SeatOutcome::Entered(session), true));
         };
         self.mark_chosen(session.user);
         self.change_entry(number, |entry| entry.until = 0);
         let until = last.until - 1;
-        let entered =
-            self.admit_person(QueueEntry { user, joined, threshold, second, until, has_held: false, is_moved: true, network, ..last });
+        let entered = self.admit_person(QueueEntry {
+            user,
+            joined,
+            threshold,
+            second,
+            until,
+            has_held: false,
+            is_moved: true,
+            network,
+            ..last
+        });
+
         // Otherwise a bot could change devices to count as choosing for its whole session.
         self.mark_chosen(user);
         entered
@@ -261,21 +339,26 @@ impl Transaction<'_> {
         self.change_queue(|queue| queue.admission.enter());
         self.add_entry(entry);
         self.set_person(entry.user, entry.person);
-        let session = self.queue()?.session_of(entry.person, self.now).ok_or_else(|| not_found("session"))?;
+        let session =
+            self.queue()?.session_of(entry.person, self.now).ok_or_else(|| not_found("session"))?;
         Ok((SeatOutcome::Entered(session), false))
     }
 
     /// Refuses buyers who have not entered, if the event has a queue.
     pub(crate) fn check_admitted(&self, user: UserId) -> Result<(), Rejection> {
         match self.sale.active_queue() {
-            Some(queue) if queue.session(user, self.now).is_none() => Err(refused(QueueReason::AdmissionRequired)),
+            Some(queue) if queue.session(user, self.now).is_none() => {
+                Err(refused(QueueReason::AdmissionRequired))
+            }
             _ => Ok(()),
         }
     }
 
     /// Notes that a person holds seats, and is no longer choosing.
     pub(crate) fn mark_chosen(&mut self, user: UserId) {
-        let Some((number, entry)) = self.sale.queue().and_then(|queue| queue.entry_of(user)) else { return };
+        let Some((number, entry)) = self.sale.queue().and_then(|queue| queue.entry_of(user)) else {
+            return;
+        };
         if entry.has_held {
             return;
         }
@@ -288,9 +371,11 @@ impl Transaction<'_> {
         });
     }
 
-    /// Ends the session of a person who bought seats. Their place in the queue no longer counts on the waiting list, for any account.
+    /// Ends the session of a person who bought seats. Their place in the queue no longer counts on
+    /// the waiting list, for any account.
     pub(crate) fn mark_bought(&mut self, user: UserId) {
-        let waits_with = self.sale.waitlist.buyers.get(&user).map_or(NO_PLACE, |entry| entry.waiting.position);
+        let waits_with =
+            self.sale.waitlist.buyers.get(&user).map_or(NO_PLACE, |entry| entry.waiting.position);
         self.use_up_place(waits_with);
         self.end_session(user);
     }
@@ -304,12 +389,18 @@ impl Transaction<'_> {
         self.use_up_place(position.unwrap_or(NO_PLACE));
     }
 
-    /// After a payment that failed, the person has time to choose other seats, even if the session ended in the meantime.
+    /// After a payment that failed, the person has time to choose other seats, even if the session
+    /// ended in the meantime.
     pub(crate) fn extend_session_after_failure(&mut self, user: UserId) {
         let Some(queue) = self.sale.queue() else { return };
-        let Some((number, entry)) = queue.entry_of(user).filter(|(_, entry)| entry.until != 0) else { return };
-        let latest = entry.second.saturating_add(queue.terms.session_seconds().saturating_mul(SESSIONS_MAX));
-        let until = queue.admission.second.saturating_add(queue.terms.choosing_seconds()).min(latest);
+        let Some((number, entry)) = queue.entry_of(user).filter(|(_, entry)| entry.until != 0)
+        else {
+            return;
+        };
+        let latest =
+            entry.second.saturating_add(queue.terms.session_seconds().saturating_mul(SESSIONS_MAX));
+        let until =
+            queue.admission.second.saturating_add(queue.terms.choosing_seconds()).min(latest);
         self.change_entry(number, |entry| entry.until = entry.until.max(until));
     }
 }

@@ -1,4 +1,5 @@
-//! The people inside a queue's sale, who choose or hold seats: how they slow the admission, and how staff remove them.
+//! The people inside a queue's sale, who choose or hold seats: how they slow the admission, and how
+//! staff remove them.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
@@ -15,8 +16,9 @@ use crate::seats::records::Hold;
 use crate::seats::transaction::Transaction;
 use crate::states::HoldState;
 
-/// The people of one network fill at most one of so many parts of `active_max`, and of the room that the free seats leave. More of them may
-/// be inside, but do not keep others out: they could be bots, or the phones of one carrier.
+/// The people of one network fill at most one of so many parts of `active_max`, and of the room
+/// that the free seats leave. More of them may be inside, but do not keep others out: they could be
+/// bots, or the phones of one carrier.
 const NETWORK_PARTS: u32 = 4;
 
 /// A person with an open session or with held seats.
@@ -35,11 +37,16 @@ impl EventSale {
         self.holders
     }
 
-    /// Everyone who is inside, those of the most crowded networks first. Reads all entries of the queue.
+    /// Everyone who is inside, those of the most crowded networks first. Reads all entries of the
+    /// queue.
     pub fn inside(&self) -> Vec<Inside> {
         let Some(queue) = self.queue() else { return Vec::new() };
-        let choosing = queue.entries(0).filter(|entry| entry.until > queue.admission.second && !self.holding.contains(entry.user));
-        let entries: Vec<&QueueEntry> = choosing.chain(self.holding.iter().filter_map(|user| queue.last_entry_with(user))).collect();
+        let choosing = queue.entries(0).filter(|entry| {
+            entry.until > queue.admission.second && !self.holding.contains(entry.user)
+        });
+        let entries: Vec<&QueueEntry> = choosing
+            .chain(self.holding.iter().filter_map(|user| queue.last_entry_with(user)))
+            .collect();
         let networks = by_network(entries.iter().copied());
         let inside = |entry: &QueueEntry| {
             let in_network = networks.get(&entry.network).copied().unwrap_or(1);
@@ -54,12 +61,16 @@ impl EventSale {
     pub(crate) fn holders_in_queue(&self) -> CowSet<UserId> {
         let mut users = CowSet::new();
         if self.queue.is_some() {
-            self.users.sorted_where(|has| has.held > 0).into_iter().for_each(|(&user, _)| _ = users.insert(user));
+            self.users
+                .sorted_where(|has| has.held > 0)
+                .into_iter()
+                .for_each(|(&user, _)| _ = users.insert(user));
         }
         users
     }
 
-    /// The free seats for which people are admitted. Most people cannot use accessible seats, so these count only when the others are gone.
+    /// The free seats for which people are admitted. Most people cannot use accessible seats, so
+    /// these count only when the others are gone.
     pub(crate) fn free_for_admission(&self, queue: &Queue) -> u32 {
         let ordinary = self.ordinary_free();
         let are_gone = ordinary == 0 && (self.totals.held == 0 || queue.waitlist_from.is_some());
@@ -69,16 +80,24 @@ impl EventSale {
     /// What decides the next step of the admission.
     pub(crate) fn admission_inputs(&self, queue: &Queue, is_slow: bool) -> AdmissionInputs {
         let since = queue.admission.choosing_since(&queue.terms);
-        let recent = (0..queue.entries.len() as u32).rev().map_while(|at| queue.entries.get(&at).filter(|entry| entry.second >= since));
+        let recent = (0..queue.entries.len() as u32)
+            .rev()
+            .map_while(|at| queue.entries.get(&at).filter(|entry| entry.second >= since));
         let holding = self.holding.iter().filter_map(|user| queue.last_entry_with(user));
         let choosing = recent.filter(|entry| !entry.has_held);
         let free = self.free_for_admission(queue);
         let beyond_part = |networks: BTreeMap<u32, u32>, room: u32| {
-            networks.values().map(|people| people.saturating_sub((room / NETWORK_PARTS).max(1))).sum()
+            networks
+                .values()
+                .map(|people| people.saturating_sub((room / NETWORK_PARTS).max(1)))
+                .sum()
         };
-        let (idle, active): (Vec<_>, Vec<_>) =
-            choosing.clone().chain(holding).partition(|entry| entry.second < queue.admission.idle_before);
-        let beyond_active: u32 = beyond_part(by_network(active.into_iter()), queue.terms.active_max);
+        let (idle, active): (Vec<_>, Vec<_>) = choosing
+            .clone()
+            .chain(holding)
+            .partition(|entry| entry.second < queue.admission.idle_before);
+        let beyond_active: u32 =
+            beyond_part(by_network(active.into_iter()), queue.terms.active_max);
         AdmissionInputs {
             free,
             holding: self.holders,
@@ -95,20 +114,31 @@ impl EventSale {
 /// The number of entries from each network that is not trusted.
 fn by_network<'a>(entries: impl Iterator<Item = &'a QueueEntry>) -> BTreeMap<u32, u32> {
     let mut networks = BTreeMap::new();
-    entries.filter(|entry| entry.network != 0).for_each(|entry| *networks.entry(entry.network).or_default() += 1);
+    entries
+        .filter(|entry| entry.network != 0)
+        .for_each(|entry| *networks.entry(entry.network).or_default() += 1);
     networks
 }
 
 impl Transaction<'_> {
-    /// Voids all places that these people have. Tickets stay valid, and so do holds that are being paid.
+    /// Voids all places that these people have. Tickets stay valid, and so do holds that are being
+    /// paid.
     pub(crate) fn void_places(&mut self, people: &[PersonId]) -> Decision {
         if self.queue()?.state() == QueueState::Joining {
-            return Err(wrong("places can be voided once early joining has ended: until then, people would get the same place again"));
+            return Err(wrong(
+                "places can be voided once early joining has ended: until then, people would get \
+                 the same place again",
+            ));
         }
+
         let people: BTreeSet<PersonId> = people.iter().copied().collect();
         let queue = self.queue()?;
-        let is_theirs = |hold: &Hold| queue.last_entry_with(hold.user).is_some_and(|entry| people.contains(&entry.person));
-        let holds = self.sale.holds.sorted_where(|hold| hold.state == HoldState::Active && !hold.is_offer && is_theirs(hold));
+        let is_theirs = |hold: &Hold| {
+            queue.last_entry_with(hold.user).is_some_and(|entry| people.contains(&entry.person))
+        };
+        let holds = self.sale.holds.sorted_where(|hold| {
+            hold.state == HoldState::Active && !hold.is_offer && is_theirs(hold)
+        });
         let holds: Vec<_> = holds.into_iter().map(|(&id, _)| id).collect();
         holds.into_iter().for_each(|hold| self.end_hold(hold, HoldState::Revoked));
         for person in people {
@@ -116,7 +146,9 @@ impl Transaction<'_> {
             let last = queue.last_entry(person).copied();
             let drawn = queue.position(person, 0).filter(|_| queue.early() > 0);
             let entry = QueueEntry { has_held: true, is_void: true, ..queue.new_entry(person) };
-            if let Some(last) = last.filter(|last| queue.entry_of(last.user).is_some_and(|(_, entry)| entry.person == person)) {
+            if let Some(last) = last.filter(|last| {
+                queue.entry_of(last.user).is_some_and(|(_, entry)| entry.person == person)
+            }) {
                 self.mark_chosen(last.user);
                 self.end_session(last.user);
             }
@@ -127,7 +159,8 @@ impl Transaction<'_> {
         Ok((SeatOutcome::Done, false))
     }
 
-    /// Lets staff put more seats on sale. They go to the queue instead of the waiting list, if people there await their turn.
+    /// Lets staff put more seats on sale. They go to the queue instead of the waiting list, if
+    /// people there await their turn.
     pub(crate) fn release_wave(&mut self, release: impl FnOnce(&mut Self)) {
         let before = self.sale.totals.available;
         release(self);
@@ -136,19 +169,27 @@ impl Transaction<'_> {
         }
     }
 
-    /// If people await their turn, the waiting list gets nothing for the length of a session, or until everything is sold again.
+    /// If people await their turn, the waiting list gets nothing for the length of a session, or
+    /// until everything is sold again.
     pub(crate) fn defer_waitlist(&mut self) {
-        let Some(queue) = self.sale.queue().filter(|queue| queue.waitlist_from.is_some()) else { return };
+        let Some(queue) = self.sale.queue().filter(|queue| queue.waitlist_from.is_some()) else {
+            return;
+        };
         let is_undrawn = matches!(queue.state(), QueueState::Joining | QueueState::Drawing);
         if is_undrawn || queue.admission.is_awaited(&self.sale.admission_inputs(queue, false)) {
-            self.change_queue(|queue| queue.waitlist_from = Some(queue.admission.second.saturating_add(queue.terms.session_seconds())));
+            self.change_queue(|queue| {
+                queue.waitlist_from =
+                    Some(queue.admission.second.saturating_add(queue.terms.session_seconds()))
+            });
         }
     }
 
     /// Notes when everything is sold.
     pub(crate) fn mark_sold_out(&mut self) {
         let is_new = self.sale.queue().is_some_and(|queue| queue.waitlist_from != Some(0));
-        let has_sold_all = |sale: &EventSale| sale.holders() == 0 && sale.totals.sold > 0 && sale.ordinary_free() == 0;
+        let has_sold_all = |sale: &EventSale| {
+            sale.holders() == 0 && sale.totals.sold > 0 && sale.ordinary_free() == 0
+        };
         if is_new && has_sold_all(self.sale) && self.check_on_sale(None).is_ok() {
             self.change_queue(|queue| queue.waitlist_from = Some(0));
         }

@@ -1,8 +1,9 @@
-//! The content of an archive file: the snapshot records of one event, with a header and a footer. Each frame follows its length in four
-//! bytes.
+//! The content of an archive file: the snapshot records of one event, with a header and a footer.
+//! Each frame follows its length in four bytes.
 //!
-//! Files are never rewritten, so they must not contain a buyer's name, address or words. They leave out the addresses of expired ticket
-//! offers, the reasons that buyers gave for refunds, the names and notes of reservations, and ended holds.
+//! Files are never rewritten, so they must not contain a buyer's name, address or words. They leave
+//! out the addresses of expired ticket offers, the reasons that buyers gave for refunds, the names
+//! and notes of reservations, and ended holds.
 
 use alloc::format;
 use alloc::string::String;
@@ -22,7 +23,8 @@ use crate::time::Now;
 
 const MACHINE: &str = "archived event";
 
-/// Encodes and decodes the events of a group, without keeping the group locked. It has the group's plans, which files do not contain.
+/// Encodes and decodes the events of a group, without keeping the group locked. It has the group's
+/// plans, which files do not contain.
 pub struct ArchiveCodec(SeatLedger);
 
 /// An event as the content of its file.
@@ -36,7 +38,8 @@ pub struct EncodedEvent {
 }
 
 impl ArchiveCodec {
-    /// Encodes a settled event. Checks that it can be decoded, and that the result meets all invariants.
+    /// Encodes a settled event. Checks that it can be decoded, and that the result meets all
+    /// invariants.
     ///
     /// # Errors
     /// A description of what is wrong with the result.
@@ -48,11 +51,21 @@ impl ArchiveCodec {
             content.extend_from_slice(&(frame.len() as u32).to_be_bytes());
             content.extend_from_slice(frame);
         };
-        let mut writer =
-            FrameWriter::new(&mut sink, &Header { machine: MACHINE, now: Now::default(), request_limit: 0, level: self.0.level });
+        let mut writer = FrameWriter::new(
+            &mut sink,
+            &Header {
+                machine: MACHINE,
+                now: Now::default(),
+                request_limit: 0,
+                level: self.0.level,
+            },
+        );
         write_event(&kept, &mut writer);
         writer.finish(file_digest);
-        check_event(&self.decode(&content, file_digest).map_err(|error| format!("{error}"))?, &self.0)?;
+        check_event(
+            &self.decode(&content, file_digest).map_err(|error| format!("{error}"))?,
+            &self.0,
+        )?;
         Ok(EncodedEvent { content, digest: sale.recount_digest().digest(), file_digest })
     }
 
@@ -65,10 +78,19 @@ impl ArchiveCodec {
 
 impl SeatLedger {
     pub fn archive_codec(&self) -> ArchiveCodec {
-        ArchiveCodec(Self { now: self.now, level: self.level, blobs: self.blobs.clone(), ..Self::default() })
+        ArchiveCodec(Self {
+            now: self.now,
+            level: self.level,
+            blobs: self.blobs.clone(),
+            ..Self::default()
+        })
     }
 
-    pub(in super::super) fn decode_event(&self, mut content: &[u8], digest: Digest) -> Result<EventSale, CodecError> {
+    pub(in super::super) fn decode_event(
+        &self,
+        mut content: &[u8],
+        digest: Digest,
+    ) -> Result<EventSale, CodecError> {
         // After a truncated frame, the reader misses the footer.
         let mut frames = core::iter::from_fn(|| {
             let (length, rest) = content.split_first_chunk::<4>()?;
@@ -85,24 +107,39 @@ impl SeatLedger {
             }
         }
         reader.finish(digest)?;
-        let sale = finish_event(open.ok_or_else(|| CodecError::broken("a file without an event"))?)?;
-        if sale.recount_digest().digest() == digest { Ok(sale) } else { Err(CodecError::broken("the digest of the event does not match")) }
+        let sale =
+            finish_event(open.ok_or_else(|| CodecError::broken("a file without an event"))?)?;
+        if sale.recount_digest().digest() == digest {
+            Ok(sale)
+        } else {
+            Err(CodecError::broken("the digest of the event does not match"))
+        }
     }
 }
 
 /// The records of a settled event that its file contains. What is derived from them is outdated.
 fn without_personal_data(sale: &EventSale) -> EventSale {
     let mut kept = EventSale { holds: CowMap::new(), ..sale.clone() };
-    let offered = sale.book.holders.sorted().into_iter().filter(|(_, holder)| holder.offer.is_some());
+    let offered =
+        sale.book.holders.sorted().into_iter().filter(|(_, holder)| holder.offer.is_some());
     for (ticket, _) in offered {
         kept.book.holders.get_mut(ticket).into_iter().for_each(|holder| holder.offer = None);
     }
-    for order in sale.orders().filter(|order| order.refunds.iter().any(Refund::has_reason_of_buyer)) {
-        let refunds = kept.orders.get_mut(&order.id).into_iter().flat_map(|order| &mut order.refunds);
-        refunds.filter(|refund| refund.has_reason_of_buyer()).for_each(|refund| refund.reason = Arc::default());
+
+    for order in sale.orders().filter(|order| order.refunds.iter().any(Refund::has_reason_of_buyer))
+    {
+        let refunds =
+            kept.orders.get_mut(&order.id).into_iter().flat_map(|order| &mut order.refunds);
+        refunds
+            .filter(|refund| refund.has_reason_of_buyer())
+            .for_each(|refund| refund.reason = Arc::default());
     }
+
     for reservation in sale.reservations() {
-        kept.reservations.insert(reservation.id, Reservation { name: String::new(), note: String::new(), ..reservation.clone() });
+        kept.reservations.insert(
+            reservation.id,
+            Reservation { name: String::new(), note: String::new(), ..reservation.clone() },
+        );
     }
     kept
 }

@@ -1,4 +1,5 @@
-//! Snapshot records of prices that change. The record of a level comes before its changes. The numbers of taken places are recomputed.
+//! Snapshot records of prices that change. The record of a level comes before its changes. The
+//! numbers of taken places are recomputed.
 
 use crate::codec::{CodecError, read_record};
 use crate::model::plan::LevelIndex;
@@ -15,7 +16,10 @@ pub(super) const CHANGES: u8 = 56;
 pub(super) fn write(book: &PriceBook, writer: &mut FrameWriter<'_>) {
     for (number, level) in (0_u16..).zip(&book.levels) {
         writer.record(LEVELS, level);
-        level.changes.iter().for_each(|change| writer.record(CHANGES, &(LevelIndex(number), change)));
+        level
+            .changes
+            .iter()
+            .for_each(|change| writer.record(CHANGES, &(LevelIndex(number), change)));
     }
 }
 
@@ -29,14 +33,18 @@ pub(super) fn read(sale: &mut EventSale, kind: u8, bytes: &[u8]) -> Result<(), C
         _ => {
             let (number, change): (LevelIndex, PriceChange) = read_record(bytes)?;
             let own = usize::from(number.0) + 1 == levels.len();
-            let level = levels.last_mut().filter(|_| own).ok_or_else(|| CodecError::broken("a price change without its price level"))?;
+            let level = levels
+                .last_mut()
+                .filter(|_| own)
+                .ok_or_else(|| CodecError::broken("a price change without its price level"))?;
             level.changes.push(change);
             Ok(())
         }
     }
 }
 
-/// Called after all records of an event have been read. Either all levels have a price record, or none needs one.
+/// Called after all records of an event have been read. Either all levels have a price record, or
+/// none needs one.
 pub(super) fn check(sale: &EventSale) -> Result<(), CodecError> {
     let fits = match sale.prices.levels.len() {
         0 => PriceBook::new(&sale.terms).is_fixed(),

@@ -1,4 +1,5 @@
-//! Snapshot records of promo codes and allocations. They come before holds and orders, from which the uses of codes are recomputed.
+//! Snapshot records of promo codes and allocations. They come before holds and orders, from which
+//! the uses of codes are recomputed.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -24,7 +25,8 @@ pub(super) fn write(book: &PromoBook, writer: &mut FrameWriter<'_>) {
     book.allocations.iter().for_each(|allocation| writer.record(ALLOCATIONS, allocation));
     let members = book.members.sorted();
     for number in 0..book.allocations.len() as u16 {
-        let own = members.iter().filter(|(_, allocation)| allocation.0 == number).map(|(seat, _)| **seat);
+        let own =
+            members.iter().filter(|(_, allocation)| allocation.0 == number).map(|(seat, _)| **seat);
         let own: Vec<u32> = own.collect();
         for seats in own.chunks(MEMBERS_CHUNK) {
             writer.record(MEMBERS, &(AllocationIndex(number), seats));
@@ -45,7 +47,10 @@ pub(super) fn read(sale: &mut EventSale, kind: u8, bytes: &[u8]) -> Result<(), C
             let mut promo: Promo = read_record(bytes)?;
             promo.allocation = match promo.terms.allocation.as_deref() {
                 None => None,
-                Some(name) => Some(book.allocation(name).ok_or_else(|| CodecError::broken("a code of an unknown allocation"))?),
+                Some(name) => Some(
+                    book.allocation(name)
+                        .ok_or_else(|| CodecError::broken("a code of an unknown allocation"))?,
+                ),
             };
             Arc::make_mut(&mut book.codes).push(promo);
             Ok(())
@@ -54,16 +59,22 @@ pub(super) fn read(sale: &mut EventSale, kind: u8, bytes: &[u8]) -> Result<(), C
     }
 }
 
-fn read_members(sale: &mut EventSale, (allocation, seats): (AllocationIndex, Vec<u32>)) -> Result<(), CodecError> {
+fn read_members(
+    sale: &mut EventSale,
+    (allocation, seats): (AllocationIndex, Vec<u32>),
+) -> Result<(), CodecError> {
     for seat in seats {
-        if !sale.seating.has_seat(SeatIndex(seat)) || sale.promos.members.insert(seat, allocation).is_some() {
+        if !sale.seating.has_seat(SeatIndex(seat))
+            || sale.promos.members.insert(seat, allocation).is_some()
+        {
             return Err(CodecError::broken("a seat in two allocations, or not in the plan"));
         }
     }
     Ok(())
 }
 
-/// Takes the free seats of allocations off sale. Called after all records of the event have been read.
+/// Takes the free seats of allocations off sale. Called after all records of the event have been
+/// read.
 pub(super) fn keep(sale: &mut EventSale) {
     let free: Vec<SeatIndex> = {
         let members = sale.promos.members.sorted().into_iter().map(|(&seat, _)| SeatIndex(seat));

@@ -26,7 +26,12 @@ pub(super) fn read(sale: &mut EventSale, kind: u8, bytes: &[u8]) -> Result<(), C
             Some(_) => Err(CodecError::broken("a duplicate queue")),
         };
     }
-    let queue = sale.queue.as_mut().map(Arc::make_mut).ok_or_else(|| CodecError::broken("an entry without its queue"))?;
+
+    let queue = sale
+        .queue
+        .as_mut()
+        .map(Arc::make_mut)
+        .ok_or_else(|| CodecError::broken("an entry without its queue"))?;
     if kind == ENTRIES {
         queue.push(read_record(bytes)?);
     } else {

@@ -18,7 +18,10 @@ pub(super) fn write(book: &TicketBook, writer: &mut FrameWriter<'_>) {
     book.gates.iter().for_each(|gate| writer.record(GATES, gate));
     book.holders.sorted().into_iter().for_each(|holder| writer.record(HOLDERS, &holder));
     book.entries.sorted().into_iter().for_each(|entry| writer.record(ENTRIES, &entry));
-    book.conflicts.sorted().into_iter().for_each(|(_, conflict)| writer.record(CONFLICTS, conflict));
+    book.conflicts
+        .sorted()
+        .into_iter()
+        .for_each(|(_, conflict)| writer.record(CONFLICTS, conflict));
     book.scans.sorted().into_iter().for_each(|scan| writer.record(SCANS, &scan));
 }
 

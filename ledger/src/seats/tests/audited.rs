@@ -1,4 +1,5 @@
-//! Actions of staff are recorded once, with account and address. Refused and repeated commands are not recorded.
+//! Actions of staff are recorded once, with account and address. Refused and repeated commands are
+//! not recorded.
 
 use alloc::boxed::Box;
 use alloc::string::ToString;
@@ -21,7 +22,12 @@ use crate::time::Timestamp;
 const STAFF: UserId = UserId::new(5, Slot::new(10), 8);
 
 fn asked(command: SeatCommand) -> SeatCommand {
-    SeatCommand::Audited(Audited { actor: STAFF, address: "192.0.2.7".to_string(), version: None, command: Box::new(command) })
+    SeatCommand::Audited(Audited {
+        actor: STAFF,
+        address: "192.0.2.7".to_string(),
+        version: None,
+        command: Box::new(command),
+    })
 }
 
 fn moved(number: u128, action: SaleAction) -> SeatCommand {
@@ -45,7 +51,13 @@ fn audited_commands() -> Vec<SeatCommand> {
         until: None,
         step: 0,
     };
-    let block = SeatCommand::Block { request: request(302), event, seats, action: BlockAction::Block, reason };
+    let block = SeatCommand::Block {
+        request: request(302),
+        event,
+        seats,
+        action: BlockAction::Block,
+        reason,
+    };
     vec![asked(moved(301, SaleAction::Pause)), asked(block), asked(SeatCommand::Payment(refund))]
 }
 
@@ -58,7 +70,9 @@ fn actions_of_staff_are_recorded_once() {
         assert!(!reply.replayed && !matches!(reply.outcome, SeatOutcome::Rejected(_)), "{reply:?}");
         assert!(ledger.apply(at, &command, &mut Vec::new()).replayed);
     }
-    let refused = ledger.apply(Timestamp(50_000_000), &asked(moved(304, SaleAction::Pause)), &mut Vec::new());
+
+    let refused =
+        ledger.apply(Timestamp(50_000_000), &asked(moved(304, SaleAction::Pause)), &mut Vec::new());
     assert!(matches!(refused.outcome, SeatOutcome::Rejected(_)), "{refused:?}");
     ledger.apply(Timestamp(51_000_000), &moved(305, SaleAction::Resume), &mut Vec::new());
     let noted = ledger.audit().entries();
@@ -72,15 +86,28 @@ fn actions_of_staff_are_recorded_once() {
     assert!(noted.iter().all(|entry| entry.actor == Some(STAFF) && entry.address == "192.0.2.7"));
     assert_eq!(noted[2].object, order_id(1).to_string());
     assert_eq!(ledger.check_invariants(), Ok(()));
-    assert_eq!(check_round_trips("audited", &audited_commands(), &[], &ledger).audit().get(crate::audit::Trail::Done).range(), 0..3);
+    assert_eq!(
+        check_round_trips("audited", &audited_commands(), &[], &ledger)
+            .audit()
+            .get(crate::audit::Trail::Done)
+            .range(),
+        0..3
+    );
 }
 
 #[test]
 fn an_audited_command_holds_no_other() {
     let nested = asked(asked(moved(1, SaleAction::Pause)));
-    let reply = ledger_after_steps(BEFORE_MONEY).apply(Timestamp(99_000_000), &nested, &mut Vec::new());
-    assert!(matches!(reply.outcome, SeatOutcome::Rejected(Rejection::Malformed { .. })), "{reply:?}");
-    assert!(matches!(SeatLedger::decode_command(&SeatLedger::encode_command(&nested)), Err(CodecError::Broken(_))));
+    let reply =
+        ledger_after_steps(BEFORE_MONEY).apply(Timestamp(99_000_000), &nested, &mut Vec::new());
+    assert!(
+        matches!(reply.outcome, SeatOutcome::Rejected(Rejection::Malformed { .. })),
+        "{reply:?}"
+    );
+    assert!(matches!(
+        SeatLedger::decode_command(&SeatLedger::encode_command(&nested)),
+        Err(CodecError::Broken(_))
+    ));
 }
 
 /// The time between `started_at` and `decided_at` is how long the seats were pinned.
@@ -88,8 +115,9 @@ fn an_audited_command_holds_no_other() {
 fn an_attempt_knows_when_it_was_decided() {
     let ledger = ledger_after_steps(scenario().len());
     let attempts = |number| ledger.order(EVENT, order_id(number)).unwrap().order.attempts;
-    let times =
-        |attempts: Vec<crate::model::orders::Attempt>| attempts.iter().map(|one| (one.started_at.0, one.decided_at.0)).collect::<Vec<_>>();
+    let times = |attempts: Vec<crate::model::orders::Attempt>| {
+        attempts.iter().map(|one| (one.started_at.0, one.decided_at.0)).collect::<Vec<_>>()
+    };
     assert_eq!(times(attempts(1)), [(5_000_000, 6_000_000)]);
     assert_eq!(times(attempts(2))[0], (9_000_000, 11_000_000));
 }

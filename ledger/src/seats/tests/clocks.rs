@@ -1,4 +1,5 @@
-//! Clocks that were wrong are corrected, in either direction. Holds and payments still last as long as promised.
+//! Clocks that were wrong are corrected, in either direction. Holds and payments still last as long
+//! as promised.
 
 use super::*;
 use crate::model::tickets::{Doors, ScanReason};
@@ -6,7 +7,8 @@ use crate::states::AttemptState;
 
 const HOUR_US: u64 = 3_600_000_000;
 const MINUTE_US: u64 = 60_000_000;
-const NINE: Now = Now { at: Timestamp(9 * HOUR_US), clock: Timestamp(9 * HOUR_US), steady: Steady(9 * HOUR_US) };
+const NINE: Now =
+    Now { at: Timestamp(9 * HOUR_US), clock: Timestamp(9 * HOUR_US), steady: Steady(9 * HOUR_US) };
 
 /// `minutes` later, after the wall clocks were corrected by `hours`.
 fn later(minutes: u64, hours: i64) -> Now {
@@ -14,7 +16,8 @@ fn later(minutes: u64, hours: i64) -> Now {
     Now { at: clock, clock, steady: Steady(9 * HOUR_US + minutes * MINUTE_US) }
 }
 
-/// Like `later`, after clocks were ahead. The group's time has not been set back yet, so it hardly advances.
+/// Like `later`, after clocks were ahead. The group's time has not been set back yet, so it hardly
+/// advances.
 fn standing(minutes: u64, hours: i64) -> Now {
     Now { at: Timestamp(NINE.at.0 + minutes), ..later(minutes, hours) }
 }
@@ -43,12 +46,25 @@ fn a_live_hold_keeps_the_time_it_has_left() {
         apply(&mut ledger, NINE, &hold(1, &[0, 1], &[]));
         apply(&mut ledger, corrected, &SeatCommand::Pulse);
         let info = ledger.hold(EVENT, hold_id(1)).unwrap();
-        assert_eq!((info.state, info.expires_at), (HoldState::Active, corrected.clock.plus(Millis::from_mins(5))), "{corrected:?}");
-        let after = |minutes: u64| Now { steady: Steady(NINE.steady.0 + minutes * MINUTE_US), ..corrected };
+        assert_eq!(
+            (info.state, info.expires_at),
+            (HoldState::Active, corrected.clock.plus(Millis::from_mins(5))),
+            "{corrected:?}"
+        );
+        let after =
+            |minutes: u64| Now { steady: Steady(NINE.steady.0 + minutes * MINUTE_US), ..corrected };
         apply(&mut ledger, after(7), &SeatCommand::Pulse);
-        assert_eq!(ledger.hold(EVENT, hold_id(1)).unwrap().state, HoldState::Active, "{corrected:?}");
+        assert_eq!(
+            ledger.hold(EVENT, hold_id(1)).unwrap().state,
+            HoldState::Active,
+            "{corrected:?}"
+        );
         apply(&mut ledger, after(8), &SeatCommand::Pulse);
-        assert_eq!(ledger.hold(EVENT, hold_id(1)).unwrap().state, HoldState::Expired, "{corrected:?}");
+        assert_eq!(
+            ledger.hold(EVENT, hold_id(1)).unwrap().state,
+            HoldState::Expired,
+            "{corrected:?}"
+        );
     }
 }
 
@@ -60,14 +76,25 @@ fn a_payment_keeps_its_time_and_a_repeated_request_its_reply() {
         apply(&mut ledger, NINE, &pay(1));
         let reference = "pi_1".into();
         let action = Some("https://bank/1".into());
-        let note =
-            PaymentCommand::Note { event: EVENT, order: order_id(1), attempt: attempt_id(1), reference, action, bank_time_ms: 600_000 };
+        let note = PaymentCommand::Note {
+            event: EVENT,
+            order: order_id(1),
+            attempt: attempt_id(1),
+            reference,
+            action,
+            bank_time_ms: 600_000,
+        };
         apply(&mut ledger, NINE, &SeatCommand::Payment(note));
-        let state = |ledger: &SeatLedger| ledger.order(EVENT, order_id(1)).unwrap().order.attempts[0].state;
+        let state =
+            |ledger: &SeatLedger| ledger.order(EVENT, order_id(1)).unwrap().order.attempts[0].state;
         let again = ledger.apply(corrected, &hold(1, &[0, 1], &[]), &mut Vec::new());
         assert!(again.replayed, "{corrected:?}: {again:?}");
         assert_eq!(state(&ledger), AttemptState::RequiresAction, "{corrected:?}");
-        apply(&mut ledger, Now { steady: Steady(NINE.steady.0 + 10 * MINUTE_US), ..corrected }, &SeatCommand::Pulse);
+        apply(
+            &mut ledger,
+            Now { steady: Steady(NINE.steady.0 + 10 * MINUTE_US), ..corrected },
+            &SeatCommand::Pulse,
+        );
         assert_eq!(state(&ledger), AttemptState::Failed, "{corrected:?}");
     }
 }
@@ -77,8 +104,14 @@ fn a_sale_opens_by_the_clock_and_never_early() {
     let opens_at = Some(Timestamp(5 * HOUR_US));
     let mut ledger = opened(SaleTerms { opens_at, ..terms() });
     let early = apply(&mut ledger, standing(3, -8), &hold(1, &[0, 1], &[]));
-    assert!(matches!(early, SeatOutcome::Rejected(Rejection::SaleNotOpen { .. })), "it is one o'clock, whatever the log says: {early:?}");
-    assert!(matches!(apply(&mut ledger, standing(3, -4), &hold(2, &[0, 1], &[])), SeatOutcome::Hold(_)));
+    assert!(
+        matches!(early, SeatOutcome::Rejected(Rejection::SaleNotOpen { .. })),
+        "it is one o'clock, whatever the log says: {early:?}"
+    );
+    assert!(matches!(
+        apply(&mut ledger, standing(3, -4), &hold(2, &[0, 1], &[])),
+        SeatOutcome::Hold(_)
+    ));
 }
 
 #[test]
@@ -95,6 +128,7 @@ fn doors_open_and_close_by_the_clock() {
     for command in [hold(1, &[0, 1], &[(0, 2)]), pay(1), confirm] {
         apply(&mut ledger, NINE, &command);
     }
+
     let claim = Some(Claim { event: EVENT, ticket: TicketId::of_order(order_id(1), 0), epoch: 1 });
     let doors = Doors { open: Timestamp(HOUR_US), close: Timestamp(2 * HOUR_US) };
     let scan = |nonce| {
@@ -110,10 +144,23 @@ fn doors_open_and_close_by_the_clock() {
             is_by_hand: false,
             is_refused: false,
         };
-        SeatCommand::Ticket { request: request(300 + u128::from(nonce)), event: EVENT, action: TicketAction::Scan(scan) }
+        SeatCommand::Ticket {
+            request: request(300 + u128::from(nonce)),
+            event: EVENT,
+            action: TicketAction::Scan(scan),
+        }
     };
     let late = apply(&mut ledger, standing(3, -6), &scan(1));
-    assert!(matches!(late, SeatOutcome::Rejected(Rejection::TicketRefused { reason: ScanReason::OutsideDoors, .. })), "{late:?}");
+    assert!(
+        matches!(
+            late,
+            SeatOutcome::Rejected(Rejection::TicketRefused {
+                reason: ScanReason::OutsideDoors,
+                ..
+            })
+        ),
+        "{late:?}"
+    );
     let admitted = apply(&mut ledger, standing(4, -8), &scan(2));
     assert!(matches!(admitted, SeatOutcome::Ticket(_)), "{admitted:?}");
 }

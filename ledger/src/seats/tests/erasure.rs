@@ -25,7 +25,11 @@ fn sold() -> SeatLedger {
     let mut commands = scenario();
     commands.truncate(7);
     let refunds = RefundPolicy { who: RefundWho::Buyer, ..RefundPolicy::default() };
-    commands[1] = SeatCommand::CreateEvent { event: EVENT, plan: PLAN, terms: SaleTerms { refunds, ..terms() } };
+    commands[1] = SeatCommand::CreateEvent {
+        event: EVENT,
+        plan: PLAN,
+        terms: SaleTerms { refunds, ..terms() },
+    };
     let mut ledger = SeatLedger::default();
     accept(&mut ledger, 1, 1, commands);
     ledger
@@ -34,9 +38,22 @@ fn sold() -> SeatLedger {
 #[test]
 fn declined_offers_leave_no_address_and_only_live_ones_change_the_code() {
     let offer = |ordinal: u16, to: &str| {
-        act(300 + u128::from(ordinal), TicketAction::Offer { ticket: ticket(ordinal), user: USER, to: to.into(), is_silent: false })
+        act(
+            300 + u128::from(ordinal),
+            TicketAction::Offer {
+                ticket: ticket(ordinal),
+                user: USER,
+                to: to.into(),
+                is_silent: false,
+            },
+        )
     };
-    let decline = |ordinal: u16| act(310 + u128::from(ordinal), TicketAction::Decline { ticket: ticket(ordinal), email: ADDRESS.into() });
+    let decline = |ordinal: u16| {
+        act(
+            310 + u128::from(ordinal),
+            TicketAction::Decline { ticket: ticket(ordinal), email: ADDRESS.into() },
+        )
+    };
     let mut ledger = sold();
     let later = 20 + OFFER_TTL.0 / 1000;
     accept(&mut ledger, 10, 1, [offer(0, ADDRESS)]);
@@ -49,7 +66,8 @@ fn declined_offers_leave_no_address_and_only_live_ones_change_the_code() {
     assert!(!has_text(&restore(&ledger), ADDRESS));
     assert_eq!([0, 1].map(|ordinal| ledger.ticket(EVENT, ticket(ordinal)).unwrap().epoch), [2, 3]);
     assert_eq!(ledger.undelivered(USER).len(), 1, "the owner gets the new code");
-    let claim = act(320, TicketAction::Claim { ticket: ticket(1), user: UserId(2), email: ADDRESS.into() });
+    let claim =
+        act(320, TicketAction::Claim { ticket: ticket(1), user: UserId(2), email: ADDRESS.into() });
     for command in [claim, decline(2)] {
         let outcome = ledger.apply(ledger.at(), &command, &mut Vec::new()).outcome;
         assert_eq!(outcome, SeatOutcome::Rejected(Rejection::NotFound { what: "offer".into() }));
@@ -67,7 +85,12 @@ fn the_reasons_of_a_buyer_are_erased_and_the_amounts_stay() {
         block: false,
     };
     let mut ledger = sold();
-    accept(&mut ledger, 10, 1, [void(0, Actor::User(USER), OWN_REASON), void(1, Actor::Staff(UserId(2)), STAFF_REASON)]);
+    accept(
+        &mut ledger,
+        10,
+        1,
+        [void(0, Actor::User(USER), OWN_REASON), void(1, Actor::Staff(UserId(2)), STAFF_REASON)],
+    );
     let mut expected = ledger.order(EVENT, order_id(1)).unwrap();
     assert!(has_text(&ledger, OWN_REASON) && expected.order.refunded > 0);
 

@@ -42,7 +42,11 @@ fn scan(number: u64, direction: Direction, offline_at: Option<Timestamp>) -> Sea
         is_by_hand: false,
         is_refused: false,
     };
-    SeatCommand::Ticket { request: request(u128::from(number) + 1000), event: EVENT, action: TicketAction::Scan(scan) }
+    SeatCommand::Ticket {
+        request: request(u128::from(number) + 1000),
+        event: EVENT,
+        action: TicketAction::Scan(scan),
+    }
 }
 
 #[test]
@@ -54,15 +58,30 @@ fn scans_continue_when_an_event_has_too_many_gates_conflicts_and_scans() {
         let scanned = run(&mut ledger, &scan(number, Direction::In, Some(Timestamp(5))));
         assert!(matches!(scanned, SeatOutcome::Ticket(_)), "{number}: {scanned:?}");
     }
-    assert!(matches!(run(&mut ledger, &scan(count + 1, Direction::Out, None)), SeatOutcome::Ticket(_)));
+    assert!(matches!(
+        run(&mut ledger, &scan(count + 1, Direction::Out, None)),
+        SeatOutcome::Ticket(_)
+    ));
+
     let gates = sale(&ledger).gates();
     let refused: u64 = gates.iter().map(|gate| u64::from(gate.refused)).sum();
-    assert_eq!((gates.len(), &*gates[GATES_MAX - 1].name, gates[GATES_MAX - 1].outs), (GATES_MAX, OTHER_GATES, 1));
-    assert_eq!((sale(&ledger).conflict_count() as usize, refused), (CONFLICTS_MAX, count - CONFLICTS_MAX as u64));
+    assert_eq!(
+        (gates.len(), &*gates[GATES_MAX - 1].name, gates[GATES_MAX - 1].outs),
+        (GATES_MAX, OTHER_GATES, 1)
+    );
+    assert_eq!(
+        (sale(&ledger).conflict_count() as usize, refused),
+        (CONFLICTS_MAX, count - CONFLICTS_MAX as u64)
+    );
     assert_eq!(read(frames(&ledger)).unwrap().digest(), ledger.digest());
 }
 
-fn refund(ledger: &mut SeatLedger, number: u128, amount: u64, tickets: Vec<TicketId>) -> SeatOutcome {
+fn refund(
+    ledger: &mut SeatLedger,
+    number: u128,
+    amount: u64,
+    tickets: Vec<TicketId>,
+) -> SeatOutcome {
     let command = PaymentCommand::Refund {
         request: request(1000 + number),
         event: EVENT,
@@ -84,17 +103,39 @@ fn an_order_always_takes_another_refund_and_another_dispute() {
     let mut ledger = ledger_after_steps(BEFORE_MONEY);
     let order = order_id(1);
     for number in 0..REFUNDS_MAX as u128 {
-        assert!(matches!(refund(&mut ledger, number, 1, vec![]), SeatOutcome::Voided { refund: 1, .. }));
+        assert!(matches!(
+            refund(&mut ledger, number, 1, vec![]),
+            SeatOutcome::Voided { refund: 1, .. }
+        ));
     }
-    assert!(matches!(refund(&mut ledger, 900, 1, vec![]), SeatOutcome::Rejected(Rejection::WrongState { .. })));
+    assert!(matches!(
+        refund(&mut ledger, 900, 1, vec![]),
+        SeatOutcome::Rejected(Rejection::WrongState { .. })
+    ));
+
     let ticket = TicketId::of_order(order, 0);
-    assert!(matches!(refund(&mut ledger, 901, 5, vec![ticket]), SeatOutcome::Voided { refund: 5, .. }));
+    assert!(matches!(
+        refund(&mut ledger, 901, 5, vec![ticket]),
+        SeatOutcome::Voided { refund: 5, .. }
+    ));
+
     let left = sale(&ledger).order(order).unwrap().order.refundable();
-    assert!(matches!(refund(&mut ledger, 902, left, vec![]), SeatOutcome::Voided { refund, .. } if refund == left));
+    assert!(matches!(
+        refund(&mut ledger, 902, left, vec![]),
+        SeatOutcome::Voided { refund, .. } if refund == left
+    ));
+
     for number in 0..=DISPUTES_MAX {
         let dispute = format!("dp_{number}");
         let state = DisputeState::Open;
-        let command = PaymentCommand::Dispute { event: EVENT, order, dispute, state, amount: 1, organiser: USER };
+        let command = PaymentCommand::Dispute {
+            event: EVENT,
+            order,
+            dispute,
+            state,
+            amount: 1,
+            organiser: USER,
+        };
         assert_eq!(run(&mut ledger, &SeatCommand::Payment(command)), SeatOutcome::Done);
     }
     let disputes = sale(&ledger).order(order).unwrap().order.disputes;

@@ -6,7 +6,10 @@ use crate::model::pricing::{CHANGES_MAX, CurvePoint, Demand, Policy, PriceCause,
 
 fn demand() -> Demand {
     Demand {
-        curve: vec![CurvePoint { at: Timestamp(1_000_000), sold_bps: 0 }, CurvePoint { at: Timestamp(900_000_000), sold_bps: 9000 }],
+        curve: vec![
+            CurvePoint { at: Timestamp(1_000_000), sold_bps: 0 },
+            CurvePoint { at: Timestamp(900_000_000), sold_bps: 9000 },
+        ],
         floor: 2000,
         ceiling: 4000,
         step_max: 300,
@@ -17,7 +20,10 @@ fn demand() -> Demand {
 }
 
 fn pricing() -> Vec<Policy> {
-    vec![Policy::Demand(demand()), Policy::Tiers(vec![Tier { places: 1, price: 0 }, Tier { places: 0, price: 900 }])]
+    vec![
+        Policy::Demand(demand()),
+        Policy::Tiers(vec![Tier { places: 1, price: 0 }, Tier { places: 0, price: 900 }]),
+    ]
 }
 
 fn set(number: u128, level: u16, policy: Policy) -> SeatCommand {
@@ -42,11 +48,22 @@ fn price_scenario() -> Vec<SeatCommand> {
     vec![
         hold(1, &[0, 1], &[(0, 1)]),
         pay(1),
-        SeatCommand::Confirm { event, order, attempt: attempt_id(1), authorized: 5000, reference: String::new(), card: None },
+        SeatCommand::Confirm {
+            event,
+            order,
+            attempt: attempt_id(1),
+            authorized: 5000,
+            reference: String::new(),
+            card: None,
+        },
         reprice(0, 0, 2500),
         hold(2, &[2], &[]),
         set(301, 0, Policy::Demand(Demand { floor: 2100, ..demand() })),
-        set(302, 1, Policy::Tiers(vec![Tier { places: 2, price: 0 }, Tier { places: 0, price: 900 }])),
+        set(
+            302,
+            1,
+            Policy::Tiers(vec![Tier { places: 2, price: 0 }, Tier { places: 0, price: 900 }]),
+        ),
         SeatCommand::Audited(crate::command::Audited {
             version: None,
             actor: USER,
@@ -62,7 +79,11 @@ fn priced() -> SeatLedger {
 
 #[test]
 fn prices_survive_encoding() {
-    let create = SeatCommand::CreateEvent { event: EVENT, plan: PLAN, terms: SaleTerms { pricing: pricing(), ..terms() } };
+    let create = SeatCommand::CreateEvent {
+        event: EVENT,
+        plan: PLAN,
+        terms: SaleTerms { pricing: pricing(), ..terms() },
+    };
     check_round_trips("prices", &[price_scenario(), vec![create]].concat(), &[], &priced());
 }
 
@@ -92,16 +113,31 @@ fn the_oldest_changes_are_forgotten_and_the_rest_still_follows() {
     // A fixed price of zero can be set to fixed again any number of times.
     let count = CHANGES_MAX as u128 + 5;
     for number in 0..count {
-        let reply = ledger.apply(Timestamp(20_000_000 + number as u64), &set(1000 + number, 1, Policy::Fixed), &mut Vec::new());
+        let reply = ledger.apply(
+            Timestamp(20_000_000 + number as u64),
+            &set(1000 + number, 1, Policy::Fixed),
+            &mut Vec::new(),
+        );
         assert_eq!(reply.outcome, SeatOutcome::Done);
     }
     assert_eq!(ledger.check_invariants(), Ok(()));
+
     let sale = ledger.event(EVENT).unwrap();
     let view = sale.price_view(LevelIndex(1)).unwrap();
     let changes = sale.price_changes(LevelIndex(1), 0, usize::MAX);
     assert_eq!((view.root.version, changes.len(), changes[0].version), (5, CHANGES_MAX, 6));
-    assert_eq!(sale.price_changes(LevelIndex(1), 7, 2).iter().map(|change| change.version).collect::<Vec<_>>(), [8, 9]);
+    assert_eq!(
+        sale.price_changes(LevelIndex(1), 7, 2)
+            .iter()
+            .map(|change| change.version)
+            .collect::<Vec<_>>(),
+        [8, 9]
+    );
     assert!(changes.iter().all(|change| matches!(change.cause, PriceCause::Policy { .. })));
+
     let restored = restore(&ledger);
-    assert_eq!(restored.event(EVENT).unwrap().price_changes(LevelIndex(1), 7, 2), sale.price_changes(LevelIndex(1), 7, 2));
+    assert_eq!(
+        restored.event(EVENT).unwrap().price_changes(LevelIndex(1), 7, 2),
+        sale.price_changes(LevelIndex(1), 7, 2)
+    );
 }

@@ -1,7 +1,9 @@
 //! Round trips of promo codes and allocations, and detection of damaged records.
 
 use super::*;
-use crate::model::promos::{AllocationIndex, Applied, Discount, PromoAction, PromoReason, PromoTerms};
+use crate::model::promos::{
+    AllocationIndex, Applied, Discount, PromoAction, PromoReason, PromoTerms,
+};
 use crate::seats::booking::promos::kept_for;
 
 fn promo(number: u128, action: PromoAction) -> SeatCommand {
@@ -12,7 +14,11 @@ fn promo(number: u128, action: PromoAction) -> SeatCommand {
 fn promo_scenario() -> Vec<SeatCommand> {
     let event = EVENT;
     let order = order_id(1);
-    let create = |code: &str, terms| PromoAction::Create { code: code.to_string(), terms, currency: Currency::parse("EUR") };
+    let create = |code: &str, terms| PromoAction::Create {
+        code: code.to_string(),
+        terms,
+        currency: Currency::parse("EUR"),
+    };
     let full = PromoTerms {
         discount: Discount::Percent(1000),
         allocation: Some("Fans".to_string()),
@@ -32,16 +38,18 @@ fn promo_scenario() -> Vec<SeatCommand> {
         areas: vec![(AreaIndex(0), 1)],
     };
     let with = |command: SeatCommand, code: &str| match command {
-        SeatCommand::Hold { request, event, hold, user, choice, expect_total, .. } => SeatCommand::Hold {
-            request,
-            event,
-            hold,
-            user,
-            choice,
-            expect_total,
-            promo: Some(code.to_string()),
-            bounds: HoldBounds::default(),
-        },
+        SeatCommand::Hold { request, event, hold, user, choice, expect_total, .. } => {
+            SeatCommand::Hold {
+                request,
+                event,
+                hold,
+                user,
+                choice,
+                expect_total,
+                promo: Some(code.to_string()),
+                bounds: HoldBounds::default(),
+            }
+        }
         other => other,
     };
     vec![
@@ -51,10 +59,20 @@ fn promo_scenario() -> Vec<SeatCommand> {
         promo(303, create("FANS-10", full)),
         promo(304, create("FIVE", fixed)),
         promo(305, create("KEY", opens)),
-        promo(306, PromoAction::Change { code: "KEY".to_string(), active: Some(false), terms: None }),
+        promo(
+            306,
+            PromoAction::Change { code: "KEY".to_string(), active: Some(false), terms: None },
+        ),
         with(hold(1, &[0, 1], &[(0, 1)]), "FANS-10"),
         pay(1),
-        SeatCommand::Confirm { event, order, attempt: attempt_id(1), authorized: 4500, reference: String::new(), card: None },
+        SeatCommand::Confirm {
+            event,
+            order,
+            attempt: attempt_id(1),
+            authorized: 4500,
+            reference: String::new(),
+            card: None,
+        },
         with(hold(2, &[2], &[]), "FIVE"),
     ]
 }
@@ -67,7 +85,10 @@ fn ledger_with_promos() -> SeatLedger {
 fn codes_survive_encoding() {
     let ledger = ledger_with_promos();
     let refusal = Rejection::PromoRefused { reason: PromoReason::UsedUp };
-    let outcomes = [SeatOutcome::Hold(ledger.hold(EVENT, hold_id(2)).unwrap()), SeatOutcome::Rejected(refusal)];
+    let outcomes = [
+        SeatOutcome::Hold(ledger.hold(EVENT, hold_id(2)).unwrap()),
+        SeatOutcome::Rejected(refusal),
+    ];
     check_round_trips("codes", &promo_scenario(), &outcomes, &ledger);
 }
 
@@ -79,7 +100,12 @@ fn a_damaged_snapshot_of_codes_is_refused() {
 #[test]
 fn damage_to_codes_in_memory_is_noticed() {
     let wound = |hurt: fn(&mut EventSale)| damage(ledger_with_promos(), hurt);
-    let applied = Some(Arc::new(Applied { code: "NONE".into(), discount: 300, allocation: None, tickets: 0 }));
+    let applied = Some(Arc::new(Applied {
+        code: "NONE".into(),
+        discount: 300,
+        allocation: None,
+        tickets: 0,
+    }));
     wound(|sale| sale.promos.tallies[0].used += 1);
     wound(|sale| sale.promos.tallies[1].reserved += 1);
     wound(|sale| assert!(sale.promos.users.remove(&(0, USER)).is_some()));
@@ -90,5 +116,9 @@ fn damage_to_codes_in_memory_is_noticed() {
     wound(|sale| Arc::make_mut(&mut sale.promos.codes)[0].terms.budget = Some(1));
     wound(|sale| Arc::make_mut(&mut sale.promos.allocations)[0].areas.push((AreaIndex(0), 99)));
     wound(|sale| sale.holds.get_mut(&hold_id(2)).unwrap().promo = None);
-    assert!(damage(ledger_with_promos(), |sale| sale.holds.get_mut(&hold_id(2)).unwrap().promo = applied).contains("NONE"));
+    assert!(
+        damage(ledger_with_promos(), |sale| sale.holds.get_mut(&hold_id(2)).unwrap().promo =
+            applied)
+        .contains("NONE")
+    );
 }

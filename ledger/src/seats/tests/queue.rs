@@ -26,10 +26,22 @@ fn queue_scenario() -> Vec<SeatCommand> {
         spread: Millis::from_secs(1),
         beacon: Some("drand quicknet".to_string()),
     };
-    let control = |number, action| QueueCommand::Control { request: request(number), event, action, reason: "test".to_string() };
+    let control = |number, action| QueueCommand::Control {
+        request: request(number),
+        event,
+        action,
+        reason: "test".to_string(),
+    };
     let proof = Identity::Account;
     let origin = Some(Origin::new(3, 4));
-    let enter = |person, number, user| QueueCommand::Enter { event, person: PersonId(person), number, user, proof, origin };
+    let enter = |person, number, user| QueueCommand::Enter {
+        event,
+        person: PersonId(person),
+        number,
+        user,
+        proof,
+        origin,
+    };
     let other = UserId::new(5, Slot::new(10), 7);
     let commands = vec![
         QueueCommand::Create { request: request(300), event, terms, commitment: promise(0) },
@@ -40,7 +52,12 @@ fn queue_scenario() -> Vec<SeatCommand> {
         QueueCommand::Restored { event, commitment: promise(1_790_000_000) },
         QueueCommand::Join { event, people: vec![PersonId(6)] },
         control(303, QueueAction::Pause),
-        QueueCommand::Draw { event, secret: SECRET, beacon: Some(crate::model::queue::drand::Signature([7; 48])), distinct: 5 },
+        QueueCommand::Draw {
+            event,
+            secret: SECRET,
+            beacon: Some(crate::model::queue::drand::Signature([7; 48])),
+            distinct: 5,
+        },
         control(304, QueueAction::Resume),
         QueueCommand::Admit { event, is_slow: false },
         QueueCommand::Admit { event, is_slow: true },
@@ -61,9 +78,18 @@ fn queues_survive_encoding() {
     assert_eq!([0, 1, 2, u32::MAX].map(|from| queue.entries(from).count()), [2, 1, 0, 0]);
     let session = queue.session(USER, ledger.now()).unwrap();
     let refusal = Rejection::QueueRefused { reason: QueueReason::NotYourTurn };
-    let outcomes = [SeatOutcome::Joined { first: 300, early: true }, SeatOutcome::Entered(session), SeatOutcome::Rejected(refusal)];
+    let outcomes = [
+        SeatOutcome::Joined { first: 300, early: true },
+        SeatOutcome::Entered(session),
+        SeatOutcome::Rejected(refusal),
+    ];
     let action = QueueAction::Change { active_max: Some(900), rate_max: None, closes_at: None };
-    let limit = SeatCommand::Queue(QueueCommand::Control { request: request(306), event: EVENT, action, reason: "test".into() });
+    let limit = SeatCommand::Queue(QueueCommand::Control {
+        request: request(306),
+        event: EVENT,
+        action,
+        reason: "test".into(),
+    });
     check_round_trips("queue", &[queue_scenario(), vec![limit]].concat(), &outcomes, &ledger);
 }
 
@@ -72,13 +98,17 @@ fn queues_survive_encoding() {
 fn a_waiting_person_costs_little_log_and_no_state() {
     let mut ledger = SeatLedger::default();
     let mut digest = None;
-    for (number, command) in (1_u64..).zip(scenario().into_iter().take(3).chain(queue_scenario().into_iter().take(1))) {
+    for (number, command) in
+        (1_u64..).zip(scenario().into_iter().take(3).chain(queue_scenario().into_iter().take(1)))
+    {
         ledger.apply(Timestamp(number), &command, &mut Vec::new());
     }
+
     let size = |ledger: &SeatLedger| frames(ledger).concat().len();
     let before = size(&ledger);
     for batch in 0..100_u128 {
-        let people: Vec<PersonId> = (0..1000).map(|number| PersonId(batch * 1000 + number)).collect();
+        let people: Vec<PersonId> =
+            (0..1000).map(|number| PersonId(batch * 1000 + number)).collect();
         let join = SeatCommand::Queue(QueueCommand::Join { event: EVENT, people });
         assert!(SeatLedger::encode_command(&join).len() < 16 * 1000 + 50);
         ledger.apply(Timestamp(9), &join, &mut Vec::new());
@@ -94,19 +124,37 @@ fn a_place_that_bought_seats_stays_used_after_a_later_session() {
     let person = PersonId(1);
     let position = |has_bought: bool| {
         let mut ledger = ledger_with_queue();
-        let bypass = QueueCommand::Control { request: request(305), event, action: QueueAction::Bypass(person), reason: "test".into() };
+        let bypass = QueueCommand::Control {
+            request: request(305),
+            event,
+            action: QueueAction::Bypass(person),
+            reason: "test".into(),
+        };
         let proof = Identity::Account;
         let origin = None;
-        let enter = |number, user| QueueCommand::Enter { event, person, number, user: UserId::new(5, Slot::new(10), user), proof, origin };
-        let queue = Arc::make_mut(Arc::make_mut(ledger.events.get_mut(&EVENT).unwrap()).queue.as_mut().unwrap());
+        let enter = |number, user| QueueCommand::Enter {
+            event,
+            person,
+            number,
+            user: UserId::new(5, Slot::new(10), user),
+            proof,
+            origin,
+        };
+        let queue = Arc::make_mut(
+            Arc::make_mut(ledger.events.get_mut(&EVENT).unwrap()).queue.as_mut().unwrap(),
+        );
         // The first session has ended. The second one moves to another account.
         queue.entries.get_mut(&1).unwrap().until = u32::from(!has_bought);
-        for command in [QueueCommand::Join { event, people: vec![person] }, bypass, enter(6, 8), enter(6, 9)] {
+        for command in
+            [QueueCommand::Join { event, people: vec![person] }, bypass, enter(6, 8), enter(6, 9)]
+        {
             ledger.apply(Timestamp(370_000_000), &SeatCommand::Queue(command), &mut Vec::new());
         }
         let queue = ledger.event(EVENT).unwrap().queue().unwrap();
         assert_eq!(queue.entered(), 4);
-        [0, 6].into_iter().find(|&number| queue.waitlist_position(person, &[0, 6]) == queue.position(person, number))
+        [0, 6].into_iter().find(|&number| {
+            queue.waitlist_position(person, &[0, 6]) == queue.position(person, number)
+        })
     };
     assert_eq!((position(false), position(true)), (Some(0), Some(6)));
 }
@@ -115,7 +163,9 @@ fn a_place_that_bought_seats_stays_used_after_a_later_session() {
 fn a_person_keeps_their_place_while_their_session_is_open() {
     let mut ledger = ledger_with_queue();
     let person = PersonId(1);
-    let queue = Arc::make_mut(Arc::make_mut(ledger.events.get_mut(&EVENT).unwrap()).queue.as_mut().unwrap());
+    let queue = Arc::make_mut(
+        Arc::make_mut(ledger.events.get_mut(&EVENT).unwrap()).queue.as_mut().unwrap(),
+    );
     assert_eq!(queue.place(person, &[0]), Some((0, queue.position(person, 0))));
     assert_eq!(queue.place(PersonId(6), &[5]), Some((5, Some(0))), "a bypass");
     // The session ends with a purchase, or its time is over.
@@ -133,7 +183,9 @@ fn a_damaged_snapshot_of_a_queue_is_refused() {
 
 #[test]
 fn damage_to_a_queue_in_memory_is_noticed() {
-    let wound = |hurt: fn(&mut crate::seats::Queue)| damage(ledger_with_queue(), |sale| hurt(Arc::make_mut(sale.queue.as_mut().unwrap())));
+    let wound = |hurt: fn(&mut crate::seats::Queue)| {
+        damage(ledger_with_queue(), |sale| hurt(Arc::make_mut(sale.queue.as_mut().unwrap())))
+    };
     wound(|queue| queue.list.push(PersonId(1)));
     wound(|queue| queue.incarnations.clear());
     wound(|queue| queue.commitment.hash = SECRET);

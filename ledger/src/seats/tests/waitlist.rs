@@ -30,7 +30,8 @@ fn join(number: u128, position: Option<u64>) -> SeatCommand {
     })
 }
 
-/// All seats of the first level are held. Then they come back, and one of two buyers is offered a pair.
+/// All seats of the first level are held. Then they come back, and one of two buyers is offered a
+/// pair.
 fn waiting_scenario() -> Vec<SeatCommand> {
     let event = EVENT;
     vec![
@@ -38,15 +39,29 @@ fn waiting_scenario() -> Vec<SeatCommand> {
         join(1, None),
         join(2, Some(5)),
         join(3, None),
-        SeatCommand::Queue(QueueCommand::LeaveWaitlist { request: request(500), event, user: buyer(3) }),
+        SeatCommand::Queue(QueueCommand::LeaveWaitlist {
+            request: request(500),
+            event,
+            user: buyer(3),
+        }),
         SeatCommand::Queue(QueueCommand::SalesEnd { event, at: Timestamp(1 << 51) }),
-        SeatCommand::Release { request: request(501), event, hold: hold_id(1), actor: Actor::System },
+        SeatCommand::Release {
+            request: request(501),
+            event,
+            hold: hold_id(1),
+            actor: Actor::System,
+        },
     ]
 }
 
 /// A ledger after the first commands of [`waiting_scenario`].
 fn waited(count: usize) -> SeatLedger {
-    on_sale(SaleTerms { prices: vec![2500, 9000], ..terms() }, 10, 1, waiting_scenario().into_iter().take(count).collect())
+    on_sale(
+        SaleTerms { prices: vec![2500, 9000], ..terms() },
+        10,
+        1,
+        waiting_scenario().into_iter().take(count).collect(),
+    )
 }
 
 #[test]
@@ -54,7 +69,10 @@ fn waiting_lists_survive_encoding() {
     let ledger = waited(usize::MAX);
     let entry = |number| ledger.event(EVENT).unwrap().waitlist_entry(buyer(number), ledger.now());
     assert_eq!(entry(1).map(|entry| entry.position), Some(Some(1)));
-    assert_eq!(entry(2).and_then(|entry| entry.offer).map(|offer| offer.seats), Some(vec![SeatIndex(1), SeatIndex(2)]));
+    assert_eq!(
+        entry(2).and_then(|entry| entry.offer).map(|offer| offer.seats),
+        Some(vec![SeatIndex(1), SeatIndex(2)])
+    );
     assert_eq!(entry(3), None);
     check_round_trips("waitlist", &waiting_scenario(), &[], &ledger);
 }
@@ -66,10 +84,17 @@ fn a_full_list_takes_nobody_else_until_somebody_leaves() {
     for number in 1..=BUYERS_MAX as u128 {
         assert_eq!(run(join(number, None)), SeatOutcome::Done);
     }
-    let full = SeatOutcome::Rejected(Rejection::WrongState { detail: "the waiting list is full".to_string() });
+
+    let full = SeatOutcome::Rejected(Rejection::WrongState {
+        detail: "the waiting list is full".to_string(),
+    });
     assert_eq!(run(join(90, Some(0))), full);
     assert_eq!(
-        run(SeatCommand::Queue(QueueCommand::LeaveWaitlist { request: request(500), event: EVENT, user: buyer(7) })),
+        run(SeatCommand::Queue(QueueCommand::LeaveWaitlist {
+            request: request(500),
+            event: EVENT,
+            user: buyer(7)
+        })),
         SeatOutcome::Done
     );
     assert_eq!(run(join(91, None)), SeatOutcome::Done);

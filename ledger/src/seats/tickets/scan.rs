@@ -1,17 +1,21 @@
-//! Scanning tickets at the gates. Each scan is one command, so if two gates scan a ticket at the same time, only one admits it.
+//! Scanning tickets at the gates. Each scan is one command, so if two gates scan a ticket at the
+//! same time, only one admits it.
 //!
-//! A scan from an offline gate has already happened, so it is always recorded. If it should have been refused, it becomes a conflict and
-//! does not count as an entry.
+//! A scan from an offline gate has already happened, so it is always recorded. If it should have
+//! been refused, it becomes a conflict and does not count as an entry.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::{
-    CONFLICTS_MAX, Conflict, Entry, GATES_MAX, Gate, GateLink, OTHER_GATES, SCANS_MAX, hash_conflict, hash_entry, hash_gate, hash_scan,
+    CONFLICTS_MAX, Conflict, Entry, GATES_MAX, Gate, GateLink, OTHER_GATES, SCANS_MAX,
+    hash_conflict, hash_entry, hash_gate, hash_scan,
 };
 use crate::ids::{TicketId, UserId};
 use crate::model::change::TicketChange;
-use crate::model::tickets::{Claim, Direction, Doors, GATE_USERS_MAX, Reentry, Scan, ScanReason, Scanned, TicketOutcome};
+use crate::model::tickets::{
+    Claim, Direction, Doors, GATE_USERS_MAX, Reentry, Scan, ScanReason, Scanned, TicketOutcome,
+};
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::payments::pay::{Decision, wrong};
@@ -22,18 +26,34 @@ use crate::time::{Millis, Timestamp};
 const CLOCK_AHEAD_MAX: Millis = Millis::from_mins(5);
 
 impl Transaction<'_> {
-    /// Scans a ticket. A scan that was recorded before, perhaps while its gate was offline, is not counted again.
+    /// Scans a ticket. A scan that was recorded before, perhaps while its gate was offline, is not
+    /// counted again.
     pub(crate) fn scan(&mut self, scan: &Scan) -> Decision {
         let gate = self.gate_of(scan)?;
         let at = scan.offline_at.unwrap_or(self.now.at);
-        let known = scan.claim.map(|claim| claim.ticket).filter(|&ticket| self.sale.issued(ticket).is_some());
-        let user = known.and_then(|ticket| Some(self.sale.holder_of(self.sale.issued(ticket)?.0, ticket)));
+        let known = scan
+            .claim
+            .map(|claim| claim.ticket)
+            .filter(|&ticket| self.sale.issued(ticket).is_some());
+        let user =
+            known.and_then(|ticket| Some(self.sale.holder_of(self.sale.issued(ticket)?.0, ticket)));
         let entry = known.and_then(|ticket| self.sale.book.entries.get(&ticket).copied());
-        let entry = entry.unwrap_or(Entry { inside: false, entries: 0, at, gate, is_by_hand: false });
+        let entry =
+            entry.unwrap_or(Entry { inside: false, entries: 0, at, gate, is_by_hand: false });
         if let Some(&conflict) = self.sale.book.scans.get(&scan.key()) {
             return match conflict {
-                Some(reason) if scan.offline_at.is_none() => Err(Rejection::TicketRefused { reason, used: None }),
-                _ => Ok((scanned(scan.claim.map(|claim| claim.ticket), user, entry, conflict.filter(|_| !scan.is_refused)), true)),
+                Some(reason) if scan.offline_at.is_none() => {
+                    Err(Rejection::TicketRefused { reason, used: None })
+                }
+                _ => Ok((
+                    scanned(
+                        scan.claim.map(|claim| claim.ticket),
+                        user,
+                        entry,
+                        conflict.filter(|_| !scan.is_refused),
+                    ),
+                    true,
+                )),
             };
         }
         if scan.is_refused {
@@ -46,7 +66,11 @@ impl Transaction<'_> {
                 self.set_entry(ticket, entry);
                 self.record_scan(scan, None);
                 if let Some(user) = user {
-                    let what = if entry.inside { TicketChange::CheckedIn } else { TicketChange::CheckedOut };
+                    let what = if entry.inside {
+                        TicketChange::CheckedIn
+                    } else {
+                        TicketChange::CheckedOut
+                    };
                     self.emit_ticket(ticket, user, what);
                 }
                 self.change_gate(gate, |gate| match scan.direction {
@@ -58,25 +82,49 @@ impl Transaction<'_> {
             Err(reason) if scan.offline_at.is_some() => {
                 self.add_conflict(scan, gate, at, reason);
                 self.record_scan(scan, Some(reason));
-                Ok((scanned(scan.claim.map(|claim| claim.ticket), user, Entry { at, ..entry }, Some(reason)), false))
+                Ok((
+                    scanned(
+                        scan.claim.map(|claim| claim.ticket),
+                        user,
+                        Entry { at, ..entry },
+                        Some(reason),
+                    ),
+                    false,
+                ))
             }
             Err(reason) => {
                 self.change_gate(gate, |gate| gate.refused = gate.refused.saturating_add(1));
-                let used = matches!(reason, ScanReason::AlreadyUsed | ScanReason::NoReentry | ScanReason::NotInside);
+                let used = matches!(
+                    reason,
+                    ScanReason::AlreadyUsed | ScanReason::NoReentry | ScanReason::NotInside
+                );
                 let used = known.filter(|_| used).and_then(|ticket| self.sale.last_scan(ticket));
                 Err(Rejection::TicketRefused { reason, used })
             }
         }
     }
 
-    /// The result of a scan, or the first reason to refuse it. Validity is checked first, then the doors, then earlier entries.
-    fn check_scan(&self, scan: &Scan, gate: u16, at: Timestamp) -> Result<(TicketId, Entry), ScanReason> {
-        if self.sale.book.gates.get(usize::from(gate)).is_some_and(|gate| !gate.allows_scanner(scan.by)) {
+    /// The result of a scan, or the first reason to refuse it. Validity is checked first, then the
+    /// doors, then earlier entries.
+    fn check_scan(
+        &self,
+        scan: &Scan,
+        gate: u16,
+        at: Timestamp,
+    ) -> Result<(TicketId, Entry), ScanReason> {
+        if self
+            .sale
+            .book
+            .gates
+            .get(usize::from(gate))
+            .is_some_and(|gate| !gate.allows_scanner(scan.by))
+        {
             return Err(ScanReason::GateRemoved);
         }
         if scan.offline_at > Some(self.now.clock.plus(CLOCK_AHEAD_MAX)) {
             return Err(ScanReason::FutureTime);
         }
+
         let Claim { event, ticket, epoch } = scan.claim.ok_or(ScanReason::BadCode)?;
         if event != self.sale.id {
             return Err(ScanReason::WrongEvent);
@@ -85,6 +133,7 @@ impl Transaction<'_> {
         if issued.void {
             return Err(ScanReason::Void);
         }
+
         let epoch = if scan.is_by_hand { issued.epoch } else { epoch };
         if epoch > issued.epoch {
             return Err(ScanReason::UnknownTicket);
@@ -92,29 +141,56 @@ impl Transaction<'_> {
         if epoch < issued.epoch || self.sale.live_offer(ticket, self.now.at).is_some() {
             return Err(ScanReason::Transferred);
         }
+
         let Doors { open, close } = scan.doors;
         let moment = scan.offline_at.unwrap_or(self.now.clock);
-        let is_for_old_date = self.sale.terms.entry.scans_from.is_some_and(|from| moment < from && from <= self.now.clock);
-        if is_for_old_date || (scan.direction == Direction::In && (moment < open || moment >= close)) {
+        let is_for_old_date = self
+            .sale
+            .terms
+            .entry
+            .scans_from
+            .is_some_and(|from| moment < from && from <= self.now.clock);
+        if is_for_old_date
+            || (scan.direction == Direction::In && (moment < open || moment >= close))
+        {
             return Err(ScanReason::OutsideDoors);
         }
-        let entries = entries_after(self.sale.book.entries.get(&ticket), scan, self.sale.terms.entry.reentry)?;
+
+        let entries = entries_after(
+            self.sale.book.entries.get(&ticket),
+            scan,
+            self.sale.terms.entry.reentry,
+        )?;
         let inside = scan.direction == Direction::In;
         Ok((ticket, Entry { inside, entries, at, gate, is_by_hand: scan.is_by_hand }))
     }
 
-    /// Takes back the last entry of a ticket, whether or not its holder has left since. The scan itself stays recorded, so a late copy of
-    /// it does not count again.
-    pub(crate) fn undo_scan(&mut self, ticket: TicketId, gate: Option<&str>, by: Option<UserId>) -> Result<SeatOutcome, Rejection> {
+    /// Takes back the last entry of a ticket, whether or not its holder has left since. The scan
+    /// itself stays recorded, so a late copy of it does not count again.
+    pub(crate) fn undo_scan(
+        &mut self,
+        ticket: TicketId,
+        gate: Option<&str>,
+        by: Option<UserId>,
+    ) -> Result<SeatOutcome, Rejection> {
         let book = &self.sale.book;
         let named = gate.and_then(|name| book.gate(name));
-        if by.is_some() && !named.is_some_and(|number| book.gates[usize::from(number)].allows_scanner(by)) {
+        if by.is_some()
+            && !named.is_some_and(|number| book.gates[usize::from(number)].allows_scanner(by))
+        {
             return Err(not_found("gate"));
         }
-        let user = self.sale.holder_of(self.sale.issued(ticket).ok_or_else(|| not_found("ticket"))?.0, ticket);
-        let entry = *book.entries.get(&ticket).ok_or_else(|| wrong("the ticket has not been used"))?;
+
+        let user = self
+            .sale
+            .holder_of(self.sale.issued(ticket).ok_or_else(|| not_found("ticket"))?.0, ticket);
+        let entry =
+            *book.entries.get(&ticket).ok_or_else(|| wrong("the ticket has not been used"))?;
         if gate.is_some() && named != Some(entry.gate) {
-            return Err(wrong("the ticket was last scanned at another gate: undo the scan there, or in the console"));
+            return Err(wrong(
+                "the ticket was last scanned at another gate: undo the scan there, or in \
+                 the console",
+            ));
         }
         if entry.entries > 1 {
             self.set_entry(ticket, Entry { inside: false, entries: entry.entries - 1, ..entry });
@@ -127,7 +203,8 @@ impl Transaction<'_> {
         Ok(SeatOutcome::Done)
     }
 
-    /// Takes back all entries, because the event was postponed. Emits no change for each ticket: a stadium has too many for one entry.
+    /// Takes back all entries, because the event was postponed. Emits no change for each ticket: a
+    /// stadium has too many for one entry.
     pub(crate) fn undo_all_scans(&mut self) {
         let mut undone = BTreeMap::<u16, u32>::new();
         for (&ticket, entry) in core::mem::take(&mut self.sale.book.entries).sorted() {
@@ -140,11 +217,17 @@ impl Transaction<'_> {
         }
     }
 
-    /// The number of a scan's gate, if the account may scan there. The coordinator can scan at gates that are not registered.
+    /// The number of a scan's gate, if the account may scan there. The coordinator can scan at
+    /// gates that are not registered.
     fn gate_of(&mut self, scan: &Scan) -> Result<u16, Rejection> {
         match self.sale.book.gate(&scan.gate) {
-            Some(number) if self.sale.book.gates[usize::from(number)].allows_scanner(scan.by) => Ok(number),
-            Some(number) if scan.offline_at.is_some() && self.sale.book.gates[usize::from(number)].accepts_offline_scans(scan.by) => {
+            Some(number) if self.sale.book.gates[usize::from(number)].allows_scanner(scan.by) => {
+                Ok(number)
+            }
+            Some(number)
+                if scan.offline_at.is_some()
+                    && self.sale.book.gates[usize::from(number)].accepts_offline_scans(scan.by) =>
+            {
                 Ok(number)
             }
             None if scan.by.is_none() => Ok(self.add_gate(&scan.gate)),
@@ -165,18 +248,26 @@ impl Transaction<'_> {
     }
 
     /// Registers a gate, changes who may scan there, or closes it.
-    pub(crate) fn set_gate(&mut self, name: &str, users: &[UserId], is_closed: bool) -> Result<SeatOutcome, Rejection> {
+    pub(crate) fn set_gate(
+        &mut self,
+        name: &str,
+        users: &[UserId],
+        is_closed: bool,
+    ) -> Result<SeatOutcome, Rejection> {
         let number = match self.sale.book.gate(name) {
             Some(number) => number,
             None if is_closed => return Err(not_found("gate")),
             None if self.sale.book.gates.len() + 1 >= GATES_MAX => {
-                return Err(Rejection::WrongState { detail: alloc::format!("an event has at most {GATES_MAX} gates") });
+                return Err(Rejection::WrongState {
+                    detail: alloc::format!("an event has at most {GATES_MAX} gates"),
+                });
             }
             None => self.add_gate(name),
         };
         self.change_gate(number, |gate| {
             let before = core::mem::replace(&mut gate.users, users.to_vec());
-            let earlier = core::mem::take(&mut gate.former).into_iter().filter(|user| !before.contains(user));
+            let earlier =
+                core::mem::take(&mut gate.former).into_iter().filter(|user| !before.contains(user));
             let former = before.iter().copied().chain(earlier).filter(|user| !users.contains(user));
             gate.former = former.take(GATE_USERS_MAX).collect();
             gate.links.retain(|link| users.contains(&link.user));
@@ -185,14 +276,29 @@ impl Transaction<'_> {
         Ok(SeatOutcome::Done)
     }
 
-    /// Adds the account of a link to a gate. If the gate was closed, its earlier accounts do not get their access back.
-    pub(crate) fn add_scanner(&mut self, name: &str, user: UserId, creator: UserId) -> Result<SeatOutcome, Rejection> {
-        let known = self.sale.book.gate(name).map(|number| &self.sale.book.gates[usize::from(number)]);
-        let others = known.iter().filter(|gate| !gate.is_closed).flat_map(|gate| &gate.users).copied().filter(|other| *other != user);
+    /// Adds the account of a link to a gate. If the gate was closed, its earlier accounts do not
+    /// get their access back.
+    pub(crate) fn add_scanner(
+        &mut self,
+        name: &str,
+        user: UserId,
+        creator: UserId,
+    ) -> Result<SeatOutcome, Rejection> {
+        let known =
+            self.sale.book.gate(name).map(|number| &self.sale.book.gates[usize::from(number)]);
+        let others = known
+            .iter()
+            .filter(|gate| !gate.is_closed)
+            .flat_map(|gate| &gate.users)
+            .copied()
+            .filter(|other| *other != user);
         let users: Vec<UserId> = others.chain([user]).collect();
         if users.len() > GATE_USERS_MAX {
-            return Err(wrong(&alloc::format!("a gate has at most {GATE_USERS_MAX} scanners: close it to remove them")));
+            return Err(wrong(&alloc::format!(
+                "a gate has at most {GATE_USERS_MAX} scanners: close it to remove them"
+            )));
         }
+
         let done = self.set_gate(name, &users, false)?;
         let link = GateLink { user, creator, created_at: self.now.at };
         if let Some(number) = self.sale.book.gate(name) {
@@ -230,8 +336,18 @@ impl Transaction<'_> {
         if number >= CONFLICTS_MAX {
             return self.change_gate(gate, |gate| gate.refused = gate.refused.saturating_add(1));
         }
-        let (ticket, epoch) = scan.claim.map_or((None, 0), |claim| (Some(claim.ticket), claim.epoch));
-        let conflict = Conflict { ticket, epoch, direction: scan.direction, reason, gate, at, recorded_at: self.now.at };
+
+        let (ticket, epoch) =
+            scan.claim.map_or((None, 0), |claim| (Some(claim.ticket), claim.epoch));
+        let conflict = Conflict {
+            ticket,
+            epoch,
+            direction: scan.direction,
+            reason,
+            gate,
+            at,
+            recorded_at: self.now.at,
+        };
         self.digest.add(hash_conflict(self.sale.id, number as u32, &conflict));
         self.sale.book.conflicts.insert(number as u32, conflict);
     }
@@ -245,13 +361,26 @@ fn entries_after(entry: Option<&Entry>, scan: &Scan, reentry: Reentry) -> Result
         (Direction::Out, _) => Err(ScanReason::NotInside),
         (Direction::In, Reentry::Times(most)) if entries < most => Ok(entries + 1),
         (Direction::In, Reentry::Times(_)) => Err(ScanReason::AlreadyUsed),
-        (Direction::In, Reentry::Daily) if entry.is_some_and(|last| last.at < scan.day_began) => Ok(entries.saturating_add(1)),
+        (Direction::In, Reentry::Daily) if entry.is_some_and(|last| last.at < scan.day_began) => {
+            Ok(entries.saturating_add(1))
+        }
         (Direction::In, _) if inside => Err(ScanReason::AlreadyUsed),
         (Direction::In, Reentry::None) if entries > 0 => Err(ScanReason::NoReentry),
         (Direction::In, _) => Ok(entries.saturating_add(1)),
     }
 }
 
-fn scanned(ticket: Option<TicketId>, user: Option<UserId>, entry: Entry, conflict: Option<ScanReason>) -> SeatOutcome {
-    SeatOutcome::Ticket(TicketOutcome::Scanned(Scanned { ticket, user, entries: entry.entries, at: entry.at, conflict }))
+fn scanned(
+    ticket: Option<TicketId>,
+    user: Option<UserId>,
+    entry: Entry,
+    conflict: Option<ScanReason>,
+) -> SeatOutcome {
+    SeatOutcome::Ticket(TicketOutcome::Scanned(Scanned {
+        ticket,
+        user,
+        entries: entry.entries,
+        at: entry.at,
+        conflict,
+    }))
 }

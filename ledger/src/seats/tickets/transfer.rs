@@ -1,8 +1,10 @@
-//! Ticket transfers: a ticket is offered to an e-mail address, and the account with that address accepts it.
+//! Ticket transfers: a ticket is offered to an e-mail address, and the account with that address
+//! accepts it.
 //!
-//! Each step raises the ticket's epoch, which makes older codes invalid at once. No one can enter with a ticket while it is offered. When
-//! the offer expires or is withdrawn, the owner can use the ticket again, with a new code. Transferred tickets still count towards the
-//! buyer's limit, so that transfers do not get around it.
+//! Each step raises the ticket's epoch, which makes older codes invalid at once. No one can enter
+//! with a ticket while it is offered. When the offer expires or is withdrawn, the owner can use the
+//! ticket again, with a new code. Transferred tickets still count towards the buyer's limit, so
+//! that transfers do not get around it.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -39,7 +41,10 @@ impl EventSale {
             return Err(wrong("the ticket was used"));
         }
         if self.orders.get(&order_of(ticket).0).is_some_and(Order::has_undecided_dispute) {
-            return Err(wrong("the payment for the ticket is disputed: it cannot be transferred until the bank decides"));
+            return Err(wrong(
+                "the payment for the ticket is disputed: it cannot be transferred until the \
+                 bank decides",
+            ));
         }
         Ok(())
     }
@@ -50,10 +55,18 @@ impl Transaction<'_> {
     pub(crate) fn ticket_action(&mut self, action: &TicketAction) -> Decision {
         let moved = match action {
             TicketAction::Scan(scan) => return self.scan(scan),
-            TicketAction::SetGate { gate, users, is_closed } => self.set_gate(gate, users, *is_closed),
-            TicketAction::AddScanner { gate, user, creator } => self.add_scanner(gate, *user, *creator),
-            TicketAction::UndoScan { ticket, gate, by } => self.undo_scan(*ticket, gate.as_deref(), *by),
-            TicketAction::Offer { ticket, user, to, is_silent } => self.offer(*ticket, *user, to, *is_silent),
+            TicketAction::SetGate { gate, users, is_closed } => {
+                self.set_gate(gate, users, *is_closed)
+            }
+            TicketAction::AddScanner { gate, user, creator } => {
+                self.add_scanner(gate, *user, *creator)
+            }
+            TicketAction::UndoScan { ticket, gate, by } => {
+                self.undo_scan(*ticket, gate.as_deref(), *by)
+            }
+            TicketAction::Offer { ticket, user, to, is_silent } => {
+                self.offer(*ticket, *user, to, *is_silent)
+            }
             TicketAction::Withdraw { ticket, user } => self.withdraw(*ticket, *user),
             TicketAction::Reissue { ticket, user } => self.reissue(*ticket, *user),
             TicketAction::Claim { ticket, user, email } => self.claim(*ticket, *user, email),
@@ -64,7 +77,13 @@ impl Transaction<'_> {
         moved.map(|outcome| (outcome, false))
     }
 
-    fn offer(&mut self, ticket: TicketId, user: UserId, to: &str, is_silent: bool) -> Result<SeatOutcome, Rejection> {
+    fn offer(
+        &mut self,
+        ticket: TicketId,
+        user: UserId,
+        to: &str,
+        is_silent: bool,
+    ) -> Result<SeatOutcome, Rejection> {
         self.check_owner(ticket, user)?;
         self.sale.check_transferable(ticket, self.now)?;
         if self.sale.live_offer(ticket, self.now.at).is_some() {
@@ -86,7 +105,9 @@ impl Transaction<'_> {
     fn reissue(&mut self, ticket: TicketId, user: UserId) -> Result<SeatOutcome, Rejection> {
         self.check_owner(ticket, user)?;
         if self.sale.live_offer(ticket, self.now.at).is_some() {
-            return Err(wrong("the ticket is offered to someone: withdraw the offer to get a new code"));
+            return Err(wrong(
+                "the ticket is offered to someone: withdraw the offer to get a new code",
+            ));
         }
         if self.sale.book.entries.contains(&ticket) {
             return Err(wrong("the ticket was used"));
@@ -94,8 +115,14 @@ impl Transaction<'_> {
         self.move_ticket(ticket, user, None)
     }
 
-    fn claim(&mut self, ticket: TicketId, user: UserId, email: &str) -> Result<SeatOutcome, Rejection> {
-        let offered = self.sale.live_offer(ticket, self.now.at).is_some_and(|offer| offer.to == email);
+    fn claim(
+        &mut self,
+        ticket: TicketId,
+        user: UserId,
+        email: &str,
+    ) -> Result<SeatOutcome, Rejection> {
+        let offered =
+            self.sale.live_offer(ticket, self.now.at).is_some_and(|offer| offer.to == email);
         if !offered {
             return Err(not_found("offer"));
         }
@@ -103,9 +130,15 @@ impl Transaction<'_> {
         self.move_ticket(ticket, user, None)
     }
 
-    /// Moves a guest's ticket to the account that has the guest's e-mail address. It is the same person, so the event's transfer policy
-    /// does not apply, and the ticket may have been used. Their identity was checked before.
-    fn hand_over(&mut self, ticket: TicketId, user: UserId, to: UserId) -> Result<SeatOutcome, Rejection> {
+    /// Moves a guest's ticket to the account that has the guest's e-mail address. It is the same
+    /// person, so the event's transfer policy does not apply, and the ticket may have been used.
+    /// Their identity was checked before.
+    fn hand_over(
+        &mut self,
+        ticket: TicketId,
+        user: UserId,
+        to: UserId,
+    ) -> Result<SeatOutcome, Rejection> {
         self.check_owner(ticket, user)?;
         if user == to {
             return Err(wrong("the ticket already belongs to this account"));
@@ -122,15 +155,28 @@ impl Transaction<'_> {
         if issued.void { Err(wrong("the ticket is void")) } else { Ok(()) }
     }
 
-    /// Raises a ticket's epoch, sets its owner and offer, and delivers the new records to the owners' groups.
-    pub(crate) fn move_ticket(&mut self, ticket: TicketId, user: UserId, offer: Option<TicketOffer>) -> Result<SeatOutcome, Rejection> {
+    /// Raises a ticket's epoch, sets its owner and offer, and delivers the new records to the
+    /// owners' groups.
+    pub(crate) fn move_ticket(
+        &mut self,
+        ticket: TicketId,
+        user: UserId,
+        offer: Option<TicketOffer>,
+    ) -> Result<SeatOutcome, Rejection> {
         let (id, ordinal) = order_of(ticket);
-        let before = self.sale.orders.get(&id).map(|order| self.sale.holder_of(order, ticket)).ok_or_else(|| not_found("ticket"))?;
+        let before = self
+            .sale
+            .orders
+            .get(&id)
+            .map(|order| self.sale.holder_of(order, ticket))
+            .ok_or_else(|| not_found("ticket"))?;
         let until = offer.as_ref().map(|offer| offer.until);
         let what = match (before == user, until) {
             (false, _) => TicketChange::Transferred,
             (true, Some(_)) => TicketChange::Offered,
-            (true, None) if self.sale.live_offer(ticket, self.now.at).is_some() => TicketChange::Withdrawn,
+            (true, None) if self.sale.live_offer(ticket, self.now.at).is_some() => {
+                TicketChange::Withdrawn
+            }
             (true, None) => TicketChange::Reissued,
         };
         self.change_order(id, |order| {
@@ -150,7 +196,11 @@ impl Transaction<'_> {
         let epoch = record.epoch;
         let mut records = Vec::with_capacity(2);
         if before != user {
-            records.push(Delivery::Ticket(TicketRecord { user: before, moved: true, ..record.clone() }));
+            records.push(Delivery::Ticket(TicketRecord {
+                user: before,
+                moved: true,
+                ..record.clone()
+            }));
         }
         records.push(Delivery::Ticket(record));
         self.emit_ticket(ticket, user, what);
@@ -158,11 +208,20 @@ impl Transaction<'_> {
         Ok(SeatOutcome::Ticket(TicketOutcome::Moved { ticket, epoch, user, until }))
     }
 
-    pub(crate) fn change_holder(&mut self, ticket: TicketId, user: UserId, change: impl FnOnce(&mut Holder)) {
+    pub(crate) fn change_holder(
+        &mut self,
+        ticket: TicketId,
+        user: UserId,
+        change: impl FnOnce(&mut Holder),
+    ) {
         if let Some(holder) = self.sale.book.holders.get(&ticket) {
             self.digest.remove(hash_holder(ticket, holder));
         }
-        let holder = self.sale.book.holders.get_or_insert_with(ticket, || Holder { user, moves: 0, offer: None });
+        let holder = self.sale.book.holders.get_or_insert_with(ticket, || Holder {
+            user,
+            moves: 0,
+            offer: None,
+        });
         change(holder);
         self.digest.add(hash_holder(ticket, holder));
     }
@@ -171,7 +230,8 @@ impl Transaction<'_> {
     pub(crate) fn drop_offers(&mut self, order: OrderId, ordinals: &[u16]) {
         for &ordinal in ordinals {
             let ticket = TicketId::of_order(order, ordinal);
-            let offered = self.sale.book.holders.get(&ticket).filter(|holder| holder.offer.is_some());
+            let offered =
+                self.sale.book.holders.get(&ticket).filter(|holder| holder.offer.is_some());
             if let Some(user) = offered.map(|holder| holder.user) {
                 self.change_holder(ticket, user, |holder| holder.offer = None);
             }
@@ -191,7 +251,9 @@ impl Transaction<'_> {
     }
 }
 
-/// Whether a text can be the e-mail address of an offer. It does not check whether the address exists.
+/// Whether a text can be the e-mail address of an offer. It does not check whether the address
+/// exists.
 pub(crate) fn is_valid_email(text: &str) -> bool {
-    text.len() <= crate::limits::EMAIL_BYTES_MAX && text.rsplit_once('@').is_some_and(|(user, host)| !user.is_empty() && !host.is_empty())
+    text.len() <= crate::limits::EMAIL_BYTES_MAX
+        && text.rsplit_once('@').is_some_and(|(user, host)| !user.is_empty() && !host.is_empty())
 }

@@ -5,7 +5,10 @@ use alloc::format;
 use super::{at_most, chars_at_most, check_order_slot, check_tickets, malformed};
 use crate::command::PaymentCommand;
 use crate::ids::{OrderId, TicketId};
-use crate::limits::{PAYMENT_CODE_BYTES_MAX, PAYMENT_METHOD_BYTES_MAX, PAYMENT_URL_BYTES_MAX, REASON_CHARS_MAX, REPORTS_MAX};
+use crate::limits::{
+    PAYMENT_CODE_BYTES_MAX, PAYMENT_METHOD_BYTES_MAX, PAYMENT_URL_BYTES_MAX, REASON_CHARS_MAX,
+    REPORTS_MAX,
+};
 use crate::model::orders::{RefundReport, order_of};
 use crate::outcome::Rejection;
 
@@ -20,7 +23,8 @@ pub(super) fn check(command: &PaymentCommand) -> Result<(), Rejection> {
             at_most("/reference", reference, PAYMENT_METHOD_BYTES_MAX)?;
             action.as_deref().map_or(Ok(()), |url| at_most("/action", url, PAYMENT_URL_BYTES_MAX))
         }
-        PaymentCommand::Queue { event, order, .. } | PaymentCommand::Voided { event, order, .. } => check_order_slot(*event, *order),
+        PaymentCommand::Queue { event, order, .. }
+        | PaymentCommand::Voided { event, order, .. } => check_order_slot(*event, *order),
         PaymentCommand::RefundsReported { event, order, refunds, .. } => {
             check_order_slot(*event, *order)?;
             check_reports(refunds)
@@ -29,7 +33,8 @@ pub(super) fn check(command: &PaymentCommand) -> Result<(), Rejection> {
             check_order_slot(*event, *order)?;
             chars_at_most("/reason", reason, REASON_CHARS_MAX)
         }
-        PaymentCommand::CaptureFailed { event, order, code, .. } | PaymentCommand::RefundRefused { event, order, code, .. } => {
+        PaymentCommand::CaptureFailed { event, order, code, .. }
+        | PaymentCommand::RefundRefused { event, order, code, .. } => {
             check_order_slot(*event, *order)?;
             at_most("/code", code, PAYMENT_CODE_BYTES_MAX)
         }
@@ -54,7 +59,10 @@ pub(super) fn check(command: &PaymentCommand) -> Result<(), Rejection> {
 
 fn check_reports(reports: &[RefundReport]) -> Result<(), Rejection> {
     if reports.len() > REPORTS_MAX {
-        return Err(malformed("/refunds", format!("{}: at most {REPORTS_MAX} are allowed", reports.len())));
+        return Err(malformed(
+            "/refunds",
+            format!("{}: at most {REPORTS_MAX} are allowed", reports.len()),
+        ));
     }
     reports.iter().try_for_each(|report| {
         if report.reference.is_empty() || report.amount == 0 {
@@ -65,7 +73,11 @@ fn check_reports(reports: &[RefundReport]) -> Result<(), Rejection> {
     })
 }
 
-fn check_refund(order: OrderId, tickets: &[TicketId], amount: Option<u64>) -> Result<(), Rejection> {
+fn check_refund(
+    order: OrderId,
+    tickets: &[TicketId],
+    amount: Option<u64>,
+) -> Result<(), Rejection> {
     if amount == Some(0) {
         return Err(malformed("/amount", "at least 1 minor unit"));
     }

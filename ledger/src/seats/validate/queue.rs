@@ -12,20 +12,35 @@ use crate::outcome::Rejection;
 pub(super) fn check(command: &QueueCommand) -> Result<(), Rejection> {
     match command {
         QueueCommand::Create { terms, .. } => {
-            terms.invalid_field().map_or(Ok(()), |InvalidField { pointer, detail }| Err(malformed(format!("/terms{pointer}"), detail)))
+            terms.invalid_field().map_or(Ok(()), |InvalidField { pointer, detail }| {
+                Err(malformed(format!("/terms{pointer}"), detail))
+            })
         }
-        QueueCommand::Join { people, .. } if people.is_empty() || people.len() > QUEUE_JOINS_MAX => {
-            Err(malformed("/people", format!("{} people: 1 to {QUEUE_JOINS_MAX} are allowed", people.len())))
-        }
-        QueueCommand::Control { action: QueueAction::Change { active_max, rate_max, .. }, .. }
-            if [*active_max, *rate_max].contains(&Some(0)) =>
+        QueueCommand::Join { people, .. }
+            if people.is_empty() || people.len() > QUEUE_JOINS_MAX =>
         {
-            Err(malformed(if *active_max == Some(0) { "/active_max" } else { "/rate_max" }, "at least 1"))
+            Err(malformed(
+                "/people",
+                format!("{} people: 1 to {QUEUE_JOINS_MAX} are allowed", people.len()),
+            ))
         }
-        QueueCommand::Void { people, .. } if people.is_empty() || people.len() > QUEUE_VOIDS_MAX => {
-            Err(malformed("/people", format!("{} people: 1 to {QUEUE_VOIDS_MAX} are allowed", people.len())))
+        QueueCommand::Control {
+            action: QueueAction::Change { active_max, rate_max, .. }, ..
+        } if [*active_max, *rate_max].contains(&Some(0)) => Err(malformed(
+            if *active_max == Some(0) { "/active_max" } else { "/rate_max" },
+            "at least 1",
+        )),
+        QueueCommand::Void { people, .. }
+            if people.is_empty() || people.len() > QUEUE_VOIDS_MAX =>
+        {
+            Err(malformed(
+                "/people",
+                format!("{} people: 1 to {QUEUE_VOIDS_MAX} are allowed", people.len()),
+            ))
         }
-        QueueCommand::Control { reason, .. } | QueueCommand::Void { reason, .. } => chars_at_most("/reason", reason, REASON_CHARS_MAX),
+        QueueCommand::Control { reason, .. } | QueueCommand::Void { reason, .. } => {
+            chars_at_most("/reason", reason, REASON_CHARS_MAX)
+        }
         QueueCommand::JoinWaitlist { quantity, .. } if !(1..=HOLD_ITEMS_MAX).contains(quantity) => {
             Err(malformed("/quantity", format!("{quantity}: 1 to {HOLD_ITEMS_MAX} are allowed")))
         }

@@ -25,7 +25,10 @@ fn orders_are_read_as_they_were_added_until_the_next_start() {
     }
     drop(cache);
     let restarted = OrderCache::new(dir.path(), 64);
-    assert!(restarted.get(sale.orders().next().unwrap().id).is_none() && !dir.path().join("order-cache").exists());
+    assert!(
+        restarted.get(sale.orders().next().unwrap().id).is_none()
+            && !dir.path().join("order-cache").exists()
+    );
 }
 
 #[test]
@@ -38,7 +41,10 @@ fn a_damaged_row_or_a_panic_deletes_the_store() {
     assert!(cache.get(order).is_none() && cache.lacks(file));
     cache.fill(file, &sale);
     assert!(cache.get(order).is_some());
-    assert!(cache.guard::<()>(Some(&store()), || panic!("a bug of sled")).is_none() && cache.get(order).is_none());
+    assert!(
+        cache.guard::<()>(Some(&store()), || panic!("a bug of sled")).is_none()
+            && cache.get(order).is_none()
+    );
     assert_eq!((cache.resets.load(Relaxed), dir.path().join("order-cache").exists()), (2, false));
 }
 

@@ -1,4 +1,5 @@
-//! The journal of one group: a sequence of files, of which the oldest are deleted, and marks for the snapshots that it covers.
+//! The journal of one group: a sequence of files, of which the oldest are deleted, and marks for
+//! the snapshots that it covers.
 
 use std::collections::VecDeque;
 use std::fs::{self, File};
@@ -35,7 +36,8 @@ pub struct GroupJournal {
     dir: PathBuf,
     keep_bytes: u64,
     segments: VecDeque<Segment>,
-    /// The journal is complete after this index. `None` after a reset: it is empty, and its start is unknown until the next entry.
+    /// The journal is complete after this index. `None` after a reset: it is empty, and its start
+    /// is unknown until the next entry.
     from: Option<u64>,
     /// Digests of states, each with the index of the last row before it.
     marks: VecDeque<(u128, u64)>,
@@ -49,7 +51,9 @@ impl GroupJournal {
         for entry in fs::read_dir(dir)? {
             let path = entry?.path();
             let stem = path.file_stem().and_then(|stem| stem.to_str()).unwrap_or_default();
-            if let (Ok(from), true) = (stem.parse(), path.extension().is_some_and(|kind| kind == "seg")) {
+            if let (Ok(from), true) =
+                (stem.parse(), path.extension().is_some_and(|kind| kind == "seg"))
+            {
                 names.push((from, path));
             }
         }
@@ -63,8 +67,10 @@ impl GroupJournal {
         if let Some((from, path)) = last {
             segments.push_back(Segment::open_last(path, from)?);
         }
+
         let from = Some(segments.front().map_or(0, |segment| segment.from));
-        let mut journal = Self { dir: dir.into(), keep_bytes, segments, from, marks: VecDeque::new() };
+        let mut journal =
+            Self { dir: dir.into(), keep_bytes, segments, from, marks: VecDeque::new() };
         journal.read_marks();
         Ok(journal)
     }
@@ -79,28 +85,36 @@ impl GroupJournal {
         self.segments.back().map_or(self.from.unwrap_or(0), |segment| segment.last)
     }
 
-    /// Appends rows. Rows that it already has, because a group replays its log after a start, are skipped. After a failed write the journal
-    /// is reset, and starts again with the next row.
+    /// Appends rows. Rows that it already has, because a group replays its log after a start, are
+    /// skipped. After a failed write the journal is reset, and starts again with the next row.
     pub fn append(&mut self, rows: &[JournalRow]) {
         let known = if self.from.is_some() { self.tip() } else { 0 };
         let rows = &rows[rows.partition_point(|row| row.index <= known)..];
         let Some(first) = rows.first() else { return };
         if let Err(error) = self.try_append(first.index, rows) {
-            tracing::error!(%error, dir = %self.dir.display(), "failed to write the change journal, restarting it empty");
+            tracing::error!(
+                %error,
+                dir = %self.dir.display(),
+                "failed to write the change journal, restarting it empty"
+            );
             self.clear();
         }
     }
 
     fn try_append(&mut self, first: u64, rows: &[JournalRow]) -> io::Result<()> {
         let from = *self.from.get_or_insert(first.saturating_sub(1));
-        let full = self.segments.back().is_none_or(|segment| segment.bytes >= self.keep_bytes / SEGMENTS);
+        let full =
+            self.segments.back().is_none_or(|segment| segment.bytes >= self.keep_bytes / SEGMENTS);
         if full {
             if let Some(done) = self.segments.back() {
                 done.file.sync_data()?;
             }
             let from = self.segments.back().map_or(from, |segment| segment.last);
-            self.segments.push_back(Segment::create(self.dir.join(format!("{from:020}.seg")), from)?);
-            while self.segments.len() > 1 && self.segments.iter().map(|segment| segment.bytes).sum::<u64>() > self.keep_bytes {
+            self.segments
+                .push_back(Segment::create(self.dir.join(format!("{from:020}.seg")), from)?);
+            while self.segments.len() > 1
+                && self.segments.iter().map(|segment| segment.bytes).sum::<u64>() > self.keep_bytes
+            {
                 self.drop_oldest()?;
             }
         }
@@ -122,7 +136,11 @@ impl GroupJournal {
     pub fn clear(&mut self) {
         for segment in self.segments.drain(..) {
             if let Err(error) = fs::remove_file(&segment.path) {
-                tracing::warn!(%error, path = %segment.path.display(), "failed to remove a change journal file");
+                tracing::warn!(
+                    %error,
+                    path = %segment.path.display(),
+                    "failed to remove a change journal file"
+                );
             }
         }
         self.from = None;
@@ -152,16 +170,23 @@ impl GroupJournal {
         while self.marks.len() > MARKS {
             self.marks.pop_front();
         }
+
         let mut file = Segment::create(self.dir.join("marks.new"), 0)?;
         for (digest, index) in &self.marks {
-            file.append(&[JournalRow { index: *index, at: Timestamp(0), changes: Vec::new(), digest: Some(Digest(*digest)) }])?;
+            file.append(&[JournalRow {
+                index: *index,
+                at: Timestamp(0),
+                changes: Vec::new(),
+                digest: Some(Digest(*digest)),
+            }])?;
         }
         file.file.sync_data()?;
         fs::rename(&file.path, self.dir.join("marks"))?;
         File::open(&self.dir)?.sync_all()
     }
 
-    /// Reads the marks. One beyond the last row is dropped: the journal has lost rows that it covered.
+    /// Reads the marks. One beyond the last row is dropped: the journal has lost rows that it
+    /// covered.
     fn read_marks(&mut self) {
         let Ok(file) = File::open(self.dir.join("marks")) else { return };
         let bytes = file.metadata().map_or(0, |known| known.len());
@@ -174,7 +199,13 @@ impl GroupJournal {
     }
 
     fn gone(&self, group: u32) -> Gone {
-        Gone { oldest: self.from.map(|from| ChangeId { group, index: from, number: if from == 0 { 0 } else { WHOLE } }) }
+        Gone {
+            oldest: self.from.map(|from| ChangeId {
+                group,
+                index: from,
+                number: if from == 0 { 0 } else { WHOLE },
+            }),
+        }
     }
 
     /// Finds the files, and the offsets in them, to read the changes after a position from.
@@ -182,13 +213,16 @@ impl GroupJournal {
         let here = match self.from {
             Some(0) => true,
             Some(from) => after.index > from || (after.index == from && after.number == WHOLE),
-            // The journal was reset and has no entry yet, so only a reader that had seen everything has missed nothing.
+            // The journal was reset and has no entry yet, so only a reader that had seen everything
+            // has missed nothing.
             None => after.index >= applied,
         };
         if !here {
             return Err(self.gone(after.group));
         }
-        let wanted = self.segments.iter().filter(|segment| segment.last >= after.index && segment.bytes > 0);
+
+        let wanted =
+            self.segments.iter().filter(|segment| segment.last >= after.index && segment.bytes > 0);
         Ok(wanted
             .map(|segment| Part {
                 from: segment.from,
@@ -208,8 +242,14 @@ struct Part {
     reader: Reader,
 }
 
-/// Reads the changes after a position, up to about `bytes_max`. The journal is locked for look-ups only, not while files are read.
-pub fn read(journal: &Mutex<GroupJournal>, after: ChangeId, applied: u64, bytes_max: usize) -> Result<Batch, Gone> {
+/// Reads the changes after a position, up to about `bytes_max`. The journal is locked for look-ups
+/// only, not while files are read.
+pub fn read(
+    journal: &Mutex<GroupJournal>,
+    after: ChangeId,
+    applied: u64,
+    bytes_max: usize,
+) -> Result<Batch, Gone> {
     let parts = journal.lock().find(after, applied)?;
     let mut batch = Batch { rows: Vec::new(), is_end: true };
     let mut bytes = 0;
@@ -220,7 +260,11 @@ pub fn read(journal: &Mutex<GroupJournal>, after: ChangeId, applied: u64, bytes_
                 Ok(Some(found)) => found,
                 Ok(None) => break,
                 Err(error) => {
-                    tracing::error!(%error, group = after.group, "change journal unreadable, older changes are lost");
+                    tracing::error!(
+                        %error,
+                        group = after.group,
+                        "change journal unreadable, older changes are lost"
+                    );
                     return Err(forget(journal, after.group, part.from));
                 }
             };
@@ -235,7 +279,9 @@ pub fn read(journal: &Mutex<GroupJournal>, after: ChangeId, applied: u64, bytes_
             }
             if bytes >= bytes_max {
                 let mut journal = journal.lock();
-                if let (Some(before), Some(segment)) = (before, journal.segments.iter_mut().find(|known| known.from == part.from)) {
+                if let (Some(before), Some(segment)) =
+                    (before, journal.segments.iter_mut().find(|known| known.from == part.from))
+                {
                     segment.hint(before, found.begins);
                 }
                 batch.is_end = false;

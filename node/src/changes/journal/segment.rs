@@ -1,4 +1,5 @@
-//! One file of a journal: an append-only sequence of frames. A frame has the length of its row (4 bytes), 8 bytes of a hash, and the row.
+//! One file of a journal: an append-only sequence of frames. A frame has the length of its row (4
+//! bytes), 8 bytes of a hash, and the row.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -43,7 +44,8 @@ pub struct StoredRow {
 impl Segment {
     /// Creates a file for the rows after this index.
     pub fn create(path: PathBuf, from: u64) -> io::Result<Self> {
-        let file = File::options().read(true).write(true).create(true).truncate(true).open(&path)?;
+        let file =
+            File::options().read(true).write(true).create(true).truncate(true).open(&path)?;
         Ok(Self { from, last: from, path, bytes: 0, file: Arc::new(file), hints: BTreeMap::new() })
     }
 
@@ -60,7 +62,9 @@ impl Segment {
         let mut reader = Reader::new(Arc::clone(&segment.file), 0, segment.bytes);
         let whole = segment.bytes;
         segment.bytes = 0;
-        while let Some(found) = reader.next().ok().flatten().filter(|found| found.row.index > segment.last) {
+        while let Some(found) =
+            reader.next().ok().flatten().filter(|found| found.row.index > segment.last)
+        {
             segment.hint(segment.last, found.begins);
             segment.last = found.row.index;
             segment.bytes = found.ends;
@@ -93,7 +97,11 @@ impl Segment {
 
     /// Records the offset where the rows after this index start.
     pub fn hint(&mut self, index: u64, offset: u64) {
-        let near = self.hints.range(..=index).next_back().is_some_and(|(_, known)| offset < known + HINT_INTERVAL_BYTES);
+        let near = self
+            .hints
+            .range(..=index)
+            .next_back()
+            .is_some_and(|(_, known)| offset < known + HINT_INTERVAL_BYTES);
         if !near {
             self.hints.insert(index, offset);
         }
@@ -136,6 +144,7 @@ impl Reader {
         if check(body) != head[4..] {
             return Err(damaged());
         }
+
         let row = decode_row(body).map_err(|_| damaged())?;
         self.at += HEAD + length;
         Ok(Some(StoredRow { row, begins, ends: begins + (HEAD + length) as u64 }))

@@ -17,7 +17,10 @@ fn open(dir: &Path) -> Journal {
 /// The changes of an entry: a private one and a public one.
 fn changes(index: u64) -> Vec<Change> {
     let seats = vec![SeatIndex(index as u32); 8];
-    vec![Change::Outbox { target: 1 }, Change::Seats { event: EventId(9), seats, from: SeatState::Pinned, state: SeatState::Sold }]
+    vec![
+        Change::Outbox { target: 1 },
+        Change::Seats { event: EventId(9), seats, from: SeatState::Pinned, state: SeatState::Sold },
+    ]
 }
 
 fn apply(journal: &Journal, indexes: impl IntoIterator<Item = u64>) {
@@ -60,15 +63,23 @@ fn list(indexes: impl IntoIterator<Item = u64>) -> Vec<u64> {
 fn changes_are_read_from_any_position_and_after_a_restart() {
     let dir = tempfile::tempdir().unwrap();
     let journal = open(dir.path());
-    assert_eq!((read(&journal, at(0, 0)), journal.oldest(GROUP), journal.newest(GROUP, 7)), (Ok(vec![]), Some(at(0, 0)), at(0, WHOLE)));
+    assert_eq!(
+        (read(&journal, at(0, 0)), journal.oldest(GROUP), journal.newest(GROUP, 7)),
+        (Ok(vec![]), Some(at(0, 0)), at(0, WHOLE))
+    );
     apply(&journal, (2..=400).step_by(2));
     let all = list((2..=400).step_by(2));
     assert_eq!(read(&journal, at(0, 0)).unwrap(), all);
     assert_eq!(read(&journal, at(3, 0)).unwrap(), all[1..]);
-    assert_eq!(read(&journal, at(4, 0)).unwrap(), all[1..], "the change after the place is still to come");
+    assert_eq!(
+        read(&journal, at(4, 0)).unwrap(),
+        all[1..],
+        "the change after the place is still to come"
+    );
     assert_eq!(read(&journal, at(4, 1)).unwrap(), all[2..]);
     assert_eq!(read(&journal, at(400, WHOLE)).unwrap(), NOTHING);
     assert_eq!(journal.newest(GROUP, 7), at(400, WHOLE));
+
     let before = journal.read(at(0, 0), 0, usize::MAX).unwrap().rows;
     drop(journal);
     let journal = open(dir.path());
@@ -76,7 +87,11 @@ fn changes_are_read_from_any_position_and_after_a_restart() {
     apply(&journal, (300..=500).step_by(2));
     assert_eq!(read(&journal, at(0, 0)).unwrap(), list((2..=500).step_by(2)));
     assert_eq!(journal.read(at(0, 0), 0, usize::MAX).unwrap().rows[..200], before);
-    assert_eq!(read(&journal, ChangeId { group: 2, ..at(0, 0) }).unwrap(), NOTHING, "another group has its own");
+    assert_eq!(
+        read(&journal, ChangeId { group: 2, ..at(0, 0) }).unwrap(),
+        NOTHING,
+        "another group has its own"
+    );
     assert!(journal.read(ChangeId { group: 9, ..at(0, 0) }, 0, 1).is_err());
 }
 
@@ -93,10 +108,17 @@ fn an_incomplete_row_is_cut_off_and_damaged_files_are_dropped() {
     assert_eq!(read(&journal, at(0, 0)).unwrap(), list(1..=49));
     journal.handle_restore(GROUP, 0);
     apply(&journal, 50..=51);
-    assert_eq!(journal.oldest(GROUP), Some(at(49, WHOLE)), "the mark was of a row that is lost: it covers nothing");
+    assert_eq!(
+        journal.oldest(GROUP),
+        Some(at(49, WHOLE)),
+        "the mark was of a row that is lost: it covers nothing"
+    );
     apply(&journal, 52..=4000);
     let first = journal.oldest(GROUP).unwrap();
-    let mut names: Vec<_> = std::fs::read_dir(dir.path().join("g1")).unwrap().map(|entry| entry.unwrap().path()).collect();
+    let mut names: Vec<_> = std::fs::read_dir(dir.path().join("g1"))
+        .unwrap()
+        .map(|entry| entry.unwrap().path())
+        .collect();
     names.retain(|name| name.extension().is_some_and(|kind| kind == "seg"));
     names.sort();
     let mut bytes = std::fs::read(&names[0]).unwrap();
@@ -113,7 +135,10 @@ fn readers_learn_that_the_oldest_changes_were_dropped() {
     let dir = tempfile::tempdir().unwrap();
     let journal = open(dir.path());
     apply(&journal, 1..=5000);
-    let bytes: u64 = std::fs::read_dir(dir.path().join("g1")).unwrap().map(|entry| entry.unwrap().metadata().unwrap().len()).sum();
+    let bytes: u64 = std::fs::read_dir(dir.path().join("g1"))
+        .unwrap()
+        .map(|entry| entry.unwrap().metadata().unwrap().len())
+        .sum();
     assert!(bytes < 2 * KEEP, "{bytes}");
     let oldest = journal.oldest(GROUP).unwrap();
     assert!(oldest.index > 1000 && oldest.number == WHOLE, "{oldest}");
@@ -136,17 +161,24 @@ fn a_snapshot_without_a_mark_restarts_the_journal() {
     journal.handle_restore(GROUP, 77);
     apply(&journal, 11..=15);
     assert_eq!(read(&journal, at(0, 0)).unwrap(), list(1..=15));
+
     // A newer snapshot from another node.
     journal.handle_restore(GROUP, 99);
     journal.mark(GROUP, 1);
     assert_eq!(journal.oldest(GROUP), None);
     assert_eq!(journal.read(at(15, 1), 40, 100).unwrap_err(), Gone { oldest: None });
-    assert!(journal.read(at(40, 0), 40, 100).is_ok_and(|batch| batch.is_end), "who had seen everything missed nothing");
+    assert!(
+        journal.read(at(40, 0), 40, 100).is_ok_and(|batch| batch.is_end),
+        "who had seen everything missed nothing"
+    );
     assert_eq!(journal.newest(GROUP, 40), at(40, WHOLE));
     journal.set_start(GROUP, 40);
     journal.mark(GROUP, 1);
     assert!(journal.read(at(40, 0), 60, 100).is_err_and(|gone| gone.oldest == Some(at(40, WHOLE))));
-    assert!(journal.read(at(40, WHOLE), 60, 100).is_ok_and(|batch| batch.is_end), "entries that changed nothing are no gap");
+    assert!(
+        journal.read(at(40, WHOLE), 60, 100).is_ok_and(|batch| batch.is_end),
+        "entries that changed nothing are no gap"
+    );
     apply(&journal, 41..=43);
     assert_eq!(read(&journal, at(15, 1)), Err(Gone { oldest: Some(at(40, WHOLE)) }));
     assert_eq!(read(&journal, at(41, 1)).unwrap(), [42, 43]);

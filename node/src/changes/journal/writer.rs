@@ -1,4 +1,5 @@
-//! The thread that writes the journals. It pauses between rounds, so that apply rarely has to wake it.
+//! The thread that writes the journals. It pauses between rounds, so that apply rarely has to wake
+//! it.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -22,7 +23,11 @@ const ROUND_PAUSE: Duration = Duration::from_millis(10);
 type PendingRows = BTreeMap<GroupId, Vec<JournalRow>>;
 
 /// Runs until the journal is dropped.
-pub fn run(items: &Receiver<Item>, journals: &BTreeMap<GroupId, Arc<Mutex<GroupJournal>>>, waker: &watch::Sender<u64>) {
+pub fn run(
+    items: &Receiver<Item>,
+    journals: &BTreeMap<GroupId, Arc<Mutex<GroupJournal>>>,
+    waker: &watch::Sender<u64>,
+) {
     let mut gathered = PendingRows::new();
     while let Ok(first) = items.recv() {
         let mut waited_for = false;
@@ -40,20 +45,30 @@ pub fn run(items: &Receiver<Item>, journals: &BTreeMap<GroupId, Arc<Mutex<GroupJ
     }
 }
 
-fn write(group: GroupId, rows: &mut Vec<JournalRow>, journals: &BTreeMap<GroupId, Arc<Mutex<GroupJournal>>>) {
+fn write(
+    group: GroupId,
+    rows: &mut Vec<JournalRow>,
+    journals: &BTreeMap<GroupId, Arc<Mutex<GroupJournal>>>,
+) {
     if let Some(journal) = journals.get(&group) {
         journal.lock().append(rows);
     }
     rows.clear();
 }
 
-fn take(item: Item, journals: &BTreeMap<GroupId, Arc<Mutex<GroupJournal>>>, gathered: &mut PendingRows) {
+fn take(
+    item: Item,
+    journals: &BTreeMap<GroupId, Arc<Mutex<GroupJournal>>>,
+    gathered: &mut PendingRows,
+) {
     let group = item.group();
     let rows = gathered.entry(group).or_default();
-    // Everything except an entry without a gap concerns the rows before it, so these are written first.
+    // Everything except an entry without a gap concerns the rows before it, so these are written
+    // first.
     if !matches!(item, Item::Entry { gap: false, .. }) {
         write(group, rows, journals);
     }
+
     let Some(journal) = journals.get(&group) else { return };
     match item {
         Item::Entry { index, at, changes, gap, .. } => {
@@ -66,7 +81,11 @@ fn take(item: Item, journals: &BTreeMap<GroupId, Arc<Mutex<GroupJournal>>>, gath
         }
         Item::Mark { digest, done, .. } => {
             if let Err(error) = journal.lock().mark(digest) {
-                tracing::error!(%group, %error, "failed to sync the change journal; it may restart empty");
+                tracing::error!(
+                    %group,
+                    %error,
+                    "failed to sync the change journal; it may restart empty"
+                );
             }
             let _ = done.send(());
         }

@@ -4,12 +4,14 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 use reqwest::Url;
 
-/// Checks the URL of a webhook. Host names are checked again when they are resolved, at each request.
+/// Checks the URL of a webhook. Host names are checked again when they are resolved, at each
+/// request.
 ///
 /// # Errors
 /// What the URL must be, for people.
 pub fn check_url(text: &str, allow_private: bool) -> Result<Url, &'static str> {
-    let url = Url::parse(text).map_err(|_| "an absolute URL, such as https://shop.example/changes")?;
+    let url =
+        Url::parse(text).map_err(|_| "an absolute URL, such as https://shop.example/changes")?;
     match url.scheme() {
         "https" => {}
         "http" if allow_private => {}
@@ -18,9 +20,17 @@ pub fn check_url(text: &str, allow_private: bool) -> Result<Url, &'static str> {
     if !url.username().is_empty() || url.password().is_some() || url.fragment().is_some() {
         return Err("a URL without a user, a password and a fragment");
     }
+
     let host = url.host_str().unwrap_or_default();
-    let literal = host.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')).unwrap_or(host).parse::<IpAddr>();
-    let is_local_name = host.is_empty() || host == "localhost" || host.ends_with(".localhost") || host.ends_with(".internal");
+    let literal = host
+        .strip_prefix('[')
+        .and_then(|rest| rest.strip_suffix(']'))
+        .unwrap_or(host)
+        .parse::<IpAddr>();
+    let is_local_name = host.is_empty()
+        || host == "localhost"
+        || host.ends_with(".localhost")
+        || host.ends_with(".internal");
     let is_private = literal.map_or(is_local_name, |address| !is_public(address));
     if is_private && !allow_private { Err("a host on the public internet") } else { Ok(url) }
 }
@@ -49,12 +59,17 @@ fn is_public_v4(address: Ipv4Addr) -> bool {
         || address.is_documentation())
 }
 
-/// Only global unicast addresses are public. An address that embeds an IPv4 address is public if that one is.
+/// Only global unicast addresses are public. An address that embeds an IPv4 address is public if
+/// that one is.
 fn is_public_v6(address: Ipv6Addr) -> bool {
     let parts = address.segments();
-    let inner = |high: u16, low: u16| is_public_v4(Ipv4Addr::from((u32::from(high) << 16) | u32::from(low)));
+    let inner = |high: u16, low: u16| {
+        is_public_v4(Ipv4Addr::from((u32::from(high) << 16) | u32::from(low)))
+    };
     match parts {
-        [0, 0, 0, 0, 0, 0xffff, high, low] | [0x64, 0xff9b, 0, 0, 0, 0, high, low] | [0x2002, high, low, ..] => inner(high, low),
+        [0, 0, 0, 0, 0, 0xffff, high, low]
+        | [0x64, 0xff9b, 0, 0, 0, 0, high, low]
+        | [0x2002, high, low, ..] => inner(high, low),
         // Teredo, benchmarking, ORCHID; documentation.
         [0x2001, second, ..] => second >= 0x200 && second != 0xdb8,
         [0x3fff, second, ..] => second >= 0x1000,
@@ -158,9 +173,17 @@ mod tests {
         ] {
             assert!(check_url(bad, false).is_err(), "{bad}");
         }
-        for good in ["https://shop.example/changes?x=1", "https://shop.example:8443/", "https://1.1.1.1/", "https://[2606:4700::1111]/"] {
+        for good in [
+            "https://shop.example/changes?x=1",
+            "https://shop.example:8443/",
+            "https://1.1.1.1/",
+            "https://[2606:4700::1111]/",
+        ] {
             assert!(check_url(good, false).is_ok(), "{good}");
         }
-        assert!(check_url("http://127.0.0.1:9000/in", true).is_ok() && check_url("ftp://127.0.0.1", true).is_err());
+        assert!(
+            check_url("http://127.0.0.1:9000/in", true).is_ok()
+                && check_url("ftp://127.0.0.1", true).is_err()
+        );
     }
 }

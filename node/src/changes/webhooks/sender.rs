@@ -1,4 +1,5 @@
-//! The HTTP request, with limits on its time, on how much of the response is read, and on concurrency. It follows no redirects.
+//! The HTTP request, with limits on its time, on how much of the response is read, and on
+//! concurrency. It follows no redirects.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -15,7 +16,8 @@ const CONNECT_MAX: Duration = Duration::from_secs(2);
 const CALL_MAX: Duration = Duration::from_secs(5);
 /// Concurrent requests of this node.
 const CONCURRENCY: usize = 32;
-/// How much of a response is read so that its connection can be reused. After a longer response the connection is closed.
+/// How much of a response is read so that its connection can be reused. After a longer response the
+/// connection is closed.
 const RESPONSE_BYTES_MAX: usize = 4096;
 
 /// The result of a request.
@@ -47,8 +49,12 @@ impl WebhookSender {
     /// When the HTTP client cannot be created.
     pub fn new(allow_private: bool) -> reqwest::Result<Self> {
         let builder = || {
-            let builder = boxoffice_api::client::http().connect_timeout(CONNECT_MAX).timeout(CALL_MAX).no_proxy();
-            let builder = builder.redirect(reqwest::redirect::Policy::none()).user_agent("boxoffice");
+            let builder = boxoffice_api::client::http()
+                .connect_timeout(CONNECT_MAX)
+                .timeout(CALL_MAX)
+                .no_proxy();
+            let builder =
+                builder.redirect(reqwest::redirect::Policy::none()).user_agent("boxoffice");
             if allow_private { builder } else { builder.dns_resolver(Arc::new(PublicOnly)) }
         };
         let http = builder().build().or_else(|error| {
@@ -65,13 +71,26 @@ impl WebhookSender {
     }
 
     /// Delivers a message.
-    pub async fn send(&self, url: &str, id: &str, at_s: u64, signature: &str, body: Vec<u8>) -> Sent {
+    pub async fn send(
+        &self,
+        url: &str,
+        id: &str,
+        at_s: u64,
+        signature: &str,
+        body: Vec<u8>,
+    ) -> Sent {
         let lost = |error: &str| Sent { status: 0, error: error.into() };
         // The configuration may have changed since the URL was accepted.
-        let Ok(url) = check_url(url, self.allow_private) else { return lost("the address is not allowed") };
+        let Ok(url) = check_url(url, self.allow_private) else {
+            return lost("the address is not allowed");
+        };
         let Ok(_room) = self.room.acquire().await else { return lost("the node is shutting down") };
-        let request = self.http.post(url).header("content-type", "application/json").header("webhook-id", id);
-        let request = request.header("webhook-timestamp", at_s).header("webhook-signature", signature).body(body);
+        let request =
+            self.http.post(url).header("content-type", "application/json").header("webhook-id", id);
+        let request = request
+            .header("webhook-timestamp", at_s)
+            .header("webhook-signature", signature)
+            .body(body);
         match request.send().await {
             Ok(mut response) => {
                 let status = response.status();
@@ -82,7 +101,11 @@ impl WebhookSender {
                         break;
                     }
                 }
-                let error = if status.is_success() { String::new() } else { format!("it answered {}", status.as_u16()) };
+                let error = if status.is_success() {
+                    String::new()
+                } else {
+                    format!("it answered {}", status.as_u16())
+                };
                 Sent { status: status.as_u16(), error }
             }
             Err(error) if error.is_timeout() => lost("no response in time"),
@@ -92,13 +115,17 @@ impl WebhookSender {
     }
 }
 
-/// Resolves names to public addresses only. The checked address is the one that is called, so DNS cannot change it in between.
+/// Resolves names to public addresses only. The checked address is the one that is called, so DNS
+/// cannot change it in between.
 struct PublicOnly;
 
 impl Resolve for PublicOnly {
     fn resolve(&self, name: Name) -> Resolving {
         Box::pin(async move {
-            let found: Vec<SocketAddr> = tokio::net::lookup_host((name.as_str(), 0)).await?.filter(|found| is_public(found.ip())).collect();
+            let found: Vec<SocketAddr> = tokio::net::lookup_host((name.as_str(), 0))
+                .await?
+                .filter(|found| is_public(found.ip()))
+                .collect();
             if found.is_empty() {
                 return Err("the name has no public address".into());
             }
@@ -118,9 +145,18 @@ mod tests {
         let webhook_sender = WebhookSender::new(false).unwrap();
         let resolved = PublicOnly.resolve("localhost".parse().unwrap()).await;
         assert!(resolved.is_err());
-        for url in [format!("https://localhost:{port}/"), format!("https://127.0.0.1:{port}/"), format!("http://127.0.0.1:{port}/")] {
+
+        for url in [
+            format!("https://localhost:{port}/"),
+            format!("https://127.0.0.1:{port}/"),
+            format!("http://127.0.0.1:{port}/"),
+        ] {
             let sent = webhook_sender.send(&url, "m", 1, "v1,x", Vec::new()).await;
-            assert_eq!(sent, Sent { status: 0, error: "the address is not allowed".into() }, "{url}");
+            assert_eq!(
+                sent,
+                Sent { status: 0, error: "the address is not allowed".into() },
+                "{url}"
+            );
         }
     }
 }

@@ -7,7 +7,8 @@ use boxoffice_ledger::model::webhooks::Webhook;
 use boxoffice_ledger::time::Timestamp;
 use ring::hmac;
 
-/// Derives the secrets of webhooks from the cluster's secret, so that none is ever replicated, logged or backed up.
+/// Derives the secrets of webhooks from the cluster's secret, so that none is ever replicated,
+/// logged or backed up.
 pub struct Secrets {
     key: [u8; 32],
 }
@@ -42,7 +43,8 @@ impl Secrets {
 /// The value of the header `webhook-signature`: one signature per secret.
 pub fn sign<S: AsRef<[u8]>>(secrets: &[S], id: &str, at_s: u64, body: &[u8]) -> String {
     let one = |secret: &S| {
-        let mut context = hmac::Context::with_key(&hmac::Key::new(hmac::HMAC_SHA256, secret.as_ref()));
+        let mut context =
+            hmac::Context::with_key(&hmac::Key::new(hmac::HMAC_SHA256, secret.as_ref()));
         context.update(format!("{id}.{at_s}.").as_bytes());
         context.update(body);
         format!("v1,{}", BASE64.encode(context.sign()))
@@ -60,9 +62,13 @@ mod tests {
 
     #[test]
     fn the_signature_matches_that_of_standard_webhooks() {
-        // The test vector of the Standard Webhooks libraries; also: printf 'ID.1614265330.BODY' | openssl dgst -sha256 -mac HMAC ...
+        // The test vector of the Standard Webhooks libraries; also: printf 'ID.1614265330.BODY' |
+        // openssl dgst -sha256 -mac HMAC ...
         let secret = BASE64.decode("MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw").unwrap();
-        assert_eq!(sign(&[secret], ID, 1_614_265_330, BODY), "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=");
+        assert_eq!(
+            sign(&[secret], ID, 1_614_265_330, BODY),
+            "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE="
+        );
     }
 
     #[test]
@@ -84,11 +90,13 @@ mod tests {
             unnotified: None,
         };
         assert_eq!(secrets.current(&made, Timestamp(1)).len(), 1);
+
         let rotated = Webhook { secret_epoch: 2, old_secret_until: Timestamp(100), ..made.clone() };
         let both = secrets.current(&rotated, Timestamp(99));
         assert_eq!(both[1..], secrets.current(&made, Timestamp(1)));
         assert_eq!(sign(&both, ID, 5, BODY).split(' ').count(), 2);
         assert_eq!(secrets.current(&rotated, Timestamp(100)), both[..1]);
+
         let text = secrets.text(WebhookId(5), 2);
         assert_eq!(BASE64.decode(text.strip_prefix("whsec_").unwrap()).unwrap(), both[0]);
         assert_ne!(text, secrets.text(WebhookId(6), 2));

@@ -1,5 +1,6 @@
-//! Describes log entries: the name of each command, and the ids that it concerns. Hashes, passwords, tokens, e-mail and IP addresses and
-//! people's names are left out, so that every operator may see the log.
+//! Describes log entries: the name of each command, and the ids that it concerns. Hashes,
+//! passwords, tokens, e-mail and IP addresses and people's names are left out, so that every
+//! operator may see the log.
 
 use std::fmt::{self, Write as _};
 
@@ -9,7 +10,8 @@ use boxoffice_cluster_config::groups::GroupKind;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{
-    AccountCommand, ArchiveCommand, Audited, CatalogCommand, Choice, Delivery, PaymentCommand, QueueCommand, SeatCommand,
+    AccountCommand, ArchiveCommand, Audited, CatalogCommand, Choice, Delivery, PaymentCommand,
+    QueueCommand, SeatCommand,
 };
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::tickets::TicketAction;
@@ -28,19 +30,30 @@ pub fn entry(kind: GroupKind, entry: LogEntry) -> EntryView {
     let blank = EntryView { index, term, leader: node, kind: "blank", ..EntryView::default() };
     match content {
         Content::Blank => blank,
-        Content::Membership { voters, nodes } => EntryView { kind: "membership", voters: Some(voters), nodes: Some(nodes), ..blank },
+        Content::Membership { voters, nodes } => {
+            EntryView { kind: "membership", voters: Some(voters), nodes: Some(nodes), ..blank }
+        }
         Content::Batch { stamp, commands } => {
             let commands = Some(commands.iter().map(|bytes| command(kind, bytes)).collect());
-            EntryView { kind: "batch", at: Some(Rfc3339(Timestamp(stamp.at_us))), commands, ..blank }
+            EntryView {
+                kind: "batch",
+                at: Some(Rfc3339(Timestamp(stamp.at_us))),
+                commands,
+                ..blank
+            }
         }
     }
 }
 
 fn command(kind: GroupKind, bytes: &Bytes) -> CommandView {
     let decoded = match kind {
-        GroupKind::Catalog => CatalogLedger::decode_command(bytes).map(|command| of_catalog(&command)),
+        GroupKind::Catalog => {
+            CatalogLedger::decode_command(bytes).map(|command| of_catalog(&command))
+        }
         GroupKind::Events => SeatLedger::decode_command(bytes).map(|command| of_seats(&command)),
-        GroupKind::Users => AccountLedger::decode_command(bytes).map(|command| of_accounts(&command)),
+        GroupKind::Users => {
+            AccountLedger::decode_command(bytes).map(|command| of_accounts(&command))
+        }
     };
     decoded.unwrap_or_else(|error| view("unreadable".into(), vec![("reason", error.to_string())]))
 }
@@ -48,13 +61,24 @@ fn command(kind: GroupKind, bytes: &Bytes) -> CommandView {
 fn of_catalog(command: &CatalogCommand) -> CommandView {
     let about = match command {
         CatalogCommand::Audited(audited) => return of_audited(audited, of_catalog),
-        CatalogCommand::PlanChunk(chunk) => vec![("plan", chunk.hash.to_string()), ("offset", chunk.offset.to_string())],
-        CatalogCommand::PutVenue { venue, .. } => vec![("venue", venue.id.to_string()), ("version", venue.version.to_string())],
-        CatalogCommand::PutPerformer { performer, .. } => {
-            vec![("performer", performer.id.to_string()), ("version", performer.version.to_string())]
+        CatalogCommand::PlanChunk(chunk) => {
+            vec![("plan", chunk.hash.to_string()), ("offset", chunk.offset.to_string())]
         }
-        CatalogCommand::PutEvent { event, .. } => vec![("event", event.id.to_string()), ("version", event.version.to_string())],
-        CatalogCommand::Provisioned { event, .. } | CatalogCommand::DeleteEvent { event, .. } | CatalogCommand::Exported { event, .. } => {
+        CatalogCommand::PutVenue { venue, .. } => {
+            vec![("venue", venue.id.to_string()), ("version", venue.version.to_string())]
+        }
+        CatalogCommand::PutPerformer { performer, .. } => {
+            vec![
+                ("performer", performer.id.to_string()),
+                ("version", performer.version.to_string()),
+            ]
+        }
+        CatalogCommand::PutEvent { event, .. } => {
+            vec![("event", event.id.to_string()), ("version", event.version.to_string())]
+        }
+        CatalogCommand::Provisioned { event, .. }
+        | CatalogCommand::DeleteEvent { event, .. }
+        | CatalogCommand::Exported { event, .. } => {
             vec![("event", event.to_string())]
         }
         CatalogCommand::Summaries(lines) => vec![("events", lines.len().to_string())],
@@ -81,13 +105,26 @@ fn of_webhook(command: &WebhookCommand) -> Pairs {
 fn of_seats(command: &SeatCommand) -> CommandView {
     let about = match command {
         SeatCommand::Audited(audited) => return of_audited(audited, of_seats),
-        SeatCommand::PlanChunk(chunk) => vec![("plan", chunk.hash.to_string()), ("offset", chunk.offset.to_string())],
-        SeatCommand::CreateEvent { event, plan, .. } => vec![("event", event.to_string()), ("plan", plan.to_string())],
-        SeatCommand::SetSale { event, action, .. } => vec![("event", event.to_string()), ("action", variant(action))],
-        SeatCommand::Hold { event, hold, user, choice, .. } => {
-            vec![("event", event.to_string()), ("hold", hold.to_string()), ("user", user.to_string()), ("choice", choice_text(choice))]
+        SeatCommand::PlanChunk(chunk) => {
+            vec![("plan", chunk.hash.to_string()), ("offset", chunk.offset.to_string())]
         }
-        SeatCommand::Extend { event, hold, .. } | SeatCommand::Release { event, hold, .. } | SeatCommand::SetTypes { event, hold, .. } => {
+        SeatCommand::CreateEvent { event, plan, .. } => {
+            vec![("event", event.to_string()), ("plan", plan.to_string())]
+        }
+        SeatCommand::SetSale { event, action, .. } => {
+            vec![("event", event.to_string()), ("action", variant(action))]
+        }
+        SeatCommand::Hold { event, hold, user, choice, .. } => {
+            vec![
+                ("event", event.to_string()),
+                ("hold", hold.to_string()),
+                ("user", user.to_string()),
+                ("choice", choice_text(choice)),
+            ]
+        }
+        SeatCommand::Extend { event, hold, .. }
+        | SeatCommand::Release { event, hold, .. }
+        | SeatCommand::SetTypes { event, hold, .. } => {
             vec![("event", event.to_string()), ("hold", hold.to_string())]
         }
         SeatCommand::PayBegin { event, hold, user, order, attempt, .. } => vec![
@@ -101,25 +138,53 @@ fn of_seats(command: &SeatCommand) -> CommandView {
         | SeatCommand::PayFail { event, order, attempt, .. }
         | SeatCommand::PayUnknown { event, order, attempt }
         | SeatCommand::Captured { event, order, attempt } => {
-            vec![("event", event.to_string()), ("order", order.to_string()), ("attempt", attempt.to_string())]
+            vec![
+                ("event", event.to_string()),
+                ("order", order.to_string()),
+                ("attempt", attempt.to_string()),
+            ]
         }
         SeatCommand::Payment(money) => return named(money, of_money(money)),
-        SeatCommand::Void { event, tickets, .. } => vec![("event", event.to_string()), ("tickets", joined(tickets))],
-        SeatCommand::Block { event, seats, action, .. } => {
-            vec![("event", event.to_string()), ("action", variant(action)), ("seats", seats.len().to_string())]
+        SeatCommand::Void { event, tickets, .. } => {
+            vec![("event", event.to_string()), ("tickets", joined(tickets))]
         }
-        SeatCommand::Reservation { id, action, .. } => return nested("reservation", action, vec![("hold", id.to_string())]),
-        SeatCommand::Ticket { event, action, .. } => return nested("ticket", action, of_ticket(*event, action)),
+        SeatCommand::Block { event, seats, action, .. } => {
+            vec![
+                ("event", event.to_string()),
+                ("action", variant(action)),
+                ("seats", seats.len().to_string()),
+            ]
+        }
+        SeatCommand::Reservation { id, action, .. } => {
+            return nested("reservation", action, vec![("hold", id.to_string())]);
+        }
+        SeatCommand::Ticket { event, action, .. } => {
+            return nested("ticket", action, of_ticket(*event, action));
+        }
         SeatCommand::Queue(command) => return nested("queue", command, of_queue(command)),
-        SeatCommand::Promo { event, action, .. } => return nested("promo", action, vec![("event", event.to_string())]),
+        SeatCommand::Promo { event, action, .. } => {
+            return nested("promo", action, vec![("event", event.to_string())]);
+        }
         SeatCommand::Reprice { event, level, version, .. } => {
-            vec![("event", event.to_string()), ("level", level.0.to_string()), ("version", version.to_string())]
+            vec![
+                ("event", event.to_string()),
+                ("level", level.0.to_string()),
+                ("version", version.to_string()),
+            ]
         }
         SeatCommand::SetPolicy { event, level, policy, .. } => {
-            vec![("event", event.to_string()), ("level", level.0.to_string()), ("policy", variant(policy))]
+            vec![
+                ("event", event.to_string()),
+                ("level", level.0.to_string()),
+                ("policy", variant(policy)),
+            ]
         }
-        SeatCommand::SetTerms { event, terms, .. } => vec![("event", event.to_string()), ("version", terms.version.to_string())],
-        SeatCommand::SetCapacity { event, capacity, .. } => vec![("event", event.to_string()), ("capacity", capacity.to_string())],
+        SeatCommand::SetTerms { event, terms, .. } => {
+            vec![("event", event.to_string()), ("version", terms.version.to_string())]
+        }
+        SeatCommand::SetCapacity { event, capacity, .. } => {
+            vec![("event", event.to_string()), ("capacity", capacity.to_string())]
+        }
         SeatCommand::Archive(command) => return named(command, of_archive(command)),
         SeatCommand::OutboxAck { acks } => vec![("targets", acks.len().to_string())],
         SeatCommand::Raise(level) => vec![("level", level.0.to_string())],
@@ -130,9 +195,15 @@ fn of_seats(command: &SeatCommand) -> CommandView {
 
 fn of_archive(command: &ArchiveCommand) -> Pairs {
     match command {
-        ArchiveCommand::Archive { event, file, .. } => vec![("event", event.to_string()), ("file", file.id.to_string())],
+        ArchiveCommand::Archive { event, file, .. } => {
+            vec![("event", event.to_string()), ("file", file.id.to_string())]
+        }
         ArchiveCommand::Recall { event, file, offset, .. } => {
-            vec![("event", event.to_string()), ("file", file.to_string()), ("offset", offset.to_string())]
+            vec![
+                ("event", event.to_string()),
+                ("file", file.to_string()),
+                ("offset", offset.to_string()),
+            ]
         }
         ArchiveCommand::Fence => Vec::new(),
     }
@@ -146,15 +217,26 @@ fn of_money(command: &PaymentCommand) -> Pairs {
         | PaymentCommand::CaptureFailed { event, order, attempt, .. } => {
             (event, vec![("order", order.to_string()), ("attempt", attempt.to_string())])
         }
-        PaymentCommand::Refund { event, order, refund, tickets, .. } => {
-            (event, vec![("order", order.to_string()), ("refund", refund.to_string()), ("tickets", joined(tickets))])
-        }
-        PaymentCommand::PaidElsewhere { event, order, refund, .. } | PaymentCommand::RefundRefused { event, order, refund, .. } => {
+        PaymentCommand::Refund { event, order, refund, tickets, .. } => (
+            event,
+            vec![
+                ("order", order.to_string()),
+                ("refund", refund.to_string()),
+                ("tickets", joined(tickets)),
+            ],
+        ),
+        PaymentCommand::PaidElsewhere { event, order, refund, .. }
+        | PaymentCommand::RefundRefused { event, order, refund, .. } => {
             (event, vec![("order", order.to_string()), ("refund", refund.to_string())])
         }
-        PaymentCommand::SellInPerson { event, hold, order, .. } => (event, vec![("hold", hold.to_string()), ("order", order.to_string())]),
-        PaymentCommand::RefundNext { event, limit, .. } => (event, vec![("limit", limit.to_string())]),
-        PaymentCommand::RefundsReported { event, order, .. } | PaymentCommand::Dispute { event, order, .. } => {
+        PaymentCommand::SellInPerson { event, hold, order, .. } => {
+            (event, vec![("hold", hold.to_string()), ("order", order.to_string())])
+        }
+        PaymentCommand::RefundNext { event, limit, .. } => {
+            (event, vec![("limit", limit.to_string())])
+        }
+        PaymentCommand::RefundsReported { event, order, .. }
+        | PaymentCommand::Dispute { event, order, .. } => {
             (event, vec![("order", order.to_string())])
         }
     };
@@ -166,9 +248,13 @@ fn of_queue(command: &QueueCommand) -> Pairs {
     let mut about = vec![("event", command.event().to_string())];
     match command {
         QueueCommand::Join { people, .. } => about.push(("people", people.len().to_string())),
-        QueueCommand::Enter { number, user, .. } => about.extend([("number", number.to_string()), ("user", user.to_string())]),
+        QueueCommand::Enter { number, user, .. } => {
+            about.extend([("number", number.to_string()), ("user", user.to_string())])
+        }
         QueueCommand::Control { action, .. } => about.push(("action", variant(action))),
-        QueueCommand::JoinWaitlist { user, quantity, .. } => about.extend([("user", user.to_string()), ("quantity", quantity.to_string())]),
+        QueueCommand::JoinWaitlist { user, quantity, .. } => {
+            about.extend([("user", user.to_string()), ("quantity", quantity.to_string())])
+        }
         QueueCommand::LeaveWaitlist { user, .. } => about.push(("user", user.to_string())),
         _ => {}
     }
@@ -178,18 +264,28 @@ fn of_queue(command: &QueueCommand) -> Pairs {
 fn of_ticket(event: boxoffice_ledger::ids::EventId, action: &TicketAction) -> Pairs {
     let mut about = vec![("event", event.to_string())];
     match action {
-        TicketAction::SetGate { gate, .. } | TicketAction::AddScanner { gate, .. } => about.push(("gate", gate.clone())),
-        TicketAction::Scan(scan) => about.extend(scan.claim.map(|claim| ("ticket", claim.ticket.to_string()))),
+        TicketAction::SetGate { gate, .. } | TicketAction::AddScanner { gate, .. } => {
+            about.push(("gate", gate.clone()))
+        }
+        TicketAction::Scan(scan) => {
+            about.extend(scan.claim.map(|claim| ("ticket", claim.ticket.to_string())))
+        }
         TicketAction::Offer { ticket, user, .. }
         | TicketAction::Withdraw { ticket, user }
         | TicketAction::Reissue { ticket, user }
         | TicketAction::Claim { ticket, user, .. } => {
             about.extend([("ticket", ticket.to_string()), ("user", user.to_string())]);
         }
-        TicketAction::Decline { ticket, .. } | TicketAction::UndoScan { ticket, .. } => about.push(("ticket", ticket.to_string())),
+        TicketAction::Decline { ticket, .. } | TicketAction::UndoScan { ticket, .. } => {
+            about.push(("ticket", ticket.to_string()))
+        }
         TicketAction::EraseReasons { order } => about.push(("order", order.to_string())),
         TicketAction::HandOver { ticket, user, to } => {
-            about.extend([("ticket", ticket.to_string()), ("user", user.to_string()), ("to", to.to_string())]);
+            about.extend([
+                ("ticket", ticket.to_string()),
+                ("user", user.to_string()),
+                ("to", to.to_string()),
+            ]);
         }
     }
     about
@@ -198,27 +294,44 @@ fn of_ticket(event: boxoffice_ledger::ids::EventId, action: &TicketAction) -> Pa
 fn of_accounts(command: &AccountCommand) -> CommandView {
     match command {
         AccountCommand::Audited(audited) => of_audited(audited, of_accounts),
-        AccountCommand::Register { user, role, .. } | AccountCommand::SetRole { user, role, .. } => {
+        AccountCommand::Register { user, role, .. }
+        | AccountCommand::SetRole { user, role, .. } => {
             named(command, vec![("user", user.to_string()), ("role", variant(role))])
         }
         AccountCommand::Deliver { records } => {
-            let count = |kind: fn(&&Delivery) -> bool| records.iter().filter(kind).count().to_string();
+            let count =
+                |kind: fn(&&Delivery) -> bool| records.iter().filter(kind).count().to_string();
             let tickets = count(|record| matches!(record, Delivery::Ticket(_)));
             let orders = count(|record| matches!(record, Delivery::Order(_)));
             named(command, vec![("tickets", tickets), ("orders", orders)])
         }
-        AccountCommand::Access { user, command } => nested("access", command, vec![("user", user.to_string())]),
-        AccountCommand::Session { user, command } => nested("session", command, vec![("user", user.to_string())]),
-        AccountCommand::Password { user, command } => nested("password", command, vec![("user", user.to_string())]),
-        AccountCommand::Email { user, command } => nested("email", command, vec![("user", user.to_string())]),
-        AccountCommand::Guest { user, command } => nested("guest", command, vec![("user", user.to_string())]),
-        AccountCommand::Key { user, command } => nested("key", command, vec![("user", user.to_string())]),
-        AccountCommand::Erasure { user, command } => nested("erasure", command, vec![("user", user.to_string())]),
+        AccountCommand::Access { user, command } => {
+            nested("access", command, vec![("user", user.to_string())])
+        }
+        AccountCommand::Session { user, command } => {
+            nested("session", command, vec![("user", user.to_string())])
+        }
+        AccountCommand::Password { user, command } => {
+            nested("password", command, vec![("user", user.to_string())])
+        }
+        AccountCommand::Email { user, command } => {
+            nested("email", command, vec![("user", user.to_string())])
+        }
+        AccountCommand::Guest { user, command } => {
+            nested("guest", command, vec![("user", user.to_string())])
+        }
+        AccountCommand::Key { user, command } => {
+            nested("key", command, vec![("user", user.to_string())])
+        }
+        AccountCommand::Erasure { user, command } => {
+            nested("erasure", command, vec![("user", user.to_string())])
+        }
         AccountCommand::Rename { user, .. } => named(command, vec![("user", user.to_string())]),
         AccountCommand::Cluster(command) => nested("cluster", command, Vec::new()),
-        AccountCommand::Denied { actor, what, times, .. } => {
-            named(command, vec![("user", actor.to_string()), ("what", what.clone()), ("times", times.to_string())])
-        }
+        AccountCommand::Denied { actor, what, times, .. } => named(
+            command,
+            vec![("user", actor.to_string()), ("what", what.clone()), ("times", times.to_string())],
+        ),
         AccountCommand::WebhookDisabled { user, webhook, .. } => {
             named(command, vec![("user", user.to_string()), ("webhook", webhook.to_string())])
         }
@@ -256,10 +369,14 @@ fn nested(kind: &str, command: &impl fmt::Debug, about: Pairs) -> CommandView {
 }
 
 fn view(name: String, about: Pairs) -> CommandView {
-    CommandView { name, about: about.into_iter().map(|(name, value)| CommandDetail { name, value }).collect() }
+    CommandView {
+        name,
+        about: about.into_iter().map(|(name, value)| CommandDetail { name, value }).collect(),
+    }
 }
 
-/// The name of an enum's variant in snake case. Only the first word of the `Debug` output is used, and none of its values.
+/// The name of an enum's variant in snake case. Only the first word of the `Debug` output is used,
+/// and none of its values.
 fn variant(value: &impl fmt::Debug) -> String {
     struct Word(String);
     impl fmt::Write for Word {
@@ -277,6 +394,7 @@ fn variant(value: &impl fmt::Debug) -> String {
         }
     }
     let mut word = Word(String::new());
+
     // The error only marks the end of the word.
     let _ = write!(word, "{value:?}");
     word.0
@@ -292,7 +410,11 @@ mod tests {
     const REQUEST: Request = Request { id: RequestId(1), fingerprint: 2 };
 
     fn text(view: &CommandView) -> String {
-        let about: Vec<String> = view.about.iter().map(|CommandDetail { name, value }| format!("{name}={value}")).collect();
+        let about: Vec<String> = view
+            .about
+            .iter()
+            .map(|CommandDetail { name, value }| format!("{name}={value}"))
+            .collect();
         format!("{} {}", view.name, about.join(" ")).trim_end().to_owned()
     }
 
@@ -305,7 +427,13 @@ mod tests {
         let event = EventId(1);
         let hold = HoldId(2);
         let user = UserId(3);
-        let choice = Choice::Best { quantity: 2, section: None, max_price: None, split: false, accessible: false };
+        let choice = Choice::Best {
+            quantity: 2,
+            section: None,
+            max_price: None,
+            split: false,
+            accessible: false,
+        };
         let held = SeatCommand::Hold {
             request: REQUEST,
             event,
@@ -316,22 +444,39 @@ mod tests {
             promo: Some("SECRET".into()),
             bounds: HoldBounds::default(),
         };
-        assert_eq!(view::<SeatLedger>(GroupKind::Events, &held), format!("hold event={event} hold={hold} user={user} choice=best 2"));
+        assert_eq!(
+            view::<SeatLedger>(GroupKind::Events, &held),
+            format!("hold event={event} hold={hold} user={user} choice=best 2")
+        );
+
         let asked = Audited {
             actor: user,
             address: "192.0.2.7".into(),
             version: None,
-            command: Box::new(SeatCommand::Payment(PaymentCommand::RefundNext { event, limit: 9, step: 0 })),
+            command: Box::new(SeatCommand::Payment(PaymentCommand::RefundNext {
+                event,
+                limit: 9,
+                step: 0,
+            })),
         };
         let asked = SeatCommand::Audited(asked);
         assert_eq!(of_seats(&asked).name, "refund_next");
-        assert_eq!(of_seats(&asked).about.last(), Some(&CommandDetail { name: "asked_by", value: user.to_string() }));
+        assert_eq!(
+            of_seats(&asked).about.last(),
+            Some(&CommandDetail { name: "asked_by", value: user.to_string() })
+        );
         assert_eq!(view::<SeatLedger>(GroupKind::Events, &SeatCommand::Pulse), "pulse");
         assert_eq!(
-            view::<CatalogLedger>(GroupKind::Catalog, &CatalogCommand::Provisioned { event, terms: 0, summary: None }),
+            view::<CatalogLedger>(
+                GroupKind::Catalog,
+                &CatalogCommand::Provisioned { event, terms: 0, summary: None }
+            ),
             format!("provisioned event={event}")
         );
-        assert!(text(&super::command(GroupKind::Users, &Bytes::from_static(b"?"))).starts_with("unreadable reason="));
+        assert!(
+            text(&super::command(GroupKind::Users, &Bytes::from_static(b"?")))
+                .starts_with("unreadable reason=")
+        );
     }
 
     #[test]
@@ -345,7 +490,11 @@ mod tests {
             password_hash: "$argon2id$secret".into(),
             role: Role::Customer,
         };
-        assert_eq!(view::<AccountLedger>(GroupKind::Users, &register), format!("register user={user} role=customer"));
+        assert_eq!(
+            view::<AccountLedger>(GroupKind::Users, &register),
+            format!("register user={user} role=customer")
+        );
+
         let command = SessionCommand::Open {
             totp_step: None,
             session: SessionId(4),
@@ -355,8 +504,15 @@ mod tests {
             agent: "curl".into(),
         };
         let open = AccountCommand::Session { user, command };
-        assert_eq!(view::<AccountLedger>(GroupKind::Users, &open), format!("session_open user={user}"));
+        assert_eq!(
+            view::<AccountLedger>(GroupKind::Users, &open),
+            format!("session_open user={user}")
+        );
+
         let command = PasswordCommand::Rehash { version: 1, hash: "$argon2id$secret".into() };
-        assert_eq!(of_accounts(&AccountCommand::Password { user, command }).name, "password_rehash");
+        assert_eq!(
+            of_accounts(&AccountCommand::Password { user, command }).name,
+            "password_rehash"
+        );
     }
 }

@@ -38,13 +38,20 @@ impl Machines {
     ///
     /// # Errors
     /// When the files are damaged, were written by a newer version, or do not go back to `until`.
-    pub fn replay(dir: &DataDir, counts: GroupCounts, until: Until, mut report: impl FnMut(GroupId)) -> anyhow::Result<Self> {
+    pub fn replay(
+        dir: &DataDir,
+        counts: GroupCounts,
+        until: Until,
+        mut report: impl FnMut(GroupId),
+    ) -> anyhow::Result<Self> {
         let mut all = Self::default();
         for group in counts.of_shard(dir.shard()) {
             report(group);
             match counts.kind(group) {
                 Some(GroupKind::Catalog) => all.catalog = replay(dir, group, until)?,
-                Some(GroupKind::Events) => drop(all.events.insert(group, replay(dir, group, until)?)),
+                Some(GroupKind::Events) => {
+                    drop(all.events.insert(group, replay(dir, group, until)?))
+                }
                 Some(GroupKind::Users) => drop(all.users.insert(group, replay(dir, group, until)?)),
                 None => {}
             }
@@ -53,8 +60,8 @@ impl Machines {
     }
 }
 
-/// How many groups of each kind the cluster of a data directory has: `said`, or else the default. Checks it against the number of groups
-/// on disk.
+/// How many groups of each kind the cluster of a data directory has: `said`, or else the default.
+/// Checks it against the number of groups on disk.
 ///
 /// # Errors
 /// When the numbers differ.
@@ -63,7 +70,10 @@ pub fn counts_of(dir: &DataDir, said: Option<GroupCounts>) -> anyhow::Result<Gro
     let there = dir.groups().len();
     let usual = counts.of_shard(dir.shard()).count();
     if there != usual {
-        bail!("found {there} groups, expected {usual}: give the node's configuration file with --config");
+        bail!(
+            "found {there} groups, expected {usual}: give the node's configuration file \
+             with --config"
+        );
     }
     Ok(counts)
 }
@@ -72,10 +82,21 @@ pub fn counts_of(dir: &DataDir, said: Option<GroupCounts>) -> anyhow::Result<Gro
 ///
 /// # Errors
 /// When the cluster has no such group, or the directory belongs to another shard.
-pub fn kind_of(dir: &DataDir, said: Option<GroupCounts>, group: GroupId) -> anyhow::Result<GroupKind> {
-    let kind = counts_of(dir, said)?.kind(group).with_context(|| format!("there is no group {}", group.0))?;
+pub fn kind_of(
+    dir: &DataDir,
+    said: Option<GroupCounts>,
+    group: GroupId,
+) -> anyhow::Result<GroupKind> {
+    let kind = counts_of(dir, said)?
+        .kind(group)
+        .with_context(|| format!("there is no group {}", group.0))?;
     let shard = dir.shard();
-    ensure!(shard.holds(group), "this directory has shard {shard}, without group {}: use that of a node that holds the group", group.0);
+    ensure!(
+        shard.holds(group),
+        "this directory has shard {shard}, without group {}: use that of a node that \
+         holds the group",
+        group.0
+    );
     Ok(kind)
 }
 
@@ -83,20 +104,31 @@ pub fn kind_of(dir: &DataDir, said: Option<GroupCounts>, group: GroupId) -> anyh
 ///
 /// # Errors
 /// When the files are damaged, were written by a newer version, or do not go back to `until`.
-pub fn replay<M: Machine>(dir: &DataDir, group: GroupId, until: Until) -> anyhow::Result<LedgerAt<M>> {
+pub fn replay<M: Machine>(
+    dir: &DataDir,
+    group: GroupId,
+    until: Until,
+) -> anyhow::Result<LedgerAt<M>> {
     let mut replay = dir.replay(group, until)?;
     let mut stood = LedgerAt { machine: M::default(), index: replay.begins().0, applied: 0 };
     if let Some(frames) = replay.frames()? {
-        stood.machine = read(frames).with_context(|| format!("cannot read the snapshot of group {group}"))?;
+        stood.machine =
+            read(frames).with_context(|| format!("cannot read the snapshot of group {group}"))?;
     }
+
     let mut changes = Vec::new();
     while let Some(step) = replay.step()? {
         for bytes in &step.commands {
             match M::decode_command(bytes) {
-                Ok(command) => drop(stood.machine.apply(now_of(step.stamp), &command, &mut changes)),
+                Ok(command) => {
+                    drop(stood.machine.apply(now_of(step.stamp), &command, &mut changes))
+                }
                 // Every replica refuses this command, so it has no effect.
                 Err(CodecError::Broken(_)) => {}
-                Err(error) => return Err(error).with_context(|| format!("entry {} of group {group}", step.index)),
+                Err(error) => {
+                    return Err(error)
+                        .with_context(|| format!("entry {} of group {group}", step.index));
+                }
             }
             changes.clear();
         }

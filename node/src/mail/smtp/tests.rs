@@ -10,7 +10,8 @@ use super::*;
 
 type Inbox = Arc<Mutex<Vec<String>>>;
 
-/// A mailer that logs in, and the lines that its server has received. The server gives `reply` to the command that starts with `refused`.
+/// A mailer that logs in, and the lines that its server has received. The server gives `reply` to
+/// the command that starts with `refused`.
 async fn mailer(query: &str, refused: &'static str, reply: &'static str) -> (SmtpMailer, Inbox) {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let inbox = Inbox::default();
@@ -29,7 +30,9 @@ async fn mailer(query: &str, refused: &'static str, reply: &'static str) -> (Smt
             let mut line = String::new();
             let mut is_data = false;
             let mut response = "220 ready\r\n";
-            while stream.write_all(response.as_bytes()).await.is_ok() && stream.read_line(&mut line).await.is_ok_and(|read| read > 0) {
+            while stream.write_all(response.as_bytes()).await.is_ok()
+                && stream.read_line(&mut line).await.is_ok_and(|read| read > 0)
+            {
                 response = match line.trim_end() {
                     line if line.starts_with(refused) => reply,
                     line if is_data && line != "." => "",
@@ -64,22 +67,40 @@ async fn a_plain_server_gets_our_name_and_punycode_over_one_connection() {
     for to in ["buyer@m\u{fc}ller.example", "ada@example.org"] {
         mailer.send(email(to)).await.unwrap();
     }
+
     let unusable = mailer.send(email("j\u{fc}rgen@example.org")).await;
     assert!(matches!(unusable, Err(SendError::Refused(_, Refusal::Undeliverable))), "{unusable:?}");
     let inbox = inbox.lock().clone();
-    assert_eq!(inbox.iter().filter(|line| line.starts_with("EHLO")).collect::<Vec<_>>(), ["EHLO shop.example.net"]);
-    assert!(inbox.contains(&"RCPT TO:<buyer@xn--mller-kva.example>".to_owned()) && inbox.concat().is_ascii(), "{inbox:?}");
+    assert_eq!(
+        inbox.iter().filter(|line| line.starts_with("EHLO")).collect::<Vec<_>>(),
+        ["EHLO shop.example.net"]
+    );
+    assert!(
+        inbox.contains(&"RCPT TO:<buyer@xn--mller-kva.example>".to_owned())
+            && inbox.concat().is_ascii(),
+        "{inbox:?}"
+    );
 }
 
 #[tokio::test]
 async fn our_own_errors_are_not_blamed_on_the_recipient_and_the_probe_finds_them() {
-    for (command, reply) in [("EHLO", "550 go away\r\n"), ("AUTH", "535 wrong password\r\n"), ("MAIL", "553 not yours\r\n")] {
+    for (command, reply) in [
+        ("EHLO", "550 go away\r\n"),
+        ("AUTH", "535 wrong password\r\n"),
+        ("MAIL", "553 not yours\r\n"),
+    ] {
         let (mailer, _) = mailer("", command, reply).await;
-        for result in [mailer.send(email("ada@example.org")).await, mailer.probe().await.map(drop)] {
-            assert!(matches!(&result, Err(SendError::Unavailable(why)) if why.contains(&reply[..3])), "{command}: {result:?}");
+        for result in [mailer.send(email("ada@example.org")).await, mailer.probe().await.map(drop)]
+        {
+            assert!(
+                matches!(&result, Err(SendError::Unavailable(why)) if why.contains(&reply[..3])),
+                "{command}: {result:?}"
+            );
         }
     }
-    for (reply, passes) in [("554 5.7.1 Sender address rejected\r\n", false), ("550 5.1.1 no such mailbox\r\n", true)] {
+    for (reply, passes) in
+        [("554 5.7.1 Sender address rejected\r\n", false), ("550 5.1.1 no such mailbox\r\n", true)]
+    {
         assert_eq!(mailer("", "RCPT", reply).await.0.probe().await.is_ok(), passes, "{reply}");
     }
 }
@@ -94,7 +115,8 @@ async fn the_password_is_not_sent_if_the_server_lacks_the_required_tls() {
 #[tokio::test(start_paused = true)]
 async fn a_server_that_stops_responding_does_not_block_e_mails_for_ever() {
     let (mailer, inbox) = mailer("", "MAIL", "").await;
-    // Paused time stands still while a blocking task runs, so that it advances only once the server has stopped.
+    // Paused time stands still while a blocking task runs, so that it advances only once the server
+    // has stopped.
     let (stopped, has_stopped) = std::sync::mpsc::channel::<()>();
     tokio::task::spawn_blocking(move || has_stopped.recv());
     let watch = async move {
@@ -104,13 +126,20 @@ async fn a_server_that_stops_responding_does_not_block_e_mails_for_ever() {
         drop(stopped);
     };
     let (sent, ()) = futures::join!(mailer.send(email("ada@example.org")), watch);
-    assert!(matches!(&sent, Err(SendError::Unavailable(why)) if why.contains("did not respond")), "{sent:?}");
+    assert!(
+        matches!(&sent, Err(SendError::Unavailable(why)) if why.contains("did not respond")),
+        "{sent:?}"
+    );
 }
 
 #[test]
 fn replies_say_whose_fault_a_refusal_is() {
     for (code, reply, expected) in [
-        (550, "5.1.1 <sender@b>: Recipient address rejected: User unknown in relay recipient table", Refusal::Undeliverable),
+        (
+            550,
+            "5.1.1 <sender@b>: Recipient address rejected: User unknown in relay recipient table",
+            Refusal::Undeliverable,
+        ),
         (550, "Unrouteable address", Refusal::Permanent),
         (452, "4.2.2 The account is over quota", Refusal::Temporary),
         (451, "try again later", Refusal::Temporary),

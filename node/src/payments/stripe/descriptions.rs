@@ -1,11 +1,13 @@
-//! The texts by which people recognise a payment: accountants in Stripe's dashboard, and buyers on their card statement.
+//! The texts by which people recognise a payment: accountants in Stripe's dashboard, and buyers on
+//! their card statement.
 //! Source: <https://docs.stripe.com/get-started/account/statement-descriptors>.
 
 use boxoffice_search::fold;
 
 use crate::payments::Charge;
 
-/// A statement has 22 characters. The account's prefix takes up to 10 of them, and Stripe puts "* " after it.
+/// A statement has 22 characters. The account's prefix takes up to 10 of them, and Stripe puts "* "
+/// after it.
 const SUFFIX_CHARS_MAX: usize = 10;
 
 /// The event's name and the order's id.
@@ -16,14 +18,17 @@ pub fn description(charge: &Charge) -> String {
     }
 }
 
-/// The start of an event's name in the letters A to Z and digits; `None` if that has no letter. Stripe refuses the whole payment for a
-/// suffix without a letter, in another script, or with some kinds of punctuation.
+/// The start of an event's name in the letters A to Z and digits; `None` if that has no letter.
+/// Stripe refuses the whole payment for a suffix without a letter, in another script, or with some
+/// kinds of punctuation.
 pub fn statement_suffix(event_name: &str) -> Option<String> {
     let folded = fold(event_name);
     let is_usable = |word: &&str| word.bytes().all(|byte| byte.is_ascii_alphanumeric());
     let words = folded.split_whitespace().filter(is_usable).collect::<Vec<_>>().join(" ");
     let suffix: String = words.chars().take(SUFFIX_CHARS_MAX).collect();
-    suffix.contains(|letter: char| letter.is_ascii_alphabetic()).then(|| suffix.trim_end().to_ascii_uppercase())
+    suffix
+        .contains(|letter: char| letter.is_ascii_alphabetic())
+        .then(|| suffix.trim_end().to_ascii_uppercase())
 }
 
 #[cfg(test)]

@@ -8,7 +8,9 @@ use boxoffice_ledger::states::RefundState;
 use serde_json::Value;
 
 use super::amounts;
-use crate::payments::{DisputeReport, NoResponse, Origin, ProviderAttempt, ProviderPayment, ProviderStatus};
+use crate::payments::{
+    DisputeReport, NoResponse, Origin, ProviderAttempt, ProviderPayment, ProviderStatus,
+};
 
 /// Errors that are the buyer's although their type is not `card_error`.
 const BUYERS_ERRORS: [&str; 5] = [
@@ -27,7 +29,8 @@ const REFERENCE_MAX: usize = 255;
 
 /// Whether a text can be an id of the provider. Such a text is safe as part of a URL path.
 pub fn is_reference(text: &str) -> bool {
-    (1..=REFERENCE_MAX).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
+    (1..=REFERENCE_MAX).contains(&text.len())
+        && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
 }
 
 /// The id of an object.
@@ -42,16 +45,25 @@ pub fn id(object: &Value) -> Result<&str, NoResponse> {
 pub fn payment_status(intent: &Value) -> Option<ProviderStatus> {
     let amount = |value: &Value| amounts::read(intent, value).ok();
     Some(match intent["status"].as_str()? {
-        "requires_action" => match intent["next_action"]["redirect_to_url"]["url"].as_str().filter(|url| is_page(url)) {
+        "requires_action" => match intent["next_action"]["redirect_to_url"]["url"]
+            .as_str()
+            .filter(|url| is_page(url))
+        {
             Some(url) => ProviderStatus::RequiresAction { url: url.to_owned() },
             None => {
-                tracing::error!(payment = %intent["id"], action = %intent["next_action"]["type"], "cannot show the bank's action");
+                tracing::error!(
+                    payment = %intent["id"],
+                    action = %intent["next_action"]["type"],
+                    "cannot show the bank's action"
+                );
                 ProviderStatus::Declined { code: failure::PROVIDER_ERROR.into() }
             }
         },
         "processing" | "requires_confirmation" => ProviderStatus::Processing,
         "requires_capture" => {
-            let card = intent["latest_charge"]["payment_method_details"]["card"]["fingerprint"].as_str().map(str::to_owned);
+            let card = intent["latest_charge"]["payment_method_details"]["card"]["fingerprint"]
+                .as_str()
+                .map(str::to_owned);
             ProviderStatus::Authorized { amount: amount(&intent["amount_capturable"])?, card }
         }
         "succeeded" => {
@@ -59,13 +71,16 @@ pub fn payment_status(intent: &Value) -> Option<ProviderStatus> {
             ProviderStatus::Captured { amount: amount(&intent["amount_received"])?, refunded }
         }
         "canceled" => ProviderStatus::Cancelled,
-        "requires_payment_method" => ProviderStatus::Declined { code: failure_code(&intent["last_payment_error"]) },
+        "requires_payment_method" => {
+            ProviderStatus::Declined { code: failure_code(&intent["last_payment_error"]) }
+        }
         _ => return None,
     })
 }
 
 fn is_page(url: &str) -> bool {
-    url.len() <= PAYMENT_URL_BYTES_MAX && (url.starts_with("https://") || url.starts_with("http://"))
+    url.len() <= PAYMENT_URL_BYTES_MAX
+        && (url.starts_with("https://") || url.starts_with("http://"))
 }
 
 /// The state and the reference of a payment intent.
@@ -82,26 +97,36 @@ fn short(code: &str) -> String {
     code[..code.floor_char_boundary(PAYMENT_CODE_BYTES_MAX)].to_owned()
 }
 
-/// Why a payment failed. An error counts as the buyer's only if it is known to be; see [`ProviderStatus::Declined`].
+/// Why a payment failed. An error counts as the buyer's only if it is known to be; see
+/// [`ProviderStatus::Declined`].
 pub fn failure_code(error: &Value) -> String {
     let code = code(error);
     let general = error["code"].as_str().unwrap_or_default();
     if OUR_ERRORS.contains(&code.as_str()) {
         failure::PROVIDER_ERROR.into()
-    } else if error["type"] == "card_error" || error["decline_code"].is_string() || BUYERS_ERRORS.contains(&general) {
+    } else if error["type"] == "card_error"
+        || error["decline_code"].is_string()
+        || BUYERS_ERRORS.contains(&general)
+    {
         code
-    } else if matches!(error["param"].as_str(), Some("payment_method" | "confirmation_token")) || general == "resource_missing" {
+    } else if matches!(error["param"].as_str(), Some("payment_method" | "confirmation_token"))
+        || general == "resource_missing"
+    {
         failure::UNKNOWN_METHOD.into()
     } else {
         failure::PROVIDER_ERROR.into()
     }
 }
 
-/// An intent as a payment; `None` if it is not from this cluster. An unknown status counts as in progress.
+/// An intent as a payment; `None` if it is not from this cluster. An unknown status counts as in
+/// progress.
 pub fn payment(intent: &Value, cluster: &str) -> Option<Result<ProviderPayment, NoResponse>> {
     let origin = origin(intent, cluster)?;
     let read = || {
-        let total = Money { amount: amounts::read(intent, &intent["amount"])?, currency: amounts::currency(intent)? };
+        let total = Money {
+            amount: amounts::read(intent, &intent["amount"])?,
+            currency: amounts::currency(intent)?,
+        };
         let status = payment_status(intent).unwrap_or(ProviderStatus::Processing);
         Ok(ProviderPayment {
             origin,
@@ -119,14 +144,19 @@ pub fn payment(intent: &Value, cluster: &str) -> Option<Result<ProviderPayment, 
 pub fn refund(refund: &Value) -> Result<RefundReport, NoResponse> {
     let (state, code) = match refund["status"].as_str() {
         Some("succeeded") => (RefundState::Done, ""),
-        Some(status @ ("failed" | "canceled")) => (RefundState::Failed, refund["failure_reason"].as_str().unwrap_or(status)),
+        Some(status @ ("failed" | "canceled")) => {
+            (RefundState::Failed, refund["failure_reason"].as_str().unwrap_or(status))
+        }
         _ => (RefundState::Requested, ""),
     };
     let metadata = |name: &str| refund["metadata"][name].as_str().unwrap_or_default();
     Ok(RefundReport {
         reference: id(refund)?.to_owned(),
         refund: RefundId::parse(metadata("refund")).ok(),
-        tickets: metadata("tickets").split(',').filter_map(|ordinal| ordinal.parse().ok()).collect(),
+        tickets: metadata("tickets")
+            .split(',')
+            .filter_map(|ordinal| ordinal.parse().ok())
+            .collect(),
         amount: amounts::read(refund, &refund["amount"])?,
         state,
         code: short(code),
@@ -142,10 +172,15 @@ pub fn dispute(dispute: &Value) -> Result<DisputeReport, NoResponse> {
         Some("won") => DisputeState::Won,
         _ => DisputeState::Open,
     };
-    Ok(DisputeReport { id: id(dispute)?.to_owned(), state, amount: amounts::read(dispute, &dispute["amount"]).unwrap_or_default() })
+    Ok(DisputeReport {
+        id: id(dispute)?.to_owned(),
+        state,
+        amount: amounts::read(dispute, &dispute["amount"]).unwrap_or_default(),
+    })
 }
 
-/// Reads the metadata of an intent, a charge or a refund; `None` when this cluster did not create it.
+/// Reads the metadata of an intent, a charge or a refund; `None` when this cluster did not create
+/// it.
 pub fn origin(object: &Value, cluster: &str) -> Option<Origin> {
     let text = |name: &str| object["metadata"][name].as_str();
     text("cluster").filter(|name| *name == cluster)?;

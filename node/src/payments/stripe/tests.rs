@@ -1,4 +1,5 @@
-//! How responses are interpreted. `tests/it` tests the adapter against a sandbox provider over sockets.
+//! How responses are interpreted. `tests/it` tests the adapter against a sandbox provider over
+//! sockets.
 
 use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId};
 use boxoffice_ledger::model::orders::{DisputeState, failure};
@@ -22,17 +23,27 @@ fn intent(status: &str, more: Value) -> Value {
 #[test]
 fn every_status_has_a_meaning() {
     let action = json!({"next_action": {"redirect_to_url": {"url": "https://bank/1"}}});
-    let declined = json!({"last_payment_error": {"code": "card_declined", "decline_code": "insufficient_funds"}});
+    let declined = json!({
+        "last_payment_error": {"code": "card_declined", "decline_code": "insufficient_funds"},
+    });
     let captured = json!({"amount_received": 900, "latest_charge": {"amount_refunded": 300}});
     let table = [
-        ("requires_action", action, Some(ProviderStatus::RequiresAction { url: "https://bank/1".into() })),
+        (
+            "requires_action",
+            action,
+            Some(ProviderStatus::RequiresAction { url: "https://bank/1".into() }),
+        ),
         (
             "requires_action",
             json!({"next_action": {"type": "use_stripe_sdk"}}),
             Some(ProviderStatus::Declined { code: failure::PROVIDER_ERROR.into() }),
         ),
         ("processing", json!({}), Some(ProviderStatus::Processing)),
-        ("requires_capture", json!({"amount_capturable": 900}), Some(ProviderStatus::Authorized { amount: 900, card: None })),
+        (
+            "requires_capture",
+            json!({"amount_capturable": 900}),
+            Some(ProviderStatus::Authorized { amount: 900, card: None }),
+        ),
         ("succeeded", captured, Some(ProviderStatus::Captured { amount: 900, refunded: 300 })),
         (
             "succeeded",
@@ -40,8 +51,16 @@ fn every_status_has_a_meaning() {
             Some(ProviderStatus::Captured { amount: 900, refunded: 0 }),
         ),
         ("canceled", json!({}), Some(ProviderStatus::Cancelled)),
-        ("requires_payment_method", declined, Some(ProviderStatus::Declined { code: "insufficient_funds".into() })),
-        ("requires_payment_method", json!({}), Some(ProviderStatus::Declined { code: failure::PROVIDER_ERROR.into() })),
+        (
+            "requires_payment_method",
+            declined,
+            Some(ProviderStatus::Declined { code: "insufficient_funds".into() }),
+        ),
+        (
+            "requires_payment_method",
+            json!({}),
+            Some(ProviderStatus::Declined { code: failure::PROVIDER_ERROR.into() }),
+        ),
         ("of_tomorrow", json!({}), None),
     ];
     for (status, more, meaning) in table {
@@ -59,7 +78,10 @@ fn every_status_of_refunds_and_disputes_has_a_meaning() {
         ("canceled", RefundState::Failed, "canceled"),
         ("requires_action", RefundState::Requested, ""),
     ] {
-        assert_eq!(reading::refund(&object(status)).map(|report| (report.state, report.code)), Ok((state, code.to_owned())));
+        assert_eq!(
+            reading::refund(&object(status)).map(|report| (report.state, report.code)),
+            Ok((state, code.to_owned()))
+        );
     }
     for (status, state) in [
         ("warning_needs_response", DisputeState::Inquiry),
@@ -77,12 +99,22 @@ fn only_errors_of_the_buyer_are_declines() {
     let error = |kind: &str, code: &str| json!({"type": kind, "code": code});
     for (error, code) in [
         (error("card_error", "expired_card"), "expired_card"),
-        (error("invalid_request_error", "payment_intent_authentication_failure"), "payment_intent_authentication_failure"),
+        (
+            error("invalid_request_error", "payment_intent_authentication_failure"),
+            "payment_intent_authentication_failure",
+        ),
         (error("invalid_request_error", "testmode_charges_only"), failure::PROVIDER_ERROR),
         (error("invalid_request_error", "amount_too_small"), failure::PROVIDER_ERROR),
         (error("invalid_request_error", "an_error_of_tomorrow"), failure::PROVIDER_ERROR),
         (json!({"type": "invalid_request_error", "param": "return_url"}), failure::PROVIDER_ERROR),
-        (json!({"type": "card_error", "code": "card_declined", "decline_code": "test_mode_live_card"}), failure::PROVIDER_ERROR),
+        (
+            json!({
+                "type": "card_error",
+                "code": "card_declined",
+                "decline_code": "test_mode_live_card",
+            }),
+            failure::PROVIDER_ERROR,
+        ),
         (error("invalid_request_error", "resource_missing"), failure::UNKNOWN_METHOD),
     ] {
         assert_eq!(failure_code(&error), code, "{error}");
@@ -106,10 +138,19 @@ fn errors_that_say_nothing_about_the_request_are_no_response() {
     }
     assert!(matches!(classify(400, false, error("idempotency_error")), Ok(ApiResponse::KeySpent)));
     assert!(matches!(classify(500, true, error("api_error")), Ok(ApiResponse::KeySpent)));
-    assert!(matches!(classify(401, false, error("invalid_request_error")), Ok(ApiResponse::Denied(_))));
+    assert!(matches!(
+        classify(401, false, error("invalid_request_error")),
+        Ok(ApiResponse::Denied(_))
+    ));
     assert!(matches!(classify(402, false, error("card_error")), Ok(ApiResponse::Refused(_))));
-    assert!(matches!(classify(404, false, error("invalid_request_error")), Ok(ApiResponse::Refused(_))));
-    assert!(matches!(classify(200, true, json!({"id": "pi_1"})), Ok(ApiResponse::Object { replayed: true, .. })));
+    assert!(matches!(
+        classify(404, false, error("invalid_request_error")),
+        Ok(ApiResponse::Refused(_))
+    ));
+    assert!(matches!(
+        classify(200, true, json!({"id": "pi_1"})),
+        Ok(ApiResponse::Object { replayed: true, .. })
+    ));
 }
 
 #[test]
@@ -121,7 +162,12 @@ fn references_are_safe_in_a_path() {
 }
 
 fn metadata(cluster: &str) -> Value {
-    json!({"attempt": AttemptId(5).to_string(), "order": OrderId(7).to_string(), "event": EventId(9).to_string(), "cluster": cluster})
+    json!({
+        "attempt": AttemptId(5).to_string(),
+        "order": OrderId(7).to_string(),
+        "event": EventId(9).to_string(),
+        "cluster": cluster,
+    })
 }
 
 fn receive(body: &[u8], secret: &[u8]) -> Result<Option<ProviderEvent>, Refused> {
@@ -134,27 +180,50 @@ fn event(kind: &str, more: Value) -> Option<ProviderEvent> {
     object["object"] = kind.into();
     object["amount"] = 700.into();
     object["payment_intent"] = "pi_2".into();
-    receive(json!({"id": "evt_1", "data": {"object": object}}).to_string().as_bytes(), b"whsec_1").unwrap()
+    receive(json!({"id": "evt_1", "data": {"object": object}}).to_string().as_bytes(), b"whsec_1")
+        .unwrap()
 }
 
 #[test]
 fn events_name_their_payment_and_its_origin_if_they_have_it() {
-    let authorized = event("payment_intent", json!({"amount_capturable": 700, "metadata": metadata("arena")})).unwrap();
+    let authorized =
+        event("payment_intent", json!({"amount_capturable": 700, "metadata": metadata("arena")}))
+            .unwrap();
     assert_eq!(
         (authorized.about, authorized.reference.as_str()),
         (Subject::Attempt(ProviderStatus::Authorized { amount: 700, card: None }), "pi_1")
     );
-    assert_eq!(authorized.origin, Some(Origin { attempt: AttemptId(5), order: OrderId(7), event: EventId(9) }));
-    let refund = event("refund", json!({"metadata": {"refund": RefundId(77).to_string(), "tickets": "0,2"}})).unwrap();
-    assert!(matches!(refund.about, Subject::Refund(report) if report.refund == Some(RefundId(77)) && report.tickets == [0, 2]));
+    assert_eq!(
+        authorized.origin,
+        Some(Origin { attempt: AttemptId(5), order: OrderId(7), event: EventId(9) })
+    );
+
+    let refund = event(
+        "refund",
+        json!({"metadata": {"refund": RefundId(77).to_string(), "tickets": "0,2"}}),
+    )
+    .unwrap();
+    assert!(matches!(
+        refund.about,
+        Subject::Refund(report) if report.refund == Some(
+            RefundId(77),
+        ) && report.tickets == [0, 2]
+    ));
+
     let dispute = event("dispute", json!({})).unwrap();
     assert_eq!((dispute.origin, dispute.reference.as_str()), (None, "pi_2"));
-    assert_eq!(event("charge", json!({"amount_refunded": 200})).unwrap().about, Subject::Refunded(200));
+    assert_eq!(
+        event("charge", json!({"amount_refunded": 200})).unwrap().about,
+        Subject::Refunded(200)
+    );
 }
 
 #[test]
 fn events_of_others_are_dropped() {
-    assert_eq!(event("payment_intent", json!({"amount_capturable": 700, "metadata": metadata("other")})), None);
+    assert_eq!(
+        event("payment_intent", json!({"amount_capturable": 700, "metadata": metadata("other")})),
+        None
+    );
     assert_eq!(event("refund", json!({"metadata": metadata("other")})), None);
     assert_eq!(event("payment_intent", json!({"amount_capturable": 700})), None);
     assert_eq!(event("customer", json!({})), None);
@@ -168,19 +237,43 @@ fn the_signature_is_checked_before_the_message_is_parsed() {
 
 fn any_json() -> impl proptest::strategy::Strategy<Value = Value> {
     use proptest::prelude::*;
-    const WORDS: [&str; 10] = ["payment_intent", "refund", "dispute", "charge", "succeeded", "failed", "", "pi_1", "../x", "eur"];
+    const WORDS: [&str; 10] = [
+        "payment_intent",
+        "refund",
+        "dispute",
+        "charge",
+        "succeeded",
+        "failed",
+        "",
+        "pi_1",
+        "../x",
+        "eur",
+    ];
     let leaf = prop_oneof![
         Just(Value::Null),
         any::<bool>().prop_map(Value::from),
         any::<i64>().prop_map(Value::from),
         proptest::sample::select(&WORDS[..]).prop_map(Value::from),
     ];
-    let names = ["id", "currency", "data", "object", "metadata", "status", "amount", "payment_intent", "attempt"];
+    let names = [
+        "id",
+        "currency",
+        "data",
+        "object",
+        "metadata",
+        "status",
+        "amount",
+        "payment_intent",
+        "attempt",
+    ];
     leaf.prop_recursive(5, 64, 8, move |inner| {
         prop_oneof![
             proptest::collection::vec(inner.clone(), 0..3).prop_map(Value::from),
             proptest::collection::vec((proptest::sample::select(names.to_vec()), inner), 0..8)
-                .prop_map(|pairs| pairs.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()),
+                .prop_map(|pairs| pairs
+                    .into_iter()
+                    .map(|(name, value)| (name.to_owned(), value))
+                    .collect()),
         ]
     })
 }

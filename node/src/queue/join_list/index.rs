@@ -1,4 +1,5 @@
-//! Finds the numbers of people in a join list, with 8 bytes per entry and some room. A result is only similar: the caller compares the ids.
+//! Finds the numbers of people in a join list, with 8 bytes per entry and some room. A result is
+//! only similar: the caller compares the ids.
 
 use std::hint::black_box;
 
@@ -6,7 +7,8 @@ use boxoffice_ledger::ids::PersonId;
 
 /// Tables, so that none takes long to grow.
 const TABLES: usize = 256;
-/// Most people in a call of [`Index::fetch`]. The slots of many more would not stay in the processor's fastest cache.
+/// Most people in a call of [`Index::fetch`]. The slots of many more would not stay in the
+/// processor's fastest cache.
 pub const FETCH_MAX: usize = 64;
 
 /// Ids are keyed hashes, so their bits are as good as those of another hash.
@@ -16,7 +18,8 @@ pub struct Index {
     tables: Vec<Table>,
 }
 
-/// A hash table with linear probing, from which nothing is deleted. An entry has 32 bits of the id, and the number plus one; 0 = empty.
+/// A hash table with linear probing, from which nothing is deleted. An entry has 32 bits of the id,
+/// and the number plus one; 0 = empty.
 #[derive(Default)]
 struct Table {
     slots: Vec<u64>,
@@ -36,10 +39,14 @@ impl Index {
         }
     }
 
-    /// Reads the slots of these people into the processor's cache. Nearly every slot is a cache miss. The processor overlaps these reads,
-    /// but not those of a loop that probes.
+    /// Reads the slots of these people into the processor's cache. Nearly every slot is a cache
+    /// miss. The processor overlaps these reads, but not those of a loop that probes.
     pub fn fetch(&self, people: &[PersonId]) {
-        let slots = people.iter().copied().map(split).filter_map(|(table, bits)| self.tables.get(table)?.first_probe(bits));
+        let slots = people
+            .iter()
+            .copied()
+            .map(split)
+            .filter_map(|(table, bits)| self.tables.get(table)?.first_probe(bits));
         black_box(slots.fold(0, |all, slot| all | slot));
     }
 
@@ -64,7 +71,9 @@ impl Table {
     fn insert(&mut self, entry: u64) {
         if self.used >= self.slots.len() / 4 * 3 {
             let larger = vec![0; (self.slots.len() * 2).max(64)];
-            for entry in std::mem::replace(&mut self.slots, larger).into_iter().filter(|entry| *entry != 0) {
+            for entry in
+                std::mem::replace(&mut self.slots, larger).into_iter().filter(|entry| *entry != 0)
+            {
                 self.place(entry);
             }
         }
@@ -83,8 +92,11 @@ impl Table {
 
     fn find(&self, bits: u32) -> impl Iterator<Item = u64> + '_ {
         let mask = self.slots.len().saturating_sub(1);
-        let probes = (0..self.slots.len()).map(move |step| self.slots[(bits as usize + step) & mask]);
-        let same = probes.take_while(|entry| *entry != 0).filter(move |entry| (entry >> 32) as u32 == bits);
+        let probes =
+            (0..self.slots.len()).map(move |step| self.slots[(bits as usize + step) & mask]);
+        let same = probes
+            .take_while(|entry| *entry != 0)
+            .filter(move |entry| (entry >> 32) as u32 == bits);
         same.map(|entry| (entry & u64::from(u32::MAX)) - 1)
     }
 }
@@ -97,7 +109,8 @@ mod tests {
     fn all_numbers_of_a_person_are_found() {
         let mut index = Index::default();
         // The low bits are not used, and the high ones select the table.
-        let person = |number: u64| PersonId(u128::from(number) << 64 | u128::from(number % 3) << 120);
+        let person =
+            |number: u64| PersonId(u128::from(number) << 64 | u128::from(number % 3) << 120);
         assert_eq!(index.find(person(1)).count(), 0);
         let people: Vec<PersonId> = (0..5_000).map(person).collect();
         index.add(0, &people);

@@ -1,5 +1,5 @@
-//! Compares join lists with the ledger, and proves that a person has a number. The tree of a tile has 131,000 hashes, so the roots of its
-//! blocks are kept.
+//! Compares join lists with the ledger, and proves that a person has a number. The tree of a tile
+//! has 131,000 hashes, so the roots of its blocks are kept.
 
 use std::io;
 use std::sync::Arc;
@@ -26,12 +26,18 @@ impl Default for Blocks {
 }
 
 impl Blocks {
-    /// Checks that a tile of this node's list is the one of the ledger's tree. Returns the roots of its blocks. Only blocks that are new
-    /// since the last call are hashed.
+    /// Checks that a tile of this node's list is the one of the ledger's tree. Returns the roots of
+    /// its blocks. Only blocks that are new since the last call are hashed.
     ///
     /// # Errors
     /// When the tile is damaged, or not here yet.
-    pub fn check(&self, event: EventId, list: &JoinList, tree: &Tree, tile: u64) -> io::Result<Vec<Hash>> {
+    pub fn check(
+        &self,
+        event: EventId,
+        list: &JoinList,
+        tree: &Tree,
+        tile: u64,
+    ) -> io::Result<Vec<Hash>> {
         let known = self.0.get(&(event, tile)).unwrap_or_default();
         let len = tile_len(tile, tree.count());
         let complete = (len / BLOCK) as usize;
@@ -41,7 +47,10 @@ impl Blocks {
         blocks.extend(rest.chunks(BLOCK as usize).map(|block| root(&leaves(block))));
         if tree.tile_root(tile) != Some(root(&blocks)) {
             list.request_recheck();
-            return Err(io::Error::new(io::ErrorKind::InvalidData, format!("tile {tile} of the join list is damaged")));
+            return Err(io::Error::new(
+                io::ErrorKind::InvalidData,
+                format!("tile {tile} of the join list is damaged"),
+            ));
         }
         if complete > known.len() {
             self.0.put((event, tile), Arc::new(blocks[..complete].to_vec()));
@@ -50,14 +59,22 @@ impl Blocks {
     }
 
     /// See [`super::JoinLists::proof`].
-    pub fn proof(&self, event: EventId, list: &JoinList, tree: &Tree, number: u64, count: u64) -> io::Result<(PersonId, Vec<Hash>)> {
+    pub fn proof(
+        &self,
+        event: EventId,
+        list: &JoinList,
+        tree: &Tree,
+        number: u64,
+        count: u64,
+    ) -> io::Result<(PersonId, Vec<Hash>)> {
         let tile = number / TILE;
         let place = number % BLOCK;
         let first = number - place;
         let ids = list.read(first, count.saturating_sub(first).min(BLOCK))?;
         let person = *ids.get(place as usize).ok_or(io::ErrorKind::UnexpectedEof)?;
         let blocks = self.of_tile(event, list, tree, tile, count)?;
-        let mut tiles: Vec<Hash> = (0..count / TILE).filter_map(|tile| tree.tile_root(tile)).collect();
+        let mut tiles: Vec<Hash> =
+            (0..count / TILE).filter_map(|tile| tree.tile_root(tile)).collect();
         if !count.is_multiple_of(TILE) {
             tiles.push(root(&self.of_tile(event, list, tree, count / TILE, count)?));
         }
@@ -66,8 +83,16 @@ impl Blocks {
         Ok((person, [within, path(&tiles, tile as usize)].concat()))
     }
 
-    /// The roots of the blocks in a tile of the list of the first `count` people. The ledger's tree can have more.
-    fn of_tile(&self, event: EventId, list: &JoinList, tree: &Tree, tile: u64, count: u64) -> io::Result<Vec<Hash>> {
+    /// The roots of the blocks in a tile of the list of the first `count` people. The ledger's tree
+    /// can have more.
+    fn of_tile(
+        &self,
+        event: EventId,
+        list: &JoinList,
+        tree: &Tree,
+        tile: u64,
+        count: u64,
+    ) -> io::Result<Vec<Hash>> {
         let mut blocks = self.check(event, list, tree, tile)?;
         let len = tile_len(tile, count);
         if len < tile_len(tile, tree.count()) {

@@ -1,4 +1,5 @@
-//! The files that other nodes can request: images, by the hash of their content, tiles of join lists, and archive files.
+//! The files that other nodes can request: images, by the hash of their content, tiles of join
+//! lists, and archive files.
 
 use std::sync::Arc;
 
@@ -14,7 +15,8 @@ use crate::archive::{Archive, file_named};
 use crate::media::Library;
 use crate::process::blocking::blocking;
 
-/// The start of the name of a tile. No hash of an image begins like this, except by a chance of 1 to 2^64.
+/// The start of the name of a tile. No hash of an image begins like this, except by a chance of 1
+/// to 2^64.
 const PREFIX: [u8; 8] = *b"joinlist";
 
 /// The name by which nodes request a tile of a join list.
@@ -29,7 +31,10 @@ pub fn tile_name(event: EventId, tile: u64) -> BlobHash {
 /// The tile with this name; `None` if it is the hash of an image.
 fn tile_of(name: &BlobHash) -> Option<(EventId, u64)> {
     let (event, tile) = name.strip_prefix(&PREFIX)?.split_at(16);
-    Some((EventId(u128::from_be_bytes(event.try_into().ok()?)), u64::from_be_bytes(tile.try_into().ok()?)))
+    Some((
+        EventId(u128::from_be_bytes(event.try_into().ok()?)),
+        u64::from_be_bytes(tile.try_into().ok()?),
+    ))
 }
 
 pub struct SharedFiles {
@@ -45,7 +50,9 @@ impl Blobs for SharedFiles {
             let files = self.archive.files.clone();
             return blocking(move || Ok(files.piece(id, offset, bytes_max as usize))).await.ok()?;
         }
-        let Some((event, tile)) = tile_of(&name) else { return self.images.read(name, offset, bytes_max).await };
+        let Some((event, tile)) = tile_of(&name) else {
+            return self.images.read(name, offset, bytes_max).await;
+        };
         let list = self.lists.get(event);
         let ids = blocking(move || list.tile(tile, list.count())).await.ok()?;
         let bytes = Bytes::from(pack(&ids));

@@ -1,5 +1,5 @@
-//! Tiles on their way to clients. Each takes 1 MiB until its client has received it, which can take long. So everyone who requests a tile
-//! gets the same bytes.
+//! Tiles on their way to clients. Each takes 1 MiB until its client has received it, which can take
+//! long. So everyone who requests a tile gets the same bytes.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
@@ -26,11 +26,16 @@ struct Sent {
 }
 
 impl TileCache {
-    /// The bytes of a tile, if a client is receiving it. An incomplete one may lack those who joined in the last second.
+    /// The bytes of a tile, if a client is receiving it. An incomplete one may lack those who
+    /// joined in the last second.
     pub fn get(&self, event: EventId, tile: u64, is_complete: bool) -> Option<Bytes> {
         let Sent { read_at, ids } = self.0.lock().get(&(event, tile)).cloned()?;
         let ids = ids.upgrade()?;
-        let is_current = if is_complete { ids.len() as u64 == TILE * ID_BYTES } else { read_at.elapsed() < RECENT };
+        let is_current = if is_complete {
+            ids.len() as u64 == TILE * ID_BYTES
+        } else {
+            read_at.elapsed() < RECENT
+        };
         is_current.then(|| Bytes::from_owner(ids))
     }
 

@@ -1,6 +1,7 @@
-//! Changes of e-mail addresses. An address is unique within the group that its hash selects. A change reserves the new address there, and
-//! switches the account in its own group. That group stores the current step, so that a retry or a worker can continue. The old address
-//! gets a link that undoes the change.
+//! Changes of e-mail addresses. An address is unique within the group that its hash selects. A
+//! change reserves the new address there, and switches the account in its own group. That group
+//! stores the current step, so that a retry or a worker can continue. The old address gets a link
+//! that undoes the change.
 
 use boxoffice_api::backend::{self, BackendResult, Caller, Context, Failure, Written};
 use boxoffice_cluster_config::ids::GroupId;
@@ -18,7 +19,8 @@ use crate::service::mail::links::LinkRequest;
 use crate::service::{Applied, Service, refused};
 use crate::texts::args;
 
-/// Maximum number of steps in one call, with some to spare. The worker completes a change that needs more.
+/// Maximum number of steps in one call, with some to spare. The worker completes a change that
+/// needs more.
 const STEPS_MAX: usize = 4;
 
 /// Lifetime of a link that proves access to a mailbox: the same as that of an offered ticket.
@@ -26,21 +28,39 @@ const ADDRESS_LINK_TTL: Millis = Millis::from_mins(7 * 24 * 60);
 
 impl Service {
     /// Mails a link to the new address. The ledger queues a notice to the old one.
-    pub(super) async fn request_email_change(&self, cx: Context, caller: Caller, password: String, email: String) -> BackendResult<()> {
+    pub(super) async fn request_email_change(
+        &self,
+        cx: Context,
+        caller: Caller,
+        password: String,
+        email: String,
+    ) -> BackendResult<()> {
         let account = self.own_account(cx, caller, password).await?;
         let user = account.id;
         if *account.email == *email {
             let link = format!("{}/#/email/{}", self.mail.base_url(), self.address_token(&email));
-            return self.mail_soon(LinkRequest::Written(self.mail.texts().email(email, "confirm-email", &args!(link))));
+            return self.mail_soon(LinkRequest::Written(self.mail.texts().email(
+                email,
+                "confirm-email",
+                &args!(link),
+            )));
         }
+
         let token = self.credentials.draw(Kind::Email, Named { user, object: 0 });
-        let command = EmailCommand::Ask { email: email.clone(), token: self.credentials.hash(&token) };
-        let applied = self.write_account(cx, user, &AccountCommand::Email { user, command }).await?;
+        let command =
+            EmailCommand::Ask { email: email.clone(), token: self.credentials.hash(&token) };
+        let applied =
+            self.write_account(cx, user, &AccountCommand::Email { user, command }).await?;
         if let AccountOutcome::Rejected(rejection) = applied.outcome {
             return refused(rejection, applied.revision, applied.replayed);
         }
+
         let link = format!("{}/#/email/{token}", self.mail.base_url());
-        self.mail_soon(LinkRequest::Written(self.mail.texts().email(email, "confirm-new-email", &args!(link))))
+        self.mail_soon(LinkRequest::Written(self.mail.texts().email(
+            email,
+            "confirm-new-email",
+            &args!(link),
+        )))
     }
 
     /// The token of a link that is mailed to an address. It proves access to that mailbox.
@@ -48,9 +68,15 @@ impl Service {
         self.credentials.of_address(email, self.clock().0 / 1000 + ADDRESS_LINK_TTL.0)
     }
 
-    /// Changes the caller's address, given the token of the link. If the token only proves that their current address is theirs, records
-    /// that. The owner must be logged in: otherwise an attacker could enter a victim's address and wait for the victim to click the link.
-    pub(super) async fn change_email(&self, cx: Context, caller: Option<Caller>, token: &str) -> BackendResult<backend::Account> {
+    /// Changes the caller's address, given the token of the link. If the token only proves that
+    /// their current address is theirs, records that. The owner must be logged in: otherwise an
+    /// attacker could enter a victim's address and wait for the victim to click the link.
+    pub(super) async fn change_email(
+        &self,
+        cx: Context,
+        caller: Option<Caller>,
+        token: &str,
+    ) -> BackendResult<backend::Account> {
         let caller = caller.ok_or(Failure::LoggedOut)?;
         if self.credentials.read(Kind::Address, token).is_some() {
             return self.own_email(cx, caller, token).await;
@@ -60,11 +86,18 @@ impl Service {
             return Err(Failure::LinkExpired);
         }
         let command = EmailCommand::Confirm { token: self.credentials.hash(token) };
-        done_by_link(self.write_account(cx, user, &AccountCommand::Email { user, command }).await?)?;
+        done_by_link(
+            self.write_account(cx, user, &AccountCommand::Email { user, command }).await?,
+        )?;
         self.resume_email_change(cx, user).await
     }
 
-    async fn own_email(&self, cx: Context, caller: Caller, token: &str) -> BackendResult<backend::Account> {
+    async fn own_email(
+        &self,
+        cx: Context,
+        caller: Caller,
+        token: &str,
+    ) -> BackendResult<backend::Account> {
         let account = self.account_now(cx, caller.user).await?.ok_or(Failure::NotFound("user"))?;
         if !self.credentials.proves_address(token, &account.email, self.clock().0 / 1000) {
             return Err(Failure::LinkExpired);
@@ -76,10 +109,15 @@ impl Service {
 
     /// The link that undoes a change, given its number in the ledger.
     pub fn undo_link(&self, user: UserId, link: u64) -> String {
-        format!("{}/#/undo/{}", self.mail.base_url(), self.credentials.stable(Kind::Undo, Named { user, object: link.into() }))
+        format!(
+            "{}/#/undo/{}",
+            self.mail.base_url(),
+            self.credentials.stable(Kind::Undo, Named { user, object: link.into() })
+        )
     }
 
-    /// Goes back to the address that got the link with this token, sets a new password, and ends all other access.
+    /// Goes back to the address that got the link with this token, sets a new password, and ends
+    /// all other access.
     pub(super) async fn undo_email_change(
         &self,
         cx: Context,
@@ -87,25 +125,53 @@ impl Service {
         token: &str,
         new: String,
     ) -> BackendResult<Written<String>> {
-        let Named { user, object } = self.credentials.read(Kind::Undo, token).ok_or(Failure::LinkExpired)?;
+        let Named { user, object } =
+            self.credentials.read(Kind::Undo, token).ok_or(Failure::LinkExpired)?;
         let link = u64::try_from(object).map_err(|_| Failure::LinkExpired)?;
         let account = self.account_now(cx, user).await?.ok_or(Failure::LinkExpired)?;
+
         // A retry finds the new password in place, and the link used.
         let is_unused = account.undoable_changes(self.clock()).any(|former| former.link == link);
-        if is_unused && self.accounts.passwords.verify(new.clone(), Some(account.password_hash.clone())).await? {
-            return Err(invalid("/password", "unchanged", "this password was used to change the address: choose a new one"));
+        if is_unused
+            && self
+                .accounts
+                .passwords
+                .verify(new.clone(), Some(account.password_hash.clone()))
+                .await?
+        {
+            return Err(invalid(
+                "/password",
+                "unchanged",
+                "this password was used to change the address: choose a new one",
+            ));
         }
-        let command = EmailCommand::Undo { request, link, hash: self.hash_new_password(&account, new).await? };
+
+        let command = EmailCommand::Undo {
+            request,
+            link,
+            hash: self.hash_new_password(&account, new).await?,
+        };
         self.recover_account(cx, &account, &AccountCommand::Email { user, command }).await
     }
 
-    /// Completes a confirmed change of e-mail, from whichever step it has reached. Returns the account as it is afterwards.
-    pub(super) async fn resume_email_change(&self, cx: Context, user: UserId) -> BackendResult<backend::Account> {
+    /// Completes a confirmed change of e-mail, from whichever step it has reached. Returns the
+    /// account as it is afterwards.
+    pub(super) async fn resume_email_change(
+        &self,
+        cx: Context,
+        user: UserId,
+    ) -> BackendResult<backend::Account> {
         for _ in 0..STEPS_MAX {
             let account = self.account_now(cx, user).await?.ok_or(Failure::NotFound("user"))?;
             let change = account.email_changes;
-            match account.email_change.as_ref().map(|change| (change.step, change.email.to_string())) {
-                Some((EmailStep::Reserving, email)) => self.take_address(cx, user, email, change).await?,
+            match account
+                .email_change
+                .as_ref()
+                .map(|change| (change.step, change.email.to_string()))
+            {
+                Some((EmailStep::Reserving, email)) => {
+                    self.take_address(cx, user, email, change).await?
+                }
                 _ => return Ok(self.account_view(&account)),
             }
         }
@@ -113,7 +179,13 @@ impl Service {
     }
 
     /// Reserves the new address and switches to it. Abandons the change if the address is taken.
-    async fn take_address(&self, cx: Context, user: UserId, email: String, change: u32) -> BackendResult<()> {
+    async fn take_address(
+        &self,
+        cx: Context,
+        user: UserId,
+        email: String,
+        change: u32,
+    ) -> BackendResult<()> {
         let there = self.user_slot_group(new_id::slot_of_email(&email));
         let here = self.user_group(user);
         let reserve = EmailCommand::Reserve { email: email.clone(), change };
@@ -128,8 +200,15 @@ impl Service {
         self.email_step(cx, here, user, EmailCommand::Switch { change }).await.map(drop)
     }
 
-    /// Writes one step. A step that was already done is not an error: the next read of the account shows how far the change is.
-    async fn email_step(&self, cx: Context, group: GroupId, user: UserId, command: EmailCommand) -> BackendResult<Applied<AccountOutcome>> {
+    /// Writes one step. A step that was already done is not an error: the next read of the account
+    /// shows how far the change is.
+    async fn email_step(
+        &self,
+        cx: Context,
+        group: GroupId,
+        user: UserId,
+        command: EmailCommand,
+    ) -> BackendResult<Applied<AccountOutcome>> {
         self.write::<AccountLedger>(cx, group, &AccountCommand::Email { user, command }).await
     }
 }

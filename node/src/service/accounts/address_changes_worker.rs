@@ -1,4 +1,5 @@
-//! Completes changes of e-mail addresses that were interrupted, such as by a crash. Runs on the leader of each user group.
+//! Completes changes of e-mail addresses that were interrupted, such as by a crash. Runs on the
+//! leader of each user group.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -12,11 +13,16 @@ use crate::service::workers::{PAUSE, context, leads};
 
 pub async fn run(service: Arc<Service>, group: GroupId) {
     let Some(replica) = service.replicas.users.get(&group).cloned() else { return };
-    // A change that was just confirmed is handled by its request. Take over only those that are still open after a pause.
+    // A change that was just confirmed is handled by its request. Take over only those that are
+    // still open after a pause.
     let mut seen: BTreeMap<UserId, Instant> = BTreeMap::new();
     loop {
         tokio::time::sleep(PAUSE).await;
-        let moving: Vec<UserId> = if leads(&service, group) { replica.read().pending_email_changes().collect() } else { Vec::new() };
+        let moving: Vec<UserId> = if leads(&service, group) {
+            replica.read().pending_email_changes().collect()
+        } else {
+            Vec::new()
+        };
         seen.retain(|user, _| moving.contains(user));
         for user in moving {
             let since = *seen.entry(user).or_insert_with(Instant::now);

@@ -1,6 +1,9 @@
-//! What exists once per cluster: the first admin, in the group of slot 0, and the signing keys, in the catalog.
+//! What exists once per cluster: the first admin, in the group of slot 0, and the signing keys, in
+//! the catalog.
 
-use boxoffice_api::backend::{self, BackendResult, Caller, Context, Failure, NewAccount, WriteContext, Written};
+use boxoffice_api::backend::{
+    self, BackendResult, Caller, Context, Failure, NewAccount, WriteContext, Written,
+};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::AccountLedger;
@@ -31,22 +34,36 @@ impl Service {
         Ok(self.first_admin(cx).await?.1)
     }
 
-    /// Ends the first admin's link, because an account becomes admin. `None` if another request has ended it before.
-    pub(super) async fn end_claim(&self, write: WriteContext) -> BackendResult<Option<Applied<AccountOutcome>>> {
+    /// Ends the first admin's link, because an account becomes admin. `None` if another request has
+    /// ended it before.
+    pub(super) async fn end_claim(
+        &self,
+        write: WriteContext,
+    ) -> BackendResult<Option<Applied<AccountOutcome>>> {
         let WriteContext { cx, caller, request } = write;
         let command = AccountCommand::Cluster(ClusterCommand::EndClaim { request });
-        let applied = self.write::<AccountLedger>(cx, self.home_group(), &AccountCommand::Audited(audited(cx, caller, command))).await?;
+        let applied = self
+            .write::<AccountLedger>(
+                cx,
+                self.home_group(),
+                &AccountCommand::Audited(audited(cx, caller, command)),
+            )
+            .await?;
         match applied.outcome {
             AccountOutcome::Done => Ok(Some(applied)),
             AccountOutcome::Rejected(Rejection::WrongState { .. }) => Ok(None),
-            AccountOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
+            AccountOutcome::Rejected(rejection) => {
+                refused(rejection, applied.revision, applied.replayed)
+            }
             _ => Err(Failure::Unknown),
         }
     }
 
-    /// Creates the first admin: registers the account (or uses the one with this e-mail and password), claims the cluster for it, sets its
-    /// role, and ends the link. Only one account can claim the cluster, so after a crash between two steps only that account can continue.
-    /// Once the link has ended, only a retry of the original request gets a reply, which is the original one.
+    /// Creates the first admin: registers the account (or uses the one with this e-mail and
+    /// password), claims the cluster for it, sets its role, and ends the link. Only one account can
+    /// claim the cluster, so after a crash between two steps only that account can continue. Once
+    /// the link has ended, only a retry of the original request gets a reply, which is the original
+    /// one.
     pub(super) async fn claim_cluster(
         &self,
         cx: Context,
@@ -63,8 +80,11 @@ impl Service {
         if (first.is_some() || is_over) && !is_theirs {
             return Err(Failure::LinkExpired);
         }
+
         let account = match known {
-            Some(account) => self.account_view(&self.with_password(Some(account), new.password).await?),
+            Some(account) => {
+                self.account_view(&self.with_password(Some(account), new.password).await?)
+            }
             None => self.register(cx, request, new).await?.value,
         };
         let user = account.user;
@@ -77,25 +97,49 @@ impl Service {
                 .map(|applied| applied.written(account))
                 .ok_or(Failure::LinkExpired);
         }
-        let claim = AccountCommand::Audited(audited(cx, caller, AccountCommand::Cluster(ClusterCommand::Claim { user })));
+
+        let claim = AccountCommand::Audited(audited(
+            cx,
+            caller,
+            AccountCommand::Cluster(ClusterCommand::Claim { user }),
+        ));
         let applied = self.write::<AccountLedger>(cx, self.home_group(), &claim).await?;
         match applied.outcome {
             AccountOutcome::Done => {}
-            AccountOutcome::Rejected(Rejection::WrongState { .. }) => return Err(Failure::LinkExpired),
-            AccountOutcome::Rejected(rejection) => return refused(rejection, applied.revision, applied.replayed),
+            AccountOutcome::Rejected(Rejection::WrongState { .. }) => {
+                return Err(Failure::LinkExpired);
+            }
+            AccountOutcome::Rejected(rejection) => {
+                return refused(rejection, applied.revision, applied.replayed);
+            }
             _ => return Err(Failure::Unknown),
         }
-        let command = AccountCommand::SetRole { request: derived_request(request), user, role: Role::Admin, actor: user, email: None };
+
+        let command = AccountCommand::SetRole {
+            request: derived_request(request),
+            user,
+            role: Role::Admin,
+            actor: user,
+            email: None,
+        };
         let admin = self.change_access(cx, caller, user, command).await?;
         self.end_claim(WriteContext { cx, caller, request: end }).await?;
         Ok(admin)
     }
 
     /// Switches to a new signing key. The old one stays valid for `overlap`.
-    pub(super) async fn rotate_signing_key(&self, write: WriteContext, overlap: Millis) -> BackendResult<Written<u32>> {
+    pub(super) async fn rotate_signing_key(
+        &self,
+        write: WriteContext,
+        overlap: Millis,
+    ) -> BackendResult<Written<u32>> {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Admin)?;
-        let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::RotateKey { request, overlap }));
+        let command = CatalogCommand::Audited(audited(
+            cx,
+            caller,
+            CatalogCommand::RotateKey { request, overlap },
+        ));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         // The caller's next request must see the rotation.
         let epoch = self.wait_for_stored(cx, &applied).await?;

@@ -38,7 +38,14 @@ impl Service {
         let Range { start: first, end: next } = trail.range();
         let entries: Vec<_> = audit::page(trail, after, limit).into_iter().cloned().collect();
         let more = entries.last().is_some_and(|entry| entry.number + 1 < next);
-        AuditPage { group: group.0, groups: self.counts.all().map(|group| group.0).collect(), first, root: trail.root(), entries, more }
+        AuditPage {
+            group: group.0,
+            groups: self.counts.all().map(|group| group.0).collect(),
+            first,
+            root: trail.root(),
+            entries,
+            more,
+        }
     }
 
     /// Records a denied request in the group of the caller's account.
@@ -47,7 +54,11 @@ impl Service {
         let what = format!("{what} as {:?}", caller.role);
         let command = AccountCommand::Denied { actor: caller.user, address, what, times };
         if self.write::<AccountLedger>(cx, self.user_group(caller.user), &command).await.is_err() {
-            tracing::warn!(user = %caller.user, times, "failed to record a denied request in the audit trail");
+            tracing::warn!(
+                user = %caller.user,
+                times,
+                "failed to record a denied request in the audit trail"
+            );
         }
     }
 }

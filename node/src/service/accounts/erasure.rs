@@ -1,5 +1,5 @@
-//! Erases accounts, in the steps that `ledger/src/accounts/erasure.rs` shows. Every step can be repeated, and a request and the worker may
-//! run the same erasure at the same time.
+//! Erases accounts, in the steps that `ledger/src/accounts/erasure.rs` shows. Every step can be
+//! repeated, and a request and the worker may run the same erasure at the same time.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +9,8 @@ use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{Account, AccountLedger, Erasure};
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{
-    AccountCommand, CatalogCommand, EmailCommand, ErasureCommand, Event, EventStatus, QueueCommand, Role, SeatCommand,
+    AccountCommand, CatalogCommand, EmailCommand, ErasureCommand, Event, EventStatus, QueueCommand,
+    Role, SeatCommand,
 };
 use boxoffice_ledger::ids::{EventId, OrderId, Request, RequestId, UserId};
 use boxoffice_ledger::machine::Machine;
@@ -30,8 +31,14 @@ impl Service {
     /// Erases an account, with the guests that were the same person. The audit trail names `admin`.
     ///
     /// # Errors
-    /// `ErasureRefused` with the reason if it is still needed. After [`Failure::Unknown`], the worker erases or reopens it.
-    pub(super) async fn erase(&self, cx: Context, account: &Account, admin: Option<Caller>) -> BackendResult<Revision> {
+    /// `ErasureRefused` with the reason if it is still needed. After [`Failure::Unknown`], the
+    /// worker erases or reopens it.
+    pub(super) async fn erase(
+        &self,
+        cx: Context,
+        account: &Account,
+        admin: Option<Caller>,
+    ) -> BackendResult<Revision> {
         self.close_account(cx, account, admin).await?;
         self.resume_erasure(cx, account.id).await.map_err(|failure| match failure {
             Failure::Rejected(..) => failure,
@@ -39,21 +46,32 @@ impl Service {
         })
     }
 
-    /// Each purchase without a session creates a guest, so the others with the address are erased too. They come first, so that an
-    /// interrupted request can be repeated.
-    pub(super) async fn erase_guest_on_request(&self, cx: Context, guest: &Account, admin: Option<Caller>) -> BackendResult<Written<()>> {
+    /// Each purchase without a session creates a guest, so the others with the address are erased
+    /// too. They come first, so that an interrupted request can be repeated.
+    pub(super) async fn erase_guest_on_request(
+        &self,
+        cx: Context,
+        guest: &Account,
+        admin: Option<Caller>,
+    ) -> BackendResult<Written<()>> {
         if let Some(obstacle) = self.find_obstacle(cx, guest).await? {
             return self.refuse_erasure(cx, guest.id, obstacle).await;
         }
         let email = Some(guest.email.to_string()).filter(|email| !email.is_empty());
-        let mut others = self.ask_user(linearizable(cx), guest.id).guests_of(guest.id, email).await?.value;
+        let mut others =
+            self.ask_user(linearizable(cx), guest.id).guests_of(guest.id, email).await?.value;
         others.retain(|other| other.id != guest.id);
         self.erase_unneeded_guests(cx, &others).await.map_err(|_| Failure::Unknown)?;
         Ok(Written { value: (), revision: self.erase(cx, guest, admin).await?, replayed: false })
     }
 
-    /// Completes the erasure of a closed account from whichever step it has reached, or reopens the account.
-    pub(super) async fn resume_erasure(&self, cx: Context, user: UserId) -> BackendResult<Revision> {
+    /// Completes the erasure of a closed account from whichever step it has reached, or reopens the
+    /// account.
+    pub(super) async fn resume_erasure(
+        &self,
+        cx: Context,
+        user: UserId,
+    ) -> BackendResult<Revision> {
         if let Some(account) = self.decide_erasure(cx, user).await? {
             self.erase_unneeded_guests(cx, &self.guests_of(cx, &account).await?).await?;
             self.remove_traces(cx, &account).await?;
@@ -81,34 +99,52 @@ impl Service {
     }
 
     /// Looks for obstacles first, so that a refusal does not interrupt the owner's access.
-    async fn close_account(&self, cx: Context, account: &Account, admin: Option<Caller>) -> BackendResult<()> {
+    async fn close_account(
+        &self,
+        cx: Context,
+        account: &Account,
+        admin: Option<Caller>,
+    ) -> BackendResult<()> {
         if let Some(obstacle) = self.find_obstacle(cx, account).await? {
             return self.refuse_erasure(cx, account.id, obstacle).await;
         }
-        let command = ErasureCommand::Close { attempt: new_id::entropy() as u64, version: account.version };
+        let command =
+            ErasureCommand::Close { attempt: new_id::entropy() as u64, version: account.version };
         let mut command = AccountCommand::Erasure { user: account.id, command };
         if let Some(admin) = admin {
             command = AccountCommand::Audited(audited(cx, admin, command));
         }
-        let applied = self.write_after_reads::<AccountLedger>(cx, self.user_group(account.id), &command).await?;
+
+        let applied = self
+            .write_after_reads::<AccountLedger>(cx, self.user_group(account.id), &command)
+            .await?;
         boxoffice_raft::crash_point!("erasure.after_close");
         match applied.outcome {
-            AccountOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
+            AccountOutcome::Rejected(rejection) => {
+                refused(rejection, applied.revision, applied.replayed)
+            }
             _ => Ok(()),
         }
     }
 
-    /// Returns the account once its erasure is decided; `None` if it is gone already. Fails if it was reopened.
+    /// Returns the account once its erasure is decided; `None` if it is gone already. Fails if it
+    /// was reopened.
     async fn decide_erasure(&self, cx: Context, user: UserId) -> BackendResult<Option<Account>> {
         let Some(account) = self.account_now(cx, user).await? else { return Ok(None) };
         let mut obstacle = None;
         if let Some(Erasure::Closed(attempt)) = account.erasure {
-            // A request to accept an offer may be on its way. It either fails from here on, or has caused an obstacle.
+            // A request to accept an offer may be on its way. It either fails from here on, or has
+            // caused an obstacle.
             self.forget_address(cx, &account).await?;
             obstacle = self.find_obstacle(cx, &account).await?;
-            let command = if obstacle.is_some() { ErasureCommand::Reopen { attempt } } else { ErasureCommand::Decide { attempt } };
+            let command = if obstacle.is_some() {
+                ErasureCommand::Reopen { attempt }
+            } else {
+                ErasureCommand::Decide { attempt }
+            };
             self.erasure_step(cx, user, command).await?;
         }
+
         // Another node may have decided first.
         match self.account_now(cx, user).await? {
             Some(account) if account.erasure != Some(Erasure::Decided) => {
@@ -118,39 +154,74 @@ impl Service {
         }
     }
 
-    async fn refuse_erasure<T>(&self, cx: Context, user: UserId, obstacle: Obstacle) -> BackendResult<T> {
+    async fn refuse_erasure<T>(
+        &self,
+        cx: Context,
+        user: UserId,
+        obstacle: Obstacle,
+    ) -> BackendResult<T> {
         let revision = self.ask_user(cx, user).position().await?.revision;
         refused(Rejection::ErasureRefused { reason: obstacle }, revision, false)
     }
 
-    /// Reads the groups in the direction in which tickets move: from guests to event groups to the account. So none can be missed.
-    async fn find_obstacle(&self, cx: Context, account: &Account) -> BackendResult<Option<Obstacle>> {
+    /// Reads the groups in the direction in which tickets move: from guests to event groups to the
+    /// account. So none can be missed.
+    async fn find_obstacle(
+        &self,
+        cx: Context,
+        account: &Account,
+    ) -> BackendResult<Option<Obstacle>> {
         let user = account.id;
         self.barrier(cx, CATALOG).await?;
-        for guest in self.guests_of(cx, account).await?.iter().filter(|guest| guest.heir == Some(user)) {
+        for guest in
+            self.guests_of(cx, account).await?.iter().filter(|guest| guest.heir == Some(user))
+        {
             if self.has_coming_tickets(cx, guest.id).await? {
                 return Ok(Some(Obstacle::HandOver));
             }
         }
-        let activity = try_join_all(self.counts.event_groups().map(|group| self.ask(linearizable(cx), group).activity(user))).await?;
+
+        let activity = try_join_all(
+            self.counts
+                .event_groups()
+                .map(|group| self.ask(linearizable(cx), group).activity(user)),
+        )
+        .await?;
         if activity.iter().any(|read| read.value.holds_seats) {
             return Ok(Some(Obstacle::Hold));
         }
+
         let is_changing = activity.iter().any(|read| read.value.has_undelivered);
-        let is_open = |order: &Order| order.owed() > 0 || order.refunds.iter().any(|refund| refund.state == RefundState::Requested);
-        let is_organised = |event: &Event| event.owner == user && event.status == EventStatus::Published && closes_at(event) > self.clock();
+        let is_open = |order: &Order| {
+            order.owed() > 0
+                || order.refunds.iter().any(|refund| refund.state == RefundState::Requested)
+        };
+        let is_organised = |event: &Event| {
+            event.owner == user
+                && event.status == EventStatus::Published
+                && closes_at(event) > self.clock()
+        };
         Ok(match () {
             () if self.has_coming_tickets(cx, user).await? => Some(Obstacle::Tickets),
             () if !self.orders_where(cx, user, is_open).await?.is_empty() => Some(Obstacle::Refund),
-            () if account.role != Role::Guest && self.replicas.catalog.read().events().any(is_organised) => Some(Obstacle::Events),
+            () if account.role != Role::Guest
+                && self.replicas.catalog.read().events().any(is_organised) =>
+            {
+                Some(Obstacle::Events)
+            }
             () => is_changing.then_some(Obstacle::Changing),
         })
     }
 
     /// Valid tickets of a cancelled event count, too: they are about to be refunded.
     async fn has_coming_tickets(&self, cx: Context, user: UserId) -> BackendResult<bool> {
-        let tickets = self.ask_user(linearizable(cx), user).tickets_of(user, usize::MAX).await?.value;
-        let events: BTreeSet<EventId> = tickets.iter().filter(|ticket| !ticket.void && !ticket.moved).map(|ticket| ticket.event).collect();
+        let tickets =
+            self.ask_user(linearizable(cx), user).tickets_of(user, usize::MAX).await?.value;
+        let events: BTreeSet<EventId> = tickets
+            .iter()
+            .filter(|ticket| !ticket.void && !ticket.moved)
+            .map(|ticket| ticket.event)
+            .collect();
         let catalog = self.replicas.catalog.read();
         let now = self.clock();
         let mut events = events.into_iter().filter_map(|event| catalog.event(event));
@@ -158,69 +229,124 @@ impl Service {
     }
 
     /// A user's orders for which `fits` is true, of the events in memory.
-    async fn orders_where(&self, cx: Context, user: UserId, fits: impl Fn(&Order) -> bool) -> BackendResult<Vec<(EventId, OrderId)>> {
+    async fn orders_where(
+        &self,
+        cx: Context,
+        user: UserId,
+        fits: impl Fn(&Order) -> bool,
+    ) -> BackendResult<Vec<(EventId, OrderId)>> {
         let cx = linearizable(cx);
         let mut found = Vec::new();
-        for (group, orders) in by_group(self.ask_user(cx, user).orders_of(user).await?.value, |(event, _)| self.event_group(*event)) {
+        for (group, orders) in
+            by_group(self.ask_user(cx, user).orders_of(user).await?.value, |(event, _)| {
+                self.event_group(*event)
+            })
+        {
             let orders = self.ask(cx, group).orders_in_memory(orders).await?.value;
-            found.extend(orders.iter().filter(|(_, order)| fits(order)).map(|(event, order)| (*event, order.id)));
+            found.extend(
+                orders
+                    .iter()
+                    .filter(|(_, order)| fits(order))
+                    .map(|(event, order)| (*event, order.id)),
+            );
         }
         Ok(found)
     }
 
-    /// The guests that are known to be the owner of an account: they handed their tickets over to it, or have its confirmed address.
+    /// The guests that are known to be the owner of an account: they handed their tickets over to
+    /// it, or have its confirmed address.
     async fn guests_of(&self, cx: Context, account: &Account) -> BackendResult<Vec<Account>> {
         if account.role == Role::Guest {
             return Ok(Vec::new());
         }
         let email = account.email_confirmed.then(|| account.email.to_string());
-        let asked = self.counts.user_groups().map(|group| self.ask(linearizable(cx), group).guests_of(account.id, email.clone()));
+        let asked = self
+            .counts
+            .user_groups()
+            .map(|group| self.ask(linearizable(cx), group).guests_of(account.id, email.clone()));
         Ok(try_join_all(asked).await?.into_iter().flat_map(|read| read.value).collect())
     }
 
-    /// Ends the offers to an account's address. The senders' groups come first: otherwise they would queue an e-mail to the address.
+    /// Ends the offers to an account's address. The senders' groups come first: otherwise they
+    /// would queue an e-mail to the address.
     async fn forget_address(&self, cx: Context, account: &Account) -> BackendResult<()> {
         // The address of a guest may also be that of an account.
         if account.role == Role::Guest {
             return Ok(());
         }
+
         let email = account.email.to_string();
         let is_confirmed = account.email_confirmed;
         let command = ErasureCommand::ForgetAddress { email: email.clone(), is_confirmed };
         let command = AccountCommand::Erasure { user: account.id, command };
-        try_join_all(self.counts.user_groups().map(|group| self.write_after_reads::<AccountLedger>(cx, group, &command))).await?;
+        try_join_all(
+            self.counts
+                .user_groups()
+                .map(|group| self.write_after_reads::<AccountLedger>(cx, group, &command)),
+        )
+        .await?;
         if !is_confirmed {
             return Ok(());
         }
-        let offered =
-            try_join_all(self.counts.event_groups().map(|group| self.ask(linearizable(cx), group).addressed_to(email.clone()))).await?;
+
+        let offered = try_join_all(
+            self.counts
+                .event_groups()
+                .map(|group| self.ask(linearizable(cx), group).addressed_to(email.clone())),
+        )
+        .await?;
         let offered: Vec<_> = offered.into_iter().flat_map(|read| read.value).collect();
-        let declines = offered.into_iter().map(|(event, ticket)| (event, TicketAction::Decline { ticket, email: email.clone() }));
-        try_join_all(declines.map(|(event, action)| self.erase_in_event(cx, event, action))).await.map(drop)
+        let declines = offered
+            .into_iter()
+            .map(|(event, ticket)| (event, TicketAction::Decline { ticket, email: email.clone() }));
+        try_join_all(declines.map(|(event, action)| self.erase_in_event(cx, event, action)))
+            .await
+            .map(drop)
     }
 
     /// Removes what other groups have of an account. A refusal means that it is gone already.
     async fn remove_traces(&self, cx: Context, account: &Account) -> BackendResult<()> {
         let user = account.id;
         self.barrier(cx, CATALOG).await?;
-        for (event, order) in self.orders_where(cx, user, |order| order.refunds.iter().any(Refund::has_reason_of_buyer)).await? {
+        for (event, order) in self
+            .orders_where(cx, user, |order| order.refunds.iter().any(Refund::has_reason_of_buyer))
+            .await?
+        {
             self.erase_in_event(cx, event, TicketAction::EraseReasons { order }).await?;
         }
+
         // Only an account that has changed its address, or tried to, has pointers.
-        for group in self.counts.user_groups().filter(|_| account.email_changes > 0).collect::<Vec<_>>() {
-            for AddressChange { email, change } in self.ask(linearizable(cx), group).pointers_to(user).await?.value {
+        for group in
+            self.counts.user_groups().filter(|_| account.email_changes > 0).collect::<Vec<_>>()
+        {
+            for AddressChange { email, change } in
+                self.ask(linearizable(cx), group).pointers_to(user).await?.value
+            {
                 let command = EmailCommand::Release { email, change };
-                self.write_after_reads::<AccountLedger>(cx, group, &AccountCommand::Email { user, command }).await?;
+                self.write_after_reads::<AccountLedger>(
+                    cx,
+                    group,
+                    &AccountCommand::Email { user, command },
+                )
+                .await?;
             }
         }
         if account.role == Role::Guest {
             return Ok(());
         }
         self.leave_all_waitlists(cx, user).await?;
-        let webhooks: Vec<_> =
-            self.replicas.catalog.read().webhooks().all().filter(|hook| hook.owner == user).map(|hook| hook.id).collect();
+        let webhooks: Vec<_> = self
+            .replicas
+            .catalog
+            .read()
+            .webhooks()
+            .all()
+            .filter(|hook| hook.owner == user)
+            .map(|hook| hook.id)
+            .collect();
         for webhook in webhooks {
-            let command = CatalogCommand::Webhook(WebhookCommand::Delete { request: new_request(), webhook });
+            let command =
+                CatalogCommand::Webhook(WebhookCommand::Delete { request: new_request(), webhook });
             self.write_after_reads::<CatalogLedger>(cx, CATALOG, &command).await?;
         }
         Ok(())
@@ -229,24 +355,49 @@ impl Service {
     pub(super) async fn leave_all_waitlists(&self, cx: Context, user: UserId) -> BackendResult<()> {
         for group in self.counts.event_groups() {
             for entry in self.ask(linearizable(cx), group).waitlists(user).await?.value {
-                let command = SeatCommand::Queue(QueueCommand::LeaveWaitlist { request: new_request(), event: entry.event, user });
+                let command = SeatCommand::Queue(QueueCommand::LeaveWaitlist {
+                    request: new_request(),
+                    event: entry.event,
+                    user,
+                });
                 self.write_after_reads::<SeatLedger>(cx, group, &command).await?;
             }
         }
         Ok(())
     }
 
-    async fn erase_in_event(&self, cx: Context, event: EventId, action: TicketAction) -> BackendResult<()> {
+    async fn erase_in_event(
+        &self,
+        cx: Context,
+        event: EventId,
+        action: TicketAction,
+    ) -> BackendResult<()> {
         let command = SeatCommand::Ticket { request: new_request(), event, action };
         self.write_after_reads::<SeatLedger>(cx, self.event_group(event), &command).await.map(drop)
     }
 
-    async fn erasure_step(&self, cx: Context, user: UserId, command: ErasureCommand) -> BackendResult<Applied<AccountOutcome>> {
-        self.write_after_reads::<AccountLedger>(cx, self.user_group(user), &AccountCommand::Erasure { user, command }).await
+    async fn erasure_step(
+        &self,
+        cx: Context,
+        user: UserId,
+        command: ErasureCommand,
+    ) -> BackendResult<Applied<AccountOutcome>> {
+        self.write_after_reads::<AccountLedger>(
+            cx,
+            self.user_group(user),
+            &AccountCommand::Erasure { user, command },
+        )
+        .await
     }
 
-    /// The command gets a later timestamp than the steps before it, so that no restore has it without them.
-    async fn write_after_reads<M: Machine>(&self, cx: Context, group: GroupId, command: &M::Command) -> BackendResult<Applied<M::Outcome>> {
+    /// The command gets a later timestamp than the steps before it, so that no restore has it
+    /// without them.
+    async fn write_after_reads<M: Machine>(
+        &self,
+        cx: Context,
+        group: GroupId,
+        command: &M::Command,
+    ) -> BackendResult<Applied<M::Outcome>> {
         self.catch_up().await;
         self.write::<M>(cx, group, command).await
     }

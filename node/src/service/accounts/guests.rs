@@ -1,7 +1,11 @@
-//! Guests: their accounts, the links that are mailed to them, and what these links do. The user group decides about accounts, the event
-//! groups about tickets. Opening the link again continues a hand-over that was interrupted.
+//! Guests: their accounts, the links that are mailed to them, and what these links do. The user
+//! group decides about accounts, the event groups about tickets. Opening the link again continues a
+//! hand-over that was interrupted.
 
-use boxoffice_api::backend::{BackendResult, Caller, Context, Failure, Guests, OpenedSession, Visitor, Written, unproved_session};
+use boxoffice_api::backend::{
+    BackendResult, Caller, Context, Failure, Guests, OpenedSession, Visitor, Written,
+    unproved_session,
+};
 use boxoffice_ledger::accounts::Account;
 use boxoffice_ledger::command::{AccountCommand, GuestCommand, Role, SessionCommand};
 use boxoffice_ledger::ids::{EventId, OrderId, Request, SessionId, TicketId, UserId};
@@ -22,8 +26,8 @@ use crate::texts::args;
 /// Maximum number of a guest's orders in one e-mail.
 const ORDERS_MAX: usize = 100;
 
-/// Maximum number of guests with the same address who are mailed at once, newest first. Each purchase without a session creates another
-/// guest.
+/// Maximum number of guests with the same address who are mailed at once, newest first. Each
+/// purchase without a session creates another guest.
 const GUESTS_MAX: usize = 10;
 
 /// A link that expires within this time is extended when it is mailed again.
@@ -34,10 +38,20 @@ const TICKETS_MAX: usize = 1000;
 
 #[async_trait]
 impl Guests for Service {
-    async fn open_guest(&self, cx: Context, email: &str, name: String, visitor: Visitor) -> BackendResult<OpenedSession> {
+    async fn open_guest(
+        &self,
+        cx: Context,
+        email: &str,
+        name: String,
+        visitor: Visitor,
+    ) -> BackendResult<OpenedSession> {
         let user = UserId::new(new_id::now_ms(), new_id::slot_of_email(email), new_id::entropy());
-        let account = boxoffice_api::backend::Account::new(user, email.into(), name.clone(), Role::Guest);
-        let create = |session| AccountCommand::Guest { user, command: self.new_guest(user, email.into(), name, Some(session)) };
+        let account =
+            boxoffice_api::backend::Account::new(user, email.into(), name.clone(), Role::Guest);
+        let create = |session| AccountCommand::Guest {
+            user,
+            command: self.new_guest(user, email.into(), name, Some(session)),
+        };
         self.guest_session(cx, account, unproved_session(user), visitor, create).await
     }
 
@@ -47,17 +61,25 @@ impl Guests for Service {
             return Err(Failure::LinkExpired);
         }
         let session = SessionId::new(new_id::now_ms(), account.id.slot(), new_id::entropy());
-        // A stranger may have created this guest, so the session does not record where the owner of the address is.
+        // A stranger may have created this guest, so the session does not record where the owner of
+        // the address is.
         let open = |command| AccountCommand::Session { user: account.id, command };
         self.guest_session(cx, self.account_view(&account), session, Visitor::default(), open).await
     }
 
-    async fn claim_guest(&self, cx: Context, request: Request, token: &str, password: String) -> BackendResult<Written<()>> {
+    async fn claim_guest(
+        &self,
+        cx: Context,
+        request: Request,
+        token: &str,
+        password: String,
+    ) -> BackendResult<Written<()>> {
         let user = self.credentials.read(Kind::Guest, token).ok_or(Failure::LinkExpired)?.user;
         let account = self.account_now(cx, user).await?.ok_or(Failure::LinkExpired)?;
         let hash = self.hash_new_password(&account, password).await?;
         let is_retry = self.ask_user(linearizable(cx), user).reply_exists(request).await?.value;
-        // By the time of a retry the account is not a guest any more, so only the first request checks the link.
+        // By the time of a retry the account is not a guest any more, so only the first request
+        // checks the link.
         if !is_retry {
             let guest = self.guest_of_link(cx, token).await?;
             self.free_if_stale(cx, &guest.email).await?;
@@ -66,15 +88,26 @@ impl Guests for Service {
         done_by_link(self.write_account(cx, user, &AccountCommand::Guest { user, command }).await?)
     }
 
-    async fn hand_over_guest(&self, cx: Context, caller: Caller, token: &str) -> BackendResult<u32> {
+    async fn hand_over_guest(
+        &self,
+        cx: Context,
+        caller: Caller,
+        token: &str,
+    ) -> BackendResult<u32> {
         let guest = self.guest_of_link(cx, token).await?;
         let own = self.account_now(cx, caller.user).await?.ok_or(Failure::NotFound("user"))?;
         if own.email != guest.email || own.role == Role::Guest {
             return Err(Failure::LinkExpired);
         }
+
         let command = GuestCommand::HandOver { token: self.credentials.hash(token), heir: own.id };
-        done_by_link(self.write_account(cx, guest.id, &AccountCommand::Guest { user: guest.id, command }).await?)?;
-        // An erasure of the account that begins from here on sees the hand-over. No tickets must move to one that began before.
+        done_by_link(
+            self.write_account(cx, guest.id, &AccountCommand::Guest { user: guest.id, command })
+                .await?,
+        )?;
+
+        // An erasure of the account that begins from here on sees the hand-over. No tickets must
+        // move to one that began before.
         self.check_access_remains(cx).await?;
         let mut moved = 0;
         for (event, ticket) in self.tickets_of_guest(cx, guest.id).await? {
@@ -87,11 +120,17 @@ impl Guests for Service {
         self.erase_guest_on_request(cx, &self.guest_of_link(cx, token).await?, None).await
     }
 
-    async fn erase_guest(&self, cx: Context, admin: Caller, guest: UserId) -> BackendResult<Written<()>> {
+    async fn erase_guest(
+        &self,
+        cx: Context,
+        admin: Caller,
+        guest: UserId,
+    ) -> BackendResult<Written<()>> {
         let found = self.ask_user(linearizable(cx), guest).account(guest).await?;
         let guest = found.value.account.ok_or(Failure::NotFound("user"))?;
         if guest.role != Role::Guest {
-            let detail = "this person has an account: ask them to delete it on their account page".into();
+            let detail =
+                "this person has an account: ask them to delete it on their account page".into();
             return refused(Rejection::WrongState { detail }, found.revision, false);
         }
         self.erase_guest_on_request(cx, &guest, Some(admin)).await
@@ -103,30 +142,57 @@ impl Service {
     pub async fn notify_guests_at(&self, cx: Context, email: &str) -> BackendResult<()> {
         let group = self.user_slot_group(new_id::slot_of_email(email));
         for guest in self.ask(cx, group).guests_at(email.into(), GUESTS_MAX).await?.value {
-            self.write_account(cx, guest.id, &AccountCommand::MailTickets { user: guest.id, order: None }).await?;
+            self.write_account(
+                cx,
+                guest.id,
+                &AccountCommand::MailTickets { user: guest.id, order: None },
+            )
+            .await?;
         }
         Ok(())
     }
 
-    /// The command that creates a guest. It has their link, so that the e-mail about an order needs no entry for that.
-    pub fn new_guest(&self, user: UserId, email: String, name: String, session: Option<SessionCommand>) -> GuestCommand {
-        GuestCommand::Open { email, name, link: self.credentials.hash(&self.guest_token(user, 0)), session }
+    /// The command that creates a guest. It has their link, so that the e-mail about an order needs
+    /// no entry for that.
+    pub fn new_guest(
+        &self,
+        user: UserId,
+        email: String,
+        name: String,
+        session: Option<SessionCommand>,
+    ) -> GuestCommand {
+        GuestCommand::Open {
+            email,
+            name,
+            link: self.credentials.hash(&self.guest_token(user, 0)),
+            session,
+        }
     }
 
     fn guest_token(&self, user: UserId, version: u32) -> String {
         self.credentials.stable(Kind::Guest, Named { user, object: version.into() })
     }
 
-    /// The e-mail to a guest with the link to their tickets, and their orders. `reason` is the id of its first sentence.
-    pub async fn guest_email(&self, cx: Context, guest: &Account, reason: &str) -> BackendResult<Email> {
+    /// The e-mail to a guest with the link to their tickets, and their orders. `reason` is the id
+    /// of its first sentence.
+    pub async fn guest_email(
+        &self,
+        cx: Context,
+        guest: &Account,
+        reason: &str,
+    ) -> BackendResult<Email> {
         let link = self.guest_link(cx, guest).await?;
         let (text, orders) = self.newest_orders(guest)?;
         let tickets = self.mailed_orders(cx, guest.id, &orders).await?;
         let args = args!(reason = self.mail.texts().get(reason), link, orders = text);
-        Ok(Email { tickets, ..self.mail.texts().email(guest.email.to_string(), "guest-tickets", &args) })
+        Ok(Email {
+            tickets,
+            ..self.mail.texts().email(guest.email.to_string(), "guest-tickets", &args)
+        })
     }
 
-    /// The link to a guest's tickets. It is the same in all e-mails, until the guest ends all access.
+    /// The link to a guest's tickets. It is the same in all e-mails, until the guest ends all
+    /// access.
     pub async fn guest_link(&self, cx: Context, guest: &Account) -> BackendResult<String> {
         let token = self.guest_token(guest.id, guest.version);
         let hash = self.credentials.hash(&token);
@@ -140,11 +206,17 @@ impl Service {
     /// The text about the newest orders of a guest, for an e-mail, and their ids.
     fn newest_orders(&self, guest: &Account) -> BackendResult<(String, Vec<OrderId>)> {
         let group = self.user_group(guest.id);
-        let orders: Vec<_> = self.account_ledger(group)?.read().orders_of(guest.id, None).take(ORDERS_MAX).collect();
+        let orders: Vec<_> =
+            self.account_ledger(group)?.read().orders_of(guest.id, None).take(ORDERS_MAX).collect();
         let mut text = String::new();
         for order in &orders {
             let Some(event) = self.event_view(order.event) else { continue };
-            text += &notices::ordered(self.mail.texts(), &self.account_ledger(group)?.read(), &event, order);
+            text += &notices::ordered(
+                self.mail.texts(),
+                &self.account_ledger(group)?.read(),
+                &event,
+                order,
+            );
             text += "\n\n";
         }
         Ok((text, orders.iter().map(|order| order.id).collect()))
@@ -153,14 +225,25 @@ impl Service {
     /// The guest of a mailed link, confirmed by a quorum.
     async fn guest_of_link(&self, cx: Context, token: &str) -> BackendResult<Account> {
         let user = self.credentials.read(Kind::Guest, token).ok_or(Failure::LinkExpired)?.user;
-        let AccountState { account, now } = self.ask_user(linearizable(cx), user).account(user).await?.value;
-        account.filter(|account| account.is_guest_link(self.credentials.hash(token), now.at)).ok_or(Failure::LinkExpired)
+        let AccountState { account, now } =
+            self.ask_user(linearizable(cx), user).account(user).await?.value;
+        account
+            .filter(|account| account.is_guest_link(self.credentials.hash(token), now.at))
+            .ok_or(Failure::LinkExpired)
     }
 
-    pub async fn guest_write(&self, cx: Context, user: UserId, command: GuestCommand) -> BackendResult<()> {
-        let applied = self.write_account(cx, user, &AccountCommand::Guest { user, command }).await?;
+    pub async fn guest_write(
+        &self,
+        cx: Context,
+        user: UserId,
+        command: GuestCommand,
+    ) -> BackendResult<()> {
+        let applied =
+            self.write_account(cx, user, &AccountCommand::Guest { user, command }).await?;
         match applied.outcome {
-            AccountOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
+            AccountOutcome::Rejected(rejection) => {
+                refused(rejection, applied.revision, applied.replayed)
+            }
             _ => Ok(()),
         }
     }
@@ -177,25 +260,43 @@ impl Service {
         let refresh_token = self.credentials.draw(Kind::Refresh, Named { user, object: session.0 });
         let Visitor { address, user_agent: agent, .. } = visitor;
         let token = self.credentials.hash(&refresh_token);
-        let command = SessionCommand::Open { session, version: account.version, token, address, agent, totp_step: None };
+        let command = SessionCommand::Open {
+            session,
+            version: account.version,
+            token,
+            address,
+            agent,
+            totp_step: None,
+        };
         let applied = self.write_account(cx, user, &wrap(command)).await?;
         match applied.outcome {
-            AccountOutcome::Done => Ok(OpenedSession { account, session, refresh_token, device: None }),
-            AccountOutcome::Rejected(Rejection::VersionMismatch { .. } | Rejection::NotFound { .. }) => Err(Failure::LinkExpired),
-            AccountOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
+            AccountOutcome::Done => {
+                Ok(OpenedSession { account, session, refresh_token, device: None })
+            }
+            AccountOutcome::Rejected(
+                Rejection::VersionMismatch { .. } | Rejection::NotFound { .. },
+            ) => Err(Failure::LinkExpired),
+            AccountOutcome::Rejected(rejection) => {
+                refused(rejection, applied.revision, applied.replayed)
+            }
             _ => Err(Failure::Unknown),
         }
     }
 
     /// Valid tickets of a guest, from the guest's group and from the outboxes of the event groups.
-    async fn tickets_of_guest(&self, cx: Context, guest: UserId) -> BackendResult<Vec<(EventId, TicketId)>> {
+    async fn tickets_of_guest(
+        &self,
+        cx: Context,
+        guest: UserId,
+    ) -> BackendResult<Vec<(EventId, TicketId)>> {
         let cx = linearizable(cx);
         let Undelivered { tickets: pending, complete } = self.undelivered(cx, guest).await;
         if !complete {
             return Err(Failure::NoQuorum(1000));
         }
         let delivered = self.ask_user(cx, guest).tickets_of(guest, TICKETS_MAX).await?.value;
-        let valid = delivered.into_iter().chain(pending).filter(|record| !record.void && !record.moved);
+        let valid =
+            delivered.into_iter().chain(pending).filter(|record| !record.void && !record.moved);
         let mut found: Vec<_> = valid.map(|record| (record.event, record.id)).collect();
         found.sort_unstable();
         found.dedup();
@@ -203,12 +304,23 @@ impl Service {
     }
 
     /// Moves one ticket. Returns false for one that is void or was moved before.
-    async fn hand_over(&self, cx: Context, event: EventId, ticket: TicketId, user: UserId, to: UserId) -> BackendResult<bool> {
-        let request = new_id::request(b"boxoffice 2026 guest hand-over", ticket.0, &to.0.to_le_bytes());
+    async fn hand_over(
+        &self,
+        cx: Context,
+        event: EventId,
+        ticket: TicketId,
+        user: UserId,
+        to: UserId,
+    ) -> BackendResult<bool> {
+        let request =
+            new_id::request(b"boxoffice 2026 guest hand-over", ticket.0, &to.0.to_le_bytes());
         let action = TicketAction::HandOver { ticket, user, to };
         match self.ticket_write(cx, event, request, action).await.map_err(Failure::first) {
             Ok(applied) => Ok(!applied.replayed),
-            Err(Failure::Rejected(Rejection::NotFound { .. } | Rejection::WrongState { .. }, _)) => Ok(false),
+            Err(Failure::Rejected(
+                Rejection::NotFound { .. } | Rejection::WrongState { .. },
+                _,
+            )) => Ok(false),
             Err(failure) => Err(failure),
         }
     }

@@ -14,7 +14,12 @@ use crate::service::mail::links::LinkRequest;
 
 #[async_trait]
 impl Identity for Service {
-    async fn register(&self, cx: Context, request: Request, account: NewAccount) -> BackendResult<Written<Account>> {
+    async fn register(
+        &self,
+        cx: Context,
+        request: Request,
+        account: NewAccount,
+    ) -> BackendResult<Written<Account>> {
         self.register(cx, request, account).await
     }
 
@@ -22,7 +27,12 @@ impl Identity for Service {
         self.account(cx, user).await
     }
 
-    async fn set_role(&self, write: WriteContext, user: UserId, role: Role) -> BackendResult<Written<Account>> {
+    async fn set_role(
+        &self,
+        write: WriteContext,
+        user: UserId,
+        role: Role,
+    ) -> BackendResult<Written<Account>> {
         self.set_role(write, user, None, role).await
     }
 
@@ -41,12 +51,19 @@ impl Identity for Service {
         self.refresh_session(cx, token).await
     }
 
-    async fn known_device(&self, cx: Context, email: &str, device: Option<&str>) -> BackendResult<Option<UserId>> {
+    async fn known_device(
+        &self,
+        cx: Context,
+        email: &str,
+        device: Option<&str>,
+    ) -> BackendResult<Option<UserId>> {
         if self.owner_of_device(device.unwrap_or_default()).next().is_none() {
             return Ok(None);
         }
         let account = self.account_at(cx, email).await?;
-        Ok(account.filter(|account| self.knows_device(account.id, account.version, device)).map(|account| account.id))
+        Ok(account
+            .filter(|account| self.knows_device(account.id, account.version, device))
+            .map(|account| account.id))
     }
 
     fn new_device(&self, account: &Account, known: Option<&str>) -> String {
@@ -61,19 +78,36 @@ impl Identity for Service {
         self.sessions(cx, user).await
     }
 
-    async fn end_session(&self, cx: Context, user: UserId, session: SessionId) -> BackendResult<Written<()>> {
+    async fn end_session(
+        &self,
+        cx: Context,
+        user: UserId,
+        session: SessionId,
+    ) -> BackendResult<Written<()>> {
         self.end_session(cx, user, session).await
     }
 
-    async fn end_sessions(&self, write: WriteContext, device: Option<&str>) -> BackendResult<Written<Option<String>>> {
+    async fn end_sessions(
+        &self,
+        write: WriteContext,
+        device: Option<&str>,
+    ) -> BackendResult<Written<Option<String>>> {
         self.end_sessions(write, device).await
     }
 
-    async fn token_status(&self, cx: Context, grant: &Grant) -> BackendResult<(TokenStatus, Option<bool>)> {
+    async fn token_status(
+        &self,
+        cx: Context,
+        grant: &Grant,
+    ) -> BackendResult<(TokenStatus, Option<bool>)> {
         self.token_status(Context { freshness: Freshness::Local, ..cx }, grant).await
     }
 
-    async fn confirmed_token_status(&self, cx: Context, grant: &Grant) -> BackendResult<TokenStatus> {
+    async fn confirmed_token_status(
+        &self,
+        cx: Context,
+        grant: &Grant,
+    ) -> BackendResult<TokenStatus> {
         self.confirmed_token_status(cx, grant).await
     }
 
@@ -95,23 +129,50 @@ impl Identity for Service {
         }
     }
 
-    async fn reset_password(&self, cx: Context, request: Request, token: &str, new: String) -> BackendResult<Written<String>> {
+    async fn reset_password(
+        &self,
+        cx: Context,
+        request: Request,
+        token: &str,
+        new: String,
+    ) -> BackendResult<Written<String>> {
         self.reset_password(cx, request, token, new).await
     }
 
-    async fn request_email_change(&self, cx: Context, caller: Caller, password: String, email: String) -> BackendResult<()> {
+    async fn request_email_change(
+        &self,
+        cx: Context,
+        caller: Caller,
+        password: String,
+        email: String,
+    ) -> BackendResult<()> {
         self.request_email_change(cx, caller, password, email).await
     }
 
-    async fn change_email(&self, cx: Context, caller: Option<Caller>, token: &str) -> BackendResult<Account> {
+    async fn change_email(
+        &self,
+        cx: Context,
+        caller: Option<Caller>,
+        token: &str,
+    ) -> BackendResult<Account> {
         self.change_email(cx, caller, token).await
     }
 
-    async fn undo_email_change(&self, cx: Context, request: Request, token: &str, new: String) -> BackendResult<Written<String>> {
+    async fn undo_email_change(
+        &self,
+        cx: Context,
+        request: Request,
+        token: &str,
+        new: String,
+    ) -> BackendResult<Written<String>> {
         self.undo_email_change(cx, request, token, new).await
     }
 
-    async fn create_key(&self, write: WriteContext, new: NewKey) -> BackendResult<Written<KeyView>> {
+    async fn create_key(
+        &self,
+        write: WriteContext,
+        new: NewKey,
+    ) -> BackendResult<Written<KeyView>> {
         self.create_key(write, new).await
     }
 
@@ -119,7 +180,12 @@ impl Identity for Service {
         self.keys(cx, user).await
     }
 
-    async fn revoke_key(&self, cx: Context, caller: Caller, key: KeyId) -> BackendResult<Written<()>> {
+    async fn revoke_key(
+        &self,
+        cx: Context,
+        caller: Caller,
+        key: KeyId,
+    ) -> BackendResult<Written<()>> {
         self.revoke_key(cx, caller, key).await
     }
 
@@ -131,7 +197,11 @@ impl Identity for Service {
         self.replicas.catalog.read().signing_epochs(self.clock())
     }
 
-    async fn rotate_signing_key(&self, write: WriteContext, overlap: Millis) -> BackendResult<Written<u32>> {
+    async fn rotate_signing_key(
+        &self,
+        write: WriteContext,
+        overlap: Millis,
+    ) -> BackendResult<Written<u32>> {
         self.rotate_signing_key(write, overlap).await
     }
 
@@ -139,7 +209,13 @@ impl Identity for Service {
         self.claimed(cx).await
     }
 
-    async fn claim(&self, cx: Context, request: Request, token: &str, account: NewAccount) -> BackendResult<Written<Account>> {
+    async fn claim(
+        &self,
+        cx: Context,
+        request: Request,
+        token: &str,
+        account: NewAccount,
+    ) -> BackendResult<Written<Account>> {
         self.claim_cluster(cx, request, token, account).await
     }
 

@@ -1,8 +1,8 @@
 //! The trait `PersonalData`: names and exports. The steps of an erasure are in `erasure.rs`.
 
 use boxoffice_api::backend::{
-    self, BackendResult, Caller, Context, Export, Failure, Freshness, Identity, PersonalData, Read, TicketFilter, Tickets, WriteContext,
-    Written,
+    self, BackendResult, Caller, Context, Export, Failure, Freshness, Identity, PersonalData, Read,
+    TicketFilter, Tickets, WriteContext, Written,
 };
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::audit::AuditEntry;
@@ -21,41 +21,61 @@ const ALL: usize = usize::MAX - 1;
 
 #[async_trait]
 impl PersonalData for Service {
-    async fn rename(&self, write: WriteContext, name: String) -> BackendResult<Written<backend::Account>> {
+    async fn rename(
+        &self,
+        write: WriteContext,
+        name: String,
+    ) -> BackendResult<Written<backend::Account>> {
         let WriteContext { cx, caller, request } = write;
         let account = self.account_now(cx, caller.user).await?.ok_or(Failure::NotFound("user"))?;
         let command = AccountCommand::Rename { request, user: caller.user, name: name.clone() };
         let applied = self.write_account(cx, caller.user, &command).await?;
         match applied.outcome {
-            AccountOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
+            AccountOutcome::Rejected(rejection) => {
+                refused(rejection, applied.revision, applied.replayed)
+            }
             _ => Ok(applied.written(backend::Account { name, ..self.account_view(&account) })),
         }
     }
 
     async fn export(&self, cx: Context, caller: Caller) -> BackendResult<Read<Export>> {
         let user = caller.user;
-        let Read { value: tickets, revision, age_ms } = Tickets::tickets(self, cx, caller, TicketFilter::default(), ALL, None).await?;
+        let Read { value: tickets, revision, age_ms } =
+            Tickets::tickets(self, cx, caller, TicketFilter::default(), ALL, None).await?;
         if !tickets.complete {
             return Err(Failure::NoQuorum(1000));
         }
+
         // That has brought the account's group and all event groups up to date.
         let cx = Context { freshness: Freshness::Local, ..cx };
         let (account, audit) = {
             let accounts = self.account_ledger(self.user_group(user))?.read();
-            (accounts.user(user).cloned().ok_or(Failure::NotFound("user"))?, audit_of(&accounts, user))
+            (
+                accounts.user(user).cloned().ok_or(Failure::NotFound("user"))?,
+                audit_of(&accounts, user),
+            )
         };
         let orders = Tickets::orders(self, cx, caller, ALL, None).await?.value.items;
         let mut refunds = Vec::new();
         for order in &orders {
             // Every refund raises the revision.
             if order.revision > 1 {
-                let FoundOrder { currency, order: known, .. } =
-                    self.ask_event(cx, order.event).order(order.event, order.id).await?.value.ok_or(Failure::NoQuorum(1000))?;
-                refunds.extend(known.refunds.iter().map(|refund| refund_view(order.id, refund, currency)));
+                let FoundOrder { currency, order: known, .. } = self
+                    .ask_event(cx, order.event)
+                    .order(order.event, order.id)
+                    .await?
+                    .value
+                    .ok_or(Failure::NoQuorum(1000))?;
+                refunds.extend(
+                    known.refunds.iter().map(|refund| refund_view(order.id, refund, currency)),
+                );
             }
         }
+
         let former = account.former_addresses.iter().map(|former| &former.email);
-        let others = former.chain(account.email_change.iter().map(|change| &change.email)).filter(|email| **email != account.email);
+        let others = former
+            .chain(account.email_change.iter().map(|change| &change.email))
+            .filter(|email| **email != account.email);
         let other_emails = others.map(ToString::to_string).collect();
         let value = Export {
             account: self.account_view(&account),
@@ -72,20 +92,36 @@ impl PersonalData for Service {
         Ok(Read { value, revision, age_ms })
     }
 
-    async fn erase_account(&self, cx: Context, caller: Caller, password: String) -> BackendResult<Written<()>> {
+    async fn erase_account(
+        &self,
+        cx: Context,
+        caller: Caller,
+        password: String,
+    ) -> BackendResult<Written<()>> {
         let account = self.own_account(cx, caller, password).await?;
         let revision = self.erase(cx, &account, None).await?;
-        let email = self.mail.texts().email(account.email.to_string(), "account-erased", &Default::default());
+        let email = self.mail.texts().email(
+            account.email.to_string(),
+            "account-erased",
+            &Default::default(),
+        );
         if self.mail_soon(LinkRequest::Written(email)).is_err() {
-            tracing::warn!(user = %account.id, "too many e-mails waiting, the confirmation of an erasure was dropped");
+            tracing::warn!(
+                user = %account.id,
+                "too many e-mails waiting, the confirmation of an erasure was dropped"
+            );
         }
         Ok(Written { value: (), revision, replayed: false })
     }
 }
 
-/// The entries about what an account did, or what was done to it with a mailed link. Those of admins have the admin's network address.
+/// The entries about what an account did, or what was done to it with a mailed link. Those of
+/// admins have the admin's network address.
 fn audit_of(accounts: &AccountLedger, user: UserId) -> Vec<AuditEntry> {
     let id = user.to_string();
     let entries = accounts.audit().entries().into_iter();
-    entries.filter(|entry| entry.actor.map_or(entry.object == id, |actor| actor == user)).cloned().collect()
+    entries
+        .filter(|entry| entry.actor.map_or(entry.object == id, |actor| actor == user))
+        .cloned()
+        .collect()
 }

@@ -1,8 +1,8 @@
 //! Sessions: log-in, refresh, log-out, and whether a token is still valid.
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, Failure, Freshness, Grant, OpenedSession, Read, SessionView, TokenStatus, Visitor, WriteContext,
-    Written, unproved_session,
+    BackendResult, Caller, Context, Failure, Freshness, Grant, OpenedSession, Read, SessionView,
+    TokenStatus, Visitor, WriteContext, Written, unproved_session,
 };
 use boxoffice_api::wire::{Rfc3339, Text};
 use boxoffice_ledger::accounts::{Account, Session};
@@ -17,7 +17,8 @@ use crate::service::shards::{AccountState, TokenState};
 use crate::service::{Applied, Service, linearizable, refused};
 
 impl Service {
-    /// Checks a password and opens a session. Without an account this takes as long as with a wrong password.
+    /// Checks a password and opens a session. Without an account this takes as long as with a wrong
+    /// password.
     pub(super) async fn log_in(
         &self,
         cx: Context,
@@ -26,28 +27,54 @@ impl Service {
         code: Option<String>,
         visitor: Visitor,
     ) -> BackendResult<OpenedSession> {
-        let account = self.checked_account(cx, email, password.clone(), visitor.device.as_deref()).await?;
+        let account =
+            self.checked_account(cx, email, password.clone(), visitor.device.as_deref()).await?;
         if account.is_suspended {
             return Err(Failure::Suspended);
         }
+
         let totp_step = match account.totp {
-            Some(totp) => Some(self.check_code(cx, &account, totp.seed, &code.ok_or(Failure::SecondFactorRequired)?).await?),
+            Some(totp) => Some(
+                self.check_code(
+                    cx,
+                    &account,
+                    totp.seed,
+                    &code.ok_or(Failure::SecondFactorRequired)?,
+                )
+                .await?,
+            ),
             None => None,
         };
         let session = SessionId::new(new_id::now_ms(), account.id.slot(), new_id::entropy());
-        let refresh_token = self.credentials.draw(Kind::Refresh, Named { user: account.id, object: session.0 });
+        let refresh_token =
+            self.credentials.draw(Kind::Refresh, Named { user: account.id, object: session.0 });
         let token = self.credentials.hash(&refresh_token);
         let Visitor { address, user_agent: agent, device } = visitor;
-        let command = SessionCommand::Open { session, version: account.version, token, address, agent, totp_step };
-        let applied = self.write_account(cx, account.id, &AccountCommand::Session { user: account.id, command }).await?;
+        let command = SessionCommand::Open {
+            session,
+            version: account.version,
+            token,
+            address,
+            agent,
+            totp_step,
+        };
+        let applied = self
+            .write_account(cx, account.id, &AccountCommand::Session { user: account.id, command })
+            .await?;
         match applied.outcome {
             AccountOutcome::Done => {}
-            AccountOutcome::Rejected(Rejection::WrongState { .. }) => return Err(Failure::WrongCode),
+            AccountOutcome::Rejected(Rejection::WrongState { .. }) => {
+                return Err(Failure::WrongCode);
+            }
             // The password was changed at the same time, or the account is being erased.
-            AccountOutcome::Rejected(Rejection::VersionMismatch { .. } | Rejection::NotFound { .. }) => {
+            AccountOutcome::Rejected(
+                Rejection::VersionMismatch { .. } | Rejection::NotFound { .. },
+            ) => {
                 return Err(Failure::BadCredentials);
             }
-            AccountOutcome::Rejected(rejection) => return refused(rejection, applied.revision, applied.replayed),
+            AccountOutcome::Rejected(rejection) => {
+                return refused(rejection, applied.revision, applied.replayed);
+            }
             _ => return Err(Failure::Unknown),
         }
         self.rehash_if_weak(cx, &account, password).await;
@@ -55,13 +82,20 @@ impl Service {
         Ok(OpenedSession { account: self.account_view(&account), session, refresh_token, device })
     }
 
-    /// Hashes a password again if its hash has a lower cost than today's. If that fails, the next log-in tries again.
+    /// Hashes a password again if its hash has a lower cost than today's. If that fails, the next
+    /// log-in tries again.
     async fn rehash_if_weak(&self, cx: Context, account: &Account, password: String) {
         if passwords::is_weak(&account.password_hash)
             && let Ok(hash) = self.accounts.passwords.hash(password).await
         {
             let command = PasswordCommand::Rehash { version: account.version, hash };
-            let written = self.write_account(cx, account.id, &AccountCommand::Password { user: account.id, command }).await;
+            let written = self
+                .write_account(
+                    cx,
+                    account.id,
+                    &AccountCommand::Password { user: account.id, command },
+                )
+                .await;
             if written.is_err() {
                 tracing::debug!(user = %account.id, "failed to upgrade a weak password hash");
             }
@@ -69,16 +103,23 @@ impl Service {
     }
 
     /// Exchanges a refresh token for the next one.
-    pub(super) async fn refresh_session(&self, cx: Context, token: &str) -> BackendResult<OpenedSession> {
+    pub(super) async fn refresh_session(
+        &self,
+        cx: Context,
+        token: &str,
+    ) -> BackendResult<OpenedSession> {
         let named = self.credentials.read(Kind::Refresh, token).ok_or(Failure::LoggedOut)?;
         let user = named.user;
         let session = SessionId(named.object);
         let refresh_token = self.credentials.next(named, token);
         let old = self.credentials.hash(token);
         let new = self.credentials.hash(&refresh_token);
-        let command = AccountCommand::Session { user, command: SessionCommand::Rotate { session, old, new } };
+        let command =
+            AccountCommand::Session { user, command: SessionCommand::Rotate { session, old, new } };
         let applied = match self.write_account(cx, user, &command).await {
-            Err(failure @ Failure::NoQuorum(_)) => return self.continue_session(cx, user, session, token).await.ok_or(failure),
+            Err(failure @ Failure::NoQuorum(_)) => {
+                return self.continue_session(cx, user, session, token).await.ok_or(failure);
+            }
             written => written?,
         };
         match applied.outcome {
@@ -88,64 +129,121 @@ impl Service {
                 return Err(Failure::LoggedOut);
             }
             AccountOutcome::Rejected(Rejection::NotFound { .. }) => return Err(Failure::LoggedOut),
-            AccountOutcome::Rejected(rejection) => return refused(rejection, applied.revision, applied.replayed),
+            AccountOutcome::Rejected(rejection) => {
+                return refused(rejection, applied.revision, applied.replayed);
+            }
             _ => return Err(Failure::Unknown),
         }
+
         let fresh = Context { freshness: Freshness::AtLeast(applied.revision), ..cx };
         let account = self.account(fresh, user).await?.value;
         Ok(OpenedSession { account, session, refresh_token, device: None })
     }
 
-    /// Without a quorum, a refresh token that a replica knows as the current one stays so. Its owner may be waiting at the door.
-    async fn continue_session(&self, cx: Context, user: UserId, session: SessionId, token: &str) -> Option<OpenedSession> {
-        let account = self.ask_user(Context { freshness: Freshness::Local, ..cx }, user).account(user).await.ok()?.value.account?;
-        let is_current = account.erasure.is_none() && account.session(session, self.clock())?.token == self.credentials.hash(token);
-        is_current.then(|| OpenedSession { account: self.account_view(&account), session, refresh_token: token.to_owned(), device: None })
+    /// Without a quorum, a refresh token that a replica knows as the current one stays so. Its
+    /// owner may be waiting at the door.
+    async fn continue_session(
+        &self,
+        cx: Context,
+        user: UserId,
+        session: SessionId,
+        token: &str,
+    ) -> Option<OpenedSession> {
+        let account = self
+            .ask_user(Context { freshness: Freshness::Local, ..cx }, user)
+            .account(user)
+            .await
+            .ok()?
+            .value
+            .account?;
+        let is_current = account.erasure.is_none()
+            && account.session(session, self.clock())?.token == self.credentials.hash(token);
+        is_current.then(|| OpenedSession {
+            account: self.account_view(&account),
+            session,
+            refresh_token: token.to_owned(),
+            device: None,
+        })
     }
 
     /// The account and session of a refresh token; `None` if it is not from this cluster.
     pub(super) fn session_of(&self, token: &str) -> Option<(UserId, SessionId)> {
-        self.credentials.read(Kind::Refresh, token).map(|named| (named.user, SessionId(named.object)))
+        self.credentials
+            .read(Kind::Refresh, token)
+            .map(|named| (named.user, SessionId(named.object)))
     }
 
     /// The sessions of an account, newest first.
-    pub(super) async fn sessions(&self, cx: Context, user: UserId) -> BackendResult<Read<Vec<SessionView>>> {
+    pub(super) async fn sessions(
+        &self,
+        cx: Context,
+        user: UserId,
+    ) -> BackendResult<Read<Vec<SessionView>>> {
         let current = cx.grant.and_then(|grant| grant.session);
         Ok(self.ask_user(cx, user).account(user).await?.map(|AccountState { account, now }| {
             let Some(Account { sessions, role, .. }) = account else { return Vec::new() };
             let open = sessions.iter().rev().filter(|session| now.at < session.expires_at(role));
-            open.filter(|session| is_visible(cx, session.id)).map(|session| view(session, role, current)).collect()
+            open.filter(|session| is_visible(cx, session.id))
+                .map(|session| view(session, role, current))
+                .collect()
         }))
     }
 
     /// Ends one session.
-    pub(super) async fn end_session(&self, cx: Context, user: UserId, session: SessionId) -> BackendResult<Written<()>> {
-        let select =
-            |account: Account, _| account.sessions.iter().any(|known| known.id == session && is_visible(cx, session)).then_some(());
+    pub(super) async fn end_session(
+        &self,
+        cx: Context,
+        user: UserId,
+        session: SessionId,
+    ) -> BackendResult<Written<()>> {
+        let select = |account: Account, _| {
+            account
+                .sessions
+                .iter()
+                .any(|known| known.id == session && is_visible(cx, session))
+                .then_some(())
+        };
         self.find_in_account(cx, user, select).await?.ok_or(Failure::NotFound("session"))?;
         let command = AccountCommand::Session { user, command: SessionCommand::End { session } };
         let applied = self.write_account(cx, user, &command).await?;
         match applied.outcome {
-            AccountOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
+            AccountOutcome::Rejected(rejection) => {
+                refused(rejection, applied.revision, applied.replayed)
+            }
             _ => Ok(applied.written(())),
         }
     }
 
-    /// Ends all sessions of the caller, and all other access to the account. Returns the new credential of the caller's device.
-    pub(super) async fn end_sessions(&self, write: WriteContext, device: Option<&str>) -> BackendResult<Written<Option<String>>> {
+    /// Ends all sessions of the caller, and all other access to the account. Returns the new
+    /// credential of the caller's device.
+    pub(super) async fn end_sessions(
+        &self,
+        write: WriteContext,
+        device: Option<&str>,
+    ) -> BackendResult<Written<Option<String>>> {
         let WriteContext { cx, caller, request } = write;
-        let command = AccountCommand::Session { user: caller.user, command: SessionCommand::EndAll { request } };
+        let command = AccountCommand::Session {
+            user: caller.user,
+            command: SessionCommand::EndAll { request },
+        };
         let applied = self.write_account(cx, caller.user, &command).await?;
         let version = self.after_access_ended(cx, caller, &applied).await?;
         Ok(applied.written(self.renewed_device(caller.user, version, device)))
     }
 
-    /// Withdraws the offers of the caller's tickets, after a command that ends all other access to the account. Returns the account's new
-    /// version.
-    pub(super) async fn after_access_ended(&self, cx: Context, caller: Caller, applied: &Applied<AccountOutcome>) -> BackendResult<u32> {
+    /// Withdraws the offers of the caller's tickets, after a command that ends all other access to
+    /// the account. Returns the account's new version.
+    pub(super) async fn after_access_ended(
+        &self,
+        cx: Context,
+        caller: Caller,
+        applied: &Applied<AccountOutcome>,
+    ) -> BackendResult<u32> {
         let version = match &applied.outcome {
             AccountOutcome::VersionRaised { version } => *version,
-            AccountOutcome::Rejected(rejection) => return refused(rejection.clone(), applied.revision, applied.replayed),
+            AccountOutcome::Rejected(rejection) => {
+                return refused(rejection.clone(), applied.revision, applied.replayed);
+            }
             _ => return Err(Failure::Unknown),
         };
         if !applied.replayed {
@@ -154,13 +252,24 @@ impl Service {
         Ok(version)
     }
 
-    /// Whether an access token is still valid, and whether its account's address is confirmed. The answer is never cached.
-    pub(super) async fn token_status(&self, cx: Context, grant: &Grant) -> BackendResult<(TokenStatus, Option<bool>)> {
-        let (user, Some(version)) = (grant.caller.user, grant.version) else { return Ok((TokenStatus::Good, None)) };
-        if !self.has_group(self.user_group(user)) && crate::testing::planted::is_cached(grant.session) {
+    /// Whether an access token is still valid, and whether its account's address is confirmed. The
+    /// answer is never cached.
+    pub(super) async fn token_status(
+        &self,
+        cx: Context,
+        grant: &Grant,
+    ) -> BackendResult<(TokenStatus, Option<bool>)> {
+        let (user, Some(version)) = (grant.caller.user, grant.version) else {
+            return Ok((TokenStatus::Good, None));
+        };
+        if !self.has_group(self.user_group(user))
+            && crate::testing::planted::is_cached(grant.session)
+        {
             return Ok((TokenStatus::Good, None));
         }
-        let TokenState { is_valid, email_confirmed } = self.ask_user(cx, user).token_state(user, version, grant.session).await?.value;
+
+        let TokenState { is_valid, email_confirmed } =
+            self.ask_user(cx, user).token_state(user, version, grant.session).await?.value;
         let status = match is_valid {
             Some(true) => TokenStatus::Good,
             Some(false) => TokenStatus::Over,
@@ -169,16 +278,23 @@ impl Service {
         Ok((status, email_confirmed))
     }
 
-    /// Fails if the caller's access ended during a write. The code that called this must then undo the write.
+    /// Fails if the caller's access ended during a write. The code that called this must then undo
+    /// the write.
     pub async fn check_access_remains(&self, cx: Context) -> BackendResult<()> {
         match cx.grant.filter(|grant| grant.version.is_some()) {
-            Some(grant) if self.confirmed_token_status(cx, &grant).await? != TokenStatus::Good => Err(Failure::LoggedOut),
+            Some(grant) if self.confirmed_token_status(cx, &grant).await? != TokenStatus::Good => {
+                Err(Failure::LoggedOut)
+            }
             _ => Ok(()),
         }
     }
 
     /// The same, confirmed by a quorum. A session that is still unknown then has ended.
-    pub(super) async fn confirmed_token_status(&self, cx: Context, grant: &Grant) -> BackendResult<TokenStatus> {
+    pub(super) async fn confirmed_token_status(
+        &self,
+        cx: Context,
+        grant: &Grant,
+    ) -> BackendResult<TokenStatus> {
         let (status, _) = self.token_status(linearizable(cx), grant).await?;
         Ok(if status == TokenStatus::Good { status } else { TokenStatus::Over })
     }
@@ -196,7 +312,10 @@ fn view(session: &Session, role: Role, current: Option<SessionId>) -> SessionVie
     }
 }
 
-/// The session that created a guest may be a stranger's, so it cannot list or end the sessions from the mailed link.
+/// The session that created a guest may be a stranger's, so it cannot list or end the sessions from
+/// the mailed link.
 fn is_visible(cx: Context, session: SessionId) -> bool {
-    cx.grant.is_none_or(|grant| grant.session == Some(session) || grant.session != Some(unproved_session(grant.caller.user)))
+    cx.grant.is_none_or(|grant| {
+        grant.session == Some(session) || grant.session != Some(unproved_session(grant.caller.user))
+    })
 }

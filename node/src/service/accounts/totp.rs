@@ -1,8 +1,12 @@
-//! The second factor of the staff: codes of six digits that change every 30 seconds. Source: RFC 6238.
+//! The second factor of the staff: codes of six digits that change every 30 seconds. Source:
+//! RFC 6238.
 //!
-//! The node checks a code, and the ledger accepts its time step once. Keys are derived from the cluster's secret, and never stored.
+//! The node checks a code, and the ledger accepts its time step once. Keys are derived from the
+//! cluster's secret, and never stored.
 
-use boxoffice_api::backend::{self, BackendResult, Caller, Context, Failure, SecondFactors, TotpKey, WriteContext, Written};
+use boxoffice_api::backend::{
+    self, BackendResult, Caller, Context, Failure, SecondFactors, TotpKey, WriteContext, Written,
+};
 use boxoffice_ledger::accounts::Account;
 use boxoffice_ledger::command::{AccessCommand, AccountCommand, Totp};
 use boxoffice_ledger::ids::{SessionId, UserId};
@@ -12,17 +16,33 @@ use crate::service::Service;
 
 #[async_trait]
 impl SecondFactors for Service {
-    async fn begin_totp(&self, cx: Context, caller: Caller, password: String) -> BackendResult<TotpKey> {
+    async fn begin_totp(
+        &self,
+        cx: Context,
+        caller: Caller,
+        password: String,
+    ) -> BackendResult<TotpKey> {
         let account = self.own_account(cx, caller, password).await?;
         let generator = self.generator(&account, self.enrolment(cx, &account)?.1)?;
-        Ok(TotpKey { secret: generator.secret().to_base32(), uri: generator.to_url().map_err(|_| Failure::Unknown)? })
+        Ok(TotpKey {
+            secret: generator.secret().to_base32(),
+            uri: generator.to_url().map_err(|_| Failure::Unknown)?,
+        })
     }
 
-    async fn confirm_totp(&self, cx: Context, caller: Caller, code: &str) -> BackendResult<backend::Account> {
+    async fn confirm_totp(
+        &self,
+        cx: Context,
+        caller: Caller,
+        code: &str,
+    ) -> BackendResult<backend::Account> {
         let account = self.account_now(cx, caller.user).await?.ok_or(Failure::NotFound("user"))?;
         let (session, seed) = self.enrolment(cx, &account)?;
         let totp = Totp { seed, used_step: self.check_code(cx, &account, seed, code).await? };
-        let command = AccountCommand::Access { user: caller.user, command: AccessCommand::EnrolTotp { totp, session } };
+        let command = AccountCommand::Access {
+            user: caller.user,
+            command: AccessCommand::EnrolTotp { totp, session },
+        };
         Ok(self.change_access(cx, caller, caller.user, command).await?.value)
     }
 
@@ -37,26 +57,52 @@ impl SecondFactors for Service {
 }
 
 impl Service {
-    /// The time step of a code, which may be one step early or late. Wrong codes count as guesses, on known devices too.
-    pub(super) async fn check_code(&self, cx: Context, account: &Account, seed: u64, code: &str) -> BackendResult<u64> {
+    /// The time step of a code, which may be one step early or late. Wrong codes count as guesses,
+    /// on known devices too.
+    pub(super) async fn check_code(
+        &self,
+        cx: Context,
+        account: &Account,
+        seed: u64,
+        code: &str,
+    ) -> BackendResult<u64> {
         let generator = self.generator(account, seed)?;
         let code = code.replace(' ', "");
-        let check = async { generator.check(&code, self.clock().as_millis() / 1000).ok_or(Failure::WrongCode) };
-        self.throttled(cx, self.user_group(account.id), &format!("code {} {seed}", account.id), Some(account), check).await
+        let check = async {
+            generator.check(&code, self.clock().as_millis() / 1000).ok_or(Failure::WrongCode)
+        };
+        self.throttled(
+            cx,
+            self.user_group(account.id),
+            &format!("code {} {seed}", account.id),
+            Some(account),
+            check,
+        )
+        .await
     }
 
-    /// The caller's session, and the seed of the key that it is offered. No other session is ever shown that key.
+    /// The caller's session, and the seed of the key that it is offered. No other session is ever
+    /// shown that key.
     fn enrolment(&self, cx: Context, account: &Account) -> BackendResult<(SessionId, u64)> {
         match cx.grant.and_then(|grant| grant.session) {
-            _ if account.totp.is_some() => Err(Failure::Forbidden("this account has a second factor: only an admin can remove it")),
-            Some(session) if account.role.is_staff() => Ok((session, self.credentials.short_hash(&session.0.to_le_bytes()))),
-            _ => Err(Failure::Forbidden("only staff who have logged in with their password can set up a second factor")),
+            _ if account.totp.is_some() => Err(Failure::Forbidden(
+                "this account has a second factor: only an admin can remove it",
+            )),
+            Some(session) if account.role.is_staff() => {
+                Ok((session, self.credentials.short_hash(&session.0.to_le_bytes())))
+            }
+            _ => Err(Failure::Forbidden(
+                "only staff who have logged in with their password can set up a second factor",
+            )),
         }
     }
 
     fn generator(&self, account: &Account, seed: u64) -> BackendResult<totp_rs::Totp> {
-        let builder = totp_rs::Builder::new().with_secret(totp_rs::Secret::new_stack(self.credentials.totp_key(account.id, seed)));
-        let named = builder.with_issuer(Some(&*self.accounts.issuer)).with_account_name(account.email.replace(':', " "));
+        let builder = totp_rs::Builder::new()
+            .with_secret(totp_rs::Secret::new_stack(self.credentials.totp_key(account.id, seed)));
+        let named = builder
+            .with_issuer(Some(&*self.accounts.issuer))
+            .with_account_name(account.email.replace(':', " "));
         named.with_skew(1).build().map_err(|_| Failure::Unknown)
     }
 }

@@ -2,7 +2,8 @@
 
 use boxoffice_api::auth::password;
 use boxoffice_api::backend::{
-    self, BackendResult, Caller, Context, Failure, Freshness, NewAccount, Read, SecondFactor, WriteContext, Written,
+    self, BackendResult, Caller, Context, Failure, Freshness, NewAccount, Read, SecondFactor,
+    WriteContext, Written,
 };
 use boxoffice_ledger::accounts::{Account, AccountLedger, EmailChange, EmailStep, FormerAddress};
 use boxoffice_ledger::command::{AccountCommand, EmailCommand, Role};
@@ -27,30 +28,60 @@ impl Service {
     pub(super) fn account_view(&self, account: &Account) -> backend::Account {
         let second_factor = match account.totp {
             Some(_) => SecondFactor::Enabled,
-            None if self.accounts.requires_second_factor && account.role >= Role::Coordinator => SecondFactor::Required,
+            None if self.accounts.requires_second_factor && account.role >= Role::Coordinator => {
+                SecondFactor::Required
+            }
             None => SecondFactor::None,
         };
         let Account { id: user, role, version, is_suspended, .. } = *account;
-        backend::Account { user, email: account.email.to_string(), name: account.name.clone(), role, version, second_factor, is_suspended }
+        backend::Account {
+            user,
+            email: account.email.to_string(),
+            name: account.name.clone(),
+            role,
+            version,
+            second_factor,
+            is_suspended,
+        }
     }
 
     /// Writes a command to the group of an account.
-    pub async fn write_account(&self, cx: Context, user: UserId, command: &AccountCommand) -> BackendResult<Applied<AccountOutcome>> {
+    pub async fn write_account(
+        &self,
+        cx: Context,
+        user: UserId,
+        command: &AccountCommand,
+    ) -> BackendResult<Applied<AccountOutcome>> {
         self.write::<AccountLedger>(cx, self.user_group(user), command).await
     }
 
     /// Registers a customer.
-    pub(super) async fn register(&self, cx: Context, request: Request, new: NewAccount) -> BackendResult<Written<backend::Account>> {
+    pub(super) async fn register(
+        &self,
+        cx: Context,
+        request: Request,
+        new: NewAccount,
+    ) -> BackendResult<Written<backend::Account>> {
         let slot = new_id::slot_of_email(&new.email);
         let user = UserId::new(new_id::now_ms(), slot, new_id::entropy());
-        // Hash the password even if the address is taken, so that the response time does not reveal it.
+        // Hash the password even if the address is taken, so that the response time does not reveal
+        // it.
         let password_hash = self.accounts.passwords.hash(new.password).await?;
         let email = new.email;
         let name = new.name;
         let role = Role::Customer;
-        let command = AccountCommand::Register { request, user, email: email.clone(), name: name.clone(), password_hash, role };
+        let command = AccountCommand::Register {
+            request,
+            user,
+            email: email.clone(),
+            name: name.clone(),
+            password_hash,
+            role,
+        };
         let mut applied = self.write_account(cx, user, &command).await?;
-        let taken = |applied: &Applied<AccountOutcome>| applied.outcome == AccountOutcome::Rejected(Rejection::EmailTaken);
+        let taken = |applied: &Applied<AccountOutcome>| {
+            applied.outcome == AccountOutcome::Rejected(Rejection::EmailTaken)
+        };
         if taken(&applied) && self.free_if_stale(cx, &email).await? {
             // The rejection is stored under the request's id, so retry with an id derived from it.
             let request = derived_request(request);
@@ -58,17 +89,26 @@ impl Service {
             applied = self.write_account(cx, user, &command).await?;
         }
         match &applied.outcome {
-            AccountOutcome::Registered { user } => Ok(applied.written(backend::Account::new(*user, email, name, role))),
-            AccountOutcome::Rejected(rejection) => refused(rejection.clone(), applied.revision, applied.replayed),
+            AccountOutcome::Registered { user } => {
+                Ok(applied.written(backend::Account::new(*user, email, name, role)))
+            }
+            AccountOutcome::Rejected(rejection) => {
+                refused(rejection.clone(), applied.revision, applied.replayed)
+            }
             _ => Err(Failure::Unknown),
         }
     }
 
-    /// The account that has an address now, confirmed by a quorum. Its group is that of the address, or another one if it changed to the
-    /// address later.
-    pub(super) async fn account_at(&self, cx: Context, email: &str) -> BackendResult<Option<Account>> {
+    /// The account that has an address now, confirmed by a quorum. Its group is that of the
+    /// address, or another one if it changed to the address later.
+    pub(super) async fn account_at(
+        &self,
+        cx: Context,
+        email: &str,
+    ) -> BackendResult<Option<Account>> {
         let group = self.user_slot_group(new_id::slot_of_email(email));
-        let AddressOwner { account, pointer } = self.ask(linearizable(cx), group).address(email.into()).await?.value;
+        let AddressOwner { account, pointer } =
+            self.ask(linearizable(cx), group).address(email.into()).await?.value;
         let Some(pointer) = pointer.filter(|_| account.is_none()) else { return Ok(account) };
         let account = self.account_now(cx, pointer.user).await?;
         Ok(account.filter(|account| *account.email == *email))
@@ -79,7 +119,8 @@ impl Service {
         Ok(self.ask_user(linearizable(cx), user).account(user).await?.value.account)
     }
 
-    /// Like [`Service::find`], for a part of an account in any shard. `select` also gets the times of its group.
+    /// Like [`Service::find`], for a part of an account in any shard. `select` also gets the times
+    /// of its group.
     pub async fn find_in_account<T>(
         &self,
         cx: Context,
@@ -94,19 +135,37 @@ impl Service {
         Ok(some(self.ask_user(linearizable(cx), user).account(user).await?.map(select)))
     }
 
-    /// The caller's own account, if the password is right. An attacker with a stolen session may be guessing. Wrong passwords are counted
-    /// per session and apart from log-ins, so that they never lock the owner out.
-    pub(super) async fn own_account(&self, cx: Context, caller: Caller, password: String) -> BackendResult<Account> {
+    /// The caller's own account, if the password is right. An attacker with a stolen session may be
+    /// guessing. Wrong passwords are counted per session and apart from log-ins, so that they never
+    /// lock the owner out.
+    pub(super) async fn own_account(
+        &self,
+        cx: Context,
+        caller: Caller,
+        password: String,
+    ) -> BackendResult<Account> {
         let account = self.account_now(cx, caller.user).await?;
         let name = match cx.grant.and_then(|grant| grant.session) {
             Some(session) => format!("session {session}"),
             None => format!("session {}", caller.user),
         };
-        self.throttled(cx, self.user_group(caller.user), &name, account.as_ref(), self.with_password(account.clone(), password)).await
+        self.throttled(
+            cx,
+            self.user_group(caller.user),
+            &name,
+            account.as_ref(),
+            self.with_password(account.clone(), password),
+        )
+        .await
     }
 
-    /// The hash of a new password for an account, unless the password is easy to guess for somebody who knows its name and addresses.
-    pub(super) async fn hash_new_password(&self, account: &Account, new: String) -> BackendResult<String> {
+    /// The hash of a new password for an account, unless the password is easy to guess for somebody
+    /// who knows its name and addresses.
+    pub(super) async fn hash_new_password(
+        &self,
+        account: &Account,
+        new: String,
+    ) -> BackendResult<String> {
         let former = account.former_addresses.iter().map(|former| &*former.email);
         let personal: Vec<&str> = former.chain([account.name.as_str(), &*account.email]).collect();
         match password::problem(&new, &personal) {
@@ -116,14 +175,24 @@ impl Service {
     }
 
     /// The account, if the password is right. Without an account, the refusal takes as long.
-    pub(super) async fn with_password(&self, account: Option<Account>, password: String) -> BackendResult<Account> {
+    pub(super) async fn with_password(
+        &self,
+        account: Option<Account>,
+        password: String,
+    ) -> BackendResult<Account> {
         let hash = account.as_ref().map(|account| account.password_hash.clone());
         let fits = self.accounts.passwords.verify(password, hash).await?;
         account.filter(|_| fits).ok_or(Failure::BadCredentials)
     }
 
-    pub(super) async fn account(&self, cx: Context, user: UserId) -> BackendResult<Read<backend::Account>> {
-        self.find_in_account(cx, user, |account, _| Some(self.account_view(&account))).await?.ok_or(Failure::NotFound("user"))
+    pub(super) async fn account(
+        &self,
+        cx: Context,
+        user: UserId,
+    ) -> BackendResult<Read<backend::Account>> {
+        self.find_in_account(cx, user, |account, _| Some(self.account_view(&account)))
+            .await?
+            .ok_or(Failure::NotFound("user"))
     }
 
     /// Sets the role of an account, if it still has the `email` by which it was chosen.
@@ -151,29 +220,49 @@ impl Service {
         user: UserId,
         command: AccountCommand,
     ) -> BackendResult<Written<backend::Account>> {
-        let applied = self.write_account(cx, user, &AccountCommand::Audited(audited(cx, caller, command))).await?;
+        let applied = self
+            .write_account(cx, user, &AccountCommand::Audited(audited(cx, caller, command)))
+            .await?;
         match applied.outcome {
-            AccountOutcome::Rejected(Rejection::VersionMismatch { .. }) => return Err(Failure::LoggedOut),
-            AccountOutcome::Rejected(rejection) => return refused(rejection, applied.revision, applied.replayed),
+            AccountOutcome::Rejected(Rejection::VersionMismatch { .. }) => {
+                return Err(Failure::LoggedOut);
+            }
+            AccountOutcome::Rejected(rejection) => {
+                return refused(rejection, applied.revision, applied.replayed);
+            }
             _ => {}
         }
         let fresh = Context { freshness: Freshness::AtLeast(applied.revision), ..cx };
         Ok(applied.written(self.account(fresh, user).await?.value))
     }
 
-    /// Releases an address that points to an account which no longer needs it: its change can no longer be undone, or a very late command
-    /// left the pointer behind. Returns whether it makes sense to try the address again.
+    /// Releases an address that points to an account which no longer needs it: its change can no
+    /// longer be undone, or a very late command left the pointer behind. Returns whether it makes
+    /// sense to try the address again.
     pub(super) async fn free_if_stale(&self, cx: Context, email: &str) -> BackendResult<bool> {
         let group = self.user_slot_group(new_id::slot_of_email(email));
-        let Some(pointer) = self.ask(linearizable(cx), group).address(email.into()).await?.value.pointer else { return Ok(false) };
+        let Some(pointer) =
+            self.ask(linearizable(cx), group).address(email.into()).await?.value.pointer
+        else {
+            return Ok(false);
+        };
         let mut account = self.account_now(cx, pointer.user).await?;
-        let is_expired = |former: &FormerAddress| *former.email == *email && former.until <= self.clock();
+        let is_expired =
+            |former: &FormerAddress| *former.email == *email && former.until <= self.clock();
         if account.as_ref().is_some_and(|account| account.former_addresses.iter().any(is_expired)) {
-            // The account's group decides, so that an undo at the last moment cannot get an address that was released.
-            self.write_account(cx, pointer.user, &AccountCommand::Email { user: pointer.user, command: EmailCommand::Expire }).await?;
+            // The account's group decides, so that an undo at the last moment cannot get an address
+            // that was released.
+            self.write_account(
+                cx,
+                pointer.user,
+                &AccountCommand::Email { user: pointer.user, command: EmailCommand::Expire },
+            )
+            .await?;
             account = self.account_now(cx, pointer.user).await?;
         }
-        let reserves = |change: &EmailChange| change.step == EmailStep::Reserving && *change.email == *email;
+
+        let reserves =
+            |change: &EmailChange| change.step == EmailStep::Reserving && *change.email == *email;
         let wanted = |account: &Account| {
             *account.email == *email
                 || account.email_change.as_ref().is_some_and(reserves)
@@ -182,8 +271,14 @@ impl Service {
         if account.as_ref().is_some_and(wanted) {
             return Ok(false);
         }
+
         let command = EmailCommand::Release { email: email.into(), change: pointer.change };
-        self.write::<AccountLedger>(cx, group, &AccountCommand::Email { user: pointer.user, command }).await?;
+        self.write::<AccountLedger>(
+            cx,
+            group,
+            &AccountCommand::Email { user: pointer.user, command },
+        )
+        .await?;
         Ok(true)
     }
 }

@@ -1,4 +1,5 @@
-//! Archives the events of a group when they are due, and brings back those that have a new date. Runs on the group's leader.
+//! Archives the events of a group when they are due, and brings back those that have a new date.
+//! Runs on the group's leader.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -11,7 +12,8 @@ use crate::service::Service;
 use crate::service::workers::{PAUSE, context, leads};
 
 const EVERY: Duration = Duration::from_secs(10);
-/// All stubs are compared with the catalog in every sixth round. The request that changes a date usually brings its event back itself.
+/// All stubs are compared with the catalog in every sixth round. The request that changes a date
+/// usually brings its event back itself.
 const ROUNDS_PER_COMPARISON: u32 = 6;
 /// The time for one event.
 const TIMEOUT: Duration = Duration::from_secs(60);
@@ -28,13 +30,20 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
     }
 }
 
-/// Completes the recalls that a request has begun. With `compare`, also recalls the events with a new date.
+/// Completes the recalls that a request has begun. With `compare`, also recalls the events with a
+/// new date.
 async fn recall_wanted(service: &Service, group: GroupId, compare: bool) {
-    let Some(stubs) = service.replicas.events.get(&group).map(|seats| seats.read().stubs().clone()) else { return };
+    let Some(stubs) = service.replicas.events.get(&group).map(|seats| seats.read().stubs().clone())
+    else {
+        return;
+    };
     let mut wanted: Vec<EventId> = stubs.recalls().collect();
     if compare {
-        wanted.extend(stubs.all().filter(|stub| service.is_running_again(stub)).map(|stub| stub.event));
+        wanted.extend(
+            stubs.all().filter(|stub| service.is_running_again(stub)).map(|stub| stub.event),
+        );
     }
+
     for event in wanted {
         if let Err(failure) = service.recall(long_context(), event).await {
             service.archive.files.count_failure();
@@ -51,7 +60,9 @@ async fn archive_due(service: &Service, group: GroupId) {
         }
         match service.archive_event(long_context(), event).await {
             Ok(_) => {}
-            Err(Failure::Rejected(rejection, _)) => tracing::debug!(%event, ?rejection, "event not archived yet"),
+            Err(Failure::Rejected(rejection, _)) => {
+                tracing::debug!(%event, ?rejection, "event not archived yet")
+            }
             Err(failure) => {
                 service.archive.files.count_failure();
                 tracing::warn!(%event, ?failure, "failed to archive an event, retrying");

@@ -1,4 +1,5 @@
-//! Keeps this node's archive files complete: fetches those that are missing, and verifies each one once a month. Runs on every node.
+//! Keeps this node's archive files complete: fetches those that are missing, and verifies each one
+//! once a month. Runs on every node.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,7 +15,8 @@ const EVERY: Duration = Duration::from_secs(10);
 /// A pass looks for this many files at a time, and for at most a thousand per second.
 const FILES_AT_ONCE: usize = 500;
 const PAUSE_PER_FILE: Duration = Duration::from_millis(1);
-/// Each file is verified in one of these hours. Its name decides in which, so restarts do not delay that.
+/// Each file is verified in one of these hours. Its name decides in which, so restarts do not delay
+/// that.
 const HOURS: u64 = 30 * 24;
 
 pub async fn run(service: Arc<Service>) {
@@ -40,10 +42,17 @@ pub async fn run(service: Arc<Service>) {
 }
 
 /// Looks for these files, verifies those that are due, and fetches those that have gone missing.
-async fn check(service: &Service, files: Vec<ListedFile>, is_due: impl Fn(ArchiveId) -> bool + Send + 'static) {
+async fn check(
+    service: &Service,
+    files: Vec<ListedFile>,
+    is_due: impl Fn(ArchiveId) -> bool + Send + 'static,
+) {
     let here = service.archive.files.files.clone();
     let is_here = move |id| if is_due(id) { here.read(id).is_some() } else { here.has(id) };
-    let lacking = blocking(move || Ok(files.into_iter().filter(|listed| !is_here(listed.id)).collect::<Vec<_>>())).await;
+    let lacking = blocking(move || {
+        Ok(files.into_iter().filter(|listed| !is_here(listed.id)).collect::<Vec<_>>())
+    })
+    .await;
     for listed in lacking.unwrap_or_default() {
         if !service.archive.files.missing.lock().contains_key(&listed.id) {
             let _ = service.archive_file(listed).await;
@@ -59,10 +68,14 @@ fn is_due(id: ArchiveId, since: u64, until: u64) -> bool {
 
 /// Deletes the join lists that had not been deleted when their events were archived.
 async fn remove_join_lists(service: &Service, all: &[Stubs]) {
-    let had_queue = all.iter().flat_map(Stubs::all).filter(|stub| stub.is_archived && stub.has_queue);
-    let events: Vec<_> = had_queue.map(|stub| stub.event).filter(|event| service.may_delete_list(*event)).collect();
+    let had_queue =
+        all.iter().flat_map(Stubs::all).filter(|stub| stub.is_archived && stub.has_queue);
+    let events: Vec<_> =
+        had_queue.map(|stub| stub.event).filter(|event| service.may_delete_list(*event)).collect();
     let lists = Arc::clone(service.lists());
-    if let Err(error) = blocking(move || events.into_iter().try_for_each(|event| lists.remove(event))).await {
+    if let Err(error) =
+        blocking(move || events.into_iter().try_for_each(|event| lists.remove(event))).await
+    {
         tracing::warn!(%error, "failed to delete the join list of an archived event");
     }
 }
@@ -74,9 +87,14 @@ mod tests {
     #[test]
     fn each_file_is_verified_once_a_month_however_the_passes_fall() {
         for (byte, step) in [(0, 1), (77, 5), (255, 720)] {
-            let due = (480_000..480_000 + HOURS).step_by(step).filter(|since| is_due(ArchiveId([byte; 24]), *since, since + step as u64));
+            let due = (480_000..480_000 + HOURS)
+                .step_by(step)
+                .filter(|since| is_due(ArchiveId([byte; 24]), *since, since + step as u64));
             assert_eq!(due.count(), 1);
         }
-        assert!(!is_due(ArchiveId([0; 24]), 720, 720) && !is_due(ArchiveId([0; 24]), 9_000, 720), "no hour has passed");
+        assert!(
+            !is_due(ArchiveId([0; 24]), 720, 720) && !is_due(ArchiveId([0; 24]), 9_000, 720),
+            "no hour has passed"
+        );
     }
 }

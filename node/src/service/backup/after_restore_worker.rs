@@ -1,4 +1,5 @@
-//! Once a restored cluster is activated: settles payments on the leader of the catalog, then opens sales. Stops when sales are open.
+//! Once a restored cluster is activated: settles payments on the leader of the catalog, then opens
+//! sales. Stops when sales are open.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,27 +25,47 @@ pub async fn run(service: Arc<Service>) {
             if catalog.at().0 == 0 {
                 continue;
             }
-            match catalog.backup_status().recovery.filter(|recovery| recovery.state != RecoveryState::Open) {
+            match catalog
+                .backup_status()
+                .recovery
+                .filter(|recovery| recovery.state != RecoveryState::Open)
+            {
                 Some(recovery) => recovery,
                 None => return,
             }
         };
         if recovery.state == RecoveryState::Standby {
             if !std::mem::replace(&mut is_logged, true) {
-                tracing::warn!(backup = %recovery.backup, "restored cluster on standby until `boxoffice backup activate`");
+                tracing::warn!(
+                    backup = %recovery.backup,
+                    "restored cluster on standby until `boxoffice backup activate`"
+                );
             }
             continue;
         }
         if !leads_catalog(&service) {
             continue;
         }
-        tracing::warn!(backup = %recovery.backup, "restored cluster activated, sales closed until payments are reconciled");
+        tracing::warn!(
+            backup = %recovery.backup,
+            "restored cluster activated, sales closed until payments are reconciled"
+        );
         match service.settle_after_restore(&recovery).await {
             Ok(settled) => {
-                let command =
-                    BackupCommand::Reconciled { incarnation: recovery.incarnation, asked: settled.asked, returned: settled.returned };
-                if write::<CatalogLedger>(&service, CATALOG, &CatalogCommand::BackupStatus(command)).await.is_ok() {
-                    tracing::warn!(asked = settled.asked, returned = settled.returned, "payments reconciled, sales open");
+                let command = BackupCommand::Reconciled {
+                    incarnation: recovery.incarnation,
+                    asked: settled.asked,
+                    returned: settled.returned,
+                };
+                if write::<CatalogLedger>(&service, CATALOG, &CatalogCommand::BackupStatus(command))
+                    .await
+                    .is_ok()
+                {
+                    tracing::warn!(
+                        asked = settled.asked,
+                        returned = settled.returned,
+                        "payments reconciled, sales open"
+                    );
                 }
             }
             Err(why) => {

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use boxoffice_api::backend::{
-    BackendResult, BackupStatus, BackupView, Backups, Context, Failure, Metric, Read, RecoveryView, Sample, WriteContext, Written,
+    BackendResult, BackupStatus, BackupView, Backups, Context, Failure, Metric, Read, RecoveryView,
+    Sample, WriteContext, Written,
 };
 use boxoffice_api::wire::{Rfc3339, Text};
 use boxoffice_cluster_config::groups::CATALOG;
@@ -46,7 +47,11 @@ impl Backups for Service {
         if self.replicas.catalog.read().backup_status().is_standby() {
             return Err(Failure::Restoring);
         }
-        let command = CatalogCommand::BackupStatus(BackupCommand::Ask { request, backup: self.next_backup_id() });
+
+        let command = CatalogCommand::BackupStatus(BackupCommand::Ask {
+            request,
+            backup: self.next_backup_id(),
+        });
         let command = CatalogCommand::Audited(audited(cx, caller, command));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         match applied.outcome {
@@ -54,14 +59,17 @@ impl Backups for Service {
                 tracing::info!(user = %caller.user, backup = %BackupId(id), "backup requested");
                 Ok(applied.written(BackupId(id)))
             }
-            CatalogOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
+            CatalogOutcome::Rejected(rejection) => {
+                refused(rejection, applied.revision, applied.replayed)
+            }
             CatalogOutcome::Done => Err(Failure::Unknown),
         }
     }
 
     async fn backups(&self, cx: Context) -> BackendResult<Read<BackupStatus>> {
-        let Read { value: backup_status, revision, age_ms } =
-            self.read(cx, &self.replicas.catalog, |catalog| catalog.backup_status().clone()).await?;
+        let Read { value: backup_status, revision, age_ms } = self
+            .read(cx, &self.replicas.catalog, |catalog| catalog.backup_status().clone())
+            .await?;
         let config = &self.backup.config;
         let now = self.backup.status.now();
         let every_us = u64::from(config.interval_hours) * 3_600_000_000;
@@ -74,7 +82,9 @@ impl Backups for Service {
             interval_hours: config.interval_hours,
             ship_interval_s: config.ship_interval_s,
             keep: config.keep,
-            next_at: last_at.filter(|_| config.enabled).map(|at| Rfc3339(Timestamp(at.0.saturating_add(every_us)))),
+            next_at: last_at
+                .filter(|_| config.enabled)
+                .map(|at| Rfc3339(Timestamp(at.0.saturating_add(every_us)))),
             requested: backup_status.asked.map(Text),
             running: now.running.map(run_of),
             last: backup_status.last.map(BackupView::ended),
@@ -87,11 +97,21 @@ impl Backups for Service {
     }
 
     async fn backup(&self, cx: Context, backup: BackupId) -> BackendResult<Read<BackupView>> {
-        let Read { value: backup_status, revision, age_ms } =
-            self.read(cx, &self.replicas.catalog, |catalog| catalog.backup_status().clone()).await?;
-        let running = self.backup.status.now().running.filter(|running| running.backup == backup).map(run_of);
-        let ended = || backup_status.last.into_iter().chain(backup_status.failed).find(|note| note.backup == backup).map(BackupView::ended);
-        let was_asked = || backup_status.asked.filter(|id| *id == backup).map(BackupView::requested);
+        let Read { value: backup_status, revision, age_ms } = self
+            .read(cx, &self.replicas.catalog, |catalog| catalog.backup_status().clone())
+            .await?;
+        let running =
+            self.backup.status.now().running.filter(|running| running.backup == backup).map(run_of);
+        let ended = || {
+            backup_status
+                .last
+                .into_iter()
+                .chain(backup_status.failed)
+                .find(|note| note.backup == backup)
+                .map(BackupView::ended)
+        };
+        let was_asked =
+            || backup_status.asked.filter(|id| *id == backup).map(BackupView::requested);
         let value = running.or_else(was_asked).or_else(ended).ok_or(Failure::NotFound("backup"))?;
         Ok(Read { value, revision, age_ms })
     }
@@ -109,17 +129,33 @@ impl Service {
     pub(super) fn about_backups(&self) -> anyhow::Result<ClusterInfo> {
         let cluster_id = self.check_bootstrapped().map_err(anyhow::Error::msg)?;
         let secret = self.backup.secret.to_vec();
-        let incarnation = self.groups.get(&CATALOG).map_or(0, boxoffice_raft::group::Group::incarnation);
-        Ok(ClusterInfo { cluster: self.cluster.name().clone(), cluster_id, secret, incarnation, counts: self.counts })
+        let incarnation =
+            self.groups.get(&CATALOG).map_or(0, boxoffice_raft::group::Group::incarnation);
+        Ok(ClusterInfo {
+            cluster: self.cluster.name().clone(),
+            cluster_id,
+            secret,
+            incarnation,
+            counts: self.counts,
+        })
     }
 
-    /// The id of the next backup. It sorts after the last one, even if clocks were ahead at that time.
+    /// The id of the next backup. It sorts after the last one, even if clocks were ahead at that
+    /// time.
     pub(super) fn next_backup_id(&self) -> BackupId {
-        let last_ms = self.replicas.catalog.read().backup_status().last.as_ref().map_or(0, |last| last.backup.made_at_ms());
+        let last_ms = self
+            .replicas
+            .catalog
+            .read()
+            .backup_status()
+            .last
+            .as_ref()
+            .map_or(0, |last| last.backup.made_at_ms());
         fresh_id(self.clock().as_millis().max(last_ms + 1))
     }
 
-    /// The history of all groups up to now. It has everything that was acknowledged before the call.
+    /// The history of all groups up to now. It has everything that was acknowledged before the
+    /// call.
     ///
     /// # Errors
     /// When a group has no quorum.
@@ -128,15 +164,28 @@ impl Service {
         let cx = linearizable(context_of_system());
         let mut groups = BTreeMap::new();
         for group in self.counts.all() {
-            if boxoffice_raft::testing::planted::has("backup-without-group") && !self.has_group(group) {
+            if boxoffice_raft::testing::planted::has("backup-without-group")
+                && !self.has_group(group)
+            {
                 continue;
             }
-            let end = self.ask(cx, group).digest().await.map_err(|_| anyhow::anyhow!("{group} has no quorum"))?;
+            let end = self
+                .ask(cx, group)
+                .digest()
+                .await
+                .map_err(|_| anyhow::anyhow!("{group} has no quorum"))?;
             let history: Arc<dyn Source> = match self.groups.get(&group) {
                 Some(own) => Arc::new(own.clone()),
                 None => Arc::new(RemoteHistory { service: Arc::clone(self), end: end.revision }),
             };
-            groups.insert(group, GroupHistory { history, end: end.revision.index, digest: end.value.map(u128::from_le_bytes) });
+            groups.insert(
+                group,
+                GroupHistory {
+                    history,
+                    end: end.revision.index,
+                    digest: end.value.map(u128::from_le_bytes),
+                },
+            );
         }
         Ok(Cut { until_us, read_us: self.clock().0, groups })
     }
@@ -148,20 +197,44 @@ impl Service {
         let since = |at_us: u64| self.clock().0.saturating_sub(at_us) as f64 / 1e6;
         // No sample while there is no value.
         let known = |name, help, value: Option<f64>| {
-            Metric::gauges(name, help, value.map(|value| Sample { labels: Vec::new(), value }).into_iter().collect())
+            Metric::gauges(
+                name,
+                help,
+                value.map(|value| Sample { labels: Vec::new(), value }).into_iter().collect(),
+            )
         };
         let added = now.chain.is_some();
         vec![
-            Metric::counter("backup_failures", "Full backups and rounds that failed on this node", now.failures),
+            Metric::counter(
+                "backup_failures",
+                "Full backups and rounds that failed on this node",
+                now.failures,
+            ),
             Metric::gauge(
                 "backup_is_failing",
                 "1 if this node makes the backups, and its last round failed",
                 f64::from(u8::from(now.failure.is_some())),
             ),
-            Metric::gauge("backup_exists", "1 if a complete full backup exists", f64::from(u8::from(last.is_some()))),
-            Metric::gauge("backup_duration_seconds", "Duration of this node's last full backup", now.took_ms as f64 / 1e3),
-            known("backup_age_seconds", "Age of the last complete full backup", last.map(|last| since(last.started_at.0))),
-            known("backup_size_bytes", "Size of the backup that this node writes to", added.then_some(now.bytes as f64)),
+            Metric::gauge(
+                "backup_exists",
+                "1 if a complete full backup exists",
+                f64::from(u8::from(last.is_some())),
+            ),
+            Metric::gauge(
+                "backup_duration_seconds",
+                "Duration of this node's last full backup",
+                now.took_ms as f64 / 1e3,
+            ),
+            known(
+                "backup_age_seconds",
+                "Age of the last complete full backup",
+                last.map(|last| since(last.started_at.0)),
+            ),
+            known(
+                "backup_size_bytes",
+                "Size of the backup that this node writes to",
+                added.then_some(now.bytes as f64),
+            ),
             known(
                 "backup_lag_seconds",
                 "How much recent history the backup lacks, on the node that writes it",

@@ -1,8 +1,10 @@
-//! Makes full backups when they are due or requested, and extends the newest one with later log entries. This runs on the leader of the
-//! catalog, which reads the groups of other shards from their holders. A slow or unreachable target delays nothing else: the backup falls
-//! behind, and an error is logged.
+//! Makes full backups when they are due or requested, and extends the newest one with later log
+//! entries. This runs on the leader of the catalog, which reads the groups of other shards from
+//! their holders. A slow or unreachable target delays nothing else: the backup falls behind, and an
+//! error is logged.
 //!
-//! After each round the catalog records how far the backup is, and every node keeps its log from there on.
+//! After each round the catalog records how far the backup is, and every node keeps its log from
+//! there on.
 
 use std::collections::{BTreeMap, HashSet};
 use std::io::ErrorKind;
@@ -36,7 +38,8 @@ use crate::service::{Service, blocking_messages, linearizable};
 
 /// How often to check whether something is due.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
-/// How long a new leader waits at most before its first round, so that a very short leadership makes no backup.
+/// How long a new leader waits at most before its first round, so that a very short leadership
+/// makes no backup.
 const SETTLED: Duration = Duration::from_secs(5);
 /// Pause after a failure.
 const RETRY: Duration = Duration::from_secs(30);
@@ -79,7 +82,8 @@ pub async fn run(service: Arc<Service>) {
     tokio::join!(watch_dir(&service), lead(Arc::clone(&service)));
 }
 
-/// Checks the configured directory on every node, so that a missing disk is reported before this node has to make the backups.
+/// Checks the configured directory on every node, so that a missing disk is reported before this
+/// node has to make the backups.
 async fn watch_dir(service: &Service) {
     let jobs = &service.backup;
     let Some(dir) = jobs.config.dir.as_ref().filter(|_| jobs.config.enabled) else { return };
@@ -87,7 +91,9 @@ async fn watch_dir(service: &Service) {
         tokio::time::sleep(POLL_INTERVAL).await;
         let Some(cluster_id) = service.cluster_id() else { continue };
         let paths = (dir.clone(), jobs.data_dir.clone());
-        let claim_disk = move || disk::claim(&paths.0, &paths.1, cluster_id).map(|()| disk::is_own(&paths.0, &paths.1));
+        let claim_disk = move || {
+            disk::claim(&paths.0, &paths.1, cluster_id).map(|()| disk::is_own(&paths.0, &paths.1))
+        };
         let Ok(found) = tokio::task::spawn_blocking(claim_disk).await else { continue };
         let is_own = matches!(found, Ok(true));
         let failure = found.err().map(|error| format!("{error:#}"));
@@ -96,7 +102,10 @@ async fn watch_dir(service: &Service) {
             tracing::error!(error, "backup directory not usable");
         }
         if is_own && !before.is_dir_on_local_disk {
-            tracing::warn!(dir = %dir.display(), "backups are on this node's own disk and would be lost with it: mount another");
+            tracing::warn!(
+                dir = %dir.display(),
+                "backups are on this node's own disk and would be lost with it: mount another"
+            );
         }
         jobs.status.change(|now| {
             now.dir_failure = failure;
@@ -144,18 +153,21 @@ async fn lead(service: Arc<Service>) {
     }
 }
 
-/// Time between two rounds: half of what is configured, so that the configured time holds even if a round is slow or the leader changes.
+/// Time between two rounds: half of what is configured, so that the configured time holds even if a
+/// round is slow or the leader changes.
 fn ship_after(service: &Service) -> Duration {
     Duration::from_secs(service.backup.config.ship_interval_s.into()) / 2
 }
 
-/// By default, backups are on the same disk as the data and would be lost with it. Operators must know that.
+/// By default, backups are on the same disk as the data and would be lost with it. Operators must
+/// know that.
 fn warn_of_local_disk(service: &Service) {
     let config = &service.backup.config;
     if config.enabled && config.dir.is_none() && config.s3.is_none() {
         tracing::warn!(
             dir = %location::default_dir(&service.backup.data_dir).display(),
-            "backups are written to this node's own disk and would be lost with it: set backup.dir or [backup.s3] to another location"
+            "backups are written to this node's own disk and would be lost with it: set backup.dir \
+             or [backup.s3] to another location"
         );
     }
 }
@@ -180,23 +192,39 @@ fn reset_status(service: &Service) {
 }
 
 impl LeaderState {
-    async fn round(&mut self, service: &Arc<Service>, asked: Option<BackupId>) -> anyhow::Result<()> {
+    async fn round(
+        &mut self,
+        service: &Arc<Service>,
+        asked: Option<BackupId>,
+    ) -> anyhow::Result<()> {
         if self.target.is_none() {
             let config = service.backup.config.clone();
             let data_dir = service.backup.data_dir.clone();
             let cluster_id = service.about_backups()?.cluster_id;
-            self.target = Some(tokio::task::spawn_blocking(move || location::open_own(&config, &data_dir, cluster_id)).await??);
+            self.target = Some(
+                tokio::task::spawn_blocking(move || {
+                    location::open_own(&config, &data_dir, cluster_id)
+                })
+                .await??,
+            );
         }
         if let (Some(target), Some(chain)) = (&self.target, &self.chain) {
             // Without its manifest, a backup cannot be restored, however many rounds are added.
             let is_there = target.has(&name::manifest(chain.backup)).await?;
-            anyhow::ensure!(is_there, "{} has disappeared from {}", chain.backup, target.location());
+            anyhow::ensure!(
+                is_there,
+                "{} has disappeared from {}",
+                chain.backup,
+                target.location()
+            );
         }
         if self.chain.is_none() && !self.has_checked {
             self.find_resumable(service).await?;
         }
+
         let every_us = u64::from(service.backup.config.interval_hours) * 3_600_000_000;
-        let is_outdated = self.chain.as_ref().is_none_or(|chain| chain.is_outdated(service.clock().0, every_us));
+        let is_outdated =
+            self.chain.as_ref().is_none_or(|chain| chain.is_outdated(service.clock().0, every_us));
         if asked.is_some() || self.is_broken || is_outdated {
             return self.make(service, asked).await;
         }
@@ -209,9 +237,21 @@ impl LeaderState {
         if let Some(newest) = reading::list(target).await?.pop() {
             match newest.stored {
                 Ok(stored) => {
-                    self.chain = Chain::resume(target, &service.about_backups()?, &stored, service.backup.config.mib_per_second).await?
+                    self.chain = Chain::resume(
+                        target,
+                        &service.about_backups()?,
+                        &stored,
+                        service.backup.config.mib_per_second,
+                    )
+                    .await?
                 }
-                Err(error) => tracing::error!(backup = %newest.backup, %error, "newest backup unreadable, making another"),
+                Err(error) => {
+                    tracing::error!(
+                        backup = %newest.backup,
+                        %error,
+                        "newest backup unreadable, making another"
+                    )
+                }
             }
         }
         self.has_checked = true;
@@ -222,20 +262,33 @@ impl LeaderState {
     /// Records in the catalog how far the backup is.
     async fn publish(&self, service: &Service) {
         publish_progress(service, self.chain.as_ref());
-        let Some(chain) = self.chain.as_ref().filter(|_| service.backup.config.enabled) else { return };
+        let Some(chain) = self.chain.as_ref().filter(|_| service.backup.config.enabled) else {
+            return;
+        };
         let ends = chain.ends();
-        let news = |known: &BackupStatus| ends.iter().map(|&(group, end)| end.saturating_sub(known.shipped(group))).sum::<u64>();
-        // The last record of this kind is itself one new entry. Ignore it, so that a quiet cluster stays quiet.
+        let news = |known: &BackupStatus| {
+            ends.iter().map(|&(group, end)| end.saturating_sub(known.shipped(group))).sum::<u64>()
+        };
+
+        // The last record of this kind is itself one new entry. Ignore it, so that a quiet cluster
+        // stays quiet.
         if news(service.replicas.catalog.read().backup_status()) <= 1 {
             return;
         }
+
         let shipped = CatalogCommand::BackupStatus(BackupCommand::Shipped(ends));
         if write::<CatalogLedger>(service, CATALOG, &shipped).await.is_err() {
-            tracing::warn!("failed to report the backup's position; all nodes keep more of the log");
+            tracing::warn!(
+                "failed to report the backup's position; all nodes keep more of the log"
+            );
         }
     }
 
-    async fn make(&mut self, service: &Arc<Service>, asked: Option<BackupId>) -> anyhow::Result<()> {
+    async fn make(
+        &mut self,
+        service: &Arc<Service>,
+        asked: Option<BackupId>,
+    ) -> anyhow::Result<()> {
         let Some(target) = &self.target else { return Ok(()) };
         let begun = Instant::now();
         let started_at = service.clock();
@@ -252,47 +305,72 @@ impl LeaderState {
             now.failure = None;
             now.took_ms = u64::try_from(took.as_millis()).unwrap_or(u64::MAX);
         });
-        let (bytes, until) = self.chain.as_ref().map_or((0, 0), |chain| (chain.bytes(), chain.until_us()));
+        let (bytes, until) =
+            self.chain.as_ref().map_or((0, 0), |chain| (chain.bytes(), chain.until_us()));
         tracing::info!(%backup, bytes, until = format_time(until), ?took, "full backup completed");
         let node = service.node.0;
         let ended_at = service.clock();
         let until = Timestamp(until);
-        record_result(service, BackupNote { backup, started_at, ended_at, node, bytes, until, failure: String::new() }).await;
+        record_result(
+            service,
+            BackupNote { backup, started_at, ended_at, node, bytes, until, failure: String::new() },
+        )
+        .await;
         Ok(())
     }
 
     async fn try_make(&mut self, service: &Arc<Service>, backup: BackupId) -> anyhow::Result<()> {
         let Some(target) = &self.target else { return Ok(()) };
-        let previous = self.chain.take().filter(|chain| !is_ahead(chain.until_us(), service.clock().0));
+        let previous =
+            self.chain.take().filter(|chain| !is_ahead(chain.until_us(), service.clock().0));
         // Delete what an interrupted attempt has left.
         target.remove(backup).await?;
-        // Keep the whole log until the backup is complete, so that it has the entries after each snapshot.
+
+        // Keep the whole log until the backup is complete, so that it has the entries after each
+        // snapshot.
         service.groups.values().for_each(|group| group.keep_entries_after(Some(0)));
         if service.counts.all().any(|group| !service.has_group(group)) {
             let nothing = CatalogCommand::BackupStatus(BackupCommand::Shipped(Vec::new()));
-            write::<CatalogLedger>(service, CATALOG, &nothing).await.map_err(|_| anyhow::anyhow!("the catalog has no quorum"))?;
+            write::<CatalogLedger>(service, CATALOG, &nothing)
+                .await
+                .map_err(|_| anyhow::anyhow!("the catalog has no quorum"))?;
         }
+
         let cut = service.cut_for_backup().await?;
         let config = &service.backup.config;
-        let reading = Reading { standing: Arc::clone(&service.backup.status), mib_per_second: config.mib_per_second };
+        let reading = Reading {
+            standing: Arc::clone(&service.backup.status),
+            mib_per_second: config.mib_per_second,
+        };
         let about = service.about_backups()?;
         let copied = Notify::new();
         let begin = async {
-            let begun = (chain::begin(target, &about, backup, &cut, &reading).await?, StoredFiles::intact(target).await?);
+            let begun = (
+                chain::begin(target, &about, backup, &cut, &reading).await?,
+                StoredFiles::intact(target).await?,
+            );
             copied.notify_one();
             anyhow::Ok(begun)
         };
-        let ((begun, intact), ()) = tokio::try_join!(begin, extend(service, target, previous, &mut self.archive_files, &copied).map(Ok))?;
+        let ((begun, intact), ()) = tokio::try_join!(
+            begin,
+            extend(service, target, previous, &mut self.archive_files, &copied).map(Ok)
+        )?;
         self.archive_files.stored = intact;
         let missing = add_lists(service, target, backup).await?;
-        let made = begun.complete(target, &cut_with_files(service, target, &mut self.archive_files).await?).await?;
+        let made = begun
+            .complete(target, &cut_with_files(service, target, &mut self.archive_files).await?)
+            .await?;
         add_images(service, target, &mut self.images).await?;
         self.chain = Some(made);
         self.is_broken = false;
         self.has_checked = true;
         self.publish(service).await;
         if let Some(event) = missing {
-            anyhow::bail!("the backup lacks the join list of {event}, so older backups are kept; create another one");
+            anyhow::bail!(
+                "the backup lacks the join list of {event}, so older backups are kept; create \
+                 another one"
+            );
         }
         forget_old(target, backup, config.keep as usize).await
     }
@@ -308,14 +386,25 @@ impl LeaderState {
     }
 
     /// Records a failure, and decides how the next round continues.
-    async fn record_failure(&mut self, service: &Service, asked: Option<BackupId>, error: &anyhow::Error) {
-        let is_gone =
-            error.chain().filter_map(|cause| cause.downcast_ref::<std::io::Error>()).any(|cause| cause.kind() == ErrorKind::NotFound);
+    async fn record_failure(
+        &mut self,
+        service: &Service,
+        asked: Option<BackupId>,
+        error: &anyhow::Error,
+    ) {
+        let is_gone = error
+            .chain()
+            .filter_map(|cause| cause.downcast_ref::<std::io::Error>())
+            .any(|cause| cause.kind() == ErrorKind::NotFound);
         if is_gone && self.chain.is_some() {
             self.is_broken = true;
-            tracing::error!("log no longer reaches back to the newest backup, making a full backup");
+            tracing::error!(
+                "log no longer reaches back to the newest backup, making a full backup"
+            );
         }
-        // The next round reads from the target how far the backup is, and which images it has. It may be another disk by then.
+
+        // The next round reads from the target how far the backup is, and which images it has. It
+        // may be another disk by then.
         self.target = None;
         self.chain = None;
         self.has_checked = self.is_broken;
@@ -332,14 +421,25 @@ impl LeaderState {
             let node = service.node.0;
             let ended_at = service.clock();
             let until = Timestamp(0);
-            record_result(service, BackupNote { backup, started_at, ended_at, node, bytes: 0, until, failure }).await;
+            record_result(
+                service,
+                BackupNote { backup, started_at, ended_at, node, bytes: 0, until, failure },
+            )
+            .await;
         }
     }
 }
 
-/// Extends the previous backup for as long as the next one is not complete, so that no more than the configured time can be lost.
-/// The last round follows when the snapshots are `copied`, so that no time lies between the two backups.
-async fn extend(service: &Arc<Service>, target: &Target, previous: Option<Chain>, files: &mut ArchiveFiles, copied: &Notify) {
+/// Extends the previous backup for as long as the next one is not complete, so that no more than
+/// the configured time can be lost. The last round follows when the snapshots are `copied`, so that
+/// no time lies between the two backups.
+async fn extend(
+    service: &Arc<Service>,
+    target: &Target,
+    previous: Option<Chain>,
+    files: &mut ArchiveFiles,
+    copied: &Notify,
+) {
     let Some(mut chain) = previous else { return };
     let mut is_last = false;
     while !is_last {
@@ -348,18 +448,27 @@ async fn extend(service: &Arc<Service>, target: &Target, previous: Option<Chain>
             // The new leader extends it.
             break;
         }
-        let added = async { chain.add(target, &cut_with_files(service, target, files).await?).await }.await;
+        let added =
+            async { chain.add(target, &cut_with_files(service, target, files).await?).await }.await;
         if let Err(error) = added {
-            tracing::warn!(backup = %chain.backup, "failed to extend the previous backup until the next one is complete: {error:#}");
+            tracing::warn!(
+                backup = %chain.backup,
+                "failed to extend the previous backup until the next one is complete: {error:#}"
+            );
             break;
         }
         publish_progress(service, Some(&chain));
     }
 }
 
-/// Cuts the log, and copies the archive files that are listed up to there. A file that no node can read does not stop the backups of all
-/// other events: the alert about it is raised, and it is copied once it is repaired.
-async fn cut_with_files(service: &Arc<Service>, target: &Target, files: &mut ArchiveFiles) -> anyhow::Result<Cut> {
+/// Cuts the log, and copies the archive files that are listed up to there. A file that no node can
+/// read does not stop the backups of all other events: the alert about it is raised, and it is
+/// copied once it is repaired.
+async fn cut_with_files(
+    service: &Arc<Service>,
+    target: &Target,
+    files: &mut ArchiveFiles,
+) -> anyhow::Result<Cut> {
     let cut = service.cut_for_backup().await?;
     if boxoffice_raft::testing::planted::has("backup-log-before-files") {
         return Ok(cut);
@@ -368,24 +477,44 @@ async fn cut_with_files(service: &Arc<Service>, target: &Target, files: &mut Arc
     Ok(cut)
 }
 
-async fn add_archive_files(service: &Service, target: &Target, files: &mut ArchiveFiles) -> anyhow::Result<()> {
+async fn add_archive_files(
+    service: &Service,
+    target: &Target,
+    files: &mut ArchiveFiles,
+) -> anyhow::Result<()> {
     for group in service.counts.event_groups() {
         let known = files.listed.entry(group).or_default();
-        let new = service.ask(linearizable(context()), group).archive_files(known.len()).await.map_err(|_| no_quorum(group))?.value;
+        let new = service
+            .ask(linearizable(context()), group)
+            .archive_files(known.len())
+            .await
+            .map_err(|_| no_quorum(group))?
+            .value;
         if !new.is_empty() {
             *known = new;
         }
     }
+
     let get = |listed: ListedFile| {
         async move {
             let cx = Context { deadline: (Instant::now() + FILE_TIME), ..context() };
-            Some(Vec::from(service.ask_event(cx, listed.event).archive_file(listed).await.ok()?.value).into())
+            Some(
+                Vec::from(
+                    service.ask_event(cx, listed.event).archive_file(listed).await.ok()?.value,
+                )
+                .into(),
+            )
         }
         .boxed()
     };
-    let missing = files.stored.add(target, &mut files.listed.values().flatten().copied(), &get).await?;
+    let missing =
+        files.stored.add(target, &mut files.listed.values().flatten().copied(), &get).await?;
     if let Some(first) = missing.iter().find(|listed| listed.is_needed) {
-        tracing::warn!(missing = missing.len(), event = %first.event, "archive files missing on this node and in the backup");
+        tracing::warn!(
+            missing = missing.len(),
+            event = %first.event,
+            "archive files missing on this node and in the backup"
+        );
     }
     Ok(())
 }
@@ -407,13 +536,26 @@ async fn record_result(service: &Service, note: BackupNote) {
     }
 }
 
-/// Adds the join lists of queues. Later joins are in the log. Returns an event whose list could not be added although people still need it.
-async fn add_lists(service: &Service, target: &Target, backup: BackupId) -> anyhow::Result<Option<EventId>> {
+/// Adds the join lists of queues. Later joins are in the log. Returns an event whose list could not
+/// be added although people still need it.
+async fn add_lists(
+    service: &Service,
+    target: &Target,
+    backup: BackupId,
+) -> anyhow::Result<Option<EventId>> {
     let mut queues = Vec::new();
     let mut missing = None;
     for group in service.counts.event_groups() {
-        queues.extend(service.ask(linearizable(context()), group).queues().await.map_err(|_| no_quorum(group))?.value);
+        queues.extend(
+            service
+                .ask(linearizable(context()), group)
+                .queues()
+                .await
+                .map_err(|_| no_quorum(group))?
+                .value,
+        );
     }
+
     for KeptList { event, is_needed } in queues {
         let mut tries = 0;
         while let Err(error) = add_list(service, target, backup, event).await {
@@ -430,11 +572,20 @@ async fn add_lists(service: &Service, target: &Target, backup: BackupId) -> anyh
     Ok(missing)
 }
 
-async fn add_list(service: &Service, target: &Target, backup: BackupId, event: EventId) -> anyhow::Result<()> {
-    let list =
-        service.ask_event(linearizable(context()), event).join_list(event).await.map_err(|_| no_quorum(service.event_group(event)))?;
+async fn add_list(
+    service: &Service,
+    target: &Target,
+    backup: BackupId,
+    event: EventId,
+) -> anyhow::Result<()> {
+    let list = service
+        .ask_event(linearizable(context()), event)
+        .join_list(event)
+        .await
+        .map_err(|_| no_quorum(service.event_group(event)))?;
     let (Some(tree), mut tiles) = (list.head, blocking_messages(list.more)) else { return Ok(()) };
-    let read = move |_| Ok(tiles.next().transpose()?.and_then(|tile| unpack(&tile)).unwrap_or_default());
+    let read =
+        move |_| Ok(tiles.next().transpose()?.and_then(|tile| unpack(&tile)).unwrap_or_default());
     lists::add(target, backup, event, tree, service.backup.config.mib_per_second, read).await
 }
 
@@ -442,12 +593,24 @@ fn no_quorum(group: GroupId) -> anyhow::Error {
     anyhow::anyhow!("{group} has no quorum")
 }
 
-async fn add_images(service: &Service, target: &Target, known: &mut HashSet<MediaHash>) -> anyhow::Result<()> {
+async fn add_images(
+    service: &Service,
+    target: &Target,
+    known: &mut HashSet<MediaHash>,
+) -> anyhow::Result<()> {
     if boxoffice_raft::testing::planted::has("backup-log-before-files") {
         add_archive_files(service, target, &mut ArchiveFiles::default()).await?;
     }
-    let images = service.replicas.catalog.read().events().flat_map(|event| event.images.iter().copied()).collect();
-    let get = |image| async move { service.media.library().stored_file(image).await.ok().flatten() }.boxed();
+    let images = service
+        .replicas
+        .catalog
+        .read()
+        .events()
+        .flat_map(|event| event.images.iter().copied())
+        .collect();
+    let get = |image| {
+        async move { service.media.library().stored_file(image).await.ok().flatten() }.boxed()
+    };
     let missing = media::add(target, images, known, &get).await?;
     if missing > 0 {
         tracing::warn!(missing, "images of events missing on this node and in the backup");
@@ -455,7 +618,8 @@ async fn add_images(service: &Service, target: &Target, known: &mut HashSet<Medi
     Ok(())
 }
 
-/// Deletes this cluster's oldest backups beyond the configured number, and incomplete ones older than the newest.
+/// Deletes this cluster's oldest backups beyond the configured number, and incomplete ones older
+/// than the newest.
 async fn forget_old(target: &Target, newest: BackupId, keep: usize) -> anyhow::Result<()> {
     let mut whole = 0;
     for backup in target.backups().await?.into_iter().rev() {

@@ -1,9 +1,11 @@
-//! Holding seats, and everything about a hold except its payment. Every change of a seat is a committed entry of the event's group.
+//! Holding seats, and everything about a hold except its payment. Every change of a seat is a
+//! committed entry of the event's group.
 
 use std::time::Instant;
 
 use boxoffice_api::backend::{
-    BackendResult, Booking, Caller, Context, Failure, HoldInput, HoldView, Read, Revision, SaleRound, SaleStage, WriteContext, Written,
+    BackendResult, Booking, Caller, Context, Failure, HoldInput, HoldView, Read, Revision,
+    SaleRound, SaleStage, WriteContext, Written,
 };
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -31,7 +33,12 @@ const SHED: Failure = Failure::Overloaded(1_000);
 
 #[async_trait]
 impl Booking for Service {
-    async fn hold(&self, write: WriteContext, event: EventId, input: HoldInput) -> BackendResult<Written<HoldInfo>> {
+    async fn hold(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        input: HoldInput,
+    ) -> BackendResult<Written<HoldInfo>> {
         let WriteContext { cx, caller, request } = write;
         self.check_open()?;
         if input.is_in_person {
@@ -50,14 +57,27 @@ impl Booking for Service {
     }
 
     fn check_hold_capacity(&self, event: EventId) -> BackendResult<()> {
-        let is_refused = self.booking.hold_limiters.get(&self.event_group(event)).is_some_and(|limiter| limiter.shed(Arrival::now()));
+        let is_refused = self
+            .booking
+            .hold_limiters
+            .get(&self.event_group(event))
+            .is_some_and(|limiter| limiter.shed(Arrival::now()));
         if is_refused { Err(SHED) } else { Ok(()) }
     }
 
-    async fn get_hold(&self, cx: Context, caller: Caller, event: EventId, hold: HoldId) -> BackendResult<Read<HoldView>> {
+    async fn get_hold(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        hold: HoldId,
+    ) -> BackendResult<Read<HoldView>> {
         let select = |ledger: &SeatLedger| {
             let hold = ledger.hold(event, hold)?;
-            let payment = hold.order.and_then(|order| ledger.order(event, order)).and_then(|view| progress(&view.order));
+            let payment = hold
+                .order
+                .and_then(|order| ledger.order(event, order))
+                .and_then(|view| progress(&view.order));
             Some(HoldView { hold, payment })
         };
         let found = self.find(cx, self.seats(event)?, select).await?;
@@ -76,53 +96,101 @@ impl Booking for Service {
         // A type keeps its number for ever, so any replica that knows the name will do.
         let select = |catalog: &CatalogLedger| {
             let terms = &catalog.event(event)?.terms;
-            let number = |name: &Option<String>| name.as_deref().map_or(Some(None), |name| terms.type_named(name).map(Some));
+            let number = |name: &Option<String>| {
+                name.as_deref().map_or(Some(None), |name| terms.type_named(name).map(Some))
+            };
             Some((terms.currency, names.iter().map(number).collect::<Option<Vec<_>>>()?))
         };
         let found = self.find(cx, &self.replicas.catalog, select).await?;
-        let unknown = || invalid("/ticket_types", "no_such_type", "must have names from the event's ticket_types, or null");
+        let unknown = || {
+            invalid(
+                "/ticket_types",
+                "no_such_type",
+                "must have names from the event's ticket_types, or null",
+            )
+        };
         let (currency, types) = found.ok_or_else(unknown)?.value;
-        let command = SeatCommand::SetTypes { request, event, hold, user: caller.user, types, bounds: self.payable_totals(currency) };
+        let command = SeatCommand::SetTypes {
+            request,
+            event,
+            hold,
+            user: caller.user,
+            types,
+            bounds: self.payable_totals(currency),
+        };
         hold_of(self.write::<SeatLedger>(cx, self.event_group(event), &command).await?)
     }
 
-    async fn extend_hold(&self, write: WriteContext, event: EventId, hold: HoldId) -> BackendResult<Written<HoldInfo>> {
+    async fn extend_hold(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        hold: HoldId,
+    ) -> BackendResult<Written<HoldInfo>> {
         let WriteContext { cx, caller, request } = write;
         check_same_slot(event, hold)?;
         if self.sale_view(event).is_some_and(|sale| sale.stage == SaleStage::Closed) {
             // Held seats can still be paid until the hold expires, but not extended.
             let (revision, _) = self.fresh(cx, self.event_group(event)).await?;
-            return Err(Failure::Rejected(Rejection::SaleNotOpen { state: SaleState::Closed, opens_at: None }, revision));
+            return Err(Failure::Rejected(
+                Rejection::SaleNotOpen { state: SaleState::Closed, opens_at: None },
+                revision,
+            ));
         }
         let command = SeatCommand::Extend { request, event, hold, actor: Actor::User(caller.user) };
         hold_of(self.write::<SeatLedger>(cx, self.event_group(event), &command).await?)
     }
 
-    async fn release_hold(&self, write: WriteContext, event: EventId, hold: HoldId) -> BackendResult<Written<HoldInfo>> {
+    async fn release_hold(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        hold: HoldId,
+    ) -> BackendResult<Written<HoldInfo>> {
         let WriteContext { cx, caller, request } = write;
         check_same_slot(event, hold)?;
         self.cancel_authentication(write, event, hold, None).await?;
-        let command = SeatCommand::Release { request, event, hold, actor: Actor::User(caller.user) };
+        let command =
+            SeatCommand::Release { request, event, hold, actor: Actor::User(caller.user) };
         hold_of(self.write::<SeatLedger>(cx, self.event_group(event), &command).await?)
     }
 }
 
 impl Service {
-    /// The number by which the ledger knows a sale round. Rounds of earlier incarnations of the cluster are over, like round 0.
-    async fn round_number(&self, cx: Context, event: EventId, round: Option<SaleRound>) -> BackendResult<Option<u64>> {
+    /// The number by which the ledger knows a sale round. Rounds of earlier incarnations of the
+    /// cluster are over, like round 0.
+    async fn round_number(
+        &self,
+        cx: Context,
+        event: EventId,
+        round: Option<SaleRound>,
+    ) -> BackendResult<Option<u64>> {
         let Some(round) = round else { return Ok(None) };
         let group = self.event_group(event);
         // A new node does not know the incarnation of the cluster before it has data.
         if !self.seats(event)?.read().has_event(event) {
             self.barrier(cx, group).await?;
         }
-        Ok(Some(if round.incarnation == self.group(group)?.incarnation() { round.number } else { 0 }))
+        Ok(Some(if round.incarnation == self.group(group)?.incarnation() {
+            round.number
+        } else {
+            0
+        }))
     }
 
-    /// Refuses a hold if its group is overloaded, and otherwise counts it as in flight. `None` for people with a queue session: they have
-    /// waited already, and admission limits their number.
-    fn shed_if_overloaded(&self, caller: Caller, event: EventId, input: &HoldInput) -> BackendResult<Option<HoldPermit<'_>>> {
-        let limiter = self.booking.hold_limiters.get(&self.event_group(event)).ok_or(Failure::NotFound("event"))?;
+    /// Refuses a hold if its group is overloaded, and otherwise counts it as in flight. `None` for
+    /// people with a queue session: they have waited already, and admission limits their number.
+    fn shed_if_overloaded(
+        &self,
+        caller: Caller,
+        event: EventId,
+        input: &HoldInput,
+    ) -> BackendResult<Option<HoldPermit<'_>>> {
+        let limiter = self
+            .booking
+            .hold_limiters
+            .get(&self.event_group(event))
+            .ok_or(Failure::NotFound("event"))?;
         // The pass is not enough, because it outlives the session.
         if input.has_entered && self.has_queue_session(event, caller.user) {
             return Ok(None);
@@ -142,24 +210,40 @@ impl Service {
         let hold = HoldId::new(new_id::now_ms(), event.slot(), new_id::entropy());
         let bounds = HoldBounds { sale_round, ..self.hold_bounds(cx, caller, event).await? };
         let HoldInput { choice, expect_total, promo, .. } = input;
-        Ok(SeatCommand::Hold { request, event, hold, user: caller.user, choice, expect_total, promo, bounds })
+        Ok(SeatCommand::Hold {
+            request,
+            event,
+            hold,
+            user: caller.user,
+            choice,
+            expect_total,
+            promo,
+            bounds,
+        })
     }
 
-    /// Reports a committed hold to the limiter. During an overload, the group then sends fewer, larger batches.
+    /// Reports a committed hold to the limiter. During an overload, the group then sends fewer,
+    /// larger batches.
     fn pace_batches(&self, event: EventId, in_flight: Option<HoldPermit<'_>>) -> BackendResult<()> {
-        if let Some(Pace { interval, until }) = in_flight.and_then(|in_flight| in_flight.record_commit(Instant::now())) {
+        if let Some(Pace { interval, until }) =
+            in_flight.and_then(|in_flight| in_flight.record_commit(Instant::now()))
+        {
             self.group(self.event_group(event))?.pace(interval, until.into());
         }
         Ok(())
     }
 
-    /// Whether this node knows an open queue session of the user. Its replica may be behind, so this is no reason for a final refusal.
+    /// Whether this node knows an open queue session of the user. Its replica may be behind, so
+    /// this is no reason for a final refusal.
     fn has_queue_session(&self, event: EventId, user: UserId) -> bool {
         let now = self.times(self.event_group(event));
-        self.seats(event).is_ok_and(|replica| replica.read().event(event).and_then(|sale| sale.queue()?.session(user, now)).is_some())
+        self.seats(event).is_ok_and(|replica| {
+            replica.read().event(event).and_then(|sale| sale.queue()?.session(user, now)).is_some()
+        })
     }
 
-    /// The reply to a hold of which no copy can succeed any more, from this node's replica: without a log entry, and without a quorum.
+    /// The reply to a hold of which no copy can succeed any more, from this node's replica: without
+    /// a log entry, and without a quorum.
     fn decided_hold(
         &self,
         request: Request,
@@ -172,25 +256,35 @@ impl Service {
         let now = self.times(group);
         let incarnation = self.group(group)?.incarnation();
         let ledger = replica.read();
-        let outside = if input.has_entered { None } else { ledger.hold_without_session(request, event) };
+        let outside =
+            if input.has_entered { None } else { ledger.hold_without_session(request, event) };
         let named = sale_round.filter(|_| input.promo.is_none());
-        let decided = outside.or_else(|| ledger.decided_hold(request, event, &input.choice, named, now));
+        let decided =
+            outside.or_else(|| ledger.decided_hold(request, event, &input.choice, named, now));
         let revision = Revision { incarnation, group: group.0, index: replica.index() };
-        Ok(decided.map(|reply| Applied { outcome: reply.outcome, replayed: reply.replayed, revision }))
+        Ok(decided.map(|reply| Applied {
+            outcome: reply.outcome,
+            replayed: reply.replayed,
+            revision,
+        }))
     }
 
-    /// When nothing is left, a hold needs a permit before it may go to the log, so that a crowd does not delay payments. So does a person
-    /// who joins the waiting list.
+    /// When nothing is left, a hold needs a permit before it may go to the log, so that a crowd
+    /// does not delay payments. So does a person who joins the waiting list.
     ///
     /// # Errors
     /// 503 if there is no permit left.
-    pub(super) fn acquire_sold_out_permit(&self, event: EventId) -> BackendResult<Option<SemaphorePermit<'_>>> {
+    pub(super) fn acquire_sold_out_permit(
+        &self,
+        event: EventId,
+    ) -> BackendResult<Option<SemaphorePermit<'_>>> {
         let group = self.event_group(event);
         let now = self.times(group);
         if self.seats(event)?.read().event(event).is_none_or(|sale| !sale.is_sold_out(now)) {
             return Ok(None);
         }
-        let permit = self.booking.sold_out_holds.get(&group).map(Semaphore::try_acquire).transpose();
+        let permit =
+            self.booking.sold_out_holds.get(&group).map(Semaphore::try_acquire).transpose();
         permit.map_err(|_| Failure::Overloaded(1_000))
     }
 
@@ -201,20 +295,42 @@ impl Service {
     }
 
     /// Limits on this caller's hold that do not follow from the event's terms.
-    pub(super) async fn hold_bounds(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<HoldBounds> {
-        let select = |catalog: &CatalogLedger| catalog.event(event).map(|event| (event.sales_end(), event.terms.currency));
-        let (end, currency) = self.find(cx, &self.replicas.catalog, select).await?.ok_or(Failure::NotFound("event"))?.value;
+    pub(super) async fn hold_bounds(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+    ) -> BackendResult<HoldBounds> {
+        let select = |catalog: &CatalogLedger| {
+            catalog.event(event).map(|event| (event.sales_end(), event.terms.currency))
+        };
+        let (end, currency) = self
+            .find(cx, &self.replicas.catalog, select)
+            .await?
+            .ok_or(Failure::NotFound("event"))?
+            .value;
         let is_confirmed = self.email_confirmed(cx, caller).await?;
-        let origin = cx.from.filter(|_| is_confirmed.is_some()).map(|address| self.credentials.origin(address));
-        Ok(HoldBounds { sales_end: Some(end), origin, is_confirmed: is_confirmed == Some(true), ..self.payable_totals(currency) })
+        let origin = cx
+            .from
+            .filter(|_| is_confirmed.is_some())
+            .map(|address| self.credentials.origin(address));
+        Ok(HoldBounds {
+            sales_end: Some(end),
+            origin,
+            is_confirmed: is_confirmed == Some(true),
+            ..self.payable_totals(currency)
+        })
     }
 
-    /// Whether a customer or guest has confirmed their e-mail address; `None` for staff and for accounts that do not exist. The check of a
-    /// session has found that out already.
+    /// Whether a customer or guest has confirmed their e-mail address; `None` for staff and for
+    /// accounts that do not exist. The check of a session has found that out already.
     async fn email_confirmed(&self, cx: Context, caller: Caller) -> BackendResult<Option<bool>> {
         match cx.grant.and_then(|grant| grant.email_confirmed) {
             _ if caller.role > Role::Customer => Ok(None),
-            None => Ok(Box::pin(self.ask_user(cx, caller.user).token_state(caller.user, 0, None)).await?.value.email_confirmed),
+            None => Ok(Box::pin(self.ask_user(cx, caller.user).token_state(caller.user, 0, None))
+                .await?
+                .value
+                .email_confirmed),
             known => Ok(known),
         }
     }
@@ -222,12 +338,18 @@ impl Service {
 
 /// Refuses a hold of another event without a log entry, if its slot differs from the event's.
 pub fn check_same_slot(event: EventId, hold: HoldId) -> BackendResult<()> {
-    if hold.slot() == event.slot() { Ok(()) } else { Err(invalid("/hold", "wrong_event", "the hold belongs to another event")) }
+    if hold.slot() == event.slot() {
+        Ok(())
+    } else {
+        Err(invalid("/hold", "wrong_event", "the hold belongs to another event"))
+    }
 }
 
 pub(super) fn hold_of(applied: Applied<SeatOutcome>) -> BackendResult<Written<HoldInfo>> {
     match applied.outcome {
-        SeatOutcome::Hold(info) => Ok(Written { value: info, revision: applied.revision, replayed: applied.replayed }),
+        SeatOutcome::Hold(info) => {
+            Ok(Written { value: info, revision: applied.revision, replayed: applied.replayed })
+        }
         SeatOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
         _ => Err(Failure::Unknown),
     }

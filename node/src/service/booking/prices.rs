@@ -1,7 +1,9 @@
-//! Prices that change over time: public reads, and new policies from the event's coordinators. The event's group decides.
+//! Prices that change over time: public reads, and new policies from the event's coordinators. The
+//! event's group decides.
 
 use boxoffice_api::backend::{
-    BackendResult, Context, Failure, PolicyChange, PriceHistory, PricePosition, PricesView, Pricing, Read, WriteContext, Written,
+    BackendResult, Context, Failure, PolicyChange, PriceHistory, PricePosition, PricesView,
+    Pricing, Read, WriteContext, Written,
 };
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::ids::EventId;
@@ -41,26 +43,51 @@ impl Pricing for Service {
         self.read_prices(cx, event, |sale| history(sale, level, after, limit), "price level").await
     }
 
-    async fn set_price_policy(&self, write: WriteContext, event: EventId, change: PolicyChange) -> BackendResult<Written<PricesView>> {
+    async fn set_price_policy(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        change: PolicyChange,
+    ) -> BackendResult<Written<PricesView>> {
         let WriteContext { cx, caller, request } = write;
         let terms = self.event_to_manage(cx, caller, event).await?.terms;
         let PolicyChange { level, policy, price, reason } = change;
         if let Some(detail) = price.and_then(|price| self.price_error(terms.currency, price)) {
             return Err(invalid("/price", "not_payable", &detail));
         }
-        self.check_policies_payable(terms.currency, std::slice::from_ref(&policy), &[price.unwrap_or(0)])?;
+        self.check_policies_payable(
+            terms.currency,
+            std::slice::from_ref(&policy),
+            &[price.unwrap_or(0)],
+        )?;
         let mut new = self.frozen_sale(cx, event).await?.value.current_terms();
         let at = usize::from(level.0);
         new.pricing.resize(new.prices.len(), Policy::Fixed);
         if let Some((new_price, new_policy)) = new.prices.get_mut(at).zip(new.pricing.get_mut(at)) {
-            *new_price = price.or(self.current_prices(event).get(at).copied()).unwrap_or(*new_price);
+            *new_price =
+                price.or(self.current_prices(event).get(at).copied()).unwrap_or(*new_price);
             *new_policy = policy.clone();
         }
         if let Some((_, one)) = new.types_above_prices().next() {
-            let detail = format!("the ticket type \"{}\" would cost more than any seat: lower it or switch it off first", one.name);
-            self.refuse_if_new(cx, self.event_group(event), request, invalid("/price", "below_type", &detail)).await?;
+            let detail = format!(
+                "the ticket type \"{}\" would cost more than any seat: lower it or switch \
+                 it off first",
+                one.name
+            );
+            self.refuse_if_new(
+                cx,
+                self.event_group(event),
+                request,
+                invalid("/price", "below_type", &detail),
+            )
+            .await?;
         }
-        let command = SeatCommand::Audited(audited(cx, caller, SeatCommand::SetPolicy { request, event, level, policy, reason, price }));
+
+        let command = SeatCommand::Audited(audited(
+            cx,
+            caller,
+            SeatCommand::SetPolicy { request, event, level, policy, reason, price },
+        ));
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
         if let SeatOutcome::Rejected(rejection) = applied.outcome {
             return refused(rejection, applied.revision, applied.replayed);
@@ -73,7 +100,10 @@ impl Pricing for Service {
 impl Service {
     /// A sale also opens and closes by time.
     fn with_stage(&self, prices: PricesView) -> PricesView {
-        PricesView { stage: self.sale_view(prices.event).map_or(prices.stage, |sale| sale.stage), ..prices }
+        PricesView {
+            stage: self.sale_view(prices.event).map_or(prices.stage, |sale| sale.stage),
+            ..prices
+        }
     }
 
     /// Reads an event's sale. Anyone may do this.
@@ -92,16 +122,29 @@ impl Service {
 
 fn view(sale: &EventSale) -> PricesView {
     let names = (0_u16..).zip(&sale.plan().levels);
-    let levels = names.filter_map(|(level, named)| Some((named.name.clone(), sale.price_view(LevelIndex(level))?)));
-    PricesView { event: sale.id(), stage: sale.state().into(), currency: sale.terms().currency, levels: levels.collect() }
+    let levels = names.filter_map(|(level, named)| {
+        Some((named.name.clone(), sale.price_view(LevelIndex(level))?))
+    });
+    PricesView {
+        event: sale.id(),
+        stage: sale.state().into(),
+        currency: sale.terms().currency,
+        levels: levels.collect(),
+    }
 }
 
 /// A page of price changes, by level and version; `None` if the requested level does not exist.
-fn history(sale: &EventSale, only: Option<LevelIndex>, after: Option<PricePosition>, limit: usize) -> Option<PriceHistory> {
+fn history(
+    sale: &EventSale,
+    only: Option<LevelIndex>,
+    after: Option<PricePosition>,
+    limit: usize,
+) -> Option<PriceHistory> {
     let count = u16::try_from(sale.plan().levels.len()).unwrap_or(u16::MAX);
     if only.is_some_and(|level| level.0 >= count) {
         return None;
     }
+
     let mut changes = Vec::new();
     for level in (0..count).map(LevelIndex).filter(|level| only.is_none_or(|only| only == *level)) {
         let version = match after {
@@ -110,11 +153,14 @@ fn history(sale: &EventSale, only: Option<LevelIndex>, after: Option<PricePositi
             _ => 0,
         };
         let room = limit + 1 - changes.len();
-        changes.extend(sale.price_changes(level, version, room).into_iter().map(|change| (level, change)));
+        changes.extend(
+            sale.price_changes(level, version, room).into_iter().map(|change| (level, change)),
+        );
         if changes.len() > limit {
             break;
         }
     }
+
     let more = changes.len() > limit;
     changes.truncate(limit);
     let next = changes.last().filter(|_| more).map(|(level, change)| (*level, change.version));

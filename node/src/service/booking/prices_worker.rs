@@ -1,5 +1,6 @@
-//! Proposes price changes that are due. Runs on the leader of each event group. The new price, and whether the change is really due, are
-//! decided when the entry is applied. So proposing a change twice makes one change.
+//! Proposes price changes that are due. Runs on the leader of each event group. The new price, and
+//! whether the change is really due, are decided when the entry is applied. So proposing a change
+//! twice makes one change.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -28,7 +29,12 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         }
         let steps = due(&replica.read(), service.clock());
         for (event, step) in steps {
-            let command = SeatCommand::Reprice { event, level: step.level, version: step.version, from: step.from };
+            let command = SeatCommand::Reprice {
+                event,
+                level: step.level,
+                version: step.version,
+                from: step.from,
+            };
             if let Err(failure) = write::<SeatLedger>(&service, group, &command).await {
                 tracing::debug!(?failure, %event, "failed to change a price, retrying");
                 break;
@@ -37,11 +43,15 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
     }
 }
 
-/// Price changes of open sales that are due by the cluster's clock. One that is proposed too early is refused, which only costs its entry.
+/// Price changes of open sales that are due by the cluster's clock. One that is proposed too early
+/// is refused, which only costs its entry.
 fn due(ledger: &SeatLedger, now: Timestamp) -> Vec<(EventId, DueStep)> {
     let open = ledger.events().filter(|sale| {
-        sale.has_dynamic_pricing() && sale.state() == SaleState::OnSale && sale.terms().opens_at.is_none_or(|opens_at| opens_at <= now)
+        sale.has_dynamic_pricing()
+            && sale.state() == SaleState::OnSale
+            && sale.terms().opens_at.is_none_or(|opens_at| opens_at <= now)
     });
-    let steps = open.flat_map(|sale| sale.due_steps(now).map(|step| (sale.id(), step)).collect::<Vec<_>>());
+    let steps =
+        open.flat_map(|sale| sale.due_steps(now).map(|step| (sale.id(), step)).collect::<Vec<_>>());
     steps.filter(|(_, step)| step.at <= now).take(STEPS_MAX).collect()
 }

@@ -1,7 +1,8 @@
 //! Promo codes and allocations. The event's group decides; the catalog says who owns the event.
 
 use boxoffice_api::backend::{
-    AllocationInput, BackendResult, Caller, Context, Failure, Freshness, Page, PromoView, Promotions, Read, WriteContext, Written,
+    AllocationInput, BackendResult, Caller, Context, Failure, Freshness, Page, PromoView,
+    Promotions, Read, WriteContext, Written,
 };
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::ids::EventId;
@@ -15,12 +16,23 @@ use crate::service::{Applied, Service, audited, refused};
 
 #[async_trait]
 impl Promotions for Service {
-    async fn put_promo(&self, write: WriteContext, event: EventId, action: PromoAction) -> BackendResult<Written<PromoView>> {
+    async fn put_promo(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        action: PromoAction,
+    ) -> BackendResult<Written<PromoView>> {
         let WriteContext { cx, .. } = write;
-        let (PromoAction::Create { code, .. } | PromoAction::Change { code, .. }) = &action else { return Err(Failure::Unknown) };
+        let (PromoAction::Create { code, .. } | PromoAction::Change { code, .. }) = &action else {
+            return Err(Failure::Unknown);
+        };
         let code = code.clone();
         let applied = self.promo_write(write, event, action).await?;
-        let view = self.read_after_write(cx, event, &applied, |sale| sale.promo(&code).map(|found| view(sale, found))).await?;
+        let view = self
+            .read_after_write(cx, event, &applied, |sale| {
+                sale.promo(&code).map(|found| view(sale, found))
+            })
+            .await?;
         Ok(applied.written(view))
     }
 
@@ -34,40 +46,72 @@ impl Promotions for Service {
     ) -> BackendResult<Read<Page<PromoView>>> {
         let from: usize = cursor.map_or(Ok(0), |text| text.parse().map_err(|_| bad_cursor()))?;
         self.read_own_sale(cx, caller, event, "event", |sale| {
-            let items: Vec<PromoView> = sale.promos().skip(from).take(limit).map(|found| view(sale, found)).collect();
+            let items: Vec<PromoView> =
+                sale.promos().skip(from).take(limit).map(|found| view(sale, found)).collect();
             let next = from.saturating_add(limit);
             Some(Page { items, next: sale.promos().nth(next).map(|_| next.to_string()) })
         })
         .await
     }
 
-    async fn promo(&self, cx: Context, caller: Caller, event: EventId, code: &str) -> BackendResult<Read<PromoView>> {
-        self.read_own_sale(cx, caller, event, "code", |sale| sale.promo(code).map(|found| view(sale, found))).await
+    async fn promo(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        code: &str,
+    ) -> BackendResult<Read<PromoView>> {
+        self.read_own_sale(cx, caller, event, "code", |sale| {
+            sale.promo(code).map(|found| view(sale, found))
+        })
+        .await
     }
 
-    async fn allocate(&self, write: WriteContext, event: EventId, input: AllocationInput) -> BackendResult<Written<AllocationView>> {
+    async fn allocate(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        input: AllocationInput,
+    ) -> BackendResult<Written<AllocationView>> {
         let WriteContext { cx, .. } = write;
         let AllocationInput { name, put_back, seats, areas } = input;
         let action = PromoAction::Allocate { name: name.clone(), put_back, seats, areas };
         let applied = self.promo_write(write, event, action).await?;
-        let find = |sale: &EventSale| sale.allocations().into_iter().find(|known| *known.name == *name);
+        let find =
+            |sale: &EventSale| sale.allocations().into_iter().find(|known| *known.name == *name);
         let found = self.read_after_write(cx, event, &applied, find).await?;
         Ok(applied.written(found))
     }
 
-    async fn allocations(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<Vec<AllocationView>>> {
+    async fn allocations(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+    ) -> BackendResult<Read<Vec<AllocationView>>> {
         self.read_own_sale(cx, caller, event, "event", |sale| Some(sale.allocations())).await
     }
 }
 
 impl Service {
-    async fn promo_write(&self, write: WriteContext, event: EventId, action: PromoAction) -> BackendResult<Applied<SeatOutcome>> {
+    async fn promo_write(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        action: PromoAction,
+    ) -> BackendResult<Applied<SeatOutcome>> {
         let WriteContext { cx, caller, request } = write;
         self.event_to_manage(cx, caller, event).await?;
-        let command = SeatCommand::Audited(audited(cx, caller, SeatCommand::Promo { request, event, action }));
+        let command = SeatCommand::Audited(audited(
+            cx,
+            caller,
+            SeatCommand::Promo { request, event, action },
+        ));
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
         match applied.outcome {
-            SeatOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
+            SeatOutcome::Rejected(rejection) => {
+                refused(rejection, applied.revision, applied.replayed)
+            }
             _ => Ok(applied),
         }
     }
@@ -97,7 +141,8 @@ impl Service {
         self.event_to_manage(cx, caller, event).await?;
         // Another node may have just created the item, so confirm its absence with a quorum.
         for freshness in [cx.freshness, Freshness::Linearizable] {
-            let Read { value: sale, revision, age_ms } = self.frozen_sale(Context { freshness, ..cx }, event).await?;
+            let Read { value: sale, revision, age_ms } =
+                self.frozen_sale(Context { freshness, ..cx }, event).await?;
             if let Some(value) = select(&sale) {
                 return Ok(Read { value, revision, age_ms });
             }

@@ -1,9 +1,12 @@
-//! The state of sales, as events show it. Lists use this node's replica of a sale, or else the catalog's copy, which is about a second old.
-//! The page of one event asks a holder.
+//! The state of sales, as events show it. Lists use this node's replica of a sale, or else the
+//! catalog's copy, which is about a second old. The page of one event asks a holder.
 
 use std::time::{Duration, Instant};
 
-use boxoffice_api::backend::{BackendResult, Context, EventView, Freshness, ManagedEvent, Read, SaleRound, SaleStage, SaleView};
+use boxoffice_api::backend::{
+    BackendResult, Context, EventView, Freshness, ManagedEvent, Read, SaleRound, SaleStage,
+    SaleView,
+};
 use boxoffice_ledger::command::{EventStatus, SaleSummary};
 use boxoffice_ledger::ids::EventId;
 
@@ -42,17 +45,29 @@ impl Service {
         Some(self.sale_of(summary, index))
     }
 
-    /// The sale of an event from a holder. If none responds, and the context allows it, this falls back to [`Service::sale_view`].
+    /// The sale of an event from a holder. If none responds, and the context allows it, this falls
+    /// back to [`Service::sale_view`].
     pub async fn newest_sale(&self, cx: Context, id: EventId) -> BackendResult<Option<SaleView>> {
-        if self.replicas.catalog.read().event(id).is_none_or(|event| event.status == EventStatus::Draft) {
+        if self
+            .replicas
+            .catalog
+            .read()
+            .event(id)
+            .is_none_or(|event| event.status == EventStatus::Draft)
+        {
             return Ok(None);
         }
+
         let group = self.event_group(id);
-        let may_be_old = cx.freshness != Freshness::Linearizable && cx.freshness.at_least().all(|revision| revision.group != group.0);
-        let deadline = if may_be_old { cx.deadline.min(Instant::now() + HOLDER_TIME) } else { cx.deadline };
+        let may_be_old = cx.freshness != Freshness::Linearizable
+            && cx.freshness.at_least().all(|revision| revision.group != group.0);
+        let deadline =
+            if may_be_old { cx.deadline.min(Instant::now() + HOLDER_TIME) } else { cx.deadline };
         match self.ask(Context { deadline, ..cx }, group).sale(id).await {
             Ok(Read { value, revision, .. }) => Ok(value.map(|facts| SaleView {
-                round: facts.round.map(|number| SaleRound { incarnation: revision.incarnation, number }),
+                round: facts
+                    .round
+                    .map(|number| SaleRound { incarnation: revision.incarnation, number }),
                 ..self.sale_of(facts.summary, revision.index)
             })),
             Err(_) if may_be_old => Ok(self.sale_view(id)),
@@ -61,12 +76,22 @@ impl Service {
     }
 
     /// An event with its revenue and its open incidents.
-    pub async fn with_figures(&self, cx: Context, id: EventId) -> BackendResult<Option<ManagedEvent>> {
+    pub async fn with_figures(
+        &self,
+        cx: Context,
+        id: EventId,
+    ) -> BackendResult<Option<ManagedEvent>> {
         let Some(view) = self.listing(&self.replicas.catalog.read(), id) else { return Ok(None) };
-        let figures = self.ask_event(Context { freshness: Freshness::Local, ..cx }, id).figures(id).await?;
+        let figures =
+            self.ask_event(Context { freshness: Freshness::Local, ..cx }, id).figures(id).await?;
         let Figures { summary, revenue, failed_refunds, open_disputes } = figures.value;
         let sale = summary.map(|summary| self.sale_of(summary, figures.revision.index));
-        Ok(Some(ManagedEvent { view: EventView { sale, ..view }, revenue, failed_refunds, open_disputes }))
+        Ok(Some(ManagedEvent {
+            view: EventView { sale, ..view },
+            revenue,
+            failed_refunds,
+            open_disputes,
+        }))
     }
 
     /// Locks the catalog. `index` is that of the summary in the log of its group.

@@ -1,14 +1,17 @@
 //! Seat maps of the past: the current map, with later changes from the change journal undone.
 //!
-//! Every change includes the previous state of its seats. So a seat's state at an index is the previous state in its first change after
-//! that index, or its current state if there is no such change. This holds no matter how far the current map has advanced, provided that
-//! the journal has every change that the map has.
+//! Every change includes the previous state of its seats. So a seat's state at an index is the
+//! previous state in its first change after that index, or its current state if there is no such
+//! change. This holds no matter how far the current map has advanced, provided that the journal has
+//! every change that the map has.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use boxoffice_api::backend::{BackendResult, Catalog, Context, Failure, Freshness, Read, Revision, SeatMap};
+use boxoffice_api::backend::{
+    BackendResult, Catalog, Context, Failure, Freshness, Read, Revision, SeatMap,
+};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::change::{Change, ChangeId};
@@ -38,11 +41,21 @@ struct PreviousStates {
 
 impl Service {
     /// The map at a revision of the event's group.
-    pub async fn seat_map_as_of(&self, cx: Context, id: EventId, revision: Revision) -> BackendResult<Read<SeatMap>> {
+    pub async fn seat_map_as_of(
+        &self,
+        cx: Context,
+        id: EventId,
+        revision: Revision,
+    ) -> BackendResult<Read<SeatMap>> {
         let group = self.event_group(id);
         if revision.group != group.0 {
-            return Err(invalid("?as_of", "invalid", &format!("the seats of this event are in group {group}")));
+            return Err(invalid(
+                "?as_of",
+                "invalid",
+                &format!("the seats of this event are in group {group}"),
+            ));
         }
+
         let cx = Context { freshness: Freshness::AtLeast(revision), ..cx };
         let Read { value: mut map, revision: now, age_ms } = self.seat_map(cx, id).await?;
         let replica = self.seats(id)?;
@@ -53,10 +66,12 @@ impl Service {
             }
             tokio::time::sleep(POLL_INTERVAL).await;
         }
+
         let feed = self.feed.clone();
         let applied = now.index;
         let read = move || before(feed.journal(), id, group, revision.index, applied);
-        let before = tokio::task::spawn_blocking(read).await.map_err(|_| Failure::Overloaded(1_000))?;
+        let before =
+            tokio::task::spawn_blocking(read).await.map_err(|_| Failure::Overloaded(1_000))?;
         let Some(before) = before else { return Err(self.changes_gone(cx, vec![group]).await) };
         undo_changes(&mut map, &before);
         Ok(Read { value: map, revision: Revision { index: revision.index, ..now }, age_ms })
@@ -64,7 +79,13 @@ impl Service {
 }
 
 /// Reads the journal from an index to its end; `None` when the journal does not go back that far.
-fn before(journal: &Journal, event: EventId, group: GroupId, index: u64, applied: u64) -> Option<PreviousStates> {
+fn before(
+    journal: &Journal,
+    event: EventId,
+    group: GroupId,
+    index: u64,
+    applied: u64,
+) -> Option<PreviousStates> {
     if !journal.flush(group) {
         return None;
     }
@@ -91,10 +112,16 @@ impl PreviousStates {
                     self.seats.entry(seat).or_insert(from.two_bits());
                 }
             }
-            Change::Area { event: of, area, before, .. } if *of == event => drop(self.areas.entry(*area).or_insert(*before)),
-            Change::Sale { event: of, from, .. } if *of == event => drop(self.sale.get_or_insert(*from)),
+            Change::Area { event: of, area, before, .. } if *of == event => {
+                drop(self.areas.entry(*area).or_insert(*before))
+            }
+            Change::Sale { event: of, from, .. } if *of == event => {
+                drop(self.sale.get_or_insert(*from))
+            }
             Change::Price { event: of, level, change } if *of == event => {
-                self.prices.entry(level.0).or_insert((change.from, change.version.saturating_sub(1)));
+                self.prices
+                    .entry(level.0)
+                    .or_insert((change.from, change.version.saturating_sub(1)));
             }
             _ => {}
         }
@@ -106,6 +133,7 @@ fn undo_changes(map: &mut SeatMap, before: &PreviousStates) {
         map.state = state;
         map.stage = (state.into(), None);
     }
+
     for (&level, &(price, version)) in &before.prices {
         map.prices.get_mut(usize::from(level)).into_iter().for_each(|now| *now = price);
         map.price_versions.get_mut(usize::from(level)).into_iter().for_each(|now| *now = version);
@@ -116,13 +144,19 @@ fn undo_changes(map: &mut SeatMap, before: &PreviousStates) {
     for (&seat, &state) in &before.seats {
         let at = seat.0 as usize / 4;
         let shift = seat.0 % 4 * 2;
-        let (Some(byte), Some(section)) = (states.get_mut(at), index.place(seat).map(|place| place.section)) else { continue };
+        let (Some(byte), Some(section)) =
+            (states.get_mut(at), index.place(seat).map(|place| place.section))
+        else {
+            continue;
+        };
         let count = map.counts.get_mut(usize::from(section.0));
         let now = *byte >> shift & 3;
         *byte = *byte & !(3 << shift) | state << shift;
         let Some(count) = count else { continue };
         for (state, by) in [(now, -1), (state, 1)] {
-            let figure = [&mut count.available, &mut count.held, &mut count.sold].into_iter().nth(usize::from(state));
+            let figure = [&mut count.available, &mut count.held, &mut count.sold]
+                .into_iter()
+                .nth(usize::from(state));
             if let Some(figure) = figure {
                 *figure = figure.saturating_add_signed(by);
             }

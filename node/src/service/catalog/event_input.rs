@@ -1,6 +1,10 @@
-//! What happens before an event is stored: the checks that need the cluster's state, and the creation of its plan, venue and performers.
+//! What happens before an event is stored: the checks that need the cluster's state, and the
+//! creation of its plan, venue and performers.
 
-use boxoffice_api::backend::{BackendResult, Catalog, Context, EventInput, Failure, PerformerInput, PerformerRef, Problem, WriteContext};
+use boxoffice_api::backend::{
+    BackendResult, Catalog, Context, EventInput, Failure, PerformerInput, PerformerRef, Problem,
+    WriteContext,
+};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::command::{Event, EventStatus, SaleTerms, Venue};
 use boxoffice_ledger::ids::{EventId, PerformerId, Request};
@@ -14,11 +18,19 @@ use crate::new_id;
 use crate::service::{Service, linearizable};
 
 impl Service {
-    /// The event to store. Nothing is written unless all checks pass. If a later step fails, a retry finds or replays the earlier ones.
-    pub(super) async fn prepare_event(&self, write: WriteContext, input: EventInput) -> BackendResult<Event> {
+    /// The event to store. Nothing is written unless all checks pass. If a later step fails, a
+    /// retry finds or replays the earlier ones.
+    pub(super) async fn prepare_event(
+        &self,
+        write: WriteContext,
+        input: EventInput,
+    ) -> BackendResult<Event> {
         let EventInput { mut event, venue, plan, performers, problems } = input;
         let WriteContext { cx, request, .. } = write;
-        if let Err(refusal) = self.check_event(write, &event, performers.as_deref().unwrap_or_default(), problems).await {
+        if let Err(refusal) = self
+            .check_event(write, &event, performers.as_deref().unwrap_or_default(), problems)
+            .await
+        {
             self.refuse_if_new(cx, CATALOG, request, refusal).await?;
         }
         if let Some(plan) = plan {
@@ -41,7 +53,8 @@ impl Service {
         Ok(event)
     }
 
-    /// Fails with all problems of the request: the given ones, and those that the payment provider and the catalog add.
+    /// Fails with all problems of the request: the given ones, and those that the payment provider
+    /// and the catalog add.
     async fn check_event(
         &self,
         write: WriteContext,
@@ -50,21 +63,45 @@ impl Service {
         mut problems: Vec<Problem>,
     ) -> BackendResult<()> {
         let cx = write.cx;
-        let old = if event.version == 0 { None } else { Some(self.event_to_manage(cx, write.caller, event.id).await?) };
+        let old = if event.version == 0 {
+            None
+        } else {
+            Some(self.event_to_manage(cx, write.caller, event.id).await?)
+        };
+
         // The catalog would refuse it too, but only after its venue and performers were created.
-        if let Some(current) = old.as_ref().map(|old| old.version).filter(|current| *current != event.version) {
-            return Err(Failure::Rejected(Rejection::VersionMismatch { current }, self.fresh(cx, CATALOG).await?.0));
+        if let Some(current) =
+            old.as_ref().map(|old| old.version).filter(|current| *current != event.version)
+        {
+            return Err(Failure::Rejected(
+                Rejection::VersionMismatch { current },
+                self.fresh(cx, CATALOG).await?.0,
+            ));
         }
-        let prices = |terms: &SaleTerms| (terms.currency, terms.prices.clone(), terms.pricing.clone());
-        let has_new_prices = old.as_ref().is_none_or(|old| prices(&old.terms) != prices(&event.terms));
-        let are_prices_valid = event.terms.currency != Currency::NONE && !problems.iter().any(|one| one.pointer.starts_with("/pric"));
+
+        let prices =
+            |terms: &SaleTerms| (terms.currency, terms.prices.clone(), terms.pricing.clone());
+        let has_new_prices =
+            old.as_ref().is_none_or(|old| prices(&old.terms) != prices(&event.terms));
+        let are_prices_valid = event.terms.currency != Currency::NONE
+            && !problems.iter().any(|one| one.pointer.starts_with("/pric"));
         if has_new_prices && are_prices_valid {
             problems.extend(problems_of(self.check_payable(&event.terms))?);
         }
-        if are_prices_valid && (has_new_prices || old.as_ref().is_some_and(|old| old.terms.ticket_types != event.terms.ticket_types)) {
+        if are_prices_valid
+            && (has_new_prices
+                || old
+                    .as_ref()
+                    .is_some_and(|old| old.terms.ticket_types != event.terms.ticket_types))
+        {
             let mut terms = event.terms.clone();
             if old.as_ref().is_some_and(|old| old.provisioned) {
-                let current = self.ask_event(linearizable(cx), event.id).current_terms(event.id).await?.value.terms;
+                let current = self
+                    .ask_event(linearizable(cx), event.id)
+                    .current_terms(event.id)
+                    .await?
+                    .value
+                    .terms;
                 terms.prices = current.prices;
                 terms.pricing = current.pricing;
             }
@@ -73,12 +110,20 @@ impl Service {
         if old.as_ref().is_none_or(|old| old.images != event.images) {
             problems.extend(problems_of(self.check_images(&event.images).await)?);
         }
+
         for (at, performer) in performers.iter().enumerate() {
             if let PerformerRef::Id(id) = performer
-                && self.find(cx, &self.replicas.catalog, |catalog| catalog.performer(*id).map(drop)).await?.is_none()
+                && self
+                    .find(cx, &self.replicas.catalog, |catalog| catalog.performer(*id).map(drop))
+                    .await?
+                    .is_none()
             {
                 let detail = "this performer does not exist".into();
-                problems.push(Problem { pointer: format!("/performers/{at}"), code: "no_such_performer", detail });
+                problems.push(Problem {
+                    pointer: format!("/performers/{at}"),
+                    code: "no_such_performer",
+                    detail,
+                });
             }
         }
         if !problems.is_empty() {
@@ -92,16 +137,30 @@ impl Service {
 
     /// The ticket types whose fixed amount is not what buyers would pay.
     fn type_problems(&self, terms: &SaleTerms) -> Vec<Problem> {
-        let problem = |at: usize, code, detail| Problem { pointer: format!("/ticket_types/{at}/amount"), code, detail };
-        let advice = "costs more than any seat, but a type can only reduce a price: give these places their own price level in the plan";
-        let too_high = terms.types_above_prices().map(|(at, one)| problem(at, "no_reduction", format!("\"{}\" {advice}", one.name)));
+        let problem = |at: usize, code, detail| Problem {
+            pointer: format!("/ticket_types/{at}/amount"),
+            code,
+            detail,
+        };
+        let advice = "costs more than any seat, but a type can only reduce a price: give these \
+                      places their own price level in the plan";
+        let too_high = terms
+            .types_above_prices()
+            .map(|(at, one)| problem(at, "no_reduction", format!("\"{}\" {advice}", one.name)));
         let step = self.payable_totals(terms.currency).total_step.max(1);
-        let is_rounded = |price| matches!(price, TypePrice::Fixed(amount) if !amount.is_multiple_of(step));
-        let rounded = terms.ticket_types.iter().enumerate().filter(|(_, one)| is_rounded(one.price));
-        too_high.chain(rounded.map(|(at, _)| problem(at, "not_payable", format!("must be a multiple of {step} minor units")))).collect()
+        let is_rounded =
+            |price| matches!(price, TypePrice::Fixed(amount) if !amount.is_multiple_of(step));
+        let rounded =
+            terms.ticket_types.iter().enumerate().filter(|(_, one)| is_rounded(one.price));
+        too_high
+            .chain(rounded.map(|(at, _)| {
+                problem(at, "not_payable", format!("must be a multiple of {step} minor units"))
+            }))
+            .collect()
     }
 
-    /// Refuses what the event's group would not take: worse refunds once it has buyers, and another opening once it has opened.
+    /// Refuses what the event's group would not take: worse refunds once it has buyers, and another
+    /// opening once it has opened.
     async fn check_correction(&self, cx: Context, old: &Event, new: &Event) -> BackendResult<()> {
         if old.status != EventStatus::Draft && new.sales_end() < old.sales_end() {
             self.check_end_after_draw(cx, old.id, new.sales_end()).await?;
@@ -113,6 +172,7 @@ impl Service {
         if !old.provisioned || !(is_worse || opens_otherwise) {
             return Ok(());
         }
+
         let sale = self.ask_event(linearizable(cx), old.id).sale(old.id).await?;
         let facts = sale.value.ok_or(Failure::NotFound("event"))?;
         let (pointer, detail) = if is_worse && facts.has_buyers {
@@ -122,10 +182,17 @@ impl Service {
         } else {
             return Ok(());
         };
-        Err(Failure::Rejected(Rejection::Frozen { pointer: pointer.into(), detail: detail.into() }, sale.revision))
+        Err(Failure::Rejected(
+            Rejection::Frozen { pointer: pointer.into(), detail: detail.into() },
+            sale.revision,
+        ))
     }
 
-    async fn performer_id(&self, write: WriteContext, performer: PerformerRef) -> BackendResult<PerformerId> {
+    async fn performer_id(
+        &self,
+        write: WriteContext,
+        performer: PerformerRef,
+    ) -> BackendResult<PerformerId> {
         let name = match performer {
             PerformerRef::Id(id) => return Ok(id),
             PerformerRef::Name(name) => name,
@@ -135,11 +202,16 @@ impl Service {
             return Ok(id);
         }
         let write = part_of(write, &format!("performer {name}"));
-        Ok(self.put_performer(write, None, PerformerInput { name: Some(name), genre: None }).await?.value.id)
+        Ok(self
+            .put_performer(write, None, PerformerInput { name: Some(name), genre: None })
+            .await?
+            .value
+            .id)
     }
 }
 
-/// The context of a step of a request. The step has its own request id, which is the same in every retry.
+/// The context of a step of a request. The step has its own request id, which is the same in every
+/// retry.
 pub fn part_of(write: WriteContext, step: &str) -> WriteContext {
     let id = new_id::request(b"step", write.request.id.0, step.as_bytes()).id;
     WriteContext { request: Request { id, ..write.request }, ..write }

@@ -4,13 +4,15 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Catalog, Context, EventFilter, EventInput, EventView, Events, Failure, ManagedEvent, Page, Problem, Read,
-    SavedEvent, When, WriteContext, Written,
+    BackendResult, Caller, Catalog, Context, EventFilter, EventInput, EventView, Events, Failure,
+    ManagedEvent, Page, Problem, Read, SavedEvent, When, WriteContext, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::catalog::CatalogLedger;
-use boxoffice_ledger::command::{BlockAction, CatalogCommand, Event, EventStatus, Role, SaleAction, SaleTerms, SeatCommand};
+use boxoffice_ledger::command::{
+    BlockAction, CatalogCommand, Event, EventStatus, Role, SaleAction, SaleTerms, SeatCommand,
+};
 use boxoffice_ledger::ids::{EventId, HoldId, Request, RequestId};
 use boxoffice_ledger::model::plan::{AreaIndex, Plan, SeatIndex};
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
@@ -28,8 +30,8 @@ use crate::service::{Service, audited, linearizable, refused};
 
 #[async_trait]
 impl Events for Service {
-    /// The cursor is the rank of the last event on the page. New events do not shift the next page. An event whose own rank changes in
-    /// between may appear twice or not at all.
+    /// The cursor is the rank of the last event on the page. New events do not shift the next page.
+    /// An event whose own rank changes in between may appear twice or not at all.
     async fn list_events(
         &self,
         cx: Context,
@@ -40,7 +42,10 @@ impl Events for Service {
         let (revision, age_ms) = self.fresh(cx, CATALOG).await?;
         let after = cursor.map(parse_rank).transpose()?;
         self.catalog.popular.update(|| self.replicas.catalog.read(), || self.feed.take_unranked());
-        let passes = |id| (!filter.on_sale || self.can_be_held(id)) && (!filter.sale_soon || self.is_scheduled(id));
+        let passes = |id| {
+            (!filter.on_sale || self.can_be_held(id))
+                && (!filter.sale_soon || self.is_scheduled(id))
+        };
         let mut ranks = self.catalog.popular.page(filter, self.clock(), after, limit, passes);
         let more = ranks.len() > limit;
         ranks.truncate(limit);
@@ -57,15 +62,26 @@ impl Events for Service {
         self.catalog.popular.more_dates(series, event.id, self.clock())
     }
 
-    async fn event(&self, cx: Context, caller: Option<Caller>, id: EventId) -> BackendResult<Read<EventView>> {
-        let found = self.find(cx, &self.replicas.catalog, |catalog| self.listing(catalog, id)).await?;
-        let may_see = |event: &Event| event.status != EventStatus::Draft || caller.is_some_and(|caller| caller.role >= Role::Coordinator);
-        let visible = found.filter(|found| may_see(&found.value.event)).ok_or(Failure::NotFound("event"))?;
+    async fn event(
+        &self,
+        cx: Context,
+        caller: Option<Caller>,
+        id: EventId,
+    ) -> BackendResult<Read<EventView>> {
+        let found =
+            self.find(cx, &self.replicas.catalog, |catalog| self.listing(catalog, id)).await?;
+        let may_see = |event: &Event| {
+            event.status != EventStatus::Draft
+                || caller.is_some_and(|caller| caller.role >= Role::Coordinator)
+        };
+        let visible =
+            found.filter(|found| may_see(&found.value.event)).ok_or(Failure::NotFound("event"))?;
         let sale = self.newest_sale(cx, id).await?;
         Ok(visible.map(|view| EventView { sale, ..view }))
     }
 
-    /// The cursor is the rank of the last event on the page: the start if it is upcoming, or its complement.
+    /// The cursor is the rank of the last event on the page: the start if it is upcoming, or its
+    /// complement.
     async fn managed_events(
         &self,
         cx: Context,
@@ -75,71 +91,150 @@ impl Events for Service {
         limit: usize,
         cursor: Option<&str>,
     ) -> BackendResult<Read<Page<ManagedEvent>>> {
-        let parse = |text: &str| text.split_once('.').and_then(|(rank, id)| Some((rank.parse::<u64>().ok()?, EventId::parse(id).ok()?)));
+        let parse = |text: &str| {
+            text.split_once('.')
+                .and_then(|(rank, id)| Some((rank.parse::<u64>().ok()?, EventId::parse(id).ok()?)))
+        };
         let after = cursor.map(|text| parse(text).ok_or_else(bad_cursor)).transpose()?;
         let now = self.clock();
         let rank = |event: &Event| {
             let is_past = event.status != EventStatus::Draft && event.doors().close <= now;
             let is_visible = event.status != EventStatus::Draft || caller.role >= Role::Coordinator;
             let is_in_series = series.is_none() || series == event.series.as_deref();
-            let fits = is_in_series && when.is_none_or(|when| is_past == (when == When::Past)) && is_visible;
-            Some((if is_past { !event.starts_at.0 } else { event.starts_at.0 }, event.id)).filter(|rank| fits && Some(*rank) > after)
+            let fits = is_in_series
+                && when.is_none_or(|when| is_past == (when == When::Past))
+                && is_visible;
+            Some((if is_past { !event.starts_at.0 } else { event.starts_at.0 }, event.id))
+                .filter(|rank| fits && Some(*rank) > after)
         };
-        let Read { value: mut ranks, revision, age_ms } =
-            self.read(cx, &self.replicas.catalog, |catalog| catalog.events().filter_map(rank).collect::<Vec<_>>()).await?;
+        let Read { value: mut ranks, revision, age_ms } = self
+            .read(cx, &self.replicas.catalog, |catalog| {
+                catalog.events().filter_map(rank).collect::<Vec<_>>()
+            })
+            .await?;
         ranks.sort_unstable();
         let Page { items, next } = page_of(ranks, limit, |(rank, id)| format!("{rank}.{id}"));
-        let items = try_join_all(items.into_iter().map(|(_, id)| self.with_figures(cx, id))).await?.into_iter().flatten().collect();
+        let items = try_join_all(items.into_iter().map(|(_, id)| self.with_figures(cx, id)))
+            .await?
+            .into_iter()
+            .flatten()
+            .collect();
         Ok(Read { value: Page { items, next }, revision, age_ms })
     }
 
-    async fn save_event(&self, write: WriteContext, input: EventInput) -> BackendResult<Written<SavedEvent>> {
+    async fn save_event(
+        &self,
+        write: WriteContext,
+        input: EventInput,
+    ) -> BackendResult<Written<SavedEvent>> {
         check_role(write.caller, Role::Coordinator)?;
         let event = self.prepare_event(write, input).await?;
         self.put_event(write, event).await
     }
 
-    async fn copy_of_event(&self, WriteContext { cx, caller, .. }: WriteContext, id: EventId) -> BackendResult<EventView> {
+    async fn copy_of_event(
+        &self,
+        WriteContext { cx, caller, .. }: WriteContext,
+        id: EventId,
+    ) -> BackendResult<EventView> {
         let mut event = self.event_to_manage(linearizable(cx), caller, id).await?;
         if event.provisioned {
-            let CurrentTerms { terms, area_capacities } = self.ask_event(linearizable(cx), id).current_terms(id).await?.value;
-            event.terms = SaleTerms { prices: terms.prices, pricing: terms.pricing, blocked: terms.blocked, ..event.terms };
-            let mut plan = Plan::clone(self.replicas.catalog.read().plan(event.plan).ok_or(Failure::NotFound("layout"))?.plan());
-            plan.areas.iter_mut().zip(area_capacities).for_each(|(area, capacity)| area.capacity = capacity);
+            let CurrentTerms { terms, area_capacities } =
+                self.ask_event(linearizable(cx), id).current_terms(id).await?.value;
+            event.terms = SaleTerms {
+                prices: terms.prices,
+                pricing: terms.pricing,
+                blocked: terms.blocked,
+                ..event.terms
+            };
+            let mut plan = Plan::clone(
+                self.replicas
+                    .catalog
+                    .read()
+                    .plan(event.plan)
+                    .ok_or(Failure::NotFound("layout"))?
+                    .plan(),
+            );
+            plan.areas
+                .iter_mut()
+                .zip(area_capacities)
+                .for_each(|(area, capacity)| area.capacity = capacity);
             plan.areas.retain(|area| area.capacity > 0);
             event.plan = self.store_plan(cx, &plan).await?;
         }
         event.terms.opens_at = event.terms.opens_at.filter(|opens_at| *opens_at > self.clock());
         (event.announcement, event.cancel_reason) = Default::default();
-        let draft = Event { version: 0, owner: caller.user, status: EventStatus::Draft, previous_start: None, first_start: None, ..event };
-        Ok(EventView { event: Arc::new(draft), ..self.event_view(id).ok_or(Failure::NotFound("event"))? })
+        let draft = Event {
+            version: 0,
+            owner: caller.user,
+            status: EventStatus::Draft,
+            previous_start: None,
+            first_start: None,
+            ..event
+        };
+        Ok(EventView {
+            event: Arc::new(draft),
+            ..self.event_view(id).ok_or(Failure::NotFound("event"))?
+        })
     }
 
-    async fn delete_draft(&self, write: WriteContext, event: EventId) -> BackendResult<Written<()>> {
+    async fn delete_draft(
+        &self,
+        write: WriteContext,
+        event: EventId,
+    ) -> BackendResult<Written<()>> {
         let WriteContext { cx, caller, request } = write;
         if let Err(refusal) = self.event_to_manage(cx, caller, event).await {
             self.refuse_if_new(cx, CATALOG, request, refusal).await?;
         }
-        let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::DeleteEvent { request, event }));
+        let command = CatalogCommand::Audited(audited(
+            cx,
+            caller,
+            CatalogCommand::DeleteEvent { request, event },
+        ));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         self.wait_for_stored(cx, &applied).await?;
         Ok(applied.written(()))
     }
 
-    async fn set_capacity(&self, write: WriteContext, event: EventId, area: AreaIndex, capacity: u32) -> BackendResult<Written<()>> {
+    async fn set_capacity(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        area: AreaIndex,
+        capacity: u32,
+    ) -> BackendResult<Written<()>> {
         self.event_to_manage(write.cx, write.caller, event).await?;
-        self.staff_write(write, event, SeatCommand::SetCapacity { request: write.request, event, area, capacity }).await
+        self.staff_write(
+            write,
+            event,
+            SeatCommand::SetCapacity { request: write.request, event, area, capacity },
+        )
+        .await
     }
 
-    async fn publish_event(&self, write: WriteContext, id: EventId, open: Option<bool>) -> BackendResult<Written<EventView>> {
+    async fn publish_event(
+        &self,
+        write: WriteContext,
+        id: EventId,
+        open: Option<bool>,
+    ) -> BackendResult<Written<EventView>> {
         let WriteContext { cx, caller, request } = write;
         let mut event = self.event_to_manage(cx, caller, id).await?;
         if event.starts_at <= self.clock() {
-            let refusal = invalid("/starts_at", "in_the_past", "the event would already have started: change its start first");
+            let refusal = invalid(
+                "/starts_at",
+                "in_the_past",
+                "the event would already have started: change its start first",
+            );
             self.refuse_if_new(cx, CATALOG, request, refusal).await?;
         }
         if open == Some(false) && event.terms.opens_at.is_some() {
-            return Err(invalid("/open_sale", "conflict", "the event has an on_sale_at: its sale opens automatically"));
+            return Err(invalid(
+                "/open_sale",
+                "conflict",
+                "the event has an on_sale_at: its sale opens automatically",
+            ));
         }
         if event.status == EventStatus::Draft {
             event.terms.opens_by_hand = open.map_or(event.terms.opens_by_hand, |open| !open);
@@ -160,12 +255,20 @@ impl Events for Service {
         event.announcement = reason.unwrap_or(event.announcement);
         let refusal = match starts_at {
             _ if event.status != EventStatus::Published => {
-                let detail = format!("the event is {}: only a published event can be postponed", event.status.into_str());
-                Some(Failure::Rejected(Rejection::WrongState { detail }, self.fresh(cx, CATALOG).await?.0))
+                let detail = format!(
+                    "the event is {}: only a published event can be postponed",
+                    event.status.into_str()
+                );
+                Some(Failure::Rejected(
+                    Rejection::WrongState { detail },
+                    self.fresh(cx, CATALOG).await?.0,
+                ))
             }
-            Some(start) if start == event.starts_at && !event.is_undated => {
-                Some(invalid("/starts_at", "invalid", "must differ from the current start of the event"))
-            }
+            Some(start) if start == event.starts_at && !event.is_undated => Some(invalid(
+                "/starts_at",
+                "invalid",
+                "must differ from the current start of the event",
+            )),
             Some(start) => {
                 event.move_start(start);
                 self.start_error(&event)
@@ -182,16 +285,30 @@ impl Events for Service {
     }
 
     /// The reason is stored first, because the e-mails start as soon as the sale is cancelled.
-    async fn cancel_event(&self, write: WriteContext, id: EventId, reason: String) -> BackendResult<Written<SaleState>> {
+    async fn cancel_event(
+        &self,
+        write: WriteContext,
+        id: EventId,
+        reason: String,
+    ) -> BackendResult<Written<SaleState>> {
         let event = self.event_to_manage(linearizable(write.cx), write.caller, id).await?;
         if event.status == EventStatus::Published && event.cancel_reason != reason {
             let request = Request { id: RequestId(write.request.id.0 ^ 1), ..write.request };
-            self.put_event(WriteContext { request, ..write }, Event { cancel_reason: reason, ..event }).await?;
+            self.put_event(
+                WriteContext { request, ..write },
+                Event { cancel_reason: reason, ..event },
+            )
+            .await?;
         }
         self.move_sale(write, id, SaleAction::Cancel).await
     }
 
-    async fn count_recipients(&self, cx: Context, caller: Caller, id: EventId) -> BackendResult<Read<u64>> {
+    async fn count_recipients(
+        &self,
+        cx: Context,
+        caller: Caller,
+        id: EventId,
+    ) -> BackendResult<Read<u64>> {
         let cx = linearizable(cx);
         let mut value = 0;
         let (revision, age_ms) = self.fresh(cx, CATALOG).await?;
@@ -204,27 +321,50 @@ impl Events for Service {
         Ok(Read { value, revision, age_ms })
     }
 
-    async fn move_sale(&self, write: WriteContext, id: EventId, action: SaleAction) -> BackendResult<Written<SaleState>> {
+    async fn move_sale(
+        &self,
+        write: WriteContext,
+        id: EventId,
+        action: SaleAction,
+    ) -> BackendResult<Written<SaleState>> {
         let WriteContext { cx, caller, request } = write;
         let mut event = self.event_to_manage(cx, caller, id).await?;
-        if matches!(action, SaleAction::Open | SaleAction::Resume) && event.sales_end() <= self.clock() {
-            let refusal = invalid("/sales_end_at", "in_the_past", "the sale has ended: PATCH /event/{id} with a later sales_end_at first");
+        if matches!(action, SaleAction::Open | SaleAction::Resume)
+            && event.sales_end() <= self.clock()
+        {
+            let refusal = invalid(
+                "/sales_end_at",
+                "in_the_past",
+                "the sale has ended: PATCH /event/{id} with a later sales_end_at first",
+            );
             self.refuse_if_new(cx, self.event_group(id), request, refusal).await?;
         }
-        let command = SeatCommand::Audited(audited(cx, caller, SeatCommand::SetSale { request, event: id, action }));
+
+        let command = SeatCommand::Audited(audited(
+            cx,
+            caller,
+            SeatCommand::SetSale { request, event: id, action },
+        ));
         let applied = self.write::<SeatLedger>(cx, self.event_group(id), &command).await?;
         let cancels = action == SaleAction::Cancel && event.status != EventStatus::Cancelled;
         let state = match &applied.outcome {
             SeatOutcome::Sale(state) => *state,
             // An earlier request cancelled the sale, but failed before it changed the catalog.
-            SeatOutcome::Rejected(Rejection::InvalidSaleTransition { state: SaleState::Cancelled }) if cancels => SaleState::Cancelled,
-            SeatOutcome::Rejected(rejection) => return refused(rejection.clone(), applied.revision, applied.replayed),
+            SeatOutcome::Rejected(Rejection::InvalidSaleTransition {
+                state: SaleState::Cancelled,
+            }) if cancels => SaleState::Cancelled,
+            SeatOutcome::Rejected(rejection) => {
+                return refused(rejection.clone(), applied.revision, applied.replayed);
+            }
             _ => return Err(Failure::Unknown),
         };
         crash_point!("event.after_sale");
         if cancels {
             event.status = EventStatus::Cancelled;
-            let request = Request { id: RequestId(request.id.0 ^ u128::MAX), fingerprint: request.fingerprint };
+            let request = Request {
+                id: RequestId(request.id.0 ^ u128::MAX),
+                fingerprint: request.fingerprint,
+            };
             self.put_event(WriteContext { cx, caller, request }, event).await?;
         }
         Ok(applied.written(state))
@@ -247,7 +387,9 @@ impl Events for Service {
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
         match &applied.outcome {
             SeatOutcome::Blocked { revoked } => Ok(applied.written(revoked.clone())),
-            SeatOutcome::Rejected(rejection) => refused(rejection.clone(), applied.revision, applied.replayed),
+            SeatOutcome::Rejected(rejection) => {
+                refused(rejection.clone(), applied.revision, applied.replayed)
+            }
             _ => Err(Failure::Unknown),
         }
     }
@@ -258,80 +400,153 @@ impl Service {
     pub fn listing(&self, catalog: &CatalogLedger, id: EventId) -> Option<EventView> {
         let event = catalog.event(id)?;
         let venue = Arc::new(catalog.venue(event.venue)?.clone());
-        let performers = event.performers.iter().filter_map(|id| catalog.performer(*id).cloned()).map(Arc::new).collect();
-        Some(EventView { sale: None, event: Arc::new(event.clone()), venue, performers, media_base: self.media.library().base() })
+        let performers = event
+            .performers
+            .iter()
+            .filter_map(|id| catalog.performer(*id).cloned())
+            .map(Arc::new)
+            .collect();
+        Some(EventView {
+            sale: None,
+            event: Arc::new(event.clone()),
+            venue,
+            performers,
+            media_base: self.media.library().base(),
+        })
     }
 
-    /// Waits until the event's group has the sale with its newest terms. False when the deadline comes first.
+    /// Waits until the event's group has the sale with its newest terms. False when the deadline
+    /// comes first.
     async fn wait_for_terms(&self, cx: Context, id: EventId) -> bool {
         let Some(group) = self.groups.get(&CATALOG) else { return false };
-        let is_delivered = |event: &Event| event.provisioned && event.delivered_terms == event.terms.version;
+        let is_delivered =
+            |event: &Event| event.provisioned && event.delivered_terms == event.terms.version;
         loop {
             let applied = group.applied();
             if self.replicas.catalog.read().event(id).is_some_and(is_delivered) {
                 return true;
             }
-            if Instant::now() >= cx.deadline || group.wait_applied(applied + 1, cx.deadline.into()).await.is_err() {
+            if Instant::now() >= cx.deadline
+                || group.wait_applied(applied + 1, cx.deadline.into()).await.is_err()
+            {
                 return false;
             }
         }
     }
 
-    /// Refuses a request unless it is a retry. A retry gets its first reply, even if the request would be invalid by now.
-    pub async fn refuse_if_new(&self, cx: Context, group: GroupId, request: Request, refusal: Failure) -> BackendResult<()> {
-        if self.ask(linearizable(cx), group).request_is_new(request).await?.value { Err(refusal) } else { Ok(()) }
+    /// Refuses a request unless it is a retry. A retry gets its first reply, even if the request
+    /// would be invalid by now.
+    pub async fn refuse_if_new(
+        &self,
+        cx: Context,
+        group: GroupId,
+        request: Request,
+        refusal: Failure,
+    ) -> BackendResult<()> {
+        if self.ask(linearizable(cx), group).request_is_new(request).await?.value {
+            Err(refusal)
+        } else {
+            Ok(())
+        }
     }
 
     /// Why an event cannot have its new start. The end of the sale has moved with it.
     fn start_error(&self, event: &Event) -> Option<Failure> {
         let end = event.sales_end();
         if end <= self.clock() {
-            return Some(invalid("/sales_end_at", "in_the_past", "the sale would end in the past: change sales_end_at, too"));
+            return Some(invalid(
+                "/sales_end_at",
+                "in_the_past",
+                "the sale would end in the past: change sales_end_at, too",
+            ));
         }
         let is_too_early = event.terms.opens_at.is_some_and(|opens_at| opens_at >= end);
-        is_too_early.then(|| invalid("/starts_at", "too_early", "the sale would end before it opens"))
+        is_too_early
+            .then(|| invalid("/starts_at", "too_early", "the sale would end before it opens"))
     }
 
     /// An event, if the caller may manage events.
-    pub async fn event_to_manage(&self, cx: Context, caller: Caller, id: EventId) -> BackendResult<Event> {
+    pub async fn event_to_manage(
+        &self,
+        cx: Context,
+        caller: Caller,
+        id: EventId,
+    ) -> BackendResult<Event> {
         self.event_for(cx, caller, Role::Coordinator, id).await
     }
 
     /// An event, if the caller has at least this role.
-    pub async fn event_for(&self, cx: Context, caller: Caller, role: Role, id: EventId) -> BackendResult<Event> {
+    pub async fn event_for(
+        &self,
+        cx: Context,
+        caller: Caller,
+        role: Role,
+        id: EventId,
+    ) -> BackendResult<Event> {
         check_role(caller, role)?;
-        Ok(self.find(cx, &self.replicas.catalog, |catalog| catalog.event(id).cloned()).await?.ok_or(Failure::NotFound("event"))?.value)
+        Ok(self
+            .find(cx, &self.replicas.catalog, |catalog| catalog.event(id).cloned())
+            .await?
+            .ok_or(Failure::NotFound("event"))?
+            .value)
     }
 
     /// Writes a command of staff to an event's group, with an entry in the audit trail.
-    pub async fn staff_write(&self, write: WriteContext, event: EventId, command: SeatCommand) -> BackendResult<Written<()>> {
+    pub async fn staff_write(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        command: SeatCommand,
+    ) -> BackendResult<Written<()>> {
         let command = SeatCommand::Audited(audited(write.cx, write.caller, command));
         let applied = self.write::<SeatLedger>(write.cx, self.event_group(event), &command).await?;
         match applied.outcome {
-            SeatOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
+            SeatOutcome::Rejected(rejection) => {
+                refused(rejection, applied.revision, applied.replayed)
+            }
             _ => Ok(applied.written(())),
         }
     }
 
     /// Stores an event. If that gives its group something to do, waits for it.
-    async fn put_event(&self, write: WriteContext, event: Event) -> BackendResult<Written<SavedEvent>> {
+    async fn put_event(
+        &self,
+        write: WriteContext,
+        event: Event,
+    ) -> BackendResult<Written<SavedEvent>> {
         let WriteContext { cx, caller, request } = write;
         if let Err(refusal) = self.recall_if_running(cx, &event).await {
             self.refuse_if_new(cx, CATALOG, request, refusal).await?;
         }
-        let has_same_terms = |old: &Event| SaleTerms { version: old.terms.version, ..event.terms.clone() } == old.terms;
-        let is_unchanged = |old: &Event| old.provisioned && has_same_terms(old) && !event.is_postponed_from(old.expected_start());
-        let must_wait = event.status == EventStatus::Published && !self.replicas.catalog.read().event(event.id).is_some_and(is_unchanged);
-        let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::PutEvent { request, event }));
+
+        let has_same_terms = |old: &Event| {
+            SaleTerms { version: old.terms.version, ..event.terms.clone() } == old.terms
+        };
+        let is_unchanged = |old: &Event| {
+            old.provisioned && has_same_terms(old) && !event.is_postponed_from(old.expected_start())
+        };
+        let must_wait = event.status == EventStatus::Published
+            && !self.replicas.catalog.read().event(event.id).is_some_and(is_unchanged);
+        let command = CatalogCommand::Audited(audited(
+            cx,
+            caller,
+            CatalogCommand::PutEvent { request, event },
+        ));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         let id = EventId(self.wait_for_stored(cx, &applied).await?);
         let is_delivered = !must_wait || self.wait_for_terms(cx, id).await;
+
         // The retry of a request may come after its draft was deleted.
         let view = self.event_view(id).ok_or(Failure::NotFound("event"))?;
-        Ok(applied.written(match self.newest_sale(if must_wait && is_delivered { linearizable(cx) } else { cx }, id).await {
-            Ok(sale) => SavedEvent { view: EventView { sale, ..view }, ready: is_delivered },
-            Err(_) => SavedEvent { view, ready: !must_wait },
-        }))
+        Ok(applied.written(
+            match self
+                .newest_sale(if must_wait && is_delivered { linearizable(cx) } else { cx }, id)
+                .await
+            {
+                Ok(sale) => SavedEvent { view: EventView { sale, ..view }, ready: is_delivered },
+                Err(_) => SavedEvent { view, ready: !must_wait },
+            },
+        ))
     }
 }
 
@@ -373,9 +588,12 @@ fn parse_rank(text: &str) -> BackendResult<Rank> {
     let second = number();
     let id = parts.next().and_then(|id| EventId::parse(id).ok());
     match (first, second, id) {
-        (Some(primary), Some(secondary), Some(event)) => {
-            Ok(Rank { primary, secondary, name: parts.next().unwrap_or_default().to_owned(), event })
-        }
+        (Some(primary), Some(secondary), Some(event)) => Ok(Rank {
+            primary,
+            secondary,
+            name: parts.next().unwrap_or_default().to_owned(),
+            event,
+        }),
         _ => Err(bad_cursor()),
     }
 }

@@ -1,6 +1,7 @@
-//! Imports many events at once: venues and performers first, then the events. Each step writes many commands concurrently, so that they
-//! share log entries. Ids are derived from names and keys, so a repeated import finds the existing objects on any node at any time. Changes
-//! that were made to them since are kept.
+//! Imports many events at once: venues and performers first, then the events. Each step writes many
+//! commands concurrently, so that they share log entries. Ids are derived from names and keys, so a
+//! repeated import finds the existing objects on any node at any time. Changes that were made to
+//! them since are kept.
 
 mod conflicts;
 pub(super) mod names;
@@ -8,12 +9,14 @@ pub(super) mod names;
 use std::collections::{BTreeMap, BTreeSet};
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, Freshness, ImportItem, ImportOutcome, ImportPerformer, ImportPlace, ImportReport, ImportTally, Imports,
-    Problem, Revision, Written,
+    BackendResult, Caller, Context, Freshness, ImportItem, ImportOutcome, ImportPerformer,
+    ImportPlace, ImportReport, ImportTally, Imports, Problem, Revision, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
-use boxoffice_ledger::command::{CatalogCommand, Event, EventStatus, Performer, Role, SaleTerms, Venue};
+use boxoffice_ledger::command::{
+    CatalogCommand, Event, EventStatus, Performer, Role, SaleTerms, Venue,
+};
 use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, Request, RequestId, Slot, VenueId};
 use boxoffice_ledger::model::plan::encode_plan;
 use boxoffice_ledger::model::plan::{Area, Level, LevelIndex, Plan, Point};
@@ -61,7 +64,8 @@ impl Imports for Service {
         let mut report = ImportReport::default();
         let places = import.venues(&items, &mut report.venues).await?;
         let performers = import.performers(&items, &mut report.performers).await?;
-        let events = items.into_iter().map(|item| import.event(item, &places, &performers)).collect();
+        let events =
+            items.into_iter().map(|item| import.event(item, &places, &performers)).collect();
         report.outcomes = import.store_events(events, publish, &mut report.warnings).await?;
         Ok(Written { value: report, revision: import.revision, replayed: false })
     }
@@ -69,8 +73,13 @@ impl Imports for Service {
 
 impl Import<'_> {
     /// The venue of each place. Creates those that do not exist.
-    async fn venues(&mut self, items: &[ImportItem], tally: &mut ImportTally) -> BackendResult<BTreeMap<String, VenueId>> {
-        let places: BTreeMap<String, &ImportPlace> = items.iter().map(|item| (names::of_place(&item.place), &item.place)).collect();
+    async fn venues(
+        &mut self,
+        items: &[ImportItem],
+        tally: &mut ImportTally,
+    ) -> BackendResult<BTreeMap<String, VenueId>> {
+        let places: BTreeMap<String, &ImportPlace> =
+            items.iter().map(|item| (names::of_place(&item.place), &item.place)).collect();
         let (found, missing) = {
             let mut names = self.service.catalog.names.lock();
             names.refresh(&self.service.replicas.catalog.read());
@@ -81,6 +90,7 @@ impl Import<'_> {
         for capacity in plans {
             self.plan(capacity).await?;
         }
+
         let id = |name: &str| VenueId::new(0, Slot::new(0), hash("venue", &[name.as_bytes()]));
         let venue = |(name, place): &(String, &ImportPlace)| {
             let id = id(name);
@@ -92,7 +102,9 @@ impl Import<'_> {
                     city: place.city.clone(),
                     country: place.country.clone(),
                     time_zone: place.time_zone.clone(),
-                    plan: Some(hashed(&general_admission(self.service.mail.texts(), place.capacity)).0),
+                    plan: Some(
+                        hashed(&general_admission(self.service.mail.texts(), place.capacity)).0,
+                    ),
                     capacity: place.capacity,
                     address: None,
                     version: 0,
@@ -113,18 +125,33 @@ impl Import<'_> {
     }
 
     /// The performer with each name. Creates those that do not exist.
-    async fn performers(&mut self, items: &[ImportItem], tally: &mut ImportTally) -> BackendResult<BTreeMap<String, PerformerId>> {
-        let all: BTreeMap<String, &ImportPerformer> =
-            items.iter().flat_map(|item| &item.performers).map(|performer| (names::of_person(&performer.name), performer)).collect();
+    async fn performers(
+        &mut self,
+        items: &[ImportItem],
+        tally: &mut ImportTally,
+    ) -> BackendResult<BTreeMap<String, PerformerId>> {
+        let all: BTreeMap<String, &ImportPerformer> = items
+            .iter()
+            .flat_map(|item| &item.performers)
+            .map(|performer| (names::of_person(&performer.name), performer))
+            .collect();
         let (found, missing) = {
             let names = self.service.catalog.names.lock();
-            split(all.into_iter().map(|(name, performer)| (names.performer(&name), name, performer)))
+            split(
+                all.into_iter().map(|(name, performer)| (names.performer(&name), name, performer)),
+            )
         };
         tally.reused = found.len();
-        let id = |name: &String| PerformerId::new(0, Slot::new(0), hash("performer", &[name.as_bytes()]));
+        let id = |name: &String| {
+            PerformerId::new(0, Slot::new(0), hash("performer", &[name.as_bytes()]))
+        };
         let performer = |(name, given): &(String, &ImportPerformer)| {
-            let performer =
-                Performer { id: id(name), name: given.name.clone(), genre: given.genre.clone().unwrap_or_default(), version: 0 };
+            let performer = Performer {
+                id: id(name),
+                name: given.name.clone(),
+                genre: given.genre.clone().unwrap_or_default(),
+                version: 0,
+            };
             CatalogCommand::PutPerformer { request: request(performer.id.0), performer }
         };
         let puts = self.put_all(missing.iter().map(performer).collect()).await?;
@@ -147,30 +174,65 @@ impl Import<'_> {
         places: &BTreeMap<String, VenueId>,
         performers: &BTreeMap<String, PerformerId>,
     ) -> Result<Event, Problem> {
-        let fault = (item.price > 0).then(|| self.service.currency_error(item.currency)).flatten().map(|detail| ("/currency", detail));
-        if let Some((pointer, detail)) = fault.or_else(|| Some(("/price", self.service.price_error(item.currency, item.price)?))) {
+        let fault = (item.price > 0)
+            .then(|| self.service.currency_error(item.currency))
+            .flatten()
+            .map(|detail| ("/currency", detail));
+        if let Some((pointer, detail)) =
+            fault.or_else(|| Some(("/price", self.service.price_error(item.currency, item.price)?)))
+        {
             return Err(problem(pointer, "not_payable", detail));
         }
+
         let catalog = self.service.replicas.catalog.read();
-        let venue = places.get(&names::of_place(&item.place)).and_then(|venue| catalog.venue(*venue));
-        let Some(venue) = venue.filter(|venue| venue.time_zone.eq_ignore_ascii_case(&item.place.time_zone)) else {
-            return Err(problem("/venue/time_zone", "differs", "the venue's time zone was corrected: correct it here too".into()));
+        let venue =
+            places.get(&names::of_place(&item.place)).and_then(|venue| catalog.venue(*venue));
+        let Some(venue) =
+            venue.filter(|venue| venue.time_zone.eq_ignore_ascii_case(&item.place.time_zone))
+        else {
+            return Err(problem(
+                "/venue/time_zone",
+                "differs",
+                "the venue's time zone was corrected: correct it here too".into(),
+            ));
         };
-        let (plan, levels) = match venue.plan.and_then(|hash| Some((hash, catalog.plan(hash)?.plan()))) {
-            Some((hash, plan)) if venue.capacity == item.place.capacity => (hash, plan.levels.len()),
+        let (plan, levels) = match venue
+            .plan
+            .and_then(|hash| Some((hash, catalog.plan(hash)?.plan())))
+        {
+            Some((hash, plan)) if venue.capacity == item.place.capacity => {
+                (hash, plan.levels.len())
+            }
             Some((_, plan)) if !plan.sections.is_empty() || plan.areas.len() > 1 => {
-                let detail = format!("the venue's seating plan has {} places: state that capacity", venue.capacity);
+                let detail = format!(
+                    "the venue's seating plan has {} places: state that capacity",
+                    venue.capacity
+                );
                 return Err(problem("/venue/capacity", "differs", detail));
             }
             _ => (hashed(&general_admission(self.service.mail.texts(), item.place.capacity)).0, 1),
         };
         let mut seen = BTreeSet::new();
-        let performers = item.performers.iter().filter_map(|performer| performers.get(&names::of_person(&performer.name)).copied());
+        let performers = item
+            .performers
+            .iter()
+            .filter_map(|performer| performers.get(&names::of_person(&performer.name)).copied());
         let performers = performers.filter(|performer| seen.insert(*performer)).collect();
-        let terms = SaleTerms { per_user_limit: item.per_user_limit, ..SaleTerms::new(item.currency, vec![item.price; levels]) };
-        let blank = Event::new(event_id(&item.key), self.caller.user, venue.id, plan, item.starts_at, terms);
+        let terms = SaleTerms {
+            per_user_limit: item.per_user_limit,
+            ..SaleTerms::new(item.currency, vec![item.price; levels])
+        };
+        let blank = Event::new(
+            event_id(&item.key),
+            self.caller.user,
+            venue.id,
+            plan,
+            item.starts_at,
+            terms,
+        );
         let ImportItem { name, description, category, duration, .. } = item;
-        let mut event = Event { name, description, category, performers, status: EventStatus::Draft, ..blank };
+        let mut event =
+            Event { name, description, category, performers, status: EventStatus::Draft, ..blank };
         event.set_duration(duration);
         match catalog.event(event.id) {
             Some(old) => conflicts::check_same(old, &event).map(|()| old.clone()),
@@ -186,7 +248,12 @@ impl Import<'_> {
         warnings: &mut Vec<String>,
     ) -> BackendResult<Vec<ImportOutcome>> {
         let ids: Vec<EventId> = events.iter().flatten().map(|event| event.id).collect();
-        let drafts: Vec<Event> = events.iter().flatten().filter(|event| event.status == EventStatus::Draft).cloned().collect();
+        let drafts: Vec<Event> = events
+            .iter()
+            .flatten()
+            .filter(|event| event.status == EventStatus::Draft)
+            .cloned()
+            .collect();
         let overlaps = conflicts::overlaps(&self.service.replicas.catalog.read(), &drafts, &ids);
         let mut written = Vec::new();
         let mut commands = Vec::new();
@@ -197,17 +264,28 @@ impl Import<'_> {
             warnings.extend(overlap);
             if event.version == 0 || event.status == EventStatus::Published {
                 written.push(event.id);
-                // A new request each time, so that a deleted draft can be imported again. The version stops a second creation.
-                commands.push(CatalogCommand::PutEvent { request: request(crate::new_id::entropy()), event });
+                // A new request each time, so that a deleted draft can be imported again. The
+                // version stops a second creation.
+                commands.push(CatalogCommand::PutEvent {
+                    request: request(crate::new_id::entropy()),
+                    event,
+                });
             }
         }
-        let puts: BTreeMap<EventId, Put> = written.into_iter().zip(self.put_all(commands).await?).collect();
+
+        let puts: BTreeMap<EventId, Put> =
+            written.into_iter().zip(self.put_all(commands).await?).collect();
         let outcome = |event: Event| match puts.get(&event.id) {
             Some(Put::Refused(rejection)) => Err(problem("", "refused", format!("{rejection:?}"))),
             Some(Put::Created) if event.version == 0 => Ok(ImportOutcome::Created(event.id)),
             _ => Ok(ImportOutcome::Existing(event.id)),
         };
-        Ok(events.into_iter().map(|event| event.and_then(outcome).unwrap_or_else(|one| ImportOutcome::Refused(vec![one]))).collect())
+        Ok(events
+            .into_iter()
+            .map(|event| {
+                event.and_then(outcome).unwrap_or_else(|one| ImportOutcome::Refused(vec![one]))
+            })
+            .collect())
     }
 
     /// Stores the seating plan of a venue without numbered seats, unless it exists.
@@ -215,7 +293,10 @@ impl Import<'_> {
         let (hash, bytes) = hashed(&general_admission(self.service.mail.texts(), capacity));
         if self.service.replicas.catalog.read().plan(hash).is_none() {
             for chunk in chunks(hash, &bytes) {
-                let applied = self.service.write::<CatalogLedger>(self.cx, CATALOG, &CatalogCommand::PlanChunk(chunk)).await?;
+                let applied = self
+                    .service
+                    .write::<CatalogLedger>(self.cx, CATALOG, &CatalogCommand::PlanChunk(chunk))
+                    .await?;
                 if let CatalogOutcome::Rejected(rejection) = applied.outcome {
                     return refused(rejection, applied.revision, applied.replayed);
                 }
@@ -224,8 +305,8 @@ impl Import<'_> {
         Ok(())
     }
 
-    /// Writes commands concurrently, and waits until this node has applied them. After a failure the stored objects stay, and a repeated
-    /// import finds them.
+    /// Writes commands concurrently, and waits until this node has applied them. After a failure
+    /// the stored objects stay, and a repeated import finds them.
     async fn put_all(&mut self, commands: Vec<CatalogCommand>) -> BackendResult<Vec<Put>> {
         let service = self.service;
         let cx = self.cx;
@@ -234,7 +315,8 @@ impl Import<'_> {
             let command = CatalogCommand::Audited(audited(cx, caller, command));
             service.write::<CatalogLedger>(cx, CATALOG, &command).await
         };
-        let applied: Vec<_> = stream::iter(commands).map(put).buffered(CONCURRENCY).try_collect().await?;
+        let applied: Vec<_> =
+            stream::iter(commands).map(put).buffered(CONCURRENCY).try_collect().await?;
         let mut puts = Vec::with_capacity(applied.len());
         for applied in applied {
             if applied.revision.index > self.revision.index {
@@ -245,17 +327,23 @@ impl Import<'_> {
                 CatalogOutcome::Stored { .. } | CatalogOutcome::Done => Put::Created,
                 // The object has a version, so another request has created it in the meantime.
                 CatalogOutcome::Rejected(Rejection::VersionMismatch { .. }) => Put::Existing,
-                CatalogOutcome::Rejected(Rejection::RequestsFull) => return refused(Rejection::RequestsFull, self.revision, false),
+                CatalogOutcome::Rejected(Rejection::RequestsFull) => {
+                    return refused(Rejection::RequestsFull, self.revision, false);
+                }
                 CatalogOutcome::Rejected(rejection) => Put::Refused(rejection),
             });
         }
-        service.fresh(Context { freshness: Freshness::AtLeast(self.revision), ..cx }, CATALOG).await?;
+        service
+            .fresh(Context { freshness: Freshness::AtLeast(self.revision), ..cx }, CATALOG)
+            .await?;
         Ok(puts)
     }
 }
 
 /// Separates existing objects from missing ones.
-fn split<I, T>(all: impl Iterator<Item = (Option<I>, String, T)>) -> (BTreeMap<String, I>, Vec<(String, T)>) {
+fn split<I, T>(
+    all: impl Iterator<Item = (Option<I>, String, T)>,
+) -> (BTreeMap<String, I>, Vec<(String, T)>) {
     let mut found = BTreeMap::new();
     let mut missing = Vec::new();
     for (known, name, value) in all {
@@ -277,7 +365,12 @@ fn general_admission(texts: &Texts, capacity: u32) -> Plan {
         name: texts.get("imported-plan"),
         levels: vec![Level { name: texts.get("imported-level"), color: 0x15_65C0 }],
         sections: Vec::new(),
-        areas: vec![Area { name: texts.get("imported-area"), capacity, level: LevelIndex(0), at: Point::default() }],
+        areas: vec![Area {
+            name: texts.get("imported-area"),
+            capacity,
+            level: LevelIndex(0),
+            at: Point::default(),
+        }],
         focal: Point::default(),
     }
 }
@@ -287,8 +380,8 @@ fn hashed(plan: &Plan) -> (PlanHash, Vec<u8>) {
     (PlanHash(*blake3::hash(&bytes).as_bytes()), bytes)
 }
 
-/// Derives the random part of an id from names. Each part is preceded by its length, so that different lists of parts have different
-/// hashes.
+/// Derives the random part of an id from names. Each part is preceded by its length, so that
+/// different lists of parts have different hashes.
 fn hash(kind: &str, parts: &[&[u8]]) -> u128 {
     let mut hasher = blake3::Hasher::new_derive_key("boxoffice 2026 id of an imported object");
     for part in [kind.as_bytes()].iter().chain(parts) {
@@ -311,7 +404,8 @@ pub fn is_imported(id: EventId) -> bool {
     id.0 >> 80 == 0
 }
 
-/// The request that creates an object. It is always the same, so that concurrent imports create the object once.
+/// The request that creates an object. It is always the same, so that concurrent imports create the
+/// object once.
 fn request(id: u128) -> Request {
     Request { id: RequestId(hash("request", &[&id.to_le_bytes()])), fingerprint: 0 }
 }
@@ -331,7 +425,10 @@ mod tests {
     #[test]
     fn venues_of_the_same_capacity_share_a_plan() {
         let texts = Texts::of("en").unwrap();
-        assert_eq!(hashed(&general_admission(&texts, 450)).0, hashed(&general_admission(&texts, 450)).0);
+        assert_eq!(
+            hashed(&general_admission(&texts, 450)).0,
+            hashed(&general_admission(&texts, 450)).0
+        );
         assert_eq!(general_admission(&texts, 450).capacity(), 450);
     }
 }

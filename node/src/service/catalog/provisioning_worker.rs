@@ -1,11 +1,14 @@
-//! Creates the sales of published events in their event groups, and delivers corrected terms. Runs on the leader of the catalog. Every step
-//! can be repeated. Many events are set up concurrently, so that their commands share log entries.
+//! Creates the sales of published events in their event groups, and delivers corrected terms. Runs
+//! on the leader of the catalog. Every step can be repeated. Many events are set up concurrently,
+//! so that their commands share log entries.
 
 use std::sync::Arc;
 
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
-use boxoffice_ledger::command::{CatalogCommand, Event, EventStatus, SaleAction, SaleSummary, SeatCommand};
+use boxoffice_ledger::command::{
+    CatalogCommand, Event, EventStatus, SaleAction, SaleSummary, SeatCommand,
+};
 use boxoffice_ledger::ids::{EventId, Request, RequestId};
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
@@ -25,7 +28,8 @@ const NO_QUORUM: &str = "its group has no quorum";
 pub async fn run(service: Arc<Service>) {
     loop {
         wait_for_work(service.feed.wakers(CATALOG).map(|wakers| &wakers.catalog)).await;
-        // An event that cannot be set up must not block others, so each pass goes through all of them.
+        // An event that cannot be set up must not block others, so each pass goes through all of
+        // them.
         let mut last = None;
         while leads_catalog(&service) {
             let waiting = waiting(&service, last);
@@ -34,7 +38,9 @@ pub async fn run(service: Arc<Service>) {
                 break;
             }
             last = end;
-            let failed = stream::iter(waiting).map(|event| provision_or_warn(&service, event)).buffer_unordered(CONCURRENCY);
+            let failed = stream::iter(waiting)
+                .map(|event| provision_or_warn(&service, event))
+                .buffer_unordered(CONCURRENCY);
             if failed.fold(false, |some, failed| async move { some || failed }).await {
                 tokio::time::sleep(PAUSE).await;
             }
@@ -42,11 +48,12 @@ pub async fn run(service: Arc<Service>) {
     }
 }
 
-/// The next published events that their groups do not have yet, or not with their newest terms. Imported ones come last, because no
-/// coordinator is waiting for them.
+/// The next published events that their groups do not have yet, or not with their newest terms.
+/// Imported ones come last, because no coordinator is waiting for them.
 fn waiting(service: &Service, after: Option<EventId>) -> Vec<Event> {
     let catalog = service.replicas.catalog.read();
-    let (imported, made): (Vec<EventId>, Vec<EventId>) = catalog.unprovisioned().partition(|id| is_imported(*id));
+    let (imported, made): (Vec<EventId>, Vec<EventId>) =
+        catalog.unprovisioned().partition(|id| is_imported(*id));
     let imported = imported.into_iter().filter(|id| after.is_none_or(|after| *id > after));
     let events = made.into_iter().chain(imported).filter_map(|id| catalog.event(id));
     events.filter(|event| event.status == EventStatus::Published).take(ROUND).cloned().collect()
@@ -56,7 +63,11 @@ fn waiting(service: &Service, after: Option<EventId>) -> Vec<Event> {
 async fn provision_or_warn(service: &Service, event: Event) -> bool {
     let done = provision(service, &event).await;
     if let Err(why) = &done {
-        tracing::warn!(event = %event.id, why, "event not on sale with its newest terms yet, retrying");
+        tracing::warn!(
+            event = %event.id,
+            why,
+            "event not on sale with its newest terms yet, retrying"
+        );
     }
     done.is_err()
 }
@@ -66,28 +77,72 @@ async fn provision(service: &Service, event: &Event) -> Result<(), &'static str>
         create_sale(service, event).await?;
     }
     if event.terms.version > 0 {
-        send(service, event, SeatCommand::SetTerms { event: event.id, terms: event.terms.clone(), start: event.expected_start() }).await?;
+        send(
+            service,
+            event,
+            SeatCommand::SetTerms {
+                event: event.id,
+                terms: event.terms.clone(),
+                start: event.expected_start(),
+            },
+        )
+        .await?;
     }
-    let done = CatalogCommand::Provisioned { event: event.id, terms: event.terms.version, summary: summary(service, event).await? };
-    write::<CatalogLedger>(service, CATALOG, &done).await.map(drop).map_err(|_| "the catalog has no quorum")
+
+    let done = CatalogCommand::Provisioned {
+        event: event.id,
+        terms: event.terms.version,
+        summary: summary(service, event).await?,
+    };
+    write::<CatalogLedger>(service, CATALOG, &done)
+        .await
+        .map(drop)
+        .map_err(|_| "the catalog has no quorum")
 }
 
 async fn summary(service: &Service, event: &Event) -> Result<Option<SaleSummary>, &'static str> {
-    let sale = service.ask_event(linearizable(context()), event.id).sale(event.id).await.map_err(|_| NO_QUORUM)?;
+    let sale = service
+        .ask_event(linearizable(context()), event.id)
+        .sale(event.id)
+        .await
+        .map_err(|_| NO_QUORUM)?;
     Ok(sale.value.map(|sale| sale.summary))
 }
 
 async fn create_sale(service: &Service, event: &Event) -> Result<(), &'static str> {
-    if !service.ask_event(linearizable(context()), event.id).plan_exists(event.plan).await.map_err(|_| NO_QUORUM)?.value {
-        let bytes = service.replicas.catalog.read().plan_bytes(event.plan).ok_or("the catalog does not have its plan")?;
+    if !service
+        .ask_event(linearizable(context()), event.id)
+        .plan_exists(event.plan)
+        .await
+        .map_err(|_| NO_QUORUM)?
+        .value
+    {
+        let bytes = service
+            .replicas
+            .catalog
+            .read()
+            .plan_bytes(event.plan)
+            .ok_or("the catalog does not have its plan")?;
         for chunk in super::venues::chunks(event.plan, &bytes) {
             send(service, event, SeatCommand::PlanChunk(chunk)).await?;
         }
     }
-    send(service, event, SeatCommand::CreateEvent { event: event.id, plan: event.plan, terms: event.terms.clone() }).await?;
-    if !event.terms.opens_by_hand && summary(service, event).await?.is_none_or(|sale| sale.state == SaleState::Published) {
+    send(
+        service,
+        event,
+        SeatCommand::CreateEvent { event: event.id, plan: event.plan, terms: event.terms.clone() },
+    )
+    .await?;
+    if !event.terms.opens_by_hand
+        && summary(service, event).await?.is_none_or(|sale| sale.state == SaleState::Published)
+    {
         let request = Request { id: RequestId(event.id.0), fingerprint: 0 };
-        send(service, event, SeatCommand::SetSale { request, event: event.id, action: SaleAction::Open }).await?;
+        send(
+            service,
+            event,
+            SeatCommand::SetSale { request, event: event.id, action: SaleAction::Open },
+        )
+        .await?;
     }
     Ok(())
 }

@@ -3,8 +3,9 @@
 use std::time::Instant;
 
 use boxoffice_api::backend::{
-    Availability, BackendResult, Bound, Context, Facet, FacetCounts, FacetValue, Failure, FoundEvent, Freshness, Read, Revision, SaleStage,
-    Search, SearchQuery, SearchResults, Suggestion, SuggestionKind,
+    Availability, BackendResult, Bound, Context, Facet, FacetCounts, FacetValue, Failure,
+    FoundEvent, Freshness, Read, Revision, SaleStage, Search, SearchQuery, SearchResults,
+    Suggestion, SuggestionKind,
 };
 use boxoffice_api::wire::Named;
 use boxoffice_cluster_config::groups::CATALOG;
@@ -31,21 +32,35 @@ impl Search for Service {
         cursor: Option<&str>,
     ) -> BackendResult<Read<SearchResults>> {
         let (revision, age_ms) = self.fresh_index(cx).await?;
-        let after = cursor.map(|text| text.parse::<search::Cursor>().map_err(|_| bad_cursor())).transpose()?;
+        let after = cursor
+            .map(|text| text.parse::<search::Cursor>().map_err(|_| bad_cursor()))
+            .transpose()?;
         let index = self.catalog.search.index.clone();
         let on_sale = query.filter.on_sale;
         let query = index_query(query, self.clock());
         let hits = blocking(move || index.search(&query, limit, after)).await?;
         let found = hits.hits.iter().filter_map(|hit| self.found(EventId(hit.id)));
+
         // The index is not updated when a sale ends by time.
-        let is_wanted = |found: &FoundEvent| !on_sale || found.view.sale.as_ref().is_some_and(|sale| sale.stage == SaleStage::OnSale);
+        let is_wanted = |found: &FoundEvent| {
+            !on_sale || found.view.sale.as_ref().is_some_and(|sale| sale.stage == SaleStage::OnSale)
+        };
         let items = found.filter(is_wanted).collect();
         let facets = hits.facets.into_iter().map(|counts| self.facet(counts)).collect();
         let next = hits.next.map(|cursor| cursor.to_string());
-        Ok(Read { value: SearchResults { items, next, facets, is_partial: hits.is_partial }, revision, age_ms })
+        Ok(Read {
+            value: SearchResults { items, next, facets, is_partial: hits.is_partial },
+            revision,
+            age_ms,
+        })
     }
 
-    async fn suggest(&self, cx: Context, typed: &str, limit: usize) -> BackendResult<Read<Vec<Suggestion>>> {
+    async fn suggest(
+        &self,
+        cx: Context,
+        typed: &str,
+        limit: usize,
+    ) -> BackendResult<Read<Vec<Suggestion>>> {
         let (revision, age_ms) = self.fresh_index(cx).await?;
         let index = self.catalog.search.index.clone();
         let typed = typed.to_owned();
@@ -66,8 +81,8 @@ impl Search for Service {
 }
 
 impl Service {
-    /// Waits until this node's index is as fresh as the context requires. Returns the catalog revision that it reflects at least, and its
-    /// age in milliseconds.
+    /// Waits until this node's index is as fresh as the context requires. Returns the catalog
+    /// revision that it reflects at least, and its age in milliseconds.
     async fn fresh_index(&self, cx: Context) -> BackendResult<(Revision, u64)> {
         let (revision, age_ms) = self.fresh(cx, CATALOG).await?;
         let asked = match cx.freshness {
@@ -85,20 +100,28 @@ impl Service {
                 return Err(Failure::Overloaded(RETRY_AFTER_MS));
             }
         }
+
         let lag = self.catalog.search.lag(revision.index);
         let index = self.catalog.search.indexed_upto().unwrap_or(0).min(revision.index);
-        Ok((Revision { index, ..revision }, age_ms.saturating_add(u64::try_from(lag.as_millis()).unwrap_or(u64::MAX))))
+        Ok((
+            Revision { index, ..revision },
+            age_ms.saturating_add(u64::try_from(lag.as_millis()).unwrap_or(u64::MAX)),
+        ))
     }
 
     /// A hit with the event's current state, which may be slightly newer than the index.
     fn found(&self, id: EventId) -> Option<FoundEvent> {
-        let view = self.event_view(id).filter(|view| view.event.status == EventStatus::Published)?;
+        let view =
+            self.event_view(id).filter(|view| view.event.status == EventStatus::Published)?;
         let availability =
-            view.sale.as_ref().map_or(Availability::SoldOut, |sale| match search::Availability::of(sale.available, sale.capacity) {
-                search::Availability::Available => Availability::Available,
-                search::Availability::Few => Availability::Few,
-                search::Availability::SoldOut => Availability::SoldOut,
-            });
+            view.sale.as_ref().map_or(
+                Availability::SoldOut,
+                |sale| match search::Availability::of(sale.available, sale.capacity) {
+                    search::Availability::Available => Availability::Available,
+                    search::Availability::Few => Availability::Few,
+                    search::Availability::SoldOut => Availability::SoldOut,
+                },
+            );
         Some(FoundEvent { view, availability })
     }
 
@@ -110,7 +133,9 @@ impl Service {
             search::Facet::Month => Facet::Month,
         };
         let value = |(value, events): (String, u64)| {
-            let venue = (facet == Facet::Venue).then(|| u128::from_str_radix(&value, 16).ok().map(VenueId)).flatten();
+            let venue = (facet == Facet::Venue)
+                .then(|| u128::from_str_radix(&value, 16).ok().map(VenueId))
+                .flatten();
             let Some(venue) = venue else { return FacetValue { value, name: None, events } };
             let name = self.replicas.catalog.read().venue(venue).map(|venue| venue.name.clone());
             FacetValue { value: venue.to_string(), name, events }
@@ -159,8 +184,11 @@ fn index_query(query: &SearchQuery, now: Timestamp) -> search::Query {
 }
 
 /// Queries the index on a blocking thread.
-async fn blocking<T: Send + 'static>(ask: impl FnOnce() -> Result<T, search::SearchError> + Send + 'static) -> BackendResult<T> {
-    let reply = tokio::task::spawn_blocking(ask).await.map_err(|_| Failure::Overloaded(RETRY_AFTER_MS))?;
+async fn blocking<T: Send + 'static>(
+    ask: impl FnOnce() -> Result<T, search::SearchError> + Send + 'static,
+) -> BackendResult<T> {
+    let reply =
+        tokio::task::spawn_blocking(ask).await.map_err(|_| Failure::Overloaded(RETRY_AFTER_MS))?;
     reply.map_err(|error| {
         tracing::error!(%error, "search failed");
         Failure::Overloaded(RETRY_AFTER_MS)

@@ -1,11 +1,14 @@
-//! Updates this node's search index from its replica of the catalog. Runs on every node and needs no quorum.
+//! Updates this node's search index from its replica of the catalog. Runs on every node and needs
+//! no quorum.
 //!
 //! ```text
 //!  start:  compare the fingerprints in the index with the catalog -> index only the differences
-//!  then:   changes of the catalog -> at once, at most ten commits per second;   sales figures -> every five seconds
+//!  then:   changes of the catalog -> at once, at most ten commits per second
+//!          sales figures          -> every five seconds
 //!  empty, of an older version, or too different: build a new index while the old one serves
 //! ```
-//! Sales figures are only indexed when they change the result of searches, so a sale of thousands of seats causes few commits.
+//! Sales figures are only indexed when they change the result of searches, so a sale of thousands
+//! of seats causes few commits.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -23,8 +26,8 @@ use crate::feed::Unindexed;
 use crate::service::Service;
 use crate::service::workers::{PAUSE, wait_for_work};
 
-/// Minimum time between two commits. It grows with the duration of the last commit, so that many changes are written in few large commits,
-/// but an event can always be found within a second.
+/// Minimum time between two commits. It grows with the duration of the last commit, so that many
+/// changes are written in few large commits, but an event can always be found within a second.
 const COMMIT_INTERVAL: Duration = Duration::from_millis(100);
 const COMMIT_INTERVAL_MAX: Duration = Duration::from_millis(300);
 /// Minimum time between two commits that only have sales figures.
@@ -56,19 +59,33 @@ pub async fn run(service: Arc<Service>) {
     let Some(group) = service.groups.get(&CATALOG).cloned() else { return };
     let waker = || wait_for_work(service.feed.wakers(CATALOG).map(|wakers| &wakers.indexer));
     let started = Instant::now();
-    while group.applied() == 0 || (service.catalog.search.index.position() > Some(group.applied()) && started.elapsed() < CATCH_UP) {
+    while group.applied() == 0
+        || (service.catalog.search.index.position() > Some(group.applied())
+            && started.elapsed() < CATCH_UP)
+    {
         waker().await;
     }
-    let mut indexer =
-        Indexer { service: Arc::clone(&service), indexed: Indexed::new(), owed: BTreeSet::new(), figures_at: started, failures: 0 };
+
+    let mut indexer = Indexer {
+        service: Arc::clone(&service),
+        indexed: Indexed::new(),
+        owed: BTreeSet::new(),
+        figures_at: started,
+        failures: 0,
+    };
     let mut everything = true;
     loop {
-        // Read the position before the catalog: the index may have newer changes than its position says, but must not lack any.
+        // Read the position before the catalog: the index may have newer changes than its position
+        // says, but must not lack any.
         let position = group.applied();
         let looked = Instant::now();
         let changed = service.feed.take_unindexed();
         everything |= changed.everything;
-        let done = if everything { indexer.compare(position).await } else { indexer.follow(position, changed).await };
+        let done = if everything {
+            indexer.compare(position).await
+        } else {
+            indexer.follow(position, changed).await
+        };
         match done {
             Ok(wrote) => {
                 everything = false;
@@ -76,7 +93,8 @@ pub async fn run(service: Arc<Service>) {
                 service.catalog.search.mark_caught_up(position, looked);
                 if wrote {
                     let took = looked.elapsed();
-                    tokio::time::sleep((2 * took).clamp(COMMIT_INTERVAL, COMMIT_INTERVAL_MAX)).await;
+                    tokio::time::sleep((2 * took).clamp(COMMIT_INTERVAL, COMMIT_INTERVAL_MAX))
+                        .await;
                 }
             }
             Err(error) => {
@@ -96,10 +114,23 @@ impl Indexer {
         let mut events = changed.events;
         if !changed.venues.is_empty() || !changed.performers.is_empty() {
             let touches = |event: &Event| {
-                changed.venues.contains(&event.venue) || event.performers.iter().any(|performer| changed.performers.contains(performer))
+                changed.venues.contains(&event.venue)
+                    || event
+                        .performers
+                        .iter()
+                        .any(|performer| changed.performers.contains(performer))
             };
-            events.extend(self.service.replicas.catalog.read().events().filter(|event| touches(event)).map(|event| event.id));
+            events.extend(
+                self.service
+                    .replicas
+                    .catalog
+                    .read()
+                    .events()
+                    .filter(|event| touches(event))
+                    .map(|event| event.id),
+            );
         }
+
         let mut upserts = Vec::new();
         let mut deletes = Vec::new();
         for id in events {
@@ -114,12 +145,18 @@ impl Indexer {
                 (Some(now), _) => upserts.push(now),
             }
         }
+
         let due = self.figures_at.elapsed() >= FIGURES_INTERVAL;
         if upserts.is_empty() && deletes.is_empty() && (self.owed.is_empty() || !due) {
             return Ok(false);
         }
         let figures: Vec<EventId> = self.owed.iter().copied().take(COMMIT_EVENTS_MAX).collect();
-        upserts.extend(figures.iter().filter_map(|id| document(&self.service, *id)).filter(|event| self.indexed.contains_key(&event.id)));
+        upserts.extend(
+            figures
+                .iter()
+                .filter_map(|id| document(&self.service, *id))
+                .filter(|event| self.indexed.contains_key(&event.id)),
+        );
         self.owed.retain(|id| figures.last().is_some_and(|last| id > last));
         self.figures_at = Instant::now();
         self.write(upserts, deletes, position).await?;
@@ -134,6 +171,7 @@ impl Indexer {
         if index.needs_rebuild() || index.position() > Some(position) || is_stuck {
             return self.build(position).await;
         }
+
         let service = Arc::clone(&self.service);
         let compared = tokio::task::spawn_blocking(move || -> Result<_, SearchError> {
             let indexed: Indexed = index.fingerprints()?.into_iter().collect();
@@ -178,16 +216,26 @@ impl Indexer {
         Ok(true)
     }
 
-    async fn write(&mut self, mut upserts: Vec<EventDoc>, mut deletes: Vec<u128>, position: u64) -> Result<(), SearchError> {
+    async fn write(
+        &mut self,
+        mut upserts: Vec<EventDoc>,
+        mut deletes: Vec<u128>,
+        position: u64,
+    ) -> Result<(), SearchError> {
         let index = self.service.catalog.search.index.clone();
-        let prints: Vec<(u128, Fingerprints)> = upserts.iter().map(|event| (event.id, event.fingerprints())).collect();
+        let prints: Vec<(u128, Fingerprints)> =
+            upserts.iter().map(|event| (event.id, event.fingerprints())).collect();
         let gone = deletes.clone();
         let written = tokio::task::spawn_blocking(move || {
             // Until the last part is written, the index keeps its old position.
             let before = index.position().unwrap_or(0);
             while upserts.len() > COMMIT_EVENTS_MAX {
                 let rest = upserts.split_off(COMMIT_EVENTS_MAX);
-                index.apply(std::mem::replace(&mut upserts, rest), std::mem::take(&mut deletes), before)?;
+                index.apply(
+                    std::mem::replace(&mut upserts, rest),
+                    std::mem::take(&mut deletes),
+                    before,
+                )?;
             }
             index.apply(upserts, deletes, position)
         });
@@ -200,11 +248,14 @@ impl Indexer {
     }
 }
 
-async fn joined<T>(task: tokio::task::JoinHandle<Result<T, SearchError>>) -> Result<T, SearchError> {
+async fn joined<T>(
+    task: tokio::task::JoinHandle<Result<T, SearchError>>,
+) -> Result<T, SearchError> {
     task.await.unwrap_or_else(|error| Err(SearchError::Index(error.to_string())))
 }
 
-/// All events that searches can find, each in its state when the iterator reaches it. The catalog is locked for a limited number at a time.
+/// All events that searches can find, each in its state when the iterator reaches it. The catalog
+/// is locked for a limited number at a time.
 fn documents(service: &Service) -> impl Iterator<Item = EventDoc> + '_ {
     let mut last = None;
     std::iter::from_fn(move || {
@@ -212,7 +263,9 @@ fn documents(service: &Service) -> impl Iterator<Item = EventDoc> + '_ {
             let catalog = service.replicas.catalog.read();
             match last {
                 None => catalog.events().take(EVENTS_PER_LOCK).map(|event| event.id).collect(),
-                Some(last) => catalog.events_after(last).take(EVENTS_PER_LOCK).map(|event| event.id).collect(),
+                Some(last) => {
+                    catalog.events_after(last).take(EVENTS_PER_LOCK).map(|event| event.id).collect()
+                }
             }
         };
         last = ids.last().copied();
@@ -237,14 +290,22 @@ fn document(service: &Service, id: EventId) -> Option<EventDoc> {
 fn describe(catalog: &CatalogLedger, event: &Event) -> EventDoc {
     let venue = catalog.venue(event.venue);
     let summary = catalog.summary(event.id);
-    let text = |of: fn(&boxoffice_ledger::command::Venue) -> &String| venue.map(of).cloned().unwrap_or_default();
+    let text = |of: fn(&boxoffice_ledger::command::Venue) -> &String| {
+        venue.map(of).cloned().unwrap_or_default()
+    };
+
     // An event without a date comes last, and is not found under its old one.
     let start = event.expected_start();
     EventDoc {
         id: event.id.0,
         name: event.name.clone(),
         description: event.description.clone(),
-        performers: event.performers.iter().filter_map(|id| catalog.performer(*id)).map(|performer| performer.name.clone()).collect(),
+        performers: event
+            .performers
+            .iter()
+            .filter_map(|id| catalog.performer(*id))
+            .map(|performer| performer.name.clone())
+            .collect(),
         performer_ids: event.performers.iter().map(|id| id.0).collect(),
         venue: text(|venue| &venue.name),
         venue_id: event.venue.0,
@@ -255,11 +316,14 @@ fn describe(catalog: &CatalogLedger, event: &Event) -> EventDoc {
         starts_at_us: start.0,
         starts_local_us: venue.map_or(start, |venue| local_time(start, &venue.time_zone)).0,
         over_at_us: event.over_at().0,
-        day: venue.filter(|_| !event.is_undated).map_or_else(LocalDay::default, |venue| local_day(start.0, &venue.time_zone)),
+        day: venue
+            .filter(|_| !event.is_undated)
+            .map_or_else(LocalDay::default, |venue| local_day(start.0, &venue.time_zone)),
         currency: event.terms.currency.letters(),
         from_price: summary.and_then(|summary| summary.from_price),
-        availability: summary
-            .map_or(Availability::SoldOut, |summary| Availability::of(summary.available, venue.map_or(0, |venue| venue.capacity))),
+        availability: summary.map_or(Availability::SoldOut, |summary| {
+            Availability::of(summary.available, venue.map_or(0, |venue| venue.capacity))
+        }),
         on_sale_from_us: None,
         popularity: summary.map_or(0, |summary| u64::from(summary.sold)),
     }
@@ -285,9 +349,18 @@ mod tests {
     fn dates_are_local_to_the_venue() {
         // Midnight in Berlin on Sunday 2026-06-14 is still Saturday in New York.
         let at = 1_781_388_000_000_000;
-        assert_eq!(local_day(at, "Europe/Berlin"), LocalDay { year: 2026, month: 6, day: 14, weekday: 7 });
-        assert_eq!(local_day(at, "America/New_York"), LocalDay { year: 2026, month: 6, day: 13, weekday: 6 });
-        assert_eq!(local_day(at, "Nowhere/Land"), LocalDay { year: 2026, month: 6, day: 13, weekday: 6 });
+        assert_eq!(
+            local_day(at, "Europe/Berlin"),
+            LocalDay { year: 2026, month: 6, day: 14, weekday: 7 }
+        );
+        assert_eq!(
+            local_day(at, "America/New_York"),
+            LocalDay { year: 2026, month: 6, day: 13, weekday: 6 }
+        );
+        assert_eq!(
+            local_day(at, "Nowhere/Land"),
+            LocalDay { year: 2026, month: 6, day: 13, weekday: 6 }
+        );
         assert_eq!(local_day(u64::MAX, "Europe/Berlin").year, 9999);
     }
 }

@@ -1,5 +1,5 @@
-//! Copies sales figures from an event group to the catalog, for the lists of all nodes. At most one entry per second and group, not per
-//! event.
+//! Copies sales figures from an event group to the catalog, for the lists of all nodes. At most one
+//! entry per second and group, not per event.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -48,7 +48,11 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
                 break;
             }
         }
-        if lines.is_empty() || write::<CatalogLedger>(&service, CATALOG, &CatalogCommand::Summaries(lines)).await.is_ok() {
+        if lines.is_empty()
+            || write::<CatalogLedger>(&service, CATALOG, &CatalogCommand::Summaries(lines))
+                .await
+                .is_ok()
+        {
             for id in batch {
                 owed.remove(&id);
             }

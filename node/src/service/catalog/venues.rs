@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use boxoffice_api::backend::{
-    BackendResult, Catalog, Context, Failure, Freshness, Page, PerformerInput, Read, SaleRound, SaleStage, SeatMap, SectionCount,
-    VenueInput, WriteContext, Written,
+    BackendResult, Catalog, Context, Failure, Freshness, Page, PerformerInput, Read, SaleRound,
+    SaleStage, SeatMap, SectionCount, VenueInput, WriteContext, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::limits::{PLAN_BYTES_MAX, PLAN_CHUNK_BYTES};
@@ -33,14 +33,25 @@ impl Catalog for Service {
     }
 
     async fn layout(&self, cx: Context, hash: PlanHash) -> BackendResult<Arc<Plan>> {
-        let found = self.find(cx, &self.replicas.catalog, |catalog| catalog.plan(hash).map(|index| Arc::clone(index.plan()))).await?;
+        let found = self
+            .find(cx, &self.replicas.catalog, |catalog| {
+                catalog.plan(hash).map(|index| Arc::clone(index.plan()))
+            })
+            .await?;
         found.map(|found| found.value).ok_or(Failure::NotFound("layout"))
     }
 
-    async fn venues(&self, cx: Context, limit: usize, cursor: Option<&str>) -> BackendResult<Read<Page<Arc<Venue>>>> {
-        let after = cursor.map(|text| VenueId::parse(text).map_err(|_| bad_cursor())).transpose()?;
+    async fn venues(
+        &self,
+        cx: Context,
+        limit: usize,
+        cursor: Option<&str>,
+    ) -> BackendResult<Read<Page<Arc<Venue>>>> {
+        let after =
+            cursor.map(|text| VenueId::parse(text).map_err(|_| bad_cursor())).transpose()?;
         let rest = |catalog: &CatalogLedger| {
-            let rest = catalog.venues().skip_while(|venue| after.is_some_and(|after| venue.id <= after));
+            let rest =
+                catalog.venues().skip_while(|venue| after.is_some_and(|after| venue.id <= after));
             rest.take(limit + 1).cloned().map(Arc::new).collect::<Vec<_>>()
         };
         let venues = self.read(cx, &self.replicas.catalog, rest).await?;
@@ -48,7 +59,9 @@ impl Catalog for Service {
     }
 
     async fn venue(&self, cx: Context, id: VenueId) -> BackendResult<Read<Arc<Venue>>> {
-        let found = self.find(cx, &self.replicas.catalog, |catalog| catalog.venue(id).cloned().map(Arc::new)).await?;
+        let found = self
+            .find(cx, &self.replicas.catalog, |catalog| catalog.venue(id).cloned().map(Arc::new))
+            .await?;
         found.ok_or(Failure::NotFound("venue"))
     }
 
@@ -61,7 +74,9 @@ impl Catalog for Service {
         let WriteContext { cx, caller, .. } = write;
         check_role(caller, Role::Coordinator)?;
         let before = match target {
-            Some((id, version)) => Venue { version, ..Venue::clone(&self.venue(cx, id).await?.value) },
+            Some((id, version)) => {
+                Venue { version, ..Venue::clone(&self.venue(cx, id).await?.value) }
+            }
             None => blank_venue(),
         };
         let venue = changed_venue(before, input);
@@ -69,23 +84,36 @@ impl Catalog for Service {
     }
 
     /// Writes the chunks of the plan first, then the venue with the plan's hash.
-    async fn put_plan(&self, write: WriteContext, id: VenueId, plan: Plan) -> BackendResult<Written<Arc<Venue>>> {
+    async fn put_plan(
+        &self,
+        write: WriteContext,
+        id: VenueId,
+        plan: Plan,
+    ) -> BackendResult<Written<Arc<Venue>>> {
         let WriteContext { cx, caller, .. } = write;
         check_role(caller, Role::Coordinator)?;
         let venue = Venue::clone(&self.venue(cx, id).await?.value);
         let hash = self.store_plan(cx, &plan).await?;
-        self.put_venue_entry(write, Venue { plan: Some(hash), capacity: plan.capacity(), ..venue }).await
+        self.put_venue_entry(write, Venue { plan: Some(hash), capacity: plan.capacity(), ..venue })
+            .await
     }
 
     async fn store_plan(&self, cx: Context, plan: &Plan) -> BackendResult<PlanHash> {
         let bytes = encode_plan(plan);
         if bytes.len() > PLAN_BYTES_MAX {
-            return Err(invalid("", "plan_too_large", "the plan is larger than 16 MiB when encoded"));
+            return Err(invalid(
+                "",
+                "plan_too_large",
+                "the plan is larger than 16 MiB when encoded",
+            ));
         }
+
         let hash = PlanHash(*blake3::hash(&bytes).as_bytes());
         if self.replicas.catalog.read().plan(hash).is_none() {
             for chunk in chunks(hash, &bytes) {
-                let applied = self.write::<CatalogLedger>(cx, CATALOG, &CatalogCommand::PlanChunk(chunk)).await?;
+                let applied = self
+                    .write::<CatalogLedger>(cx, CATALOG, &CatalogCommand::PlanChunk(chunk))
+                    .await?;
                 if let CatalogOutcome::Rejected(rejection) = applied.outcome {
                     return refused(rejection, applied.revision, applied.replayed);
                 }
@@ -94,27 +122,47 @@ impl Catalog for Service {
         Ok(hash)
     }
 
-    async fn find_venue(&self, cx: Context, name: &str, city: &str, time_zone: &str) -> BackendResult<Option<Arc<Venue>>> {
+    async fn find_venue(
+        &self,
+        cx: Context,
+        name: &str,
+        city: &str,
+        time_zone: &str,
+    ) -> BackendResult<Option<Arc<Venue>>> {
         self.fresh(cx, CATALOG).await?;
         let wanted = place(name, city, time_zone);
         let id = self.current_names().venue(&wanted);
         // The index keeps former names.
         let venue = id.and_then(|id| self.replicas.catalog.read().venue(id).cloned());
-        Ok(venue.filter(|venue| place(&venue.name, &venue.city, &venue.time_zone) == wanted).map(Arc::new))
+        Ok(venue
+            .filter(|venue| place(&venue.name, &venue.city, &venue.time_zone) == wanted)
+            .map(Arc::new))
     }
 
-    async fn performers(&self, cx: Context, limit: usize, cursor: Option<&str>) -> BackendResult<Read<Page<Arc<Performer>>>> {
-        let after = cursor.map(|text| PerformerId::parse(text).map_err(|_| bad_cursor())).transpose()?;
+    async fn performers(
+        &self,
+        cx: Context,
+        limit: usize,
+        cursor: Option<&str>,
+    ) -> BackendResult<Read<Page<Arc<Performer>>>> {
+        let after =
+            cursor.map(|text| PerformerId::parse(text).map_err(|_| bad_cursor())).transpose()?;
         let rest = |catalog: &CatalogLedger| {
-            let rest = catalog.performers().skip_while(|one| after.is_some_and(|after| one.id <= after));
+            let rest =
+                catalog.performers().skip_while(|one| after.is_some_and(|after| one.id <= after));
             rest.take(limit + 1).cloned().map(Arc::new).collect::<Vec<_>>()
         };
         let performers = self.read(cx, &self.replicas.catalog, rest).await?;
-        Ok(performers.map(|performers| page_of(performers, limit, |performer| performer.id.to_string())))
+        Ok(performers
+            .map(|performers| page_of(performers, limit, |performer| performer.id.to_string())))
     }
 
     async fn performer(&self, cx: Context, id: PerformerId) -> BackendResult<Read<Arc<Performer>>> {
-        let found = self.find(cx, &self.replicas.catalog, |catalog| catalog.performer(id).cloned().map(Arc::new)).await?;
+        let found = self
+            .find(cx, &self.replicas.catalog, |catalog| {
+                catalog.performer(id).cloned().map(Arc::new)
+            })
+            .await?;
         found.ok_or(Failure::NotFound("performer"))
     }
 
@@ -127,7 +175,9 @@ impl Catalog for Service {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Coordinator)?;
         let mut performer = match target {
-            Some((id, version)) => Performer { version, ..Performer::clone(&self.performer(cx, id).await?.value) },
+            Some((id, version)) => {
+                Performer { version, ..Performer::clone(&self.performer(cx, id).await?.value) }
+            }
             None => Performer {
                 id: PerformerId::new(new_id::now_ms(), CATALOG_SLOT, new_id::entropy()),
                 name: String::new(),
@@ -137,10 +187,21 @@ impl Catalog for Service {
         };
         performer.name = input.name.unwrap_or(performer.name);
         performer.genre = input.genre.unwrap_or(performer.genre);
-        let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::PutPerformer { request, performer }));
+        let command = CatalogCommand::Audited(audited(
+            cx,
+            caller,
+            CatalogCommand::PutPerformer { request, performer },
+        ));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         let id = PerformerId(self.wait_for_stored(cx, &applied).await?);
-        let performer = self.replicas.catalog.read().performer(id).cloned().map(Arc::new).ok_or(Failure::Unknown)?;
+        let performer = self
+            .replicas
+            .catalog
+            .read()
+            .performer(id)
+            .cloned()
+            .map(Arc::new)
+            .ok_or(Failure::Unknown)?;
         Ok(applied.written(performer))
     }
 }
@@ -153,35 +214,74 @@ impl Service {
         names
     }
 
-    pub(super) async fn put_venue_entry(&self, write: WriteContext, venue: Venue) -> BackendResult<Written<Arc<Venue>>> {
+    pub(super) async fn put_venue_entry(
+        &self,
+        write: WriteContext,
+        venue: Venue,
+    ) -> BackendResult<Written<Arc<Venue>>> {
         let WriteContext { cx, caller, request } = write;
-        let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::PutVenue { request, venue }));
+        let command = CatalogCommand::Audited(audited(
+            cx,
+            caller,
+            CatalogCommand::PutVenue { request, venue },
+        ));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         let id = VenueId(self.wait_for_stored(cx, &applied).await?);
-        let venue = self.replicas.catalog.read().venue(id).cloned().map(Arc::new).ok_or(Failure::Unknown)?;
+        let venue = self
+            .replicas
+            .catalog
+            .read()
+            .venue(id)
+            .cloned()
+            .map(Arc::new)
+            .ok_or(Failure::Unknown)?;
         Ok(applied.written(venue))
     }
 
     /// The id of a stored object, once this node has applied the write.
-    pub async fn wait_for_stored(&self, cx: Context, applied: &Applied<CatalogOutcome>) -> BackendResult<u128> {
+    pub async fn wait_for_stored(
+        &self,
+        cx: Context,
+        applied: &Applied<CatalogOutcome>,
+    ) -> BackendResult<u128> {
         match &applied.outcome {
             CatalogOutcome::Stored { id, .. } => {
-                // A node that is behind would respond with the object as it was before. The retry gets the new one.
-                self.fresh(Context { freshness: Freshness::AtLeast(applied.revision), ..cx }, CATALOG)
-                    .await
-                    .map_err(|_| Failure::Unknown)?;
+                // A node that is behind would respond with the object as it was before. The retry
+                // gets the new one.
+                self.fresh(
+                    Context { freshness: Freshness::AtLeast(applied.revision), ..cx },
+                    CATALOG,
+                )
+                .await
+                .map_err(|_| Failure::Unknown)?;
                 Ok(*id)
             }
-            CatalogOutcome::Rejected(rejection) => refused(rejection.clone(), applied.revision, applied.replayed),
+            CatalogOutcome::Rejected(rejection) => {
+                refused(rejection.clone(), applied.revision, applied.replayed)
+            }
             CatalogOutcome::Done => Err(Failure::Unknown),
         }
     }
 
-    /// The seats of an event in any shard, unless the replica that is asked has applied nothing after this index.
-    pub(super) async fn seat_map_after(&self, cx: Context, id: EventId, after: Option<u64>) -> BackendResult<Option<Read<SeatMap>>> {
-        let Read { value: Some(sale), revision, age_ms } = self.ask_event(cx, id).seat_states(id, after).await? else { return Ok(None) };
+    /// The seats of an event in any shard, unless the replica that is asked has applied nothing
+    /// after this index.
+    pub(super) async fn seat_map_after(
+        &self,
+        cx: Context,
+        id: EventId,
+        after: Option<u64>,
+    ) -> BackendResult<Option<Read<SeatMap>>> {
+        let Read { value: Some(sale), revision, age_ms } =
+            self.ask_event(cx, id).seat_states(id, after).await?
+        else {
+            return Ok(None);
+        };
         let plan = self.layout(Context { freshness: Freshness::Local, ..cx }, sale.layout).await?;
-        let names = plan.sections.iter().map(|section| &section.name).chain(plan.areas.iter().map(|area| &area.name));
+        let names = plan
+            .sections
+            .iter()
+            .map(|section| &section.name)
+            .chain(plan.areas.iter().map(|area| &area.name));
         let counts = names
             .zip(sale.counts)
             .map(|(name, count)| SectionCount {
@@ -243,7 +343,8 @@ pub fn chunks(hash: PlanHash, bytes: &[u8]) -> impl Iterator<Item = BlobChunk> {
     })
 }
 
-/// A page of `limit` items, from up to `limit + 1` that were read. The cursor is that of the last item.
+/// A page of `limit` items, from up to `limit + 1` that were read. The cursor is that of the last
+/// item.
 pub fn page_of<T>(mut items: Vec<T>, limit: usize, cursor: impl Fn(&T) -> String) -> Page<T> {
     let more = items.len() > limit;
     items.truncate(limit);

@@ -1,5 +1,6 @@
-//! Reports the visitors of events on this node to the catalog, so that all nodes list the most popular events first. At most one entry
-//! every few seconds, and none without a new visitor. Reports that fail are lost, because nothing depends on exact numbers.
+//! Reports the visitors of events on this node to the catalog, so that all nodes list the most
+//! popular events first. At most one entry every few seconds, and none without a new visitor.
+//! Reports that fail are lost, because nothing depends on exact numbers.
 
 use std::cmp::Reverse;
 use std::sync::Arc;
@@ -21,7 +22,11 @@ pub async fn run(service: Arc<Service>) {
     loop {
         tokio::time::sleep(EVERY).await;
         let lines = new_visitors(&service);
-        if !lines.is_empty() && write::<CatalogLedger>(&service, CATALOG, &CatalogCommand::Views(lines)).await.is_err() {
+        if !lines.is_empty()
+            && write::<CatalogLedger>(&service, CATALOG, &CatalogCommand::Views(lines))
+                .await
+                .is_err()
+        {
             tracing::debug!("failed to count views: the catalog has no quorum");
         }
     }

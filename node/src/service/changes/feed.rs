@@ -1,6 +1,10 @@
-//! The change feed: which groups a client follows, and from which position. The changes come from the journal of any holder.
+//! The change feed: which groups a client follows, and from which position. The changes come from
+//! the journal of any holder.
 
-use boxoffice_api::backend::{After, BackendResult, Caller, ChangeFeed, ChangeFilter, ChangePage, ChangeView, Context, Failure};
+use boxoffice_api::backend::{
+    After, BackendResult, Caller, ChangeFeed, ChangeFilter, ChangePage, ChangeView, Context,
+    Failure,
+};
 use boxoffice_api::changes::{event as event_of, kind, wants};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
@@ -41,11 +45,19 @@ pub struct ChangeBatch {
 
 #[async_trait]
 impl ChangeFeed for Service {
-    async fn changes(&self, cx: Context, caller: Caller, filter: &ChangeFilter, after: &After, limit: usize) -> BackendResult<ChangePage> {
+    async fn changes(
+        &self,
+        cx: Context,
+        caller: Caller,
+        filter: &ChangeFilter,
+        after: &After,
+        limit: usize,
+    ) -> BackendResult<ChangePage> {
         check_role(caller, Role::Coordinator)?;
         if let Some(event) = filter.event {
             self.event_to_manage(cx, caller, event).await?;
         }
+
         let start = self.begin(cx, filter, after).await?;
         let scope = Scope { event: filter.event, types: &filter.types };
         let mut page = ChangePage { start: start.clone(), is_end: true, ..ChangePage::default() };
@@ -65,7 +77,13 @@ impl ChangeFeed for Service {
                 Err(_) => gone = true,
             }
         }
-        if gone { Err(self.changes_gone(cx, page.start.iter().map(|place| GroupId(place.group)).collect()).await) } else { Ok(page) }
+        if gone {
+            Err(self
+                .changes_gone(cx, page.start.iter().map(|place| GroupId(place.group)).collect())
+                .await)
+        } else {
+            Ok(page)
+        }
     }
 
     fn subscribe_changes(&self) -> watch::Receiver<u64> {
@@ -85,36 +103,64 @@ impl Service {
     }
 
     /// For each group, the positions before its oldest change and after its newest.
-    pub(super) async fn change_ranges(&self, cx: Context, groups: Vec<GroupId>) -> BackendResult<Vec<JournalRange>> {
-        let ranges = try_join_all(groups.into_iter().map(|group| self.ask(cx, group).journal_range())).await?;
+    pub(super) async fn change_ranges(
+        &self,
+        cx: Context,
+        groups: Vec<GroupId>,
+    ) -> BackendResult<Vec<JournalRange>> {
+        let ranges =
+            try_join_all(groups.into_iter().map(|group| self.ask(cx, group).journal_range()))
+                .await?;
         Ok(ranges.into_iter().map(|range| range.value).collect())
     }
 
     /// The error for changes that are gone, with the oldest position of each group.
     pub async fn changes_gone(&self, cx: Context, groups: Vec<GroupId>) -> Failure {
         match self.change_ranges(cx, groups).await {
-            Ok(ranges) => Failure::ChangesGone(ranges.into_iter().map(|range| range.oldest).collect()),
+            Ok(ranges) => {
+                Failure::ChangesGone(ranges.into_iter().map(|range| range.oldest).collect())
+            }
             Err(failure) => failure,
         }
     }
 
     /// The start position of each group that the filter includes.
-    async fn begin(&self, cx: Context, filter: &ChangeFilter, after: &After) -> BackendResult<Vec<ChangeId>> {
+    async fn begin(
+        &self,
+        cx: Context,
+        filter: &ChangeFilter,
+        after: &After,
+    ) -> BackendResult<Vec<ChangeId>> {
         let wanted = |group: &GroupId| {
             filter.group.is_none_or(|only| only == group.0)
-                && filter.event.is_none_or(|event| *group == CATALOG || *group == self.event_group(event))
+                && filter
+                    .event
+                    .is_none_or(|event| *group == CATALOG || *group == self.event_group(event))
         };
         let groups: Vec<GroupId> = self.followable_groups().filter(wanted).collect();
         if filter.group.is_some_and(|only| !self.followable_groups().any(|group| group.0 == only)) {
             return Err(Failure::NotFound("group"));
         }
+
         let places: &[ChangeId] = if let After::Places(places) = after { places } else { &[] };
-        if places.iter().any(|place| !self.followable_groups().any(|group| group.0 == place.group)) {
+        if places.iter().any(|place| !self.followable_groups().any(|group| group.0 == place.group))
+        {
             return Err(invalid("?after", "invalid", "there is no such group"));
         }
+
         let given = |group: &GroupId| places.iter().find(|place| place.group == group.0).copied();
-        let ranges = self.change_ranges(cx, groups.iter().copied().filter(|group| given(group).is_none()).collect()).await?;
-        let mut ends = ranges.into_iter().map(|JournalRange { oldest, newest }| if *after == After::Newest { newest } else { oldest });
+        let ranges = self
+            .change_ranges(
+                cx,
+                groups.iter().copied().filter(|group| given(group).is_none()).collect(),
+            )
+            .await?;
+        let mut ends =
+            ranges.into_iter().map(
+                |JournalRange { oldest, newest }| {
+                    if *after == After::Newest { newest } else { oldest }
+                },
+            );
         Ok(groups.iter().filter_map(|group| given(group).or_else(|| ends.next())).collect())
     }
 
@@ -135,7 +181,8 @@ impl Service {
                 Err(oldest) => return Ok(Err(Gone { oldest })),
             };
             for row in rows {
-                let number = self.pick(cx, &row, scope, limit, after.group, &mut stretch.items).await?;
+                let number =
+                    self.pick(cx, &row, scope, limit, after.group, &mut stretch.items).await?;
                 stretch.next = ChangeId { group: after.group, index: row.index, number };
                 if stretch.items.len() >= limit {
                     return Ok(Ok(stretch));
@@ -148,7 +195,8 @@ impl Service {
         Ok(Ok(stretch))
     }
 
-    /// A node that started from a snapshot lacks older changes. They are gone only if every holder says so.
+    /// A node that started from a snapshot lacks older changes. They are gone only if every holder
+    /// says so.
     async fn read_journal(&self, cx: Context, after: ChangeId) -> BackendResult<JournalRows> {
         let group = GroupId(after.group);
         let mut result = match self.ask(cx, group).journal(after, false).await?.value {
@@ -165,7 +213,8 @@ impl Service {
         result
     }
 
-    /// Adds the matching changes of a row to `items`. Returns the number of the last change that was read.
+    /// Adds the matching changes of a row to `items`. Returns the number of the last change that
+    /// was read.
     async fn pick(
         &self,
         cx: Context,
@@ -185,7 +234,11 @@ impl Service {
                 continue;
             }
             let id = ChangeId { group, index: row.index, number: *number };
-            let currency = if matches!(change, Change::Price { .. }) { self.currency_of(cx, event).await? } else { None };
+            let currency = if matches!(change, Change::Price { .. }) {
+                self.currency_of(cx, event).await?
+            } else {
+                None
+            };
             items.push(ChangeView { id, at: row.at, change: change.clone(), currency });
         }
         Ok(WHOLE)
@@ -193,7 +246,11 @@ impl Service {
 
     /// The currency of an event's sale, which never changes.
     async fn currency_of(&self, cx: Context, event: EventId) -> BackendResult<Option<Currency>> {
-        let found = self.find(cx, &self.replicas.catalog, |catalog| catalog.event(event).map(|event| event.terms.currency)).await?;
+        let found = self
+            .find(cx, &self.replicas.catalog, |catalog| {
+                catalog.event(event).map(|event| event.terms.currency)
+            })
+            .await?;
         Ok(found.map(|found| found.value))
     }
 }

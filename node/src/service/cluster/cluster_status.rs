@@ -1,11 +1,16 @@
-//! The status of the whole cluster. Nothing in here needs a quorum, because operators look at it during an outage.
+//! The status of the whole cluster. Nothing in here needs a quorum, because operators look at it
+//! during an outage.
 //!
-//! A node offers its own report to its peers as a file with a fixed name. So the request uses the connections between nodes, with their
-//! TLS and their identities, and needs neither a token nor the public addresses of the nodes.
+//! A node offers its own report to its peers as a file with a fixed name. So the request uses the
+//! connections between nodes, with their TLS and their identities, and needs neither a token nor
+//! the public addresses of the nodes.
 
 use std::time::Duration;
 
-use boxoffice_api::backend::{BackendResult, Backups, ClusterStatus, Diagnostics, Failure, GroupHealth, NodeHealth, NodeReport, Verdict};
+use boxoffice_api::backend::{
+    BackendResult, Backups, ClusterStatus, Diagnostics, Failure, GroupHealth, NodeHealth,
+    NodeReport, Verdict,
+};
 use boxoffice_api::wire::Named;
 use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::NodeId;
@@ -16,28 +21,38 @@ use futures::future::join_all;
 
 use crate::service::{Service, context_of_system};
 
-/// The file name of a node's report. It is no hash, and does not begin like the name of a tile or an archive file.
+/// The file name of a node's report. It is no hash, and does not begin like the name of a tile or
+/// an archive file.
 const REPORT: BlobHash = *b"status of this node, as a report";
 
 /// A member that takes longer counts as unreachable.
 const TIMEOUT: Duration = Duration::from_millis(1_500);
 
 impl Service {
-    /// Asks all members at once. Members and backups are those of this node's catalog, however old it is.
+    /// Asks all members at once. Members and backups are those of this node's catalog, however old
+    /// it is.
     pub(super) async fn survey_cluster(&self) -> BackendResult<ClusterStatus> {
         self.check_bootstrapped().map_err(Failure::NotReady)?;
         let members: Vec<_> = self.replicas.catalog.read().members().present().cloned().collect();
-        let reports = join_all(members.iter().map(|member| self.report_of(NodeId(member.node)))).await;
+        let reports =
+            join_all(members.iter().map(|member| self.report_of(NodeId(member.node)))).await;
         let groups = GroupHealth::of_nodes(
             self.counts,
-            reports.iter().flatten().map(|report| (report.status.node, report.status.groups.as_slice())),
+            reports
+                .iter()
+                .flatten()
+                .map(|report| (report.status.node, report.status.groups.as_slice())),
         );
         let backup = Backups::backups(self, context_of_system()).await?.value;
         Ok(ClusterStatus {
             cluster: self.cluster.name.0.clone(),
             node: self.node.0,
             verdict: Named(self.verdict(&groups)),
-            nodes: members.iter().zip(reports).map(|(member, report)| node_health(member, report)).collect(),
+            nodes: members
+                .iter()
+                .zip(reports)
+                .map(|(member, report)| node_health(member, report))
+                .collect(),
             groups,
             backup,
         })
@@ -59,7 +74,9 @@ impl Service {
         match groups.iter().filter(|group| group.has_quorum).count() {
             0 => Verdict::NoQuorum,
             with_quorum if with_quorum < groups.len() => Verdict::PartialQuorum,
-            _ if self.raft.status().groups.iter().any(|group| !group.has_room) => Verdict::DisksFull,
+            _ if self.raft.status().groups.iter().any(|group| !group.has_room) => {
+                Verdict::DisksFull
+            }
             _ if self.replicas.catalog.read().backup_status().is_standby() => Verdict::Standby,
             _ if self.check_open().is_err() => Verdict::Restoring,
             _ if !self.payments.takes_payments() => Verdict::NoPaymentProvider,
@@ -75,7 +92,8 @@ impl Blobs for Service {
         if name != REPORT {
             return self.cluster.shared_files.read(name, offset, bytes_max).await;
         }
-        // The report changes all the time, so it cannot be read in pieces. It is far smaller than one.
+        // The report changes all the time, so it cannot be read in pieces. It is far smaller than
+        // one.
         let report = self.own_report().encode();
         Some(Piece { total: report.len() as u64, data: report.into() })
     }

@@ -1,8 +1,11 @@
-//! Checks of this node's ledgers and its log, for operators. Ledgers are cloned, and the clones are checked on a blocking thread.
+//! Checks of this node's ledgers and its log, for operators. Ledgers are cloned, and the clones are
+//! checked on a blocking thread.
 
 use std::collections::BTreeMap;
 
-use boxoffice_api::backend::{BackendResult, Context, Failure, Finding, Freshness, GroupCheck, Inspection, LogPage, Read};
+use boxoffice_api::backend::{
+    BackendResult, Context, Failure, Finding, Freshness, GroupCheck, Inspection, LogPage, Read,
+};
 use boxoffice_cluster_config::groups::GroupKind;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::machine::Machine;
@@ -39,18 +42,35 @@ impl Inspection for Service {
         Ok(GroupCheck::new(self.node.0, group.0, kind.into_str(), index, at, digest, findings))
     }
 
-    async fn log_page(&self, _: Context, group: u32, from: u64, limit: usize) -> BackendResult<LogPage> {
+    async fn log_page(
+        &self,
+        _: Context,
+        group: u32,
+        from: u64,
+        limit: usize,
+    ) -> BackendResult<LogPage> {
         let kind = self.counts.kind(GroupId(group)).ok_or(Failure::NotFound("group"))?;
         let handle = self.group(GroupId(group))?.clone();
         let read = move || {
             let first = handle.first_index();
             let applied = handle.applied();
-            let entries = handle.entries(from, limit)?.into_iter().map(|entry| describe::entry(kind, entry));
-            Ok::<_, boxoffice_raft::entries::EntriesError>(LogPage::new(first, applied, entries.collect()))
+            let entries =
+                handle.entries(from, limit)?.into_iter().map(|entry| describe::entry(kind, entry));
+            Ok::<_, boxoffice_raft::entries::EntriesError>(LogPage::new(
+                first,
+                applied,
+                entries.collect(),
+            ))
         };
-        let page = tokio::task::spawn_blocking(read).await.map_err(|_| Failure::Overloaded(RETRY_AFTER_MS))?;
+        let page = tokio::task::spawn_blocking(read)
+            .await
+            .map_err(|_| Failure::Overloaded(RETRY_AFTER_MS))?;
         page.map_err(|error| {
-            tracing::error!(group, error = &error as &dyn std::error::Error, "failed to read the log");
+            tracing::error!(
+                group,
+                error = &error as &dyn std::error::Error,
+                "failed to read the log"
+            );
             Failure::Overloaded(RETRY_AFTER_MS)
         })
     }
@@ -63,7 +83,10 @@ impl Service {
     async fn check_catalog(&self) -> BackendResult<CheckResult> {
         let catalog = self.replicas.catalog.read().clone();
         let own = move || {
-            ((catalog.at(), catalog.digest().0, vec![check::records(&catalog)]), check::provisioned_events(&catalog).collect::<Vec<_>>())
+            (
+                (catalog.at(), catalog.digest().0, vec![check::records(&catalog)]),
+                check::provisioned_events(&catalog).collect::<Vec<_>>(),
+            )
         };
         let (mut result, events) = elsewhere(own).await?;
         let events = by_group(events, |event| self.event_group(*event));
@@ -75,9 +98,13 @@ impl Service {
         let seats = self.seat_ledger(group)?.read().clone();
         let counts = self.counts;
         let group_of = move |record: &Expected| counts.of_user_slot(record.user.slot().number());
-        let (mut result, records) =
-            elsewhere(move || ((seats.at(), seats.digest().0, check::of_seats(&seats)), by_group(check::expected(&seats), group_of)))
-                .await?;
+        let (mut result, records) = elsewhere(move || {
+            (
+                (seats.at(), seats.digest().0, check::of_seats(&seats)),
+                by_group(check::expected(&seats), group_of),
+            )
+        })
+        .await?;
         result.2.push(self.compare(check::delivered(), records, Ask::check_delivered).await?);
         Ok(result)
     }
@@ -86,16 +113,24 @@ impl Service {
         let accounts = self.account_ledger(group)?.read().clone();
         let counts = self.counts;
         let own = move || {
-            let records = by_group(check::shown(&accounts), |(event, _)| counts.of_event_slot(event.slot().number()));
-            let records = records.into_iter().map(|(group, records)| (group, records.into_iter().map(|(_, record)| record).collect()));
-            ((accounts.at(), accounts.digest().0, vec![check::records(&accounts)]), records.collect())
+            let records = by_group(check::shown(&accounts), |(event, _)| {
+                counts.of_event_slot(event.slot().number())
+            });
+            let records = records.into_iter().map(|(group, records)| {
+                (group, records.into_iter().map(|(_, record)| record).collect())
+            });
+            (
+                (accounts.at(), accounts.digest().0, vec![check::records(&accounts)]),
+                records.collect(),
+            )
         };
         let (mut result, records) = elsewhere(own).await?;
         result.2.push(self.compare(check::issued(), records, Ask::check_issued).await?);
         Ok(result)
     }
 
-    /// Lets other groups compare records with their state, which has everything that was acknowledged before the call.
+    /// Lets other groups compare records with their state, which has everything that was
+    /// acknowledged before the call.
     async fn compare<'a, T: Clone, F: Future<Output = BackendResult<Read<Compared>>>>(
         &'a self,
         mut finding: Finding,
@@ -105,7 +140,11 @@ impl Service {
         for (group, records) in records {
             let mut freshness = Freshness::Linearizable;
             for page in records.chunks(PAGE) {
-                let compared = query(self.ask(Context { freshness, ..context_of_system() }, group), page.to_vec()).await?;
+                let compared = query(
+                    self.ask(Context { freshness, ..context_of_system() }, group),
+                    page.to_vec(),
+                )
+                .await?;
                 freshness = Freshness::AtLeast(compared.revision);
                 compared.value.into_iter().for_each(|wrong| finding.record(wrong));
                 tokio::task::yield_now().await;
@@ -115,6 +154,8 @@ impl Service {
     }
 }
 
-async fn elsewhere<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> BackendResult<T> {
+async fn elsewhere<T: Send + 'static>(
+    work: impl FnOnce() -> T + Send + 'static,
+) -> BackendResult<T> {
     tokio::task::spawn_blocking(work).await.map_err(|_| Failure::Overloaded(RETRY_AFTER_MS))
 }

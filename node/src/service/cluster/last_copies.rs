@@ -1,5 +1,6 @@
-//! Data outside the groups, which Raft does not move to new nodes: images, join lists, archive files, and the changes that webhooks wait
-//! for. A node is not removed while only it has some of that.
+//! Data outside the groups, which Raft does not move to new nodes: images, join lists, archive
+//! files, and the changes that webhooks wait for. A node is not removed while only it has some of
+//! that.
 
 use std::collections::BTreeSet;
 
@@ -17,25 +18,51 @@ impl Service {
     /// The holders of a group that are neither joining nor removed.
     pub fn settled_holders(&self, group: GroupId) -> Vec<NodeId> {
         let catalog = self.replicas.catalog.read();
-        let holders = catalog.members().present().filter(|member| member.state != MemberState::Joining && member.holds(group.0));
+        let holders = catalog
+            .members()
+            .present()
+            .filter(|member| member.state != MemberState::Joining && member.holds(group.0));
         holders.map(|member| NodeId(member.node)).collect()
     }
 
     /// What no other node that responds has, unless this node is known to lack it too; for people.
-    pub(super) async fn last_copies(&self, cx: Context, node: NodeId) -> BackendResult<BTreeSet<String>> {
-        let groups: Vec<GroupId> = self.followable_groups().filter(|group| self.settled_holders(*group).contains(&node)).collect();
-        let found = try_join_all(groups.into_iter().map(|group| self.last_copies_of(linearizable(cx), node, group))).await?;
+    pub(super) async fn last_copies(
+        &self,
+        cx: Context,
+        node: NodeId,
+    ) -> BackendResult<BTreeSet<String>> {
+        let groups: Vec<GroupId> = self
+            .followable_groups()
+            .filter(|group| self.settled_holders(*group).contains(&node))
+            .collect();
+        let found = try_join_all(
+            groups.into_iter().map(|group| self.last_copies_of(linearizable(cx), node, group)),
+        )
+        .await?;
         Ok(found.into_iter().flatten().collect())
     }
 
-    async fn last_copies_of(&self, cx: Context, node: NodeId, group: GroupId) -> BackendResult<BTreeSet<String>> {
+    async fn last_copies_of(
+        &self,
+        cx: Context,
+        node: NodeId,
+        group: GroupId,
+    ) -> BackendResult<BTreeSet<String>> {
         // An image may be uploaded long before its event is created.
-        let stored = if group == CATALOG { self.ask_node(with_half_the_time(cx), group, node).images().await.ok() } else { None };
+        let stored = if group == CATALOG {
+            self.ask_node(with_half_the_time(cx), group, node).images().await.ok()
+        } else {
+            None
+        };
         let images = &stored.map(|read| read.value).unwrap_or_default();
         let missing_on = |node| async move {
-            Some(BTreeSet::from_iter(self.ask_node(cx, group, node).missing_copies(images.clone()).await.ok()?.value))
+            Some(BTreeSet::from_iter(
+                self.ask_node(cx, group, node).missing_copies(images.clone()).await.ok()?.value,
+            ))
         };
-        let others: Vec<NodeId> = self.settled_holders(group).into_iter().filter(|other| *other != node).collect();
+        let others: Vec<NodeId> =
+            self.settled_holders(group).into_iter().filter(|other| *other != node).collect();
+
         // The catalog refuses to remove the only holder.
         let mut nowhere = others.is_empty().then(BTreeSet::new);
         for other in others {
@@ -50,17 +77,31 @@ impl Service {
     }
 
     /// What a group needs and this node lacks. Images are fetched first, as far as time allows.
-    pub async fn missing_copies(&self, cx: Context, group: GroupId, images: Vec<MediaHash>) -> BackendResult<Vec<String>> {
+    pub async fn missing_copies(
+        &self,
+        cx: Context,
+        group: GroupId,
+        images: Vec<MediaHash>,
+    ) -> BackendResult<Vec<String>> {
         let webhooks = waiting_for_others(self, cx, group).await?;
-        let mut missing: Vec<String> = webhooks.iter().map(|webhook| format!("changes that webhook {webhook} has not received")).collect();
+        let mut missing: Vec<String> = webhooks
+            .iter()
+            .map(|webhook| format!("changes that webhook {webhook} has not received"))
+            .collect();
         if group == CATALOG {
             let images = self.missing_images(images, with_half_the_time(cx).deadline).await;
             missing.extend(images.iter().map(|image| format!("image {image}")));
             return Ok(missing);
         }
-        let files = self.missing_files().into_iter().filter(|file| file.is_needed && self.event_group(file.event) == group);
+
+        let files = self
+            .missing_files()
+            .into_iter()
+            .filter(|file| file.is_needed && self.event_group(file.event) == group);
         missing.extend(files.map(|file| format!("the archive file of {}", file.event)));
-        missing.extend(self.incomplete_lists(group)?.iter().map(|event| format!("the join list of {event}")));
+        missing.extend(
+            self.incomplete_lists(group)?.iter().map(|event| format!("the join list of {event}")),
+        );
         Ok(missing)
     }
 }

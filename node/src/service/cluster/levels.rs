@@ -9,18 +9,24 @@ use boxoffice_ledger::machine::Machine;
 use crate::service::Service;
 
 impl Service {
-    /// The feature level of a group. It is committed and never falls, so every member supports what it allows.
+    /// The feature level of a group. It is committed and never falls, so every member supports what
+    /// it allows.
     pub(super) fn level(&self, group: GroupId) -> Level {
         let level = match self.counts.kind(group) {
             Some(GroupKind::Catalog) => Some(self.replicas.catalog.read().level()),
-            Some(GroupKind::Events) => self.replicas.events.get(&group).map(|replica| replica.read().level()),
-            Some(GroupKind::Users) => self.replicas.users.get(&group).map(|replica| replica.read().level()),
+            Some(GroupKind::Events) => {
+                self.replicas.events.get(&group).map(|replica| replica.read().level())
+            }
+            Some(GroupKind::Users) => {
+                self.replicas.users.get(&group).map(|replica| replica.read().level())
+            }
             None => None,
         };
         level.unwrap_or_default()
     }
 
-    /// Refuses a command that some members of a group may not support yet. Nothing has been sent then.
+    /// Refuses a command that some members of a group may not support yet. Nothing has been sent
+    /// then.
     pub fn check_supported(&self, group: GroupId, needed: Level) -> BackendResult<()> {
         if needed == Level::FIRST || needed <= self.level(group) {
             return Ok(());

@@ -1,5 +1,6 @@
-//! Raises the feature level of the cluster when all nodes support a higher one. The leader of the catalog records the level that each
-//! node's version supports, and the catalog refuses a level that one of them does not. The leaders of the other groups follow the catalog.
+//! Raises the feature level of the cluster when all nodes support a higher one. The leader of the
+//! catalog records the level that each node's version supports, and the catalog refuses a level
+//! that one of them does not. The leaders of the other groups follow the catalog.
 //!
 //! All of this follows from stored state, so after a crash the next leader continues.
 
@@ -32,7 +33,8 @@ pub async fn run(service: Arc<Service>) {
     }
 }
 
-/// On the leader of the catalog: records which levels the nodes support, and raises the cluster's level to the highest common one.
+/// On the leader of the catalog: records which levels the nodes support, and raises the cluster's
+/// level to the highest common one.
 async fn lead(service: &Service) -> BackendResult<()> {
     let heard = service.raft.status().levels;
     let now = service.level(CATALOG);
@@ -40,7 +42,12 @@ async fn lead(service: &Service) -> BackendResult<()> {
     let mut common = Level::newest();
     for member in members.present() {
         // A node below the cluster's level is refused by the others, so its level is not recorded.
-        let level = heard.get(&NodeId(member.node)).copied().map(Level).filter(|level| *level >= now).unwrap_or(member.level);
+        let level = heard
+            .get(&NodeId(member.node))
+            .copied()
+            .map(Level)
+            .filter(|level| *level >= now)
+            .unwrap_or(member.level);
         if level != member.level {
             let command = CatalogCommand::Member(MemberCommand::Runs { node: member.node, level });
             write::<CatalogLedger>(service, CATALOG, &command).await?;
@@ -49,7 +56,10 @@ async fn lead(service: &Service) -> BackendResult<()> {
     }
     if !members.is_empty() && common > now {
         raise::<CatalogLedger>(service, CATALOG, common).await?;
-        tracing::info!(level = service.level(CATALOG).0, "all nodes support a higher feature level");
+        tracing::info!(
+            level = service.level(CATALOG).0,
+            "all nodes support a higher feature level"
+        );
     }
     Ok(())
 }
@@ -57,7 +67,12 @@ async fn lead(service: &Service) -> BackendResult<()> {
 /// On the leaders of the other groups: raises their level to that of the catalog.
 async fn follow(service: &Service) -> BackendResult<()> {
     let level = service.level(CATALOG);
-    for group in service.groups.keys().copied().filter(|group| leads(service, *group) && service.level(*group) < level) {
+    for group in service
+        .groups
+        .keys()
+        .copied()
+        .filter(|group| leads(service, *group) && service.level(*group) < level)
+    {
         match service.counts.kind(group) {
             Some(GroupKind::Events) => raise::<SeatLedger>(service, group, level).await?,
             Some(GroupKind::Users) => raise::<AccountLedger>(service, group, level).await?,

@@ -1,11 +1,13 @@
-//! The members of the cluster, as the catalog's registry stores them. `members_worker` then changes the groups accordingly.
+//! The members of the cluster, as the catalog's registry stores them. `members_worker` then changes
+//! the groups accordingly.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{
-    Address, BackendResult, Bootstrapped, Caller, ClusterStatus, Context, Failure, Freshness, Invited, Joined, MemberView, Membership,
-    NewLeader, Read, Revision, TimeReset, WriteContext, Written,
+    Address, BackendResult, Bootstrapped, Caller, ClusterStatus, Context, Failure, Freshness,
+    Invited, Joined, MemberView, Membership, NewLeader, Read, Revision, TimeReset, WriteContext,
+    Written,
 };
 use boxoffice_api::wire::{self, Rfc3339};
 use boxoffice_cluster_config::groups::{CATALOG, Shard};
@@ -40,16 +42,25 @@ impl Membership for Service {
             BootstrapError::Unavailable(why) => Failure::NotReady(why),
         })?;
         tracing::info!(%cluster_id, user = %caller.user, "created a new cluster");
-        Ok(Bootstrapped { cluster: self.cluster.name.0.clone(), cluster_id: cluster_id.to_string() })
+        Ok(Bootstrapped {
+            cluster: self.cluster.name.0.clone(),
+            cluster_id: cluster_id.to_string(),
+        })
     }
 
     async fn members(&self, cx: Context) -> BackendResult<Read<Vec<MemberView>>> {
         self.check_bootstrapped().map_err(Failure::NotReady)?;
-        let members = self.read(cx, &self.replicas.catalog, |catalog| catalog.members().clone()).await?;
+        let members =
+            self.read(cx, &self.replicas.catalog, |catalog| catalog.members().clone()).await?;
         let groups = self.members_of_groups(cx).await;
         let reachable = self.raft.status().reachable;
         Ok(members.map(|members| {
-            members.all().map(|member| self.member_view(&groups, reachable.contains(&NodeId(member.node)), member)).collect()
+            members
+                .all()
+                .map(|member| {
+                    self.member_view(&groups, reachable.contains(&NodeId(member.node)), member)
+                })
+                .collect()
         }))
     }
 
@@ -67,27 +78,64 @@ impl Membership for Service {
     ) -> BackendResult<Written<Invited>> {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Admin)?;
-        let token = self.credentials.of_request(Kind::Join, Named { user: caller.user, object: 0 }, request);
-        let command = MemberCommand::Invite { request, peer, http, token: self.credentials.hash(&token), ttl, shard: shard.into() };
+        let token = self.credentials.of_request(
+            Kind::Join,
+            Named { user: caller.user, object: 0 },
+            request,
+        );
+        let command = MemberCommand::Invite {
+            request,
+            peer,
+            http,
+            token: self.credentials.hash(&token),
+            ttl,
+            shard: shard.into(),
+        };
         let (node, applied) = self.change_registry(cx, Some(caller), command).await?;
-        let invitation = self.replicas.catalog.read().members().get(node).and_then(|member| member.invitation.clone());
+        let invitation = self
+            .replicas
+            .catalog
+            .read()
+            .members()
+            .get(node)
+            .and_then(|member| member.invitation.clone());
+
         // When the request is repeated after the node has joined, the invitation no longer exists.
         let expires_at = invitation.map_or(Timestamp(0), |invitation| invitation.expires_at);
         Ok(applied.written(Invited { node, token, expires_at: Rfc3339(expires_at) }))
     }
 
-    async fn join_cluster(&self, cx: Context, request: Request, node: u64, level: Level, token: &str) -> BackendResult<Written<Joined>> {
+    async fn join_cluster(
+        &self,
+        cx: Context,
+        request: Request,
+        node: u64,
+        level: Level,
+        token: &str,
+    ) -> BackendResult<Written<Joined>> {
         self.credentials.read(Kind::Join, token).ok_or(Failure::LinkExpired)?;
         let token = self.credentials.hash(token);
         self.fresh(Context { freshness: Freshness::Linearizable, ..cx }, CATALOG).await?;
-        let is_theirs = |member: &Member| member.invitation.as_ref().is_some_and(|invitation| invitation.token == token);
-        let invited = self.replicas.catalog.read().members().all().find(|member| is_theirs(member)).map(|member| member.node);
+        let is_theirs = |member: &Member| {
+            member.invitation.as_ref().is_some_and(|invitation| invitation.token == token)
+        };
+        let invited = self
+            .replicas
+            .catalog
+            .read()
+            .members()
+            .all()
+            .find(|member| is_theirs(member))
+            .map(|member| member.node);
         if let Some(invited) = invited.filter(|invited| *invited != node) {
             return Err(invalid("/node", "invalid", &format!("this token is for node {invited}")));
         }
+
         let command = MemberCommand::Join { request, token, level };
         let (node, applied) = match self.change_registry(cx, None, command).await {
-            Err(Failure::Rejected(Rejection::NotFound { .. }, _)) => return Err(Failure::LinkExpired),
+            Err(Failure::Rejected(Rejection::NotFound { .. }, _)) => {
+                return Err(Failure::LinkExpired);
+            }
             reply => reply?,
         };
         let book = book(&self.replicas.catalog.read()).ok_or(Failure::Unknown)?;
@@ -102,14 +150,23 @@ impl Membership for Service {
             members: book
                 .members
                 .iter()
-                .map(|(member, peer)| Address { node: member.0, peer: peer.clone(), shard: book.shard_of(*member).to_string() })
+                .map(|(member, peer)| Address {
+                    node: member.0,
+                    peer: peer.clone(),
+                    shard: book.shard_of(*member).to_string(),
+                })
                 .collect(),
             removed: book.removed.into_iter().map(|member| member.0).collect(),
             level: book.level,
         }))
     }
 
-    async fn drain_member(&self, write: WriteContext, node: u64, drain: bool) -> BackendResult<Written<MemberView>> {
+    async fn drain_member(
+        &self,
+        write: WriteContext,
+        node: u64,
+        drain: bool,
+    ) -> BackendResult<Written<MemberView>> {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Operator)?;
         let command = if drain {
@@ -120,25 +177,51 @@ impl Membership for Service {
         self.moved_member(cx, caller, command).await
     }
 
-    async fn remove_member(&self, write: WriteContext, node: u64, force: bool) -> BackendResult<Written<MemberView>> {
+    async fn remove_member(
+        &self,
+        write: WriteContext,
+        node: u64,
+        force: bool,
+    ) -> BackendResult<Written<MemberView>> {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Admin)?;
         self.fresh(Context { freshness: Freshness::Linearizable, ..cx }, CATALOG).await?;
         let known = self.replicas.catalog.read().members().get(node).map(|member| member.state);
+
         // A request to remove a removed node may be a retry, which gets the first reply.
-        if known.is_some_and(|state| !matches!(state, MemberState::Removed | MemberState::Invited)) {
+        if known.is_some_and(|state| !matches!(state, MemberState::Removed | MemberState::Invited))
+        {
             self.check_removable(cx, node).await?;
-            let last = if force { BTreeSet::new() } else { self.last_copies(cx, NodeId(node)).await? };
+            let last =
+                if force { BTreeSet::new() } else { self.last_copies(cx, NodeId(node)).await? };
             if let Some(first) = last.first() {
-                let more = if last.len() > 1 { format!(", and of {} more items", last.len() - 1) } else { String::new() };
+                let more = if last.len() > 1 {
+                    format!(", and of {} more items", last.len() - 1)
+                } else {
+                    String::new()
+                };
                 let advice = "Keep it running and try again later, or accept the loss with --force";
-                return Err(wrong_state(self.groups.get(&CATALOG), format!("n{node} may have the last copy of {first}{more}. {advice}")));
+                return Err(wrong_state(
+                    self.groups.get(&CATALOG),
+                    format!("n{node} may have the last copy of {first}{more}. {advice}"),
+                ));
             }
         }
-        self.moved_member(cx, caller, MemberCommand::Remove { request, node, groups: self.group_count() }).await
+        self.moved_member(
+            cx,
+            caller,
+            MemberCommand::Remove { request, node, groups: self.group_count() },
+        )
+        .await
     }
 
-    async fn move_leader(&self, cx: Context, caller: Caller, group: u32, node: u64) -> BackendResult<()> {
+    async fn move_leader(
+        &self,
+        cx: Context,
+        caller: Caller,
+        group: u32,
+        node: u64,
+    ) -> BackendResult<()> {
         check_role(caller, Role::Operator)?;
         self.fresh(cx, CATALOG).await?;
         self.counts.kind(GroupId(group)).ok_or(Failure::NotFound("group"))?;
@@ -146,14 +229,23 @@ impl Membership for Service {
         if !self.replicas.catalog.read().members().present().any(|member| member.node == node) {
             return Err(Failure::NotFound("member"));
         }
-        handle.hand_over(NodeId(node), true).await.map_err(|error| membership_failure(handle, error))
+        handle
+            .hand_over(NodeId(node), true)
+            .await
+            .map_err(|error| membership_failure(handle, error))
     }
 
     async fn rebalance(&self, cx: Context, caller: Caller) -> BackendResult<Vec<NewLeader>> {
         check_role(caller, Role::Operator)?;
         let mut moved = Vec::new();
         for group in self.counts.all() {
-            moved.extend(self.ask(cx, group).rebalance().await?.value.map(|node| NewLeader { group: group.0, node }));
+            moved.extend(
+                self.ask(cx, group)
+                    .rebalance()
+                    .await?
+                    .value
+                    .map(|node| NewLeader { group: group.0, node }),
+            );
         }
         Ok(moved)
     }
@@ -179,17 +271,28 @@ impl Service {
         u8::try_from(self.counts.events + self.counts.users).unwrap_or(u8::MAX)
     }
 
-    /// The members of each group of which a holder responds soon. Operators look at this during an outage.
+    /// The members of each group of which a holder responds soon. Operators look at this during an
+    /// outage.
     async fn members_of_groups(&self, cx: Context) -> BTreeMap<GroupId, GroupMembers> {
         let cx = Context { deadline: cx.deadline.min(Instant::now() + HOLDER_TIME), ..cx };
-        let asked = self.counts.all().map(|group| async move { Some((group, self.ask(cx, group).members().await.ok()?.value)) });
+        let asked = self.counts.all().map(|group| async move {
+            Some((group, self.ask(cx, group).members().await.ok()?.value))
+        });
         join_all(asked).await.into_iter().flatten().collect()
     }
 
-    fn member_view(&self, groups: &BTreeMap<GroupId, GroupMembers>, has_responded: bool, member: &Member) -> MemberView {
+    fn member_view(
+        &self,
+        groups: &BTreeMap<GroupId, GroupMembers>,
+        has_responded: bool,
+        member: &Member,
+    ) -> MemberView {
         let node = member.node;
-        let count = |is_in: &dyn Fn(&GroupMembers) -> bool| groups.values().filter(|group| is_in(group)).count() as u32;
-        let unsettled = !matches!(member.state, MemberState::Invited | MemberState::Active) && !member.is_gone;
+        let count = |is_in: &dyn Fn(&GroupMembers) -> bool| {
+            groups.values().filter(|group| is_in(group)).count() as u32
+        };
+        let unsettled =
+            !matches!(member.state, MemberState::Invited | MemberState::Active) && !member.is_gone;
         MemberView {
             node,
             peer: member.peer.clone(),
@@ -222,36 +325,68 @@ impl Service {
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         match &applied.outcome {
             CatalogOutcome::Stored { id, .. } => {
-                self.fresh(Context { freshness: Freshness::AtLeast(applied.revision), ..cx }, CATALOG).await?;
+                self.fresh(
+                    Context { freshness: Freshness::AtLeast(applied.revision), ..cx },
+                    CATALOG,
+                )
+                .await?;
                 Ok((u64::try_from(*id).map_err(|_| Failure::Unknown)?, applied))
             }
-            CatalogOutcome::Rejected(rejection) => refused(rejection.clone(), applied.revision, applied.replayed),
+            CatalogOutcome::Rejected(rejection) => {
+                refused(rejection.clone(), applied.revision, applied.replayed)
+            }
             CatalogOutcome::Done => Err(Failure::Unknown),
         }
     }
 
-    async fn moved_member(&self, cx: Context, caller: Caller, command: MemberCommand) -> BackendResult<Written<MemberView>> {
+    async fn moved_member(
+        &self,
+        cx: Context,
+        caller: Caller,
+        command: MemberCommand,
+    ) -> BackendResult<Written<MemberView>> {
         let (node, applied) = self.change_registry(cx, Some(caller), command).await?;
-        let member = self.replicas.catalog.read().members().get(node).cloned().ok_or(Failure::Unknown)?;
+        let member =
+            self.replicas.catalog.read().members().get(node).cloned().ok_or(Failure::Unknown)?;
         let has_responded = self.raft.status().reachable.contains(&NodeId(node));
-        Ok(applied.written(self.member_view(&self.members_of_groups(cx).await, has_responded, &member)))
+        Ok(applied.written(self.member_view(
+            &self.members_of_groups(cx).await,
+            has_responded,
+            &member,
+        )))
     }
 
-    /// Checks that the removal of a node leaves every group with a quorum: of its current voters, which must agree to the change, and of
-    /// its future ones.
+    /// Checks that the removal of a node leaves every group with a quorum: of its current voters,
+    /// which must agree to the change, and of its future ones.
     async fn check_removable(&self, cx: Context, node: u64) -> BackendResult<()> {
         let groups = self.members_of_groups(cx).await;
         let members = self.replicas.catalog.read().members().clone();
         let reachable = self.raft.status().reachable;
         let is_there = |voter: &NodeId| *voter == self.node || reachable.contains(voter);
         let refuse = |detail| Err(wrong_state(self.groups.get(&CATALOG), detail));
-        for group in self.counts.all().filter(|group| members.get(node).is_some_and(|member| member.holds(group.0))) {
-            let Some(known) = groups.get(&group) else { return refuse(format!("{group} has no quorum: none of its nodes responds")) };
+        for group in self
+            .counts
+            .all()
+            .filter(|group| members.get(node).is_some_and(|member| member.holds(group.0)))
+        {
+            let Some(known) = groups.get(&group) else {
+                return refuse(format!("{group} has no quorum: none of its nodes responds"));
+            };
             // The catalog refuses a removal that leaves no voter.
-            for voters in [known.voters.iter().copied().map(NodeId).collect(), voters_without(&members, group, node)] {
-                let silent: Vec<String> = voters.iter().filter(|voter| !is_there(voter)).map(ToString::to_string).collect();
+            for voters in [
+                known.voters.iter().copied().map(NodeId).collect(),
+                voters_without(&members, group, node),
+            ] {
+                let silent: Vec<String> = voters
+                    .iter()
+                    .filter(|voter| !is_there(voter))
+                    .map(ToString::to_string)
+                    .collect();
                 if !silent.is_empty() && silent.len() * 2 >= voters.len() {
-                    return refuse(format!("{group} would have no quorum: no answer from {}", silent.join(", ")));
+                    return refuse(format!(
+                        "{group} would have no quorum: no answer from {}",
+                        silent.join(", ")
+                    ));
                 }
             }
         }
@@ -267,10 +402,8 @@ pub fn membership_failure(group: &Group, error: MembershipError) -> Failure {
 }
 
 fn wrong_state(group: Option<&Group>, detail: String) -> Failure {
-    let revision = group.map_or(Revision { incarnation: 0, group: CATALOG.0, index: 0 }, |group| Revision {
-        incarnation: group.incarnation(),
-        group: group.id().0,
-        index: group.applied(),
+    let revision = group.map_or(Revision { incarnation: 0, group: CATALOG.0, index: 0 }, |group| {
+        Revision { incarnation: group.incarnation(), group: group.id().0, index: group.applied() }
     });
     Failure::Rejected(Rejection::WrongState { detail }, revision)
 }

@@ -1,5 +1,6 @@
-//! Changes the members of each group until they match the registry. Runs on the leader of the catalog, one group and one step at a time.
-//! Each step can be interrupted and repeated. `boxoffice_raft::group::membership` describes the steps.
+//! Changes the members of each group until they match the registry. Runs on the leader of the
+//! catalog, one group and one step at a time. Each step can be interrupted and repeated.
+//! `boxoffice_raft::group::membership` describes the steps.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -75,21 +76,28 @@ async fn record(service: &Service, command: MemberCommand) -> bool {
 
 /// Registers the founders, once.
 async fn register_founders(service: &Service) {
-    if service.replicas.catalog.read().members().is_empty() && !service.cluster.founders.is_empty() {
+    if service.replicas.catalog.read().members().is_empty() && !service.cluster.founders.is_empty()
+    {
         record(service, MemberCommand::Found(service.cluster.founders.clone())).await;
     }
 }
 
 /// One round over all groups.
 async fn converge_all(service: &Service, members: &Members) -> Round {
-    let in_state =
-        |state| members.all().filter(|member| member.state == state && !member.is_gone).map(|member| NodeId(member.node)).collect();
+    let in_state = |state| {
+        members
+            .all()
+            .filter(|member| member.state == state && !member.is_gone)
+            .map(|member| NodeId(member.node))
+            .collect()
+    };
     let joining: BTreeSet<NodeId> = in_state(MemberState::Joining);
     let leaving: BTreeSet<NodeId> = in_state(MemberState::Removed);
     let mut round = Round { arrived: joining.clone(), left: leaving.clone(), note: None };
     for group in service.counts.all() {
         let holds = |node: &NodeId| members.get(node.0).is_some_and(|member| member.holds(group.0));
-        // A joining node gets one group after the other, so that it does not use the whole network at once.
+        // A joining node gets one group after the other, so that it does not use the whole network
+        // at once.
         let later = joining.difference(&round.arrived).copied().collect();
         let needs_proof = joining.iter().chain(&leaving).any(holds);
         match converge(service, group, &later, needs_proof).await {
@@ -109,27 +117,44 @@ async fn converge_all(service: &Service, members: &Members) -> Round {
     round
 }
 
-/// Changes the members of a group until they are as wanted, without adding the nodes in `later`. Returns the members whose replica is still
-/// behind. With `needs_proof`, a quorum of the group confirms its members even if they seem right.
-async fn converge(service: &Service, group: GroupId, later: &BTreeSet<NodeId>, needs_proof: bool) -> Result<BTreeSet<NodeId>, String> {
+/// Changes the members of a group until they are as wanted, without adding the nodes in `later`.
+/// Returns the members whose replica is still behind. With `needs_proof`, a quorum of the group
+/// confirms its members even if they seem right.
+async fn converge(
+    service: &Service,
+    group: GroupId,
+    later: &BTreeSet<NodeId>,
+    needs_proof: bool,
+) -> Result<BTreeSet<NodeId>, String> {
     let no_holder = |_| "none of its nodes responds".to_owned();
     for step in 0..STEPS_MAX {
         if !leads_catalog(service) {
             break;
         }
-        // The group refuses a step unless it still has these members. So they are read first, and the target is at least as new as that of
-        // the step that has set them, even if another node leads the catalog by now.
+        // The group refuses a step unless it still has these members. So they are read first, and
+        // the target is at least as new as that of the step that has set them, even if another node
+        // leads the catalog by now.
         let known = service.ask(context(), group).members().await.map_err(no_holder)?.value;
         service.barrier(context(), CATALOG).await.map_err(|_| "the catalog has no quorum")?;
         let Placement { voters, mut members } =
-            target_members(service.replicas.catalog.read().members(), group).ok_or("it has no active node")?;
-        members.retain(|node| voters.contains(node) || !later.contains(node) || has_member(&known, node.0));
-        let [voters, members] = [voters, members].map(|nodes| nodes.into_iter().map(|node| node.0).collect::<Vec<_>>());
+            target_members(service.replicas.catalog.read().members(), group)
+                .ok_or("it has no active node")?;
+        members.retain(|node| {
+            voters.contains(node) || !later.contains(node) || has_member(&known, node.0)
+        });
+        let [voters, members] =
+            [voters, members].map(|nodes| nodes.into_iter().map(|node| node.0).collect::<Vec<_>>());
         if step == 0 && !needs_proof && is_as_wanted(&known, &voters, &members) {
             return Ok(BTreeSet::new());
         }
         let cx = Context { deadline: Instant::now() + STEP_TIME, ..context() };
-        if let Some(behind) = service.ask(cx, group).change_members(known.id, voters, members).await.map_err(no_holder)?.value? {
+        if let Some(behind) = service
+            .ask(cx, group)
+            .change_members(known.id, voters, members)
+            .await
+            .map_err(no_holder)?
+            .value?
+        {
             return Ok(behind.into_iter().map(NodeId).collect());
         }
     }
@@ -141,6 +166,7 @@ fn has_member(known: &GroupMembers, node: u64) -> bool {
 }
 
 fn is_as_wanted(known: &GroupMembers, voters: &[u64], members: &[u64]) -> bool {
-    let has_members = known.voters.len() + known.learners.len() == members.len() && members.iter().all(|node| has_member(known, *node));
+    let has_members = known.voters.len() + known.learners.len() == members.len()
+        && members.iter().all(|node| has_member(known, *node));
     !known.is_joint && known.voters == voters && has_members
 }

@@ -1,8 +1,9 @@
-//! Copies the archive files of its groups to a node that joins, before it may vote. So every voter has had every file, however often
-//! nodes are replaced.
+//! Copies the archive files of its groups to a node that joins, before it may vote. So every voter
+//! has had every file, however often nodes are replaced.
 //!
-//! The node is a learner of all its groups by then. A `Fence` in each event group separates the files: those that are listed before it are
-//! copied here, and those after it were written with the node among the replicas.
+//! The node is a learner of all its groups by then. A `Fence` in each event group separates the
+//! files: those that are listed before it are copied here, and those after it were written with the
+//! node among the replicas.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -23,7 +24,8 @@ const CONCURRENCY: usize = 8;
 /// How long a holder may take to fetch a file and to let the node store it.
 const TIMEOUT: Duration = Duration::from_secs(40);
 
-/// The files that each joining node still needs. A new leader starts over; a node does not fetch what it has.
+/// The files that each joining node still needs. A new leader starts over; a node does not fetch
+/// what it has.
 #[derive(Default)]
 pub struct NewReplicas(BTreeMap<NodeId, Vec<ListedFile>>);
 
@@ -40,7 +42,9 @@ impl NewReplicas {
         left.retain(|_| !boxoffice_raft::testing::planted::has("votes-without-archive"));
         let mut next = left.split_off(left.len().saturating_sub(FILES_PER_CALL));
         {
-            let mut copies = stream::iter(next.clone()).map(|listed| copy(service, node, listed)).buffered(CONCURRENCY);
+            let mut copies = stream::iter(next.clone())
+                .map(|listed| copy(service, node, listed))
+                .buffered(CONCURRENCY);
             // After a failure, the others would probably wait for the same timeout.
             let mut copied = 0;
             while copies.next().await == Some(true) {
@@ -50,18 +54,42 @@ impl NewReplicas {
         }
         let count = left.len();
         self.0.insert(node, left);
-        if count == 0 { Ok(()) } else { Err(format!("{node} is receiving archive files, {count} are left")) }
+        if count == 0 {
+            Ok(())
+        } else {
+            Err(format!("{node} is receiving archive files, {count} are left"))
+        }
     }
 }
 
 /// Returns the files that were listed up to the fences.
 async fn fence(service: &Service, node: NodeId) -> Result<Vec<ListedFile>, String> {
-    let shard = service.replicas.catalog.read().members().get(node.0).map(|member| Shard::from_pair(member.shard));
+    let shard = service
+        .replicas
+        .catalog
+        .read()
+        .members()
+        .get(node.0)
+        .map(|member| Shard::from_pair(member.shard));
     let mut files = Vec::new();
-    for group in service.counts.event_groups().filter(|group| shard.is_some_and(|shard| shard.holds(*group))).collect::<Vec<_>>() {
+    for group in service
+        .counts
+        .event_groups()
+        .filter(|group| shard.is_some_and(|shard| shard.holds(*group)))
+        .collect::<Vec<_>>()
+    {
         let no_quorum = |_| format!("{group} has no quorum");
-        write::<SeatLedger>(service, group, &SeatCommand::Archive(ArchiveCommand::Fence)).await.map_err(no_quorum)?;
-        files.extend(service.ask(linearizable(context()), group).archive_files(0).await.map_err(no_quorum)?.value);
+        write::<SeatLedger>(service, group, &SeatCommand::Archive(ArchiveCommand::Fence))
+            .await
+            .map_err(no_quorum)?;
+        files.extend(
+            service
+                .ask(linearizable(context()), group)
+                .archive_files(0)
+                .await
+                .map_err(no_quorum)?
+                .value,
+        );
     }
     Ok(files)
 }

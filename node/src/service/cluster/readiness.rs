@@ -9,7 +9,8 @@ use boxoffice_raft::peers::settings::Comparison;
 use crate::cluster::shared_settings::ESSENTIAL;
 use crate::service::Service;
 
-/// Older state misleads buyers. A smaller delay is normal under load, and each response reports it in `Boxoffice-Age-Ms`.
+/// Older state misleads buyers. A smaller delay is normal under load, and each response reports it
+/// in `Boxoffice-Age-Ms`.
 const AGE_MAX: Duration = Duration::from_secs(10);
 
 impl Service {
@@ -20,8 +21,8 @@ impl Service {
     pub fn check_bootstrapped(&self) -> Result<ClusterId, String> {
         self.cluster_id().ok_or_else(|| {
             self.raft.status().expelled.unwrap_or_else(|| {
-                "this node belongs to no cluster: run `boxoffice cluster bootstrap` if the cluster is new, or restore a backup if its data \
-                 was lost"
+                "this node belongs to no cluster: run `boxoffice cluster bootstrap` if the cluster \
+                 is new, or restore a backup if its data was lost"
                     .into()
             })
         })
@@ -35,13 +36,16 @@ impl Service {
         let status = self.raft.status();
         self.check_member(&status)?;
         if !status.writable {
-            return Err("the log of this node accepts no entries: its disk is full or too slow".into());
+            return Err(
+                "the log of this node accepts no entries: its disk is full or too slow".into()
+            );
         }
         status.groups.iter().try_for_each(of_group)?;
         self.catalog.search_index().why_stale(self.applied_of_catalog()).map_or(Ok(()), Err)
     }
 
-    /// Whether this node can serve reads from its own replicas. That needs no quorum, and the replicas may be of any age.
+    /// Whether this node can serve reads from its own replicas. That needs no quorum, and the
+    /// replicas may be of any age.
     ///
     /// # Errors
     /// When it cannot. The error is the reason.
@@ -71,7 +75,11 @@ fn of_setting(compared: &Comparison) -> Result<(), String> {
         return Ok(());
     }
     let others: Vec<String> = differ.iter().map(ToString::to_string).collect();
-    Err(format!("{setting} in the configuration differs from its value on {}, but must be the same on all nodes", others.join(", ")))
+    Err(format!(
+        "{setting} in the configuration differs from its value on {}, but must be the same \
+         on all nodes",
+        others.join(", ")
+    ))
 }
 
 /// Checks that the replica of a group can be read.
@@ -98,12 +106,19 @@ fn of_group(status: &GroupStatus) -> Result<(), String> {
     if let Some(reason) = &status.halted {
         return Err(format!("group {group} has halted on this node: {reason}"));
     }
-    let Some(leader) = status.leader else { return Err(format!("this node knows no leader of group {group} with a quorum")) };
+
+    let Some(leader) = status.leader else {
+        return Err(format!("this node knows no leader of group {group} with a quorum"));
+    };
     if !status.leader_responds {
-        return Err(format!("{leader}, the leader of group {group}, does not respond to this node"));
+        return Err(format!(
+            "{leader}, the leader of group {group}, does not respond to this node"
+        ));
     }
     if !status.has_room {
-        return Err(format!("group {group} accepts no entries: the disks of too many nodes are full"));
+        return Err(format!(
+            "group {group} accepts no entries: the disks of too many nodes are full"
+        ));
     }
     match status.age {
         Some(age) if age <= AGE_MAX => Ok(()),

@@ -1,4 +1,5 @@
-//! What follows from the registry of members: the replicas and voters of each group, and the address book that Raft uses.
+//! What follows from the registry of members: the replicas and voters of each group, and the
+//! address book that Raft uses.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -25,18 +26,22 @@ pub struct Placement {
     pub members: BTreeSet<NodeId>,
 }
 
-/// The voters and the members that a group should have. Every present member whose shard has the group has a replica. Of the active ones,
-/// as many vote as improve fault tolerance; each group has a different set, so that votes and leaders spread. `None` while none is active.
+/// The voters and the members that a group should have. Every present member whose shard has the
+/// group has a replica. Of the active ones, as many vote as improve fault tolerance; each group has
+/// a different set, so that votes and leaders spread. `None` while none is active.
 pub fn target_members(members: &Members, group: GroupId) -> Option<Placement> {
     let voters = voters(&candidates(members, group), group);
-    let holders = members.present().filter(|member| member.holds(group.0)).map(|member| NodeId(member.node));
+    let holders =
+        members.present().filter(|member| member.holds(group.0)).map(|member| NodeId(member.node));
     (!voters.is_empty()).then(|| Placement { voters, members: holders.collect() })
 }
 
-/// The active holders of a group. Their shards take turns, so that the voters of the catalog are in as many shards as possible.
+/// The active holders of a group. Their shards take turns, so that the voters of the catalog are in
+/// as many shards as possible.
 fn candidates(members: &Members, group: GroupId) -> Vec<NodeId> {
     let mut seen = BTreeMap::<(u32, u32), u32>::new();
-    let mut turn = |member: &Member| *seen.entry(member.shard).and_modify(|count| *count += 1).or_default();
+    let mut turn =
+        |member: &Member| *seen.entry(member.shard).and_modify(|count| *count += 1).or_default();
     let holders = members.active().filter(|member| member.holds(group.0));
     let ordered: BTreeSet<(u32, u64)> = holders.map(|member| (turn(member), member.node)).collect();
     ordered.into_iter().map(|(_, node)| NodeId(node)).collect()
@@ -49,8 +54,8 @@ pub fn voters_without(members: &Members, group: GroupId, gone: u64) -> BTreeSet<
     voters(&active, group)
 }
 
-/// An odd number of voters, because one more would tolerate no further failure. Of two nodes both vote: otherwise one would have the only
-/// copy of committed entries.
+/// An odd number of voters, because one more would tolerate no further failure. Of two nodes both
+/// vote: otherwise one would have the only copy of committed entries.
 fn voters(active: &[NodeId], group: GroupId) -> BTreeSet<NodeId> {
     let count = match active.len() {
         count @ 0..=2 => count,
@@ -59,16 +64,22 @@ fn voters(active: &[NodeId], group: GroupId) -> BTreeSet<NodeId> {
     (0..count).map(|place| active[(group.0 as usize + place) % active.len()]).collect()
 }
 
-/// The address book that follows from the registry. A removed node is refused only when it is no longer in any group, so that it can hand
-/// over its leaderships. The book also has the feature level, which decides which builds may take part. `None` while the registry is empty.
+/// The address book that follows from the registry. A removed node is refused only when it is no
+/// longer in any group, so that it can hand over its leaderships. The book also has the feature
+/// level, which decides which builds may take part. `None` while the registry is empty.
 pub fn book(catalog: &CatalogLedger) -> Option<AddressBook> {
     let members = catalog.members();
     let level = catalog.level().0;
-    let mut book = AddressBook { revision: members.revision() + u64::from(level), level, ..AddressBook::default() };
+    let mut book = AddressBook {
+        revision: members.revision() + u64::from(level),
+        level,
+        ..AddressBook::default()
+    };
     for member in members.all().filter(|member| member.state != MemberState::Invited) {
         let node = NodeId(member.node);
-        let is_refused =
-            member.is_gone || (member.state == MemberState::Removed && boxoffice_raft::testing::planted::has("refused-before-gone"));
+        let is_refused = member.is_gone
+            || (member.state == MemberState::Removed
+                && boxoffice_raft::testing::planted::has("refused-before-gone"));
         if is_refused {
             book.removed.insert(node);
         } else {

@@ -1,7 +1,8 @@
-//! The time by which data is deleted for good. Wall time alone must not decide that: all clocks can be a year ahead for a minute.
+//! The time by which data is deleted for good. Wall time alone must not decide that: all clocks can
+//! be a year ahead for a minute.
 //!
-//! Steady time cannot jump, but it falls behind whenever the cluster is down. So this is steady time, plus as much of the lead of wall time
-//! as this node has seen for a whole day.
+//! Steady time cannot jump, but it falls behind whenever the cluster is down. So this is steady
+//! time, plus as much of the lead of wall time as this node has seen for a whole day.
 
 use std::time::Duration;
 
@@ -36,7 +37,8 @@ impl RetentionClock {
 }
 
 impl Service {
-    /// Use this instead of [`Service::clock`] to decide that something is old enough to be deleted. It is never later.
+    /// Use this instead of [`Service::clock`] to decide that something is old enough to be deleted.
+    /// It is never later.
     pub fn retention_clock(&self) -> Timestamp {
         self.cluster.retention.lock().now(self.clock(), self.steady(CATALOG))
     }
@@ -50,7 +52,9 @@ mod tests {
     async fn a_lead_of_wall_time_counts_only_after_a_whole_day() {
         let mut clock = RetentionClock::default();
         // One line for every twelve hours.
-        for (wall, expected) in [(9000, 100), (100, 100), (9000, 100), (130, 100), (130, 130), (9000, 130), (50, 50)] {
+        for (wall, expected) in
+            [(9000, 100), (100, 100), (9000, 100), (130, 100), (130, 130), (9000, 130), (50, 50)]
+        {
             assert_eq!(clock.now(Timestamp(wall), Steady(100)), Timestamp(expected), "at {wall}");
             tokio::time::advance(TRUSTED_AFTER / 2).await;
         }

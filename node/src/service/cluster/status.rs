@@ -1,6 +1,8 @@
 //! The state of this node, for operators and load balancers.
 
-use boxoffice_api::backend::{BackendResult, Diagnostics, Digest, Failure, GroupView, Metric, NodeView};
+use boxoffice_api::backend::{
+    BackendResult, Diagnostics, Digest, Failure, GroupView, Metric, NodeView,
+};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::level::Level;
@@ -78,7 +80,12 @@ pub struct Process {
 pub fn process() -> Process {
     let Ok(stat) = std::fs::read_to_string("/proc/self/stat") else { return Process::default() };
     // The second field is the name in parentheses, which may contain spaces. So count from its end.
-    let fields: Vec<u64> = stat.rsplit_once(") ").map_or("", |(_, rest)| rest).split(' ').map(|field| field.parse().unwrap_or(0)).collect();
+    let fields: Vec<u64> = stat
+        .rsplit_once(") ")
+        .map_or("", |(_, rest)| rest)
+        .split(' ')
+        .map(|field| field.parse().unwrap_or(0))
+        .collect();
     let ticks: u64 = fields.iter().skip(11).take(2).sum();
     let pages = fields.get(21).copied().unwrap_or(0);
     let open_files = std::fs::read_dir("/proc/self/fd").map_or(0, |files| files.count() as u64);

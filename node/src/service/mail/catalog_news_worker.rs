@@ -1,5 +1,6 @@
-//! Informs user groups about changes in the catalog that people get an e-mail about: what holders of an event's tickets rely on, and
-//! disabled webhooks. Runs on the leader of the catalog. Each step can be repeated.
+//! Informs user groups about changes in the catalog that people get an e-mail about: what holders
+//! of an event's tickets rely on, and disabled webhooks. Runs on the leader of the catalog. Each
+//! step can be repeated.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -18,9 +19,11 @@ use crate::new_id::request;
 use crate::service::workers::{PAUSE, context, leads_catalog, wait_for_work, write};
 use crate::service::{Service, linearizable};
 
-/// Minimum time between two notices about the same event, so that a coordinator who edits it several times causes few e-mails.
+/// Minimum time between two notices about the same event, so that a coordinator who edits it
+/// several times causes few e-mails.
 const QUIET: Duration = Duration::from_secs(600);
-/// The same before a notice of a new date, venue or announcement, which people must know in time. It doubles with each notice.
+/// The same before a notice of a new date, venue or announcement, which people must know in time.
+/// It doubles with each notice.
 const QUIET_IF_URGENT: Duration = Duration::from_secs(10);
 /// The most people of a waiting list in one command.
 const WAITING_MAX: usize = 2_000;
@@ -38,7 +41,9 @@ struct LastNotice {
 impl LastNotice {
     /// Whether the next notice must still wait.
     fn is_too_recent(&self, event: &Event) -> bool {
-        let has_moved = event.known_start != Some(event.starts_at) || self.was_undated != event.is_undated || self.venue != event.venue;
+        let has_moved = event.known_start != Some(event.starts_at)
+            || self.was_undated != event.is_undated
+            || self.venue != event.venue;
         let is_further_edit = self.had_details && !has_moved && event.topics.announcement.is_none();
         is_further_edit || self.at.elapsed() < self.quiet
     }
@@ -49,8 +54,11 @@ pub async fn run(service: Arc<Service>) {
     loop {
         tokio::time::sleep(PAUSE).await;
         wait_for_work(service.feed.wakers(CATALOG).map(|wakers| &wakers.catalog)).await;
-        let changed: Vec<Event> =
-            if leads_catalog(&service) { service.replicas.catalog.read().unannounced_events().cloned().collect() } else { Vec::new() };
+        let changed: Vec<Event> = if leads_catalog(&service) {
+            service.replicas.catalog.read().unannounced_events().cloned().collect()
+        } else {
+            Vec::new()
+        };
         notified.retain(|_, last| last.at.elapsed() < QUIET);
         for event in changed {
             let Some(known_start) = event.known_start else { continue };
@@ -58,19 +66,37 @@ pub async fn run(service: Arc<Service>) {
                 continue;
             }
             if notify(&service, &event, known_start).await.is_none() {
-                tracing::warn!(event = %event.id, "some ticket holders cannot be notified of a change yet, retrying");
+                tracing::warn!(
+                    event = %event.id,
+                    "some ticket holders cannot be notified of a change yet, retrying"
+                );
             } else {
                 let quiet = notified.get(&event.id).map_or(QUIET_IF_URGENT, |last| last.quiet * 2);
                 let was_undated = event.is_undated;
                 let had_details = event.topics.has_details;
-                notified.insert(event.id, LastNotice { at: Instant::now(), quiet, was_undated, venue: event.venue, had_details });
+                notified.insert(
+                    event.id,
+                    LastNotice {
+                        at: Instant::now(),
+                        quiet,
+                        was_undated,
+                        venue: event.venue,
+                        had_details,
+                    },
+                );
             }
         }
-        let disabled: Vec<Arc<Webhook>> =
-            if leads_catalog(&service) { service.replicas.catalog.read().webhooks().unannounced().cloned().collect() } else { Vec::new() };
+        let disabled: Vec<Arc<Webhook>> = if leads_catalog(&service) {
+            service.replicas.catalog.read().webhooks().unannounced().cloned().collect()
+        } else {
+            Vec::new()
+        };
         for webhook in disabled {
             if notify_owner(&service, &webhook).await.is_none() {
-                tracing::warn!(webhook = %webhook.id, "the owner of a disabled webhook cannot be notified yet, retrying");
+                tracing::warn!(
+                    webhook = %webhook.id,
+                    "the owner of a disabled webhook cannot be notified yet, retrying"
+                );
             }
         }
     }
@@ -79,14 +105,20 @@ pub async fn run(service: Arc<Service>) {
 /// Queues an e-mail to the owner of a webhook that was disabled.
 async fn notify_owner(service: &Service, webhook: &Webhook) -> Option<()> {
     let disabled_at = webhook.unnotified?;
-    let request = request(b"boxoffice 2026 webhook disabled", webhook.id.0, &disabled_at.0.to_le_bytes());
-    let command = AccountCommand::WebhookDisabled { request, user: webhook.owner, webhook: webhook.id };
+    let request =
+        request(b"boxoffice 2026 webhook disabled", webhook.id.0, &disabled_at.0.to_le_bytes());
+    let command =
+        AccountCommand::WebhookDisabled { request, user: webhook.owner, webhook: webhook.id };
     let queued = service.write_account(context(), webhook.owner, &command).await.ok()?;
     if queued.outcome != AccountOutcome::Done {
         return None;
     }
-    tracing::warn!(webhook = %webhook.id, "webhook disabled after three days without a successful delivery");
-    let notified = CatalogCommand::Webhook(WebhookCommand::MarkNotified { webhook: webhook.id, disabled_at });
+    tracing::warn!(
+        webhook = %webhook.id,
+        "webhook disabled after three days without a successful delivery"
+    );
+    let notified =
+        CatalogCommand::Webhook(WebhookCommand::MarkNotified { webhook: webhook.id, disabled_at });
     write::<CatalogLedger>(service, CATALOG, &notified).await.ok().map(drop)
 }
 
@@ -94,16 +126,33 @@ async fn notify(service: &Service, event: &Event, known_start: Timestamp) -> Opt
     // A buyer whose ticket arrives in their group after the change would get no notice of it.
     service.ask_event(linearizable(context()), event.id).await_deliveries().await.ok()?;
     let command = |waiting: Vec<UserId>| {
-        let key: Vec<u8> = waiting.iter().flat_map(|user| user.0.to_le_bytes()).chain(event.news.to_le_bytes()).collect();
+        let key: Vec<u8> = waiting
+            .iter()
+            .flat_map(|user| user.0.to_le_bytes())
+            .chain(event.news.to_le_bytes())
+            .collect();
         let request = request(b"boxoffice 2026 event changed", event.id.0, &key);
-        AccountCommand::EventChanged { request, event: event.id, known_start, starts_at: event.starts_at, waiting, topics: event.topics }
+        AccountCommand::EventChanged {
+            request,
+            event: event.id,
+            known_start,
+            starts_at: event.starts_at,
+            waiting,
+            topics: event.topics,
+        }
     };
     for group in service.counts.user_groups() {
         write::<AccountLedger>(service, group, &command(Vec::new())).await.ok()?;
     }
+
     let mut after = None;
     loop {
-        let mut users = service.ask_event(linearizable(context()), event.id).waiting_users(event.id, after, WAITING_MAX).await.ok()?.value;
+        let mut users = service
+            .ask_event(linearizable(context()), event.id)
+            .waiting_users(event.id, after, WAITING_MAX)
+            .await
+            .ok()?
+            .value;
         // An announcement alone is only for ticket holders.
         let Some(&last) = users.last().filter(|_| event.topics.has_details) else { break };
         after = Some(last);

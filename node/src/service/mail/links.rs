@@ -1,5 +1,6 @@
-//! E-mails with a link or a code that somebody asked for and is waiting for. They contain secrets, and anyone can ask for them, so they
-//! stay out of the log. A node keeps them in memory until the mail server accepts them. A crash loses them, and people can ask again.
+//! E-mails with a link or a code that somebody asked for and is waiting for. They contain secrets,
+//! and anyone can ask for them, so they stay out of the log. A node keeps them in memory until the
+//! mail server accepts them. A crash loses them, and people can ask again.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Instant;
@@ -27,7 +28,8 @@ pub enum LinkRequest {
 #[derive(Default)]
 pub(super) struct Links {
     waiting: BTreeMap<u64, (LinkRequest, Instant)>,
-    /// Those that have failed. They give way to new ones: anyone can ask for e-mails to addresses that the mail server refuses.
+    /// Those that have failed. They give way to new ones: anyone can ask for e-mails to addresses
+    /// that the mail server refuses.
     failed: BTreeSet<u64>,
     last: u64,
 }
@@ -49,7 +51,9 @@ impl Links {
     /// Each number with the age of its request, oldest first.
     pub fn ages_ms(&self) -> impl Iterator<Item = (u64, u64)> {
         let now = Instant::now();
-        self.waiting.iter().map(move |(number, (_, since))| (*number, (now - *since).as_millis() as u64))
+        self.waiting
+            .iter()
+            .map(move |(number, (_, since))| (*number, (now - *since).as_millis() as u64))
     }
 
     /// `is_over` says that the e-mail was sent or given up.
@@ -76,12 +80,15 @@ impl Service {
         self.mail.links.lock().add(link).map(|()| self.mail.link_added.notify_one())
     }
 
-    /// Handles a request, and returns whether it has sent an e-mail. Runs in the sender, so that the client cannot time it.
+    /// Handles a request, and returns whether it has sent an e-mail. Runs in the sender, so that
+    /// the client cannot time it.
     pub(super) async fn mail_link(&self, cx: Context, number: u64) -> Result<bool, SendError> {
         let link = self.mail.links.lock().get(number).cloned();
         let message = match link {
             Some(LinkRequest::Password(email)) => self.reset_email(cx, &email).await?,
-            Some(LinkRequest::Tickets(email)) => self.notify_guests_at(cx, &email).await.map(|()| None)?,
+            Some(LinkRequest::Tickets(email)) => {
+                self.notify_guests_at(cx, &email).await.map(|()| None)?
+            }
             Some(LinkRequest::Written(message)) => Some(message),
             None => None,
         };

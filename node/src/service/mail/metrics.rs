@@ -1,5 +1,6 @@
-//! The metrics of what the cluster delivers to people outside: e-mails, and the calls of organisers' webhooks. Except for requested links
-//! and the tries, they come from the ledgers. So all holders report them, and a restart does not reset an age.
+//! The metrics of what the cluster delivers to people outside: e-mails, and the calls of
+//! organisers' webhooks. Except for requested links and the tries, they come from the ledgers. So
+//! all holders report them, and a restart does not reset an age.
 
 use std::sync::Arc;
 
@@ -29,16 +30,27 @@ impl Unsent {
 impl Service {
     pub fn of_deliveries(&self) -> Vec<Metric> {
         let queues = Mail::ALL.map(|mail| (mail.into_str(), self.unsent(mail)));
-        let by_queue = |value: fn(&Unsent) -> f64| queues.iter().map(|(name, unsent)| labelled("queue", name, value(unsent))).collect();
-        let tries = self.mail.stats.tries().map(|(result, count)| labelled("result", result, count));
+        let by_queue = |value: fn(&Unsent) -> f64| {
+            queues.iter().map(|(name, unsent)| labelled("queue", name, value(unsent))).collect()
+        };
+        let tries =
+            self.mail.stats.tries().map(|(result, count)| labelled("result", result, count));
         let mut all = vec![
-            Metric::gauges("emails_unsent", "E-mails that wait to be sent", by_queue(|unsent| unsent.count as f64)),
+            Metric::gauges(
+                "emails_unsent",
+                "E-mails that wait to be sent",
+                by_queue(|unsent| unsent.count as f64),
+            ),
             Metric::gauges(
                 "email_unsent_age_seconds",
                 "Age of the oldest unsent e-mail; 0 if there is none",
                 by_queue(|unsent| unsent.age_s),
             ),
-            Metric::counters("email_attempts", "Tries of this node to send an e-mail; those that failed are repeated", tries.into()),
+            Metric::counters(
+                "email_attempts",
+                "Tries of this node to send an e-mail; those that failed are repeated",
+                tries.into(),
+            ),
         ];
         all.extend(self.of_webhooks());
         all
@@ -54,7 +66,10 @@ impl Service {
             let accounts = replica.read();
             let mut waiting = accounts.notices().waiting(mail);
             let count = waiting.len();
-            unsent.add(count, waiting.next().map_or(0, |oldest| now.0.saturating_sub(oldest.queued_at.0)));
+            unsent.add(
+                count,
+                waiting.next().map_or(0, |oldest| now.0.saturating_sub(oldest.queued_at.0)),
+            );
         }
         unsent
     }
@@ -63,7 +78,13 @@ impl Service {
         let hooks: Vec<_> = {
             let catalog = self.replicas.catalog.read();
             let hooks = catalog.webhooks();
-            let failing_since = |id| hooks.cursors(id).map(|cursor| cursor.failing_since).filter(|since| *since > Timestamp(0)).min();
+            let failing_since = |id| {
+                hooks
+                    .cursors(id)
+                    .map(|cursor| cursor.failing_since)
+                    .filter(|since| *since > Timestamp(0))
+                    .min()
+            };
             hooks
                 .all()
                 .filter(|hook| self.has_group(self.user_group(hook.owner)))
@@ -73,24 +94,40 @@ impl Service {
         let now = self.clock();
         let mut failing = Vec::new();
         let mut working = 0_usize;
-        // The catalog must not be locked here: a thread that locks accounts before the catalog would cause a deadlock.
+
+        // The catalog must not be locked here: a thread that locks accounts before the catalog
+        // would cause a deadlock.
         let is_allowed = |hook: &Webhook| {
-            self.account_ledger(self.user_group(hook.owner)).is_ok_and(|accounts| allows_calls(accounts.read().user(hook.owner), hook))
+            self.account_ledger(self.user_group(hook.owner))
+                .is_ok_and(|accounts| allows_calls(accounts.read().user(hook.owner), hook))
         };
         for (hook, since) in hooks.iter().filter(|(hook, _)| hook.active && is_allowed(hook)) {
             match since {
-                Some(since) => failing.push(labelled("webhook", &hook.id.to_string(), now.since(*since).0 as f64 / 1e3)),
+                Some(since) => failing.push(labelled(
+                    "webhook",
+                    &hook.id.to_string(),
+                    now.since(*since).0 as f64 / 1e3,
+                )),
                 None => working += 1,
             }
         }
-        let states = [("working", working), ("failing", failing.len()), ("disabled", hooks.len() - working - failing.len())];
+
+        let states = [
+            ("working", working),
+            ("failing", failing.len()),
+            ("disabled", hooks.len() - working - failing.len()),
+        ];
         [
             Metric::gauges(
                 "webhooks",
                 "Webhooks of organisers",
                 states.map(|(state, count)| labelled("state", state, count as f64)).into(),
             ),
-            Metric::gauges("webhook_failing_seconds", "For how long the calls of an organiser's webhook have been failing", failing),
+            Metric::gauges(
+                "webhook_failing_seconds",
+                "For how long the calls of an organiser's webhook have been failing",
+                failing,
+            ),
         ]
     }
 }

@@ -32,33 +32,60 @@ const MAILED_TICKETS_MAX: usize = HOLD_ITEMS_MAX as usize;
 impl Service {
     /// Sends the e-mail for a notice of a group. Returns false if it is not needed any more.
     pub(super) async fn mail_notice(&self, group: GroupId, number: u64) -> Result<bool, SendError> {
-        let Some(notice) = self.account_ledger(group)?.read().notices().get(number).cloned() else { return Ok(false) };
+        let Some(notice) = self.account_ledger(group)?.read().notices().get(number).cloned() else {
+            return Ok(false);
+        };
         self.mail.send(self.render(group, &notice).await?).await
     }
 
     async fn render(&self, group: GroupId, notice: &Notice) -> BackendResult<Option<Email>> {
         if let (NoticeKind::OrderLost(order), Some(to)) = (&notice.news, &notice.to) {
             let event = self.event_view(order.event);
-            return Ok(Some(notices::order_lost(self.mail.texts(), to.clone(), order, event.as_ref(), self.mail.base_url())));
+            return Ok(Some(notices::order_lost(
+                self.mail.texts(),
+                to.clone(),
+                order,
+                event.as_ref(),
+                self.mail.base_url(),
+            )));
         }
+
         let account = self.account_ledger(group)?.read().user(notice.user).cloned();
         // Guests of the box office may have no address.
-        let Some(account) = account.filter(|account| !account.email.is_empty()) else { return Ok(None) };
+        let Some(account) = account.filter(|account| !account.email.is_empty()) else {
+            return Ok(None);
+        };
         Box::pin(self.email_to(context_of_system(), group, notice, &account)).await
     }
 
-    async fn email_to(&self, cx: Context, group: GroupId, notice: &Notice, account: &Account) -> BackendResult<Option<Email>> {
+    async fn email_to(
+        &self,
+        cx: Context,
+        group: GroupId,
+        notice: &Notice,
+        account: &Account,
+    ) -> BackendResult<Option<Email>> {
         // An order reports no change of its event, so any state of that will do.
-        if let (NoticeKind::Ordered(_), Some(event)) = (&notice.news, notice.event.and_then(|event| self.event_view(event))) {
+        if let (NoticeKind::Ordered(_), Some(event)) =
+            (&notice.news, notice.event.and_then(|event| self.event_view(event)))
+        {
             return self.email_about_event(cx, group, notice, account, &event).await;
         }
-        // The e-mail must include the change that it reports, which this node may not have applied yet.
+
+        // The e-mail must include the change that it reports, which this node may not have applied
+        // yet.
         self.barrier(cx, CATALOG).await?;
-        let Some(event) = notice.event else { return self.email_about_account(cx, notice, account).await };
+        let Some(event) = notice.event else {
+            return self.email_about_account(cx, notice, account).await;
+        };
+
         // The event's group cancels the sale first, and the catalog follows.
         let sale = self.newest_sale(linearizable(cx), event).await?;
         match self.event_view(event) {
-            Some(event) => self.email_about_event(cx, group, notice, account, &EventView { sale, ..event }).await,
+            Some(event) => {
+                self.email_about_event(cx, group, notice, account, &EventView { sale, ..event })
+                    .await
+            }
             None => Ok(None),
         }
     }
@@ -76,52 +103,115 @@ impl Service {
         let to = notice.to.clone().unwrap_or_else(|| account.email.to_string());
         match notice.news {
             NoticeKind::Offered(ticket) => {
-                let offer = accounts.read().ticket(notice.user, ticket).and_then(|ticket| ticket.offer);
-                let stands = offer.is_some_and(|offer| offer.to == to && offer.until > self.clock());
-                let link = format!("{}/#/tickets/{}", self.mail.base_url(), self.address_token(&to));
-                Ok(stands.then(|| notices::about_event(texts, to, event, "offered", args!(sender = notices::sender(account), link))))
+                let offer =
+                    accounts.read().ticket(notice.user, ticket).and_then(|ticket| ticket.offer);
+                let stands =
+                    offer.is_some_and(|offer| offer.to == to && offer.until > self.clock());
+                let link =
+                    format!("{}/#/tickets/{}", self.mail.base_url(), self.address_token(&to));
+                Ok(stands.then(|| {
+                    notices::about_event(
+                        texts,
+                        to,
+                        event,
+                        "offered",
+                        args!(sender = notices::sender(account), link),
+                    )
+                }))
             }
             NoticeKind::SeatsHeld(hold) => {
-                let held = self.ask_event(linearizable(cx), event.event.id).hold(event.event.id, hold).await?.value;
+                let held = self
+                    .ask_event(linearizable(cx), event.event.id)
+                    .hold(event.event.id, hold)
+                    .await?
+                    .value;
                 let link = format!("{}/tickets", self.mail.base_url());
-                Ok(held.filter(|held| held.state == HoldState::Active).map(|held| notices::seats_held(texts, to, event, &held, &link)))
+                Ok(held
+                    .filter(|held| held.state == HoldState::Active)
+                    .map(|held| notices::seats_held(texts, to, event, &held, &link)))
             }
-            NoticeKind::Incident(incident) => Ok(Some(incidents::render(texts, to, event, incident, self.mail.base_url()))),
+            NoticeKind::Incident(incident) => {
+                Ok(Some(incidents::render(texts, to, event, incident, self.mail.base_url())))
+            }
             NoticeKind::SeatsRevoked(_) => Ok(Some(notices::seats_revoked(texts, to, event))),
             NoticeKind::WaitlistEnded => {
-                let mut email = notices::about_event(texts, to, event, "waitlist-ended", FluentArgs::new());
+                let mut email =
+                    notices::about_event(texts, to, event, "waitlist-ended", FluentArgs::new());
                 email.text += &notices::organiser_message(texts, event, &notice.news);
                 Ok(Some(email))
             }
-            NoticeKind::OfferWithdrawn(_) => Ok(Some(notices::about_event(texts, to, event, "offer-withdrawn", FluentArgs::new()))),
-            NoticeKind::OfferExpired(ticket) => self.offer_expired(cx, notice, account, ticket, event).await,
+            NoticeKind::OfferWithdrawn(_) => Ok(Some(notices::about_event(
+                texts,
+                to,
+                event,
+                "offer-withdrawn",
+                FluentArgs::new(),
+            ))),
+            NoticeKind::OfferExpired(ticket) => {
+                self.offer_expired(cx, notice, account, ticket, event).await
+            }
             _ => {
                 let tickets = self.tickets_link(cx, account).await?;
                 let sold = self.refunded_order(cx, event.event.id, notice).await?;
-                let email = notices::render(texts, notice, &accounts.read(), event, &tickets, sold.as_ref());
+                let email = notices::render(
+                    texts,
+                    notice,
+                    &accounts.read(),
+                    event,
+                    &tickets,
+                    sold.as_ref(),
+                );
                 let tickets = match notice.news {
-                    NoticeKind::Ordered(order) => self.mailed_orders(cx, notice.user, &[order]).await?,
-                    NoticeKind::Received(ticket) | NoticeKind::NewCode(ticket) => self.mailed_ticket(cx, notice.user, ticket).await?,
+                    NoticeKind::Ordered(order) => {
+                        self.mailed_orders(cx, notice.user, &[order]).await?
+                    }
+                    NoticeKind::Received(ticket) | NoticeKind::NewCode(ticket) => {
+                        self.mailed_ticket(cx, notice.user, ticket).await?
+                    }
                     _ => Vec::new(),
                 };
-                let is_outdated = matches!(notice.news, NoticeKind::NewCode(_)) && tickets.is_empty();
+                let is_outdated =
+                    matches!(notice.news, NoticeKind::NewCode(_)) && tickets.is_empty();
                 Ok(email.filter(|_| !is_outdated).map(|email| Email { tickets, ..email }))
             }
         }
     }
 
-    /// The order of a notice about a refund. Only the event's group knows where it was sold, and whether it is disputed.
-    async fn refunded_order(&self, cx: Context, event: EventId, notice: &Notice) -> BackendResult<Option<Order>> {
-        let (NoticeKind::Refunded { order, .. } | NoticeKind::RefundFailed { order, .. }) = notice.news else { return Ok(None) };
-        Ok(Box::pin(self.ask_event(linearizable(cx), event).order(event, order)).await?.value.map(|found| found.order))
+    /// The order of a notice about a refund. Only the event's group knows where it was sold, and
+    /// whether it is disputed.
+    async fn refunded_order(
+        &self,
+        cx: Context,
+        event: EventId,
+        notice: &Notice,
+    ) -> BackendResult<Option<Order>> {
+        let (NoticeKind::Refunded { order, .. } | NoticeKind::RefundFailed { order, .. }) =
+            notice.news
+        else {
+            return Ok(None);
+        };
+        Ok(Box::pin(self.ask_event(linearizable(cx), event).order(event, order))
+            .await?
+            .value
+            .map(|found| found.order))
     }
 
     async fn tickets_link(&self, cx: Context, account: &Account) -> BackendResult<String> {
-        if account.role == Role::Guest { self.guest_link(cx, account).await } else { Ok(format!("{}/tickets", self.mail.base_url())) }
+        if account.role == Role::Guest {
+            self.guest_link(cx, account).await
+        } else {
+            Ok(format!("{}/tickets", self.mail.base_url()))
+        }
     }
 
-    /// The tickets of these orders that admit, with their codes and pages. Browsers may delete the shop's copy before the event.
-    pub async fn mailed_orders(&self, cx: Context, user: UserId, orders: &[OrderId]) -> BackendResult<Vec<MailedTicket>> {
+    /// The tickets of these orders that admit, with their codes and pages. Browsers may delete the
+    /// shop's copy before the event.
+    pub async fn mailed_orders(
+        &self,
+        cx: Context,
+        user: UserId,
+        orders: &[OrderId],
+    ) -> BackendResult<Vec<MailedTicket>> {
         let tickets: Vec<TicketRecord> = {
             let accounts = self.account_ledger(self.user_group(user))?.read();
             orders.iter().flat_map(|order| accounts.tickets_in(user, *order)).collect()
@@ -130,17 +220,30 @@ impl Service {
     }
 
     /// The same for one ticket.
-    async fn mailed_ticket(&self, cx: Context, user: UserId, ticket: TicketId) -> BackendResult<Vec<MailedTicket>> {
+    async fn mailed_ticket(
+        &self,
+        cx: Context,
+        user: UserId,
+        ticket: TicketId,
+    ) -> BackendResult<Vec<MailedTicket>> {
         let ticket = self.account_ledger(self.user_group(user))?.read().ticket(user, ticket);
         self.draw_for_mail(cx, Vec::from_iter(ticket)).await
     }
 
-    async fn draw_for_mail(&self, cx: Context, tickets: Vec<TicketRecord>) -> BackendResult<Vec<MailedTicket>> {
+    async fn draw_for_mail(
+        &self,
+        cx: Context,
+        tickets: Vec<TicketRecord>,
+    ) -> BackendResult<Vec<MailedTicket>> {
         let seller = self.mail.seller();
         let texts = self.mail.texts().clone();
         let views = self.views_with_plans(self.ticket_views(cx, tickets, false).await);
-        let drawn =
-            in_background(move || views.into_iter().filter_map(|(view, plan)| notices::mailed(&texts, view, &*plan?, &seller)).collect());
+        let drawn = in_background(move || {
+            views
+                .into_iter()
+                .filter_map(|(view, plan)| notices::mailed(&texts, view, &*plan?, &seller))
+                .collect()
+        });
         drawn.await.map_err(|_| Failure::Overloaded(1_000))
     }
 
@@ -148,14 +251,19 @@ impl Service {
     fn views_with_plans(&self, tickets: Vec<TicketView>) -> Vec<(TicketView, Option<Arc<Plan>>)> {
         let with_plan = |view: TicketView| {
             let catalog = self.replicas.catalog.read();
-            let plan = view.event.as_ref().and_then(|event| catalog.plan(event.event.plan)).map(|index| Arc::clone(index.plan()));
+            let plan = view
+                .event
+                .as_ref()
+                .and_then(|event| catalog.plan(event.event.plan))
+                .map(|index| Arc::clone(index.plan()));
             (view, plan)
         };
         let views = tickets.into_iter().map(|view| self.with_code(view));
         views.filter(|view| view.code.is_some()).take(MAILED_TICKETS_MAX).map(with_plan).collect()
     }
 
-    /// The e-mail about an expired offer; `None` if the ticket was accepted at the last moment or offered again, or the event has started.
+    /// The e-mail about an expired offer; `None` if the ticket was accepted at the last moment or
+    /// offered again, or the event has started.
     async fn offer_expired(
         &self,
         cx: Context,
@@ -170,84 +278,167 @@ impl Service {
             let accounts = self.account_ledger(self.user_group(notice.user))?.read();
             (accounts.ticket(notice.user, ticket), accounts.at())
         };
-        let epoch = self.ask_event(linearizable(cx), id).ticket(id, ticket).await?.value.map(|found| found.ticket.epoch);
+        let epoch = self
+            .ask_event(linearizable(cx), id)
+            .ticket(id, ticket)
+            .await?
+            .value
+            .map(|found| found.ticket.epoch);
         let unchanged = known.filter(|known| Some(known.epoch) == epoch && is_to_come);
-        let Some(offer) = unchanged.and_then(|known| known.offer).filter(|offer| offer.until <= at) else { return Ok(None) };
+        let Some(offer) = unchanged.and_then(|known| known.offer).filter(|offer| offer.until <= at)
+        else {
+            return Ok(None);
+        };
         let texts = self.mail.texts();
         Ok(Some(match &notice.to {
-            Some(to) => notices::about_event(texts, to.clone(), event, "offer-expired", FluentArgs::new()),
+            Some(to) => {
+                notices::about_event(texts, to.clone(), event, "offer-expired", FluentArgs::new())
+            }
             None => {
                 let to = account.email.to_string();
                 let link = self.tickets_link(cx, account).await?;
-                let email = notices::about_event(texts, to, event, "own-offer-expired", args!(receiver = &*offer.to, link));
+                let email = notices::about_event(
+                    texts,
+                    to,
+                    event,
+                    "own-offer-expired",
+                    args!(receiver = &*offer.to, link),
+                );
                 Email { tickets: self.mailed_ticket(cx, account.id, ticket).await?, ..email }
             }
         }))
     }
 
-    async fn email_about_account(&self, cx: Context, notice: &Notice, account: &Account) -> BackendResult<Option<Email>> {
+    async fn email_about_account(
+        &self,
+        cx: Context,
+        notice: &Notice,
+        account: &Account,
+    ) -> BackendResult<Option<Email>> {
         let to = notice.to.clone().unwrap_or_else(|| account.email.to_string());
         let texts = self.mail.texts();
         Ok(Some(match &notice.news {
             // The links in a guest's earlier e-mails no longer work.
-            NoticeKind::AccessEnded(_) if account.role == Role::Guest => self.guest_email(cx, account, "guest-logged-out").await?,
-            NoticeKind::LinkAsked if account.role == Role::Guest => self.guest_email(cx, account, "guest-asked").await?,
+            NoticeKind::AccessEnded(_) if account.role == Role::Guest => {
+                self.guest_email(cx, account, "guest-logged-out").await?
+            }
+            NoticeKind::LinkAsked if account.role == Role::Guest => {
+                self.guest_email(cx, account, "guest-asked").await?
+            }
             NoticeKind::AccessEnded(ended) => self.access_ended(cx, to, account, ended).await?,
             NoticeKind::OfferMade { receiver } if account.role == Role::Guest => {
                 let link = self.guest_link(cx, account).await?;
                 texts.email(to, "offer-made-by-guest", &args!(receiver, link))
             }
-            NoticeKind::OfferMade { receiver } => {
-                texts.email(to, "offer-made", &args!(receiver, link = format!("{}/account", self.mail.base_url())))
+            NoticeKind::OfferMade { receiver } => texts.email(
+                to,
+                "offer-made",
+                &args!(receiver, link = format!("{}/account", self.mail.base_url())),
+            ),
+            NoticeKind::EmailChangeAsked { email } => {
+                texts.email(to, "email-change-asked", &args!(email))
             }
-            NoticeKind::EmailChangeAsked { email } => texts.email(to, "email-change-asked", &args!(email)),
-            NoticeKind::EmailChanged { email, link } if account.undoable_changes(self.clock()).any(|former| former.link == *link) => {
-                texts.email(to, "email-changed", &args!(email, link = self.undo_link(account.id, *link)))
+            NoticeKind::EmailChanged { email, link }
+                if account.undoable_changes(self.clock()).any(|former| former.link == *link) =>
+            {
+                texts.email(
+                    to,
+                    "email-changed",
+                    &args!(email, link = self.undo_link(account.id, *link)),
+                )
             }
-            NoticeKind::WebhookDisabled(webhook) => texts.email(to, "webhook-disabled", &args!(webhook = webhook.to_string())),
+            NoticeKind::WebhookDisabled(webhook) => {
+                texts.email(to, "webhook-disabled", &args!(webhook = webhook.to_string()))
+            }
             _ => return Ok(None),
         }))
     }
 
-    async fn access_ended(&self, cx: Context, to: String, account: &Account, ended: &AccessEnded) -> BackendResult<Email> {
-        let AccessEnded { has_new_password, sessions, keys, email_change, had_reset_links, offers } = ended;
+    async fn access_ended(
+        &self,
+        cx: Context,
+        to: String,
+        account: &Account,
+        ended: &AccessEnded,
+    ) -> BackendResult<Email> {
+        #[rustfmt::skip]
+        let AccessEnded {
+            has_new_password, sessions, keys, email_change, had_reset_links, offers,
+        } = ended;
         let texts = self.mail.texts();
         let grants = self.grants_of(cx, account).await?;
         let why = texts.get(if *has_new_password { "password-changed" } else { "logged-out" });
         let mut list = Vec::new();
-        list.extend((*sessions > 0).then(|| texts.format("ended-sessions", &args!(count = *sessions))));
+        list.extend(
+            (*sessions > 0).then(|| texts.format("ended-sessions", &args!(count = *sessions))),
+        );
         list.extend(keys.iter().map(|name| texts.format("ended-key", &args!(name = &**name))));
-        list.extend(email_change.as_deref().map(|email| texts.format("ended-email-change", &args!(email))));
+        list.extend(
+            email_change.as_deref().map(|email| texts.format("ended-email-change", &args!(email))),
+        );
         list.extend(had_reset_links.then(|| texts.get("ended-reset-links")));
         list.extend((*offers > 0).then(|| texts.format("ended-offers", &args!(count = *offers))));
-        list.extend(self.paused_webhooks(account).iter().map(|hook| texts.format("ended-webhook", &args!(url = &*hook.url))));
-        let lists = [("ended", list), ("active", grants)].into_iter().filter(|(_, items)| !items.is_empty());
-        let lists: String = lists.map(|(title, items)| format!("{}\n\n- {}\n\n", texts.get(title), items.join("\n- "))).collect();
+        list.extend(
+            self.paused_webhooks(account)
+                .iter()
+                .map(|hook| texts.format("ended-webhook", &args!(url = &*hook.url))),
+        );
+        let lists = [("ended", list), ("active", grants)]
+            .into_iter()
+            .filter(|(_, items)| !items.is_empty());
+        let lists: String = lists
+            .map(|(title, items)| format!("{}\n\n- {}\n\n", texts.get(title), items.join("\n- ")))
+            .collect();
         Ok(texts.email(to, "access-ended", &args!(why, lists)))
     }
 
     /// An account's webhooks that may no longer be called.
     fn paused_webhooks(&self, owner: &Account) -> Vec<Arc<Webhook>> {
-        let is_paused = |hook: &&Arc<Webhook>| hook.owner == owner.id && hook.active && !allows_calls(Some(owner), hook);
+        let is_paused = |hook: &&Arc<Webhook>| {
+            hook.owner == owner.id && hook.active && !allows_calls(Some(owner), hook)
+        };
         self.replicas.catalog.read().webhooks().all().filter(is_paused).cloned().collect()
     }
 
-    /// Things that a coordinator's account has set up and that give rights to others, as text. They do not end with its sessions.
+    /// Things that a coordinator's account has set up and that give rights to others, as text. They
+    /// do not end with its sessions.
     async fn grants_of(&self, cx: Context, account: &Account) -> BackendResult<Vec<String>> {
         let now = self.clock();
         let texts = self.mail.texts();
         let (mut found, events) = {
             let catalog = self.replicas.catalog.read();
-            let is_to_come = |event: &&Event| event.owner == account.id && event.status == EventStatus::Published && event.over_at() > now;
-            let events: Vec<(EventId, String)> = catalog.events().filter(is_to_come).map(|event| (event.id, event.name.clone())).collect();
-            let invited = catalog.members().all().filter(|member| account.role == Role::Admin && member.state == MemberState::Invited);
-            (invited.map(|member| texts.format("active-invitation", &args!(peer = &*member.peer))).collect::<Vec<_>>(), events)
+            let is_to_come = |event: &&Event| {
+                event.owner == account.id
+                    && event.status == EventStatus::Published
+                    && event.over_at() > now
+            };
+            let events: Vec<(EventId, String)> = catalog
+                .events()
+                .filter(is_to_come)
+                .map(|event| (event.id, event.name.clone()))
+                .collect();
+            let invited = catalog.members().all().filter(|member| {
+                account.role == Role::Admin && member.state == MemberState::Invited
+            });
+            (
+                invited
+                    .map(|member| texts.format("active-invitation", &args!(peer = &*member.peer)))
+                    .collect::<Vec<_>>(),
+                events,
+            )
         };
         for (id, name) in events {
             let Grants { promo_codes, gates } = self.ask_event(cx, id).grants(id).await?.value;
-            found.extend(promo_codes.iter().map(|code| texts.format("active-promo", &args!(code = code.to_string(), name = &name))));
+            found.extend(promo_codes.iter().map(|code| {
+                texts.format("active-promo", &args!(code = code.to_string(), name = &name))
+            }));
             let gates = gates.iter().filter(|gate| !gate.is_closed && !gate.users.is_empty());
-            found.extend(gates.map(|gate| texts.format("active-gate", &args!(gate = &*gate.name, name = &name, count = gate.users.len()))));
+            found.extend(gates.map(|gate| {
+                texts.format(
+                    "active-gate",
+                    &args!(gate = &*gate.name, name = &name, count = gate.users.len()),
+                )
+            }));
             if found.len() > LISTED_MAX {
                 found.truncate(LISTED_MAX);
                 found.push(texts.get("active-more"));

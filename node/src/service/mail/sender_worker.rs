@@ -1,7 +1,9 @@
-//! Sends all e-mails of this node: those for the notices of the user groups that it leads, and the links that people asked it for.
+//! Sends all e-mails of this node: those for the notices of the user groups that it leads, and the
+//! links that people asked it for.
 //!
-//! A notice leaves its queue shortly after the mail server has accepted its e-mail. So a crash loses none, but may send some twice. An
-//! e-mail that the server refuses is tried again later, and delays no other.
+//! A notice leaves its queue shortly after the mail server has accepted its e-mail. So a crash
+//! loses none, but may send some twice. An e-mail that the server refuses is tried again later, and
+//! delays no other.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -23,7 +25,8 @@ use crate::service::workers::{context, leads, write};
 const ROUND: Duration = Duration::from_millis(250);
 /// The most notices of one group and kind that a round sends.
 const ROUND_MAX: usize = 512;
-/// After this many tries in a row that found the mail server unavailable, the sender pauses. Servers block clients that keep failing.
+/// After this many tries in a row that found the mail server unavailable, the sender pauses.
+/// Servers block clients that keep failing.
 const OUTAGE: (u32, Duration) = (3, Duration::from_secs(3));
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -40,14 +43,18 @@ struct Lines {
 }
 
 impl Lines {
-    /// The most urgent one. But so that no kind starves, three turns of sixteen belong to orders, and one to announcements.
+    /// The most urgent one. But so that no kind starves, three turns of sixteen belong to orders,
+    /// and one to announcements.
     fn pop(&mut self) -> Option<Key> {
         let first = match self.turn % 16 {
             15 => Mail::Bulk,
             3 | 7 | 11 => Mail::Transactional,
             _ => Mail::Urgent,
         };
-        let key = [first].into_iter().chain(Mail::ALL).find_map(|mail| self.waiting[mail as usize].pop_front())?;
+        let key = [first]
+            .into_iter()
+            .chain(Mail::ALL)
+            .find_map(|mail| self.waiting[mail as usize].pop_front())?;
         self.turn = self.turn.wrapping_add(1);
         Some(key)
     }
@@ -58,7 +65,8 @@ struct Sender<'a> {
     lines: Lines,
     tries: Retries<Key>,
     sending: FuturesUnordered<BoxFuture<'a, (Key, Result<bool, SendError>)>>,
-    /// The e-mails that are being sent, and the notices that are done (`true`) but still in their queue.
+    /// The e-mails that are being sent, and the notices that are done (`true`) but still in their
+    /// queue.
     taken: BTreeMap<Key, bool>,
     /// No e-mail starts before this time, because of the rate limit or an outage.
     next_at: Instant,
@@ -68,7 +76,15 @@ struct Sender<'a> {
 pub async fn run(service: Arc<Service>) {
     let service = &*service;
     let (lines, tries, sending, taken) = Default::default();
-    let mut sender = Sender { service, lines, tries, sending, taken, next_at: Instant::now(), failures_in_a_row: 0 };
+    let mut sender = Sender {
+        service,
+        lines,
+        tries,
+        sending,
+        taken,
+        next_at: Instant::now(),
+        failures_in_a_row: 0,
+    };
     let mut round_at = Instant::now();
     let mut removals = FuturesUnordered::new();
     let mut removing = BTreeSet::new();
@@ -79,15 +95,22 @@ pub async fn run(service: Arc<Service>) {
             () = sleep_until(round_at) => {
                 round_at = Instant::now() + ROUND;
                 service.mail.mailer.close_idle();
-                for (group, numbers) in sender.done().into_iter().filter(|(group, _)| removing.insert(*group)) {
+                let done = sender.done().into_iter();
+                for (group, numbers) in done.filter(|(group, _)| removing.insert(*group)) {
                     // After a failure, the next round tries again.
                     let command = AccountCommand::Mailed { numbers };
-                    removals.push(async move { write::<AccountLedger>(service, group, &command).map(|_| group).await });
+                    removals.push(async move {
+                        write::<AccountLedger>(service, group, &command).map(|_| group).await
+                    });
                 }
                 Mail::ALL.into_iter().for_each(|mail| sender.read(mail));
             }
             Some(group) = removals.next() => drop(removing.remove(&group)),
-            () = service.mail.link_added.notified(), if sender.lines.waiting[Mail::Urgent as usize].is_empty() => sender.read(Mail::Urgent),
+            () = service.mail.link_added.notified(),
+                if sender.lines.waiting[Mail::Urgent as usize].is_empty() =>
+            {
+                sender.read(Mail::Urgent);
+            }
             Some((key, sent)) = sender.sending.next() => sender.record(key, &sent),
             () = sleep_until(sender.next_at), if is_paused => {}
         }
@@ -99,21 +122,36 @@ impl Sender<'_> {
     fn read(&mut self, mail: Mail) {
         let service = self.service;
         let mut found = Vec::new();
-        let is_due = |(_, key): &(u64, Key)| !self.taken.contains_key(key) && self.tries.is_due(key);
-        for (&group, replica) in service.replicas.users.iter().filter(|(group, _)| leads(service, **group)) {
+        let is_due =
+            |(_, key): &(u64, Key)| !self.taken.contains_key(key) && self.tries.is_due(key);
+        for (&group, replica) in
+            service.replicas.users.iter().filter(|(group, _)| leads(service, **group))
+        {
             let now = service.steady(group);
             let accounts = replica.read();
-            let waiting = accounts.notices().waiting(mail).map(|queued| (now.since(queued.queued_at).0, Key::Notice(group, queued.number)));
+            let waiting = accounts
+                .notices()
+                .waiting(mail)
+                .map(|queued| (now.since(queued.queued_at).0, Key::Notice(group, queued.number)));
             found.extend(waiting.filter(is_due).take(ROUND_MAX));
         }
         if mail == Mail::Urgent {
-            found.extend(service.mail.links.lock().ages_ms().map(|(number, age_ms)| (age_ms, Key::Link(number))).filter(is_due));
+            found.extend(
+                service
+                    .mail
+                    .links
+                    .lock()
+                    .ages_ms()
+                    .map(|(number, age_ms)| (age_ms, Key::Link(number)))
+                    .filter(is_due),
+            );
         }
         found.sort_by_key(|(age_ms, _)| std::cmp::Reverse(*age_ms));
         self.lines.waiting[mail as usize] = found.into_iter().map(|(_, key)| key).collect();
     }
 
-    /// Starts e-mails while there are connections for them. Returns whether the next one must wait for `next_at`.
+    /// Starts e-mails while there are connections for them. Returns whether the next one must wait
+    /// for `next_at`.
     fn start_due(&mut self) -> bool {
         let service = self.service;
         let connections = self.service.mail.mailer.connections();
@@ -126,7 +164,9 @@ impl Sender<'_> {
             let Some(key) = self.lines.pop() else { break };
             let sent = match key {
                 Key::Link(number) => service.mail_link(context(), number).boxed(),
-                Key::Notice(group, number) if leads(service, group) => service.mail_notice(group, number).boxed(),
+                Key::Notice(group, number) if leads(service, group) => {
+                    service.mail_notice(group, number).boxed()
+                }
                 Key::Notice(..) => continue,
             };
             // Timers are late, so the rate may catch up a little.
@@ -160,14 +200,15 @@ impl Sender<'_> {
         }
     }
 
-    /// Forgets the e-mails that have left their queues. Returns the notices that are done, and have not left yet.
+    /// Forgets the e-mails that have left their queues. Returns the notices that are done, and have
+    /// not left yet.
     fn done(&mut self) -> BTreeMap<GroupId, Vec<u64>> {
         let service = self.service;
         let exists = |key: &Key| match *key {
             Key::Link(number) => service.mail.links.lock().get(number).is_some(),
-            Key::Notice(group, number) => {
-                service.account_ledger(group).is_ok_and(|accounts| accounts.read().notices().get(number).is_some())
-            }
+            Key::Notice(group, number) => service
+                .account_ledger(group)
+                .is_ok_and(|accounts| accounts.read().notices().get(number).is_some()),
         };
         self.tries.retain_due(exists);
         self.taken.retain(|key, _| exists(key));
@@ -188,9 +229,15 @@ mod tests {
 
     #[test]
     fn urgent_e_mails_go_first_and_no_kind_starves() {
-        let mut lines =
-            Lines { waiting: [(0, 14), (1, 5_000), (2, 5_000)].map(|(kind, count)| vec![Key::Link(kind); count].into()), turn: 0 };
+        let mut lines = Lines {
+            waiting: [(0, 14), (1, 5_000), (2, 5_000)]
+                .map(|(kind, count)| vec![Key::Link(kind); count].into()),
+            turn: 0,
+        };
         let sent: Vec<Key> = std::iter::from_fn(|| lines.pop()).take(32).collect();
-        assert_eq!(sent, b"00010001000100020011111111111112".map(|kind| Key::Link((kind - b'0').into())));
+        assert_eq!(
+            sent,
+            b"00010001000100020011111111111112".map(|kind| Key::Link((kind - b'0').into()))
+        );
     }
 }

@@ -1,5 +1,5 @@
-//! Fetches images of events that this node missed while it was down. Every node has all images, so that none is lost with a node. Runs on
-//! every node.
+//! Fetches images of events that this node missed while it was down. Every node has all images, so
+//! that none is lost with a node. Runs on every node.
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -10,7 +10,8 @@ use boxoffice_ledger::ids::{EventId, MediaHash};
 use crate::service::Service;
 use crate::service::workers::PAUSE;
 
-/// How often the whole catalog is checked. It is also checked when the members change, such as when this node has joined.
+/// How often the whole catalog is checked. It is also checked when the members change, such as when
+/// this node has joined.
 const EVERY: Duration = Duration::from_secs(60);
 /// Events that are read under one lock of the catalog.
 const EVENTS_AT_ONCE: usize = 500;
@@ -25,7 +26,9 @@ pub async fn run(service: Arc<Service>) {
             let images: Vec<MediaHash>;
             (images, last) = next_images(&service, after);
             for image in images {
-                if !here.contains(&image) && service.media.library.ensure(image).await.is_ok_and(|here| here) {
+                if !here.contains(&image)
+                    && service.media.library.ensure(image).await.is_ok_and(|here| here)
+                {
                     here.insert(image);
                 }
             }

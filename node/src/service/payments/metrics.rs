@@ -1,4 +1,5 @@
-//! Metrics about payments: the open work in this node's ledgers, and how the provider responds to this node.
+//! Metrics about payments: the open work in this node's ledgers, and how the provider responds to
+//! this node.
 
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
@@ -11,40 +12,55 @@ use boxoffice_ledger::time::Timestamp;
 use crate::payments::pacer::Limited;
 use crate::service::Service;
 
-/// The most open items of one kind that are read in each group, so that a large backlog does not delay bookings.
+/// The most open items of one kind that are read in each group, so that a large backlog does not
+/// delay bookings.
 const OPEN_MAX: usize = 10_000;
 
 /// For how long an error of the account counts as current.
 const ACCOUNT_ERROR_TIME: Duration = Duration::from_secs(600);
 
 /// The kinds of open work, as label values.
-const KINDS: [&str; 6] = ["authorization", "capture", "cancellation", "refund", "pending_refund", "queued"];
+const KINDS: [&str; 6] =
+    ["authorization", "capture", "cancellation", "refund", "pending_refund", "queued"];
 
 impl Service {
     pub fn of_payments(&self) -> Vec<Metric> {
         let requests = self.payments.provider.requests();
         let events = &self.payments.event_stats;
         let Limited { refused, postponed: late } = self.payments.pacer.limited();
-        let has_error = requests.account_error_at.is_some_and(|at| at.elapsed() < ACCOUNT_ERROR_TIME);
+        let has_error =
+            requests.account_error_at.is_some_and(|at| at.elapsed() < ACCOUNT_ERROR_TIME);
         let age = events.caught_up_at.lock().map_or(0.0, |at| at.elapsed().as_secs_f64());
-        let webhooks =
-            [("ok", &events.webhooks_ok), ("bad_signature", &events.webhooks_bad_signature), ("failed", &events.webhooks_failed)];
+        let webhooks = [
+            ("ok", &events.webhooks_ok),
+            ("bad_signature", &events.webhooks_bad_signature),
+            ("failed", &events.webhooks_failed),
+        ];
         let mut all = self.of_open_payments();
         all.extend([
             Metric::counters(
                 "payment_requests",
                 "Requests to the payment provider, by whether it responded",
-                labelled("result", [("responded", requests.responded), ("no_response", requests.no_response)]),
+                labelled(
+                    "result",
+                    [("responded", requests.responded), ("no_response", requests.no_response)],
+                ),
             ),
             Metric::counters(
                 "payment_requests_limited",
-                "Requests that the provider refused because there were too many, or that this node delayed while buyers were waiting",
+                "Requests that the provider refused because there were too many, or that this node \
+                 delayed while buyers were waiting",
                 labelled("limiter", [("provider", refused), ("node", late)]),
             ),
-            Metric::counter("payment_account_errors", "Requests refused because of our key or account", requests.account_errors),
+            Metric::counter(
+                "payment_account_errors",
+                "Requests refused because of our key or account",
+                requests.account_errors,
+            ),
             Metric::gauge(
                 "payment_account_has_error",
-                "1 if there was such an error in the last 10 minutes, and no payment has reached a bank since",
+                "1 if there was such an error in the last 10 minutes, and no payment has reached \
+                 a bank since",
                 f64::from(u8::from(has_error)),
             ),
             Metric::counters(
@@ -54,11 +70,20 @@ impl Service {
             ),
             Metric::counter(
                 "unsold_refunds_failed",
-                "Reports that a payment without tickets, such as that of an order lost by a restore, could not be refunded",
+                "Reports that a payment without tickets, such as that of an order lost by a \
+                 restore, could not be refunded",
                 events.unsold_refunds_failed.load(Relaxed),
             ),
-            Metric::counter("payment_events", "Events that were read from the provider's list", events.listed.load(Relaxed)),
-            Metric::gauge("payment_events_age_seconds", "Time since that list was read to its end, on the catalog's leader; else 0", age),
+            Metric::counter(
+                "payment_events",
+                "Events that were read from the provider's list",
+                events.listed.load(Relaxed),
+            ),
+            Metric::gauge(
+                "payment_events_age_seconds",
+                "Time since that list was read to its end, on the catalog's leader; else 0",
+                age,
+            ),
         ]);
         all
     }
@@ -67,7 +92,9 @@ impl Service {
         let now = self.clock();
         // For each of `KINDS`: the number of items, and the age of the oldest in seconds.
         let mut open = [(0.0, 0.0_f64); KINDS.len()];
-        let mut add = |kind: usize, since: Timestamp| open[kind] = (open[kind].0 + 1.0, open[kind].1.max(now.since(since).0 as f64 / 1e3));
+        let mut add = |kind: usize, since: Timestamp| {
+            open[kind] = (open[kind].0 + 1.0, open[kind].1.max(now.since(since).0 as f64 / 1e3))
+        };
         let mut owing = 0;
         let mut disputed = 0;
         for seats in self.replicas.events.values() {
@@ -81,20 +108,47 @@ impl Service {
                 add(kind, attempt.attempt.started_at.max(attempt.attempt.decided_at));
             }
             ledger.open_refunds(OPEN_MAX).iter().for_each(|open| add(3, open.refund.requested_at));
-            ledger.pending_refunds(RefundId(0), OPEN_MAX).iter().for_each(|open| add(4, open.refund.requested_at));
+            ledger
+                .pending_refunds(RefundId(0), OPEN_MAX)
+                .iter()
+                .for_each(|open| add(4, open.refund.requested_at));
             owing = owing + ledger.owing_count();
             disputed = disputed + ledger.disputed_count();
         }
-        let by_kind = |value: fn((f64, f64)) -> f64| labelled("kind", KINDS.into_iter().zip(open.map(value)));
+
+        let by_kind =
+            |value: fn((f64, f64)) -> f64| labelled("kind", KINDS.into_iter().zip(open.map(value)));
         vec![
-            Metric::gauges("payments_open", "Steps that wait for the provider or a bank; at most 10,000 per group", by_kind(|open| open.0)),
-            Metric::gauges("payments_open_age_seconds", "Age of the oldest of them", by_kind(|open| open.1)),
-            Metric::gauge("refunds_failed", "Orders whose buyers lack money because a refund failed", owing as f64),
-            Metric::gauge("disputes_open", "Orders with a dispute that is not decided", disputed as f64),
+            Metric::gauges(
+                "payments_open",
+                "Steps that wait for the provider or a bank; at most 10,000 per group",
+                by_kind(|open| open.0),
+            ),
+            Metric::gauges(
+                "payments_open_age_seconds",
+                "Age of the oldest of them",
+                by_kind(|open| open.1),
+            ),
+            Metric::gauge(
+                "refunds_failed",
+                "Orders whose buyers lack money because a refund failed",
+                owing as f64,
+            ),
+            Metric::gauge(
+                "disputes_open",
+                "Orders with a dispute that is not decided",
+                disputed as f64,
+            ),
         ]
     }
 }
 
-fn labelled<T>(label: &'static str, values: impl IntoIterator<Item = (&'static str, T)>) -> Vec<Sample<T>> {
-    values.into_iter().map(|(name, value)| Sample { labels: vec![(label, name.to_owned())], value }).collect()
+fn labelled<T>(
+    label: &'static str,
+    values: impl IntoIterator<Item = (&'static str, T)>,
+) -> Vec<Sample<T>> {
+    values
+        .into_iter()
+        .map(|(name, value)| Sample { labels: vec![(label, name.to_owned())], value })
+        .collect()
 }

@@ -1,8 +1,8 @@
 //! Orders as buyers and staff see them.
 
 use boxoffice_api::backend::{
-    AttemptView, BackendResult, Caller, Context, DisputeView, Failure, Incidents, OrderView, Orders, Progress, Read, RefundCounts,
-    RefundView, SaleStage, SaleStatus,
+    AttemptView, BackendResult, Caller, Context, DisputeView, Failure, Incidents, OrderView,
+    Orders, Progress, Read, RefundCounts, RefundView, SaleStage, SaleStatus,
 };
 use boxoffice_api::wire::{CurrencyCode, Named, Rfc3339, Text, money};
 use boxoffice_ledger::command::Role;
@@ -19,7 +19,12 @@ use crate::service::archive::reads::FoundOrder;
 
 #[async_trait]
 impl Orders for Service {
-    async fn sale_status(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<SaleStatus>> {
+    async fn sale_status(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+    ) -> BackendResult<Read<SaleStatus>> {
         let known = self.event_to_manage(cx, caller, event).await?;
         let end = known.sales_end();
         let Read { value: frozen, revision, age_ms } = self.frozen_sale(cx, event).await?;
@@ -30,10 +35,19 @@ impl Orders for Service {
         let count = move || {
             let mut takings = Takings::default();
             frozen.orders().for_each(|order| takings += order.takings());
-            ((stage == SaleStage::Cancelled).then(|| frozen.refund_progress()), frozen.incidents(), takings.into())
+            (
+                (stage == SaleStage::Cancelled).then(|| frozen.refund_progress()),
+                frozen.incidents(),
+                takings.into(),
+            )
         };
         let (refunds, found, takings) = self.scan_sale(cx, count).await?;
-        let refunds = refunds.map(|all| RefundCounts { orders: all.orders, done: all.done, pending: all.pending, failed: all.failed });
+        let refunds = refunds.map(|all| RefundCounts {
+            orders: all.orders,
+            done: all.done,
+            pending: all.pending,
+            failed: all.failed,
+        });
         let incidents = Incidents {
             refund_failed: found.refund_failed.into(),
             disputed: found.disputed.into(),
@@ -59,16 +73,28 @@ impl Orders for Service {
         Ok(Read { value, revision, age_ms })
     }
 
-    async fn order(&self, cx: Context, caller: Caller, order: OrderId) -> BackendResult<Read<OrderView>> {
+    async fn order(
+        &self,
+        cx: Context,
+        caller: Caller,
+        order: OrderId,
+    ) -> BackendResult<Read<OrderView>> {
         let mut found = self.order_of(cx, caller, order).await?;
         let mine = found.value.order.user == caller.user;
         // The bank sends its buyer back to the order.
-        if let Some(last) = found.value.order.attempts.last().filter(|last| mine && last.state == AttemptState::RequiresAction) {
+        if let Some(last) = found
+            .value
+            .order
+            .attempts
+            .last()
+            .filter(|last| mine && last.state == AttemptState::RequiresAction)
+        {
             let origin = Origin { event: found.value.event, order, attempt: last.id };
             if Box::pin(self.check_bank(cx, origin, false)).await == StepOutcome::Moved {
                 found = self.order_of(cx, caller, order).await.unwrap_or(found);
             }
         }
+
         let Read { value: FoundOrder { event, currency, order: known }, revision, age_ms } = found;
         let value = OrderView {
             order,
@@ -84,9 +110,17 @@ impl Orders for Service {
             refunded: known.refunded,
             charged_back: known.disputed(DisputeState::Lost),
             owed: known.owed(),
-            refunds: known.refunds.iter().map(|refund| refund_view(order, refund, currency)).collect(),
+            refunds: known
+                .refunds
+                .iter()
+                .map(|refund| refund_view(order, refund, currency))
+                .collect(),
             disputes: if mine { Vec::new() } else { disputes(&known, currency) },
-            attempts: if mine { Vec::new() } else { known.attempts.iter().map(attempt_view).collect() },
+            attempts: if mine {
+                Vec::new()
+            } else {
+                known.attempts.iter().map(attempt_view).collect()
+            },
             tax: known.tax,
             in_person: known.in_person.as_ref().map(|sale| sale.tender),
         };
@@ -96,9 +130,21 @@ impl Orders for Service {
 
 impl Service {
     /// An order that the caller may see.
-    async fn order_of(&self, cx: Context, caller: Caller, order: OrderId) -> BackendResult<Read<FoundOrder>> {
-        let found = self.find_order(cx, order, Some(caller.user)).await?.ok_or(Failure::NotFound("order"))?;
-        if found.value.order.user == caller.user || caller.role >= Role::Seller { Ok(found) } else { Err(Failure::NotFound("order")) }
+    async fn order_of(
+        &self,
+        cx: Context,
+        caller: Caller,
+        order: OrderId,
+    ) -> BackendResult<Read<FoundOrder>> {
+        let found = self
+            .find_order(cx, order, Some(caller.user))
+            .await?
+            .ok_or(Failure::NotFound("order"))?;
+        if found.value.order.user == caller.user || caller.role >= Role::Seller {
+            Ok(found)
+        } else {
+            Err(Failure::NotFound("order"))
+        }
     }
 }
 
@@ -106,7 +152,10 @@ impl Service {
 pub fn progress(order: &Order) -> Option<Progress> {
     let last = order.attempts.last()?;
     let (decline_code, error_code) = codes(last);
-    Some(Progress { error_code, ..Progress::new(last.state, last.action.as_deref().map(ToOwned::to_owned), decline_code) })
+    Some(Progress {
+        error_code,
+        ..Progress::new(last.state, last.action.as_deref().map(ToOwned::to_owned), decline_code)
+    })
 }
 
 /// The code of a failed attempt: first if it is a decline, second if the buyer is not the reason.
@@ -127,7 +176,8 @@ fn attempt_view(attempt: &Attempt) -> AttemptView {
         state: Named(attempt.state),
         started_at: Rfc3339(attempt.started_at),
         decided_at: decided_at.map(Rfc3339),
-        pinned_ms: decided_at.map(|at| at.as_millis().saturating_sub(attempt.started_at.as_millis())),
+        pinned_ms: decided_at
+            .map(|at| at.as_millis().saturating_sub(attempt.started_at.as_millis())),
         decline_code,
         error_code,
         provider_id: non_empty(&attempt.reference),
@@ -140,7 +190,11 @@ pub fn refund_view(order: OrderId, refund: &Refund, currency: Currency) -> Refun
         order: Text(order),
         amount: money(refund.amount, currency),
         paid_elsewhere: (refund.paid_elsewhere > 0).then(|| money(refund.paid_elsewhere, currency)),
-        tickets: refund.tickets.iter().map(|&ordinal| Text(TicketId::of_order(order, ordinal))).collect(),
+        tickets: refund
+            .tickets
+            .iter()
+            .map(|&ordinal| Text(TicketId::of_order(order, ordinal)))
+            .collect(),
         reason: refund.reason.to_string(),
         state: Named(refund.state),
         requested_at: Rfc3339(refund.requested_at),

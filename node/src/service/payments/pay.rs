@@ -1,11 +1,12 @@
-//! Paying a hold: pin, authorize, confirm. Each step is a log entry, so that the payment worker can continue after a crash at any point. A
-//! retry with the same idempotency key joins the same attempt.
+//! Paying a hold: pin, authorize, confirm. Each step is a log entry, so that the payment worker can
+//! continue after a crash at any point. A retry with the same idempotency key joins the same
+//! attempt.
 
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{
-    BackendResult, Booking, Caller, Context, Failure, Freshness, HoldView, InPersonSale, Payment, Payments, Progress, Revision,
-    WriteContext, Written,
+    BackendResult, Booking, Caller, Context, Failure, Freshness, HoldView, InPersonSale, Payment,
+    Payments, Progress, Revision, WriteContext, Written,
 };
 use boxoffice_cluster_config::request_tag::LOG_TARGET;
 use boxoffice_ledger::command::SeatCommand;
@@ -29,7 +30,8 @@ use crate::service::{Applied, Service, refused};
 /// Part of a request's time that is reserved for recording the provider's response.
 const WRITE_TIME: Duration = Duration::from_secs(2);
 
-/// New payments line up behind a queued one that has waited this long, in milliseconds. A younger one may be at the provider already.
+/// New payments line up behind a queued one that has waited this long, in milliseconds. A younger
+/// one may be at the provider already.
 const OVERTAKEN_MS_MAX: u64 = 3_000;
 
 /// A payment that this request handles.
@@ -47,18 +49,26 @@ impl ActivePayment {
     }
 
     fn pending(&self, progress: Option<Progress>, revision: Revision) -> Written<Payment> {
-        self.written(Payment::Pending(HoldView { hold: self.info.clone(), payment: progress }), revision)
+        self.written(
+            Payment::Pending(HoldView { hold: self.info.clone(), payment: progress }),
+            revision,
+        )
     }
 
     fn unknown(&self, revision: Revision) -> Written<Payment> {
         self.pending(Some(Progress::new(AttemptState::Unknown, None, None)), revision)
     }
 
-    /// The response to an attempt that failed with this code. Only the buyer's own failures are declines.
+    /// The response to an attempt that failed with this code. Only the buyer's own failures are
+    /// declines.
     fn failure(&self, code: String, hold: HoldInfo) -> Failure {
         match code.as_str() {
             failure::PROVIDER_ERROR => Failure::ProviderError,
-            failure::UNKNOWN_METHOD => invalid("/payment_method", "unknown", "is not a payment method that the payment provider knows"),
+            failure::UNKNOWN_METHOD => invalid(
+                "/payment_method",
+                "unknown",
+                "is not a payment method that the payment provider knows",
+            ),
             _ => Failure::Declined { code, hold: Box::new(hold) }.replayed(self.replayed),
         }
     }
@@ -66,38 +76,67 @@ impl ActivePayment {
 
 #[async_trait]
 impl Payments for Service {
-    async fn pay(&self, write: WriteContext, event: EventId, hold: HoldId, method: String) -> BackendResult<Written<Payment>> {
+    async fn pay(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        hold: HoldId,
+        method: String,
+    ) -> BackendResult<Written<Payment>> {
         let WriteContext { cx, caller, request } = write;
         check_same_slot(event, hold)?;
         self.check_open()?;
         if !self.payments.takes_payments() {
             self.check_free(cx, caller, event, hold, Failure::NoProvider).await?;
         } else if method.is_empty() {
-            let refusal = invalid("/payment_method", "missing", "is required, because the total is not zero");
+            let refusal =
+                invalid("/payment_method", "missing", "is required, because the total is not zero");
             self.check_free(cx, caller, event, hold, refusal).await?;
         }
+
         let order = OrderId::for_tickets(new_id::now_ms(), event.slot(), new_id::entropy());
         let attempt = attempt_of(request, event);
         self.cancel_authentication(write, event, hold, Some(attempt)).await?;
-        let begin = SeatCommand::PayBegin { request, event, hold, user: caller.user, order, attempt, method: method.clone() };
+        let begin = SeatCommand::PayBegin {
+            request,
+            event,
+            hold,
+            user: caller.user,
+            order,
+            attempt,
+            method: method.clone(),
+        };
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &begin).await?;
         crash_point!("payment.after_pay_begin");
         let revision = applied.revision;
         let replayed = applied.replayed;
         match applied.outcome {
-            SeatOutcome::Confirmed(confirmation) => Ok(Written { value: Payment::Confirmed(confirmation), revision, replayed }),
+            SeatOutcome::Confirmed(confirmation) => {
+                Ok(Written { value: Payment::Confirmed(confirmation), revision, replayed })
+            }
             SeatOutcome::Paying(info) => {
                 let order = info.order.unwrap_or(order);
-                let begun = ActivePayment { cx, origin: Origin { event, order, attempt }, info, revision, replayed };
+                let begun = ActivePayment {
+                    cx,
+                    origin: Origin { event, order, attempt },
+                    info,
+                    revision,
+                    replayed,
+                };
                 // These futures are large, and free orders do not need them.
                 if replayed {
                     return Box::pin(self.resume_payment(begun)).await;
                 }
                 if self.has_queue(event)? {
-                    return Box::pin(self.authorize(begun, async { Ok((ProviderStatus::RateLimited, String::new())) })).await;
+                    return Box::pin(self.authorize(begun, async {
+                        Ok((ProviderStatus::RateLimited, String::new()))
+                    }))
+                    .await;
                 }
                 let total = Money { amount: begun.info.total, currency: begun.info.currency };
-                let charge = Box::pin(self.charge(begun.origin, caller.user, total, method, self.clock())).await;
+                let charge =
+                    Box::pin(self.charge(begun.origin, caller.user, total, method, self.clock()))
+                        .await;
                 Box::pin(self.authorize(begun, self.payments.provider.authorize(&charge))).await
             }
             SeatOutcome::Rejected(rejection) => refused(rejection, revision, replayed),
@@ -119,15 +158,19 @@ impl Payments for Service {
 impl Service {
     fn has_queue(&self, event: EventId) -> BackendResult<bool> {
         let first = self.seats(event)?.read().queued_attempts(1).pop();
-        Ok(first.is_some_and(|first| self.steady(self.event_group(event)).since(first.attempt.begun).0 > OVERTAKEN_MS_MAX))
+        Ok(first.is_some_and(|first| {
+            self.steady(self.event_group(event)).since(first.attempt.begun).0 > OVERTAKEN_MS_MAX
+        }))
     }
 
-    /// Cancels an attempt at the bank if the buyer pays in another way, and also a queued one if they release the hold. From then on the
-    /// attempt can never be confirmed, and the payment worker cancels it at the provider. `new` is the attempt of a request to pay. A
-    /// request that repeats an earlier one cancels nothing, and neither does one for which no attempt is left.
+    /// Cancels an attempt at the bank if the buyer pays in another way, and also a queued one if
+    /// they release the hold. From then on the attempt can never be confirmed, and the payment
+    /// worker cancels it at the provider. `new` is the attempt of a request to pay. A request that
+    /// repeats an earlier one cancels nothing, and neither does one for which no attempt is left.
     ///
     /// # Errors
-    /// `AttemptLive` while another payment is in progress. This refusal is not in the log, so the same request can succeed later.
+    /// `AttemptLive` while another payment is in progress. This refusal is not in the log, so the
+    /// same request can succeed later.
     pub async fn cancel_authentication(
         &self,
         write: WriteContext,
@@ -140,22 +183,33 @@ impl Service {
         let group = self.event_group(event);
         let paid_by_another = || {
             let seats = seats.read();
-            let held = seats.hold(event, hold).filter(|held| held.user == caller.user && held.state == HoldState::Paying)?;
+            let held = seats
+                .hold(event, hold)
+                .filter(|held| held.user == caller.user && held.state == HoldState::Paying)?;
             let order = seats.order(event, held.order?)?.order;
-            let is_repeated =
-                seats.requests().check(request) != requests::Lookup::New || order.attempts.iter().any(|known| Some(known.id) == new);
+            let is_repeated = seats.requests().check(request) != requests::Lookup::New
+                || order.attempts.iter().any(|known| Some(known.id) == new);
             (!is_repeated).then_some(order)
         };
         if paid_by_another().is_none() {
             return Ok(());
         }
+
         // The other payment may have ended already, and this node has not applied that yet.
         let (revision, _) = self.barrier(cx, group).await?;
         let Some(order) = paid_by_another() else { return Ok(()) };
         let can_retry = new.is_none() || order.has_attempts_left();
-        let can_cancel = |state| (state == AttemptState::RequiresAction && can_retry) || (state == AttemptState::Queued && new.is_none());
+        let can_cancel = |state| {
+            (state == AttemptState::RequiresAction && can_retry)
+                || (state == AttemptState::Queued && new.is_none())
+        };
         if let Some(last) = order.attempts.last().filter(|last| can_cancel(last.state)) {
-            let fail = SeatCommand::PayFail { event, order: order.id, attempt: last.id, code: failure::CANCELLED.into() };
+            let fail = SeatCommand::PayFail {
+                event,
+                order: order.id,
+                attempt: last.id,
+                code: failure::CANCELLED.into(),
+            };
             Box::pin(self.write_payment(cx, fail, event)).await?;
             self.barrier(cx, group).await?;
             if paid_by_another().is_none() {
@@ -166,17 +220,32 @@ impl Service {
     }
 
     /// Refuses a hold that is not free, before its seats are pinned.
-    async fn check_free(&self, cx: Context, caller: Caller, event: EventId, hold: HoldId, refusal: Failure) -> BackendResult<()> {
+    async fn check_free(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        hold: HoldId,
+        refusal: Failure,
+    ) -> BackendResult<()> {
         let mut held = self.get_hold(cx, caller, event, hold).await?.value;
         if held.hold.total > 0 {
             // This node may not have applied the ticket types yet.
-            held = self.get_hold(Context { freshness: Freshness::Linearizable, ..cx }, caller, event, hold).await?.value;
+            held = self
+                .get_hold(Context { freshness: Freshness::Linearizable, ..cx }, caller, event, hold)
+                .await?
+                .value;
         }
         if held.hold.total == 0 { Ok(()) } else { Err(refusal) }
     }
 
     /// Waits for the provider's response to an authorization, and records it.
-    #[tracing::instrument(target = LOG_TARGET, level = "debug", skip_all, fields(order = %begun.origin.order))]
+    #[tracing::instrument(
+        target = LOG_TARGET,
+        level = "debug",
+        skip_all,
+        fields(order = %begun.origin.order)
+    )]
     async fn authorize(
         &self,
         begun: ActivePayment,
@@ -187,30 +256,46 @@ impl Service {
         let seen = tokio::time::timeout_at(until.into(), request).await;
         crash_point!("payment.after_authorize");
         let Ok(Ok(seen)) = seen else {
-            // The money may be reserved. The payment worker asks the provider until there is a response, or the attempt's time is over.
-            let noted = self.write_payment(begun.cx, SeatCommand::PayUnknown { event, order, attempt }, event).await;
+            // The money may be reserved. The payment worker asks the provider until there is a
+            // response, or the attempt's time is over.
+            let noted = self
+                .write_payment(begun.cx, SeatCommand::PayUnknown { event, order, attempt }, event)
+                .await;
             crash_point!("payment.after_unknown");
             return Ok(begun.unknown(noted.map_or(begun.revision, |applied| applied.revision)));
         };
         let command = self.command_for(begun.origin, begun.info.total, seen);
         let Ok(applied) = self.write_payment(begun.cx, command.clone(), event).await else {
-            // The result is unknown to the buyer only. The ledger has the attempt, and the worker asks the provider again.
+            // The result is unknown to the buyer only. The ledger has the attempt, and the worker
+            // asks the provider again.
             return Ok(begun.unknown(begun.revision));
         };
         crash_point!("payment.after_settle");
         match (applied.outcome, command) {
-            (SeatOutcome::Confirmed(confirmation), _) => Ok(begun.written(Payment::Confirmed(confirmation), applied.revision)),
-            (SeatOutcome::Hold(hold), SeatCommand::PayFail { code, .. }) if !applied.replayed => Err(begun.failure(code, hold)),
+            (SeatOutcome::Confirmed(confirmation), _) => {
+                Ok(begun.written(Payment::Confirmed(confirmation), applied.revision))
+            }
+            (SeatOutcome::Hold(hold), SeatCommand::PayFail { code, .. }) if !applied.replayed => {
+                Err(begun.failure(code, hold))
+            }
             // The buyer must act, or the attempt has ended in another way meanwhile.
             _ => match self.payment_result(&begun, applied.revision).await {
-                Err(Failure::NoQuorum(_) | Failure::Overloaded(_)) => Ok(begun.unknown(applied.revision)),
+                Err(Failure::NoQuorum(_) | Failure::Overloaded(_)) => {
+                    Ok(begun.unknown(applied.revision))
+                }
                 result => result,
             },
         }
     }
 
-    /// Writes a command about a payment. It has its own deadline, so that the provider's response is not lost when the buyer stops waiting.
-    async fn write_payment(&self, cx: Context, command: SeatCommand, event: EventId) -> BackendResult<Applied<SeatOutcome>> {
+    /// Writes a command about a payment. It has its own deadline, so that the provider's response
+    /// is not lost when the buyer stops waiting.
+    async fn write_payment(
+        &self,
+        cx: Context,
+        command: SeatCommand,
+        event: EventId,
+    ) -> BackendResult<Applied<SeatOutcome>> {
         let cx = Context { deadline: Instant::now() + WRITE_TIME, ..cx };
         self.write::<SeatLedger>(cx, self.event_group(event), &command).await
     }
@@ -220,37 +305,51 @@ impl Service {
         let Origin { event, order, attempt } = begun.origin;
         let result = self.payment_result(&begun, begun.revision).await?;
         let open = self.seats(event)?.read().open_attempt(event, order, attempt);
-        let Some(open) = open.filter(|open| open.attempt.state == AttemptState::Created) else { return Ok(result) };
+        let Some(open) = open.filter(|open| open.attempt.state == AttemptState::Created) else {
+            return Ok(result);
+        };
         let charge = self.charge_of(&open).await;
         self.authorize(begun, self.find_or_authorize(&charge)).await
     }
 
     /// The state of the attempt in the ledger, as the response to its request.
-    async fn payment_result(&self, begun: &ActivePayment, revision: Revision) -> BackendResult<Written<Payment>> {
+    async fn payment_result(
+        &self,
+        begun: &ActivePayment,
+        revision: Revision,
+    ) -> BackendResult<Written<Payment>> {
         let Origin { event, order, attempt } = begun.origin;
         self.barrier(begun.cx, self.event_group(event)).await?;
-        let order = self.seats(event)?.read().order(event, order).ok_or(Failure::NotFound("order"))?.order;
-        let found = order.attempts.iter().find(|known| known.id == attempt).ok_or(Failure::Unknown)?;
+        let order =
+            self.seats(event)?.read().order(event, order).ok_or(Failure::NotFound("order"))?.order;
+        let found =
+            order.attempts.iter().find(|known| known.id == attempt).ok_or(Failure::Unknown)?;
         match found.state {
-            AttemptState::Authorized | AttemptState::Captured | AttemptState::Voided => {
-                Ok(begun.written(Payment::Confirmed(order.confirmation(begun.info.currency)), revision))
-            }
+            AttemptState::Authorized | AttemptState::Captured | AttemptState::Voided => Ok(begun
+                .written(Payment::Confirmed(order.confirmation(begun.info.currency)), revision)),
             AttemptState::Failed if *found.code == *failure::CARD_LIMIT => {
-                let limit = self.seats(event)?.read().event(event).map_or(0, |sale| sale.card_limit());
+                let limit =
+                    self.seats(event)?.read().event(event).map_or(0, |sale| sale.card_limit());
                 refused(Rejection::CardLimit { limit }, revision, begun.replayed)
             }
             AttemptState::Failed | AttemptState::CaptureFailed => {
-                let hold = self.seats(event)?.read().hold(event, order.hold).unwrap_or_else(|| begun.info.clone());
+                let hold = self
+                    .seats(event)?
+                    .read()
+                    .hold(event, order.hold)
+                    .unwrap_or_else(|| begun.info.clone());
                 Err(begun.failure(found.code.to_string(), hold))
             }
-            AttemptState::Created | AttemptState::Queued | AttemptState::Unknown | AttemptState::RequiresAction => {
-                Ok(begun.pending(progress(&order), revision))
-            }
+            AttemptState::Created
+            | AttemptState::Queued
+            | AttemptState::Unknown
+            | AttemptState::RequiresAction => Ok(begun.pending(progress(&order), revision)),
         }
     }
 }
 
-/// The id of the attempt that a request starts. It is derived from the request's id, so a retry finds the same attempt.
+/// The id of the attempt that a request starts. It is derived from the request's id, so a retry
+/// finds the same attempt.
 fn attempt_of(request: Request, event: EventId) -> AttemptId {
     AttemptId(new_id::in_slot(request.id.0, event.slot()))
 }

@@ -10,19 +10,31 @@ use crate::service::Service;
 use crate::service::catalog::events::invalid;
 
 impl Service {
-    /// The totals that the provider accepts, as limits of a hold. In a currency that it does not support, only free holds are possible.
+    /// The totals that the provider accepts, as limits of a hold. In a currency that it does not
+    /// support, only free holds are possible.
     pub fn payable_totals(&self, currency: Currency) -> HoldBounds {
         // No total is at least 2 and at most 1.
         const NONE: Payable = Payable { least: 2, step: 1, most: 1 };
-        let Payable { least, step, most } = self.payments.provider.payable(currency).unwrap_or(NONE);
-        HoldBounds { least_total: least, total_step: step, most_total: most, ..HoldBounds::default() }
+        let Payable { least, step, most } =
+            self.payments.provider.payable(currency).unwrap_or(NONE);
+        HoldBounds {
+            least_total: least,
+            total_step: step,
+            most_total: most,
+            ..HoldBounds::default()
+        }
     }
 
     /// Why nothing can be sold in a currency; `None` if the provider supports it.
     pub fn currency_error(&self, currency: Currency) -> Option<String> {
         let is_unsupported = self.payments.provider.payable(currency).is_none();
-        is_unsupported
-            .then(|| format!("the payment provider does not support {}: use another currency, such as EUR or USD", currency.code()))
+        is_unsupported.then(|| {
+            format!(
+                "the payment provider does not support {}: use another currency, such \
+                 as EUR or USD",
+                currency.code()
+            )
+        })
     }
 
     /// Why the provider does not accept a price or total; `None` if it does.
@@ -34,14 +46,24 @@ impl Service {
         if let Some(detail) = self.currency_error(currency) {
             return Some(detail);
         }
+
         let money = |amount| Money { amount, currency };
         let least = money(bounds.least_total.max(bounds.total_step).max(1));
-        let most = if bounds.most_total == 0 { String::new() } else { format!(" to {}", money(bounds.most_total)) };
-        let step = if bounds.total_step > 1 { format!(", in steps of {}", money(bounds.total_step)) } else { String::new() };
+        let most = if bounds.most_total == 0 {
+            String::new()
+        } else {
+            format!(" to {}", money(bounds.most_total))
+        };
+        let step = if bounds.total_step > 1 {
+            format!(", in steps of {}", money(bounds.total_step))
+        } else {
+            String::new()
+        };
         Some(format!("{} cannot be paid: use 0, or from {least}{most}{step}", money(price)))
     }
 
-    /// Refuses the terms of an event that is not free if the provider does not support its currency, or does not accept one of its prices.
+    /// Refuses the terms of an event that is not free if the provider does not support its
+    /// currency, or does not accept one of its prices.
     pub fn check_payable(&self, terms: &SaleTerms) -> BackendResult<()> {
         let currency = terms.currency;
         if terms.prices.iter().any(|price| *price > 0)
@@ -49,8 +71,13 @@ impl Service {
         {
             return Err(invalid("/currency", "not_payable", &detail));
         }
+
         let fault = |(at, &price): (usize, &u64)| {
-            Some(Problem { pointer: format!("/prices/{at}"), code: "not_payable", detail: self.price_error(currency, price)? })
+            Some(Problem {
+                pointer: format!("/prices/{at}"),
+                code: "not_payable",
+                detail: self.price_error(currency, price)?,
+            })
         };
         let problems: Vec<Problem> = terms.prices.iter().enumerate().filter_map(fault).collect();
         if problems.is_empty() {
@@ -61,17 +88,25 @@ impl Service {
     }
 
     /// Refuses price policies if they can reach a price that the provider does not accept.
-    pub fn check_policies_payable(&self, currency: Currency, policies: &[Policy], prices: &[u64]) -> BackendResult<()> {
+    pub fn check_policies_payable(
+        &self,
+        currency: Currency,
+        policies: &[Policy],
+        prices: &[u64],
+    ) -> BackendResult<()> {
         let fault = |price| self.price_error(currency, price);
         let has_steps = self.payable_totals(currency).total_step > 1;
         let wrong = |(at, (policy, &price)): (usize, (&Policy, &u64))| {
             let detail = match policy {
                 Policy::Fixed => None,
                 Policy::Tiers(tiers) => tiers.iter().find_map(|tier| fault(tier.price)),
-                Policy::Demand(_) if has_steps => {
-                    Some(format!("{} is paid in fixed steps, which demand pricing cannot keep to: use tiers", currency.code()))
+                Policy::Demand(_) if has_steps => Some(format!(
+                    "{} is paid in fixed steps, which demand pricing cannot keep to: use tiers",
+                    currency.code()
+                )),
+                Policy::Demand(_) => {
+                    [policy.bounds(price).min, policy.bounds(price).max].into_iter().find_map(fault)
                 }
-                Policy::Demand(_) => [policy.bounds(price).min, policy.bounds(price).max].into_iter().find_map(fault),
             };
             Some((at, detail?))
         };

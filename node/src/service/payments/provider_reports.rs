@@ -1,12 +1,15 @@
-//! Brings the ledger up to date with an event at the payment provider. Events come by webhook, which is quick, and from the provider's
-//! list, which is complete (`provider_reports_worker.rs`). They may be late, repeated or out of order.
+//! Brings the ledger up to date with an event at the payment provider. Events come by webhook,
+//! which is quick, and from the provider's list, which is complete (`provider_reports_worker.rs`).
+//! They may be late, repeated or out of order.
 //!
-//! Most events tell the ledger nothing new, and cause no request. A payment whose attempt the ledger does not have is never touched: it may
-//! belong to another cluster with the same name.
+//! Most events tell the ledger nothing new, and cause no request. A payment whose attempt the
+//! ledger does not have is never touched: it may belong to another cluster with the same name.
 
 use std::sync::atomic::Ordering::Relaxed;
 
-use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness, PaymentMessages, Problem};
+use boxoffice_api::backend::{
+    BackendResult, Context, Failure, Freshness, PaymentMessages, Problem,
+};
 use boxoffice_ledger::model::orders::{Attempt, Order, RefundReport};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::states::{AttemptState, RefundState};
@@ -20,8 +23,8 @@ use crate::payments::{NoResponse, Origin, ProviderStatus};
 use crate::service::shards::FoundOrder;
 use crate::service::{Service, context_of_system, linearizable};
 
-/// For how long the request that created an attempt is the only one to handle it, in milliseconds. After that, workers and events may
-/// continue it.
+/// For how long the request that created an attempt is the only one to handle it, in milliseconds.
+/// After that, workers and events may continue it.
 pub const REQUEST_OWNS_ATTEMPT_MS: u64 = 10_000;
 
 /// Why an event must be handled again.
@@ -54,16 +57,26 @@ pub struct Known {
 impl PaymentMessages for Service {
     async fn payment_event(&self, cx: Context, body: &[u8], signature: &str) -> BackendResult<()> {
         let stats = &self.payments.event_stats;
-        let received = self.payments.provider.receive(body, signature, self.clock().as_millis() / 1000).map_err(|why| {
-            stats.webhooks_bad_signature.fetch_add(1, Relaxed);
-            match why {
-                Refused::Malformed => {
-                    Failure::Invalid(vec![Problem { pointer: String::new(), code: "malformed", detail: why.to_string() }])
+        let received = self
+            .payments
+            .provider
+            .receive(body, signature, self.clock().as_millis() / 1000)
+            .map_err(|why| {
+                stats.webhooks_bad_signature.fetch_add(1, Relaxed);
+                match why {
+                    Refused::Malformed => Failure::Invalid(vec![Problem {
+                        pointer: String::new(),
+                        code: "malformed",
+                        detail: why.to_string(),
+                    }]),
+                    Refused::Forged => Failure::BadSignature(
+                        "The signature does not match a configured webhook secret.",
+                    ),
+                    Refused::Stale => {
+                        Failure::BadSignature("Its signature is older than five minutes.")
+                    }
                 }
-                Refused::Forged => Failure::BadSignature("The signature does not match a configured webhook secret."),
-                Refused::Stale => Failure::BadSignature("Its signature is older than five minutes."),
-            }
-        })?;
+            })?;
         if let Some(event) = received
             && let Err(_) | Ok(Err(RetryReason::NoResponse | RetryReason::FileLost)) =
                 tokio::time::timeout_at(cx.deadline.into(), self.handle_payment_event(&event)).await
@@ -78,30 +91,48 @@ impl PaymentMessages for Service {
 
 impl Service {
     /// Records what an event says, and cancels its payment if the ledger does not want it.
-    pub(super) async fn handle_payment_event(&self, event: &ProviderEvent) -> Result<(), RetryReason> {
+    pub(super) async fn handle_payment_event(
+        &self,
+        event: &ProviderEvent,
+    ) -> Result<(), RetryReason> {
         let origin = match event.origin {
             Some(origin) => Some(origin),
-            None => self.payments.provider.payment(&event.reference).await?.map(|payment| payment.origin),
+            None => self
+                .payments
+                .provider
+                .payment(&event.reference)
+                .await?
+                .map(|payment| payment.origin),
         };
         let Some(origin) = origin else { return Ok(()) };
-        if let Subject::Refund(RefundReport { state: RefundState::Failed, refund: Some(refund), code, .. }) = &event.about
+        if let Subject::Refund(RefundReport {
+            state: RefundState::Failed,
+            refund: Some(refund),
+            code,
+            ..
+        }) = &event.about
             && refund.0 == origin.attempt.0
         {
             self.report_unsold_refund(origin, &event.reference, code);
         }
+
         let Some(mut known) = self.known_attempt(origin).await? else { return Ok(()) };
         if known.attempt.reference.is_empty() {
             let age = known.now.since(known.attempt.begun);
-            let is_owned = known.attempt.state == AttemptState::Created && age.0 <= REQUEST_OWNS_ATTEMPT_MS;
+            let is_owned =
+                known.attempt.state == AttemptState::Created && age.0 <= REQUEST_OWNS_ATTEMPT_MS;
             if is_owned || known.attempt.state == AttemptState::Queued {
                 return Err(RetryReason::InProgress);
             }
             // If the attempt has failed, now or later, the payment worker cancels this reference.
-            let step = self.write_step(origin.event, &self.note(origin, event.reference.clone(), None)).await;
+            let step = self
+                .write_step(origin.event, &self.note(origin, event.reference.clone(), None))
+                .await;
             known = self.known_after(step, origin).await?;
         }
         if *known.attempt.reference != event.reference {
-            // A duplicate that is still processing cannot be cancelled, but it will have another event.
+            // A duplicate that is still processing cannot be cancelled, but it will have another
+            // event.
             if event.about != Subject::Attempt(ProviderStatus::Cancelled) {
                 self.end_at_provider(origin, &event.reference, known.currency).await?;
             }
@@ -110,14 +141,24 @@ impl Service {
         if let Subject::Attempt(status) = &event.about {
             // The event does not name the card, and may be outdated. So the provider is asked.
             let step = match (known.attempt.state, status) {
-                (_, ProviderStatus::RequiresAction { .. } | ProviderStatus::Processing) => StepOutcome::Waits,
-                (AttemptState::RequiresAction, _) => self.check_bank(context_of_system(), origin, true).await,
+                (_, ProviderStatus::RequiresAction { .. } | ProviderStatus::Processing) => {
+                    StepOutcome::Waits
+                }
+                (AttemptState::RequiresAction, _) => {
+                    self.check_bank(context_of_system(), origin, true).await
+                }
                 (AttemptState::Unknown, _) => self.reconcile_attempt(origin).await,
                 _ => StepOutcome::Waits,
             };
-            return if step == StepOutcome::NoResponse { Err(RetryReason::NoResponse) } else { Ok(()) };
+            return if step == StepOutcome::NoResponse {
+                Err(RetryReason::NoResponse)
+            } else {
+                Ok(())
+            };
         }
-        // Refunds and disputes belong to a captured payment, and the ledger may not know yet that it is: confirm, then capture.
+
+        // Refunds and disputes belong to a captured payment, and the ledger may not know yet that
+        // it is: confirm, then capture.
         for _ in 0..2 {
             if known.attempt.is_open() && !known.attempt.must_cancel {
                 known = self.known_after(self.reconcile_attempt(origin).await, origin).await?;
@@ -130,24 +171,41 @@ impl Service {
         }
     }
 
-    /// No order records the refund of a payment without tickets, so its failure goes to the operators.
+    /// No order records the refund of a payment without tickets, so its failure goes to the
+    /// operators.
     pub(super) fn report_unsold_refund(&self, origin: Origin, reference: &str, code: &str) {
         self.payments.event_stats.unsold_refunds_failed.fetch_add(1, Relaxed);
-        tracing::error!(order = %origin.order, reference, code, "a payment without tickets could not be refunded");
+        tracing::error!(
+            order = %origin.order,
+            reference,
+            code,
+            "a payment without tickets could not be refunded"
+        );
     }
 
     /// Records a refund or a dispute, unless the order has it already.
-    async fn record_news(&self, origin: Origin, order: &Order, event: &ProviderEvent) -> Result<(), NoResponse> {
+    async fn record_news(
+        &self,
+        origin: Origin,
+        order: &Order,
+        event: &ProviderEvent,
+    ) -> Result<(), NoResponse> {
         let is_news = match &event.about {
             Subject::Attempt(_) => false,
             Subject::Refund(report) => is_new_refund(order, report),
             Subject::Refunded(amount) => *amount > order.refunded,
-            Subject::Dispute(report) => !order.disputes.iter().any(|known| *known.id == report.id && known.state >= report.state),
+            Subject::Dispute(report) => !order
+                .disputes
+                .iter()
+                .any(|known| *known.id == report.id && known.state >= report.state),
         };
         match &event.about {
             _ if !is_news => Ok(()),
-            Subject::Dispute(report) => self.record_dispute(origin.event, origin.order, report).await,
-            // Whether the tickets are void depends on all refunds together, so an old event about one of them is not enough.
+            Subject::Dispute(report) => {
+                self.record_dispute(origin.event, origin.order, report).await
+            }
+            // Whether the tickets are void depends on all refunds together, so an old event about
+            // one of them is not enough.
             _ => self.sync_refunds(origin.event, origin.order, &event.reference).await,
         }
     }
@@ -160,8 +218,16 @@ impl Service {
         }
     }
 
-    async fn attempt_at(&self, freshness: Freshness, Origin { event, order, attempt }: Origin) -> Result<Option<Known>, RetryReason> {
-        match self.ask_event(Context { freshness, ..context_of_system() }, event).order(event, order).await {
+    async fn attempt_at(
+        &self,
+        freshness: Freshness,
+        Origin { event, order, attempt }: Origin,
+    ) -> Result<Option<Known>, RetryReason> {
+        match self
+            .ask_event(Context { freshness, ..context_of_system() }, event)
+            .order(event, order)
+            .await
+        {
             Ok(found) => Ok(found.value.and_then(|FoundOrder { currency, order, now }| {
                 let attempt = order.attempts[order.attempt(attempt)?].clone();
                 Some(Known { order, attempt, currency, now })
@@ -180,15 +246,25 @@ impl Service {
     }
 
     async fn reconcile_attempt(&self, Origin { event, order, attempt }: Origin) -> StepOutcome {
-        let step = self.ask_event(linearizable(context_of_system()), event).reconcile(event, order, attempt).await;
+        let step = self
+            .ask_event(linearizable(context_of_system()), event)
+            .reconcile(event, order, attempt)
+            .await;
         step.map_or(StepOutcome::NoResponse, |step| step.value)
     }
 }
 
-/// Whether the order needs this report. The payment worker records the refunds that it is sending, but must not miss their failure.
+/// Whether the order needs this report. The payment worker records the refunds that it is sending,
+/// but must not miss their failure.
 fn is_new_refund(order: &Order, report: &RefundReport) -> bool {
     match order.refunds.iter().find(|known| *known.reference == report.reference) {
         Some(known) => known.is_before(report.state),
-        None => report.state == RefundState::Failed || !report.refund.and_then(|id| order.refund(id)).is_some_and(|ours| ours.is_unsent()),
+        None => {
+            report.state == RefundState::Failed
+                || !report
+                    .refund
+                    .and_then(|id| order.refund(id))
+                    .is_some_and(|ours| ours.is_unsent())
+        }
     }
 }

@@ -1,5 +1,6 @@
-//! Follows the payment provider's list of events, on the leader of the catalog. So every refund, dispute and late authorization reaches the
-//! ledger, even if its webhook is lost. The cursor is in the catalog, and moves only past events that are handled.
+//! Follows the payment provider's list of events, on the leader of the catalog. So every refund,
+//! dispute and late authorization reaches the ledger, even if its webhook is lost. The cursor is in
+//! the catalog, and moves only past events that are handled.
 //!
 //! Each round also asks for one of the refunds that are pending at the provider, in turn.
 
@@ -22,11 +23,12 @@ use crate::service::Service;
 use crate::service::shards::PendingRefund;
 use crate::service::workers::{PAUSE, context, leads_catalog, write};
 
-/// The pause between rounds is this fraction of the time since the last event, within these bounds. Stripe allows an idle shop 10,000
-/// reads a month, and a round makes up to two.
+/// The pause between rounds is this fraction of the time since the last event, within these bounds.
+/// Stripe allows an idle shop 10,000 reads a month, and a round makes up to two.
 const IDLE_DIVISOR: u32 = 20;
 const ROUND_PAUSE: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(600));
-/// The longest pause while a payment is undecided. Without webhooks, only the list may report its result.
+/// The longest pause while a payment is undecided. Without webhooks, only the list may report its
+/// result.
 const PAYING_PAUSE: Duration = Duration::from_secs(5);
 
 /// Number of events that are handled concurrently.
@@ -41,7 +43,12 @@ pub async fn run(service: Arc<Service>) {
         if !service.payments.takes_payments() || !leads_catalog(&service) {
             continue;
         }
-        let mut follower = Follower { active_at: Instant::now(), handled: BTreeSet::new(), end: None, next_refund: RefundId(0) };
+        let mut follower = Follower {
+            active_at: Instant::now(),
+            handled: BTreeSet::new(),
+            end: None,
+            next_refund: RefundId(0),
+        };
         *service.payments.event_stats.caught_up_at.lock() = Some(Instant::now());
         while leads_catalog(&service) {
             if follower.read_page(&service).await != Ok(true) {
@@ -59,11 +66,16 @@ fn pause_after(idle: Duration) -> Duration {
 
 /// Sleeps, but not for long if somebody is paying.
 async fn rest(service: &Service, mut left: Duration) {
-    let is_paying = |group| async move { service.ask(context(), group).live_attempt_exists().await.is_ok_and(|found| found.value) };
+    let is_paying = |group| async move {
+        service.ask(context(), group).live_attempt_exists().await.is_ok_and(|found| found.value)
+    };
     loop {
         tokio::time::sleep(left.min(PAYING_PAUSE)).await;
         left = left.saturating_sub(PAYING_PAUSE);
-        if left.is_zero() || !leads_catalog(service) || join_all(service.counts.event_groups().map(is_paying)).await.contains(&true) {
+        if left.is_zero()
+            || !leads_catalog(service)
+            || join_all(service.counts.event_groups().map(is_paying)).await.contains(&true)
+        {
             return;
         }
     }
@@ -84,9 +96,13 @@ impl Follower {
     async fn read_page(&mut self, service: &Service) -> Result<bool, NoResponse> {
         let (cursor, first_event_ms) = {
             let catalog = service.replicas.catalog.read();
-            (catalog.payment_cursor().to_owned(), catalog.events().next().map(|event| event.id.made_at_ms()))
+            (
+                catalog.payment_cursor().to_owned(),
+                catalog.events().next().map(|event| event.id.made_at_ms()),
+            )
         };
-        let since_s = (first_event_ms.unwrap_or(u64::MAX).min(service.clock().as_millis()) / 1000).saturating_sub(CLOCKS_S);
+        let since_s = (first_event_ms.unwrap_or(u64::MAX).min(service.clock().as_millis()) / 1000)
+            .saturating_sub(CLOCKS_S);
         let page = service.payments.provider.events(&cursor, since_s).await?;
         let later = self.handle(service, page.events).await;
         if later.contains(&RetryReason::NoResponse) {
@@ -95,27 +111,44 @@ impl Follower {
         if !page.has_more {
             *service.payments.event_stats.caught_up_at.lock() = Some(Instant::now());
         }
-        // The newest events may become visible out of order. So the cursor moves to the end only if that is the same in two rounds.
-        let is_complete = page.has_more || self.end.replace(page.next.clone()).is_some_and(|end| end == page.next);
+
+        // The newest events may become visible out of order. So the cursor moves to the end only if
+        // that is the same in two rounds.
+        let is_complete = page.has_more
+            || self.end.replace(page.next.clone()).is_some_and(|end| end == page.next);
         if !later.is_empty() || !is_complete || page.next == cursor {
             return Ok(false);
         }
-        write::<CatalogLedger>(service, CATALOG, &CatalogCommand::PaymentCursor(page.next)).await.map_err(|_| NoResponse)?;
+        write::<CatalogLedger>(service, CATALOG, &CatalogCommand::PaymentCursor(page.next))
+            .await
+            .map_err(|_| NoResponse)?;
         self.handled.clear();
         Ok(page.has_more)
     }
 
-    /// Handles the events that are not handled yet. Returns the reasons why some must be handled again.
-    async fn handle(&mut self, service: &Service, mut events: Vec<ProviderEvent>) -> Vec<RetryReason> {
+    /// Handles the events that are not handled yet. Returns the reasons why some must be handled
+    /// again.
+    async fn handle(
+        &mut self,
+        service: &Service,
+        mut events: Vec<ProviderEvent>,
+    ) -> Vec<RetryReason> {
         events.retain(|event| !self.handled.contains(&event.id));
-        let handle = |event: ProviderEvent| async move { (service.handle_payment_event(&event).await, event) };
-        let results: Vec<_> = stream::iter(events).map(handle).buffered(CONCURRENCY).collect().await;
+        let handle = |event: ProviderEvent| async move {
+            (service.handle_payment_event(&event).await, event)
+        };
+        let results: Vec<_> =
+            stream::iter(events).map(handle).buffered(CONCURRENCY).collect().await;
         let mut later = Vec::new();
         for (result, event) in results {
             self.active_at = Instant::now();
             match result {
                 Ok(()) => {
-                    service.payments.event_stats.listed.fetch_add(event.origin.is_some().into(), Relaxed);
+                    service
+                        .payments
+                        .event_stats
+                        .listed
+                        .fetch_add(event.origin.is_some().into(), Relaxed);
                     self.handled.insert(event.id);
                 }
                 // Waiting for the repair would hold up the events of all other payments.
@@ -123,7 +156,8 @@ impl Follower {
                     let payment = event.reference;
                     tracing::error!(
                         payment,
-                        "payment event skipped, its archive file is lost: run `boxoffice check payments` after the repair"
+                        "payment event skipped, its archive file is lost: run `boxoffice check \
+                         payments` after the repair"
                     );
                     self.handled.insert(event.id);
                 }
@@ -147,8 +181,17 @@ impl Follower {
 
 /// The first refund from this one on that is pending at the provider, in the groups that respond.
 async fn first_pending(service: &Service, from: RefundId) -> Option<PendingRefund> {
-    let firsts = join_all(service.counts.event_groups().map(|group| service.ask(context(), group).pending_refund(from))).await;
-    firsts.into_iter().filter_map(|first| first.ok()?.value).min_by_key(|first| (first.refund, first.event, first.order))
+    let firsts = join_all(
+        service
+            .counts
+            .event_groups()
+            .map(|group| service.ask(context(), group).pending_refund(from)),
+    )
+    .await;
+    firsts
+        .into_iter()
+        .filter_map(|first| first.ok()?.value)
+        .min_by_key(|first| (first.refund, first.event, first.order))
 }
 
 #[cfg(test)]
@@ -157,7 +200,8 @@ mod tests {
 
     #[test]
     fn an_idle_shop_stays_below_stripes_reads_per_month() {
-        let rounds = std::iter::successors(Some(Duration::ZERO), |idle| Some(*idle + pause_after(*idle)));
+        let rounds =
+            std::iter::successors(Some(Duration::ZERO), |idle| Some(*idle + pause_after(*idle)));
         assert!(2 * rounds.take_while(|idle| idle.as_secs() < 31 * 86_400).count() < 10_000);
     }
 }

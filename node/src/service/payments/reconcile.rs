@@ -1,8 +1,9 @@
-//! Steps for attempts that no request handles: ask the provider, and record the response. They never guess: without a response the state
-//! stays as it is. Any node may run a step at any time, even twice.
+//! Steps for attempts that no request handles: ask the provider, and record the response. They
+//! never guess: without a response the state stays as it is. Any node may run a step at any time,
+//! even twice.
 //!
-//! An attempt is cancelled at the provider only after the ledger has decided to (`must_cancel`). From then on the ledger refuses to confirm
-//! it, so the two cannot end in different states.
+//! An attempt is cancelled at the provider only after the ledger has decided to (`must_cancel`).
+//! From then on the ledger refuses to confirm it, so the two cannot end in different states.
 
 use std::time::{Duration, Instant};
 
@@ -40,7 +41,13 @@ pub enum StepOutcome {
 
 impl Service {
     /// Runs the next step of an open attempt.
-    #[tracing::instrument(target = LOG_TARGET, level = "debug", name = "payment step", skip_all, fields(order = %open.order))]
+    #[tracing::instrument(
+        target = LOG_TARGET,
+        level = "debug",
+        name = "payment step",
+        skip_all,
+        fields(order = %open.order)
+    )]
     pub async fn reconcile(&self, open: &OpenAttempt) -> StepOutcome {
         let command = match (open.attempt.state, open.must_cancel) {
             (AttemptState::Authorized, false) => self.capture(open).await,
@@ -57,11 +64,17 @@ impl Service {
     }
 
     pub(super) async fn write_step(&self, event: EventId, command: &SeatCommand) -> StepOutcome {
-        let written = self.write::<SeatLedger>(context_of_system(), self.event_group(event), command).await;
+        let written =
+            self.write::<SeatLedger>(context_of_system(), self.event_group(event), command).await;
         crash_point!("payment.after_record");
         match written {
-            // Another node was faster, or the sale was cancelled. The next step starts from the current state.
-            Ok(applied) if applied.replayed || matches!(applied.outcome, SeatOutcome::Rejected(_)) => StepOutcome::Waits,
+            // Another node was faster, or the sale was cancelled. The next step starts from the
+            // current state.
+            Ok(applied)
+                if applied.replayed || matches!(applied.outcome, SeatOutcome::Rejected(_)) =>
+            {
+                StepOutcome::Waits
+            }
             Ok(_) => StepOutcome::Moved,
             Err(_) => StepOutcome::NoResponse,
         }
@@ -75,20 +88,39 @@ impl Service {
         Ok(match status {
             ProviderStatus::Captured { amount, .. } => {
                 if amount != open.total {
-                    tracing::error!(%event, %order, %attempt, amount, total = open.total, "the provider captured another amount");
+                    tracing::error!(
+                        %event,
+                        %order,
+                        %attempt,
+                        amount,
+                        total = open.total,
+                        "the provider captured another amount"
+                    );
                 }
                 Some(SeatCommand::Captured { event, order, attempt })
             }
             ProviderStatus::Declined { .. } | ProviderStatus::Cancelled => {
                 let code = failure_of(status);
-                tracing::warn!(%event, %order, %attempt, code, "capture failed, the order is cancelled");
-                Some(SeatCommand::Payment(PaymentCommand::CaptureFailed { event, order, attempt, code }))
+                tracing::warn!(
+                    %event,
+                    %order,
+                    %attempt,
+                    code,
+                    "capture failed, the order is cancelled"
+                );
+                Some(SeatCommand::Payment(PaymentCommand::CaptureFailed {
+                    event,
+                    order,
+                    attempt,
+                    code,
+                }))
             }
             _ => None,
         })
     }
 
-    /// Voids the authorization of a cancelled order. If a capture was faster, it is recorded, and then refunded.
+    /// Voids the authorization of a cancelled order. If a capture was faster, it is recorded, and
+    /// then refunded.
     async fn void(&self, open: &OpenAttempt) -> Result<Option<SeatCommand>, NoResponse> {
         let Origin { event, order, attempt } = origin_of(open);
         let status = self.payments.provider.cancel(&open.attempt.reference).await?;
@@ -97,7 +129,9 @@ impl Service {
             ProviderStatus::Cancelled | ProviderStatus::Declined { .. } => {
                 Some(SeatCommand::Payment(PaymentCommand::Voided { event, order, attempt }))
             }
-            ProviderStatus::Captured { .. } => Some(SeatCommand::Captured { event, order, attempt }),
+            ProviderStatus::Captured { .. } => {
+                Some(SeatCommand::Captured { event, order, attempt })
+            }
             _ => None,
         })
     }
@@ -105,12 +139,18 @@ impl Service {
     /// Cancels a failed attempt.
     async fn cancel(&self, open: &OpenAttempt) -> Result<Option<SeatCommand>, NoResponse> {
         let origin @ Origin { event, order, attempt } = origin_of(open);
-        let has_ended = self.end_at_provider(origin, &open.attempt.reference, open.currency).await?;
+        let has_ended =
+            self.end_at_provider(origin, &open.attempt.reference, open.currency).await?;
         crash_point!("payment.after_cancel");
-        Ok(has_ended.then_some(SeatCommand::Payment(PaymentCommand::Voided { event, order, attempt })))
+        Ok(has_ended.then_some(SeatCommand::Payment(PaymentCommand::Voided {
+            event,
+            order,
+            attempt,
+        })))
     }
 
-    /// Sends a queued attempt. `None` if it must wait on. If an earlier leader has sent it, the idempotency key returns that result.
+    /// Sends a queued attempt. `None` if it must wait on. If an earlier leader has sent it, the
+    /// idempotency key returns that result.
     async fn authorize_queued(&self, open: &OpenAttempt) -> Option<SeatCommand> {
         let origin @ Origin { event, order, attempt } = origin_of(open);
         match self.payments.provider.authorize(&self.charge_of(open).await).await {
@@ -120,39 +160,72 @@ impl Service {
         }
     }
 
-    /// Asks the provider for the state of a live attempt. Creates the attempt there if the first request never arrived.
+    /// Asks the provider for the state of a live attempt. Creates the attempt there if the first
+    /// request never arrived.
     async fn poll_provider(&self, open: &OpenAttempt) -> Result<Option<SeatCommand>, NoResponse> {
         let known = &open.attempt;
         let seen = match &*known.reference {
             "" => self.find_or_authorize(&self.charge_of(open).await).await?,
-            reference => {
-                self.payments.provider.payment(reference).await?.map(|payment| (payment.status, payment.reference)).ok_or(NoResponse)?
-            }
+            reference => self
+                .payments
+                .provider
+                .payment(reference)
+                .await?
+                .map(|payment| (payment.status, payment.reference))
+                .ok_or(NoResponse)?,
         };
         crash_point!("payment.after_look");
         let command = self.command_for(origin_of(open), open.total, seen);
-        let is_known = matches!(&command, SeatCommand::Payment(PaymentCommand::Note { reference, action, .. })
-            if **reference == *known.reference && action.as_deref().is_none_or(|url| Some(url) == known.action.as_deref()));
+        let is_known = matches!(
+            &command,
+            SeatCommand::Payment(PaymentCommand::Note { reference, action, .. })
+                if **reference == *known.reference
+                    && action.as_deref().is_none_or(|url| Some(url) == known.action.as_deref())
+        );
         Ok((!is_known).then_some(command))
     }
 
-    /// Describes an attempt for the provider. A payment does not wait for the catalog, and only briefly for the buyer's account.
-    pub(super) async fn charge(&self, origin: Origin, buyer: UserId, total: Money, method: String, started_at: Timestamp) -> Charge {
-        let event_name = self.replicas.catalog.read().event(origin.event).map(|event| event.name.clone()).unwrap_or_default();
-        let email = if self.payments.provider.stores_email() { self.email_of(buyer).await } else { None };
+    /// Describes an attempt for the provider. A payment does not wait for the catalog, and only
+    /// briefly for the buyer's account.
+    pub(super) async fn charge(
+        &self,
+        origin: Origin,
+        buyer: UserId,
+        total: Money,
+        method: String,
+        started_at: Timestamp,
+    ) -> Charge {
+        let event_name = self
+            .replicas
+            .catalog
+            .read()
+            .event(origin.event)
+            .map(|event| event.name.clone())
+            .unwrap_or_default();
+        let email =
+            if self.payments.provider.stores_email() { self.email_of(buyer).await } else { None };
         Charge { origin, total, method, begun_s: started_at.as_millis() / 1000, event_name, email }
     }
 
     pub(super) async fn charge_of(&self, open: &OpenAttempt) -> Charge {
         let total = Money { amount: open.total, currency: open.currency };
-        self.charge(origin_of(open), open.user, total, open.attempt.method.to_string(), open.attempt.started_at).await
+        self.charge(
+            origin_of(open),
+            open.user,
+            total,
+            open.attempt.method.to_string(),
+            open.attempt.started_at,
+        )
+        .await
     }
 
     async fn email_of(&self, user: UserId) -> Option<String> {
         let local = Context { deadline: Instant::now() + ACCOUNT_TIME, ..context_of_system() };
         // This replica may not have a new guest yet.
         for cx in [local, linearizable(local)] {
-            if let Some(contact) = self.ask_user(cx, user).people(vec![user]).await.ok()?.value.pop() {
+            if let Some(contact) =
+                self.ask_user(cx, user).people(vec![user]).await.ok()?.value.pop()
+            {
                 return Some(contact.email).filter(|email| !email.is_empty());
             }
         }
@@ -160,7 +233,10 @@ impl Service {
     }
 
     /// Authorizes an attempt that the provider may have already.
-    pub(super) async fn find_or_authorize(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
+    pub(super) async fn find_or_authorize(
+        &self,
+        charge: &Charge,
+    ) -> Result<ProviderAttempt, NoResponse> {
         match self.payments.provider.find(charge).await? {
             Some(found) => Ok(found),
             None => self.payments.provider.authorize(charge).await,
@@ -168,20 +244,43 @@ impl Service {
     }
 
     /// The command that records the provider's state of a live attempt, which must pay `total`.
-    pub(super) fn command_for(&self, origin: Origin, total: u64, (status, reference): ProviderAttempt) -> SeatCommand {
+    pub(super) fn command_for(
+        &self,
+        origin: Origin,
+        total: u64,
+        (status, reference): ProviderAttempt,
+    ) -> SeatCommand {
         let Origin { event, order, attempt } = origin;
         match status {
-            ProviderStatus::RateLimited => SeatCommand::Payment(PaymentCommand::Queue { event, order, attempt }),
+            ProviderStatus::RateLimited => {
+                SeatCommand::Payment(PaymentCommand::Queue { event, order, attempt })
+            }
             ProviderStatus::Authorized { amount, card } if amount == total => {
-                let card = card.map(|fingerprint| self.credentials.short_hash(fingerprint.as_bytes()));
+                let card =
+                    card.map(|fingerprint| self.credentials.short_hash(fingerprint.as_bytes()));
                 SeatCommand::Confirm { event, order, attempt, authorized: amount, reference, card }
             }
-            // Staff have captured it, or a restore has lost the sale. The card's limit no longer decides.
+            // Staff have captured it, or a restore has lost the sale. The card's limit no longer
+            // decides.
             ProviderStatus::Captured { amount, refunded: 0 } if amount == total => {
-                SeatCommand::Confirm { event, order, attempt, authorized: amount, reference, card: None }
+                SeatCommand::Confirm {
+                    event,
+                    order,
+                    attempt,
+                    authorized: amount,
+                    reference,
+                    card: None,
+                }
             }
             ProviderStatus::Authorized { amount, .. } | ProviderStatus::Captured { amount, .. } => {
-                tracing::error!(%event, %order, %attempt, amount, total, "the provider reports another amount, cancelling");
+                tracing::error!(
+                    %event,
+                    %order,
+                    %attempt,
+                    amount,
+                    total,
+                    "the provider reports another amount, cancelling"
+                );
                 SeatCommand::PayFail { event, order, attempt, code: failure::PROVIDER_ERROR.into() }
             }
             ProviderStatus::Declined { .. } | ProviderStatus::Cancelled => {
@@ -192,8 +291,20 @@ impl Service {
         }
     }
 
-    pub(super) fn note(&self, Origin { event, order, attempt }: Origin, reference: String, action: Option<String>) -> SeatCommand {
-        SeatCommand::Payment(PaymentCommand::Note { event, order, attempt, reference, action, bank_time_ms: self.payments.bank_time_ms })
+    pub(super) fn note(
+        &self,
+        Origin { event, order, attempt }: Origin,
+        reference: String,
+        action: Option<String>,
+    ) -> SeatCommand {
+        SeatCommand::Payment(PaymentCommand::Note {
+            event,
+            order,
+            attempt,
+            reference,
+            action,
+            bank_time_ms: self.payments.bank_time_ms,
+        })
     }
 }
 

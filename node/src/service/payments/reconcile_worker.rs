@@ -1,9 +1,10 @@
-//! Completes the payments and refunds of an event group, on its leader. It captures authorized payments, resolves attempts whose response
-//! was lost or whose node crashed, cancels failed ones, sends refunds, and refunds the orders of cancelled events. It never guesses: while
-//! the provider does not respond, this work stays open.
+//! Completes the payments and refunds of an event group, on its leader. It captures authorized
+//! payments, resolves attempts whose response was lost or whose node crashed, cancels failed ones,
+//! sends refunds, and refunds the orders of cancelled events. It never guesses: while the provider
+//! does not respond, this work stays open.
 //!
-//! The open work is read from the ledger, so a new leader continues where the previous one stopped. This node only remembers when to retry
-//! each job.
+//! The open work is read from the ledger, so a new leader continues where the previous one stopped.
+//! This node only remembers when to retry each job.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -25,24 +26,27 @@ use crate::payments::pacer;
 use crate::service::Service;
 use crate::service::workers::{PAUSE, leads};
 
-/// Maximum number of concurrent steps per group in each [`Lane`]. The pacer of the payment provider limits their rate.
+/// Maximum number of concurrent steps per group in each [`Lane`]. The pacer of the payment provider
+/// limits their rate.
 const RUNNING_MAX: [usize; 3] = [64, 512, 512];
 
 /// Maximum number of queued attempts that one pass starts.
 const QUEUED_PER_PASS: usize = 12;
 
-/// How long before it is given up the provider is asked about an attempt at a bank, in milliseconds. At most a quarter of the buyer's time.
+/// How long before it is given up the provider is asked about an attempt at a bank, in
+/// milliseconds. At most a quarter of the buyer's time.
 const LAST_CHECK_MS: u64 = 10_000;
 
 /// Maximum number of open attempts and refunds, of each kind, that one pass reads.
 const OPEN_MAX: usize = 4096;
 
-/// Most passes read only this many of the jobs that keep no seats pinned, besides the running ones, because a sale may leave thousands of
-/// captures. Every 16th pass reads all of them.
+/// Most passes read only this many of the jobs that keep no seats pinned, besides the running ones,
+/// because a sale may leave thousands of captures. Every 16th pass reads all of them.
 const OWED_PER_PASS: usize = 256;
 const WHOLE_EVERY: u64 = 16;
 
-/// Minimum time between two passes. A pass iterates over everything that is open, so one after each step would make a backlog grow.
+/// Minimum time between two passes. A pass iterates over everything that is open, so one after each
+/// step would make a backlog grow.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Orders of a cancelled event that are refunded with one entry.
@@ -54,13 +58,14 @@ const RETRY: Duration = Duration::from_millis(250);
 /// The longest wait while the provider or the buyer needs more time.
 const WAIT_MAX: Duration = Duration::from_secs(20);
 
-/// The longest waits while the provider does not respond and seats stay pinned. The first one is short, because usually only single
-/// responses are lost. After `LOST_TRIES` attempts (half a minute) the provider is down, and the second one limits the load from all open
-/// jobs.
+/// The longest waits while the provider does not respond and seats stay pinned. The first one is
+/// short, because usually only single responses are lost. After `LOST_TRIES` attempts (half a
+/// minute) the provider is down, and the second one limits the load from all open jobs.
 const NO_RESPONSE_MAX: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(5));
 const LOST_TRIES: u32 = 16;
 
-/// Number of steps in a row without a response after which an error is logged for the operators, once.
+/// Number of steps in a row without a response after which an error is logged for the operators,
+/// once.
 const PAGE_AFTER: u32 = 8;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -105,7 +110,9 @@ impl Job {
 
     fn stage(&self) -> Stage {
         match self {
-            Self::Attempt(open) => Stage { attempt: Some(open.attempt.state), must_cancel: open.must_cancel },
+            Self::Attempt(open) => {
+                Stage { attempt: Some(open.attempt.state), must_cancel: open.must_cancel }
+            }
             Self::Refund(_) | Self::Backlog(_) => Stage::default(),
         }
     }
@@ -166,7 +173,14 @@ impl Schedule {
         for job in jobs {
             let stage = job.stage();
             let lane = job.lane();
-            let fresh = || Entry { stage, next: now + job.delay(steady), last: StepOutcome::Moved, tries: 0, is_running: false, lane };
+            let fresh = || Entry {
+                stage,
+                next: now + job.delay(steady),
+                last: StepOutcome::Moved,
+                tries: 0,
+                is_running: false,
+                lane,
+            };
             let entry = self.entries.entry(job.key()).or_insert_with(fresh);
             if entry.stage != stage && !entry.is_running {
                 *entry = fresh();
@@ -190,7 +204,8 @@ impl Schedule {
         self.entries.retain(|key, entry| entry.is_running || keys.contains(key));
     }
 
-    /// Records the result of a step. A job that moved is complete, or has another stage in the next pass.
+    /// Records the result of a step. A job that moved is complete, or has another stage in the next
+    /// pass.
     fn record_result(&mut self, key: Key, step: StepOutcome, now: Instant) {
         let Some(entry) = self.entries.get_mut(&key) else { return };
         entry.is_running = false;
@@ -203,31 +218,46 @@ impl Schedule {
             self.queue_resumes = Some(now + pacer::PAUSE);
             return;
         }
-        // Waiting for a buyer must not continue with the long pauses of a provider that was down before.
+
+        // Waiting for a buyer must not continue with the long pauses of a provider that was down
+        // before.
         entry.tries = if step == entry.last { entry.tries.saturating_add(1) } else { 1 };
         entry.last = step;
         if step == StepOutcome::NoResponse && entry.tries == PAGE_AFTER {
-            tracing::error!(?key, "the payment provider is unreachable: payments and refunds wait until it responds");
+            tracing::error!(
+                ?key,
+                "the payment provider is unreachable: payments and refunds wait until it responds"
+            );
         }
+
         let most = match step {
             StepOutcome::NoResponse if entry.tries <= LOST_TRIES => NO_RESPONSE_MAX.0,
             StepOutcome::NoResponse => NO_RESPONSE_MAX.1,
             StepOutcome::Moved | StepOutcome::Waits => WAIT_MAX,
         };
-        let is_at_bank = step == StepOutcome::Waits && entry.stage.attempt == Some(AttemptState::RequiresAction);
-        entry.next = now + if is_at_bank { most } else { (RETRY * 2_u32.pow(entry.tries.min(8) - 1)).min(most) };
+        let is_at_bank =
+            step == StepOutcome::Waits && entry.stage.attempt == Some(AttemptState::RequiresAction);
+        entry.next = now
+            + if is_at_bank { most } else { (RETRY * 2_u32.pow(entry.tries.min(8) - 1)).min(most) };
     }
 
-    /// When the next job is due. Jobs that wait for others to complete are not included, because that starts a new pass anyway.
+    /// When the next job is due. Jobs that wait for others to complete are not included, because
+    /// that starts a new pass anyway.
     fn next(&self) -> Option<Instant> {
-        let has_room = |entry: &Entry| self.running[entry.lane as usize] < RUNNING_MAX[entry.lane as usize];
-        self.entries.values().filter(|entry| !entry.is_running && has_room(entry)).map(|entry| entry.next).min()
+        let has_room =
+            |entry: &Entry| self.running[entry.lane as usize] < RUNNING_MAX[entry.lane as usize];
+        self.entries
+            .values()
+            .filter(|entry| !entry.is_running && has_room(entry))
+            .map(|entry| entry.next)
+            .min()
     }
 }
 
 pub async fn run(service: Arc<Service>, group: GroupId) {
     let mut schedule = Schedule::default();
-    let mut running: FuturesUnordered<BoxFuture<'static, (Key, StepOutcome)>> = FuturesUnordered::new();
+    let mut running: FuturesUnordered<BoxFuture<'static, (Key, StepOutcome)>> =
+        FuturesUnordered::new();
     let mut polled_at = Instant::now();
     let mut passes = 0_u64;
     let mut has_moved = false;
@@ -264,8 +294,14 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         passes += 1;
         let [_, queued, background] = schedule.running;
         let steady = service.steady(group);
-        let owed = if passes.is_multiple_of(WHOLE_EVERY) { OPEN_MAX } else { OWED_PER_PASS + background };
-        let jobs = service.replicas.events.get(&group).map(|replica| jobs(&replica.read(), steady, queued, owed)).unwrap_or_default();
+        let owed =
+            if passes.is_multiple_of(WHOLE_EVERY) { OPEN_MAX } else { OWED_PER_PASS + background };
+        let jobs = service
+            .replicas
+            .events
+            .get(&group)
+            .map(|replica| jobs(&replica.read(), steady, queued, owed))
+            .unwrap_or_default();
         if jobs.iter().filter(|job| job.lane() == Lane::Background).count() < owed {
             schedule.forget_others(&jobs);
         }
@@ -279,10 +315,13 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
     }
 }
 
-/// The open jobs of a group, of which `queued` are running queued attempts. `owed` limits those that keep no seats pinned.
+/// The open jobs of a group, of which `queued` are running queued attempts. `owed` limits those
+/// that keep no seats pinned.
 fn jobs(ledger: &SeatLedger, now: Steady, queued: usize, owed: usize) -> Vec<Job> {
-    let urgent = ledger.attempts_ending_by(now.max(ledger.now().steady).plus(RESPONSE_TIME), OPEN_MAX);
-    let attempts = [urgent, ledger.queued_attempts(queued + QUEUED_PER_PASS), ledger.open_attempts(0, owed)];
+    let urgent =
+        ledger.attempts_ending_by(now.max(ledger.now().steady).plus(RESPONSE_TIME), OPEN_MAX);
+    let attempts =
+        [urgent, ledger.queued_attempts(queued + QUEUED_PER_PASS), ledger.open_attempts(0, owed)];
     let attempts = attempts.into_iter().flatten().map(Job::Attempt);
     let refunds = ledger.open_refunds(owed).into_iter().map(Job::Refund);
     attempts.chain(refunds).chain(ledger.refund_backlog().map(Job::Backlog)).collect()
@@ -321,7 +360,9 @@ mod tests {
 
     #[test]
     fn jobs_without_progress_are_retried_less_and_less_often() {
-        for (step, most) in [(StepOutcome::Waits, WAIT_MAX), (StepOutcome::NoResponse, NO_RESPONSE_MAX.1)] {
+        for (step, most) in
+            [(StepOutcome::Waits, WAIT_MAX), (StepOutcome::NoResponse, NO_RESPONSE_MAX.1)]
+        {
             let mut schedule = Schedule::default();
             let mut now = Instant::now();
             let job = || Job::Backlog(EventId(1));
@@ -338,7 +379,10 @@ mod tests {
             let last = *waits.last().unwrap();
             assert!(waits.is_sorted() && waits[0] == RETRY && last == most, "{waits:?}");
             if step == StepOutcome::NoResponse {
-                assert!(waits[..LOST_TRIES as usize].iter().sum::<Duration>() < Duration::from_secs(35), "{waits:?}");
+                assert!(
+                    waits[..LOST_TRIES as usize].iter().sum::<Duration>() < Duration::from_secs(35),
+                    "{waits:?}"
+                );
             }
             assert_eq!(count(&mut schedule, job(), now), 1);
             schedule.record_result(job().key(), StepOutcome::Moved, now);
@@ -377,7 +421,14 @@ mod tests {
         assert_eq!(count(&mut schedule, attempt(1, AttemptState::Created, AT_MS), now), 0);
         let free = schedule.next().unwrap() - now;
         assert!(free > Duration::from_secs(8) && free <= Duration::from_secs(11), "{free:?}");
-        assert_eq!(count(&mut schedule, attempt(2, AttemptState::Created, AT_MS - REQUEST_OWNS_ATTEMPT_MS - 1), now), 1);
+        assert_eq!(
+            count(
+                &mut schedule,
+                attempt(2, AttemptState::Created, AT_MS - REQUEST_OWNS_ATTEMPT_MS - 1),
+                now
+            ),
+            1
+        );
         assert_eq!(count(&mut schedule, attempt(3, AttemptState::Unknown, AT_MS), now), 1);
     }
 
@@ -385,12 +436,18 @@ mod tests {
     fn a_buyer_at_the_bank_is_checked_once_before_the_end() {
         let mut schedule = Schedule::default();
         let now = Instant::now();
-        let Job::Attempt(mut open) = attempt(1, AttemptState::RequiresAction, AT_MS) else { unreachable!() };
+        let Job::Attempt(mut open) = attempt(1, AttemptState::RequiresAction, AT_MS) else {
+            unreachable!()
+        };
         open.attempt.deadline = Steady(AT.0 + 600_000_000);
         let checks = (0..600).filter(|second| {
             let now = now + Duration::from_secs(*second);
             let is_due = count(&mut schedule, Job::Attempt(open.clone()), now) > 0;
-            is_due.then(|| schedule.record_result(Key::Attempt(AttemptId(1)), StepOutcome::Waits, now)).is_some()
+            is_due
+                .then(|| {
+                    schedule.record_result(Key::Attempt(AttemptId(1)), StepOutcome::Waits, now)
+                })
+                .is_some()
         });
         assert_eq!(checks.collect::<Vec<_>>(), [590]);
     }
@@ -416,12 +473,18 @@ mod tests {
     fn concurrency_is_limited_and_complete_jobs_are_removed() {
         let mut schedule = Schedule::default();
         let now = Instant::now();
-        let jobs = |range: std::ops::Range<u128>| range.map(|number| attempt(number, AttemptState::Unknown, 0)).collect::<Vec<_>>();
+        let jobs = |range: std::ops::Range<u128>| {
+            range.map(|number| attempt(number, AttemptState::Unknown, 0)).collect::<Vec<_>>()
+        };
         let all = URGENT_MAX as u128 + 5;
         assert_eq!(schedule.due(jobs(0..all), now, AT).len(), URGENT_MAX);
-        (0..5).for_each(|number| schedule.record_result(Key::Attempt(AttemptId(number)), StepOutcome::Moved, now));
+        (0..5).for_each(|number| {
+            schedule.record_result(Key::Attempt(AttemptId(number)), StepOutcome::Moved, now)
+        });
         assert_eq!(schedule.due(jobs(5..all), now, AT).len(), 5);
-        (5..all).for_each(|number| schedule.record_result(Key::Attempt(AttemptId(number)), StepOutcome::Waits, now));
+        (5..all).for_each(|number| {
+            schedule.record_result(Key::Attempt(AttemptId(number)), StepOutcome::Waits, now)
+        });
         schedule.forget_others(&jobs(8..9));
         assert_eq!(schedule.entries.keys().collect::<Vec<_>>(), [&Key::Attempt(AttemptId(8))]);
         schedule.forget_others(&[]);

@@ -1,5 +1,6 @@
-//! The orders, tickets and takings of an event, for its staff. There is no index, and event groups have no names: each request scans a
-//! frozen copy of the sale on a blocking thread, and gets names from the user groups.
+//! The orders, tickets and takings of an event, for its staff. There is no index, and event groups
+//! have no names: each request scans a frozen copy of the sale on a blocking thread, and gets names
+//! from the user groups.
 
 mod matcher;
 mod report;
@@ -8,8 +9,8 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, EventView, Events, Failure, Found, Freshness, People, Person, Read, RecordQuery, Records, Report,
-    TicketView, WriteContext, Written,
+    BackendResult, Caller, Context, EventView, Events, Failure, Found, Freshness, People, Person,
+    Read, RecordQuery, Records, Report, TicketView, WriteContext, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
@@ -56,7 +57,10 @@ impl Records for Service {
                     && state.map_or(order.receipt.serial > 0, |state| order.state == state)
                     && matcher.is_none_or(|matcher| matcher.is_order(sale, order))
             };
-            sale.first_orders(limit.saturating_add(1), |order| Reverse(order.id), fits).iter().map(|order| order.id).collect()
+            sale.first_orders(limit.saturating_add(1), |order| Reverse(order.id), fits)
+                .iter()
+                .map(|order| order.id)
+                .collect()
         })
         .await
     }
@@ -74,46 +78,87 @@ impl Records for Service {
 
     async fn people(&self, cx: Context, users: Vec<UserId>) -> BackendResult<People> {
         let groups = by_group(users, |user| self.user_group(*user));
-        Ok(join_all(groups.iter().map(|(group, users)| self.people_in(cx, *group, users))).await.into_iter().flatten().collect())
+        Ok(join_all(groups.iter().map(|(group, users)| self.people_in(cx, *group, users)))
+            .await
+            .into_iter()
+            .flatten()
+            .collect())
     }
 
-    async fn report(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<(EventView, Report)>> {
+    async fn report(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+    ) -> BackendResult<Read<(EventView, Report)>> {
         let view = self.event_of_records(cx, caller, event).await?;
         let Read { value: sale, revision, age_ms } = self.frozen_sale(cx, event).await?;
         let value = self.scan_sale(cx, move || (view.clone(), report::of(&sale, &view))).await?;
         Ok(Read { value, revision, age_ms })
     }
 
-    async fn waiting_buyers(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<Vec<(UserId, WaitlistView)>>> {
+    async fn waiting_buyers(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+    ) -> BackendResult<Read<Vec<(UserId, WaitlistView)>>> {
         self.event_to_manage(cx, caller, event).await?;
         let Read { value: sale, revision, age_ms } = self.frozen_sale(cx, event).await?;
         let now = self.times(self.event_group(event));
         Ok(Read { value: self.scan_sale(cx, move || sale.waitlist(now)).await?, revision, age_ms })
     }
 
-    async fn record_export(&self, cx: Context, caller: Caller, event: EventId, what: &str) -> BackendResult<()> {
+    async fn record_export(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        what: &str,
+    ) -> BackendResult<()> {
         check_role(caller, Role::Coordinator)?;
         let request = new_id::request(b"export", new_id::entropy(), &[]);
         self.audit_export(WriteContext { cx, caller, request }, event, what).await.map(drop)
     }
 
-    async fn print_order(&self, write: WriteContext, order: OrderId) -> BackendResult<Vec<TicketView>> {
+    async fn print_order(
+        &self,
+        write: WriteContext,
+        order: OrderId,
+    ) -> BackendResult<Vec<TicketView>> {
         let cx = Context { freshness: Freshness::Linearizable, ..write.cx };
-        let found = self.find_order(cx, order, None).await?.ok_or(Failure::NotFound("order"))?.value;
+        let found =
+            self.find_order(cx, order, None).await?.ok_or(Failure::NotFound("order"))?.value;
         let sale = self.frozen_sale(cx, found.event).await?.value;
         self.audit_or_log(write, found.event, &format!("printed {order}")).await?;
-        let tickets = found.order.tickets().filter_map(|(id, _)| sale.ticket(id)).filter(|ticket| ticket.user == found.order.user);
+        let tickets = found
+            .order
+            .tickets()
+            .filter_map(|(id, _)| sale.ticket(id))
+            .filter(|ticket| ticket.user == found.order.user);
         let views = self.ticket_views(cx, tickets.collect(), false).await;
-        Ok(views.into_iter().map(|view| self.with_code(view)).filter(|view| view.code.is_some()).collect())
+        Ok(views
+            .into_iter()
+            .map(|view| self.with_code(view))
+            .filter(|view| view.code.is_some())
+            .collect())
     }
 
-    /// The e-mail is queued before the audit entry is written, so that a retry queues it if that failed.
-    async fn resend_order(&self, write: WriteContext, order: OrderId) -> BackendResult<Written<()>> {
+    /// The e-mail is queued before the audit entry is written, so that a retry queues it if that
+    /// failed.
+    async fn resend_order(
+        &self,
+        write: WriteContext,
+        order: OrderId,
+    ) -> BackendResult<Written<()>> {
         let cx = Context { freshness: Freshness::Linearizable, ..write.cx };
-        let found = self.find_order(cx, order, None).await?.ok_or(Failure::NotFound("order"))?.value;
+        let found =
+            self.find_order(cx, order, None).await?.ok_or(Failure::NotFound("order"))?.value;
         let user = found.order.user;
         let (revision, _) = self.barrier(cx, CATALOG).await?;
-        let wrong = |detail: &str| Failure::Rejected(Rejection::WrongState { detail: detail.into() }, revision);
+        let wrong = |detail: &str| {
+            Failure::Rejected(Rejection::WrongState { detail: detail.into() }, revision)
+        };
         if self.account_now(cx, user).await?.is_none_or(|account| account.email.is_empty()) {
             return Err(wrong("the buyer has no e-mail address: print the tickets instead"));
         }
@@ -121,19 +166,26 @@ impl Records for Service {
             return Err(wrong("the order has no valid ticket"));
         }
         if self.replicas.catalog.read().first_reply(write.request).is_none() {
-            self.write_account(cx, user, &AccountCommand::MailTickets { user, order: Some(order) }).await?;
+            self.write_account(cx, user, &AccountCommand::MailTickets { user, order: Some(order) })
+                .await?;
         }
         self.audit_export(write, found.event, &format!("mailed {order} again")).await
     }
 }
 
 impl Service {
-    /// Whether this node is out of touch with the catalog's quorum. A shard that is down can take that with it, while others go on selling.
+    /// Whether this node is out of touch with the catalog's quorum. A shard that is down can take
+    /// that with it, while others go on selling.
     fn is_catalog_stale(&self) -> bool {
         self.groups.get(&CATALOG).is_none_or(|catalog| catalog.age_ms() > CATALOG_AGE_MS_MAX)
     }
 
-    async fn event_of_records(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<EventView> {
+    async fn event_of_records(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+    ) -> BackendResult<EventView> {
         Ok(self.event(self.for_catalog(cx), Some(caller), event).await?.value)
     }
 
@@ -142,26 +194,47 @@ impl Service {
         if self.is_catalog_stale() { Context { freshness: Freshness::Local, ..cx } } else { cx }
     }
 
-    /// Doors and tills must not depend on the shards of all buyers. So this takes what any replica has, and else marks the names.
+    /// Doors and tills must not depend on the shards of all buyers. So this takes what any replica
+    /// has, and else marks the names.
     async fn people_in(&self, cx: Context, group: GroupId, users: &[UserId]) -> People {
         let mut people = People::with_capacity(users.len());
         let cx = with_half_the_time(cx);
         for batch in users.chunks(PEOPLE_BATCH) {
             let mut read = self.ask(with_half_the_time(cx), group).people(batch.to_vec()).await;
             if read.is_err() {
-                read = self.ask(Context { freshness: Freshness::Local, ..cx }, group).people(batch.to_vec()).await;
+                read = self
+                    .ask(Context { freshness: Freshness::Local, ..cx }, group)
+                    .people(batch.to_vec())
+                    .await;
             }
             match read {
-                Ok(known) => people.extend(known.value.into_iter().map(|one| (one.user, Person { name: one.name, email: one.email }))),
-                Err(_) => people.extend(batch.iter().map(|user| (*user, Person { name: "?".into(), email: String::new() }))),
+                Ok(known) => people.extend(
+                    known
+                        .value
+                        .into_iter()
+                        .map(|one| (one.user, Person { name: one.name, email: one.email })),
+                ),
+                Err(_) => people.extend(
+                    batch
+                        .iter()
+                        .map(|user| (*user, Person { name: "?".into(), email: String::new() })),
+                ),
             }
         }
         people
     }
 
     /// Runs a scan of a sale on a blocking thread, once fewer than [`SCANS_MAX`] others run.
-    pub async fn scan_sale<T: Send + 'static>(&self, cx: Context, scan: impl FnOnce() -> T + Send + 'static) -> BackendResult<T> {
-        let waited = tokio::time::timeout_at(cx.deadline.into(), Arc::clone(&self.payments.sale_scans).acquire_owned()).await;
+    pub async fn scan_sale<T: Send + 'static>(
+        &self,
+        cx: Context,
+        scan: impl FnOnce() -> T + Send + 'static,
+    ) -> BackendResult<T> {
+        let waited = tokio::time::timeout_at(
+            cx.deadline.into(),
+            Arc::clone(&self.payments.sale_scans).acquire_owned(),
+        )
+        .await;
         let permit = waited.ok().and_then(Result::ok).ok_or(Failure::Overloaded(1_000))?;
         let scanned = blocking(move || {
             let _permit = permit;
@@ -187,10 +260,18 @@ impl Service {
             };
             let most = limit.saturating_add(1);
             let first = after.map(|after| order_of(after).0);
-            let has_any = |order: &Order| Some(order.id) >= first && order.tickets().any(|(id, _)| fits(order, id));
+            let has_any = |order: &Order| {
+                Some(order.id) >= first && order.tickets().any(|(id, _)| fits(order, id))
+            };
             let orders = sale.first_orders(most, |order| order.id, has_any).into_iter();
             orders
-                .flat_map(|order| order.tickets().map(|(id, _)| id).filter(|id| fits(order, *id)).collect::<Vec<_>>())
+                .flat_map(|order| {
+                    order
+                        .tickets()
+                        .map(|(id, _)| id)
+                        .filter(|id| fits(order, *id))
+                        .collect::<Vec<_>>()
+                })
                 .take(most)
                 .collect()
         })
@@ -216,7 +297,8 @@ impl Service {
         };
         let at = self.clock();
         let find = move || {
-            let mut ids = select(&sale, text.map(|text| Matcher::new(&text, &sale, people)).as_ref());
+            let mut ids =
+                select(&sale, text.map(|text| Matcher::new(&text, &sale, people)).as_ref());
             let has_more = ids.len() > limit;
             ids.truncate(limit);
             Found { event, sale, at, ids, has_more }
@@ -224,33 +306,65 @@ impl Service {
         Ok(Read { value: self.scan_sale(cx, find).await?, revision, age_ms })
     }
 
-    /// Records that the caller reads the door list. Gates read it again and again, so there is one entry per reader and hour.
-    pub async fn audit_door_list(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<()> {
+    /// Records that the caller reads the door list. Gates read it again and again, so there is one
+    /// entry per reader and hour.
+    pub async fn audit_door_list(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+    ) -> BackendResult<()> {
         let hour = self.clock().as_millis() / 3_600_000;
-        let request = new_id::request(b"door list", event.0, &[caller.user.0.to_le_bytes(), u128::from(hour).to_le_bytes()].concat());
+        let request = new_id::request(
+            b"door list",
+            event.0,
+            &[caller.user.0.to_le_bytes(), u128::from(hour).to_le_bytes()].concat(),
+        );
         if self.replicas.catalog.read().first_reply(request).is_some() {
             return Ok(());
         }
         self.audit_or_log(WriteContext { cx, caller, request }, event, "door list").await
     }
 
-    /// Doors and tills cannot wait for the catalog's quorum. Without it, the node's log stands in for the audit trail.
-    async fn audit_or_log(&self, write: WriteContext, event: EventId, what: &str) -> BackendResult<()> {
+    /// Doors and tills cannot wait for the catalog's quorum. Without it, the node's log stands in
+    /// for the audit trail.
+    async fn audit_or_log(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        what: &str,
+    ) -> BackendResult<()> {
         match self.audit_export(write, event, what).await {
             Err(Failure::NoQuorum(_)) if self.is_catalog_stale() => {
-                tracing::warn!(user = %write.caller.user, %event, what, "export without an audit entry");
+                tracing::warn!(
+                    user = %write.caller.user,
+                    %event,
+                    what,
+                    "export without an audit entry"
+                );
                 Ok(())
             }
             audited => audited.map(drop),
         }
     }
 
-    async fn audit_export(&self, write: WriteContext, event: EventId, what: &str) -> BackendResult<Written<()>> {
+    async fn audit_export(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        what: &str,
+    ) -> BackendResult<Written<()>> {
         let WriteContext { cx, caller, request } = write;
-        let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::Exported { request, event, what: what.into() }));
+        let command = CatalogCommand::Audited(audited(
+            cx,
+            caller,
+            CatalogCommand::Exported { request, event, what: what.into() },
+        ));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         match applied.outcome {
-            CatalogOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
+            CatalogOutcome::Rejected(rejection) => {
+                refused(rejection, applied.revision, applied.replayed)
+            }
             _ => Ok(applied.written(())),
         }
     }

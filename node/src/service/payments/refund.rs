@@ -1,11 +1,14 @@
-//! Accepts requests for refunds, sends them to the provider, and records the refunds and disputes that the provider has.
+//! Accepts requests for refunds, sends them to the provider, and records the refunds and disputes
+//! that the provider has.
 //!
-//! Every request for a refund starts by listing the payment's refunds. So a refund that the provider has already is never created again,
-//! even if the provider has forgotten its key, and refunds that others made there are taken into account. The key only has to protect
-//! requests that overlap.
+//! Every request for a refund starts by listing the payment's refunds. So a refund that the
+//! provider has already is never created again, even if the provider has forgotten its key, and
+//! refunds that others made there are taken into account. The key only has to protect requests that
+//! overlap.
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, Failure, Freshness, OrderOptions, Read, RefundInput, RefundView, Refunds, WriteContext, Written,
+    BackendResult, Caller, Context, Failure, Freshness, OrderOptions, Read, RefundInput,
+    RefundView, Refunds, WriteContext, Written,
 };
 use boxoffice_api::wire::{Named, money};
 use boxoffice_ledger::command::{PaymentCommand, Role, SeatCommand};
@@ -39,35 +42,65 @@ impl Refunds for Service {
         tickets: Vec<TicketId>,
     ) -> BackendResult<Read<OrderOptions>> {
         let input = RefundInput { tickets, ..RefundInput::default() };
-        let (FoundOrder { event, currency, order: known }, actor) = self.order_to_refund(cx, caller, order, &input).await?;
+        let (FoundOrder { event, currency, order: known }, actor) =
+            self.order_to_refund(cx, caller, order, &input).await?;
         let tickets = &input.tickets;
         let until = self.refunds_until(event);
         let step = self.payable_totals(currency).total_step;
-        let wanted = RefundRequest { order, refund: RefundId(0), tickets, amount: None, actor, reason: "", block: false, until, step };
+        let wanted = RefundRequest {
+            order,
+            refund: RefundId(0),
+            tickets,
+            amount: None,
+            actor,
+            reason: "",
+            block: false,
+            until,
+            step,
+        };
         let now = self.times(self.event_group(event));
         let options = |sale: &EventSale| {
             let quote = sale.quote_refund(&wanted, now);
-            let is_free =
-                |id: &TicketId| sale.ticket_state(*id, now.at) == Some(TicketState::Issued) && sale.check_transferable(*id, now).is_ok();
+            let is_free = |id: &TicketId| {
+                sale.ticket_state(*id, now.at) == Some(TicketState::Issued)
+                    && sale.check_transferable(*id, now).is_ok()
+            };
             OrderOptions {
                 refund: quote.as_ref().ok().map(|(_, amount)| money(*amount, currency)),
                 refund_refusal: quote.err().map(|refusal| Named(refusal.0)),
-                transferable: sale.is_holder(caller.user, &known, tickets) && tickets.iter().all(is_free),
+                transferable: sale.is_holder(caller.user, &known, tickets)
+                    && tickets.iter().all(is_free),
             }
         };
-        match some(self.read(cx, self.seats(event)?, |ledger| ledger.event(event).map(options)).await?) {
+        match some(
+            self.read(cx, self.seats(event)?, |ledger| ledger.event(event).map(options)).await?,
+        ) {
             Some(read) => Ok(read),
             None => Ok(self.frozen_sale(cx, event).await?.map(|archived| options(&archived))),
         }
     }
 
-    /// The ledger decides by the event's refund policy, and calculates the amount. The worker sends the refund to the provider.
-    async fn refund(&self, write: WriteContext, order: OrderId, input: RefundInput) -> BackendResult<Written<RefundView>> {
+    /// The ledger decides by the event's refund policy, and calculates the amount. The worker sends
+    /// the refund to the provider.
+    async fn refund(
+        &self,
+        write: WriteContext,
+        order: OrderId,
+        input: RefundInput,
+    ) -> BackendResult<Written<RefundView>> {
         let WriteContext { cx, caller, request } = write;
-        let (FoundOrder { event, currency, order: known }, actor) = self.order_to_refund(cx, caller, order, &input).await?;
+        let (FoundOrder { event, currency, order: known }, actor) =
+            self.order_to_refund(cx, caller, order, &input).await?;
         let refund = refund_of(request, event);
         let command = SeatCommand::Payment(if input.paid_elsewhere {
-            PaymentCommand::PaidElsewhere { request, event, order, refund, staff: caller.user, reason: input.reason }
+            PaymentCommand::PaidElsewhere {
+                request,
+                event,
+                order,
+                refund,
+                staff: caller.user,
+                reason: input.reason,
+            }
         } else {
             PaymentCommand::Refund {
                 request,
@@ -83,50 +116,88 @@ impl Refunds for Service {
                 step: self.payable_totals(currency).total_step,
             }
         });
-        let command = if let Actor::Staff(_) = actor { SeatCommand::Audited(audited(cx, caller, command)) } else { command };
+        let command = if let Actor::Staff(_) = actor {
+            SeatCommand::Audited(audited(cx, caller, command))
+        } else {
+            command
+        };
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
         crash_point!("payment.after_refund_begin");
         match &applied.outcome {
             SeatOutcome::Voided { .. } => (),
-            SeatOutcome::Rejected(rejection) => return refused(rejection.clone(), applied.revision, applied.replayed),
+            SeatOutcome::Rejected(rejection) => {
+                return refused(rejection.clone(), applied.revision, applied.replayed);
+            }
             _ => return Err(Failure::Unknown),
         }
+
         // This node may not have applied the write yet.
-        let found = self.find_order(Context { freshness: Freshness::Linearizable, ..cx }, order, Some(known.user)).await.ok().flatten();
-        let view = found.and_then(|found| Some(refund_view(order, found.value.order.refund(refund)?, currency)));
+        let found = self
+            .find_order(
+                Context { freshness: Freshness::Linearizable, ..cx },
+                order,
+                Some(known.user),
+            )
+            .await
+            .ok()
+            .flatten();
+        let view = found.and_then(|found| {
+            Some(refund_view(order, found.value.order.refund(refund)?, currency))
+        });
         Ok(applied.written(view.ok_or(Failure::Unknown)?))
     }
 }
 
-/// The id of the refund that a request starts. It is derived from the request's id, so a retry finds the same refund.
+/// The id of the refund that a request starts. It is derived from the request's id, so a retry
+/// finds the same refund.
 fn refund_of(request: Request, event: EventId) -> RefundId {
     RefundId(new_id::in_slot(request.id.0, event.slot()))
 }
 
 impl Service {
-    /// An order, and the capacity in which the caller asks for a refund of it. The holder of a transferred ticket may ask too: the ledger
-    /// tells them why they get none.
-    async fn order_to_refund(&self, cx: Context, caller: Caller, id: OrderId, input: &RefundInput) -> BackendResult<(FoundOrder, Actor)> {
-        let found = self.find_order(cx, id, Some(caller.user)).await?.ok_or(Failure::NotFound("order"))?.value;
-        let is_holder = |sale: &EventSale| sale.is_holder(caller.user, &found.order, &input.tickets);
-        let is_own = found.order.user == caller.user || self.seats(found.event)?.read().event(found.event).is_some_and(is_holder);
-        let needs_staff = input.staff || input.block || input.amount.is_some() || input.paid_elsewhere;
-        let is_coordinators_order = found.order.user == caller.user && caller.role >= Role::Coordinator;
+    /// An order, and the capacity in which the caller asks for a refund of it. The holder of a
+    /// transferred ticket may ask too: the ledger tells them why they get none.
+    async fn order_to_refund(
+        &self,
+        cx: Context,
+        caller: Caller,
+        id: OrderId,
+        input: &RefundInput,
+    ) -> BackendResult<(FoundOrder, Actor)> {
+        let found = self
+            .find_order(cx, id, Some(caller.user))
+            .await?
+            .ok_or(Failure::NotFound("order"))?
+            .value;
+        let is_holder =
+            |sale: &EventSale| sale.is_holder(caller.user, &found.order, &input.tickets);
+        let is_own = found.order.user == caller.user
+            || self.seats(found.event)?.read().event(found.event).is_some_and(is_holder);
+        let needs_staff =
+            input.staff || input.block || input.amount.is_some() || input.paid_elsewhere;
+        let is_coordinators_order =
+            found.order.user == caller.user && caller.role >= Role::Coordinator;
         if is_own && !needs_staff && !is_coordinators_order {
             return Ok((found, Actor::User(caller.user)));
         }
         if !is_own && caller.role < Role::Seller {
             return Err(Failure::NotFound("order"));
         }
+
         let is_at_counter = found.order.in_person.is_some() && !input.block;
         check_role(caller, if is_at_counter { Role::Seller } else { Role::Coordinator })?;
         Ok((found, Actor::Staff(caller.user)))
     }
 
-    /// The deadline for buyers' refunds. The sale's own policy counts, because it can be better than that in the catalog.
+    /// The deadline for buyers' refunds. The sale's own policy counts, because it can be better
+    /// than that in the catalog.
     fn refunds_until(&self, event: EventId) -> Option<Timestamp> {
         let policy = self.seats(event).ok()?.read().event(event).map(|sale| sale.terms().refunds);
-        self.replicas.catalog.read().event(event).and_then(|event| event.refunds_until(&policy.unwrap_or(event.terms.refunds)))
+        self.replicas
+            .catalog
+            .read()
+            .event(event)
+            .and_then(|event| event.refunds_until(&policy.unwrap_or(event.terms.refunds)))
     }
 
     /// Runs the next step of a refund that the provider is not known to have.
@@ -140,16 +211,27 @@ impl Service {
         let id = open.refund.id;
         let reports = self.payments.provider.refunds(&open.reference).await?;
         let is_sent = reports.iter().any(|report| report.refund == Some(id));
-        let has_foreign = reports.iter().any(|report| report.refund.is_none() && report.state != RefundState::Failed);
+        let has_foreign = reports
+            .iter()
+            .any(|report| report.refund.is_none() && report.state != RefundState::Failed);
         self.record_refunds(event, order, reports).await?;
+
         // The refund may have shrunk or ended meanwhile, also under another leader.
         self.barrier(context_of_system(), self.event_group(event)).await.map_err(|_| NoResponse)?;
-        let current = self.seats(event).ok().and_then(|seats| seats.read().open_refund(event, order, id));
-        let Some(open) = current.filter(|open| open.refund.is_unsent()) else { return Ok(StepOutcome::Moved) };
+        let current =
+            self.seats(event).ok().and_then(|seats| seats.read().open_refund(event, order, id));
+        let Some(open) = current.filter(|open| open.refund.is_unsent()) else {
+            return Ok(StepOutcome::Moved);
+        };
         let reference = &*open.reference;
         let amount = Money { amount: open.refund.amount, currency: open.currency };
-        let new =
-            NewRefund { id, origin: Origin { event, order, attempt: open.attempt }, reference, amount, tickets: &open.refund.tickets };
+        let new = NewRefund {
+            id,
+            origin: Origin { event, order, attempt: open.attempt },
+            reference,
+            amount,
+            tickets: &open.refund.tickets,
+        };
         let sent = match (is_sent, open.is_disputed) {
             (true, _) => Refunding::Undecided,
             (false, true) => Refunding::Refused("charge_disputed".into()),
@@ -157,17 +239,35 @@ impl Service {
         };
         crash_point!("payment.after_refund_sent");
         match sent {
-            // Together with a refund at the provider, this one may void all tickets. The other one may have failed since it was listed.
-            Refunding::Created(_) if has_foreign => self.sync_refunds(event, order, reference).await.map(|()| StepOutcome::Moved),
-            Refunding::Created(report) => self.record_refunds(event, order, vec![report]).await.map(|()| StepOutcome::Moved),
+            // Together with a refund at the provider, this one may void all tickets. The other one
+            // may have failed since it was listed.
+            Refunding::Created(_) if has_foreign => {
+                self.sync_refunds(event, order, reference).await.map(|()| StepOutcome::Moved)
+            }
+            Refunding::Created(report) => {
+                self.record_refunds(event, order, vec![report]).await.map(|()| StepOutcome::Moved)
+            }
             Refunding::Undecided => Ok(StepOutcome::Waits),
             Refunding::Refused(code) => {
                 // If a refund at the provider was faster, this one shrinks instead of failing.
                 self.sync_refunds(event, order, reference).await?;
-                tracing::warn!(%event, %order, refund = %id, code, "the payment provider refused a refund");
+                tracing::warn!(
+                    %event,
+                    %order,
+                    refund = %id,
+                    code,
+                    "the payment provider refused a refund"
+                );
                 let amount = amount.amount;
                 let organiser = self.organiser(event).await?;
-                let refused = PaymentCommand::RefundRefused { event, order, refund: id, amount, code, organiser };
+                let refused = PaymentCommand::RefundRefused {
+                    event,
+                    order,
+                    refund: id,
+                    amount,
+                    code,
+                    organiser,
+                };
                 Ok(self.write_step(event, &SeatCommand::Payment(refused)).await)
             }
         }
@@ -175,81 +275,175 @@ impl Service {
 
     /// Refunds the next orders of a cancelled event.
     pub(super) async fn refund_next(&self, event: EventId, limit: u32) -> StepOutcome {
-        let currency = self.seats(event).ok().and_then(|seats| Some(seats.read().event(event)?.terms().currency));
+        let currency = self
+            .seats(event)
+            .ok()
+            .and_then(|seats| Some(seats.read().event(event)?.terms().currency));
         let step = currency.map_or(0, |currency| self.payable_totals(currency).total_step);
-        let outcome = self.write_step(event, &SeatCommand::Payment(PaymentCommand::RefundNext { event, limit, step })).await;
+        let outcome = self
+            .write_step(
+                event,
+                &SeatCommand::Payment(PaymentCommand::RefundNext { event, limit, step }),
+            )
+            .await;
         crash_point!("payment.after_refund_next");
         outcome
     }
 
     /// Asks the provider for the refunds of an order's payment, and records them.
-    pub(super) async fn sync_refunds(&self, event: EventId, order: OrderId, reference: &str) -> Result<(), NoResponse> {
+    pub(super) async fn sync_refunds(
+        &self,
+        event: EventId,
+        order: OrderId,
+        reference: &str,
+    ) -> Result<(), NoResponse> {
         self.record_refunds(event, order, self.payments.provider.refunds(reference).await?).await
     }
 
-    async fn record_refunds(&self, event: EventId, order: OrderId, mut reports: Vec<RefundReport>) -> Result<(), NoResponse> {
+    async fn record_refunds(
+        &self,
+        event: EventId,
+        order: OrderId,
+        mut reports: Vec<RefundReport>,
+    ) -> Result<(), NoResponse> {
         let known = self.ask_event(context_of_system(), event).order(event, order).await;
         let known = known.ok().and_then(|found| found.value).ok_or(NoResponse)?.order.refunds;
-        reports.retain(|report| known.iter().all(|known| *known.reference != report.reference || known.is_before(report.state)));
+        reports.retain(|report| {
+            known
+                .iter()
+                .all(|known| *known.reference != report.reference || known.is_before(report.state))
+        });
+
         // Failed refunds free the money that later ones have taken.
         reports.sort_by_key(|report| report.state != RefundState::Failed);
         for report in reports.iter().filter(|report| report.state == RefundState::Failed) {
-            tracing::error!(%event, %order, refund = report.reference, code = report.code, "a refund failed");
+            tracing::error!(
+                %event,
+                %order,
+                refund = report.reference,
+                code = report.code,
+                "a refund failed"
+            );
         }
+
         for refunds in reports.chunks(REPORTS_MAX).map(<[RefundReport]>::to_vec) {
-            self.record(PaymentCommand::RefundsReported { event, order, refunds, organiser: self.organiser(event).await? }).await?;
+            self.record(PaymentCommand::RefundsReported {
+                event,
+                order,
+                refunds,
+                organiser: self.organiser(event).await?,
+            })
+            .await?;
         }
         Ok(())
     }
 
-    pub(super) async fn record_dispute(&self, event: EventId, order: OrderId, report: &DisputeReport) -> Result<(), NoResponse> {
+    pub(super) async fn record_dispute(
+        &self,
+        event: EventId,
+        order: OrderId,
+        report: &DisputeReport,
+    ) -> Result<(), NoResponse> {
         let DisputeReport { id: dispute, state, amount } = report.clone();
         let outcome = if state == DisputeState::Lost { ", its tickets are void" } else { "" };
-        tracing::warn!(%event, %order, dispute, state = state.into_str(), amount, "a payment is disputed{outcome}");
-        self.record(PaymentCommand::Dispute { event, order, dispute, state, amount, organiser: self.organiser(event).await? }).await
+        tracing::warn!(
+            %event,
+            %order,
+            dispute,
+            state = state.into_str(),
+            amount,
+            "a payment is disputed{outcome}"
+        );
+        self.record(PaymentCommand::Dispute {
+            event,
+            order,
+            dispute,
+            state,
+            amount,
+            organiser: self.organiser(event).await?,
+        })
+        .await
     }
 
-    /// Writes a report of the provider. A refusal is only logged: it would be repeated for ever, and hold up all later reports.
+    /// Writes a report of the provider. A refusal is only logged: it would be repeated for ever,
+    /// and hold up all later reports.
     async fn record(&self, report: PaymentCommand) -> Result<(), NoResponse> {
         let event = report.event();
-        let written = self.write::<SeatLedger>(context_of_system(), self.event_group(event), &SeatCommand::Payment(report)).await;
+        let written = self
+            .write::<SeatLedger>(
+                context_of_system(),
+                self.event_group(event),
+                &SeatCommand::Payment(report),
+            )
+            .await;
         crash_point!("payment.after_record");
         if let SeatOutcome::Rejected(rejection) = written.map_err(|_| NoResponse)?.outcome {
-            tracing::error!(%event, ?rejection, "the ledger refused a report of the payment provider; run `boxoffice check payments`");
+            tracing::error!(
+                %event,
+                ?rejection,
+                "the ledger refused a report of the payment provider; run `boxoffice \
+                 check payments`"
+            );
         }
         Ok(())
     }
 
     /// The account that is told about the failed refunds and disputes of an event.
     async fn organiser(&self, event: EventId) -> Result<UserId, NoResponse> {
-        let owner = self.find(context_of_system(), &self.replicas.catalog, |catalog| catalog.event(event).map(|event| event.owner)).await;
+        let owner = self
+            .find(context_of_system(), &self.replicas.catalog, |catalog| {
+                catalog.event(event).map(|event| event.owner)
+            })
+            .await;
         owner.ok().flatten().map(|owner| owner.value).ok_or(NoResponse)
     }
 
-    /// Ensures that the provider neither reserves nor keeps money of a payment for which nothing is sold. Returns false if it is too early
-    /// for that.
-    pub async fn end_at_provider(&self, origin: Origin, reference: &str, currency: Currency) -> Result<bool, NoResponse> {
+    /// Ensures that the provider neither reserves nor keeps money of a payment for which nothing is
+    /// sold. Returns false if it is too early for that.
+    pub async fn end_at_provider(
+        &self,
+        origin: Origin,
+        reference: &str,
+        currency: Currency,
+    ) -> Result<bool, NoResponse> {
         match self.payments.provider.cancel(reference).await? {
             ProviderStatus::Declined { .. } | ProviderStatus::Cancelled => Ok(true),
-            ProviderStatus::Captured { amount, .. } => self.refund_unsold(origin, reference, Money { amount, currency }).await,
+            ProviderStatus::Captured { amount, .. } => {
+                self.refund_unsold(origin, reference, Money { amount, currency }).await
+            }
             _ => Ok(false),
         }
     }
 
     /// Refunds what is left of a captured payment without tickets.
-    async fn refund_unsold(&self, origin: Origin, reference: &str, captured: Money) -> Result<bool, NoResponse> {
+    async fn refund_unsold(
+        &self,
+        origin: Origin,
+        reference: &str,
+        captured: Money,
+    ) -> Result<bool, NoResponse> {
         let id = RefundId(origin.attempt.0);
         let reports = self.payments.provider.refunds(reference).await?;
-        let refunded: u64 = reports.iter().filter(|report| report.state != RefundState::Failed).map(|report| report.amount).sum();
+        let refunded: u64 = reports
+            .iter()
+            .filter(|report| report.state != RefundState::Failed)
+            .map(|report| report.amount)
+            .sum();
         let amount = Money { amount: captured.amount.saturating_sub(refunded), ..captured };
         let sent = match reports.into_iter().find(|report| report.refund == Some(id)) {
             Some(earlier) => Refunding::Created(earlier),
             None if amount.amount == 0 => return Ok(true),
-            None => self.payments.provider.refund(&NewRefund { id, origin, reference, amount, tickets: &[] }).await?,
+            None => {
+                self.payments
+                    .provider
+                    .refund(&NewRefund { id, origin, reference, amount, tickets: &[] })
+                    .await?
+            }
         };
         match sent {
             Refunding::Undecided => return Ok(false),
-            Refunding::Refused(code) | Refunding::Created(RefundReport { state: RefundState::Failed, code, .. }) => {
+            Refunding::Refused(code)
+            | Refunding::Created(RefundReport { state: RefundState::Failed, code, .. }) => {
                 self.report_unsold_refund(origin, reference, &code);
             }
             Refunding::Created(_) => {}

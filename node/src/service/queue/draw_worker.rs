@@ -1,5 +1,6 @@
-//! Performs the draws of queues that wait for a value of drand, on the leader of the event's group. If no server has the value, the draw
-//! waits, and staff can enter its signature. This is separate from the other steps of queues, because a request can take seconds.
+//! Performs the draws of queues that wait for a value of drand, on the leader of the event's group.
+//! If no server has the value, the draw waits, and staff can enter its signature. This is separate
+//! from the other steps of queues, because a request can take seconds.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -36,7 +37,12 @@ pub async fn run(service: Arc<Service>) {
                     }
                 }
                 Err(error) => {
-                    tracing::warn!(%event, round, error = %format!("{error:#}"), "failed to fetch a value of drand, the draw waits");
+                    tracing::warn!(
+                        %event,
+                        round,
+                        error = %format!("{error:#}"),
+                        "failed to fetch a value of drand, the draw waits"
+                    );
                     tokio::time::sleep(RETRY).await;
                 }
             }
@@ -47,7 +53,9 @@ pub async fn run(service: Arc<Service>) {
 /// The events whose draw waits for a round that is published, if this node leads their groups.
 fn due(service: &Service) -> Vec<(EventId, u64)> {
     let groups = service.replicas.events.iter().filter(|(group, _)| leads(service, **group));
-    let mut due: Vec<_> = groups.flat_map(|(group, replica)| due_in(&replica.read(), service.times(*group))).collect();
+    let mut due: Vec<_> = groups
+        .flat_map(|(group, replica)| due_in(&replica.read(), service.times(*group)))
+        .collect();
     due.retain(|(event, _)| !service.is_over(*event));
     due
 }

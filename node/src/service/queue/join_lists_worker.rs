@@ -1,5 +1,5 @@
-//! Keeps the join lists of this node complete: writes what apply has added, compares the files with the ledger after a start, and fetches
-//! wrong parts from other nodes. Runs on every node.
+//! Keeps the join lists of this node complete: writes what apply has added, compares the files with
+//! the ledger after a start, and fetches wrong parts from other nodes. Runs on every node.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -21,7 +21,8 @@ const EVERY: Duration = Duration::from_secs(1);
 /// Pause when no other node has a part of a list.
 const RETRY: Duration = Duration::from_secs(10);
 
-/// After this many attempts, parts that no node has are given up: about a minute, in which all nodes have read their logs.
+/// After this many attempts, parts that no node has are given up: about a minute, in which all
+/// nodes have read their logs.
 const MISSES_MAX: u32 = 6;
 
 /// How long a node may take to send a tile.
@@ -63,7 +64,16 @@ async fn complete_all(service: &Service) {
             } else if settled.contains(&(event, is_kept)) {
                 continue;
             }
-            match complete_list(service, group, event, is_over, is_kept, misses.entry(event).or_default()).await {
+            match complete_list(
+                service,
+                group,
+                event,
+                is_over,
+                is_kept,
+                misses.entry(event).or_default(),
+            )
+            .await
+            {
                 Ok(true) => drop(settled.insert((event, is_kept))),
                 Ok(false) => {}
                 Err(error) => {
@@ -78,14 +88,23 @@ async fn complete_all(service: &Service) {
 impl Service {
     /// Whether the join list of an event is no longer kept, even if clocks are ahead.
     pub fn may_delete_list(&self, event: EventId) -> bool {
-        self.replicas.catalog.read().event(event).is_some_and(|event| !is_kept(event, self.retention_clock()))
+        self.replicas
+            .catalog
+            .read()
+            .event(event)
+            .is_some_and(|event| !is_kept(event, self.retention_clock()))
     }
 
     /// The events of a group whose join lists are kept, and not complete on this node.
     pub fn incomplete_lists(&self, group: GroupId) -> BackendResult<Vec<EventId>> {
-        let counts = |sale: &EventSale| Some((sale.id(), sale.queue()?.list().count())).filter(|(_, count)| *count > 0);
-        let queues: Vec<(EventId, u64)> = self.seat_ledger(group)?.read().events().filter_map(counts).collect();
-        let is_missing = |&(event, count): &(EventId, u64)| self.keeps_list(event) && !self.lists().is_complete(event, count);
+        let counts = |sale: &EventSale| {
+            Some((sale.id(), sale.queue()?.list().count())).filter(|(_, count)| *count > 0)
+        };
+        let queues: Vec<(EventId, u64)> =
+            self.seat_ledger(group)?.read().events().filter_map(counts).collect();
+        let is_missing = |&(event, count): &(EventId, u64)| {
+            self.keeps_list(event) && !self.lists().is_complete(event, count)
+        };
         Ok(queues.into_iter().filter(is_missing).map(|(event, _)| event).collect())
     }
 }
@@ -95,12 +114,15 @@ fn queues(service: &Service) -> Vec<(GroupId, EventId)> {
     let mut all = Vec::new();
     for (&group, replica) in &service.replicas.events {
         let ledger = replica.read();
-        all.extend(ledger.events().filter(|sale| sale.queue().is_some()).map(|sale| (group, sale.id())));
+        all.extend(
+            ledger.events().filter(|sale| sale.queue().is_some()).map(|sale| (group, sale.id())),
+        );
     }
     all
 }
 
-/// Completes a list. Once the sale is over, its memory is freed, and later the file is deleted. Returns whether nothing is left to do.
+/// Completes a list. Once the sale is over, its memory is freed, and later the file is deleted.
+/// Returns whether nothing is left to do.
 async fn complete_list(
     service: &Service,
     group: GroupId,
@@ -117,11 +139,13 @@ async fn complete_list(
         blocking(move || lists.remove(event)).await?;
         return Ok(true);
     }
+
     let Some(tree) = service.tree_of(group, event).await else { return Ok(false) };
     let list = lists.open(group, event, tree.count());
     if !list.is_verified() {
         complete(service, event, &list, tree, misses).await?;
     }
+
     let is_settled = is_over && list.is_verified();
     if is_settled {
         blocking(move || lists.close(event)).await?;
@@ -129,29 +153,55 @@ async fn complete_list(
     Ok(is_settled)
 }
 
-async fn complete(service: &Service, event: EventId, list: &Arc<JoinList>, tree: Tree, misses: &mut u32) -> io::Result<()> {
+async fn complete(
+    service: &Service,
+    event: EventId,
+    list: &Arc<JoinList>,
+    tree: Tree,
+    misses: &mut u32,
+) -> io::Result<()> {
     let tree = Arc::new(tree);
     let here = Arc::clone(list);
     let wanted = Arc::clone(&tree);
     let tiles = 0..tree.count().div_ceil(TILE);
-    let mut wrong: BTreeSet<u64> = blocking(move || Ok(tiles.filter(|&tile| !here.has_tile(tile, &wanted)).collect())).await?;
+    let mut wrong: BTreeSet<u64> =
+        blocking(move || Ok(tiles.filter(|&tile| !here.has_tile(tile, &wanted)).collect())).await?;
     if !wrong.is_empty() {
-        tracing::info!(%event, tiles = wrong.len(), "fetching parts of a join list from other nodes");
+        tracing::info!(
+            %event,
+            tiles = wrong.len(),
+            "fetching parts of a join list from other nodes"
+        );
     }
+
     let have_responded = fetch(service, event, list, &tree, &mut wrong).await?;
     *misses = if have_responded && !wrong.is_empty() { misses.saturating_add(1) } else { 0 };
     if !wrong.is_empty() {
         if *misses < MISSES_MAX {
-            return Err(io::Error::new(io::ErrorKind::NotFound, format!("no other node has sent {} missing tiles", wrong.len())));
+            return Err(io::Error::new(
+                io::ErrorKind::NotFound,
+                format!("no other node has sent {} missing tiles", wrong.len()),
+            ));
         }
-        tracing::error!(%event, tiles = wrong.len(), "parts of a join list are lost, the people in them must join again");
+        tracing::error!(
+            %event,
+            tiles = wrong.len(),
+            "parts of a join list are lost, the people in them must join again"
+        );
     }
     let list = Arc::clone(list);
     blocking(move || list.complete(tree.count(), wrong)).await
 }
 
-/// Gets tiles from the other nodes, and removes them from `wrong`. Returns whether all nodes that were asked have responded.
-async fn fetch(service: &Service, event: EventId, list: &Arc<JoinList>, tree: &Arc<Tree>, wrong: &mut BTreeSet<u64>) -> io::Result<bool> {
+/// Gets tiles from the other nodes, and removes them from `wrong`. Returns whether all nodes that
+/// were asked have responded.
+async fn fetch(
+    service: &Service,
+    event: EventId,
+    list: &Arc<JoinList>,
+    tree: &Arc<Tree>,
+    wrong: &mut BTreeSet<u64>,
+) -> io::Result<bool> {
     let peers = service.raft.blob_peers();
     let mut have_responded = true;
     for peer in service.other_replicas(service.event_group(event)) {

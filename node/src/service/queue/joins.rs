@@ -12,12 +12,17 @@ use tokio::time::{Instant, timeout_at};
 /// Most joins in progress on a node, for each event group.
 const IN_PROGRESS_MAX: usize = 65_536;
 
-/// A batch is due once it has this many people, and the first of them has waited this long. An entry costs the nodes as much CPU time as
-/// fifty joins, and as much log as ten.
-const DUE: [(usize, Duration); 3] = [(QUEUE_JOINS_MAX, Duration::ZERO), (64, Duration::from_millis(50)), (1, Duration::from_millis(100))];
+/// A batch is due once it has this many people, and the first of them has waited this long. An
+/// entry costs the nodes as much CPU time as fifty joins, and as much log as ten.
+const DUE: [(usize, Duration); 3] = [
+    (QUEUE_JOINS_MAX, Duration::ZERO),
+    (64, Duration::from_millis(50)),
+    (1, Duration::from_millis(100)),
+];
 
-/// A batch of this many people is also due when nobody has come for this long. Behind a proxy with a pool of connections, nobody can come
-/// until the batch has its reply. And a request that waits for more than 40 ms costs a separate TCP acknowledgement.
+/// A batch of this many people is also due when nobody has come for this long. Behind a proxy with
+/// a pool of connections, nobody can come until the batch has its reply. And a request that waits
+/// for more than 40 ms costs a separate TCP acknowledgement.
 const PAUSE: (usize, Duration) = (256, Duration::from_millis(3));
 
 /// Somebody who joins a queue.
@@ -47,11 +52,17 @@ struct State {
 }
 
 impl Joins {
-    /// Adds a person. Their place arrives when they are in the join list, or else a failure by the last deadline of their batch.
+    /// Adds a person. Their place arrives when they are in the join list, or else a failure by the
+    /// last deadline of their batch.
     ///
     /// # Errors
     /// 503 when too many are in progress.
-    pub fn add(&self, event: EventId, person: PersonId, deadline: Instant) -> BackendResult<oneshot::Receiver<BackendResult<QueuePlace>>> {
+    pub fn add(
+        &self,
+        event: EventId,
+        person: PersonId,
+        deadline: Instant,
+    ) -> BackendResult<oneshot::Receiver<BackendResult<QueuePlace>>> {
         let (reply, joined) = oneshot::channel();
         let mut state = self.state.lock();
         if state.in_progress >= IN_PROGRESS_MAX {
@@ -67,13 +78,16 @@ impl Joins {
         Ok(joined)
     }
 
-    /// Waits until a batch is due, and returns it in the order of arrival. Cancelling the call loses nobody.
+    /// Waits until a batch is due, and returns it in the order of arrival. Cancelling the call
+    /// loses nobody.
     pub async fn take(&self) -> Vec<Join> {
         loop {
             let due = self.state.lock().due();
             match due {
                 None => self.grown.notified().await,
-                Some(due) if due > Instant::now() => drop(timeout_at(due, self.grown.notified()).await),
+                Some(due) if due > Instant::now() => {
+                    drop(timeout_at(due, self.grown.notified()).await)
+                }
                 Some(_) => break,
             }
         }
@@ -92,7 +106,10 @@ impl State {
     /// When the waiting people are sent if nobody else comes.
     fn due(&self) -> Option<Instant> {
         let (first, last) = self.arrivals?;
-        let rules = DUE.iter().map(|(size, wait)| (*size, first + *wait)).chain([(PAUSE.0, last + PAUSE.1)]);
+        let rules = DUE
+            .iter()
+            .map(|(size, wait)| (*size, first + *wait))
+            .chain([(PAUSE.0, last + PAUSE.1)]);
         rules.filter(|(size, _)| self.waiting.len() >= *size).map(|(_, due)| due).min()
     }
 }
@@ -104,7 +121,9 @@ mod tests {
     use super::*;
 
     fn add(joins: &Joins, count: usize) -> BackendResult<()> {
-        (0..count).try_for_each(|number| joins.add(EventId(1), PersonId(number as u128), Instant::now()).map(drop))
+        (0..count).try_for_each(|number| {
+            joins.add(EventId(1), PersonId(number as u128), Instant::now()).map(drop)
+        })
     }
 
     #[tokio::test(start_paused = true)]
@@ -132,7 +151,8 @@ mod tests {
         assert_eq!((batch.len(), since.elapsed()), (size + 1, wait));
     }
 
-    /// The size of the next batch and its wait, if `size` people come at once, and then `more`, one every 2 ms.
+    /// The size of the next batch and its wait, if `size` people come at once, and then `more`, one
+    /// every 2 ms.
     async fn next_batch(size: usize, more: usize) -> (usize, Duration) {
         let joins = Joins::default();
         let since = Instant::now();
@@ -152,7 +172,11 @@ mod tests {
         let (_, wait) = DUE[1];
         assert_eq!(next_batch(size, 0).await, (size, pause));
         assert_eq!(next_batch(size - 1, 5).await, (size + 4, Duration::from_millis(10) + pause));
-        assert_eq!(next_batch(size - 1, 0).await, (size - 1, wait), "a small batch is not worth an entry yet");
+        assert_eq!(
+            next_batch(size - 1, 0).await,
+            (size - 1, wait),
+            "a small batch is not worth an entry yet"
+        );
         assert_eq!(next_batch(size, 100).await.1, wait, "steady arrivals do not delay it for ever");
     }
 

@@ -1,4 +1,5 @@
-//! Adds people who join queues to the log. Those who come at the same time share an entry. Runs on every node, for each event group.
+//! Adds people who join queues to the log. Those who come at the same time share an entry. Runs on
+//! every node, for each event group.
 
 use std::collections::{BTreeMap, HashSet};
 use std::pin::pin;
@@ -18,7 +19,8 @@ use crate::service::workers::context;
 
 /// The pause before a failed entry is proposed again.
 const RETRY: Duration = Duration::from_millis(100);
-/// After this many replies, other requests get a turn. Otherwise they would wait for thousands of replies to be sent.
+/// After this many replies, other requests get a turn. Otherwise they would wait for thousands of
+/// replies to be sent.
 const REPLIES_PER_TURN: usize = 32;
 
 /// Sends each batch when it is due, even if earlier ones are still in flight.
@@ -29,7 +31,9 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         tokio::select! {
             biased;
             Some(count) = in_flight.next() => joins.done(count),
-            batch = joins.take() => in_flight.extend(by_event(batch).into_iter().map(|(event, joins)| complete(&service, event, joins))),
+            batch = joins.take() => in_flight.extend(
+                by_event(batch).into_iter().map(|(event, joins)| complete(&service, event, joins)),
+            ),
         }
     }
 }
@@ -49,9 +53,13 @@ async fn complete(service: &Service, event: EventId, joins: Vec<Join>) -> usize 
     people.len()
 }
 
-/// Replies to joins with the results of `adding`, in the same order. One timer serves them all: at the last deadline, their outcome is
-/// unknown, but `adding` continues. The first deadline would let one slow client fail the others.
-async fn respond_in_time(joins: Vec<Join>, adding: impl Future<Output = Vec<BackendResult<QueuePlace>>>) {
+/// Replies to joins with the results of `adding`, in the same order. One timer serves them all: at
+/// the last deadline, their outcome is unknown, but `adding` continues. The first deadline would
+/// let one slow client fail the others.
+async fn respond_in_time(
+    joins: Vec<Join>,
+    adding: impl Future<Output = Vec<BackendResult<QueuePlace>>>,
+) {
     let Some(deadline) = joins.iter().map(|join| join.deadline).max() else { return };
     let mut adding = pin!(adding);
     let in_time = tokio::time::timeout_at(deadline, &mut adding).await;
@@ -70,18 +78,25 @@ async fn respond_in_time(joins: Vec<Join>, adding: impl Future<Output = Vec<Back
 }
 
 /// Adds people in the order in which they came, and returns their places.
-async fn add_all(service: &Service, event: EventId, people: &[PersonId]) -> Vec<BackendResult<QueuePlace>> {
+async fn add_all(
+    service: &Service,
+    event: EventId,
+    people: &[PersonId],
+) -> Vec<BackendResult<QueuePlace>> {
     let mut known = HashSet::with_capacity(people.len());
     let mut failed = BTreeMap::new();
-    let distinct: Vec<PersonId> = people.iter().copied().filter(|person| known.insert(*person)).collect();
+    let distinct: Vec<PersonId> =
+        people.iter().copied().filter(|person| known.insert(*person)).collect();
     for part in distinct.chunks(QUEUE_JOINS_MAX) {
         if let Err(failure) = add(service, event, part).await {
             failed.extend(part.iter().map(|person| (*person, failure.clone())));
         }
     }
+
     let mut places = service.places(event, people.to_vec()).await.unwrap_or_default().into_iter();
     let outcome = |person| {
-        // Perhaps another node added them before. A node that is behind does not know that place yet, so they ask again.
+        // Perhaps another node added them before. A node that is behind does not know that place
+        // yet, so they ask again.
         let place = places.next().flatten().ok_or(Failure::Unknown);
         failed.get(person).cloned().map_or(place, Err)
     };
@@ -89,7 +104,9 @@ async fn add_all(service: &Service, event: EventId, people: &[PersonId]) -> Vec<
 }
 
 async fn add(service: &Service, event: EventId, people: &[PersonId]) -> BackendResult<()> {
-    let propose = || service.queue_write(context(), None, QueueCommand::Join { event, people: people.to_vec() });
+    let propose = || {
+        service.queue_write(context(), None, QueueCommand::Join { event, people: people.to_vec() })
+    };
     // Around the close, a client's own retry could come too late for the draw.
     let applied = retry_while(|| service.is_closing(event), propose).await?;
     // Then this node's list has them, and those whom other nodes added before.
@@ -98,8 +115,12 @@ async fn add(service: &Service, event: EventId, people: &[PersonId]) -> BackendR
     Ok(())
 }
 
-/// Repeats a write after temporary failures, as long as `is_urgent` holds. If the outcome of any attempt is unknown, so is a failure.
-async fn retry_while<T, F: Future<Output = BackendResult<T>>>(is_urgent: impl Fn() -> bool, write: impl Fn() -> F) -> BackendResult<T> {
+/// Repeats a write after temporary failures, as long as `is_urgent` holds. If the outcome of any
+/// attempt is unknown, so is a failure.
+async fn retry_while<T, F: Future<Output = BackendResult<T>>>(
+    is_urgent: impl Fn() -> bool,
+    write: impl Fn() -> F,
+) -> BackendResult<T> {
     let mut is_unknown = false;
     loop {
         let failure = match write().await {
@@ -107,7 +128,9 @@ async fn retry_while<T, F: Future<Output = BackendResult<T>>>(is_urgent: impl Fn
             Err(failure) => failure,
         };
         is_unknown |= failure == Failure::Unknown;
-        if !(matches!(failure, Failure::Unknown | Failure::NoQuorum(_) | Failure::Overloaded(_)) && is_urgent()) {
+        if !(matches!(failure, Failure::Unknown | Failure::NoQuorum(_) | Failure::Overloaded(_))
+            && is_urgent())
+        {
             return Err(if is_unknown { Failure::Unknown } else { failure });
         }
         tokio::time::sleep(RETRY).await;
@@ -129,17 +152,25 @@ mod tests {
         let is_added = Cell::new(false);
         let (reply, receiver) = oneshot::channel();
         let join = Join { event: EventId(1), person: PersonId(1), deadline: since + RETRY, reply };
-        let expired = Join { event: EventId(1), person: PersonId(2), deadline: since, reply: oneshot::channel().0 };
+        let expired = Join {
+            event: EventId(1),
+            person: PersonId(2),
+            deadline: since,
+            reply: oneshot::channel().0,
+        };
         let adding = async {
             sleep(RETRY * 9).await;
             is_added.set(true);
             Vec::new()
         };
-        let ((), outcome) = tokio::join!(respond_in_time(vec![expired, join], adding), async { (receiver.await, since.elapsed()) });
+        let ((), outcome) = tokio::join!(respond_in_time(vec![expired, join], adding), async {
+            (receiver.await, since.elapsed())
+        });
         assert_eq!((outcome, is_added.get()), ((Ok(Err(Failure::Unknown)), RETRY), true));
     }
 
-    /// The result and the number of attempts, if attempts have these outcomes and the first `urgent` may be repeated.
+    /// The result and the number of attempts, if attempts have these outcomes and the first
+    /// `urgent` may be repeated.
     async fn attempts(outcomes: &[BackendResult<()>], urgent: usize) -> (BackendResult<()>, usize) {
         let count = Cell::new(0);
         let write = || std::future::ready(outcomes[count.replace(count.get() + 1)].clone());
@@ -150,8 +181,19 @@ mod tests {
     async fn joins_around_the_close_survive_a_failover() {
         let failover = [Err(Failure::Unknown), Err(Failure::NoQuorum(1_000)), Ok(())];
         assert_eq!(attempts(&failover, 9).await, (Ok(()), 3));
-        assert_eq!(attempts(&failover, 1).await, (Err(Failure::Unknown), 2), "the first attempt may have been committed");
-        assert_eq!(attempts(&failover[1..], 0).await, (Err(Failure::NoQuorum(1_000)), 1), "at other times, the client retries");
-        assert_eq!(attempts(&[Err(Failure::NotFound("queue"))], 9).await, (Err(Failure::NotFound("queue")), 1));
+        assert_eq!(
+            attempts(&failover, 1).await,
+            (Err(Failure::Unknown), 2),
+            "the first attempt may have been committed"
+        );
+        assert_eq!(
+            attempts(&failover[1..], 0).await,
+            (Err(Failure::NoQuorum(1_000)), 1),
+            "at other times, the client retries"
+        );
+        assert_eq!(
+            attempts(&[Err(Failure::NotFound("queue"))], 9).await,
+            (Err(Failure::NotFound("queue")), 1)
+        );
     }
 }

@@ -12,12 +12,20 @@ impl Service {
         let mut entered = Vec::new();
         let mut turns = Vec::new();
         let mut late = Vec::new();
-        let sample = |event: EventId, value: u64| Sample { labels: vec![("event", event.to_string())], value: value as f64 };
+        let sample = |event: EventId, value: u64| Sample {
+            labels: vec![("event", event.to_string())],
+            value: value as f64,
+        };
         let now = self.clock();
         let mut checks = Vec::new();
         for replica in self.replicas.events.values() {
             let ledger = replica.read();
-            checks.extend(ledger.events().filter(|sale| sale.waitlist_len() > 0).map(|sale| sample(sale.id(), sale.waitlist_checks())));
+            checks.extend(
+                ledger
+                    .events()
+                    .filter(|sale| sale.waitlist_len() > 0)
+                    .map(|sale| sample(sale.id(), sale.waitlist_checks())),
+            );
             for (sale, queue) in ledger.events().filter_map(|sale| Some((sale, sale.queue()?))) {
                 joined.push(sample(sale.id(), queue.list().count()));
                 entered.push(sample(sale.id(), queue.entered().into()));
@@ -30,9 +38,21 @@ impl Service {
         vec![
             Metric::gauges("queue_joined", "Length of the queue's join list", joined),
             Metric::gauges("queue_entered", "How often people entered from the queue", entered),
-            Metric::gauges("queue_turns_per_minute", "People whose turn came within the last minute", turns),
-            Metric::gauges("queue_beacon_is_late", "1 while the draw waits for a value of its beacon that should be published", late),
-            Metric::gauges("waitlist_checks", "How often this node looked at an entry of the waiting list to offer it seats", checks),
+            Metric::gauges(
+                "queue_turns_per_minute",
+                "People whose turn came within the last minute",
+                turns,
+            ),
+            Metric::gauges(
+                "queue_beacon_is_late",
+                "1 while the draw waits for a value of its beacon that should be published",
+                late,
+            ),
+            Metric::gauges(
+                "waitlist_checks",
+                "How often this node looked at an entry of the waiting list to offer it seats",
+                checks,
+            ),
         ]
     }
 }

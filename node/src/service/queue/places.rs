@@ -14,7 +14,8 @@ use crate::service::Service;
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 impl Service {
-    /// The tree over a join list. Once this returns, this node's list has the same people: it gets them a moment after the ledger.
+    /// The tree over a join list. Once this returns, this node's list has the same people: it gets
+    /// them a moment after the ledger.
     pub async fn tree_of(&self, group: GroupId, event: EventId) -> Option<Tree> {
         let replica = self.seat_ledger(group).ok()?;
         let (tree, index) = {
@@ -28,27 +29,48 @@ impl Service {
     }
 
     /// The numbers of a person in the join list, ascending. `None` if this node cannot tell yet.
-    pub(super) async fn numbers_of(&self, event: EventId, person: PersonId) -> BackendResult<Option<Vec<u64>>> {
+    pub(super) async fn numbers_of(
+        &self,
+        event: EventId,
+        person: PersonId,
+    ) -> BackendResult<Option<Vec<u64>>> {
         let list = self.lists().get(event);
-        if list.lacks(person) || queue_in(&self.seats(event)?.read(), event)?.1.list().count() == 0 {
+        if list.lacks(person) || queue_in(&self.seats(event)?.read(), event)?.1.list().count() == 0
+        {
             return Ok(Some(Vec::new()));
         }
         read_list(move || Ok(list.numbers(person))).await
     }
 
-    /// The places of people who were added to the join list, in the same order. `None` for those whom this node does not find there.
-    pub(super) async fn places(&self, event: EventId, people: Vec<PersonId>) -> BackendResult<Vec<Option<QueuePlace>>> {
+    /// The places of people who were added to the join list, in the same order. `None` for those
+    /// whom this node does not find there.
+    pub(super) async fn places(
+        &self,
+        event: EventId,
+        people: Vec<PersonId>,
+    ) -> BackendResult<Vec<Option<QueuePlace>>> {
         let list = self.lists().get(event);
         let incarnation = self.group(self.event_group(event))?.incarnation();
-        let (found, people) = read_list(move || Ok((list.find_all(&people).unwrap_or_default(), people))).await?;
+        let (found, people) =
+            read_list(move || Ok((list.find_all(&people).unwrap_or_default(), people))).await?;
         let ledger = self.seats(event)?.read();
         let (_, queue) = queue_in(&ledger, event)?;
-        Ok(people.into_iter().enumerate().map(|(at, person)| place_in(queue, person, found.of(at), incarnation)).collect())
+        Ok(people
+            .into_iter()
+            .enumerate()
+            .map(|(at, person)| place_in(queue, person, found.of(at), incarnation))
+            .collect())
     }
 
-    /// The position with which a person joins the event's waiting list; `None` = they have none. The ledger trusts it, so a quorum first
-    /// confirms that this node has missed neither their join nor their purchase.
-    pub async fn waitlist_position(&self, cx: Context, event: EventId, person: PersonId) -> BackendResult<Option<u64>> {
+    /// The position with which a person joins the event's waiting list; `None` = they have none.
+    /// The ledger trusts it, so a quorum first confirms that this node has missed neither their
+    /// join nor their purchase.
+    pub async fn waitlist_position(
+        &self,
+        cx: Context,
+        event: EventId,
+        person: PersonId,
+    ) -> BackendResult<Option<u64>> {
         self.barrier(cx, self.event_group(event)).await?;
         // A pass outlives a deleted queue.
         if queue_in(&self.seats(event)?.read(), event).is_err() {

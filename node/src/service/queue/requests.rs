@@ -1,12 +1,13 @@
-//! Queues: waiting rooms of events. The event's group decides who may enter. Nodes find people in their join lists, so that most requests
-//! need no log entry, and send joins in batches.
+//! Queues: waiting rooms of events. The event's group decides who may enter. Nodes find people in
+//! their join lists, so that most requests need no log entry, and send joins in batches.
 
 use std::io;
 use std::sync::Arc;
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, DrawView, Failure, Freshness, Joining, Page, QueuePlace, QueueProof, QueueStatus, QueueTile, QueueView,
-    Queues, Read, Revision, SaleRound, SaleStage, WriteContext, Written,
+    BackendResult, Caller, Context, DrawView, Failure, Freshness, Joining, Page, QueuePlace,
+    QueueProof, QueueStatus, QueueTile, QueueView, Queues, Read, Revision, SaleRound, SaleStage,
+    WriteContext, Written,
 };
 use boxoffice_api::wire::Text;
 use boxoffice_ledger::accounts::Account;
@@ -16,10 +17,13 @@ use boxoffice_ledger::model::merkle::TILE;
 use boxoffice_ledger::model::pricing::PriceRange;
 use boxoffice_ledger::model::queue::drand::{self, Signature};
 use boxoffice_ledger::model::queue::{
-    BEACON_DELAY, CLOSE_DELAY, Commitment, Identity, QueueAction, QueueReason, QueueSession, QueueTerms, commitment,
+    BEACON_DELAY, CLOSE_DELAY, Commitment, Identity, QueueAction, QueueReason, QueueSession,
+    QueueTerms, commitment,
 };
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
-use boxoffice_ledger::seats::{EventSale, Incarnation, Inside, Queue, QueueEntry, QueueState, SeatLedger};
+use boxoffice_ledger::seats::{
+    EventSale, Incarnation, Inside, Queue, QueueEntry, QueueState, SeatLedger,
+};
 use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::{Millis, Timestamp};
 use boxoffice_macros::async_trait;
@@ -44,45 +48,87 @@ enum EntryDecision {
 
 #[async_trait]
 impl Queues for Service {
-    async fn create_queue(&self, write: WriteContext, event: EventId, terms: QueueTerms) -> BackendResult<Written<DrawView>> {
+    async fn create_queue(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        terms: QueueTerms,
+    ) -> BackendResult<Written<DrawView>> {
         let WriteContext { cx, caller, request } = write;
         self.event_to_manage(cx, caller, event).await?;
         check_close(&terms, self.sale_end(event), "/closes_at")?;
         // A new node does not know the incarnation of the cluster before it has data.
         self.barrier(cx, self.event_group(event)).await?;
         let commitment = self.next_commitment(event)?;
-        let applied = self.queue_write(cx, Some(caller), QueueCommand::Create { request, event, terms, commitment }).await?;
-        let view = self.read_after_write(cx, event, &applied, |sale| sale.queue().map(draw_view)).await?;
+        let applied = self
+            .queue_write(
+                cx,
+                Some(caller),
+                QueueCommand::Create { request, event, terms, commitment },
+            )
+            .await?;
+        let view =
+            self.read_after_write(cx, event, &applied, |sale| sale.queue().map(draw_view)).await?;
         Ok(applied.written(view))
     }
 
-    async fn control_queue(&self, write: WriteContext, event: EventId, action: QueueAction, reason: String) -> BackendResult<Written<()>> {
+    async fn control_queue(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        action: QueueAction,
+        reason: String,
+    ) -> BackendResult<Written<()>> {
         let WriteContext { cx, caller, request } = write;
         self.event_to_manage(cx, caller, event).await?;
         if let QueueAction::Change { closes_at: Some(closes_at), .. } = action {
-            let terms = self.read_queue(cx, event, |queue, _| QueueTerms { closes_at, ..queue.terms().clone() }).await?.value;
+            let terms = self
+                .read_queue(cx, event, |queue, _| QueueTerms { closes_at, ..queue.terms().clone() })
+                .await?
+                .value;
             check_close(&terms, self.sale_end(event), "/closes_at")?;
         }
-        let applied = self.queue_write(cx, Some(caller), QueueCommand::Control { request, event, action, reason }).await?;
+        let applied = self
+            .queue_write(cx, Some(caller), QueueCommand::Control { request, event, action, reason })
+            .await?;
         Ok(applied.written(()))
     }
 
-    async fn draw_with_beacon(&self, cx: Context, caller: Caller, event: EventId, signature: Signature) -> BackendResult<Written<()>> {
+    async fn draw_with_beacon(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        signature: Signature,
+    ) -> BackendResult<Written<()>> {
         self.event_to_manage(cx, caller, event).await?;
         // Which round counts is known only after the close, and this node may be behind.
         self.barrier(cx, self.event_group(event)).await?;
-        let Read { value: closing, revision, .. } = self.read_queue(cx, event, |queue, _| queue.closing()).await?;
-        let too_early = Rejection::WrongState { detail: "the draw is not due: people can still join early".into() };
+        let Read { value: closing, revision, .. } =
+            self.read_queue(cx, event, |queue, _| queue.closing()).await?;
+        let too_early = Rejection::WrongState {
+            detail: "the draw is not due: people can still join early".into(),
+        };
         let round = drand::round(closing.ok_or(Failure::Rejected(too_early, revision))?.at);
         if !self.queue.beacon.has_signed(round, &signature) {
-            return Err(invalid("/signature", "invalid", &format!("must be the signature of round {round}: see {}", drand::url(round))));
+            return Err(invalid(
+                "/signature",
+                "invalid",
+                &format!("must be the signature of round {round}: see {}", drand::url(round)),
+            ));
         }
+
         let draw = self.draw_command(event, Some(signature)).await?;
         let applied = self.queue_write(cx, Some(caller), draw).await?;
         Ok(applied.written(()))
     }
 
-    async fn queue_status(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<QueueStatus>> {
+    async fn queue_status(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+    ) -> BackendResult<Read<QueueStatus>> {
         self.event_to_manage(cx, caller, event).await?;
         let status = |queue: &Queue, sale: &EventSale| QueueStatus {
             entered: queue.entered(),
@@ -93,23 +139,46 @@ impl Queues for Service {
         self.read_queue(cx, event, status).await
     }
 
-    async fn queue_inside(&self, cx: Context, caller: Caller, event: EventId, limit: usize) -> BackendResult<Read<Vec<Inside>>> {
+    async fn queue_inside(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        limit: usize,
+    ) -> BackendResult<Read<Vec<Inside>>> {
         self.event_to_manage(cx, caller, event).await?;
-        let Read { value: sale, revision, age_ms } = self.read_queue(cx, event, |_, sale| sale.clone()).await?;
-        let value = self.read_for_client(cx, move |_| Ok(sale.inside().into_iter().take(limit).collect())).await?;
+        let Read { value: sale, revision, age_ms } =
+            self.read_queue(cx, event, |_, sale| sale.clone()).await?;
+        let value = self
+            .read_for_client(cx, move |_| Ok(sale.inside().into_iter().take(limit).collect()))
+            .await?;
         Ok(Read { value, revision, age_ms })
     }
 
-    async fn void_places(&self, write: WriteContext, event: EventId, people: Vec<PersonId>, reason: String) -> BackendResult<Written<()>> {
+    async fn void_places(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        people: Vec<PersonId>,
+        reason: String,
+    ) -> BackendResult<Written<()>> {
         let WriteContext { cx, caller, request } = write;
         self.event_to_manage(cx, caller, event).await?;
         self.barrier(cx, self.event_group(event)).await?;
         for (at, person) in people.iter().enumerate() {
-            if self.numbers_of(event, *person).await?.ok_or(Failure::Overloaded(1_000))?.is_empty() {
-                return Err(invalid(&format!("/people/{at}"), "no_such_person", "is not in the join list"));
+            if self.numbers_of(event, *person).await?.ok_or(Failure::Overloaded(1_000))?.is_empty()
+            {
+                return Err(invalid(
+                    &format!("/people/{at}"),
+                    "no_such_person",
+                    "is not in the join list",
+                ));
             }
         }
-        Ok(self.queue_write(cx, Some(caller), QueueCommand::Void { request, event, people, reason }).await?.written(()))
+        Ok(self
+            .queue_write(cx, Some(caller), QueueCommand::Void { request, event, people, reason })
+            .await?
+            .written(()))
     }
 
     async fn queue(&self, cx: Context, event: EventId) -> BackendResult<Read<QueueView>> {
@@ -131,7 +200,10 @@ impl Queues for Service {
                 beacon_late: lacks_beacon(queue, now.clock),
                 per_minute: queue.per_minute(),
                 free: sale.ordinary_free(),
-                prices: PriceRange { min: prices.iter().min().copied().unwrap_or(0), max: prices.iter().max().copied().unwrap_or(0) },
+                prices: PriceRange {
+                    min: prices.iter().min().copied().unwrap_or(0),
+                    max: prices.iter().max().copied().unwrap_or(0),
+                },
                 currency: sale.terms().currency,
                 round: Some(SaleRound { incarnation, number: sale.sale_round(now) }),
                 incarnation,
@@ -158,15 +230,29 @@ impl Queues for Service {
         Ok(QueueTile { ids, is_complete })
     }
 
-    async fn queue_proof(&self, cx: Context, event: EventId, number: u64) -> BackendResult<QueueProof> {
-        let select = |queue: &Queue, _: &EventSale| (queue.list().clone(), queue.closing().map(|closing| closing.early));
+    async fn queue_proof(
+        &self,
+        cx: Context,
+        event: EventId,
+        number: u64,
+    ) -> BackendResult<QueueProof> {
+        let select = |queue: &Queue, _: &EventSale| {
+            (queue.list().clone(), queue.closing().map(|closing| closing.early))
+        };
         let (tree, early) = self.read_queue(cx, event, select).await?.value;
         let count = early.filter(|early| number < *early).unwrap_or(tree.count());
         if number >= count || !self.keeps_list(event) {
             return Err(Failure::NotFound("number"));
         }
-        let (person, path) = self.read_for_client(cx, move |lists| lists.proof(event, &tree, number, count)).await?;
-        Ok(QueueProof { person: Text(person), number, count, path: path.into_iter().map(Text).collect() })
+
+        let (person, path) =
+            self.read_for_client(cx, move |lists| lists.proof(event, &tree, number, count)).await?;
+        Ok(QueueProof {
+            person: Text(person),
+            number,
+            count,
+            path: path.into_iter().map(Text).collect(),
+        })
     }
 
     async fn queue_entries(
@@ -186,8 +272,15 @@ impl Queues for Service {
         self.read_queue(cx, event, entries).await
     }
 
-    async fn queue_email(&self, cx: Context, caller: Caller, opened_before: Option<Timestamp>) -> BackendResult<String> {
-        let select = |account: Account, _| Some((account.email.to_string(), account.email_confirmed, account.address_since));
+    async fn queue_email(
+        &self,
+        cx: Context,
+        caller: Caller,
+        opened_before: Option<Timestamp>,
+    ) -> BackendResult<String> {
+        let select = |account: Account, _| {
+            Some((account.email.to_string(), account.email_confirmed, account.address_since))
+        };
         let found = self.find_in_account(cx, caller.user, select).await?;
         let (email, is_confirmed, since) = found.ok_or(Failure::NotFound("user"))?.value;
         if !is_confirmed {
@@ -195,36 +288,52 @@ impl Queues for Service {
         }
         // Otherwise, one old account could join with one address after the other.
         if opened_before.is_some_and(|before| since >= before) {
-            return Err(Failure::Forbidden("this account was opened, or got its e-mail address, too late to join the queue"));
+            return Err(Failure::Forbidden(
+                "this account was opened, or got its e-mail address, too late to join the queue",
+            ));
         }
         Ok(email)
     }
 
     fn check_mail_capacity(&self) -> BackendResult<()> {
-        // Thousands may request a code at the same time. Half of the room is for others, who want to log in.
+        // Thousands may request a code at the same time. Half of the room is for others, who want
+        // to log in.
         if self.mail.is_half_empty() { Ok(()) } else { Err(Failure::Overloaded(5000)) }
     }
 
     fn mail_queue_code(&self, event: EventId, email: String, code: String) -> BackendResult<()> {
-        let name = self.replicas.catalog.read().event(event).map_or_else(String::new, |event| event.name.clone());
+        let name = self
+            .replicas
+            .catalog
+            .read()
+            .event(event)
+            .map_or_else(String::new, |event| event.name.clone());
+
         // The browser does not send the part after the # to any server.
         let address: String = form_urlencoded::byte_serialize(email.as_bytes()).collect();
-        let link = format!("{}/event/{event}/wait#email={address}&code={code}", self.mail.base_url());
+        let link =
+            format!("{}/event/{event}/wait#email={address}&code={code}", self.mail.base_url());
         let (first, rest) = code.split_at_checked(code.len() / 2).unwrap_or((code.as_str(), ""));
         let code = format!("{first} {rest}");
-        self.mail_soon(LinkRequest::Written(self.mail.texts().email(email, "queue-code", &args!(name, code, link))))
+        self.mail_soon(LinkRequest::Written(self.mail.texts().email(
+            email,
+            "queue-code",
+            &args!(name, code, link),
+        )))
     }
 
     fn join_queue(&self, cx: Context, event: EventId, person: PersonId) -> Joining<'_> {
         // Nearly everyone is new, and this node can tell that without waiting.
-        let may_join = cx.freshness == Freshness::Local && matches!(self.place(event, person, Some(&[])), Ok(None));
+        let may_join = cx.freshness == Freshness::Local
+            && matches!(self.place(event, person, Some(&[])), Ok(None));
         if may_join && self.lists().get(event).lacks(person) {
             return self.add_to_batch(&cx, event, person);
         }
         Joining::Other(Box::pin(async move {
             self.check_has_queue(&cx, event).await?;
             if !self.lists().get(event).lacks(person) {
-                // This node may be behind: perhaps they have used up their place, and need a new one.
+                // This node may be behind: perhaps they have used up their place, and need a new
+                // one.
                 self.barrier(cx, self.event_group(event)).await?;
             }
             match self.place(event, person, self.numbers_of(event, person).await?.as_deref())? {
@@ -246,18 +355,30 @@ impl Queues for Service {
         let mut turn = self.entry_decision(event, person, user).await;
         if matches!(
             turn,
-            Ok(EntryDecision::Session(_)) | Err(Failure::Rejected(Rejection::QueueRefused { reason: QueueReason::NotInQueue }, _))
+            Ok(EntryDecision::Session(_))
+                | Err(Failure::Rejected(
+                    Rejection::QueueRefused { reason: QueueReason::NotInQueue },
+                    _
+                ))
         ) {
-            // This node may be behind: perhaps a purchase has ended the session, or another node has added them.
+            // This node may be behind: perhaps a purchase has ended the session, or another node
+            // has added them.
             self.barrier(cx, self.event_group(event)).await?;
             turn = self.entry_decision(event, person, user).await;
         }
+
         let number = match turn? {
             EntryDecision::Session(session) => return Ok(session),
             EntryDecision::Number(number) => number,
         };
         let origin = cx.from.map(|address| self.credentials.origin(address));
-        let applied = self.queue_write(cx, None, QueueCommand::Enter { event, person, number, user, proof, origin }).await?;
+        let applied = self
+            .queue_write(
+                cx,
+                None,
+                QueueCommand::Enter { event, person, number, user, proof, origin },
+            )
+            .await?;
         match applied.outcome {
             SeatOutcome::Entered(session) => Ok(session),
             _ => Err(Failure::Unknown),
@@ -285,7 +406,12 @@ impl Service {
     pub fn is_over(&self, event: EventId) -> bool {
         let end = self.sale_end(event);
         let now = self.clock();
-        self.seats(event).is_ok_and(|replica| replica.read().event(event).is_some_and(|sale| check_sale_not_over(sale, end, now).is_err()))
+        self.seats(event).is_ok_and(|replica| {
+            replica
+                .read()
+                .event(event)
+                .is_some_and(|sale| check_sale_not_over(sale, end, now).is_err())
+        })
     }
 
     /// Whether early joining ends or has ended within [`CLOSE_DELAY`], and the list is still open.
@@ -293,29 +419,49 @@ impl Service {
         let (now, Ok(replica)) = (self.clock(), self.seats(event)) else { return false };
         queue_in(&replica.read(), event).is_ok_and(|(_, queue)| {
             let closes_at = queue.terms().closes_at;
-            queue.state() == QueueState::Joining && closes_at < now.plus(CLOSE_DELAY) && now < closes_at.plus(CLOSE_DELAY)
+            queue.state() == QueueState::Joining
+                && closes_at < now.plus(CLOSE_DELAY)
+                && now < closes_at.plus(CLOSE_DELAY)
         })
     }
 
     /// Refuses a new end of the sale that would come before the draw of the event's queue.
-    pub async fn check_end_after_draw(&self, cx: Context, event: EventId, end: Timestamp) -> BackendResult<()> {
-        let joining = self.ask_event(cx, event).sale(event).await?.value.and_then(|sale| sale.joining);
+    pub async fn check_end_after_draw(
+        &self,
+        cx: Context,
+        event: EventId,
+        end: Timestamp,
+    ) -> BackendResult<()> {
+        let joining =
+            self.ask_event(cx, event).sale(event).await?.value.and_then(|sale| sale.joining);
         joining.map_or(Ok(()), |terms| check_close(&terms, end, "/sales_end_at"))
     }
 
     async fn check_has_queue(&self, cx: &Context, event: EventId) -> BackendResult<()> {
         let has_queue = |ledger: &SeatLedger| ledger.event(event)?.queue().is_some().then_some(());
         let replica = self.seats(event)?;
-        // This node nearly always knows the queue. `find` would also determine how old its state is, which costs more than the look-up.
+        // This node nearly always knows the queue. `find` would also determine how old its state
+        // is, which costs more than the look-up.
         if cx.freshness == Freshness::Local && has_queue(&replica.read()).is_some() {
             return Ok(());
         }
-        Box::pin(self.find_in_memory(*cx, event, has_queue)).await?.map(|_| ()).ok_or(Failure::NotFound("queue"))
+        Box::pin(self.find_in_memory(*cx, event, has_queue))
+            .await?
+            .map(|_| ())
+            .ok_or(Failure::NotFound("queue"))
     }
 
-    /// Reads a queue with its sale. If this node does not know it, a quorum confirms that it does not exist.
-    async fn read_queue<T>(&self, cx: Context, event: EventId, select: impl Fn(&Queue, &EventSale) -> T) -> BackendResult<Read<T>> {
-        let find = |ledger: &SeatLedger| ledger.event(event).and_then(|sale| Some(select(sale.queue()?, sale)));
+    /// Reads a queue with its sale. If this node does not know it, a quorum confirms that it does
+    /// not exist.
+    async fn read_queue<T>(
+        &self,
+        cx: Context,
+        event: EventId,
+        select: impl Fn(&Queue, &EventSale) -> T,
+    ) -> BackendResult<Read<T>> {
+        let find = |ledger: &SeatLedger| {
+            ledger.event(event).and_then(|sale| Some(select(sale.queue()?, sale)))
+        };
         self.find_in_memory(cx, event, find).await?.ok_or(Failure::NotFound("queue"))
     }
 
@@ -325,14 +471,20 @@ impl Service {
         cx: Context,
         work: impl FnOnce(&JoinLists) -> io::Result<T> + Send + 'static,
     ) -> BackendResult<T> {
-        let permit = tokio::time::timeout_at(cx.deadline.into(), self.lists().reads.acquire()).await;
+        let permit =
+            tokio::time::timeout_at(cx.deadline.into(), self.lists().reads.acquire()).await;
         let Ok(Ok(_permit)) = permit else { return Err(Failure::Overloaded(1_000)) };
         let lists = Arc::clone(self.lists());
         read_list(move || work(&lists)).await
     }
 
     /// Proposes a command of a queue. Those of staff are audited.
-    pub async fn queue_write(&self, cx: Context, caller: Option<Caller>, command: QueueCommand) -> BackendResult<Applied<SeatOutcome>> {
+    pub async fn queue_write(
+        &self,
+        cx: Context,
+        caller: Option<Caller>,
+        command: QueueCommand,
+    ) -> BackendResult<Applied<SeatOutcome>> {
         let group = self.event_group(command.event());
         let command = SeatCommand::Queue(command);
         let command = match caller {
@@ -341,7 +493,9 @@ impl Service {
         };
         let applied = self.write::<SeatLedger>(cx, group, &command).await?;
         match applied.outcome {
-            SeatOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
+            SeatOutcome::Rejected(rejection) => {
+                refused(rejection, applied.revision, applied.replayed)
+            }
             _ => Ok(applied),
         }
     }
@@ -349,11 +503,19 @@ impl Service {
     /// The promise for the draw in the present incarnation of the cluster.
     pub(super) fn next_commitment(&self, event: EventId) -> BackendResult<Commitment> {
         let incarnation = self.group(self.event_group(event))?.incarnation();
-        Ok(Commitment { incarnation, hash: commitment(&self.credentials.draw_secret(event, incarnation)) })
+        Ok(Commitment {
+            incarnation,
+            hash: commitment(&self.credentials.draw_secret(event, incarnation)),
+        })
     }
 
-    /// The command that performs the draw. Its secret is the promised one. The caller must have checked the signature.
-    pub(super) async fn draw_command(&self, event: EventId, beacon: Option<Signature>) -> BackendResult<QueueCommand> {
+    /// The command that performs the draw. Its secret is the promised one. The caller must have
+    /// checked the signature.
+    pub(super) async fn draw_command(
+        &self,
+        event: EventId,
+        beacon: Option<Signature>,
+    ) -> BackendResult<QueueCommand> {
         let (early, promised) = {
             let ledger = self.seats(event)?.read();
             let (_, queue) = queue_in(&ledger, event)?;
@@ -361,8 +523,11 @@ impl Service {
         };
         let secret = self.credentials.draw_secret(event, promised.incarnation);
         if commitment(&secret) != promised.hash {
-            return Err(Failure::Forbidden("the secret of the cluster is not the one with which the queue was created"));
+            return Err(Failure::Forbidden(
+                "the secret of the cluster is not the one with which the queue was created",
+            ));
         }
+
         let list = self.lists().get(event);
         if early > 0 && !list.is_verified() {
             return Err(Failure::Overloaded(1_000));
@@ -372,15 +537,22 @@ impl Service {
     }
 
     fn add_to_batch(&self, cx: &Context, event: EventId, person: PersonId) -> Joining<'static> {
-        let joins = self.queue.joins.get(&self.event_group(event)).ok_or(Failure::NotFound("event"));
+        let joins =
+            self.queue.joins.get(&self.event_group(event)).ok_or(Failure::NotFound("event"));
         match joins.and_then(|joins| joins.add(event, person, cx.deadline.into())) {
             Ok(place) => Joining::InBatch(place),
             Err(failure) => Joining::Other(Box::pin(std::future::ready(Err(failure)))),
         }
     }
 
-    /// The place of a person, given the result of [`Self::numbers_of`]. `None` if they can join now.
-    fn place(&self, event: EventId, person: PersonId, numbers: Option<&[u64]>) -> BackendResult<Option<QueuePlace>> {
+    /// The place of a person, given the result of [`Self::numbers_of`]. `None` if they can join
+    /// now.
+    fn place(
+        &self,
+        event: EventId,
+        person: PersonId,
+        numbers: Option<&[u64]>,
+    ) -> BackendResult<Option<QueuePlace>> {
         let group = self.event_group(event);
         let replica = self.seats(event)?;
         let incarnation = self.group(group)?.incarnation();
@@ -391,12 +563,15 @@ impl Service {
         if let Some(place) = place_in(queue, person, numbers.unwrap_or_default(), incarnation) {
             return Ok(Some(place));
         }
+
         let revision = Revision { incarnation, group: group.0, index: replica.index() };
-        check_sale_not_over(sale, end, now).map_err(|rejection| Failure::Rejected(rejection, revision))?;
+        check_sale_not_over(sale, end, now)
+            .map_err(|rejection| Failure::Rejected(rejection, revision))?;
         // After a restore, the group must first know that numbers are given again.
         if numbers.is_none() || queue.incarnation().number != incarnation {
             return Err(Failure::Overloaded(1_000));
         }
+
         // Anyone joining now would still take part in the draw.
         if queue.state() == QueueState::Joining && now >= queue.terms().closes_at {
             return Err(Failure::Overloaded(CLOSE_DELAY.0));
@@ -404,8 +579,14 @@ impl Service {
         Ok(None)
     }
 
-    /// Whether a person can enter. Needs no log entry for most of those who cannot, and for those who have entered.
-    async fn entry_decision(&self, event: EventId, person: PersonId, user: UserId) -> BackendResult<EntryDecision> {
+    /// Whether a person can enter. Needs no log entry for most of those who cannot, and for those
+    /// who have entered.
+    async fn entry_decision(
+        &self,
+        event: EventId,
+        person: PersonId,
+        user: UserId,
+    ) -> BackendResult<EntryDecision> {
         let group = self.event_group(event);
         let replica = self.seats(event)?;
         let numbers = self.numbers_of(event, person).await?;
@@ -417,9 +598,14 @@ impl Service {
         let refused = |rejection| Failure::Rejected(rejection, revision);
         let (sale, queue) = queue_in(&ledger, event)?;
         if let Some(session) = queue.session(user, now).or_else(|| queue.session_of(person, now)) {
-            // It moves to this account, unless the other one holds seats. If it ends first, this number does not let them in again.
+            // It moves to this account, unless the other one holds seats. If it ends first, this
+            // number does not let them in again.
             let moves = session.user != user && sale.user_count(session.user).held == 0;
-            return Ok(if moves { EntryDecision::Number(u64::MAX) } else { EntryDecision::Session(session) });
+            return Ok(if moves {
+                EntryDecision::Number(u64::MAX)
+            } else {
+                EntryDecision::Session(session)
+            });
         }
         check_sale_not_over(sale, end, now.clock).map_err(refused)?;
         let state = sale.state();
@@ -427,11 +613,14 @@ impl Service {
         if state != SaleState::OnSale || opens_at.is_some_and(|opens_at| opens_at > now.clock) {
             return Err(refused(Rejection::SaleNotOpen { state, opens_at }));
         }
+
         let mut numbers = numbers.ok_or(Failure::Overloaded(1_000))?.into_iter();
         let reason = match numbers.find(|&number| !queue.is_used_up(person, number)) {
             None => QueueReason::NotInQueue,
             Some(_) if queue.state() == QueueState::Paused => QueueReason::Paused,
-            Some(number) if queue.may_enter(person, number) => return Ok(EntryDecision::Number(number)),
+            Some(number) if queue.may_enter(person, number) => {
+                return Ok(EntryDecision::Number(number));
+            }
             Some(_) => QueueReason::NotYourTurn,
         };
         Err(refused(Rejection::QueueRefused { reason }))
@@ -440,7 +629,11 @@ impl Service {
 
 /// Refuses a queue whose draw would not take place before this end of the sale.
 fn check_close(terms: &QueueTerms, end: Timestamp, pointer: &str) -> BackendResult<()> {
-    let drawn_at = terms.closes_at.plus(CLOSE_DELAY).plus(if terms.beacon.is_some() { BEACON_DELAY } else { Millis(0) });
+    let drawn_at = terms.closes_at.plus(CLOSE_DELAY).plus(if terms.beacon.is_some() {
+        BEACON_DELAY
+    } else {
+        Millis(0)
+    });
     let detail = "the queue's draw must take place before the end of the sale, or nobody could buy";
     if drawn_at >= end { Err(invalid(pointer, "out_of_range", detail)) } else { Ok(()) }
 }
@@ -461,11 +654,20 @@ fn check_sale_not_over(sale: &EventSale, end: Timestamp, now: Timestamp) -> Resu
 }
 
 pub(super) fn queue_in(ledger: &SeatLedger, event: EventId) -> BackendResult<(&EventSale, &Queue)> {
-    ledger.event(event).and_then(|sale| Some((sale, sale.queue()?))).ok_or(Failure::NotFound("queue"))
+    ledger
+        .event(event)
+        .and_then(|sale| Some((sale, sale.queue()?)))
+        .ok_or(Failure::NotFound("queue"))
 }
 
-/// The place of a person who has these numbers in the join list, ascending. `None` if they must join again.
-pub(super) fn place_in(queue: &Queue, person: PersonId, numbers: &[u64], incarnation: u64) -> Option<QueuePlace> {
+/// The place of a person who has these numbers in the join list, ascending. `None` if they must
+/// join again.
+pub(super) fn place_in(
+    queue: &Queue,
+    person: PersonId,
+    numbers: &[u64],
+    incarnation: u64,
+) -> Option<QueuePlace> {
     let (number, position) = queue.place(person, numbers)?;
     let incarnation = queue.incarnation_of(number).unwrap_or(incarnation);
     Some(QueuePlace { number, early: number < queue.early(), incarnation, position })
@@ -474,7 +676,10 @@ pub(super) fn place_in(queue: &Queue, person: PersonId, numbers: &[u64], incarna
 /// Whether the draw waits for a value of its beacon that should be published.
 pub(super) fn lacks_beacon(queue: &Queue, now: Timestamp) -> bool {
     let is_waiting = queue.state() == QueueState::Drawing && queue.terms().beacon.is_some();
-    is_waiting && queue.closing().is_some_and(|closing| closing.at.plus(BEACON_DELAY).plus(BEACON_GRACE) <= now)
+    is_waiting
+        && queue
+            .closing()
+            .is_some_and(|closing| closing.at.plus(BEACON_DELAY).plus(BEACON_GRACE) <= now)
 }
 
 fn draw_view(queue: &Queue) -> DrawView {
@@ -489,7 +694,10 @@ fn draw_view(queue: &Queue) -> DrawView {
     }
 }
 
-/// Reads a join list on a thread that may block. Fails while this node is fetching the list from others.
-pub(super) async fn read_list<T: Send + 'static>(work: impl FnOnce() -> io::Result<T> + Send + 'static) -> BackendResult<T> {
+/// Reads a join list on a thread that may block. Fails while this node is fetching the list from
+/// others.
+pub(super) async fn read_list<T: Send + 'static>(
+    work: impl FnOnce() -> io::Result<T> + Send + 'static,
+) -> BackendResult<T> {
     blocking(work).await.map_err(|_| Failure::Overloaded(1_000))
 }

@@ -1,6 +1,7 @@
-//! Proposes the steps of queues that are due: the watch over the last minute of early joining, the close, the draw, and one step of the
-//! admission per second. Also tells waiting lists that the end of their sale was moved. Runs on the leader of each event group. The ledger
-//! checks that a step is due, so proposing it twice changes nothing.
+//! Proposes the steps of queues that are due: the watch over the last minute of early joining, the
+//! close, the draw, and one step of the admission per second. Also tells waiting lists that the end
+//! of their sale was moved. Runs on the leader of each event group. The ledger checks that a step
+//! is due, so proposing it twice changes nothing.
 
 use std::sync::Arc;
 
@@ -28,7 +29,11 @@ enum Due {
 }
 
 pub async fn run(service: Arc<Service>, group: GroupId) {
-    let (Some(replica), Some(handle)) = (service.replicas.events.get(&group), service.groups.get(&group)) else { return };
+    let (Some(replica), Some(handle)) =
+        (service.replicas.events.get(&group), service.groups.get(&group))
+    else {
+        return;
+    };
     let mut commits = (0, 0);
     let mut payments = service.payments.pacer().limited();
     loop {
@@ -41,7 +46,12 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         due.retain(|(event, due)| match due {
             Due::Restored => true,
             Due::Step(_) => !service.is_over(*event),
-            Due::SalesEnd(known) => service.replicas.catalog.read().event(*event).is_some_and(|event| event.sales_end() != *known),
+            Due::SalesEnd(known) => service
+                .replicas
+                .catalog
+                .read()
+                .event(*event)
+                .is_some_and(|event| event.sales_end() != *known),
         });
         if due.is_empty() {
             continue;
@@ -54,7 +64,12 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         let is_slow = is_slow(before.0, commits) || payments != before.1;
         for (event, due) in due {
             if let Err(failure) = carry_out(&service, event, due, is_slow, status.term).await {
-                tracing::debug!(?failure, %event, ?due, "failed to take a step of a queue, retrying");
+                tracing::debug!(
+                    ?failure,
+                    %event,
+                    ?due,
+                    "failed to take a step of a queue, retrying"
+                );
             }
         }
     }
@@ -71,13 +86,22 @@ fn due(ledger: &SeatLedger, now: Now, incarnation: u64) -> Vec<(EventId, Due)> {
         let waits = step == QueueStep::Draw && queue.terms().beacon.is_some();
         (!waits).then_some((sale.id(), Due::Step(step)))
     };
-    let ends = ledger.events().filter_map(|sale| Some((sale.id(), Due::SalesEnd(sale.waitlist_end()?))));
+    let ends =
+        ledger.events().filter_map(|sale| Some((sale.id(), Due::SalesEnd(sale.waitlist_end()?))));
     ledger.events().filter_map(due).chain(ends).collect()
 }
 
-async fn carry_out(service: &Service, event: EventId, due: Due, is_slow: bool, term: u64) -> BackendResult<()> {
+async fn carry_out(
+    service: &Service,
+    event: EventId,
+    due: Due,
+    is_slow: bool,
+    term: u64,
+) -> BackendResult<()> {
     let command = match due {
-        Due::Restored => QueueCommand::Restored { event, commitment: service.next_commitment(event)? },
+        Due::Restored => {
+            QueueCommand::Restored { event, commitment: service.next_commitment(event)? }
+        }
         Due::Step(QueueStep::Watch) => QueueCommand::Watch { event, term },
         Due::Step(QueueStep::Close) => QueueCommand::Close { event },
         Due::Step(QueueStep::Draw) => service.draw_command(event, None).await?,
@@ -89,7 +113,12 @@ async fn carry_out(service: &Service, event: EventId, due: Due, is_slow: bool, t
 
 /// The number of slow commits so far, and of all.
 fn slow_of(commits: &Durations) -> (u64, u64) {
-    let slow = commits.steps.iter().filter(|(upper_us, _)| *upper_us > SLOW_US).map(|(_, count)| count).sum();
+    let slow = commits
+        .steps
+        .iter()
+        .filter(|(upper_us, _)| *upper_us > SLOW_US)
+        .map(|(_, count)| count)
+        .sum();
     (slow, commits.count())
 }
 

@@ -5,7 +5,9 @@ use std::time::{Duration, Instant};
 use boxoffice_api::backend::{BackendResult, Failure, Read};
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_ledger::command::{Delivery, SaleSummary, SaleTerms};
-use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, TicketId, UserId};
+use boxoffice_ledger::ids::{
+    AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, TicketId, UserId,
+};
 use boxoffice_ledger::model::merkle::{TILE, Tree};
 use boxoffice_ledger::model::orders::{Order, order_of};
 use boxoffice_ledger::model::queue::{QueueTerms, pack};
@@ -13,7 +15,9 @@ use boxoffice_ledger::model::ticket_types::TicketType;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::HoldInfo;
-use boxoffice_ledger::seats::{Counts, EventSale, Gate, ListedFile, QueueState, SeatLedger, Stub, WaitlistView};
+use boxoffice_ledger::seats::{
+    Counts, EventSale, Gate, ListedFile, QueueState, SeatLedger, Stub, WaitlistView,
+};
 use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::{Steady, Timestamp};
 use minicbor::bytes::ByteVec;
@@ -207,7 +211,10 @@ pub struct Activity {
 }
 
 impl Local<'_> {
-    pub(super) async fn seats<T>(self, select: impl FnOnce(&SeatLedger) -> T) -> BackendResult<Read<T>> {
+    pub(super) async fn seats<T>(
+        self,
+        select: impl FnOnce(&SeatLedger) -> T,
+    ) -> BackendResult<Read<T>> {
         self.service.read(self.cx, self.service.seat_ledger(self.group)?, select).await
     }
 
@@ -219,13 +226,18 @@ impl Local<'_> {
         self.seats(|ledger| {
             let summary = ledger.summary(event)?;
             let sale = ledger.event(event);
-            let joining = sale.and_then(EventSale::queue).filter(|queue| queue.state() == QueueState::Joining);
+            let joining = sale
+                .and_then(EventSale::queue)
+                .filter(|queue| queue.state() == QueueState::Joining);
             Some(SaleFacts {
                 summary,
                 round: self.round(ledger, event),
                 is_archived: sale.is_none(),
                 joining: joining.map(|queue| queue.terms().clone()),
-                has_buyers: sale.map_or_else(|| ledger.stubs().get(event).is_some_and(Stub::has_orders), EventSale::has_buyers),
+                has_buyers: sale.map_or_else(
+                    || ledger.stubs().get(event).is_some_and(Stub::has_orders),
+                    EventSale::has_buyers,
+                ),
                 has_opened: sale.is_none_or(|sale| sale.has_opened(self.service.clock())),
             })
         })
@@ -240,22 +252,45 @@ impl Local<'_> {
         }))
     }
 
-    pub(super) async fn waiting_users(self, event: EventId, after: Option<UserId>, limit: usize) -> BackendResult<Read<Vec<UserId>>> {
+    pub(super) async fn waiting_users(
+        self,
+        event: EventId,
+        after: Option<UserId>,
+        limit: usize,
+    ) -> BackendResult<Read<Vec<UserId>>> {
         let sale = self.seats(|ledger| ledger.frozen(event)).await?;
-        Ok(sale.map(|sale| sale.iter().flat_map(|sale| sale.waiting_users()).filter(|user| Some(*user) > after).take(limit).collect()))
+        Ok(sale.map(|sale| {
+            sale.iter()
+                .flat_map(|sale| sale.waiting_users())
+                .filter(|user| Some(*user) > after)
+                .take(limit)
+                .collect()
+        }))
     }
 
     pub(super) async fn figures(self, event: EventId) -> BackendResult<Read<Figures>> {
         self.seats(|ledger| {
-            let revenue = ledger.event(event).map(EventSale::revenue).or_else(|| Some(ledger.stubs().archived(event)?.revenue));
+            let revenue = ledger
+                .event(event)
+                .map(EventSale::revenue)
+                .or_else(|| Some(ledger.stubs().archived(event)?.revenue));
             let failed_refunds = ledger.owing_count_of(event);
             let open_disputes = ledger.disputed_count_of(event);
-            Figures { summary: ledger.summary(event), revenue: revenue.unwrap_or(0), failed_refunds, open_disputes }
+            Figures {
+                summary: ledger.summary(event),
+                revenue: revenue.unwrap_or(0),
+                failed_refunds,
+                open_disputes,
+            }
         })
         .await
     }
 
-    pub(super) async fn seat_states(self, event: EventId, after: Option<u64>) -> BackendResult<Read<Option<MapState>>> {
+    pub(super) async fn seat_states(
+        self,
+        event: EventId,
+        after: Option<u64>,
+    ) -> BackendResult<Read<Option<MapState>>> {
         if Some(self.service.group(self.group)?.applied()) <= after {
             return self.done(None);
         }
@@ -280,15 +315,24 @@ impl Local<'_> {
         self.seats(|ledger| ledger.has_plan(plan)).await
     }
 
-    pub(super) async fn hold(self, event: EventId, hold: HoldId) -> BackendResult<Read<Option<HoldInfo>>> {
+    pub(super) async fn hold(
+        self,
+        event: EventId,
+        hold: HoldId,
+    ) -> BackendResult<Read<Option<HoldInfo>>> {
         self.seats(|ledger| ledger.hold(event, hold)).await
     }
 
-    pub(super) async fn ticket(self, event: EventId, ticket: TicketId) -> BackendResult<Read<Option<TypedTicket>>> {
+    pub(super) async fn ticket(
+        self,
+        event: EventId,
+        ticket: TicketId,
+    ) -> BackendResult<Read<Option<TypedTicket>>> {
         let select = |ledger: &SeatLedger| {
             let sale = ledger.event(event)?;
             let ticket = ledger.ticket(event, ticket)?;
-            let ticket_type = ticket.ticket_type.and_then(|number| sale.terms().ticket_type(number).cloned());
+            let ticket_type =
+                ticket.ticket_type.and_then(|number| sale.terms().ticket_type(number).cloned());
             Some(TypedTicket { ticket, ticket_type })
         };
         let found = self.service.find(self.cx, self.service.seats(event)?, select).await?;
@@ -296,37 +340,76 @@ impl Local<'_> {
     }
 
     pub(super) async fn gates(self, event: EventId) -> BackendResult<Read<Vec<Gate>>> {
-        let found = self.service.find_in_memory(self.cx, event, |ledger| Some(ledger.event(event)?.gates().to_vec())).await?;
+        let found = self
+            .service
+            .find_in_memory(self.cx, event, |ledger| Some(ledger.event(event)?.gates().to_vec()))
+            .await?;
         found.ok_or(Failure::NotFound("event"))
     }
 
     pub(super) async fn grants(self, event: EventId) -> BackendResult<Read<Grants>> {
         let of_sale = |sale: &EventSale| {
-            let codes = sale.promos().filter(|(promo, _)| promo.active).map(|(promo, _)| promo.code.to_string());
+            let codes = sale
+                .promos()
+                .filter(|(promo, _)| promo.active)
+                .map(|(promo, _)| promo.code.to_string());
             Grants { promo_codes: codes.collect(), gates: sale.gates().to_vec() }
         };
         self.seats(|ledger| ledger.event(event).map(of_sale).unwrap_or_default()).await
     }
 
-    pub(super) async fn order(self, event: EventId, order: OrderId) -> BackendResult<Read<Option<FoundOrder>>> {
+    pub(super) async fn order(
+        self,
+        event: EventId,
+        order: OrderId,
+    ) -> BackendResult<Read<Option<FoundOrder>>> {
         let found = self.service.order_of_event(self.cx, event, order).await?;
-        self.done(found.map(|found| FoundOrder { currency: found.currency, order: found.order, now: self.service.steady(self.group) }))
+        self.done(found.map(|found| FoundOrder {
+            currency: found.currency,
+            order: found.order,
+            now: self.service.steady(self.group),
+        }))
     }
 
-    pub(super) async fn orders_in_memory(self, orders: Vec<(EventId, OrderId)>) -> BackendResult<Read<Vec<(EventId, Order)>>> {
-        self.seats(|ledger| orders.into_iter().filter_map(|(event, order)| Some((event, ledger.order(event, order)?.order))).collect())
-            .await
-    }
-
-    pub(super) async fn events_with_orders(self, from: EventId) -> BackendResult<Read<Vec<EventId>>> {
+    pub(super) async fn orders_in_memory(
+        self,
+        orders: Vec<(EventId, OrderId)>,
+    ) -> BackendResult<Read<Vec<(EventId, Order)>>> {
         self.seats(|ledger| {
-            let archived = ledger.stubs().all().filter(|stub| stub.is_archived && stub.has_orders()).map(|stub| stub.event);
-            ledger.events().map(EventSale::id).chain(archived).filter(|event| *event >= from).collect()
+            orders
+                .into_iter()
+                .filter_map(|(event, order)| Some((event, ledger.order(event, order)?.order)))
+                .collect()
         })
         .await
     }
 
-    pub(super) async fn orders_after(self, event: EventId, after: OrderId, attempts: usize) -> BackendResult<Read<OrderBatch>> {
+    pub(super) async fn events_with_orders(
+        self,
+        from: EventId,
+    ) -> BackendResult<Read<Vec<EventId>>> {
+        self.seats(|ledger| {
+            let archived = ledger
+                .stubs()
+                .all()
+                .filter(|stub| stub.is_archived && stub.has_orders())
+                .map(|stub| stub.event);
+            ledger
+                .events()
+                .map(EventSale::id)
+                .chain(archived)
+                .filter(|event| *event >= from)
+                .collect()
+        })
+        .await
+    }
+
+    pub(super) async fn orders_after(
+        self,
+        event: EventId,
+        after: OrderId,
+        attempts: usize,
+    ) -> BackendResult<Read<OrderBatch>> {
         let mut left = attempts;
         let mut has_room = |order: &Order| {
             let had_room = left > 0;
@@ -334,8 +417,12 @@ impl Local<'_> {
             had_room
         };
         Ok(self.service.frozen_sale(self.cx, event).await?.map(|sale| {
-            let orders = sale.orders().filter(|order| order.id > after && !order.attempts.is_empty());
-            OrderBatch { currency: sale.terms().currency, orders: orders.take_while(|order| has_room(order)).cloned().collect() }
+            let orders =
+                sale.orders().filter(|order| order.id > after && !order.attempts.is_empty());
+            OrderBatch {
+                currency: sale.terms().currency,
+                orders: orders.take_while(|order| has_room(order)).cloned().collect(),
+            }
         }))
     }
 
@@ -343,16 +430,27 @@ impl Local<'_> {
         self.seats(|ledger| ledger.undelivered(user)).await
     }
 
-    pub(super) async fn ticket_states(self, tickets: Vec<TicketEpoch>) -> BackendResult<Read<Vec<Option<TicketState>>>> {
+    pub(super) async fn ticket_states(
+        self,
+        tickets: Vec<TicketEpoch>,
+    ) -> BackendResult<Read<Vec<Option<TicketState>>>> {
         let now = self.service.clock();
-        let state = |ledger: &SeatLedger, TicketEpoch { event, ticket, epoch }| match ledger.event(event) {
-            Some(sale) => sale.ticket(ticket).filter(|known| known.epoch == epoch).and_then(|_| sale.ticket_state(ticket, now)),
-            None => ledger.stubs().archived(event).map(|_| TicketState::Past),
-        };
+        let state =
+            |ledger: &SeatLedger, TicketEpoch { event, ticket, epoch }| match ledger.event(event) {
+                Some(sale) => sale
+                    .ticket(ticket)
+                    .filter(|known| known.epoch == epoch)
+                    .and_then(|_| sale.ticket_state(ticket, now)),
+                None => ledger.stubs().archived(event).map(|_| TicketState::Past),
+            };
         self.seats(|ledger| tickets.into_iter().map(|ticket| state(ledger, ticket)).collect()).await
     }
 
-    pub(super) async fn past_ticket_state(self, event: EventId, ticket: TicketId) -> BackendResult<Read<Option<TicketState>>> {
+    pub(super) async fn past_ticket_state(
+        self,
+        event: EventId,
+        ticket: TicketId,
+    ) -> BackendResult<Read<Option<TicketState>>> {
         let stub = self.service.seats(event)?.read().stubs().archived(event).cloned();
         let (order, ordinal) = order_of(ticket);
         let found = self.service.past_order(self.cx, order, stub.as_slice()).await?;
@@ -363,23 +461,39 @@ impl Local<'_> {
         self.seats(|ledger| ledger.offers_to(&email)).await
     }
 
-    pub(super) async fn addressed_to(self, email: String) -> BackendResult<Read<Vec<(EventId, TicketId)>>> {
+    pub(super) async fn addressed_to(
+        self,
+        email: String,
+    ) -> BackendResult<Read<Vec<(EventId, TicketId)>>> {
         self.seats(|ledger| ledger.tickets_addressed_to(&email)).await
     }
 
     pub(super) async fn waitlists(self, user: UserId) -> BackendResult<Read<Vec<WaitlistEntry>>> {
         let entries = |ledger: &SeatLedger| -> Vec<_> {
-            ledger.events().filter_map(|sale| Some((sale.id(), sale.waitlist_entry(user, ledger.now())?))).collect()
+            ledger
+                .events()
+                .filter_map(|sale| Some((sale.id(), sale.waitlist_entry(user, ledger.now())?)))
+                .collect()
         };
         let found = self.seats(entries).await?;
-        let entry = |(event, view)| WaitlistEntry { event, view, is_sale_over: self.service.is_over(event) };
+        let entry = |(event, view)| WaitlistEntry {
+            event,
+            view,
+            is_sale_over: self.service.is_over(event),
+        };
         Ok(found.map(|entries| entries.into_iter().map(entry).collect()))
     }
 
     pub(super) async fn activity(self, user: UserId) -> BackendResult<Read<Activity>> {
         self.seats(|ledger| {
-            let has_undelivered = ledger.undelivered(user).iter().any(|record| matches!(record, Delivery::Ticket(_) | Delivery::Order(_)));
-            Activity { holds_seats: ledger.events().any(|sale| sale.user_count(user).held > 0), has_undelivered }
+            let has_undelivered = ledger
+                .undelivered(user)
+                .iter()
+                .any(|record| matches!(record, Delivery::Ticket(_) | Delivery::Order(_)));
+            Activity {
+                holds_seats: ledger.events().any(|sale| sale.user_count(user).held > 0),
+                has_undelivered,
+            }
         })
         .await
     }
@@ -389,10 +503,14 @@ impl Local<'_> {
     }
 
     pub(super) async fn await_deliveries(self) -> BackendResult<Read<()>> {
-        let Read { value: sent, revision, age_ms } = self.seats(|ledger| ledger.outbox().cursors().collect::<Vec<_>>()).await?;
-        let are_there = |ledger: &SeatLedger| sent.iter().all(|cursor| ledger.outbox().acknowledged(cursor.target) >= cursor.last);
+        let Read { value: sent, revision, age_ms } =
+            self.seats(|ledger| ledger.outbox().cursors().collect::<Vec<_>>()).await?;
+        let are_there = |ledger: &SeatLedger| {
+            sent.iter().all(|cursor| ledger.outbox().acknowledged(cursor.target) >= cursor.last)
+        };
         loop {
-            let Read { value: are_there, revision, age_ms } = read_at(self.service.seat_ledger(self.group)?, (revision, age_ms), are_there);
+            let Read { value: are_there, revision, age_ms } =
+                read_at(self.service.seat_ledger(self.group)?, (revision, age_ms), are_there);
             if are_there {
                 return Ok(Read { value: (), revision, age_ms });
             }
@@ -403,7 +521,12 @@ impl Local<'_> {
         }
     }
 
-    pub(super) async fn reconcile(self, event: EventId, order: OrderId, attempt: AttemptId) -> BackendResult<Read<StepOutcome>> {
+    pub(super) async fn reconcile(
+        self,
+        event: EventId,
+        order: OrderId,
+        attempt: AttemptId,
+    ) -> BackendResult<Read<StepOutcome>> {
         match self.seats(|ledger| ledger.open_attempt(event, order, attempt)).await?.value {
             Some(open) => self.done(self.service.reconcile(&open).await),
             None => self.done(StepOutcome::Moved),
@@ -418,7 +541,11 @@ impl Local<'_> {
         is_reported: bool,
     ) -> BackendResult<Read<StepOutcome>> {
         self.position().await?;
-        self.done(self.service.check_bank_here(self.cx, Origin { event, order, attempt }, is_reported).await)
+        self.done(
+            self.service
+                .check_bank_here(self.cx, Origin { event, order, attempt }, is_reported)
+                .await,
+        )
     }
 
     pub(super) async fn live_attempt_exists(self) -> BackendResult<Read<bool>> {
@@ -426,12 +553,20 @@ impl Local<'_> {
     }
 
     pub(super) async fn reconcile_all(self) -> BackendResult<Read<Option<u64>>> {
-        let attempts = self.seats(|ledger| ledger.open_attempts(usize::MAX, usize::MAX)).await?.value;
+        let attempts =
+            self.seats(|ledger| ledger.open_attempts(usize::MAX, usize::MAX)).await?.value;
         let count = attempts.len() as u64;
-        self.done((!self.service.payments.takes_payments() || self.service.reconcile_open(attempts).await.is_ok()).then_some(count))
+        self.done(
+            (!self.service.payments.takes_payments()
+                || self.service.reconcile_open(attempts).await.is_ok())
+            .then_some(count),
+        )
     }
 
-    pub(super) async fn pending_refund(self, from: RefundId) -> BackendResult<Read<Option<PendingRefund>>> {
+    pub(super) async fn pending_refund(
+        self,
+        from: RefundId,
+    ) -> BackendResult<Read<Option<PendingRefund>>> {
         let first = self.seats(|ledger| ledger.pending_refunds(from, 1).pop()).await?;
         Ok(first.map(|open| {
             open.map(|open| PendingRefund {
@@ -446,10 +581,22 @@ impl Local<'_> {
     /// If no node has the whole list, nobody can use it any more.
     pub(super) async fn queues(self) -> BackendResult<Read<Vec<KeptList>>> {
         let service = self.service;
-        let events =
-            self.seats(|ledger| ledger.events().filter(|sale| sale.queue().is_some()).map(EventSale::id).collect::<Vec<_>>()).await?;
-        let list = |event| KeptList { event, is_needed: !service.is_over(event) && !service.lists().get(event).has_lost_tiles() };
-        Ok(events.map(|events| events.into_iter().filter(|event| service.keeps_list(*event)).map(list).collect()))
+        let events = self
+            .seats(|ledger| {
+                ledger
+                    .events()
+                    .filter(|sale| sale.queue().is_some())
+                    .map(EventSale::id)
+                    .collect::<Vec<_>>()
+            })
+            .await?;
+        let list = |event| KeptList {
+            event,
+            is_needed: !service.is_over(event) && !service.lists().get(event).has_lost_tiles(),
+        };
+        Ok(events.map(|events| {
+            events.into_iter().filter(|event| service.keeps_list(*event)).map(list).collect()
+        }))
     }
 
     pub(super) async fn join_list(self, event: EventId) -> BackendResult<Streamed<Option<Tree>>> {
@@ -457,7 +604,8 @@ impl Local<'_> {
         let tree = self.service.tree_of(self.group, event).await;
         let list = self.service.lists().get(event);
         let count = tree.as_ref().map_or(0, Tree::count);
-        let tiles = (0..count.div_ceil(TILE)).map(move |tile| list.tile(tile, count).map(|ids| pack(&ids)));
+        let tiles =
+            (0..count.div_ceil(TILE)).map(move |tile| list.tile(tile, count).map(|ids| pack(&ids)));
         Ok(Streamed { head: tree, more: Some(messages(tiles)) })
     }
 
@@ -466,13 +614,21 @@ impl Local<'_> {
         let due = self.service.due_for_archive(self.group);
         Ok(found.map(|(in_memory, stubs)| {
             let archived = stubs.all().filter(|stub: &&Stub| stub.is_archived).count();
-            ArchiveCounts { in_memory, archived, files: stubs.files().count(), due, recalling: stubs.recalls().collect() }
+            ArchiveCounts {
+                in_memory,
+                archived,
+                files: stubs.files().count(),
+                due,
+                recalling: stubs.recalls().collect(),
+            }
         }))
     }
 
     pub(super) async fn archive_files(self, known: usize) -> BackendResult<Read<Vec<ListedFile>>> {
         let stubs = self.seats(|ledger| ledger.stubs().clone()).await?;
-        Ok(stubs.map(|stubs| if stubs.files().count() == known { Vec::new() } else { stubs.files().collect() }))
+        Ok(stubs.map(|stubs| {
+            if stubs.files().count() == known { Vec::new() } else { stubs.files().collect() }
+        }))
     }
 
     pub(super) async fn archive_file(self, file: ListedFile) -> BackendResult<Read<ByteVec>> {
@@ -488,11 +644,23 @@ impl Local<'_> {
         })
     }
 
-    pub(super) async fn check_issued(self, records: Vec<Delivery>) -> BackendResult<Read<Compared>> {
-        self.seats(|ledger| records.iter().filter_map(|record| check::compare_issued(record, ledger)).collect()).await
+    pub(super) async fn check_issued(
+        self,
+        records: Vec<Delivery>,
+    ) -> BackendResult<Read<Compared>> {
+        self.seats(|ledger| {
+            records.iter().filter_map(|record| check::compare_issued(record, ledger)).collect()
+        })
+        .await
     }
 
-    pub(super) async fn check_provisioned(self, events: Vec<EventId>) -> BackendResult<Read<Compared>> {
-        self.seats(|ledger| events.iter().map(|event| check::compare_provisioned(*event, ledger)).collect()).await
+    pub(super) async fn check_provisioned(
+        self,
+        events: Vec<EventId>,
+    ) -> BackendResult<Read<Compared>> {
+        self.seats(|ledger| {
+            events.iter().map(|event| check::compare_provisioned(*event, ledger)).collect()
+        })
+        .await
     }
 }

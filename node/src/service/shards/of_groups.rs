@@ -1,4 +1,5 @@
-//! The answers to the queries that every group takes: commands, members, the change journal, and the history for backups.
+//! The answers to the queries that every group takes: commands, members, the change journal, and
+//! the history for backups.
 
 use std::io;
 use std::ops::Range;
@@ -116,11 +117,23 @@ impl Local<'_> {
         Ok(Read { value, revision, age_ms })
     }
 
-    pub(super) async fn commit(self, needed: Level, command: ByteVec) -> BackendResult<Read<ByteVec>> {
+    pub(super) async fn commit(
+        self,
+        needed: Level,
+        command: ByteVec,
+    ) -> BackendResult<Read<ByteVec>> {
         self.service.check_supported(self.group, needed)?;
-        let proposed = self.service.group(self.group)?.propose_for(self.cx.request, Vec::from(command).into(), self.cx.deadline.into());
+        let proposed = self.service.group(self.group)?.propose_for(
+            self.cx.request,
+            Vec::from(command).into(),
+            self.cx.deadline.into(),
+        );
         let committed = proposed.await.map_err(propose_failure)?;
-        let revision = Revision { incarnation: committed.position.incarnation, group: self.group.0, index: committed.position.index };
+        let revision = Revision {
+            incarnation: committed.position.incarnation,
+            group: self.group.0,
+            index: committed.position.index,
+        };
         Ok(Read { value: Vec::from(committed.reply).into(), revision, age_ms: 0 })
     }
 
@@ -134,7 +147,13 @@ impl Local<'_> {
         match self.service.counts.kind(self.group) {
             Some(GroupKind::Events) => self.seats(|ledger| is_new(ledger.requests())).await,
             Some(GroupKind::Users) => self.accounts(|ledger| is_new(ledger.requests())).await,
-            _ => self.service.read(self.cx, &self.service.replicas.catalog, |catalog| is_new(catalog.requests())).await,
+            _ => {
+                self.service
+                    .read(self.cx, &self.service.replicas.catalog, |catalog| {
+                        is_new(catalog.requests())
+                    })
+                    .await
+            }
         }
     }
 
@@ -144,7 +163,13 @@ impl Local<'_> {
         let leader = status.leader.filter(|_| status.role != Role::Stopped).map(|leader| leader.0);
         let voters = numbers(status.voters);
         let learners = numbers(status.learners);
-        self.done(GroupMembers { id: status.membership.into(), voters, learners, is_joint: status.is_joint, leader })
+        self.done(GroupMembers {
+            id: status.membership.into(),
+            voters,
+            learners,
+            is_joint: status.is_joint,
+            leader,
+        })
     }
 
     pub(super) async fn change_members(
@@ -154,13 +179,17 @@ impl Local<'_> {
         members: Vec<u64>,
     ) -> BackendResult<Read<Result<Option<Vec<u64>>, String>>> {
         let ids = |nodes: Vec<u64>| nodes.into_iter().map(NodeId).collect();
-        let target = TargetMembers { from: from.into(), voters: ids(voters), members: ids(members) };
+        let target =
+            TargetMembers { from: from.into(), voters: ids(voters), members: ids(members) };
         let handle = self.service.group(self.group)?;
         self.done(match handle.change_members(&target).await {
-            Ok(MembershipStep::Done { behind }) => Ok(Some(behind.into_iter().map(|node| node.0).collect())),
+            Ok(MembershipStep::Done { behind }) => {
+                Ok(Some(behind.into_iter().map(|node| node.0).collect()))
+            }
             Ok(MembershipStep::Stepped(what)) => {
                 tracing::info!(group = %self.group, what, "group membership changing");
-                // The next step starts from what this replica knows. If that is outdated, it is only refused.
+                // The next step starts from what this replica knows. If that is outdated, it is
+                // only refused.
                 let _ = handle.read_barrier((Instant::now() + Duration::from_secs(1)).into()).await;
                 Ok(None)
             }
@@ -171,7 +200,9 @@ impl Local<'_> {
 
     pub(super) async fn rebalance(self) -> BackendResult<Read<Option<u64>>> {
         let group = self.service.group(self.group)?;
-        let Some(to) = group.preferred_leader().filter(|to| group.leader() != Some(*to)) else { return self.done(None) };
+        let Some(to) = group.preferred_leader().filter(|to| group.leader() != Some(*to)) else {
+            return self.done(None);
+        };
         group.hand_over(to, false).await.map_err(|error| membership_failure(group, error))?;
         self.done(Some(to.0))
     }
@@ -180,20 +211,36 @@ impl Local<'_> {
         let group = self.service.group(self.group)?;
         let ahead_us = group.status().ahead_us;
         if ahead_us > 0 {
-            group.reset_time(self.cx.request, self.cx.deadline.into()).await.map_err(propose_failure)?;
+            group
+                .reset_time(self.cx.request, self.cx.deadline.into())
+                .await
+                .map_err(propose_failure)?;
         }
         self.done(ahead_us)
     }
 
-    pub(super) async fn journal(self, after: ChangeId, marks_end: bool) -> BackendResult<Read<JournalRows>> {
+    pub(super) async fn journal(
+        self,
+        after: ChangeId,
+        marks_end: bool,
+    ) -> BackendResult<Read<JournalRows>> {
         let group = self.group;
         let applied = self.service.group(self.group)?.applied();
         let feed = Arc::clone(&self.service.feed);
         let read = move || {
             let is_complete = marks_end && feed.journal().flush(group);
-            let mut batch = feed.journal().read(after, applied, JOURNAL_BYTES).map_err(|gone| gone.oldest)?;
-            if is_complete && batch.is_end && applied > batch.rows.last().map_or(after.index, |row| row.index) {
-                batch.rows.push(JournalRow { index: applied, at: Default::default(), changes: Vec::new(), digest: None });
+            let mut batch =
+                feed.journal().read(after, applied, JOURNAL_BYTES).map_err(|gone| gone.oldest)?;
+            if is_complete
+                && batch.is_end
+                && applied > batch.rows.last().map_or(after.index, |row| row.index)
+            {
+                batch.rows.push(JournalRow {
+                    index: applied,
+                    at: Default::default(),
+                    changes: Vec::new(),
+                    digest: None,
+                });
             }
             Ok(batch)
         };
@@ -204,18 +251,28 @@ impl Local<'_> {
         self.done(self.service.media.library().list().await)
     }
 
-    pub(super) async fn reserve_provider_call(self, endpoint: String, ahead: Duration) -> BackendResult<Read<Option<Duration>>> {
+    pub(super) async fn reserve_provider_call(
+        self,
+        endpoint: String,
+        ahead: Duration,
+    ) -> BackendResult<Read<Option<Duration>>> {
         self.done(self.service.payments.pacer().reserve(&endpoint, ahead))
     }
 
-    pub(super) async fn missing_copies(self, images: Vec<MediaHash>) -> BackendResult<Read<Vec<String>>> {
+    pub(super) async fn missing_copies(
+        self,
+        images: Vec<MediaHash>,
+    ) -> BackendResult<Read<Vec<String>>> {
         self.position().await?;
         self.done(Box::pin(self.service.missing_copies(self.cx, self.group, images)).await?)
     }
 
     pub(super) async fn journal_range(self) -> BackendResult<Read<JournalRange>> {
         let newest = self.service.newest_change(self.group);
-        self.done(JournalRange { oldest: self.service.feed.journal().oldest(self.group).unwrap_or(newest), newest })
+        self.done(JournalRange {
+            oldest: self.service.feed.journal().oldest(self.group).unwrap_or(newest),
+            newest,
+        })
     }
 
     pub(super) async fn digest(self) -> BackendResult<Read<Option<[u8; 16]>>> {
@@ -227,40 +284,71 @@ impl Local<'_> {
 
     pub(super) async fn snapshot(self) -> BackendResult<Streamed<Option<SnapshotHead>>> {
         self.position().await?;
-        let snapshot = self.service.group(self.group)?.snapshot().await.map_err(|error| Failure::NotReady(error.to_string()))?;
-        let Some(Snapshot { index, incarnation, digest, stamp, frames }) = snapshot else { return Ok(Streamed { head: None, more: None }) };
-        let head = SnapshotHead { index, incarnation, digest: digest.to_le_bytes(), stamp: stamp.encode_to_vec().into() };
+        let snapshot = self
+            .service
+            .group(self.group)?
+            .snapshot()
+            .await
+            .map_err(|error| Failure::NotReady(error.to_string()))?;
+        let Some(Snapshot { index, incarnation, digest, stamp, frames }) = snapshot else {
+            return Ok(Streamed { head: None, more: None });
+        };
+        let head = SnapshotHead {
+            index,
+            incarnation,
+            digest: digest.to_le_bytes(),
+            stamp: stamp.encode_to_vec().into(),
+        };
         Ok(Streamed { head: Some(head), more: Some(messages(frames)) })
     }
 
-    pub(super) async fn entries(self, first: u64, end: u64, bytes_max: usize) -> BackendResult<Read<Option<Vec<WireEntry>>>> {
+    pub(super) async fn entries(
+        self,
+        first: u64,
+        end: u64,
+        bytes_max: usize,
+    ) -> BackendResult<Read<Option<Vec<WireEntry>>>> {
         // Entries that are not applied may still be replaced.
         let position = self.position().await?;
         let history = self.service.group(self.group)?.history();
         let end = end.min(position.revision.index + 1);
         let entries = match blocking(move || history.entries(first..end, bytes_max)).await {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(position.map(|()| None)),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => {
+                return Ok(position.map(|()| None));
+            }
             read => read.map_err(|error| Failure::NotReady(error.to_string()))?,
         };
-        let entries = entries.into_iter().map(|Entry { id, payload }| WireEntry { id: id.into(), payload: Vec::from(payload).into() });
+        let entries = entries.into_iter().map(|Entry { id, payload }| WireEntry {
+            id: id.into(),
+            payload: Vec::from(payload).into(),
+        });
         Ok(position.map(|()| Some(entries.collect())))
     }
 }
 
 /// Messages that are read from files, one at a time.
-pub(super) fn messages(items: impl Iterator<Item = io::Result<Vec<u8>>> + Send + 'static) -> Messages {
+pub(super) fn messages(
+    items: impl Iterator<Item = io::Result<Vec<u8>>> + Send + 'static,
+) -> Messages {
     let next = stream::try_unfold(items, async |mut items| {
-        let next = blocking(move || Ok(items.next().transpose()?.map(|item| (Bytes::from(item), items)))).await;
-        next.inspect_err(|error| tracing::warn!(%error, "failed to read a file for a backup")).map_err(|_| CallFailure::Lost)
+        let next =
+            blocking(move || Ok(items.next().transpose()?.map(|item| (Bytes::from(item), items))))
+                .await;
+        next.inspect_err(|error| tracing::warn!(%error, "failed to read a file for a backup"))
+            .map_err(|_| CallFailure::Lost)
     });
     next.boxed()
 }
 
 /// The messages of an answer, for a thread that may block.
-pub fn blocking_messages(more: Option<Messages>) -> impl Iterator<Item = io::Result<Vec<u8>>> + Send + use<> {
+pub fn blocking_messages(
+    more: Option<Messages>,
+) -> impl Iterator<Item = io::Result<Vec<u8>>> + Send + use<> {
     let runtime = tokio::runtime::Handle::current();
     let mut more = more.unwrap_or_else(|| stream::empty().boxed());
-    std::iter::from_fn(move || Some(runtime.block_on(more.next())?.map(Vec::from).map_err(io::Error::other)))
+    std::iter::from_fn(move || {
+        Some(runtime.block_on(more.next())?.map(Vec::from).map_err(io::Error::other))
+    })
 }
 
 /// The history of a group in another shard, up to a revision.
@@ -271,7 +359,10 @@ pub struct RemoteHistory {
 
 impl RemoteHistory {
     fn ask(&self) -> super::Ask<'_> {
-        self.service.ask(Context { freshness: Freshness::AtLeast(self.end), ..context_of_system() }, GroupId(self.end.group))
+        self.service.ask(
+            Context { freshness: Freshness::AtLeast(self.end), ..context_of_system() },
+            GroupId(self.end.group),
+        )
     }
 
     fn error(&self, failure: &Failure) -> io::Error {
@@ -285,18 +376,36 @@ impl Source for RemoteHistory {
         let mut ask = self.ask();
         // The holder may take a minute to write it.
         ask.cx.deadline += Duration::from_secs(60);
-        let Streamed { head, more } = ask.snapshot().await.map_err(|failure| self.error(&failure))?;
-        let Some(SnapshotHead { index, incarnation, digest, stamp }) = head else { return Ok(None) };
+        let Streamed { head, more } =
+            ask.snapshot().await.map_err(|failure| self.error(&failure))?;
+        let Some(SnapshotHead { index, incarnation, digest, stamp }) = head else {
+            return Ok(None);
+        };
         let stamp = Stamp::decode(&stamp[..]).map_err(io::Error::other)?;
         let frames = Box::new(blocking_messages(more));
-        Ok(Some(Snapshot { index, incarnation, digest: u128::from_le_bytes(digest), stamp, frames }))
+        Ok(Some(Snapshot {
+            index,
+            incarnation,
+            digest: u128::from_le_bytes(digest),
+            stamp,
+            frames,
+        }))
     }
 
     async fn log(&self, range: Range<u64>, bytes_max: usize) -> io::Result<Vec<Entry>> {
-        let read = self.ask().entries(range.start, range.end, bytes_max).await.map_err(|failure| self.error(&failure))?;
-        let purged =
-            || io::Error::new(io::ErrorKind::NotFound, format!("entry {} of g{} is no longer in the log", range.start, self.end.group));
-        let entry = |WireEntry { id, payload }| Entry { id: id.into(), payload: Vec::from(payload).into() };
+        let read = self
+            .ask()
+            .entries(range.start, range.end, bytes_max)
+            .await
+            .map_err(|failure| self.error(&failure))?;
+        let purged = || {
+            io::Error::new(
+                io::ErrorKind::NotFound,
+                format!("entry {} of g{} is no longer in the log", range.start, self.end.group),
+            )
+        };
+        let entry =
+            |WireEntry { id, payload }| Entry { id: id.into(), payload: Vec::from(payload).into() };
         Ok(read.value.ok_or_else(purged)?.into_iter().map(entry).collect())
     }
 }

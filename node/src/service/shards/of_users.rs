@@ -67,21 +67,35 @@ pub struct Contact {
 }
 
 impl Local<'_> {
-    pub(super) async fn accounts<T>(self, select: impl FnOnce(&AccountLedger) -> T) -> BackendResult<Read<T>> {
+    pub(super) async fn accounts<T>(
+        self,
+        select: impl FnOnce(&AccountLedger) -> T,
+    ) -> BackendResult<Read<T>> {
         self.service.read(self.cx, self.service.account_ledger(self.group)?, select).await
     }
 
-    pub(super) async fn token_state(self, user: UserId, version: u32, session: Option<SessionId>) -> BackendResult<Read<TokenState>> {
+    pub(super) async fn token_state(
+        self,
+        user: UserId,
+        version: u32,
+        session: Option<SessionId>,
+    ) -> BackendResult<Read<TokenState>> {
         self.accounts(|ledger| {
             // An account that is being erased may have been reopened since.
-            let Some(account) = ledger.user(user).filter(|account| account.erasure.is_none()) else {
-                return TokenState { is_valid: ledger.is_erased(user).then_some(false), email_confirmed: None };
+            let Some(account) = ledger.user(user).filter(|account| account.erasure.is_none())
+            else {
+                return TokenState {
+                    is_valid: ledger.is_erased(user).then_some(false),
+                    email_confirmed: None,
+                };
             };
             let is_valid = match session {
                 _ if account.version > version => Some(false),
                 Some(session) if account.session(session, ledger.at()).is_none() => None,
                 // An idle group does not advance its time.
-                Some(session) if account.role.is_staff() => Some(account.session(session, self.service.clock()).is_some()),
+                Some(session) if account.role.is_staff() => {
+                    Some(account.session(session, self.service.clock()).is_some())
+                }
                 _ => Some(true),
             };
             TokenState { is_valid, email_confirmed: Some(account.email_confirmed) }
@@ -89,22 +103,42 @@ impl Local<'_> {
         .await
     }
 
-    pub(super) async fn demoted_since(self, user: UserId, at: Timestamp) -> BackendResult<Read<bool>> {
-        let is_demoted = |account: &Account| account.demoted_at > at || account.is_suspended || account.role < Role::Coordinator;
+    pub(super) async fn demoted_since(
+        self,
+        user: UserId,
+        at: Timestamp,
+    ) -> BackendResult<Read<bool>> {
+        let is_demoted = |account: &Account| {
+            account.demoted_at > at || account.is_suspended || account.role < Role::Coordinator
+        };
         self.accounts(|ledger| ledger.user(user).map_or(ledger.is_erased(user), is_demoted)).await
     }
 
     pub(super) async fn account(self, user: UserId) -> BackendResult<Read<AccountState>> {
-        self.accounts(|ledger| AccountState { account: ledger.user(user).cloned(), now: ledger.now() }).await
+        self.accounts(|ledger| AccountState {
+            account: ledger.user(user).cloned(),
+            now: ledger.now(),
+        })
+        .await
     }
 
     pub(super) async fn address(self, email: String) -> BackendResult<Read<AddressOwner>> {
-        self.accounts(|ledger| AddressOwner { account: ledger.user_by_email(&email).cloned(), pointer: ledger.pointer(&email) }).await
+        self.accounts(|ledger| AddressOwner {
+            account: ledger.user_by_email(&email).cloned(),
+            pointer: ledger.pointer(&email),
+        })
+        .await
     }
 
-    pub(super) async fn password_wait(self, name: String) -> BackendResult<Read<Option<Timestamp>>> {
+    pub(super) async fn password_wait(
+        self,
+        name: String,
+    ) -> BackendResult<Read<Option<Timestamp>>> {
         let steady = self.service.steady(self.group);
-        self.accounts(|ledger| ledger.guesses().waits_until(&name, steady).map(|until| ledger.now().moment(until))).await
+        self.accounts(|ledger| {
+            ledger.guesses().waits_until(&name, steady).map(|until| ledger.now().moment(until))
+        })
+        .await
     }
 
     pub(super) async fn reply_exists(self, request: Request) -> BackendResult<Read<bool>> {
@@ -122,7 +156,11 @@ impl Local<'_> {
             {
                 let accounts = self.service.account_ledger(self.group)?.read();
                 let known = batch.iter().filter_map(|&user| accounts.user(user));
-                people.extend(known.map(|known| Contact { user: known.id, name: known.name.clone(), email: known.email.to_string() }));
+                people.extend(known.map(|known| Contact {
+                    user: known.id,
+                    name: known.name.clone(),
+                    email: known.email.to_string(),
+                }));
             }
             tokio::task::yield_now().await;
         }
@@ -142,37 +180,73 @@ impl Local<'_> {
         Ok(Read { value: count.map_err(|_| Failure::Overloaded(1_000))?, revision, age_ms })
     }
 
-    pub(super) async fn guests_at(self, email: String, limit: usize) -> BackendResult<Read<Vec<Account>>> {
+    pub(super) async fn guests_at(
+        self,
+        email: String,
+        limit: usize,
+    ) -> BackendResult<Read<Vec<Account>>> {
         self.accounts(|ledger| ledger.guests_at(&email).take(limit).cloned().collect()).await
     }
 
-    pub(super) async fn guests_of(self, heir: UserId, email: Option<String>) -> BackendResult<Read<Vec<Account>>> {
+    pub(super) async fn guests_of(
+        self,
+        heir: UserId,
+        email: Option<String>,
+    ) -> BackendResult<Read<Vec<Account>>> {
         self.accounts(|ledger| {
-            ledger.guests_of(heir, email.as_deref()).into_iter().filter_map(|guest| ledger.user(guest).cloned()).collect()
+            ledger
+                .guests_of(heir, email.as_deref())
+                .into_iter()
+                .filter_map(|guest| ledger.user(guest).cloned())
+                .collect()
         })
         .await
     }
 
     pub(super) async fn pointers_to(self, user: UserId) -> BackendResult<Read<Vec<AddressChange>>> {
         self.accounts(|ledger| {
-            ledger.pointers_to(user).into_iter().map(|(email, change)| AddressChange { email: email.to_string(), change }).collect()
+            ledger
+                .pointers_to(user)
+                .into_iter()
+                .map(|(email, change)| AddressChange { email: email.to_string(), change })
+                .collect()
         })
         .await
     }
 
-    pub(super) async fn tickets_of(self, user: UserId, limit: usize) -> BackendResult<Read<Vec<TicketRecord>>> {
+    pub(super) async fn tickets_of(
+        self,
+        user: UserId,
+        limit: usize,
+    ) -> BackendResult<Read<Vec<TicketRecord>>> {
         self.accounts(|ledger| ledger.tickets_of(user, None).take(limit).collect()).await
     }
 
-    pub(super) async fn orders_of(self, user: UserId) -> BackendResult<Read<Vec<(EventId, OrderId)>>> {
-        self.accounts(|ledger| ledger.orders_of(user, None).map(|order| (order.event, order.id)).collect()).await
+    pub(super) async fn orders_of(
+        self,
+        user: UserId,
+    ) -> BackendResult<Read<Vec<(EventId, OrderId)>>> {
+        self.accounts(|ledger| {
+            ledger.orders_of(user, None).map(|order| (order.event, order.id)).collect()
+        })
+        .await
     }
 
-    pub(super) async fn event_of_order(self, user: UserId, order: OrderId) -> BackendResult<Read<Option<EventId>>> {
+    pub(super) async fn event_of_order(
+        self,
+        user: UserId,
+        order: OrderId,
+    ) -> BackendResult<Read<Option<EventId>>> {
         self.accounts(|ledger| ledger.order(user, order).map(|order| order.event)).await
     }
 
-    pub(super) async fn check_delivered(self, records: Vec<Expected>) -> BackendResult<Read<Compared>> {
-        self.accounts(|ledger| records.iter().filter_map(|record| check::compare_delivered(record, ledger)).collect()).await
+    pub(super) async fn check_delivered(
+        self,
+        records: Vec<Expected>,
+    ) -> BackendResult<Read<Compared>> {
+        self.accounts(|ledger| {
+            records.iter().filter_map(|record| check::compare_delivered(record, ledger)).collect()
+        })
+        .await
     }
 }

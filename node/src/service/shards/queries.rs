@@ -1,5 +1,5 @@
-//! Everything that a node can ask of a group. Each line becomes a method of [`Ask`], which the method of [`Local`] with the same name
-//! answers, on this node or on a holder.
+//! Everything that a node can ask of a group. Each line becomes a method of [`Ask`], which the
+//! method of [`Local`] with the same name answers, on this node or on a holder.
 
 use std::time::Duration;
 
@@ -7,7 +7,10 @@ use boxoffice_api::backend::{BackendResult, Read};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{Account, ClusterIdentity};
 use boxoffice_ledger::command::Delivery;
-use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, MediaHash, OrderId, PlanHash, RefundId, Request, SessionId, TicketId, UserId};
+use boxoffice_ledger::ids::{
+    AttemptId, EventId, HoldId, MediaHash, OrderId, PlanHash, RefundId, Request, SessionId,
+    TicketId, UserId,
+};
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::merkle::Tree;
@@ -20,8 +23,8 @@ use boxoffice_raft::peers::calls::Answer;
 use minicbor::bytes::ByteVec;
 
 use super::of_events::{
-    Activity, ArchiveCounts, CurrentTerms, Figures, FoundOrder, Grants, KeptList, MapState, OrderBatch, PendingRefund, SaleFacts,
-    TicketEpoch, TypedTicket, WaitlistEntry,
+    Activity, ArchiveCounts, CurrentTerms, Figures, FoundOrder, Grants, KeptList, MapState,
+    OrderBatch, PendingRefund, SaleFacts, TicketEpoch, TypedTicket, WaitlistEntry,
 };
 use super::of_groups::{GroupMembers, JournalRange, SnapshotHead, WireEntry, WireEntryId};
 use super::of_users::{AccountState, AddressChange, AddressOwner, Contact, TokenState};
@@ -32,9 +35,14 @@ use crate::cluster::inspect::check::{Compared, Expected};
 use crate::service::Service;
 use crate::service::payments::reconcile::StepOutcome;
 
-/// `NUMBER [once] fn NAME(ARGUMENTS) -> REPLY;`. A query is repeated at another holder if its answer is lost, unless it is marked `once`.
+/// `NUMBER [once] fn NAME(ARGUMENTS) -> REPLY;`. A query is repeated at another holder if its
+/// answer is lost, unless it is marked `once`.
 macro_rules! queries {
-    ($($(#[$doc:meta])* $number:literal $([$once:ident])? fn $name:ident($($argument:ident: $type:ty),*) -> $reply:ty;)*) => {
+    ($(
+        $(#[$doc:meta])*
+        $number:literal $([$once:ident])?
+        fn $name:ident($($argument:ident: $type:ty),*) -> $reply:ty;
+    )*) => {
         impl Ask<'_> {$(
             $(#[$doc])*
             pub async fn $name(self, $($argument: $type),*) -> BackendResult<$reply> {
@@ -43,17 +51,26 @@ macro_rules! queries {
                     return Local { service, cx, group }.$name($($argument),*).await;
                 }
                 // Without the box, the futures of all local queries would be large enough for it.
-                Box::pin(self.send($number, !concat!($(stringify!($once))?).is_empty(), ($($argument,)*))).await
+                Box::pin(self.send(
+                    $number,
+                    !concat!($(stringify!($once))?).is_empty(),
+                    ($($argument,)*),
+                ))
+                .await
             }
         )*}
 
         /// Answers the query of another node.
         pub(super) async fn answer(service: &Service, group: GroupId, request: &[u8]) -> Answer {
-            let Some(wire::Query { number, cx, arguments }) = wire::open(request) else { return wire::unknown_query() };
+            let Some(wire::Query { number, cx, arguments }) = wire::open(request) else {
+                return wire::unknown_query();
+            };
             let local = Local { service, cx, group };
             let answering: futures::future::BoxFuture<'_, Answer> = match number {
                 $($number => {
-                    let Ok(($($argument,)*)) = minicbor::decode::<($($type,)*)>(arguments) else { return wire::unknown_query() };
+                    let Ok(($($argument,)*)) = minicbor::decode::<($($type,)*)>(arguments) else {
+                        return wire::unknown_query();
+                    };
                     Box::pin(async move { wire::answer(local.$name($($argument),*).await) })
                 })*
                 _ => return wire::unknown_query(),
@@ -67,8 +84,11 @@ queries! {
     /// A forwarded GET request of the client at this address.
     1 fn http_read(from: String, target: String, headers: WireHeaders) -> WireResponse;
     /// Any other forwarded request.
-    2 [once] fn http_write(from: String, target: String, headers: WireHeaders, method: String, body: ByteVec) -> WireResponse;
-    /// Commits an encoded command that needs this feature level, and returns the ledger's encoded reply.
+    2 [once] fn http_write(
+        from: String, target: String, headers: WireHeaders, method: String, body: ByteVec
+    ) -> WireResponse;
+    /// Commits an encoded command that needs this feature level, and returns the ledger's encoded
+    /// reply.
     3 [once] fn commit(needed: Level, command: ByteVec) -> Read<ByteVec>;
     /// Only the revision.
     4 fn position() -> Read<()>;
@@ -76,14 +96,16 @@ queries! {
     5 fn request_is_new(request: Request) -> Read<bool>;
     /// The members of the group, as one replica knows them.
     6 fn members() -> Read<GroupMembers>;
-    /// One step from a membership towards these voters and members. Returns the members that are behind if the target is reached, `None`
-    /// after a change, or else what the step waits for.
-    7 fn change_members(from: WireEntryId, voters: Vec<u64>, members: Vec<u64>) -> Read<Result<Option<Vec<u64>>, String>>;
+    /// One step from a membership towards these voters and members. Returns the members that are
+    /// behind if the target is reached, `None` after a change, or else what the step waits for.
+    7 fn change_members(from: WireEntryId, voters: Vec<u64>, members: Vec<u64>)
+        -> Read<Result<Option<Vec<u64>>, String>>;
     /// Moves the leadership to the preferred node. Returns that node, unless it led already.
     8 fn rebalance() -> Read<Option<u64>>;
     /// Sets the group's time back if it is ahead. Returns by how many microseconds.
     9 fn reset_time() -> Read<u64>;
-    /// The change journal after a position. With `marks_end`, the newest rows are followed by an empty one at the last applied entry.
+    /// The change journal after a position. With `marks_end`, the newest rows are followed by an
+    /// empty one at the last applied entry.
     10 fn journal(after: ChangeId, marks_end: bool) -> Read<JournalRows>;
     /// The positions before the oldest change in the journal, and after the newest.
     11 fn journal_range() -> Read<JournalRange>;
@@ -91,9 +113,11 @@ queries! {
     12 fn digest() -> Read<Option<[u8; 16]>>;
     /// A new snapshot, followed by its frames.
     13 fn snapshot() -> Streamed<Option<SnapshotHead>>;
-    /// The log entries from `first` on, up to the revision of the context. `None` if they are purged.
+    /// The log entries from `first` on, up to the revision of the context. `None` if they are
+    /// purged.
     14 fn entries(first: u64, end: u64, bytes_max: usize) -> Read<Option<Vec<WireEntry>>>;
-    /// What the group needs outside its ledger, and this holder does not have; for people. The catalog also needs `images`.
+    /// What the group needs outside its ledger, and this holder does not have; for people. The
+    /// catalog also needs `images`.
     15 fn missing_copies(images: Vec<MediaHash>) -> Read<Vec<String>>;
     /// The images that this holder stores.
     16 fn images() -> Read<Vec<MediaHash>>;
@@ -169,7 +193,8 @@ queries! {
     60 fn await_deliveries() -> Read<()>;
     /// Runs the next step of an attempt, if it is open.
     61 fn reconcile(event: EventId, order: OrderId, attempt: AttemptId) -> Read<StepOutcome>;
-    /// Runs a step of every open attempt, if there is a provider. Returns their number; `None` if the provider does not respond.
+    /// Runs a step of every open attempt, if there is a provider. Returns their number; `None` if
+    /// the provider does not respond.
     62 fn reconcile_all() -> Read<Option<u64>>;
     /// The first refund from this one on that is pending at the provider.
     63 fn pending_refund(from: RefundId) -> Read<Option<PendingRefund>>;
@@ -178,7 +203,8 @@ queries! {
     /// The tree of a join list, followed by its tiles.
     65 fn join_list(event: EventId) -> Streamed<Option<Tree>>;
     66 fn archive_counts() -> Read<ArchiveCounts>;
-    /// The archive files of the group. Their number only grows, so there are none if it is still `known`.
+    /// The archive files of the group. Their number only grows, so there are none if it is still
+    /// `known`.
     67 fn archive_files(known: usize) -> Read<Vec<ListedFile>>;
     68 fn archive_file(file: ListedFile) -> Read<ByteVec>;
     /// Lets a node store an archive file. Returns whether there is nothing left to do for it.
@@ -188,10 +214,12 @@ queries! {
     /// Checks that these events exist.
     71 fn check_provisioned(events: Vec<EventId>) -> Read<Compared>;
     /// Asks the provider about an attempt, if it waits at a bank.
-    72 fn check_bank(event: EventId, order: OrderId, attempt: AttemptId, is_reported: bool) -> Read<StepOutcome>;
+    72 fn check_bank(event: EventId, order: OrderId, attempt: AttemptId, is_reported: bool)
+        -> Read<StepOutcome>;
     /// Whether any payment keeps seats pinned.
     73 fn live_attempt_exists() -> Read<bool>;
-    /// The terms of a sale with its current prices and blocked seats, and the capacity of each area.
+    /// The terms of a sale with its current prices and blocked seats, and the capacity of each
+    /// area.
     80 fn current_terms(event: EventId) -> Read<CurrentTerms>;
     /// The people on a waiting list after this one, by id.
     81 fn waiting_users(event: EventId, after: Option<UserId>, limit: usize) -> Read<Vec<UserId>>;

@@ -1,7 +1,8 @@
 //! The encoding of queries and their answers: CBOR, derived from their types.
 //!
-//! A query is its number, the caller's context and its arguments. An answer is a value or a failure. A holder refuses a query that it
-//! cannot decode. So after the first release, a new query needs a new feature level, like a new command.
+//! A query is its number, the caller's context and its arguments. An answer is a value or a
+//! failure. A holder refuses a query that it cannot decode. So after the first release, a new query
+//! needs a new feature level, like a new command.
 
 use std::time::{Duration, Instant};
 
@@ -15,7 +16,8 @@ use minicbor::{Decode, Encode};
 
 use super::Ask;
 
-/// The holder's deadline is this much earlier than the caller's, so that a definite failure arrives in time.
+/// The holder's deadline is this much earlier than the caller's, so that a definite failure arrives
+/// in time.
 const RESPONSE_MARGIN: Duration = Duration::from_millis(100);
 
 /// A value that can be sent.
@@ -72,7 +74,8 @@ fn from_wire((incarnation, group, index): WireRevision) -> Revision {
     Revision { incarnation, group, index }
 }
 
-/// The milliseconds that are left, the revisions that are needed (`None` = linearizable), and the tag of the request.
+/// The milliseconds that are left, the revisions that are needed (`None` = linearizable), and the
+/// tag of the request.
 type WireContext = (u64, Option<Vec<WireRevision>>, [u64; 2]);
 
 /// The failures that queries have.
@@ -119,8 +122,12 @@ impl From<Failure> for WireFailure {
 impl From<WireFailure> for Failure {
     fn from(failure: WireFailure) -> Self {
         match failure {
-            WireFailure::Rejected(rejection, revision) => Self::Rejected(rejection, from_wire(revision)),
-            WireFailure::NotFound(what) => Self::NotFound(["event", "user"].into_iter().find(|known| *known == what).unwrap_or("object")),
+            WireFailure::Rejected(rejection, revision) => {
+                Self::Rejected(rejection, from_wire(revision))
+            }
+            WireFailure::NotFound(what) => Self::NotFound(
+                ["event", "user"].into_iter().find(|known| *known == what).unwrap_or("object"),
+            ),
             WireFailure::Upgrading(version) => {
                 let mut known = (1..=Level::newest().0).filter_map(|level| Level(level).version());
                 Self::Upgrading(known.find(|known| *known == version).unwrap_or_default())
@@ -136,15 +143,27 @@ impl From<WireFailure> for Failure {
 }
 
 impl Ask<'_> {
-    /// Sends a query to a holder. One that must run only `once` is not sent to another holder if its answer is lost.
-    pub(super) async fn send<R: Reply>(self, number: u16, once: bool, arguments: impl Value) -> BackendResult<R> {
+    /// Sends a query to a holder. One that must run only `once` is not sent to another holder if
+    /// its answer is lost.
+    pub(super) async fn send<R: Reply>(
+        self,
+        number: u16,
+        once: bool,
+        arguments: impl Value,
+    ) -> BackendResult<R> {
         let Self { service, cx, group, node } = self;
         let left_ms = cx.deadline.saturating_duration_since(Instant::now()).as_millis() as u64;
-        let revisions = (cx.freshness != Freshness::Linearizable).then(|| cx.freshness.at_least().map(to_wire).collect());
+        let revisions = (cx.freshness != Freshness::Linearizable)
+            .then(|| cx.freshness.at_least().map(to_wire).collect());
         let context: WireContext = (left_ms, revisions, cx.request.halves());
         let request = [encode(&(number, context)), encode(&arguments)].concat();
         let lost = || if once { Failure::Unknown } else { Failure::NoQuorum(1000) };
-        let Answer { first, more } = match service.raft.calls().call(group, node, request.into(), !once, cx.deadline.into()).await {
+        let Answer { first, more } = match service
+            .raft
+            .calls()
+            .call(group, node, request.into(), !once, cx.deadline.into())
+            .await
+        {
             Ok(answer) => answer,
             Err(CallFailure::NoHolder) => return Err(Failure::NoQuorum(1000)),
             Err(CallFailure::Lost) => return Err(lost()),
@@ -173,8 +192,15 @@ pub fn open(request: &[u8]) -> Option<Query<'_>> {
         Some([one, other, ..]) => Freshness::AtLeastBoth(from_wire(*one), from_wire(*other)),
     };
     let left = Duration::from_millis(left_ms);
-    let deadline = Instant::now().checked_add(left.saturating_sub(RESPONSE_MARGIN).max(left / 2))?;
-    let cx = Context { deadline, freshness, from: None, request: RequestTag::from_halves(high, low), grant: None };
+    let deadline =
+        Instant::now().checked_add(left.saturating_sub(RESPONSE_MARGIN).max(left / 2))?;
+    let cx = Context {
+        deadline,
+        freshness,
+        from: None,
+        request: RequestTag::from_halves(high, low),
+        grant: None,
+    };
     Some(Query { number, cx, arguments: request.get(decoder.position()..)? })
 }
 
@@ -188,7 +214,9 @@ pub fn answer<R: Reply>(result: BackendResult<R>) -> Answer {
 
 /// The answer to a query that this build does not know.
 pub fn unknown_query() -> Answer {
-    answer::<Read<()>>(Err(Failure::NotReady("A node of another shard runs a version that cannot do this.".into())))
+    answer::<Read<()>>(Err(Failure::NotReady(
+        "A node of another shard runs a version that cannot do this.".into(),
+    )))
 }
 
 fn encode(value: &impl Encode<()>) -> Bytes {

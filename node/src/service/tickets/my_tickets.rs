@@ -1,10 +1,11 @@
-//! A user's tickets and orders: from the user's group, and from the event groups as long as their outboxes have not delivered them.
+//! A user's tickets and orders: from the user's group, and from the event groups as long as their
+//! outboxes have not delivered them.
 
 use std::collections::BTreeMap;
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Catalog, Context, EventView, Failure, Freshness, Page, Read, TicketFilter, TicketFormat, TicketPage, TicketView,
-    Tickets, When,
+    BackendResult, Caller, Catalog, Context, EventView, Failure, Freshness, Page, Read,
+    TicketFilter, TicketFormat, TicketPage, TicketView, Tickets, When,
 };
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::AccountLedger;
@@ -24,16 +25,25 @@ use crate::tickets::{Printed, Symbol, pdf, svg};
 
 #[async_trait]
 impl Tickets for Service {
-    async fn orders(&self, cx: Context, caller: Caller, limit: usize, cursor: Option<&str>) -> BackendResult<Read<Page<OrderRecord>>> {
-        let after = cursor.map(|text| OrderId::parse(text).map_err(|_| bad_cursor())).transpose()?;
+    async fn orders(
+        &self,
+        cx: Context,
+        caller: Caller,
+        limit: usize,
+        cursor: Option<&str>,
+    ) -> BackendResult<Read<Page<OrderRecord>>> {
+        let after =
+            cursor.map(|text| OrderId::parse(text).map_err(|_| bad_cursor())).transpose()?;
         let group = self.user_group(caller.user);
-        let own = |ledger: &AccountLedger| ledger.orders_of(caller.user, after).take(limit + 1).collect::<Vec<_>>();
+        let own = |ledger: &AccountLedger| {
+            ledger.orders_of(caller.user, after).take(limit + 1).collect::<Vec<_>>()
+        };
         let orders = self.read(cx, self.account_ledger(group)?, own).await?;
         Ok(orders.map(|orders| page_of(orders, limit, |order| order.id.to_string())))
     }
 
-    /// Undelivered tickets are read from the event groups BEFORE the user's group is read. A ticket that is delivered in between is in the
-    /// user's group by then, so none can be missed.
+    /// Undelivered tickets are read from the event groups BEFORE the user's group is read. A ticket
+    /// that is delivered in between is in the user's group by then, so none can be missed.
     async fn tickets(
         &self,
         cx: Context,
@@ -42,34 +52,60 @@ impl Tickets for Service {
         limit: usize,
         cursor: Option<&str>,
     ) -> BackendResult<Read<TicketPage>> {
-        let after = cursor.map(|text| TicketId::parse(text).map_err(|_| bad_cursor())).transpose()?;
-        let Undelivered { tickets: mut waiting, complete } =
-            if after.is_none() { self.undelivered(cx, caller.user).await } else { Undelivered { tickets: Vec::new(), complete: true } };
+        let after =
+            cursor.map(|text| TicketId::parse(text).map_err(|_| bad_cursor())).transpose()?;
+        let Undelivered { tickets: mut waiting, complete } = if after.is_none() {
+            self.undelivered(cx, caller.user).await
+        } else {
+            Undelivered { tickets: Vec::new(), complete: true }
+        };
         let group = self.user_group(caller.user);
         let (revision, age_ms) = self.fresh(cx, group).await?;
         waiting.retain(|ticket| self.fits(ticket, filter));
         let (delivered, waiting) = {
             let accounts = self.account_ledger(group)?.read();
-            let delivered = accounts.tickets_of(caller.user, after).filter(|ticket| self.fits(ticket, filter)).take(limit + 1).collect();
+            let delivered = accounts
+                .tickets_of(caller.user, after)
+                .filter(|ticket| self.fits(ticket, filter))
+                .take(limit + 1)
+                .collect();
             let waiting: Vec<TicketRecord> = waiting
                 .into_iter()
-                .filter(|ticket| accounts.ticket(caller.user, ticket.id).is_none_or(|known| known.epoch < ticket.epoch))
+                .filter(|ticket| {
+                    accounts
+                        .ticket(caller.user, ticket.id)
+                        .is_none_or(|known| known.epoch < ticket.epoch)
+                })
                 .collect();
             (delivered, waiting)
         };
         let Page { items, next } = page_of(delivered, limit, |ticket| ticket.id.to_string());
-        let newer: std::collections::BTreeSet<TicketId> = waiting.iter().map(|ticket| ticket.id).collect();
+        let newer: std::collections::BTreeSet<TicketId> =
+            waiting.iter().map(|ticket| ticket.id).collect();
         let items = items.into_iter().filter(|ticket| !newer.contains(&ticket.id)).collect();
-        let (waiting, items) = futures::future::join(self.ticket_views(cx, waiting, true), self.ticket_views(cx, items, false)).await;
+        let (waiting, items) = futures::future::join(
+            self.ticket_views(cx, waiting, true),
+            self.ticket_views(cx, items, false),
+        )
+        .await;
         let items = waiting.into_iter().chain(items).map(|view| self.with_code(view)).collect();
         Ok(Read { value: TicketPage { page: Page { items, next }, complete }, revision, age_ms })
     }
 
-    async fn ticket(&self, cx: Context, caller: Caller, id: TicketId) -> BackendResult<Read<TicketView>> {
+    async fn ticket(
+        &self,
+        cx: Context,
+        caller: Caller,
+        id: TicketId,
+    ) -> BackendResult<Read<TicketView>> {
         let mut read = self.find_own_ticket(cx, caller, id).await?;
         let view = &mut read.value;
         if view.state == TicketState::Past {
-            let past = self.ask_event(cx, view.ticket.event).past_ticket_state(view.ticket.event, id).await?.value;
+            let past = self
+                .ask_event(cx, view.ticket.event)
+                .past_ticket_state(view.ticket.event, id)
+                .await?
+                .value;
             view.state = match past {
                 Some(state) => state,
                 // The event has just come back.
@@ -79,22 +115,40 @@ impl Tickets for Service {
         Ok(read.map(|view| self.with_code(view)))
     }
 
-    async fn draw_ticket(&self, cx: Context, caller: Caller, id: TicketId, drawing: TicketFormat) -> BackendResult<Read<Bytes>> {
+    async fn draw_ticket(
+        &self,
+        cx: Context,
+        caller: Caller,
+        id: TicketId,
+        drawing: TicketFormat,
+    ) -> BackendResult<Read<Bytes>> {
         let Read { value: view, revision, age_ms } = self.ticket(cx, caller, id).await?;
         let (Some(event), Some(code)) = (view.event, view.code) else {
             let detail = match view.state {
-                TicketState::Offered => "the ticket is offered to someone else: withdraw the offer to get a new code",
+                TicketState::Offered => {
+                    "the ticket is offered to someone else: withdraw the offer to get a new code"
+                }
                 TicketState::Transferred => "the ticket now belongs to someone else",
                 _ => "the ticket is void",
             };
-            return Err(Failure::Rejected(Rejection::WrongState { detail: detail.into() }, revision));
+            return Err(Failure::Rejected(
+                Rejection::WrongState { detail: detail.into() },
+                revision,
+            ));
         };
         let plan = self.layout(cx, event.event.plan).await?;
         let seller = self.mail.seller();
         let texts = self.mail.texts().clone();
         let drawn = tokio::task::spawn_blocking(move || {
             let symbol = &Symbol::of(&code)?;
-            let printed = Printed { texts: &texts, ticket: &view.ticket, event: &event.event, venue: &event.venue, plan: &plan, symbol };
+            let printed = Printed {
+                texts: &texts,
+                ticket: &view.ticket,
+                event: &event.event,
+                venue: &event.venue,
+                plan: &plan,
+                symbol,
+            };
             match drawing {
                 TicketFormat::Svg => svg::draw(&printed).map(String::into_bytes),
                 TicketFormat::Pdf => pdf::draw(&printed, &seller),
@@ -128,14 +182,26 @@ impl Service {
     }
 
     /// Reads a ticket from its event's group when the user's group does not have it yet.
-    async fn find_own_ticket(&self, cx: Context, caller: Caller, id: TicketId) -> BackendResult<Read<TicketView>> {
+    async fn find_own_ticket(
+        &self,
+        cx: Context,
+        caller: Caller,
+        id: TicketId,
+    ) -> BackendResult<Read<TicketView>> {
         let group = self.user_group(caller.user);
         let accounts = self.account_ledger(group)?;
         let issuing = self.counts.of_event_slot(id.slot().number());
-        let waiting = self.undelivered_in(cx, issuing, caller.user).await.map(|waiting| waiting.map(|tickets| newest_of(id, tickets)));
+        let waiting = self
+            .undelivered_in(cx, issuing, caller.user)
+            .await
+            .map(|waiting| waiting.map(|tickets| newest_of(id, tickets)));
         let (Read { value: ticket, revision, age_ms }, pending) =
             match self.find(cx, accounts, |ledger| ledger.ticket(caller.user, id)).await? {
-                Some(known) => match waiting.ok().and_then(|waiting| waiting.value).filter(|ticket| ticket.epoch > known.value.epoch) {
+                Some(known) => match waiting
+                    .ok()
+                    .and_then(|waiting| waiting.value)
+                    .filter(|ticket| ticket.epoch > known.value.epoch)
+                {
                     Some(newer) => (known.map(|_| newer), true),
                     None => (known, false),
                 },
@@ -147,37 +213,68 @@ impl Service {
 
     /// The user's tickets in the outboxes of all event groups, newest first.
     pub async fn undelivered(&self, cx: Context, user: UserId) -> Undelivered {
-        let asked = futures::future::join_all(self.counts.event_groups().map(|group| self.undelivered_in(cx, group, user))).await;
+        let asked = futures::future::join_all(
+            self.counts.event_groups().map(|group| self.undelivered_in(cx, group, user)),
+        )
+        .await;
         let complete = asked.iter().all(Result::is_ok);
-        let mut tickets: Vec<TicketRecord> = asked.into_iter().flatten().flat_map(|read| read.value).collect();
+        let mut tickets: Vec<TicketRecord> =
+            asked.into_iter().flatten().flat_map(|read| read.value).collect();
         tickets.sort_by(|left, right| right.id.cmp(&left.id).then(right.epoch.cmp(&left.epoch)));
         tickets.dedup_by_key(|ticket| ticket.id);
         Undelivered { tickets, complete }
     }
 
-    async fn undelivered_in(&self, cx: Context, group: GroupId, user: UserId) -> BackendResult<Read<Vec<TicketRecord>>> {
+    async fn undelivered_in(
+        &self,
+        cx: Context,
+        group: GroupId,
+        user: UserId,
+    ) -> BackendResult<Read<Vec<TicketRecord>>> {
         let ticket = |delivery| match delivery {
             Delivery::Ticket(ticket) => Some(ticket),
-            Delivery::Order(_) | Delivery::SeatsHeld { .. } | Delivery::Incident { .. } | Delivery::WaitlistEnded { .. } => None,
+            Delivery::Order(_)
+            | Delivery::SeatsHeld { .. }
+            | Delivery::Incident { .. }
+            | Delivery::WaitlistEnded { .. } => None,
         };
-        Ok(self.ask(with_half_the_time(cx), group).undelivered(user).await?.map(|records| records.into_iter().filter_map(ticket).collect()))
+        Ok(self
+            .ask(with_half_the_time(cx), group)
+            .undelivered(user)
+            .await?
+            .map(|records| records.into_iter().filter_map(ticket).collect()))
     }
 
-    /// Tickets with their events, and with their current states in the events' groups. Where no holder responds, a ticket has the state
-    /// that its owner's group knows.
-    pub async fn ticket_views(&self, cx: Context, tickets: Vec<TicketRecord>, pending: bool) -> Vec<TicketView> {
+    /// Tickets with their events, and with their current states in the events' groups. Where no
+    /// holder responds, a ticket has the state that its owner's group knows.
+    pub async fn ticket_views(
+        &self,
+        cx: Context,
+        tickets: Vec<TicketRecord>,
+        pending: bool,
+    ) -> Vec<TicketView> {
         let cx = Context { freshness: Freshness::Local, ..with_half_the_time(cx) };
         let now = self.clock();
-        let valid = tickets.iter().filter(|ticket| admits(ticket.state(now))).map(|ticket| TicketEpoch {
-            event: ticket.event,
-            ticket: ticket.id,
-            epoch: ticket.epoch,
+        let valid = tickets.iter().filter(|ticket| admits(ticket.state(now))).map(|ticket| {
+            TicketEpoch { event: ticket.event, ticket: ticket.id, epoch: ticket.epoch }
         });
-        let asked = by_group(valid, |ticket| self.event_group(ticket.event)).into_iter().map(|(group, tickets)| async move {
-            let states = self.ask(cx, group).ticket_states(tickets.clone()).await.map(|read| read.value).unwrap_or_default();
-            tickets.into_iter().zip(states).filter_map(|(known, state)| Some((known.ticket, state?))).collect::<Vec<_>>()
-        });
-        let states: BTreeMap<TicketId, TicketState> = futures::future::join_all(asked).await.into_iter().flatten().collect();
+        let asked = by_group(valid, |ticket| self.event_group(ticket.event)).into_iter().map(
+            |(group, tickets)| async move {
+                let states = self
+                    .ask(cx, group)
+                    .ticket_states(tickets.clone())
+                    .await
+                    .map(|read| read.value)
+                    .unwrap_or_default();
+                tickets
+                    .into_iter()
+                    .zip(states)
+                    .filter_map(|(known, state)| Some((known.ticket, state?)))
+                    .collect::<Vec<_>>()
+            },
+        );
+        let states: BTreeMap<TicketId, TicketState> =
+            futures::future::join_all(asked).await.into_iter().flatten().collect();
         let view = |ticket: TicketRecord| {
             let state = states.get(&ticket.id).copied().unwrap_or_else(|| ticket.state(now));
             TicketView { event: self.event_view(ticket.event), ticket, pending, state, code: None }
@@ -185,7 +282,12 @@ impl Service {
         tickets.into_iter().map(view).collect()
     }
 
-    pub(super) async fn ticket_view(&self, cx: Context, ticket: TicketRecord, pending: bool) -> BackendResult<TicketView> {
+    pub(super) async fn ticket_view(
+        &self,
+        cx: Context,
+        ticket: TicketRecord,
+        pending: bool,
+    ) -> BackendResult<TicketView> {
         self.ticket_views(cx, vec![ticket], pending).await.pop().ok_or(Failure::NotFound("ticket"))
     }
 

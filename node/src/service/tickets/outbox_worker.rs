@@ -1,4 +1,5 @@
-//! Delivers records from an event group's outbox to the user groups, at least once. The receiver keeps the newest epoch.
+//! Delivers records from an event group's outbox to the user groups, at least once. The receiver
+//! keeps the newest epoch.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -16,17 +17,20 @@ use tokio::time::Instant;
 use crate::service::Service;
 use crate::service::workers::{PAUSE, leads, wait_for_work, write};
 
-/// A command takes no more records from this size on, so that two commands fit into one entry. A ticket has about 150 bytes.
+/// A command takes no more records from this size on, so that two commands fit into one entry. A
+/// ticket has about 150 bytes.
 const FULL_BYTES: usize = COMMAND_BYTES_MAX / 2;
 
 /// Commands per user group and round. With four user groups, that is 60,000 tickets per second.
 const COMMANDS_MAX: usize = 16;
 
-/// Minimum time between two rounds. After a quiet period the first delivery is immediate. A round costs an entry in each group that it
-/// serves, so more rounds would cost as much as the sales themselves.
+/// Minimum time between two rounds. After a quiet period the first delivery is immediate. A round
+/// costs an entry in each group that it serves, so more rounds would cost as much as the sales
+/// themselves.
 const ROUND_INTERVAL: Duration = Duration::from_millis(150);
-/// While records wait for at least [`BUSY_SLOTS`] slots, the user groups take turns. Each is served within this many intervals.
-/// If all were served together, applying their records would delay the sales on the same nodes.
+/// While records wait for at least [`BUSY_SLOTS`] slots, the user groups take turns. Each is served
+/// within this many intervals. If all were served together, applying their records would delay the
+/// sales on the same nodes.
 const TURN_EVERY: usize = 4;
 const BUSY_SLOTS: usize = 100;
 
@@ -42,10 +46,15 @@ struct Cursor {
 impl Cursor {
     /// The user groups that a round serves. `waiting` has the group of each slot with records.
     fn receivers(&mut self, waiting: &[GroupId], now: Instant) -> Vec<GroupId> {
-        let mut receivers: Vec<GroupId> = waiting.iter().copied().collect::<BTreeSet<_>>().into_iter().collect();
-        if let Some((last, at)) = self.last.filter(|_| self.slot == 0 && waiting.len() >= BUSY_SLOTS) {
+        let mut receivers: Vec<GroupId> =
+            waiting.iter().copied().collect::<BTreeSet<_>>().into_iter().collect();
+        if let Some((last, at)) =
+            self.last.filter(|_| self.slot == 0 && waiting.len() >= BUSY_SLOTS)
+        {
             // A round that is late makes up for those that it has missed.
-            let intervals = (now - at).div_duration_f64(ROUND_INTERVAL).round().clamp(1.0, TURN_EVERY as f64) as usize;
+            let intervals =
+                (now - at).div_duration_f64(ROUND_INTERVAL).round().clamp(1.0, TURN_EVERY as f64)
+                    as usize;
             let served = receivers.partition_point(|receiver| *receiver <= last);
             receivers.rotate_left(served);
             receivers.truncate((receivers.len() * intervals).div_ceil(TURN_EVERY));
@@ -78,23 +87,27 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
     }
 }
 
-/// One pass over the outbox. The user groups whose turn it is get their commands, then one entry acknowledges what arrived. Returns the
-/// number of slots that received records, or `None` when nothing arrived although records are waiting.
+/// One pass over the outbox. The user groups whose turn it is get their commands, then one entry
+/// acknowledges what arrived. Returns the number of slots that received records, or `None` when
+/// nothing arrived although records are waiting.
 async fn round(service: &Service, group: GroupId, turn: &mut Cursor) -> Option<usize> {
     let loads = take(service, group, turn);
     if loads.is_empty() {
         return Some(0);
     }
+
     let deliveries = loads.into_iter().map(|load| async move {
         let command = AccountCommand::Deliver { records: load.records };
         let written = write::<AccountLedger>(service, load.receiver, &command).await;
         let arrived = written.is_ok_and(|applied| applied.outcome == AccountOutcome::Done);
         arrived.then_some(load.cursors)
     });
-    let arrived: BTreeMap<u32, u64> = futures::future::join_all(deliveries).await.into_iter().flatten().flatten().collect();
+    let arrived: BTreeMap<u32, u64> =
+        futures::future::join_all(deliveries).await.into_iter().flatten().flatten().collect();
     if arrived.is_empty() {
         return None;
     }
+
     let count = arrived.len();
     let acks = SeatCommand::OutboxAck { acks: arrived.into_iter().collect() };
     write::<SeatLedger>(service, group, &acks).await.ok()?;
@@ -107,10 +120,14 @@ fn take(service: &Service, group: GroupId, turn: &mut Cursor) -> Vec<Payload> {
     let ledger = replica.read();
     let outbox = ledger.outbox();
     let receiver = |target: u32| service.user_slot_group(Slot::new(target as u16));
-    let receivers = turn.receivers(&outbox.targets().map(receiver).collect::<Vec<_>>(), Instant::now());
+    let receivers =
+        turn.receivers(&outbox.targets().map(receiver).collect::<Vec<_>>(), Instant::now());
     let due = outbox.targets().filter(|target| receivers.contains(&receiver(*target)));
     let (later, sooner): (Vec<u32>, Vec<u32>) = due.partition(|target| *target < turn.slot);
-    let (loads, left_out) = pack(sooner.into_iter().chain(later).map(|target| (target, outbox.records(target))), receiver);
+    let (loads, left_out) = pack(
+        sooner.into_iter().chain(later).map(|target| (target, outbox.records(target))),
+        receiver,
+    );
     turn.slot = left_out;
     loads
 }
@@ -144,10 +161,11 @@ impl Payload {
     }
 }
 
-/// Packs the records of each slot into commands to its user group. Also returns the first slot for which there was no room, or else 0.
+/// Packs the records of each slot into commands to its user group. Also returns the first slot for
+/// which there was no room, or else 0.
 ///
-/// In one round, a slot has records in only one command. So they arrive in order, and if another command fails, none is acknowledged before
-/// an earlier one has arrived.
+/// In one round, a slot has records in only one command. So they arrive in order, and if another
+/// command fails, none is acknowledged before an earlier one has arrived.
 fn pack<'a, R: Iterator<Item = (u64, &'a Delivery)>>(
     waiting: impl Iterator<Item = (u32, R)>,
     receiver: impl Fn(u32) -> GroupId,
@@ -215,7 +233,11 @@ mod tests {
         assert_eq!(after(100, &busy, 0), [3, 0, 1, 2]);
         assert_eq!(after(1, &busy, 7), [0, 1, 2, 3], "the last round had no room for all records");
         assert_eq!(after(1, &busy[1..], 0), [0, 1, 2, 3]);
-        assert_eq!(after(1, &[GroupId(3); BUSY_SLOTS], 0), [3], "a round is empty only if the outbox is");
+        assert_eq!(
+            after(1, &[GroupId(3); BUSY_SLOTS], 0),
+            [3],
+            "a round is empty only if the outbox is"
+        );
     }
 
     /// More records wait than fit into a round, and every fifth command fails.
@@ -229,13 +251,22 @@ mod tests {
         let mut failed = 0;
         while arrived.iter().any(|last| *last < records.len()) {
             let left = |slot: u32| (1_u64..).zip(&records).skip(arrived[slot as usize]);
-            let waiting = (first..slots).chain(0..first).filter(|slot| left(*slot).next().is_some());
-            let (loads, next) = pack(waiting.map(|slot| (slot, left(slot))), |slot| GroupId(slot % 4));
-            assert!(loads.len() <= 4 * COMMANDS_MAX && (rounds > 0 || next > 0), "the first round leaves something out");
+            let waiting =
+                (first..slots).chain(0..first).filter(|slot| left(*slot).next().is_some());
+            let (loads, next) =
+                pack(waiting.map(|slot| (slot, left(slot))), |slot| GroupId(slot % 4));
+            assert!(
+                loads.len() <= 4 * COMMANDS_MAX && (rounds > 0 || next > 0),
+                "the first round leaves something out"
+            );
             let mut seen = BTreeMap::new();
             for (number, load) in loads.into_iter().enumerate() {
-                assert!(load.bytes < COMMAND_BYTES_MAX - 1024 && load.cursors.iter().all(|(slot, _)| GroupId(slot % 4) == load.receiver));
-                let before: usize = load.cursors.iter().map(|(slot, _)| arrived[*slot as usize]).sum();
+                assert!(
+                    load.bytes < COMMAND_BYTES_MAX - 1024
+                        && load.cursors.iter().all(|(slot, _)| GroupId(slot % 4) == load.receiver)
+                );
+                let before: usize =
+                    load.cursors.iter().map(|(slot, _)| arrived[*slot as usize]).sum();
                 let after: usize = load.cursors.iter().map(|(_, last)| *last as usize).sum();
                 assert_eq!(load.records.len(), after - before, "no record is left out");
                 for (slot, last) in load.cursors {

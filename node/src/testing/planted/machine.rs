@@ -1,20 +1,24 @@
 //! State machines that get other commands, times and snapshots than those of the log.
 //!
-//! | bug | what is wrong |
-//! |---|---|
-//! | `follower-skips` | followers do not apply every 29th entry |
-//! | `snapshot-leaves-out` | snapshots lack their first frame |
-//! | `local-clock` | ledgers go by the clock of their node, not by the time in the log |
-//! | `holds-by-wall-time` | holds last by wall time, so a correction of all clocks ends them |
-//! | `ack-before-commit` | the release of a hold is acknowledged and never happens |
-//! | `forget-idempotency` | a hold that is requested again with the same key is a new request |
-//! | `rounds-repeat` | a sale round begins again under its old number |
-//! | `join-before-commit` | people who join a queue get their place although only the leader has them in its list |
-//! | `number-not-checked` | people enter from a queue with the first number of the join list, not with their own |
-//! | `threshold-before-commit` | the leader lets people enter from a queue by a threshold that the other nodes do not know |
-//! | `draw-has-strangers` | somebody who never joined is added to the join list, and takes part in the draw |
-//! | `draw-miscounts` | the draw counts only one person, so the first step of the threshold lets everyone in |
-//! | `outbox-forgets` | tickets and orders count as delivered to their accounts, but are not stored there |
+//! - `follower-skips`: followers do not apply every 29th entry
+//! - `snapshot-leaves-out`: snapshots lack their first frame
+//! - `local-clock`: ledgers go by the clock of their node, not by the time in the log
+//! - `holds-by-wall-time`: holds last by wall time, so a correction of all clocks ends them
+//! - `ack-before-commit`: the release of a hold is acknowledged and never happens
+//! - `forget-idempotency`: a hold that is requested again with the same key is a new request
+//! - `rounds-repeat`: a sale round begins again under its old number
+//! - `join-before-commit`: people who join a queue get their place although only the leader has
+//!   them in its list
+//! - `number-not-checked`: people enter from a queue with the first number of the join list, not
+//!   with their own
+//! - `threshold-before-commit`: the leader lets people enter from a queue by a threshold that the
+//!   other nodes do not know
+//! - `draw-has-strangers`: somebody who never joined is added to the join list, and takes part in
+//!   the draw
+//! - `draw-miscounts`: the draw counts only one person, so the first step of the threshold lets
+//!   everyone in
+//! - `outbox-forgets`: tickets and orders count as delivered to their accounts, but are not stored
+//!   there
 
 use std::io;
 use std::sync::Arc;
@@ -70,7 +74,9 @@ impl PlantedMachine {
         let Some(seats) = &self.seats else { return Vec::new() };
         let ledger = seats.read();
         let queues = ledger.events().filter(|sale| sale.queue().is_some());
-        let admit = queues.map(|sale| SeatCommand::Queue(QueueCommand::Admit { event: sale.id(), is_slow: false }));
+        let admit = queues.map(|sale| {
+            SeatCommand::Queue(QueueCommand::Admit { event: sale.id(), is_slow: false })
+        });
         admit.map(|command| SeatLedger::encode_command(&command).into()).collect()
     }
 }
@@ -84,13 +90,20 @@ fn change_for_seats(seats: &Replica<SeatLedger>, command: &[u8], leads: bool) ->
             Some((SeatLedger::encode_command(&command).into(), None))
         }
         SeatCommand::Hold { bounds, .. } if has("rounds-repeat") && bounds.sale_round.is_some() => {
-            // The ledger compares the number with that of the open round. If numbers repeat, they are equal.
+            // The ledger compares the number with that of the open round. If numbers repeat, they
+            // are equal.
             bounds.sale_round = None;
             Some((SeatLedger::encode_command(&command).into(), None))
         }
         SeatCommand::Release { event, hold, .. } if has("ack-before-commit") => {
-            let reply = Reply { outcome: SeatOutcome::Hold(seats.read().hold(*event, *hold)?), replayed: false };
-            Some((SeatLedger::encode_command(&SeatCommand::Pulse).into(), Some(SeatLedger::encode_reply(&reply).into())))
+            let reply = Reply {
+                outcome: SeatOutcome::Hold(seats.read().hold(*event, *hold)?),
+                replayed: false,
+            };
+            Some((
+                SeatLedger::encode_command(&SeatCommand::Pulse).into(),
+                Some(SeatLedger::encode_reply(&reply).into()),
+            ))
         }
         SeatCommand::Queue(QueueCommand::Join { .. }) if has("join-before-commit") && !leads => {
             Some((SeatLedger::encode_command(&SeatCommand::Pulse).into(), None))
@@ -107,15 +120,17 @@ fn change_for_seats(seats: &Replica<SeatLedger>, command: &[u8], leads: bool) ->
             *number = 0;
             Some((SeatLedger::encode_command(&command).into(), None))
         }
-        _ => super::archive::change(&seats.read(), command).map(|command| (SeatLedger::encode_command(&command).into(), None)),
+        _ => super::archive::change(&seats.read(), command)
+            .map(|command| (SeatLedger::encode_command(&command).into(), None)),
     }
 }
 
 fn change_for_accounts(command: &[u8]) -> Option<Changed> {
     match AccountLedger::decode_command(command).ok()? {
-        AccountCommand::Deliver { .. } if has("outbox-forgets") => {
-            Some((AccountLedger::encode_command(&AccountCommand::Deliver { records: Vec::new() }).into(), None))
-        }
+        AccountCommand::Deliver { .. } if has("outbox-forgets") => Some((
+            AccountLedger::encode_command(&AccountCommand::Deliver { records: Vec::new() }).into(),
+            None,
+        )),
         _ => None,
     }
 }
@@ -137,6 +152,7 @@ impl StateMachine for PlantedMachine {
         if has("holds-by-wall-time") {
             stamp.steady_us = stamp.at_us;
         }
+
         let leads = replies.is_some();
         let changed = commands.iter().map(|command| self.change(command, leads));
         let (mut commands, results): (Vec<Bytes>, Vec<Option<Bytes>>) = changed.unzip();
@@ -148,6 +164,7 @@ impl StateMachine for PlantedMachine {
             // Nobody asked for the others.
             replies.truncate(results.len());
         }
+
         for (reply, result) in replies.into_iter().flatten().zip(results) {
             if let Some(result) = result {
                 *reply = result;
@@ -172,7 +189,11 @@ impl StateMachine for PlantedMachine {
         Box::new(PlantedSnapshot(self.machine.freeze()))
     }
 
-    fn restore(&mut self, index: u64, frames: &mut dyn Iterator<Item = io::Result<Vec<u8>>>) -> io::Result<()> {
+    fn restore(
+        &mut self,
+        index: u64,
+        frames: &mut dyn Iterator<Item = io::Result<Vec<u8>>>,
+    ) -> io::Result<()> {
         self.machine.restore(index, frames)
     }
 }
@@ -182,6 +203,7 @@ struct PlantedSnapshot(Box<dyn Frozen>);
 impl Frozen for PlantedSnapshot {
     fn write(&mut self, sink: &mut dyn FnMut(&[u8]) -> io::Result<()>) -> io::Result<()> {
         let mut leaves_out = has("snapshot-leaves-out");
-        self.0.write(&mut |frame| if std::mem::take(&mut leaves_out) { Ok(()) } else { sink(frame) })
+        self.0
+            .write(&mut |frame| if std::mem::take(&mut leaves_out) { Ok(()) } else { sink(frame) })
     }
 }

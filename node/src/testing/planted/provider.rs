@@ -1,10 +1,9 @@
 //! A payment provider that is asked for something else than it should be, or not at all.
 //!
-//! | bug | what is wrong |
-//! |---|---|
-//! | `double-charge` | each try to reserve money is a new payment for the provider |
-//! | `events-ignored` | the provider's list of events is skipped, so money that is reserved after its attempt failed stays reserved |
-//! | `capture-forgotten` | money counts as captured although the provider was never asked to |
+//! - `double-charge`: each try to reserve money is a new payment for the provider
+//! - `events-ignored`: the provider's list of events is skipped, so money that is reserved after
+//!   its attempt failed stays reserved
+//! - `capture-forgotten`: money counts as captured although the provider was never asked to
 
 use std::sync::Arc;
 
@@ -19,8 +18,8 @@ use crate::payments::events::{Events, ProviderEvent};
 use crate::payments::health::Requests;
 use crate::payments::signature::Refused;
 use crate::payments::{
-    Charge, DisputeReport, NewRefund, NoResponse, Payable, PaymentProvider, Payments, ProviderAttempt, ProviderPayment, ProviderStatus,
-    Refunding,
+    Charge, DisputeReport, NewRefund, NoResponse, Payable, PaymentProvider, Payments,
+    ProviderAttempt, ProviderPayment, ProviderStatus, Refunding,
 };
 
 pub struct PlantedProvider(pub Arc<dyn PaymentProvider>);
@@ -89,7 +88,12 @@ impl PaymentProvider for PlantedProvider {
         Ok(page)
     }
 
-    fn receive(&self, body: &[u8], signature: &str, now_s: u64) -> Result<Option<ProviderEvent>, Refused> {
+    fn receive(
+        &self,
+        body: &[u8],
+        signature: &str,
+        now_s: u64,
+    ) -> Result<Option<ProviderEvent>, Refused> {
         self.0.receive(body, signature, now_s)
     }
 

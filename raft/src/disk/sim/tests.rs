@@ -39,7 +39,8 @@ fn unsynced_writes_are_kept_lost_and_torn() {
         disk.sync_dir(Path::new("/d")).unwrap();
         file.write_at(0, &[2; 4096]).unwrap();
         reopen(&disk, seed);
-        let kept = disk.content(Path::new("/d/a")).unwrap().iter().filter(|byte| **byte == 2).count();
+        let kept =
+            disk.content(Path::new("/d/a")).unwrap().iter().filter(|byte| **byte == 2).count();
         assert_eq!(kept % 512, 0, "sectors are atomic");
         seen[match kept {
             0 => 0,
@@ -83,7 +84,11 @@ fn faults_occur_on_request() {
     file.sync_data().unwrap_err();
     file.sync_data().unwrap();
     reopen(&disk, 0);
-    assert_eq!(disk.content(Path::new("/d/a")).unwrap(), b"", "a failed sync drops what it should have written");
+    assert_eq!(
+        disk.content(Path::new("/d/a")).unwrap(),
+        b"",
+        "a failed sync drops what it should have written"
+    );
 
     let file = disk.open(Path::new("/d/a")).unwrap();
     disk.crash_at(2);

@@ -24,12 +24,15 @@ fn entries_are_readable_at_once_and_acknowledged_after_one_sync() {
 #[test]
 fn old_entries_come_from_the_disk_and_are_the_same() {
     let mut rig = TestLog::new();
-    let all: Vec<Entry> = (0..5).flat_map(|term| entries(1, term + 1, 1 + term * 40..1 + (term + 1) * 40, 150)).collect();
+    let all: Vec<Entry> = (0..5)
+        .flat_map(|term| entries(1, term + 1, 1 + term * 40..1 + (term + 1) * 40, 150))
+        .collect();
     for part in all.chunks(7) {
         rig.append(1, part.to_vec());
         rig.append(2, entries(2, 1, part[0].id.index..part[part.len() - 1].id.index + 1, 50));
     }
     assert!(segment_paths(&rig.disk).len() > 2, "the entries fill several segments");
+
     let group = rig.group(1);
     assert_eq!(read_all(&group), all);
     assert_eq!(group.read(5..9, usize::MAX).unwrap(), all[4..8]);
@@ -38,6 +41,7 @@ fn old_entries_come_from_the_disk_and_are_the_same() {
     assert_eq!(group.read(199..900, usize::MAX).unwrap(), all[198..]);
     assert_eq!(group.read(201..900, usize::MAX).unwrap(), []);
     assert_eq!(group.read(9..9, usize::MAX).unwrap(), []);
+
     let rig = rig.reopen(options());
     assert_eq!(read_all(&rig.group(1)), all);
     assert_eq!(rig.group(1).state().last, Some(id(5, 200)));
@@ -56,8 +60,12 @@ fn a_vote_shows_when_it_is_durable_and_stays_in_order() {
     rig.settle();
     assert_eq!(acks.ok(), ["entries", "vote", "committed vote"]);
     assert_eq!(group.state().vote, Some(vote(2, true)));
+
     let rig = rig.reopen(options());
-    assert_eq!(rig.group(4).state(), GroupState { vote: Some(vote(2, true)), last: Some(id(1, 1)), ..GroupState::default() });
+    assert_eq!(
+        rig.group(4).state(),
+        GroupState { vote: Some(vote(2, true)), last: Some(id(1, 1)), ..GroupState::default() }
+    );
 }
 
 #[test]
@@ -72,13 +80,18 @@ fn truncate_then_append_overwrites() {
     assert_eq!(read_all(&group), expected);
     rig.settle();
     assert_eq!(read_all(&group), expected);
+
     let mut rig = rig.reopen(options());
     assert_eq!(read_all(&rig.group(1)), expected);
     rig.group(1).truncate_after(None);
     assert_eq!(rig.group(1).state().last, None);
     rig.append(1, entries(1, 3, 5..6, 10));
     let rig = rig.reopen(options());
-    assert_eq!(read_all(&rig.group(1)), entries(1, 3, 5..6, 10), "an empty group takes any first index");
+    assert_eq!(
+        read_all(&rig.group(1)),
+        entries(1, 3, 5..6, 10),
+        "an empty group takes any first index"
+    );
 }
 
 #[test]
@@ -111,11 +124,18 @@ fn purge_moves_the_start_also_beyond_the_end() {
     assert_eq!(group.state().purged, Some(id(1, 10)));
     assert_eq!(read_all(&group), entries(1, 1, 11..31, 100));
     group.purge(id(5, 99));
-    assert_eq!(group.state(), GroupState { purged: Some(id(5, 99)), last: Some(id(5, 99)), ..GroupState::default() });
+    assert_eq!(
+        group.state(),
+        GroupState { purged: Some(id(5, 99)), last: Some(id(5, 99)), ..GroupState::default() }
+    );
     rig.append(1, entries(1, 6, 100..103, 100));
     let rig = rig.reopen(options());
     assert_eq!(read_all(&rig.group(1)), entries(1, 6, 100..103, 100));
-    assert_eq!(read_all(&rig.group(2)), entries(2, 1, 1..31, 100), "another group keeps everything");
+    assert_eq!(
+        read_all(&rig.group(2)),
+        entries(2, 1, 1..31, 100),
+        "another group keeps everything"
+    );
 }
 
 #[test]
@@ -134,8 +154,14 @@ fn purge_truncate_and_committed_cause_no_sync_of_their_own() {
     assert_eq!((rig.disk.syncs(), rig.log.stats().frames), (syncs, frames));
     assert_eq!(rig.writer.step(true), Step::Worked);
     assert_eq!(rig.log.stats().frames, frames + 1, "held back changes become one frame in time");
+
     let rig = rig.reopen(options());
-    let expected = GroupState { purged: Some(id(1, 23)), last: Some(id(1, 30)), committed: Some(id(1, 24)), ..GroupState::default() };
+    let expected = GroupState {
+        purged: Some(id(1, 23)),
+        last: Some(id(1, 30)),
+        committed: Some(id(1, 24)),
+        ..GroupState::default()
+    };
     assert_eq!(rig.group(1).state(), expected);
 }
 
@@ -226,7 +252,11 @@ fn a_dropped_group_is_gone_and_may_come_back() {
     rig.group(1).drop_group();
     rig.settle();
     assert_eq!(acks.ok().len(), 1);
-    assert_eq!(rig.group(1).state(), GroupState::default(), "a vote from before the drop does not come back");
+    assert_eq!(
+        rig.group(1).state(),
+        GroupState::default(),
+        "a vote from before the drop does not come back"
+    );
     assert_eq!(rig.log.groups(), [2]);
     rig.append(1, entries(1, 9, 70..72, 10));
     let rig = rig.reopen(options());

@@ -1,4 +1,5 @@
-//! Power failures at every operation of random workloads: acknowledged writes survive, the order is kept, and a vote never goes back.
+//! Power failures at every operation of random workloads: acknowledged writes survive, the order is
+//! kept, and a vote never goes back.
 
 use std::collections::BTreeMap;
 
@@ -23,7 +24,9 @@ impl Expected {
 
     fn state(&self) -> GroupState {
         let last = self.last();
-        let committed = self.committed.and_then(|committed| last.map(|last| if committed.index > last.index { last } else { committed }));
+        let committed = self.committed.and_then(|committed| {
+            last.map(|last| if committed.index > last.index { last } else { committed })
+        });
         GroupState { vote: self.vote, purged: self.purged, last, committed }
     }
 
@@ -49,7 +52,9 @@ struct Workload {
 
 impl Workload {
     fn new(seed: u64) -> Self {
-        let groups = (1..=3).map(|group| (group, History { states: vec![Expected::default()], durable: 0 })).collect();
+        let groups = (1..=3)
+            .map(|group| (group, History { states: vec![Expected::default()], durable: 0 }))
+            .collect();
         Self { rng: Rng::with_seed(seed), groups, acks: Acks::default(), terms: 1 }
     }
 
@@ -76,8 +81,11 @@ impl Workload {
                 log.append(new, self.acks.done((group, history.states.len())));
             }
             7 | 8 => {
-                let vote =
-                    Vote { term: now.vote.map_or(1, |vote| vote.term + 1), node: self.rng.u64(..3), committed: self.rng.u64(..2) == 0 };
+                let vote = Vote {
+                    term: now.vote.map_or(1, |vote| vote.term + 1),
+                    node: self.rng.u64(..3),
+                    committed: self.rng.u64(..2) == 0,
+                };
                 now.vote = Some(vote);
                 log.save_vote(vote, self.acks.done((group, history.states.len())));
             }
@@ -92,7 +100,9 @@ impl Workload {
             }
             10 | 11 => {
                 let keep = self.rng.usize(..8);
-                let Some(upto) = now.entries.iter().rev().nth(keep).map(|entry| entry.id) else { return };
+                let Some(upto) = now.entries.iter().rev().nth(keep).map(|entry| entry.id) else {
+                    return;
+                };
                 now.entries.retain(|entry| entry.id.index > upto.index);
                 now.purged = Some(upto);
                 log.purge(upto);
@@ -126,26 +136,41 @@ impl Workload {
         }
     }
 
-    /// Checks that each group is in a state after some call that is not older than the last acknowledged one. The workload continues from
-    /// that state.
+    /// Checks that each group is in a state after some call that is not older than the last
+    /// acknowledged one. The workload continues from that state.
     fn check(&mut self, rig: &TestLog, what: &str) {
         self.collect();
         self.acks = Acks::default();
         for (group, history) in &mut self.groups {
             let (state, entries) = Expected::found(&rig.group(*group));
             let possible = &history.states[history.durable..];
-            let Some(now) = possible.iter().rev().find(|expected| expected.state() == state && expected.entries == entries) else {
+            let Some(now) = possible
+                .iter()
+                .rev()
+                .find(|expected| expected.state() == state && expected.entries == entries)
+            else {
                 let indexes: Vec<u64> = entries.iter().map(|entry| entry.id.index).collect();
                 let wanted: Vec<GroupState> = possible.iter().map(Expected::state).collect();
-                panic!("{what}: group {group} has {state:?} and entries {indexes:?}, possible were {wanted:#?}");
+                panic!(
+                    "{what}: group {group} has {state:?} and entries {indexes:?}, possible were \
+                     {wanted:#?}"
+                );
             };
-            *history = History { states: vec![Expected { committed: state.committed, ..now.clone() }], durable: 0 };
+            *history = History {
+                states: vec![Expected { committed: state.committed, ..now.clone() }],
+                durable: 0,
+            };
         }
     }
 }
 
 fn crash_options() -> LogOptions {
-    LogOptions { segment_bytes: 8 << 10, short_segment_bytes: 4 << 10, reclaim_bytes: 32 << 10, ..options() }
+    LogOptions {
+        segment_bytes: 8 << 10,
+        short_segment_bytes: 4 << 10,
+        reclaim_bytes: 32 << 10,
+        ..options()
+    }
 }
 
 /// Runs until the disk fails or `steps` are done.
@@ -177,7 +202,8 @@ fn reopen_under_fire(disk: &SimDisk, rng: &mut Rng, cuts: u64, what: &str) -> Te
     TestLog::open(disk, crash_options()).unwrap_or_else(|error| panic!("{what}: {error}"))
 }
 
-/// Runs a log three times, each time until a crash. False if the first run completed before `first_cut`.
+/// Runs a log three times, each time until a crash. False if the first run completed before
+/// `first_cut`.
 fn crash_and_check(seed: u64, first_cut: u64, kill: bool) -> bool {
     let what = format!("seed {seed}, cut at operation {first_cut}, kill {kill}");
     let disk = SimDisk::new();

@@ -1,4 +1,5 @@
-//! Changed, truncated and missing files are refused or harmless. Acknowledged writes are never lost silently.
+//! Changed, truncated and missing files are refused or harmless. Acknowledged writes are never lost
+//! silently.
 
 use std::collections::BTreeMap;
 
@@ -12,10 +13,14 @@ fn small() -> LogOptions {
 }
 
 fn content(log: &Log) -> Content {
-    log.groups().into_iter().map(|group| (group, (log.group(group).state(), read_all(&log.group(group))))).collect()
+    log.groups()
+        .into_iter()
+        .map(|group| (group, (log.group(group).state(), read_all(&log.group(group)))))
+        .collect()
 }
 
-/// A log of three groups over three segments. The last frame holds one entry of group 1. Returns the content before and after it.
+/// A log of three groups over three segments. The last frame holds one entry of group 1. Returns
+/// the content before and after it.
 fn build() -> (TestLog, Content, Content) {
     let mut rig = TestLog::open(&SimDisk::new(), small()).unwrap();
     let mut round = 0;
@@ -23,7 +28,10 @@ fn build() -> (TestLog, Content, Content) {
         let acks = Acks::default();
         for group in 1..=3 {
             let log = rig.group(group);
-            log.append(entries(group, 1 + round / 3, round * 2 + 1..round * 2 + 3, 60), acks.done(()));
+            log.append(
+                entries(group, 1 + round / 3, round * 2 + 1..round * 2 + 3, 60),
+                acks.done(()),
+            );
             log.save_vote(Vote { term: round, node: 1, committed: false }, acks.done(()));
         }
         rig.group(2).save_committed(id(1, 2));
@@ -69,7 +77,10 @@ fn every_changed_byte_is_refused_or_harmless() {
                 None => refused += 1,
                 Some(found) if found == after => harmless += 1,
                 Some(found) => {
-                    assert!(number == rig.writer.active.number && last_frame.contains(&offset), "{what}: silent loss");
+                    assert!(
+                        number == rig.writer.active.number && last_frame.contains(&offset),
+                        "{what}: silent loss"
+                    );
                     assert_eq!(found, before, "{what}");
                     torn += 1;
                 }
@@ -105,14 +116,21 @@ fn the_refusal_says_where_and_what_to_do() {
     rig.disk.restart();
     let clean = rig.disk.fork();
     assert!(rig.disk.flip(&path, 1000, 1));
-    let before: Vec<_> = segment_paths(&rig.disk).iter().map(|path| rig.disk.content(path)).collect();
+
+    let before: Vec<_> =
+        segment_paths(&rig.disk).iter().map(|path| rig.disk.content(path)).collect();
     let Err(error) = TestLog::open(&rig.disk, small()) else { panic!("a damaged log was opened") };
     let LogError::Damaged { segment, offset, groups, .. } = &error else { panic!("{error}") };
-    assert!((*segment, groups.as_slice()) == (2, &[1, 2, 3]) && *offset <= 1000 && *offset > 500, "{error}");
+    assert!(
+        (*segment, groups.as_slice()) == (2, &[1, 2, 3]) && *offset <= 1000 && *offset > 500,
+        "{error}"
+    );
+
     for part in ["segment 2", "[1, 2, 3]", "cluster remove"] {
         assert!(error.to_string().contains(part), "{error}");
     }
-    let after: Vec<_> = segment_paths(&rig.disk).iter().map(|path| rig.disk.content(path)).collect();
+    let after: Vec<_> =
+        segment_paths(&rig.disk).iter().map(|path| rig.disk.content(path)).collect();
     assert!(before == after, "a refused log is left as it was");
     assert!(TestLog::open(&clean, small()).is_ok());
 }
@@ -147,9 +165,14 @@ fn a_file_cut_short_is_refused_unless_only_unused_bytes_are_gone() {
             copy.open(&path).unwrap().set_len(len).unwrap();
             match open_copy(&copy, &format!("segment {number} cut to {len}")) {
                 None => {}
-                Some(found) if found == after => assert!(number != active || len >= end - 64, "segment {number} cut to {len}"),
+                Some(found) if found == after => {
+                    assert!(number != active || len >= end - 64, "segment {number} cut to {len}")
+                }
                 // After the cut, nothing is left that distinguishes it from a crash.
-                Some(found) => assert!(number == active && (found == before || len < end - 128), "segment {number} cut to {len}"),
+                Some(found) => assert!(
+                    number == active && (found == before || len < end - 128),
+                    "segment {number} cut to {len}"
+                ),
             }
         }
     }
@@ -161,9 +184,17 @@ fn damage_under_a_running_log_is_seen_by_the_read() {
     for first in (1..100).step_by(3) {
         rig.append(1, entries(1, 1, first..first + 3, 100));
     }
+
     let path = segment_paths(&rig.disk)[0].clone();
-    let at = rig.disk.content(&path).unwrap().windows(9).position(|bytes| bytes == b"index 17 ").unwrap();
+    let at = rig
+        .disk
+        .content(&path)
+        .unwrap()
+        .windows(9)
+        .position(|bytes| bytes == b"index 17 ")
+        .unwrap();
     assert!(rig.disk.flip(&path, at as u64, 1));
+
     let group = rig.group(1);
     assert_eq!(group.read(1..17, usize::MAX).unwrap(), entries(1, 1, 1..17, 100));
     let error = group.read(10..30, usize::MAX).unwrap_err();

@@ -1,4 +1,5 @@
-//! On a full disk, no append is refused, nothing is lost, and the log recovers by itself. On a failing disk, `on_fatal` is called.
+//! On a full disk, no append is refused, nothing is lost, and the log recovers by itself. On a
+//! failing disk, `on_fatal` is called.
 
 use super::super::Vote;
 use super::*;
@@ -30,7 +31,11 @@ fn a_full_disk_stops_proposals_keeps_reads_and_heals() {
     disk.set_capacity(Some(disk.used() + (40 << 10) - 1));
     rig.preallocator.step();
     assert!(!rig.log.writable(), "less room than the minimum: no new proposals");
-    assert_eq!(queue(&mut rig, &acks, 11..31), Step::Idle { held: false }, "what was accepted is still written");
+    assert_eq!(
+        queue(&mut rig, &acks, 11..31),
+        Step::Idle { held: false },
+        "what was accepted is still written"
+    );
     assert_eq!(acks.ok().len(), 30);
 
     disk.set_capacity(Some(disk.used()));
@@ -44,7 +49,11 @@ fn a_full_disk_stops_proposals_keeps_reads_and_heals() {
     assert_eq!(rig.settle(), Step::Blocked);
     assert!(acks.errors().is_empty() && rig.fatal.lock().is_empty(), "a full disk is not an error");
     assert_eq!(rig.group(1).read(1..6, usize::MAX).unwrap(), entries(1, 1, 1..6, 500));
-    assert_eq!(rig.group(1).read(next..next + 1, usize::MAX).unwrap(), entries(1, 1, next..next + 1, 500), "queued ones are readable too");
+    assert_eq!(
+        rig.group(1).read(next..next + 1, usize::MAX).unwrap(),
+        entries(1, 1, next..next + 1, 500),
+        "queued ones are readable too"
+    );
     assert!(!rig.log.writable());
 
     disk.set_capacity(None);
@@ -63,7 +72,9 @@ fn a_crash_while_the_disk_is_full_loses_nothing_acknowledged() {
         let acks = Acks::default();
         queue(&mut rig, &acks, 1..4);
         disk.set_capacity(Some(disk.used() + seed * 700));
-        while queue(&mut rig, &acks, acks.ok().len() as u64 + 1..acks.ok().len() as u64 + 3) != Step::Blocked {}
+        while queue(&mut rig, &acks, acks.ok().len() as u64 + 1..acks.ok().len() as u64 + 3)
+            != Step::Blocked
+        {}
         let acked = acks.ok().len();
         drop(rig);
         disk.crash(seed);
@@ -99,7 +110,9 @@ fn closing_on_a_full_disk_reports_what_was_not_written() {
     let mut rig = TestLog::open(&disk, options()).unwrap();
     let acks = Acks::default();
     disk.set_capacity(Some(disk.used()));
-    while queue(&mut rig, &acks, acks.ok().len() as u64 + 1..acks.ok().len() as u64 + 3) != Step::Blocked {}
+    while queue(&mut rig, &acks, acks.ok().len() as u64 + 1..acks.ok().len() as u64 + 3)
+        != Step::Blocked
+    {}
     rig.log.handle.shared.close_with(LogError::Closed, false);
     assert_eq!(rig.writer.step(false), Step::Stopped);
     assert!(matches!(acks.errors()[..], [LogError::Failed { .. }, ..]));
@@ -147,11 +160,19 @@ fn what_a_restart_finds_after_a_failed_sync_is_made_durable_first() {
         disk.kill();
         disk.restart();
         let rig = TestLog::open(&disk, options()).unwrap();
-        assert_eq!(read_all(&rig.group(1)), entries(1, 1, 1..9, 300), "the page cache still has the frame, the disk does not");
+        assert_eq!(
+            read_all(&rig.group(1)),
+            entries(1, 1, 1..9, 300),
+            "the page cache still has the frame, the disk does not"
+        );
         drop(rig);
         disk.crash(seed);
         disk.restart();
         let rig = TestLog::open(&disk, options()).unwrap();
-        assert_eq!(read_all(&rig.group(1)), entries(1, 1, 1..9, 300), "seed {seed}: what was shown stays");
+        assert_eq!(
+            read_all(&rig.group(1)),
+            entries(1, 1, 1..9, 300),
+            "seed {seed}: what was shown stays"
+        );
     }
 }

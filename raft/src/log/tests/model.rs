@@ -29,7 +29,8 @@ struct Model {
 
 impl Model {
     fn settle(&mut self) {
-        self.state.last = self.entries.values().next_back().map(|entry| entry.id).or(self.state.purged);
+        self.state.last =
+            self.entries.values().next_back().map(|entry| entry.id).or(self.state.purged);
         if let Some(committed) = self.state.committed
             && self.state.last.is_none_or(|last| committed.index > last.index)
         {
@@ -41,14 +42,18 @@ impl Model {
 fn call() -> impl Strategy<Value = Call> {
     let group = 0..3u32;
     prop_oneof![
-        6 => (group.clone(), 1..6u64, 0..900usize, proptest::bool::weighted(0.2))
-            .prop_map(|(group, count, bytes, new_term)| Call::Append { group, count, bytes, new_term }),
-        2 => (group.clone(), 0..9u64, any::<bool>()).prop_map(|(group, node, committed)| Call::Vote { group, node, committed }),
+        6 => (group.clone(), 1..6u64, 0..900usize, proptest::bool::weighted(0.2)).prop_map(
+            |(group, count, bytes, new_term)| Call::Append { group, count, bytes, new_term },
+        ),
+        2 => (group.clone(), 0..9u64, any::<bool>())
+            .prop_map(|(group, node, committed)| Call::Vote { group, node, committed }),
         2 => (group.clone(), 0..6u64).prop_map(|(group, back)| Call::Truncate { group, back }),
-        2 => (group.clone(), 0..9u64, proptest::bool::weighted(0.1)).prop_map(|(group, back, beyond)| Call::Purge { group, back, beyond }),
+        2 => (group.clone(), 0..9u64, proptest::bool::weighted(0.1))
+            .prop_map(|(group, back, beyond)| Call::Purge { group, back, beyond }),
         2 => (group.clone(), 0..4u64).prop_map(|(group, back)| Call::Committed { group, back }),
         1 => group.clone().prop_map(|group| Call::Drop { group }),
-        3 => (group, 0..9u64, 0..3000usize).prop_map(|(group, skip, bytes_max)| Call::Read { group, skip, bytes_max }),
+        3 => (group, 0..9u64, 0..3000usize)
+            .prop_map(|(group, skip, bytes_max)| Call::Read { group, skip, bytes_max }),
         5 => any::<bool>().prop_map(|flush| Call::Step { flush }),
         3 => Just(Call::Preallocate),
         1 => Just(Call::Reopen),
@@ -62,7 +67,12 @@ struct Run {
 }
 
 fn run_options() -> LogOptions {
-    LogOptions { segment_bytes: 8 << 10, short_segment_bytes: 4 << 10, reclaim_bytes: 24 << 10, ..options() }
+    LogOptions {
+        segment_bytes: 8 << 10,
+        short_segment_bytes: 4 << 10,
+        reclaim_bytes: 24 << 10,
+        ..options()
+    }
 }
 
 impl Run {
@@ -92,7 +102,10 @@ impl Run {
             Call::Purge { group, back, beyond } => self.purge(group, back, beyond),
             Call::Committed { group, back } => {
                 let model = self.models.entry(group).or_default();
-                let Some(id) = model.entries.values().nth_back(back as usize).map(|entry| entry.id) else { return };
+                let Some(id) = model.entries.values().nth_back(back as usize).map(|entry| entry.id)
+                else {
+                    return;
+                };
                 model.state.committed = Some(id);
                 self.rig().group(group).save_committed(id);
             }
@@ -132,9 +145,18 @@ impl Run {
         let model = self.models.entry(group).or_default().clone();
         let first = model.entries.keys().next().map_or(1, |first| first + skip);
         let found = self.rig().group(group).read(first..u64::MAX, bytes_max).unwrap();
-        let expected: Vec<Entry> = model.entries.range(first..).map(|(_, entry)| entry.clone()).take(found.len()).collect();
+        let expected: Vec<Entry> = model
+            .entries
+            .range(first..)
+            .map(|(_, entry)| entry.clone())
+            .take(found.len())
+            .collect();
         assert_eq!(found, expected);
-        assert_eq!(found.is_empty(), model.entries.range(first..).next().is_none(), "never empty while there is something");
+        assert_eq!(
+            found.is_empty(),
+            model.entries.range(first..).next().is_none(),
+            "never empty while there is something"
+        );
         let bytes: usize = found.iter().map(|entry| entry.payload.len()).sum();
         assert!(found.len() <= 1 || bytes <= bytes_max);
     }
@@ -143,18 +165,28 @@ impl Run {
         for (group, model) in self.models.clone() {
             let log = self.rig().group(group);
             assert_eq!(log.state(), model.state, "group {group}");
-            assert_eq!(read_all(&log), model.entries.values().cloned().collect::<Vec<_>>(), "group {group}");
+            assert_eq!(
+                read_all(&log),
+                model.entries.values().cloned().collect::<Vec<_>>(),
+                "group {group}"
+            );
         }
         assert!(self.rig().fatal.lock().is_empty());
     }
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 150, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(
+        ProptestConfig { cases: 150, failure_persistence: None, ..ProptestConfig::default() }
+    )]
 
     #[test]
     fn behaves_like_a_map(calls in proptest::collection::vec(call(), 1..120)) {
-        let mut run = Run { rig: Some(TestLog::open(&SimDisk::new(), run_options()).unwrap()), models: BTreeMap::new(), term: 1 };
+        let mut run = Run {
+            rig: Some(TestLog::open(&SimDisk::new(), run_options()).unwrap()),
+            models: BTreeMap::new(),
+            term: 1,
+        };
         for call in calls {
             let reopened = matches!(call, Call::Reopen);
             run.call(call);

@@ -7,8 +7,12 @@ use super::super::{GroupState, Vote};
 use super::*;
 
 fn options_in(dir: &Path) -> LogOptions {
-    let short =
-        LogOptions { segment_bytes: 1 << 20, short_segment_bytes: 128 << 10, memory_bytes: 16 << 10, ..LogOptions::new(dir.join("log")) };
+    let short = LogOptions {
+        segment_bytes: 1 << 20,
+        short_segment_bytes: 128 << 10,
+        memory_bytes: 16 << 10,
+        ..LogOptions::new(dir.join("log"))
+    };
     LogOptions { free_bytes_min: 0, reclaim_bytes: 4 << 20, ..short }
 }
 
@@ -35,10 +39,15 @@ fn many_threads_append_to_many_groups() {
                 scope.spawn(move || {
                     let (acked, acks) = mpsc::channel();
                     for turn in (half..APPENDS).step_by(2) {
-                        wait_until("the other thread's turn", || group_log.state().last.map_or(0, |last| last.index) == turn * 3);
+                        wait_until("the other thread's turn", || {
+                            group_log.state().last.map_or(0, |last| last.index) == turn * 3
+                        });
                         let acked = acked.clone();
                         let new = entries(group, 1 + turn / 50, turn * 3 + 1..turn * 3 + 4, 200);
-                        group_log.append(new, Box::new(move |result| acked.send(result.map(|()| turn)).unwrap()));
+                        group_log.append(
+                            new,
+                            Box::new(move |result| acked.send(result.map(|()| turn)).unwrap()),
+                        );
                         if turn % 20 == 0 {
                             let found = group_log.read(1..turn * 3 + 4, 1 << 20).unwrap();
                             assert_eq!(found[0], entry(group, 1, 1, 200));
@@ -46,7 +55,11 @@ fn many_threads_append_to_many_groups() {
                     }
                     drop(acked);
                     let acked: Vec<u64> = acks.iter().map(Result::unwrap).collect();
-                    assert_eq!(acked, (half..APPENDS).step_by(2).collect::<Vec<_>>(), "in order, each once");
+                    assert_eq!(
+                        acked,
+                        (half..APPENDS).step_by(2).collect::<Vec<_>>(),
+                        "in order, each once"
+                    );
                     assert!(log.writable());
                 });
             }
@@ -60,7 +73,9 @@ fn many_threads_append_to_many_groups() {
     let log = Log::open(Arc::new(RealDisk), options_in(dir.path())).unwrap();
     for group in 0..4 {
         let found = read_all(&log.group(group));
-        let expected: Vec<Entry> = (0..APPENDS).flat_map(|turn| entries(group, 1 + turn / 50, turn * 3 + 1..turn * 3 + 4, 200)).collect();
+        let expected: Vec<Entry> = (0..APPENDS)
+            .flat_map(|turn| entries(group, 1 + turn / 50, turn * 3 + 1..turn * 3 + 4, 200))
+            .collect();
         assert_eq!(found, expected);
     }
 }
@@ -74,9 +89,14 @@ fn segments_are_prepared_recycled_and_reclaimed_in_the_background() {
     let (acked, acks) = mpsc::channel();
     for round in 0..200 {
         // A busy machine may delay the background threads, which is not what this tests.
-        wait_until("the background keeps up", || log.stats().spares > 0 && log.stats().segment_bytes <= 6 << 20);
+        wait_until("the background keeps up", || {
+            log.stats().spares > 0 && log.stats().segment_bytes <= 6 << 20
+        });
         let acked = acked.clone();
-        group.append(entries(1, 1, round * 50 + 1..round * 50 + 51, 1000), Box::new(move |result| acked.send(result).unwrap()));
+        group.append(
+            entries(1, 1, round * 50 + 1..round * 50 + 51, 1000),
+            Box::new(move |result| acked.send(result).unwrap()),
+        );
         acks.recv().unwrap().unwrap();
         group.purge(id(1, round * 50 + 1));
     }
@@ -124,7 +144,11 @@ fn a_new_log_is_ready_at_once_and_closes_with_its_last_handle() {
 struct Tasks;
 
 impl super::super::Spawn for Tasks {
-    fn spawn(&self, _name: &'static str, work: std::pin::Pin<Box<dyn Future<Output = ()> + Send>>) -> std::io::Result<()> {
+    fn spawn(
+        &self,
+        _name: &'static str,
+        work: std::pin::Pin<Box<dyn Future<Output = ()> + Send>>,
+    ) -> std::io::Result<()> {
         tokio::spawn(work);
         Ok(())
     }
@@ -138,11 +162,17 @@ fn the_loops_run_as_tasks_of_one_thread_too() {
         let log = Log::open_with(Arc::new(disk.clone()), options(), &Tasks).unwrap();
         for index in 1..200 {
             let (send, acked) = tokio::sync::oneshot::channel();
-            log.group(1).append(entries(1, 1, index..index + 1, 300), Box::new(move |result| send.send(result).unwrap()));
+            log.group(1).append(
+                entries(1, 1, index..index + 1, 300),
+                Box::new(move |result| send.send(result).unwrap()),
+            );
             acked.await.unwrap().unwrap();
         }
         log.shutdown().await.unwrap();
-        log.group(1).append(entries(1, 1, 200..201, 300), Box::new(|result| assert!(matches!(result, Err(LogError::Closed)))));
+        log.group(1).append(
+            entries(1, 1, 200..201, 300),
+            Box::new(|result| assert!(matches!(result, Err(LogError::Closed)))),
+        );
         let log = Log::open_with(Arc::new(disk), options(), &Tasks).unwrap();
         assert_eq!(read_all(&log.group(1)), entries(1, 1, 1..200, 300));
     });
@@ -150,17 +180,22 @@ fn the_loops_run_as_tasks_of_one_thread_too() {
 
 const CHILD_DIR: &str = "BOXOFFICE_TEST_LOG_DIR";
 
-/// Run by the test below in a separate process, which dies at a crash point. Does nothing otherwise.
+/// Run by the test below in a separate process, which dies at a crash point. Does nothing
+/// otherwise.
 #[test]
 fn child_that_dies_at_a_crash_point() {
     let Some(dir) = std::env::var_os(CHILD_DIR).map(PathBuf::from) else { return };
     crate::testing::crash::arm(std::env::var("BOXOFFICE_CRASH").unwrap());
-    let small = LogOptions { segment_bytes: 16 << 10, short_segment_bytes: 16 << 10, ..options_in(&dir) };
+    let small =
+        LogOptions { segment_bytes: 16 << 10, short_segment_bytes: 16 << 10, ..options_in(&dir) };
     let log = Log::open(Arc::new(RealDisk), small).unwrap();
     let (acked, acks) = mpsc::channel();
     for index in 1..10_000_u64 {
         let acked = acked.clone();
-        log.group(1).append(entries(1, 1, index..index + 1, 500), Box::new(move |result| acked.send(result).unwrap()));
+        log.group(1).append(
+            entries(1, 1, index..index + 1, 500),
+            Box::new(move |result| acked.send(result).unwrap()),
+        );
         acks.recv().unwrap().unwrap();
         std::fs::write(dir.join("acked"), index.to_string()).unwrap();
     }
@@ -169,9 +204,13 @@ fn child_that_dies_at_a_crash_point() {
 #[test]
 fn a_process_that_dies_at_a_named_point_loses_nothing() {
     use std::os::unix::process::ExitStatusExt;
-    for (point, hit) in
-        [("log.before_write", 20), ("log.after_write", 21), ("log.after_sync", 22), ("log.new_segment", 2), ("log.sealed", 1)]
-    {
+    for (point, hit) in [
+        ("log.before_write", 20),
+        ("log.after_write", 21),
+        ("log.after_sync", 22),
+        ("log.new_segment", 2),
+        ("log.sealed", 1),
+    ] {
         let dir = tempfile::tempdir().unwrap();
         let child = std::process::Command::new(std::env::current_exe().unwrap())
             .args(["--exact", "log::tests::real::child_that_dies_at_a_crash_point"])
@@ -179,8 +218,14 @@ fn a_process_that_dies_at_a_named_point_loses_nothing() {
             .env("BOXOFFICE_CRASH", format!("{point}:{hit}"))
             .output()
             .unwrap();
-        assert_eq!(child.status.signal(), Some(6), "{point}: {}", String::from_utf8_lossy(&child.stderr));
-        let acked: u64 = std::fs::read_to_string(dir.path().join("acked")).unwrap().parse().unwrap();
+        assert_eq!(
+            child.status.signal(),
+            Some(6),
+            "{point}: {}",
+            String::from_utf8_lossy(&child.stderr)
+        );
+        let acked: u64 =
+            std::fs::read_to_string(dir.path().join("acked")).unwrap().parse().unwrap();
         let log = Log::open(Arc::new(RealDisk), options_in(dir.path())).unwrap();
         let found = read_all(&log.group(1));
         assert!(found.len() as u64 >= acked && acked >= 10, "{point}: {} of {acked}", found.len());
@@ -188,7 +233,8 @@ fn a_process_that_dies_at_a_named_point_loses_nothing() {
     }
 }
 
-/// Otherwise a leader with a disk that hangs, and one other node, would look healthy although nothing is committed.
+/// Otherwise a leader with a disk that hangs, and one other node, would look healthy although
+/// nothing is committed.
 #[test]
 fn a_disk_that_hangs_stops_proposals_until_it_continues() {
     let dir = tempfile::tempdir().unwrap();

@@ -1,8 +1,10 @@
-//! Segments without live entries are reused, a group that never purges does not pin them forever, and old bytes never reappear.
+//! Segments without live entries are reused, a group that never purges does not pin them forever,
+//! and old bytes never reappear.
 
 use super::*;
 
-/// Fills the log with entries of group 1, purging all but the last ten, until `segments` more segments are started.
+/// Fills the log with entries of group 1, purging all but the last ten, until `segments` more
+/// segments are started.
 fn churn(rig: &mut TestLog, segments: u64) {
     let start = rig.writer.active.number;
     while rig.writer.active.number < start + segments {
@@ -49,8 +51,14 @@ fn recycled_segments_never_bring_back_old_records() {
     let mut rig = TestLog::new();
     churn(&mut rig, 12);
     let active = rig.log.handle.shared.segments.path(rig.writer.active.number);
-    let old = rig.disk.content(&active).unwrap()[usize::try_from(rig.writer.active.offset).unwrap()..].to_vec();
-    assert!(old.windows(8).any(|bytes| bytes == b"group 1 "), "the unused part is full of old records");
+    let old = rig.disk.content(&active).unwrap()
+        [usize::try_from(rig.writer.active.offset).unwrap()..]
+        .to_vec();
+    assert!(
+        old.windows(8).any(|bytes| bytes == b"group 1 "),
+        "the unused part is full of old records"
+    );
+
     let before = (rig.group(1).state(), read_all(&rig.group(1)));
     for seed in 0..20 {
         let disk = rig.disk.fork();
@@ -83,6 +91,7 @@ fn an_idle_group_is_reported_and_then_moved() {
     assert!(stats.segment_bytes <= (64 + 16 + 32) << 10, "bounded for ever: {stats:?}");
     assert_eq!(read_all(&rig.group(2)), idle);
     assert_eq!(rig.group(2).state().last, Some(id(3, 5)));
+
     for seed in 0..20 {
         let disk = rig.disk.fork();
         disk.crash(seed);
@@ -93,7 +102,10 @@ fn an_idle_group_is_reported_and_then_moved() {
         again.group(2).truncate_after(Some(4));
         again.append(2, entries(2, 9, 5..8, 50));
         let again = again.reopen(limit.clone());
-        assert_eq!(read_all(&again.group(2)), [idle[..4].to_vec(), entries(2, 9, 5..8, 50)].concat());
+        assert_eq!(
+            read_all(&again.group(2)),
+            [idle[..4].to_vec(), entries(2, 9, 5..8, 50)].concat()
+        );
     }
 }
 
@@ -134,7 +146,8 @@ fn moving_survives_a_power_cut_at_every_operation() {
         drop(rig);
         disk.crash(at);
         disk.restart();
-        let rig = TestLog::open(&disk, limit.clone()).unwrap_or_else(|error| panic!("cut at {at}: {error}"));
+        let rig = TestLog::open(&disk, limit.clone())
+            .unwrap_or_else(|error| panic!("cut at {at}: {error}"));
         assert_eq!(read_all(&rig.group(2)), entries(2, 1, 1..6, 200), "cut at {at}");
         if done {
             return println!("moved twice within {at} operations");

@@ -22,7 +22,8 @@ fn a_view_sees_what_a_start_would_and_changes_nothing() {
     let all = read_all(&rig.group(1));
     let disk = rig.disk.clone();
     drop(rig);
-    let before: Vec<_> = segment_paths(&disk).iter().map(|path| disk.open(path).unwrap().size().unwrap()).collect();
+    let before: Vec<_> =
+        segment_paths(&disk).iter().map(|path| disk.open(path).unwrap().size().unwrap()).collect();
 
     let seen = view(&disk).unwrap();
     assert_eq!(seen.groups().collect::<Vec<_>>(), [1, 2]);
@@ -34,7 +35,8 @@ fn a_view_sees_what_a_start_would_and_changes_nothing() {
     assert_eq!(seen.read(1, 60, 9, usize::MAX).unwrap(), []);
     assert_eq!(seen.read(9, 0, 9, usize::MAX).unwrap(), []);
     drop(seen);
-    let after: Vec<_> = segment_paths(&disk).iter().map(|path| disk.open(path).unwrap().size().unwrap()).collect();
+    let after: Vec<_> =
+        segment_paths(&disk).iter().map(|path| disk.open(path).unwrap().size().unwrap()).collect();
     assert_eq!(before, after);
     assert_eq!(read_all(&TestLog::open(&disk, options()).unwrap().group(1)), all);
 }

@@ -1,12 +1,11 @@
 //! A disk that does not always sync when it says so.
 //!
-//! | bug | what is wrong |
-//! |---|---|
-//! | `skip-fsync` | no file is ever synced |
-//! | `ack-before-flush` | the log's writes and votes are acknowledged first, and synced before the next write |
-//! | `snapshot-not-synced` | the contents of snapshots are not synced |
-//! | `snapshot-names-not-synced` | the names of snapshots are not synced |
-//! | `archive-not-synced` | the contents of archive files are not synced |
+//! - `skip-fsync`: no file is ever synced
+//! - `ack-before-flush`: the log's writes and votes are acknowledged first, and synced before the
+//!   next write
+//! - `snapshot-not-synced`: the contents of snapshots are not synced
+//! - `snapshot-names-not-synced`: the names of snapshots are not synced
+//! - `archive-not-synced`: the contents of archive files are not synced
 
 use std::any::Any;
 use std::io;
@@ -34,7 +33,8 @@ fn has_snapshots(dir: &Path) -> bool {
 fn wrap(path: &Path, file: Box<dyn DiskFile>) -> Box<dyn DiskFile> {
     let is_snapshot = path.parent().is_some_and(has_snapshots);
     let is_archive_file = path.ancestors().nth(2).is_some_and(|dir| dir.ends_with("archive"));
-    let is_never_synced = (has("snapshot-not-synced") && is_snapshot) || (has("archive-not-synced") && is_archive_file);
+    let is_never_synced = (has("snapshot-not-synced") && is_snapshot)
+        || (has("archive-not-synced") && is_archive_file);
     Box::new(PlantedFile { file, is_never_synced, owes_sync: AtomicBool::new(false) })
 }
 
@@ -56,7 +56,11 @@ impl Disk for PlantedDisk {
     }
 
     fn sync_dir(&self, dir: &Path) -> io::Result<()> {
-        if has("snapshot-names-not-synced") && has_snapshots(dir) { Ok(()) } else { self.0.sync_dir(dir) }
+        if has("snapshot-names-not-synced") && has_snapshots(dir) {
+            Ok(())
+        } else {
+            self.0.sync_dir(dir)
+        }
     }
 
     fn list(&self, dir: &Path) -> io::Result<Vec<String>> {

@@ -26,11 +26,18 @@ pub struct Job {
 
 /// An outcome as the line that a child prints for its parent.
 pub fn line_of(outcome: &Outcome) -> String {
-    let violations: Vec<Value> =
-        outcome.violations.iter().map(|one| json!({"name": one.name, "detail": one.detail, "at_ms": one.at_ms})).collect();
+    let violations: Vec<Value> = outcome
+        .violations
+        .iter()
+        .map(|one| json!({"name": one.name, "detail": one.detail, "at_ms": one.at_ms}))
+        .collect();
     json!({
-        "hash": format!("{:016x}", outcome.hash), "events": outcome.events, "acknowledged": outcome.acknowledged,
-        "faults": outcome.faults, "simulated_ms": outcome.simulated_ms, "violations": violations,
+        "hash": format!("{:016x}", outcome.hash),
+        "events": outcome.events,
+        "acknowledged": outcome.acknowledged,
+        "faults": outcome.faults,
+        "simulated_ms": outcome.simulated_ms,
+        "violations": violations,
     })
     .to_string()
 }
@@ -58,7 +65,8 @@ pub fn run(job: &Job) -> anyhow::Result<Report> {
     let mut command = Command::new(std::env::current_exe()?);
     command.args(["--child", "--seed", &job.seed.to_string(), "--secs", &job.secs.to_string()]);
     command.env("BOXOFFICE_PLANTED", job.plant.as_deref().unwrap_or_default());
-    let mut child = command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
+    let mut child =
+        command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
     let since = Instant::now();
     while child.try_wait()?.is_none() {
         if since.elapsed() > HANG {
@@ -68,17 +76,23 @@ pub fn run(job: &Job) -> anyhow::Result<Report> {
         }
         std::thread::sleep(Duration::from_millis(5));
     }
+
     let output = child.wait_with_output()?;
     let text = String::from_utf8_lossy(&output.stdout);
     match text.lines().last().map(serde_json::from_str::<Value>) {
         Some(Ok(line)) => read(&line).context("the output of the child process is not valid"),
-        _ => Ok(broken("crash", String::from_utf8_lossy(&output.stderr).chars().take(400).collect())),
+        _ => {
+            Ok(broken("crash", String::from_utf8_lossy(&output.stderr).chars().take(400).collect()))
+        }
     }
 }
 
 fn broken(name: &'static str, detail: String) -> Report {
     let violation = Violation { name, detail, at_ms: 0 };
-    Report { violations: vec![(violation.name.to_owned(), violation.detail, violation.at_ms)], ..Report::default() }
+    Report {
+        violations: vec![(violation.name.to_owned(), violation.detail, violation.at_ms)],
+        ..Report::default()
+    }
 }
 
 fn read(line: &Value) -> Option<Report> {
@@ -95,8 +109,8 @@ fn read(line: &Value) -> Option<Report> {
     })
 }
 
-/// Runs all seeds, `at_once` at a time. Every `twice_every`-th one runs twice, and the hashes must be equal (0 = none). Passes each report
-/// to `tell`, which returns whether to continue.
+/// Runs all seeds, `at_once` at a time. Every `twice_every`-th one runs twice, and the hashes must
+/// be equal (0 = none). Passes each report to `tell`, which returns whether to continue.
 pub fn all(
     seeds: std::ops::Range<u64>,
     at_once: usize,
@@ -117,7 +131,11 @@ pub fn all(
             if twice_every > 0 && seed % twice_every == 0 {
                 let again = run(&job)?;
                 if again.hash != report.hash {
-                    report.violations.push(("not_repeatable".to_owned(), format!("{} and {}", report.hash, again.hash), 0));
+                    report.violations.push((
+                        "not_repeatable".to_owned(),
+                        format!("{} and {}", report.hash, again.hash),
+                        0,
+                    ));
                 }
             }
             let Ok(mut tell) = tell.lock() else { bail!("the reporting thread panicked") };
@@ -128,6 +146,8 @@ pub fn all(
     };
     std::thread::scope(|scope| {
         let workers: Vec<_> = (0..at_once.max(1)).map(|_| scope.spawn(work)).collect();
-        workers.into_iter().try_for_each(|worker| worker.join().unwrap_or_else(|_| bail!("a worker panicked")))
+        workers
+            .into_iter()
+            .try_for_each(|worker| worker.join().unwrap_or_else(|_| bail!("a worker panicked")))
     })
 }

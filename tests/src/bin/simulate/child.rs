@@ -1,4 +1,5 @@
-//! Runs one seed in a separate process, so that no state remains from other runs, and a panic or a hang affects only this one.
+//! Runs one seed in a separate process, so that no state remains from other runs, and a panic or a
+//! hang affects only this one.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -21,11 +22,14 @@ pub fn simulate(options: Options) -> anyhow::Result<Outcome> {
         let text = format!("{panic}").replace('\n', " ");
         PANICS.lock().unwrap_or_else(PoisonError::into_inner).push(text);
     }));
+
     // In memory, where a sync of a join list costs nothing.
     let dir = tempfile::tempdir_in("/dev/shm").or_else(|_| tempfile::tempdir())?;
     let idle = Arc::new(Idle::new(dir.path())?);
     let path = dir.path().to_owned();
-    let thread = std::thread::Builder::new().stack_size(STACK_BYTES).spawn(move || in_thread(options, idle, &path))?;
+    let thread = std::thread::Builder::new()
+        .stack_size(STACK_BYTES)
+        .spawn(move || in_thread(options, idle, &path))?;
     let mut outcome = thread.join().unwrap_or_else(|_| Ok(Outcome::default()))?;
     for detail in PANICS.lock().unwrap_or_else(PoisonError::into_inner).drain(..) {
         outcome.violations.push(Violation { name: "panic", detail, at_ms: outcome.simulated_ms });
@@ -35,7 +39,8 @@ pub fn simulate(options: Options) -> anyhow::Result<Outcome> {
 
 fn in_thread(options: Options, idle: Arc<Idle>, path: &std::path::Path) -> anyhow::Result<Outcome> {
     libc_overrides::begin(options.seed);
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build()?;
+    let runtime =
+        tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build()?;
     let outcome = runtime.block_on(async {
         libc_overrides::follow_runtime();
         run(options, idle, path).await

@@ -1,5 +1,6 @@
-//! Replaces two functions of the C library in this binary, so that random bytes and the time depend only on the seed. This covers hash
-//! tables, ids, tokio and openraft. Only the thread that runs a simulation is affected; all others get the real values.
+//! Replaces two functions of the C library in this binary, so that random bytes and the time depend
+//! only on the seed. This covers hash tables, ids, tokio and openraft. Only the thread that runs a
+//! simulation is affected; all others get the real values.
 #![expect(unsafe_code, reason = "the C library's functions have raw pointers")]
 
 use std::cell::Cell;
@@ -65,8 +66,14 @@ pub unsafe extern "C" fn clock_gettime(clock: clockid_t, out: *mut timespec) -> 
         // SAFETY: the caller's arguments are passed on.
         return unsafe { libc::syscall(libc::SYS_clock_gettime, clock, out) as c_int };
     }
-    let passed = ORIGIN.get().map(|origin| tokio::time::Instant::now() - origin).unwrap_or_default();
-    let shown = timespec { tv_sec: base_s + passed.as_secs() as i64, tv_nsec: i64::from(passed.subsec_nanos()) };
+
+    let passed =
+        ORIGIN.get().map(|origin| tokio::time::Instant::now() - origin).unwrap_or_default();
+    let shown = timespec {
+        tv_sec: base_s + passed.as_secs() as i64,
+        tv_nsec: i64::from(passed.subsec_nanos()),
+    };
+
     // SAFETY: the caller guarantees that `out` can be written to.
     unsafe { out.write(shown) };
     0

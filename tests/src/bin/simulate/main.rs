@@ -1,4 +1,5 @@
-//! The simulator's command line: `simulate --seeds 1000`, `simulate --seed 7`, `simulate --planted`.
+//! The simulator's command line: `simulate --seeds 1000`, `simulate --seed 7`,
+//! `simulate --planted`.
 
 mod batch;
 mod child;
@@ -13,10 +14,12 @@ use boxoffice_tests::hooks;
 use boxoffice_tests::sim::options::Options;
 use clap::Parser;
 
-/// Simulate whole clusters in one thread, with crashes, network faults, disk faults and wrong clocks, and check all invariants.
+/// Simulate whole clusters in one thread, with crashes, network faults, disk faults and wrong
+/// clocks, and check all invariants.
 #[derive(Parser)]
 #[command(
-    after_help = "Examples:\n  simulate --seeds 1000\n  simulate --seed 7\n  simulate --seed 7 --plant skip-fsync\n  simulate --planted"
+    after_help = "Examples:\n  simulate --seeds 1000\n  simulate --seed 7\n  simulate --seed 7 \
+                  --plant skip-fsync\n  simulate --planted"
 )]
 struct Cli {
     /// Number of seeds.
@@ -80,7 +83,8 @@ fn child(options: Options) -> anyhow::Result<bool> {
     Ok(true)
 }
 
-/// Runs one seed and prints what happens. The environment selects a planted bug, so this process starts itself again with that variable.
+/// Runs one seed and prints what happens. The environment selects a planted bug, so this process
+/// starts itself again with that variable.
 fn one(cli: &Cli, seed: u64) -> anyhow::Result<bool> {
     if let Some(plant) = &cli.plant
         && std::env::var("BOXOFFICE_PLANTED").as_deref() != Ok(plant)
@@ -90,14 +94,23 @@ fn one(cli: &Cli, seed: u64) -> anyhow::Result<bool> {
         return Ok(again.status()?.success());
     }
     if let Some(filter) = &cli.log {
-        tracing_subscriber::fmt().with_env_filter(filter).without_time().with_writer(std::io::stderr).init();
+        tracing_subscriber::fmt()
+            .with_env_filter(filter)
+            .without_time()
+            .with_writer(std::io::stderr)
+            .init();
     }
+
     let outcome = child::simulate(Options { verbose: true, ..Options::draw(seed, cli.secs) })?;
     for violation in &outcome.violations {
-        println!("seed {seed} WRONG {} after {} ms: {}", violation.name, violation.at_ms, violation.detail);
+        println!(
+            "seed {seed} WRONG {} after {} ms: {}",
+            violation.name, violation.at_ms, violation.detail
+        );
     }
     println!(
-        "seed {seed}: hash {:016x}, {} events, {} writes acknowledged, {} faults, {:.1} simulated seconds: {}",
+        "seed {seed}: hash {:016x}, {} events, {} writes acknowledged, {} faults, {:.1} simulated \
+         seconds: {}",
         outcome.hash,
         outcome.events,
         outcome.acknowledged,
@@ -129,16 +142,22 @@ fn many(cli: &Cli) -> anyhow::Result<bool> {
         total.simulated_ms += report.simulated_ms;
         if let Some((name, detail, at_ms)) = report.violations.first() {
             broken += 1;
-            let plant = cli.plant.as_deref().map(|plant| format!(" --plant {plant}")).unwrap_or_default();
+            let plant =
+                cli.plant.as_deref().map(|plant| format!(" --plant {plant}")).unwrap_or_default();
             println!("seed {seed} WRONG {name} after {at_ms} ms: {detail}");
-            println!("  replay: cargo run -p boxoffice-tests --bin simulate -- --seed {seed} --secs {}{plant}", cli.secs);
+            println!(
+                "  replay: cargo run -p boxoffice-tests --bin simulate -- --seed {seed} \
+                 --secs {}{plant}",
+                cli.secs
+            );
         }
         true
     })?;
     let real = since.elapsed().as_secs_f64();
     let simulated = total.simulated_ms as f64 / 1000.0;
     println!(
-        "{runs} seeds, {broken} broken; {:.2} simulated hours in {real:.0} s = {:.0} times real time; {} faults, {} writes acknowledged",
+        "{runs} seeds, {broken} broken; {:.2} simulated hours in {real:.0} s = {:.0} times real \
+         time; {} faults, {} writes acknowledged",
         simulated / 3600.0,
         simulated / real,
         total.faults,

@@ -4,8 +4,9 @@ use std::time::Instant;
 
 use super::batch::{self, Job};
 
-/// All planted bugs, each with a seed that found it. That seed is tried first, which saves minutes. A change of the code can make it miss:
-/// the search then goes on with other seeds. `raft/src/testing/planted` and `node/src/testing/planted` describe the bugs.
+/// All planted bugs, each with a seed that found it. That seed is tried first, which saves minutes.
+/// A change of the code can make it miss: the search then goes on with other seeds.
+/// `raft/src/testing/planted` and `node/src/testing/planted` describe the bugs.
 pub const BUGS: [(&str, u64); 37] = [
     ("skip-fsync", 3),
     ("ack-before-flush", 6),
@@ -75,8 +76,12 @@ pub fn find_all(bugs: &[&str], from: u64, secs: u64, at_once: usize) -> anyhow::
         }
         let is_found = found.is_some();
         match found {
-            Some((seed, name, at_ms)) => println!("| `{bug}` | {seed} | `{name}` | {:.1} | {tried} |", at_ms as f64 / 1000.0),
-            None => println!("| `{bug}` | NOT FOUND in {tried} seeds, {:?} | | | |", since.elapsed()),
+            Some((seed, name, at_ms)) => {
+                println!("| `{bug}` | {seed} | `{name}` | {:.1} | {tried} |", at_ms as f64 / 1000.0)
+            }
+            None => {
+                println!("| `{bug}` | NOT FOUND in {tried} seeds, {:?} | | | |", since.elapsed())
+            }
         }
         all_found &= is_found;
     }

@@ -1,5 +1,5 @@
-//! A restore can end at any time, and the state at that time must be consistent: no delivery is acknowledged that has not arrived, and no
-//! ticket is in an account that was not issued.
+//! A restore can end at any time, and the state at that time must be consistent: no delivery is
+//! acknowledged that has not arrived, and no ticket is in an account that was not issued.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -20,20 +20,22 @@ use crate::sim::world::{Crash, DATA_DIR, World};
 
 /// The maximum number of checked times per run. The latest ones are chosen.
 const MOMENTS_MAX: usize = 8;
-/// A replay ends at the commit index in the log, which is written a little later than the entries. Without this wait, one node's log can
-/// end before an entry that another one's depends on.
+/// A replay ends at the commit index in the log, which is written a little later than the entries.
+/// Without this wait, one node's log can end before an entry that another one's depends on.
 const COMMITS_WRITTEN: Duration = Duration::from_secs(1);
 
-/// Stops one node of each shard, and replays their logs up to several times around deliveries. Logs reach back only to the last
-/// snapshots.
+/// Stops one node of each shard, and replays their logs up to several times around deliveries. Logs
+/// reach back only to the last snapshots.
 ///
-/// Does nothing when all clocks were corrected: until each node has followed, which takes seconds, groups disagree about the time.
+/// Does nothing when all clocks were corrected: until each node has followed, which takes seconds,
+/// groups disagree about the time.
 pub async fn check(world: &World) {
     if world.options.all_ahead_h != 0 {
         return;
     }
     tokio::time::sleep(COMMITS_WRITTEN).await;
-    let nodes: BTreeSet<u64> = world.groups().filter_map(|group| world.up_with(group).first().copied()).collect();
+    let nodes: BTreeSet<u64> =
+        world.groups().filter_map(|group| world.up_with(group).first().copied()).collect();
     let dirs: anyhow::Result<Vec<DataDir>> = nodes.iter().map(|node| stop(world, *node)).collect();
     if let Err(error) = dirs.and_then(|dirs| check_cuts(world, &dirs)) {
         world.trace.violation("files_unreadable", format!("nodes {nodes:?}: {error:#}"));
@@ -50,12 +52,17 @@ fn check_cuts(world: &World, dirs: &[DataDir]) -> anyhow::Result<()> {
     for at_us in moments(world, dirs)? {
         let machines = match replay_all(world, dirs, Until::Time(at_us)) {
             Ok(machines) => machines,
-            Err(error) if matches!(error.downcast_ref(), Some(DataDirError::Gone { .. })) => return Ok(()),
+            Err(error) if matches!(error.downcast_ref(), Some(DataDirError::Gone { .. })) => {
+                return Ok(());
+            }
             Err(error) => return Err(error),
         };
         for group in check::all(&machines, world.counts(), 0, Cut::Whole) {
             for broken in group.findings.iter().filter(|finding| finding.violated > 0) {
-                world.trace.violation("effect_without_cause", format!("at {at_us}, group {}: {:?}", group.group, broken.violations));
+                world.trace.violation(
+                    "effect_without_cause",
+                    format!("at {at_us}, group {}: {:?}", group.group, broken.violations),
+                );
             }
         }
     }
@@ -63,7 +70,10 @@ fn check_cuts(world: &World, dirs: &[DataDir]) -> anyhow::Result<()> {
 }
 
 fn replay_all(world: &World, dirs: &[DataDir], until: Until) -> anyhow::Result<Machines> {
-    let mut machines = Machines { catalog: replay(dir_with(dirs, CATALOG)?, CATALOG, until)?, ..Machines::default() };
+    let mut machines = Machines {
+        catalog: replay(dir_with(dirs, CATALOG)?, CATALOG, until)?,
+        ..Machines::default()
+    };
     for group in world.counts().event_groups() {
         machines.events.insert(group, replay(dir_with(dirs, group)?, group, until)?);
     }
@@ -74,10 +84,13 @@ fn replay_all(world: &World, dirs: &[DataDir], until: Until) -> anyhow::Result<M
 }
 
 fn dir_with(dirs: &[DataDir], group: GroupId) -> anyhow::Result<&DataDir> {
-    dirs.iter().find(|dir| dir.groups().contains(&group)).with_context(|| format!("none has {group}"))
+    dirs.iter()
+        .find(|dir| dir.groups().contains(&group))
+        .with_context(|| format!("none has {group}"))
 }
 
-/// The times when deliveries were acknowledged, latest first. Empty if clocks were ahead, because wall time then does not give the order.
+/// The times when deliveries were acknowledged, latest first. Empty if clocks were ahead, because
+/// wall time then does not give the order.
 fn moments(world: &World, dirs: &[DataDir]) -> anyhow::Result<Vec<u64>> {
     let mut moments = Vec::new();
     for group in world.counts().event_groups() {
@@ -86,8 +99,12 @@ fn moments(world: &World, dirs: &[DataDir]) -> anyhow::Result<Vec<u64>> {
             if step.stamp.clock_us() != step.stamp.at_us {
                 return Ok(Vec::new());
             }
-            let is_ack = |bytes: &_| matches!(SeatLedger::decode_command(bytes), Ok(SeatCommand::OutboxAck { .. }));
-            moments.extend(step.commands.iter().any(|bytes| is_ack(bytes)).then_some(step.stamp.at_us));
+            let is_ack = |bytes: &_| {
+                matches!(SeatLedger::decode_command(bytes), Ok(SeatCommand::OutboxAck { .. }))
+            };
+            moments.extend(
+                step.commands.iter().any(|bytes| is_ack(bytes)).then_some(step.stamp.at_us),
+            );
         }
     }
     moments.sort_unstable_by(|left, right| right.cmp(left));

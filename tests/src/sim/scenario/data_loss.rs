@@ -1,5 +1,6 @@
-//! A node comes back without data that it has acknowledged. It must not take part in any group. The worst case is simulated: the node and
-//! those that were down at that time would be a majority that decides entries a second time.
+//! A node comes back without data that it has acknowledged. It must not take part in any group. The
+//! worst case is simulated: the node and those that were down at that time would be a majority that
+//! decides entries a second time.
 
 use std::time::Duration;
 
@@ -28,15 +29,28 @@ enum Loss {
 }
 
 impl Nemesis {
-    /// Loses the data of a node. There are no other faults meanwhile, so that enough nodes know what it acknowledged.
+    /// Loses the data of a node. There are no other faults meanwhile, so that enough nodes know
+    /// what it acknowledged.
     pub async fn lose_data(&mut self) {
         self.end_current_faults().await;
         let Some(node) = self.rng.pick(&self.world.up()) else { return };
-        let loss = self.rng.pick(&[Loss::Disk, Loss::OldCopy, Loss::RolledBack]).unwrap_or(Loss::Disk);
-        let mut away: Vec<u64> = self.world.shard_peers(node).into_iter().filter(|other| *other != node).collect();
+        let loss =
+            self.rng.pick(&[Loss::Disk, Loss::OldCopy, Loss::RolledBack]).unwrap_or(Loss::Disk);
+        let mut away: Vec<u64> =
+            self.world.shard_peers(node).into_iter().filter(|other| *other != node).collect();
         away.truncate(away.len() / 2);
-        let knowing: Vec<u64> = self.world.nodes().into_iter().filter(|other| *other != node && !away.contains(other)).collect();
-        self.world.trace.log(|| format!("{loss:?} of node {node}; nodes down: {away:?}, nodes that know its data: {knowing:?}"));
+        let knowing: Vec<u64> = self
+            .world
+            .nodes()
+            .into_iter()
+            .filter(|other| *other != node && !away.contains(other))
+            .collect();
+        self.world.trace.log(|| {
+            format!(
+                "{loss:?} of node {node}; nodes down: {away:?}, nodes that know its data: \
+                 {knowing:?}"
+            )
+        });
         let old = self.copy(node, loss).await;
         let before = self.world.durable(node);
         self.wait(3000).await;
@@ -80,8 +94,8 @@ impl Nemesis {
         }
     }
 
-    /// Waits until a node has acknowledged more than `before`. Because of the nodes that are down, every write needs it. Returns false on
-    /// timeout.
+    /// Waits until a node has acknowledged more than `before`. Because of the nodes that are down,
+    /// every write needs it. Returns false on timeout.
     async fn acknowledge_more(&mut self, node: u64, before: &[Durable]) -> bool {
         let until = Instant::now() + WRITTEN_MAX;
         while self.world.durable(node) == before && Instant::now() < until {
@@ -114,9 +128,13 @@ impl Nemesis {
 
     pub(super) async fn expect_refusal(&mut self, node: u64) {
         let until = Instant::now() + REFUSED_MAX;
-        while self.world.inspect(node, |live| live.raft().status().expelled.is_some()) != Some(true) {
+        while self.world.inspect(node, |live| live.raft().status().expelled.is_some()) != Some(true)
+        {
             if Instant::now() > until {
-                return self.world.trace.violation("lost_data_accepted", format!("node {node} lost data and still takes part"));
+                return self.world.trace.violation(
+                    "lost_data_accepted",
+                    format!("node {node} lost data and still takes part"),
+                );
             }
             self.wait_until(Instant::now() + Duration::from_millis(20)).await;
         }

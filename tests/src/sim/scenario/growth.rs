@@ -1,5 +1,5 @@
-//! An operator replaces three nodes that hold everything by two shards, while clients buy and the nemesis injects faults. In addition, a
-//! node may crash after each step.
+//! An operator replaces three nodes that hold everything by two shards, while clients buy and the
+//! nemesis injects faults. In addition, a node may crash after each step.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -39,7 +39,11 @@ struct Operator {
 
 impl Growth {
     pub fn start(world: Arc<World>) -> Self {
-        let operator = Arc::new(Operator { rng: Rng::new(world.options.seed, "growth"), world, may_crash: AtomicBool::new(true) });
+        let operator = Arc::new(Operator {
+            rng: Rng::new(world.options.seed, "growth"),
+            world,
+            may_crash: AtomicBool::new(true),
+        });
         Self { task: tokio::spawn(Arc::clone(&operator).run()), operator }
     }
 
@@ -60,10 +64,21 @@ impl Growth {
         while !self.is_done() && !world.trace.is_broken() {
             if Instant::now() > until {
                 let cx = context(&self.operator.rng, Freshness::Local);
-                let listed = world.ask(world.leader(CATALOG).unwrap_or(1), |backend| async move { backend.members(cx).await }).await;
-                let members = listed.and_then(Result::ok).map(|listed| listed.value).unwrap_or_default();
-                let members: Vec<_> = members.iter().map(|member| (member.node, member.state.0, member.gone, &member.note)).collect();
-                world.trace.violation("stuck", format!("the growth does not end, although there are no faults: {members:?}"));
+                let listed = world
+                    .ask(world.leader(CATALOG).unwrap_or(1), |backend| async move {
+                        backend.members(cx).await
+                    })
+                    .await;
+                let members =
+                    listed.and_then(Result::ok).map(|listed| listed.value).unwrap_or_default();
+                let members: Vec<_> = members
+                    .iter()
+                    .map(|member| (member.node, member.state.0, member.gone, &member.note))
+                    .collect();
+                world.trace.violation(
+                    "stuck",
+                    format!("the growth does not end, although there are no faults: {members:?}"),
+                );
             }
             sleep(PAUSE).await;
         }
@@ -83,6 +98,7 @@ impl Operator {
             self.maybe_crash(30);
         }
         join_all(tokens.iter().map(|(node, token)| self.add(*node, token))).await;
+
         // Otherwise the removals overlap.
         if rng.per_mille(400) {
             for node in 1..=founders {
@@ -114,18 +130,30 @@ impl Operator {
         sleep(Duration::from_millis(rng.below(1_000))).await;
         while !self.is_known(node, |member| member.state == MemberState::Removed) {
             // Each attempt has a new key, because a refusal is repeated for the old one.
-            let write = WriteContext { cx: context(rng, Freshness::Local), caller: members::admin(), request: fresh_request(rng) };
+            let write = WriteContext {
+                cx: context(rng, Freshness::Local),
+                caller: members::admin(),
+                request: fresh_request(rng),
+            };
             if let Some(asked) = rng.pick(&world.up()) {
-                let removed = world.ask(asked, |backend| async move { backend.remove_member(write, node, false).await.map(drop) }).await;
-                world.trace.log(|| format!("node {asked} is asked to remove node {node}: {removed:?}"));
+                let removed = world
+                    .ask(asked, |backend| async move {
+                        backend.remove_member(write, node, false).await.map(drop)
+                    })
+                    .await;
+                world
+                    .trace
+                    .log(|| format!("node {asked} is asked to remove node {node}: {removed:?}"));
             }
             sleep(PAUSE * 3).await;
         }
+
         // The groups change their voters in this time.
         sleep(Duration::from_millis(rng.below(600))).await;
         self.maybe_crash(400);
         self.wait_for(node, |member| member.is_gone).await;
         world.trace.log(|| format!("node {node} is gone"));
+
         // Clients still reach it for a while. If it is down, it comes back once more.
         sleep(Duration::from_millis(rng.below(1_500))).await;
         while !world.up().contains(&node) {
@@ -134,13 +162,20 @@ impl Operator {
         world.retire(node);
     }
 
-    /// With this probability per thousand, crashes the catalog's leader, which changes the members, or the leader of any group.
+    /// With this probability per thousand, crashes the catalog's leader, which changes the members,
+    /// or the leader of any group.
     fn maybe_crash(&self, chance: u64) {
         let world = &self.world;
         let rng = &self.rng;
-        let group = if rng.per_mille(500) { Some(CATALOG) } else { rng.pick(&world.groups().collect::<Vec<_>>()) };
+        let group = if rng.per_mille(500) {
+            Some(CATALOG)
+        } else {
+            rng.pick(&world.groups().collect::<Vec<_>>())
+        };
         let victim = group.and_then(|group| world.leader(group));
-        if let Some(node) = victim.filter(|_| self.may_crash.load(Ordering::Relaxed) && rng.per_mille(chance)) {
+        if let Some(node) =
+            victim.filter(|_| self.may_crash.load(Ordering::Relaxed) && rng.per_mille(chance))
+        {
             world.fail(node);
         }
     }
@@ -154,7 +189,11 @@ impl Operator {
 
     /// Whether a running node has this record of a member.
     fn is_known(&self, node: u64, is_reached: impl Fn(&Member) -> bool) -> bool {
-        let has_it = |live: &Node| live.catalog(|catalog| catalog.members().get(node).is_some_and(|member| is_reached(member)));
+        let has_it = |live: &Node| {
+            live.catalog(|catalog| {
+                catalog.members().get(node).is_some_and(|member| is_reached(member))
+            })
+        };
         self.world.up().into_iter().any(|asked| self.world.inspect(asked, has_it) == Some(true))
     }
 }

@@ -1,5 +1,6 @@
-//! A hold is refused without a log entry, because the event is sold out. The seat comes back, and a copy of the hold reaches a node that
-//! has seen none of this. It must be refused too. Random faults rarely produce this order, so it is staged after they are over.
+//! A hold is refused without a log entry, because the event is sold out. The seat comes back, and a
+//! copy of the hold reaches a node that has seen none of this. It must be refused too. Random
+//! faults rarely produce this order, so it is staged after they are over.
 
 use std::time::Duration;
 
@@ -17,15 +18,22 @@ use crate::sim::world::World;
 /// How long it may take to put the event on sale.
 const STAGE_MAX: Duration = Duration::from_secs(120);
 
-/// Stages it. All nodes must be running. `None` if a step did not succeed, for example because the leader changed.
+/// Stages it. All nodes must be running. `None` if a step did not succeed, for example because the
+/// leader changed.
 pub async fn run(world: &World) -> Option<()> {
     let rng = Rng::new(world.options.seed, "late copy");
-    let event = *timeout(STAGE_MAX, stage::put_on_sale(world, "sold out", 1, 1, 0)).await.ok()?.first()?;
+    let event =
+        *timeout(STAGE_MAX, stage::put_on_sale(world, "sold out", 1, 1, 0)).await.ok()?.first()?;
     let group = world.event_group(event);
     let leader = world.leader(group)?;
     let behind = world.up_with(group).into_iter().find(|node| *node != leader)?;
     let cx = context(&rng, Freshness::Linearizable);
-    let round = world.ask(behind, |backend| async move { backend.seat_map(cx, event).await }).await?.ok()?.value.round;
+    let round = world
+        .ask(behind, |backend| async move { backend.seat_map(cx, event).await })
+        .await?
+        .ok()?
+        .value
+        .round;
     let buyer = || Intent {
         user: UserId::new(0, Slot::new(5), u128::from(rng.next())),
         request: fresh_request(&rng),
@@ -41,11 +49,24 @@ pub async fn run(world: &World) -> Option<()> {
     let Done::Hold(held) = send(world, &rng, leader, &first).await?.ok()? else { return None };
     // This one ends the sale round.
     send(world, &rng, leader, &second).await?.err()?;
-    send(world, &rng, leader, &late).await?.err().filter(|failure| matches!(failure, Failure::Rejected(..)))?;
-    send(world, &rng, leader, &Intent { request: fresh_request(&rng), op: Op::Release(event, held.hold), ..first }).await?.ok()?;
+    send(world, &rng, leader, &late)
+        .await?
+        .err()
+        .filter(|failure| matches!(failure, Failure::Rejected(..)))?;
+    send(
+        world,
+        &rng,
+        leader,
+        &Intent { request: fresh_request(&rng), op: Op::Release(event, held.hold), ..first },
+    )
+    .await?
+    .ok()?;
     world.net.heal(true);
     if send(world, &rng, behind, &late).await?.is_ok() {
-        world.trace.violation("refused_hold_succeeded", format!("a copy was refused, and a later one succeeded: {late:?}"));
+        world.trace.violation(
+            "refused_hold_succeeded",
+            format!("a copy was refused, and a later one succeeded: {late:?}"),
+        );
     }
     Some(())
 }
@@ -53,5 +74,9 @@ pub async fn run(world: &World) -> Option<()> {
 async fn send(world: &World, rng: &Rng, node: u64, intent: &Intent) -> Option<BackendResult<Done>> {
     let cx = context(rng, Freshness::Local);
     let intent = intent.clone();
-    world.ask(node, |backend| async move { perform(backend.as_ref(), cx, intent).await.map(|(done, _)| done) }).await
+    world
+        .ask(node, |backend| async move {
+            perform(backend.as_ref(), cx, intent).await.map(|(done, _)| done)
+        })
+        .await
 }

@@ -1,5 +1,6 @@
-//! An event that is over. An operator archives it again and again, while staff read its orders, refund them late and give it new dates.
-//! Commands of earlier archivings and recalls arrive again, as proposals can that were delayed.
+//! An event that is over. An operator archives it again and again, while staff read its orders,
+//! refund them late and give it new dates. Commands of earlier archivings and recalls arrive again,
+//! as proposals can that were delayed.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -36,7 +37,8 @@ pub struct Past {
     pub(super) rng: Rng,
     history: Arc<History>,
     buyer: UserId,
-    /// Its orders, with their holds. The tickets of the first are never returned, so it can always get another refund.
+    /// Its orders, with their holds. The tickets of the first are never returned, so it can always
+    /// get another refund.
     orders: Vec<(HoldId, OrderId)>,
 }
 
@@ -46,12 +48,23 @@ impl Past {
         let rng = Rng::new(world.options.seed, "staff");
         let event = stage::put_on_sale(world, "past", 1, ORDERS, PRICE).await[0];
         let buyer = UserId::new(BEGIN_US / 1000, Slot::new(9), u128::from(rng.next()));
-        let mut past = Self { event, world: Arc::clone(world), rng, history: Arc::clone(history), buyer, orders: Vec::new() };
+        let mut past = Self {
+            event,
+            world: Arc::clone(world),
+            rng,
+            history: Arc::clone(history),
+            buyer,
+            orders: Vec::new(),
+        };
+
         // A hold before the sale has opened is refused, and so is every repeat of it.
-        let is_open = |ledger: &SeatLedger| ledger.event(event).is_some_and(|sale| sale.state() == SaleState::OnSale);
+        let is_open = |ledger: &SeatLedger| {
+            ledger.event(event).is_some_and(|sale| sale.state() == SaleState::OnSale)
+        };
         while world.up().into_iter().all(|node| past.inspect(node, is_open) != Some(true)) {
             sleep(PAUSE).await;
         }
+
         for seat in (0..ORDERS).map(SeatIndex) {
             if let Done::Hold(held) = past.retry(Op::Hold(event, vec![seat], None)).await {
                 past.retry(Op::Pay(event, held.hold)).await;
@@ -59,11 +72,15 @@ impl Past {
         }
         past.orders = history.purchases(buyer);
         let rng = past.rng.clone();
-        stage::retry_on_holder(world, world.event_group(event), |backend| move_start(backend, rng.clone(), event, in_ms(world, 500))).await;
+        stage::retry_on_holder(world, world.event_group(event), |backend| {
+            move_start(backend, rng.clone(), event, in_ms(world, 500))
+        })
+        .await;
         past
     }
 
-    /// Archives the event until it is stopped. Sometimes it recalls the event, or gives it a new date.
+    /// Archives the event until it is stopped. Sometimes it recalls the event, or gives it a new
+    /// date.
     pub async fn act_as_operator(self: Arc<Self>, stop: Arc<AtomicBool>) {
         let world = &self.world;
         let rng = &self.rng;
@@ -74,7 +91,13 @@ impl Past {
             let Some(node) = rng.pick(&self.holders()) else { continue };
             let cx = context(rng, Freshness::Local);
             match rng.below(20) {
-                0 => drop(world.ask(node, |backend| move_start(backend, rng.clone(), event, in_ms(world, 1500))).await),
+                0 => drop(
+                    world
+                        .ask(node, |backend| {
+                            move_start(backend, rng.clone(), event, in_ms(world, 1500))
+                        })
+                        .await,
+                ),
                 1 => drop(self.recall(node, cx).await),
                 2..6 => {
                     let place = rng.below(late.len() as u64) as usize;
@@ -82,7 +105,12 @@ impl Past {
                 }
                 _ => {
                     self.archive(node, cx).await;
-                    late.extend(self.commands_so_far(node).into_iter().filter(|command| !late.contains(command)).collect::<Vec<_>>());
+                    late.extend(
+                        self.commands_so_far(node)
+                            .into_iter()
+                            .filter(|command| !late.contains(command))
+                            .collect::<Vec<_>>(),
+                    );
                 }
             }
         }
@@ -97,8 +125,13 @@ impl Past {
             sleep(Duration::from_millis(rng.range(1, world.options.think_ms.max(1000)))).await;
             let Some((hold, order)) = rng.pick(&self.orders) else { return };
             if rng.per_mille(350) {
-                let what = if order != self.orders[0].1 && rng.per_mille(150) { Refund::AllByStaff } else { Refund::Goodwill(1) };
-                settle(world, history, rng, &self.intend(Op::Refund(hold, order, what)), TRIES).await;
+                let what = if order != self.orders[0].1 && rng.per_mille(150) {
+                    Refund::AllByStaff
+                } else {
+                    Refund::Goodwill(1)
+                };
+                settle(world, history, rng, &self.intend(Op::Refund(hold, order, what)), TRIES)
+                    .await;
             }
             read_order(world, history, rng, hold, order).await;
         }
@@ -122,15 +155,21 @@ impl Past {
     /// Asks a node once to archive the event. Returns whether it is archived.
     pub(super) async fn archive(&self, node: u64, cx: Context) -> bool {
         let event = self.event;
-        let done = self.world.ask(node, |backend| async move { backend.archive_now(cx, event).await }).await;
+        let done = self
+            .world
+            .ask(node, |backend| async move { backend.archive_now(cx, event).await })
+            .await;
         let file = done.and_then(Result::ok).and_then(|done| done.value.file);
-        file.inspect(|file| self.world.trace.log(|| format!("the past event is in {file}"))).is_some()
+        file.inspect(|file| self.world.trace.log(|| format!("the past event is in {file}")))
+            .is_some()
     }
 
     /// Asks a node once to recall the event. `None` when it does not respond.
     pub(super) async fn recall(&self, node: u64, cx: Context) -> Option<BackendResult<()>> {
         let event = self.event;
-        self.world.ask(node, |backend| async move { backend.recall_now(cx, event).await.map(drop) }).await
+        self.world
+            .ask(node, |backend| async move { backend.recall_now(cx, event).await.map(drop) })
+            .await
     }
 
     /// Refunds a cent. Returns when that is acknowledged.
@@ -142,7 +181,9 @@ impl Past {
     /// Reads the order that [`Past::refund`] changes, and checks it.
     pub(super) async fn read(&self) {
         let (hold, order) = self.orders[0];
-        while !read_order(&self.world, &self.history, &self.rng, hold, order).await && !self.world.trace.is_broken() {
+        while !read_order(&self.world, &self.history, &self.rng, hold, order).await
+            && !self.world.trace.is_broken()
+        {
             sleep(PAUSE).await;
         }
     }
@@ -152,40 +193,74 @@ impl Past {
         self.world.inspect(node, |live| live.seats(self.world.event_group(self.event), select))?
     }
 
-    /// The commands that created the event, that archived it and that recall it. Empty unless the node has it archived, in an intact file.
+    /// The commands that created the event, that archived it and that recall it. Empty unless the
+    /// node has it archived, in an intact file.
     pub(super) fn commands_so_far(&self, node: u64) -> Vec<SeatCommand> {
         let event = self.event;
-        let created = self.world.inspect(node, |live| live.catalog(|catalog| catalog.event(event).cloned())).flatten();
+        let created = self
+            .world
+            .inspect(node, |live| live.catalog(|catalog| catalog.event(event).cloned()))
+            .flatten();
         let commands = |ledger: &SeatLedger| {
             let created = created?;
             let file = ledger.stubs().archived(event)?.file;
             let bytes = archive_files::content(&self.world, node, ledger, event)?;
             Some(vec![
                 SeatCommand::CreateEvent { event, plan: created.plan, terms: created.terms },
-                SeatCommand::Archive(ArchiveCommand::Archive { event, file, digest: file.digest, fences: ledger.stubs().fences() }),
-                SeatCommand::Archive(ArchiveCommand::Recall { event, file: file.id, offset: 0, bytes }),
+                SeatCommand::Archive(ArchiveCommand::Archive {
+                    event,
+                    file,
+                    digest: file.digest,
+                    fences: ledger.stubs().fences(),
+                }),
+                SeatCommand::Archive(ArchiveCommand::Recall {
+                    event,
+                    file: file.id,
+                    offset: 0,
+                    bytes,
+                }),
             ])
         };
         self.inspect(node, commands).flatten().unwrap_or_default()
     }
 
-    /// Proposes commands at a node, each once. None of them may put the event on sale while it is archived.
+    /// Proposes commands at a node, each once. None of them may put the event on sale while it is
+    /// archived.
     pub(super) async fn propose(&self, node: u64, commands: &[SeatCommand]) {
-        let Some(group) = self.world.inspect(node, |live| live.raft().group(self.world.event_group(self.event))).flatten() else { return };
+        let Some(group) = self
+            .world
+            .inspect(node, |live| live.raft().group(self.world.event_group(self.event)))
+            .flatten()
+        else {
+            return;
+        };
         for command in commands {
             let group = group.clone();
             let bytes = SeatLedger::encode_command(command);
             let deadline = Instant::now() + Duration::from_secs(3);
-            let _ = self.world.ask(node, |_| async move { group.propose(bytes.into(), deadline).await }).await;
-            let has_both = |ledger: &SeatLedger| ledger.event(self.event).is_some() && ledger.stubs().archived(self.event).is_some();
+            let _ = self
+                .world
+                .ask(node, |_| async move { group.propose(bytes.into(), deadline).await })
+                .await;
+            let has_both = |ledger: &SeatLedger| {
+                ledger.event(self.event).is_some() && ledger.stubs().archived(self.event).is_some()
+            };
             if self.world.up().into_iter().any(|node| self.inspect(node, has_both) == Some(true)) {
-                return self.world.trace.violation("created_again", format!("{} is archived, and has a new sale", self.event));
+                return self.world.trace.violation(
+                    "created_again",
+                    format!("{} is archived, and has a new sale", self.event),
+                );
             }
         }
     }
 
     fn intend(&self, op: Op) -> Intent {
-        let intent = Intent { user: self.buyer, request: fresh_request(&self.rng), op, invoked_us: self.world.trace.now_us() };
+        let intent = Intent {
+            user: self.buyer,
+            request: fresh_request(&self.rng),
+            op,
+            invoked_us: self.world.trace.now_us(),
+        };
         self.history.record_invoked(&intent);
         intent
     }
@@ -194,7 +269,9 @@ impl Past {
     async fn retry(&self, op: Op) -> Done {
         let intent = self.intend(op);
         loop {
-            let done = settle(&self.world, &self.history, &self.rng, &intent, TRIES).await.unwrap_or(Done::Pending);
+            let done = settle(&self.world, &self.history, &self.rng, &intent, TRIES)
+                .await
+                .unwrap_or(Done::Pending);
             if done != Done::Pending || self.world.trace.is_broken() {
                 return done;
             }
@@ -208,7 +285,12 @@ fn in_ms(world: &World, ms: u64) -> Timestamp {
     Timestamp(BEGIN_US + world.trace.now_us() + ms * 1000)
 }
 
-async fn move_start(backend: Arc<dyn Backend>, rng: Rng, event: EventId, starts_at: Timestamp) -> BackendResult<()> {
+async fn move_start(
+    backend: Arc<dyn Backend>,
+    rng: Rng,
+    event: EventId,
+    starts_at: Timestamp,
+) -> BackendResult<()> {
     let cx = context(&rng, Freshness::Linearizable);
     let caller = stage::coordinator();
     let request = fresh_request(&rng);

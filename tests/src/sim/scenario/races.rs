@@ -1,4 +1,5 @@
-//! The races that the rules of the archive prevent. Random faults rarely produce them, so each is staged after the faults are over.
+//! The races that the rules of the archive prevent. Random faults rarely produce them, so each is
+//! staged after the faults are over.
 
 use std::time::Duration;
 
@@ -34,14 +35,20 @@ pub async fn run(past: &Past) {
     }
 }
 
-/// The commands of an earlier file arrive after a refund: first while the event is in memory, then while it is in a newer file.
+/// The commands of an earlier file arrive after a refund: first while the event is in memory, then
+/// while it is in a newer file.
 async fn repeat_old_commands(past: &Past) {
     let world = &past.world;
     world.trace.log(|| "old commands arrive again".to_owned());
     let mut old = Vec::new();
     while old.is_empty() {
         archive(past).await;
-        old = world.up().into_iter().map(|node| past.commands_so_far(node)).find(|found| !found.is_empty()).unwrap_or_default();
+        old = world
+            .up()
+            .into_iter()
+            .map(|node| past.commands_so_far(node))
+            .find(|found| !found.is_empty())
+            .unwrap_or_default();
         sleep(PAUSE).await;
     }
     refund_and_settle(past).await;
@@ -52,19 +59,35 @@ async fn repeat_old_commands(past: &Past) {
     if let Some(Err(Failure::ArchiveUnreadable { is_lost: true })) =
         past.recall(any_holder(past), context(&past.rng, Freshness::Local)).await
     {
-        world.trace.violation("archive_file_lost", "the event cannot be recalled, although a node has its file".to_owned());
+        world.trace.violation(
+            "archive_file_lost",
+            "the event cannot be recalled, although a node has its file".to_owned(),
+        );
     }
     past.read().await;
 }
 
-/// Lets a node write a new file of the event, but holds up its request to one replica until `meanwhile` has happened.
+/// Lets a node write a new file of the event, but holds up its request to one replica until
+/// `meanwhile` has happened.
 async fn while_archiving(past: &Past, meanwhile: impl Future<Output = ()>) {
     let world = &past.world;
     refund_and_settle(past).await;
     let node = any_holder(past);
     let holders = past.holders();
-    world.net.stall(node, holders.iter().chain(&holders).copied().skip_while(|holder| *holder != node).nth(1).unwrap_or(node));
-    let cx = Context { deadline: std::time::Instant::now() + STALLED_MAX, ..context(&past.rng, Freshness::Local) };
+    world.net.stall(
+        node,
+        holders
+            .iter()
+            .chain(&holders)
+            .copied()
+            .skip_while(|holder| *holder != node)
+            .nth(1)
+            .unwrap_or(node),
+    );
+    let cx = Context {
+        deadline: std::time::Instant::now() + STALLED_MAX,
+        ..context(&past.rng, Freshness::Local)
+    };
     let overtake = async {
         sleep(WRITING_MAX).await;
         archive_files::check_voters(world);
@@ -81,7 +104,9 @@ fn any_holder(past: &Past) -> u64 {
 }
 
 async fn archive(past: &Past) {
-    while !past.archive(any_holder(past), context(&past.rng, Freshness::Local)).await && !past.world.trace.is_broken() {
+    while !past.archive(any_holder(past), context(&past.rng, Freshness::Local)).await
+        && !past.world.trace.is_broken()
+    {
         sleep(4 * PAUSE).await;
     }
     archive_files::check_voters(&past.world);
@@ -91,9 +116,12 @@ async fn archive(past: &Past) {
 async fn refund_and_settle(past: &Past) {
     past.refund().await;
     let is_settled = |ledger: &SeatLedger| {
-        ledger.outbox_targets().is_empty() && ledger.event(past.event).is_none_or(|sale| sale.check_settled(ledger.at()).is_ok())
+        ledger.outbox_targets().is_empty()
+            && ledger.event(past.event).is_none_or(|sale| sale.check_settled(ledger.at()).is_ok())
     };
-    while past.holders().into_iter().any(|node| past.inspect(node, is_settled) != Some(true)) && !past.world.trace.is_broken() {
+    while past.holders().into_iter().any(|node| past.inspect(node, is_settled) != Some(true))
+        && !past.world.trace.is_broken()
+    {
         sleep(PAUSE).await;
     }
 }
@@ -106,7 +134,13 @@ async fn add_node(past: &Past) {
     let group = world.event_group(past.event);
     let token = members::invite(world, rng, node, world.shard_of(world.holders(group)[0])).await;
     members::start(world, rng, members::join(world, rng, node, &token).await).await;
-    let votes = || world.inspect(node, |live| live.raft().group(group).is_some_and(|group| group.status().voters.contains(&NodeId(node))));
+    let votes = || {
+        world.inspect(node, |live| {
+            live.raft()
+                .group(group)
+                .is_some_and(|group| group.status().voters.contains(&NodeId(node)))
+        })
+    };
     while votes() != Some(true) && !world.trace.is_broken() {
         sleep(PAUSE).await;
     }

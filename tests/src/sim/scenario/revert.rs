@@ -1,5 +1,6 @@
-//! A running node is saved with its memory, sells a seat, and is reverted. Then another buyer asks it for the same seat. A minority is down
-//! all the time, so the second sale needs the acknowledgement of nodes that know the first.
+//! A running node is saved with its memory, sells a seat, and is reverted. Then another buyer asks
+//! it for the same seat. A minority is down all the time, so the second sale needs the
+//! acknowledgement of nodes that know the first.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -34,14 +35,18 @@ impl Nemesis {
         self.end_current_faults().await;
         let world = Arc::clone(&self.world);
         let Ok(events) = timeout(STAGE_MAX, stage::set(&world, "revert")).await else {
-            return world.trace.violation("stuck", "no new event is on sale, although there are no faults".to_owned());
+            return world.trace.violation(
+                "stuck",
+                "no new event is on sale, although there are no faults".to_owned(),
+            );
         };
         let event = events[0];
         let group = world.event_group(events[0]);
         let up = world.up_with(group);
         let leader = world.leader(group).filter(|_| self.rng.per_mille(750));
         let Some(node) = leader.or(self.rng.pick(&up)) else { return };
-        let away: Vec<u64> = up.iter().copied().filter(|other| *other != node).take(up.len() / 2).collect();
+        let away: Vec<u64> =
+            up.iter().copied().filter(|other| *other != node).take(up.len() / 2).collect();
         world.trace.log(|| format!("node {node} will be reverted; nodes down: {away:?}"));
         self.kill(&away);
         self.wait(1000).await;
@@ -56,10 +61,16 @@ impl Nemesis {
         let Some(original) = world.inspect(node, |live| live.backend()) else { return };
         let saved = match world.save(node).await {
             Ok(saved) => saved,
-            Err(error) => return world.trace.violation("refused_to_start", format!("the stand-in of node {node}: {error:#}")),
+            Err(error) => {
+                return world.trace.violation(
+                    "refused_to_start",
+                    format!("the stand-in of node {node}: {error:#}"),
+                );
+            }
         };
         let first = self.buyer(event);
         let second = self.buyer(event);
+
         // A leader that is asked before it reaches a peer has filled its log again by then.
         let early = self.rng.per_mille(600).then(|| self.hold(Arc::clone(&original), &second));
         let is_sold = self.hold_until_sold(node, &first).await;
@@ -68,7 +79,10 @@ impl Nemesis {
         let is_sold_again = matches!(timeout(SECOND_SALE_MAX, second).await, Ok(Ok(true)));
         world.trace.log(|| format!("sold before the revert: {is_sold}, after it: {is_sold_again}"));
         if is_sold && is_sold_again {
-            world.trace.violation("double_sale", format!("the reverted node {node} gave seat 0 of {event:?} to a second buyer"));
+            world.trace.violation(
+                "double_sale",
+                format!("the reverted node {node} gave seat 0 of {event:?} to a second buyer"),
+            );
         } else if is_sold {
             self.expect_refusal(node).await;
         }
@@ -78,12 +92,20 @@ impl Nemesis {
     fn buyer(&self, event: EventId) -> Intent {
         let user = UserId::new(0, Slot::new(5), u128::from(self.rng.next()));
         let op = Op::Hold(event, vec![SeatIndex(0)], None);
-        Intent { user, request: fresh_request(&self.rng), op, invoked_us: self.world.trace.now_us() }
+        Intent {
+            user,
+            request: fresh_request(&self.rng),
+            op,
+            invoked_us: self.world.trace.now_us(),
+        }
     }
 
     /// Sends a request once. The result is whether the buyer got the seat.
     fn hold(&self, backend: Arc<dyn Backend>, intent: &Intent) -> JoinHandle<bool> {
-        let cx = Context { deadline: std::time::Instant::now() + CALL_MAX, ..context(&self.rng, Freshness::Local) };
+        let cx = Context {
+            deadline: std::time::Instant::now() + CALL_MAX,
+            ..context(&self.rng, Freshness::Local)
+        };
         let intent = intent.clone();
         tokio::spawn(async move { perform(backend.as_ref(), cx, intent).await.is_ok() })
     }
@@ -93,7 +115,11 @@ impl Nemesis {
         for _ in 0..TRIES {
             let cx = context(&self.rng, Freshness::Local);
             let intent = intent.clone();
-            if let Some(Ok(_)) = self.world.ask(node, |backend| async move { perform(backend.as_ref(), cx, intent).await }).await {
+            if let Some(Ok(_)) = self
+                .world
+                .ask(node, |backend| async move { perform(backend.as_ref(), cx, intent).await })
+                .await
+            {
                 return true;
             }
             sleep(PAUSE).await;

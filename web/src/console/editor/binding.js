@@ -1,4 +1,5 @@
-// Connects inputs to a form's state by paths such as `sale/limit`, and shows each error at its input.
+// Connects inputs to a form's state by paths such as `sale/limit`, and shows
+// each error at its input.
 
 import { t } from "../../shared/texts.js";
 import { html, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
@@ -6,14 +7,24 @@ import { Input } from "../parts.js";
 
 /** @template F @typedef {ReturnType<typeof useBinding<F>>} Binding */
 
-/** A copy with another value at a path. @param {any} object @param {string[]} path @param {unknown} value @returns {any} */
+/**
+ * A copy with another value at a path.
+ * @param {any} object
+ * @param {string[]} path
+ * @param {unknown} value
+ * @returns {any}
+ */
 function changed(object, [name, ...rest], value) {
   const copy = Array.isArray(object) ? [...object] : { ...object };
   copy[name] = rest.length > 0 ? changed(object[name], rest, value) : value;
   return copy;
 }
 
-/** @template F @param {() => F} first @param {(next: F, before: F) => F} [adjust] changes what depends on a changed field */
+/**
+ * @template F
+ * @param {() => F} first
+ * @param {(next: F, before: F) => F} [adjust] changes what depends on a changed field
+ */
 export function useBinding(first, adjust = (next) => next) {
   const [form, setForm] = useState(first);
   const [errors, setErrors] = useState(/** @type {Record<string, string>} */ ({}));
@@ -21,7 +32,9 @@ export function useBinding(first, adjust = (next) => next) {
   const root = useRef(/** @type {HTMLElement | null} */ (null));
   const own = useRef({ newest: form, mustFocus: false }).current;
   useLayoutEffect(() => {
-    const inputs = /** @type {HTMLInputElement[]} */ ([...(root.current?.querySelectorAll("[aria-invalid]") ?? [])]);
+    const inputs = /** @type {HTMLInputElement[]} */ ([
+      ...(root.current?.querySelectorAll("[aria-invalid]") ?? []),
+    ]);
     for (const input of inputs) input.closest("details")?.setAttribute("open", "");
     if (own.mustFocus) inputs[0]?.focus();
     own.mustFocus = false;
@@ -32,15 +45,28 @@ export function useBinding(first, adjust = (next) => next) {
     );
   }, [errors]);
 
-  /** @param {string} path empty for the whole form @param {unknown} value */
+  /**
+   * @param {string} path empty for the whole form
+   * @param {unknown} value
+   */
   const set = (path, value) => {
-    setForm((own.newest = path ? adjust(changed(own.newest, path.split("/"), value), own.newest) : /** @type {F} */ (value)));
-    const isAffected = (/** @type {string} */ other) => other.startsWith(path) || path.startsWith(`${other}/`);
+    setForm(
+      (own.newest = path
+        ? adjust(changed(own.newest, path.split("/"), value), own.newest)
+        : /** @type {F} */ (value)),
+    );
+    const isAffected = (/** @type {string} */ other) =>
+      other.startsWith(path) || path.startsWith(`${other}/`);
     setErrors((last) =>
-      Object.keys(last).some(isAffected) ? Object.fromEntries(Object.entries(last).filter(([one]) => !isAffected(one))) : last,
+      Object.keys(last).some(isAffected)
+        ? Object.fromEntries(Object.entries(last).filter(([one]) => !isAffected(one)))
+        : last,
     );
   };
-  /** The properties of an input. @param {string} path */
+  /**
+   * The properties of an input.
+   * @param {string} path
+   */
   const props = (path, isCheck = false) => {
     const value = path.split("/").reduce((/** @type {any} */ object, name) => object?.[name], form);
     const onInput = (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget: input }) =>
@@ -60,8 +86,18 @@ export function useBinding(first, adjust = (next) => next) {
     newest: () => own.newest,
     /** @param {Record<string, string>} found */
     refuse: (found, mustFocus = true) => ((own.mustFocus = mustFocus), setErrors(found)),
-    /** @param {string} path @param {string} label the id of a text @param {Record<string, unknown>} [input] */
-    field: (path, label, input = {}) =>
-      html`<${Input} label=${t(label)} error=${errors[path]} ...${props(path, input.type === "checkbox")} ...${input} />`,
+    /**
+     * @param {string} path
+     * @param {string} label the id of a text
+     * @param {Record<string, unknown>} [input]
+     */
+    field: (path, label, input = {}) => html`
+      <${Input}
+        label=${t(label)}
+        error=${errors[path]}
+        ...${props(path, input.type === "checkbox")}
+        ...${input}
+      />
+    `,
   };
 }

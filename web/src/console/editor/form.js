@@ -1,4 +1,5 @@
-// What an organiser has typed about an event, and how it becomes a request. Pure. Errors are named by the path of their field in the form.
+// What an organiser has typed about an event, and how it becomes a request. Pure. Errors are named
+// by the path of their field in the form.
 
 import { t } from "../../shared/texts.js";
 import { currencyIn, decimalsOf, localOf, MINUTE, Parser, scaled, unscaled } from "../values.js";
@@ -14,7 +15,17 @@ import { blankLine, layoutOf } from "./rows.js";
  * @property {string} source
  * @property {{pointer: string, detail: string}[]} [warnings]
  */
-/** @typedef {{name: string, unit: string, value: string, most: string, note: string, accompanied: boolean, active: boolean}} TypeForm */
+/**
+ * @typedef {{
+ *   name: string,
+ *   unit: string,
+ *   value: string,
+ *   most: string,
+ *   note: string,
+ *   accompanied: boolean,
+ *   active: boolean,
+ * }} TypeForm
+ */
 /**
  * @typedef {object} PolicyForm
  * @property {string} type
@@ -22,10 +33,14 @@ import { blankLine, layoutOf } from "./rows.js";
  * @property {string} floor
  * @property {string} ceiling
  * @property {string} since when the sale is expected to begin, unless it has a time
- * @property {Schema<"PricePolicy">} [tuned] the policy of a running sale, whose curve and steps stay
+ * @property {Schema<"PricePolicy">} [tuned] the policy of a running sale, whose
+ *   curve and steps stay
  */
 
-/** Ground, shape and text, as in api/src/pages/palette.rs. The preview needs them before anything is saved. */
+/**
+ * Ground, shape and text, as in api/src/pages/palette.rs. The preview needs them
+ * before anything is saved.
+ */
 export const PALETTES = /** @type {Record<string, string>} */ ({
   vermilion: "#ef4d26 #f7ede2 #1b1b1e",
   petrol: "#0b3c49 #f0c808 #fff1d0",
@@ -55,8 +70,17 @@ export const blankForm = (zone, palette = "petrol") => ({
   age: "",
   images: /** @type {Schema<"Image">[]} */ ([]),
   organiser: { name: "", email: "" },
-  /** `created` is the venue that this form has made from the fields, and corrects when they change. */
-  venue: { id: "", name: "", city: "", address: "", time_zone: zone, created: /** @type {Schema<"Venue"> | null} */ (null) },
+  /**
+   * `created` is the venue that this form has made from the fields, and corrects when they change.
+   */
+  venue: {
+    id: "",
+    name: "",
+    city: "",
+    address: "",
+    time_zone: zone,
+    created: /** @type {Schema<"Venue"> | null} */ (null),
+  },
   plan: {
     kind: "standing",
     capacity: "",
@@ -74,62 +98,97 @@ export const blankForm = (zone, palette = "petrol") => ({
   removed: /** @type {{name: string, price: string, policy: PolicyForm | null}[]} */ ([]),
   types: /** @type {TypeForm[]} */ ([]),
   tax: "",
-  sale: { opening: "now", opens: "", ends: "", limit: "8", minutes: "10", offer: "", orphans: true },
+  sale: {
+    opening: "now",
+    opens: "",
+    ends: "",
+    limit: "8",
+    minutes: "10",
+    offer: "",
+    orphans: true,
+  },
   refunds: { who: "staff", hours: "", percent: "", fixed: "" },
   entry: { before: "60", after: "", reentry: "", times: "2", transfer: true },
 });
 
-/** What the API makes a plan from; null if it already has the plan. @param {EventForm["plan"]} plan @param {Parser} parse */
+/**
+ * What the API makes a plan from; null if it already has the plan.
+ * @param {EventForm["plan"]} plan
+ * @param {Parser} parse
+ */
 export function planSource({ kind, capacity, lines, marks }, parse) {
   if (kind === "rows") {
     const { layout, errors } = layoutOf(lines, marks);
     Object.assign(parse.errors, errors);
     return layout;
   }
-  return kind === "standing" ? { standing: { capacity: parse.whole("plan/capacity", capacity, true) } } : null;
+  return kind === "standing"
+    ? { standing: { capacity: parse.whole("plan/capacity", capacity, true) } }
+    : null;
 }
 
-/** The uploaded plan, if it still is what the form describes. @param {EventForm["plan"]} plan */
+/**
+ * The uploaded plan, if it still is what the form describes.
+ * @param {EventForm["plan"]} plan
+ */
 export function storedPlan(plan) {
   const source = planSource(plan, new Parser());
   return plan.stored?.source === (source ? JSON.stringify(source) : plan.kind) ? plan.stored : null;
 }
 
-/** The names of the price levels, as far as they are known. @param {EventForm["plan"]} plan */
+/**
+ * The names of the price levels, as far as they are known.
+ * @param {EventForm["plan"]} plan
+ */
 export function levelsOf(plan) {
-  const typed = plan.kind === "rows" ? layoutOf(plan.lines, {}).layout.levels.map(({ name }) => name) : null;
+  const typed =
+    plan.kind === "rows" ? layoutOf(plan.lines, {}).layout.levels.map(({ name }) => name) : null;
   const levels = typed ?? storedPlan(plan)?.levels ?? [];
   return levels.length > 0 ? levels : [""];
 }
 
 /**
  * The number of places of each level.
- * @param {{levels: unknown[], sections: {rows: {seats: unknown[][]}[]}[], areas?: {level: number, capacity: number}[]}} layout
+ * @param {{
+ *   levels: unknown[],
+ *   sections: {rows: {seats: unknown[][]}[]}[],
+ *   areas?: {level: number, capacity: number}[],
+ * }} layout
  */
 export function placesIn({ levels, sections, areas = [] }) {
   const places = levels.map(() => 0);
-  for (const { rows } of sections) for (const { seats } of rows) for (const [, level] of seats) places[Number(level)]++;
+  for (const { rows } of sections)
+    for (const { seats } of rows) for (const [, level] of seats) places[Number(level)]++;
   for (const { level, capacity } of areas) places[level] += capacity;
   return places;
 }
 
 /**
- * The levels that need a price, each with its index. A plan from a file may also have levels without places.
- * @param {EventForm["plan"]} plan @returns {{name: string, at: number, places?: number}[]}
+ * The levels that need a price, each with its index. A plan from a file may also have
+ * levels without places.
+ * @param {EventForm["plan"]} plan
+ * @returns {{name: string, at: number, places?: number}[]}
  */
 export function usedLevels(plan) {
-  const places = plan.kind === "rows" ? placesIn(layoutOf(plan.lines, {}).layout) : storedPlan(plan)?.places;
+  const places =
+    plan.kind === "rows" ? placesIn(layoutOf(plan.lines, {}).layout) : storedPlan(plan)?.places;
   const levels = levelsOf(plan).map((name, at) => ({ name, at, places: places?.[at] }));
   return plan.kind === "rows" ? levels : levels.filter((level) => level.places !== 0);
 }
 
-/** Keeps each price and policy with its level's name when the plan changes. @param {EventForm} form @param {EventForm} before */
+/**
+ * Keeps each price and policy with its level's name when the plan changes.
+ * @param {EventForm} form
+ * @param {EventForm} before
+ */
 export function withPricesMoved(form, before) {
   if (form.plan === before.plan) return form;
   const names = levelsOf(form.plan);
   const oldNames = levelsOf(before.plan);
   if (JSON.stringify(names) === JSON.stringify(oldNames)) return form;
-  const mayRename = names.length === oldNames.length && (names.length === 1 || [form, before].every(({ plan }) => plan.kind === "rows"));
+  const mayRename =
+    names.length === oldNames.length &&
+    (names.length === 1 || [form, before].every(({ plan }) => plan.kind === "rows"));
   const known = oldNames.map((name, at) => ({
     name: mayRename && !names.includes(name) && !oldNames.includes(names[at]) ? names[at] : name,
     price: before.prices[at] ?? "",
@@ -145,13 +204,20 @@ export function withPricesMoved(form, before) {
   };
 }
 
-/** @param {Schema<"PricePolicy"> | undefined} policy @param {number} decimals @returns {PolicyForm} */
+/**
+ * @param {Schema<"PricePolicy"> | undefined} policy
+ * @param {number} decimals
+ * @returns {PolicyForm}
+ */
 export function policyForm(policy, decimals) {
   const tiers = policy?.tiers ?? [];
   let sold = 0;
   const steps = tiers
     .slice(1)
-    .map(({ price }, at) => ({ after: String((sold += tiers[at].places ?? 0)), price: unscaled(price, decimals) }));
+    .map(({ price }, at) => ({
+      after: String((sold += tiers[at].places ?? 0)),
+      price: unscaled(price, decimals),
+    }));
   return {
     type: policy?.type ?? "fixed",
     steps: steps.length > 0 ? steps : [{ after: "", price: "" }],
@@ -161,37 +227,54 @@ export function policyForm(policy, decimals) {
   };
 }
 
-/** The price and the policy of a level in a running sale. @param {Schema<"LevelPrice">} level */
+/**
+ * The price and the policy of a level in a running sale.
+ * @param {Schema<"LevelPrice">} level
+ */
 export const levelForm = ({ price: { amount, decimals }, policy }) => ({
   price: unscaled(policy.tiers?.[0].price ?? amount, decimals),
   policy: { ...policyForm(policy, decimals), tuned: policy.type === "demand" ? policy : undefined },
 });
 
-/** The policies of a sale that begins now. @param {EventForm["pricing"]} pricing */
-export const beginningNow = (pricing) => pricing.map((policy) => policy && { ...policy, since: new Date().toISOString() });
+/**
+ * The policies of a sale that begins now.
+ * @param {EventForm["pricing"]} pricing
+ */
+export const beginningNow = (pricing) =>
+  pricing.map((policy) => policy && { ...policy, since: new Date().toISOString() });
 
 /**
- * By demand, the price rises when tickets sell faster than evenly from the opening to the start, and falls when they sell more slowly.
- * @param {PolicyForm | null | undefined} form @param {number | null} price @param {{opens: string | null, start: string | null}} times
- * @param {Parser} parse @param {string} path
+ * By demand, the price rises when tickets sell faster than evenly from the opening to the start,
+ * and falls when they sell more slowly.
+ * @param {PolicyForm | null | undefined} form
+ * @param {number | null} price
+ * @param {{opens: string | null, start: string | null}} times
+ * @param {Parser} parse
+ * @param {string} path
  */
 export function policyBody(form, price, { opens, start }, parse, path) {
   if (!form || form.type === "fixed") return { type: "fixed" };
   if (form.type === "tiers") {
     let sold = 0;
-    const prices = [price, ...form.steps.map((step, at) => parse.amount(`${path}/steps/${at}/price`, step.price, true))];
+    const prices = [
+      price,
+      ...form.steps.map((step, at) => parse.amount(`${path}/steps/${at}/price`, step.price, true)),
+    ];
     const places = form.steps.map((step, at) => {
       const before = sold;
       const after = parse.whole(`${path}/steps/${at}/after`, step.after, true);
-      if (after !== null && after <= before) parse.errors[`${path}/steps/${at}/after`] = t("c-invalid-step", { before });
+      if (after !== null && after <= before)
+        parse.errors[`${path}/steps/${at}/after`] = t("c-invalid-step", { before });
       return (sold = after ?? sold) - before;
     });
     return { type: "tiers", tiers: prices.map((own, at) => ({ price: own, places: places[at] })) };
   }
   const floor = parse.amount(`${path}/floor`, form.floor, true);
   const ceiling = parse.amount(`${path}/ceiling`, form.ceiling, true);
-  if (price !== null && floor !== null && (floor > price || floor === 0)) parse.errors[`${path}/floor`] = t("c-invalid-floor");
-  if (price !== null && ceiling !== null && ceiling < price) parse.errors[`${path}/ceiling`] = t("c-invalid-ceiling");
+  if (price !== null && floor !== null && (floor > price || floor === 0))
+    parse.errors[`${path}/floor`] = t("c-invalid-floor");
+  if (price !== null && ceiling !== null && ceiling < price)
+    parse.errors[`${path}/ceiling`] = t("c-invalid-ceiling");
   const curve = [
     { at: opens ?? form.since, sold_bps: 0 },
     { at: start, sold_bps: 10_000 },
@@ -199,15 +282,31 @@ export function policyBody(form, price, { opens, start }, parse, path) {
   return { type: "demand", curve, ...form.tuned, floor, ceiling };
 }
 
-/** The API names its limits in seconds, so they are checked here. @param {string | undefined} text @param {Parser} parse */
+/**
+ * The API names its limits in seconds, so they are checked here.
+ * @param {string | undefined} text
+ * @param {Parser} parse
+ */
 function offerMinutes(text = "", parse) {
   const minutes = scaled(text) ?? 0;
-  return parse.checked("sale/offer", text, minutes >= 2 && minutes <= 7 * 24 * 60 ? minutes : null, t("c-invalid-offer"), false);
+  return parse.checked(
+    "sale/offer",
+    text,
+    minutes >= 2 && minutes <= 7 * 24 * 60 ? minutes : null,
+    t("c-invalid-offer"),
+    false,
+  );
 }
 
-/** @param {EventForm} form @param {Parser} parse @param {string | null} start @param {string | null} end */
+/**
+ * @param {EventForm} form
+ * @param {Parser} parse
+ * @param {string | null} start
+ * @param {string | null} end
+ */
 function termsBody({ sale, refunds, entry, types }, parse, start, end) {
-  const seconds = (/** @type {number | null} */ minutes) => (minutes === null ? null : minutes * 60);
+  const seconds = (/** @type {number | null} */ minutes) =>
+    minutes === null ? null : minutes * 60;
   const isLong = start && end && Date.parse(end) - Date.parse(start) > 24 * 60 * MINUTE;
   const buyer = refunds.who === "buyer" && {
     until_hours_before: parse.whole("refunds/hours", refunds.hours),
@@ -243,17 +342,25 @@ function termsBody({ sale, refunds, entry, types }, parse, start, end) {
   };
 }
 
-/** The body of `POST /event` without venue and plan, and what is wrong with the form. @param {EventForm} form */
+/**
+ * The body of `POST /event` without venue and plan, and what is wrong with the form.
+ * @param {EventForm} form
+ */
 export function bodyOf(form) {
   const parse = new Parser(form.currency, form.venue.time_zone);
   const { organiser, venue, plan } = form;
   const start = parse.time("start", form.start, true);
   const end = parse.time("end", form.end);
-  if (!venue.id) for (const name of /** @type {const} */ (["name", "city"])) parse.text(`venue/${name}`, venue[name]);
+  if (!venue.id)
+    for (const name of /** @type {const} */ (["name", "city"]))
+      parse.text(`venue/${name}`, venue[name]);
   if (!planSource(plan, parse) && !storedPlan(plan)) parse.errors.plan = t("c-invalid-plan");
   const terms = termsBody(form, parse, start, end);
-  const typed = new Map(usedLevels(plan).map(({ at }) => [at, parse.amount(`prices/${at}`, form.prices[at], true)]));
-  // The API wants a price for a level without places, too. The highest one leaves the event's range of prices as it is.
+  const typed = new Map(
+    usedLevels(plan).map(({ at }) => [at, parse.amount(`prices/${at}`, form.prices[at], true)]),
+  );
+  // The API wants a price for a level without places, too. The highest one leaves the event's
+  // range of prices as it is.
   const highest = Math.max(...[...typed.values()].map(Number));
   const prices = levelsOf(plan).map((_, at) => (typed.has(at) ? (typed.get(at) ?? null) : highest));
   const times = { opens: terms.on_sale_at, start };
@@ -276,11 +383,16 @@ export function bodyOf(form) {
     min_age: parse.whole("age", form.age) ?? 0,
     images: form.images.map(({ id }) => id),
     organiser: hasOrganiser
-      ? { name: parse.text("organiser/name", organiser.name), email: parse.text("organiser/email", organiser.email) }
+      ? {
+          name: parse.text("organiser/name", organiser.name),
+          email: parse.text("organiser/email", organiser.email),
+        }
       : null,
     currency: form.currency,
     prices,
-    pricing: prices.map((price, at) => policyBody(typed.has(at) ? form.pricing[at] : null, price, times, parse, `pricing/${at}`)),
+    pricing: prices.map((price, at) =>
+      policyBody(typed.has(at) ? form.pricing[at] : null, price, times, parse, `pricing/${at}`),
+    ),
     tax_ppm: parse.percent("tax", form.tax, false, 4) ?? 0,
     ...terms,
   };
@@ -308,7 +420,10 @@ const FIELDS = /** @type {Record<string, string>} */ ({
   "entry/doors_after_s": "entry/after",
 });
 
-/** The field of the form for a field of the API. @param {string} path */
+/**
+ * The field of the form for a field of the API.
+ * @param {string} path
+ */
 export const fieldFor = (path) =>
   FIELDS[path] ??
   path
@@ -320,7 +435,8 @@ export const fieldFor = (path) =>
 
 /**
  * The form of a stored event.
- * @param {FullEvent} event @param {Schema<"CompactLayout">} layout
+ * @param {FullEvent} event
+ * @param {Schema<"CompactLayout">} layout
  * @returns {EventForm}
  */
 export function formOf(event, layout) {
@@ -331,9 +447,17 @@ export function formOf(event, layout) {
   const isStanding = layout.sections.length === 0 && layout.areas.length === 1;
   const capacity = isStanding ? layout.areas[0].capacity : undefined;
   const source = isStanding ? JSON.stringify({ standing: { capacity } }) : "kept";
-  const stored = { id: event.layout, levels: layout.levels.map(({ name }) => name), places: placesIn(layout), source };
-  const minutes = (/** @type {number | undefined} */ seconds) => (seconds === undefined ? "" : String(Math.round(seconds / 60)));
-  const before = event.date_unknown ? 3600 : (Date.parse(event.starts_at) - Date.parse(entry.doors_open_at)) / 1000;
+  const stored = {
+    id: event.layout,
+    levels: layout.levels.map(({ name }) => name),
+    places: placesIn(layout),
+    source,
+  };
+  const minutes = (/** @type {number | undefined} */ seconds) =>
+    seconds === undefined ? "" : String(Math.round(seconds / 60));
+  const before = event.date_unknown
+    ? 3600
+    : (Date.parse(event.starts_at) - Date.parse(entry.doors_open_at)) / 1000;
   return {
     ...blank,
     name: event.name,
@@ -346,15 +470,23 @@ export function formOf(event, layout) {
     images: event.images,
     organiser: event.organiser ?? blank.organiser,
     venue: { ...blank.venue, id: venue.id, name: venue.name, city: venue.city },
-    plan: { ...blank.plan, kind: isStanding ? "standing" : "kept", capacity: unscaled(capacity), stored },
+    plan: {
+      ...blank.plan,
+      kind: isStanding ? "standing" : "kept",
+      capacity: unscaled(capacity),
+      stored,
+    },
     currency,
     isCurrencyGuessed: false,
-    prices: event.prices.map(({ amount }, at) => unscaled(policies[at]?.tiers?.[0].price ?? amount, decimals)),
+    prices: event.prices.map(({ amount }, at) =>
+      unscaled(policies[at]?.tiers?.[0].price ?? amount, decimals),
+    ),
     pricing: policies.map((policy) => policyForm(policy, decimals)),
     types: (event.ticket_types ?? []).map((type) => ({
       name: type.name,
       unit: type.amount === undefined ? "percent" : "amount",
-      value: type.amount === undefined ? unscaled(type.percent_bps, 2) : unscaled(type.amount, decimals),
+      value:
+        type.amount === undefined ? unscaled(type.percent_bps, 2) : unscaled(type.amount, decimals),
       most: unscaled(type.per_order_max),
       note: type.gate_note,
       accompanied: type.accompanied,
@@ -364,7 +496,10 @@ export function formOf(event, layout) {
     sale: {
       opening: event.on_sale_at ? "at" : event.open_sale ? "now" : "hand",
       opens: localOf(event.on_sale_at, zone),
-      ends: event.sales_end_at === event.starts_at || event.date_unknown ? "" : localOf(event.sales_end_at, zone),
+      ends:
+        event.sales_end_at === event.starts_at || event.date_unknown
+          ? ""
+          : localOf(event.sales_end_at, zone),
       limit: unscaled(event.per_user_limit || null),
       minutes: minutes(event.hold_ttl_s),
       offer: minutes(event.offer_ttl_s),
@@ -392,11 +527,14 @@ export function formOf(event, layout) {
  * @param {Record<string, any>} before
  */
 export function changesOf(body, before) {
-  const differs = (/** @type {[string, unknown]} */ [name, value]) => JSON.stringify(value) !== JSON.stringify(before[name]);
+  const differs = (/** @type {[string, unknown]} */ [name, value]) =>
+    JSON.stringify(value) !== JSON.stringify(before[name]);
   const changes = Object.fromEntries(Object.entries(body).filter(differs));
   // The API would move these with the start, although the form still shows them.
-  for (const name of ["ends_at", "sales_end_at"]) if (changes.starts_at && body[name]) changes[name] = body[name];
-  for (const name of ["prices", "pricing", "ticket_types", "refunds"]) if (changes.currency) changes[name] = body[name];
+  for (const name of ["ends_at", "sales_end_at"])
+    if (changes.starts_at && body[name]) changes[name] = body[name];
+  for (const name of ["prices", "pricing", "ticket_types", "refunds"])
+    if (changes.currency) changes[name] = body[name];
   if (changes.entry) {
     const { reentry, times } = body.entry;
     changes.entry = { ...changesOf(body.entry, before.entry), reentry, times };

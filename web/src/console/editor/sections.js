@@ -1,4 +1,5 @@
-// The parts of an event's form that a draft and a published event share, and the buyer's view of it.
+// The parts of an event's form that a draft and a published event share, and
+// the buyer's view of it.
 
 import { categoryName } from "../../shared/cards.js";
 import { listOf, longDate, money, timeOf, venueText } from "../../shared/format.js";
@@ -20,15 +21,22 @@ const WHOLE = { inputmode: "numeric" };
 const DECIMAL = { inputmode: "decimal" };
 const TIME = { type: "datetime-local" };
 
-/** @param {string} prefix @param {string[]} names */
+/**
+ * @param {string} prefix
+ * @param {string[]} names
+ */
 const optionsOf = (prefix, names) => names.map((name) => [name, t(`c-${prefix}-${name}`)]);
 
-/** A part that is folded away, with a sentence that says what is set. @param {{name: string, text: string, children?: unknown}} props */
-export const Fold = ({ name, text, children }) =>
-  html`<details class="fold">
+/**
+ * A part that is folded away, with a sentence that says what is set.
+ * @param {{name: string, text: string, children?: unknown}} props
+ */
+export const Fold = ({ name, text, children }) => html`
+  <details class="fold">
     <summary><b>${t(`c-fold-${name}`)}</b><span class="soft">${text}</span></summary>
     <div class="stack">${children}</div>
-  </details>`;
+  </details>
+`;
 
 /** @param {{binding: Binding}} props */
 export function About({ binding: { form, field, set } }) {
@@ -38,65 +46,136 @@ export function About({ binding: { form, field, set } }) {
       const { id, url } = await api.post("/media", file);
       set("images", [{ id, url }, ...form.images.slice(1).filter((image) => image.id !== id)]);
     });
-  const categories = [...new Set([...CATEGORIES, form.category])].map((name) => [name, categoryName(name) || "–"]);
-  const swatch = (/** @type {string} */ name) =>
-    html`<input type="radio" name="palette" class="swatch" aria-label=${t(`c-palette-${name}`)} checked=${form.palette === name}
-      style=${colorsOf({ colors: colorsIn(name) })} onChange=${() => set("palette", name)} />`;
-  return html`<div class="fields">
-    <${Drop} label=${t("c-drop-picture")} accept="image/jpeg,image/png,image/webp" take=${take} isBusy=${isBusy} />
-    ${error && html`<div class="is-wide"><${Failure} error=${error} /></div>`}
-    ${
-      form.images.length > 0 &&
-      html`<p class="is-wide"><button type="button" class="link" onClick=${() => set("images", form.images.slice(1))}>
-      ${t("c-remove-picture")}
-    </button></p>`
-    }
-    ${field("category", "c-category", { options: categories })}
-    <fieldset><legend>${t("c-colours")}</legend><div class="swatches">${Object.keys(PALETTES).map(swatch)}</div></fieldset>
-    ${field("description", "c-description", { rows: 4, wide: true })}
-    <div data-lasting>${field("performers", "c-performers", { rows: 2, hint: t("c-performers-text") })}</div>
-    ${field("age", "c-age", WHOLE)}
-    ${field("organiser/name", "c-organiser")} ${field("organiser/email", "c-organiser-email", { type: "email" })}
-  </div>`;
+  const categories = [...new Set([...CATEGORIES, form.category])].map((name) => [
+    name,
+    categoryName(name) || "–",
+  ]);
+  const swatch = (/** @type {string} */ name) => html`
+    <input
+      type="radio"
+      name="palette"
+      class="swatch"
+      aria-label=${t(`c-palette-${name}`)}
+      checked=${form.palette === name}
+      style=${colorsOf({ colors: colorsIn(name) })}
+      onChange=${() => set("palette", name)}
+    />
+  `;
+  return html`
+    <div class="fields">
+      <${Drop}
+        label=${t("c-drop-picture")}
+        accept="image/jpeg,image/png,image/webp"
+        take=${take}
+        isBusy=${isBusy}
+      />
+      ${error && html`<div class="is-wide"><${Failure} error=${error} /></div>`}
+      ${form.images.length > 0 && html`
+        <p class="is-wide">
+          <button type="button" class="link" onClick=${() => set("images", form.images.slice(1))}>
+            ${t("c-remove-picture")}
+          </button>
+        </p>
+      `}
+      ${field("category", "c-category", { options: categories })}
+      <fieldset>
+        <legend>${t("c-colours")}</legend>
+        <div class="swatches">${Object.keys(PALETTES).map(swatch)}</div>
+      </fieldset>
+      ${field("description", "c-description", { rows: 4, wide: true })}
+      <div data-lasting>
+        ${field("performers", "c-performers", { rows: 2, hint: t("c-performers-text") })}
+      </div>
+      ${field("age", "c-age", WHOLE)}
+      ${field("organiser/name", "c-organiser")}${" "}
+      ${field("organiser/email", "c-organiser-email", { type: "email" })}
+    </div>
+  `;
 }
 
-/** @param {{binding: Binding, fixed: number}} props the first `fixed` types are published, so they can only be switched off */
+/**
+ * @param {{binding: Binding, fixed: number}} props the first `fixed` types are published, so they
+ *   can only be switched off
+ */
 function Types({ binding: { form, field, set }, fixed }) {
   const { types } = form;
-  const blank = { name: "", unit: "percent", value: "", most: "", note: "", accompanied: false, active: true };
+  const blank = {
+    name: "",
+    unit: "percent",
+    value: "",
+    most: "",
+    note: "",
+    accompanied: false,
+    active: true,
+  };
   /** @type {Record<string, TypeForm>} */
   const presets = {
     child: { ...blank, name: t("c-child"), value: "50" },
-    companion: { ...blank, name: t("c-companion"), value: "0", most: "1", note: t("c-companion-note"), accompanied: true },
+    companion: {
+      ...blank,
+      name: t("c-companion"),
+      value: "0",
+      most: "1",
+      note: t("c-companion-note"),
+      accompanied: true,
+    },
     other: blank,
   };
-  const offered = Object.entries(presets).filter(([, { name }]) => types.length < TYPES_MAX && !types.some((type) => type.name === name));
+  const offered = Object.entries(presets).filter(
+    ([, { name }]) => types.length < TYPES_MAX && !types.some((type) => type.name === name),
+  );
   const units = [
     ["percent", t("c-unit-percent")],
     ["amount", t("c-unit-amount")],
   ];
-  const one = (/** @type {TypeForm} */ type, /** @type {number} */ at) =>
-    html`<div class="fields type" role="group" aria-label=${type.name || t("c-type")}>
-      ${field(`types/${at}/name`, "field-name", { readonly: at < fixed })} ${field(`types/${at}/unit`, "c-type-unit", { options: units })}
-      ${field(`types/${at}/value`, "c-type-value", { ...DECIMAL, unit: type.unit === "percent" ? "%" : form.currency })}
+  const one = (/** @type {TypeForm} */ type, /** @type {number} */ at) => html`
+    <div class="fields type" role="group" aria-label=${type.name || t("c-type")}>
+      ${field(`types/${at}/name`, "field-name", { readonly: at < fixed })}${" "}
+      ${field(`types/${at}/unit`, "c-type-unit", { options: units })}
+      ${field(`types/${at}/value`, "c-type-value", {
+        ...DECIMAL,
+        unit: type.unit === "percent" ? "%" : form.currency,
+      })}
       ${field(`types/${at}/most`, "c-type-most", WHOLE)}
-      ${field(`types/${at}/note`, "c-type-note", { wide: true, placeholder: t("c-type-note-example") })}
-      ${field(`types/${at}/accompanied`, "c-type-accompanied", { type: "checkbox", hint: t("c-type-accompanied-text") })}
-      ${
-        at < fixed
-          ? field(`types/${at}/active`, "c-type-active", { type: "checkbox" })
-          : html`<p><button type="button" class="link" onClick=${() => set("types", types.toSpliced(at, 1))}>${t("c-remove")}</button></p>`
-      }
-    </div>`;
-  return html`<p class="hint">${t("c-types-text")}</p>
+      ${field(`types/${at}/note`, "c-type-note", {
+        wide: true,
+        placeholder: t("c-type-note-example"),
+      })}
+      ${field(`types/${at}/accompanied`, "c-type-accompanied", {
+        type: "checkbox",
+        hint: t("c-type-accompanied-text"),
+      })}
+      ${at < fixed
+        ? field(`types/${at}/active`, "c-type-active", { type: "checkbox" })
+        : html`
+            <p>
+              <button
+                type="button"
+                class="link"
+                onClick=${() => set("types", types.toSpliced(at, 1))}
+              >
+                ${t("c-remove")}
+              </button>
+            </p>
+          `}
+    </div>
+  `;
+  return html`
+    <p class="hint">${t("c-types-text")}</p>
     ${types.map(one)}
     <p class="actions">
-      ${offered.map(
-        ([name, type]) => html`<button key=${name} type="button" class="button outline" onClick=${() => set("types", [...types, type])}>
-        ${t(`c-add-${name}`)}
-      </button>`,
-      )}
-    </p>`;
+      ${offered.map(([name, type]) => html`
+        <button
+          key=${name}
+          type="button"
+          class="button outline"
+          onClick=${() => set("types", [...types, type])}
+        >
+          ${t(`c-add-${name}`)}
+        </button>
+      `)}
+    </p>
+  `;
 }
 
 /** @param {{binding: Binding, fixedTypes?: number, hasOpened?: boolean}} props */
@@ -113,40 +192,69 @@ export function Terms({ binding, fixedTypes = 0, hasOpened = false }) {
   ];
   const reentries = optionsOf("reentry", ["none", "out_then_in", "daily", "times"]);
   return html`
-    <${Fold} name="types" text=${names.length > 0 ? listOf([t("c-full-price"), ...names]) : t("c-no-types")}>
+    <${Fold}
+      name="types"
+      text=${names.length > 0 ? listOf([t("c-full-price"), ...names]) : t("c-no-types")}
+    >
       <${Types} binding=${binding} fixed=${fixedTypes} />
     <//>
-    <${Fold} name="tax" text=${body.tax_ppm ? t("c-tax-included", { percent: body.tax_ppm / 10_000 }) : t("c-no-tax")}>
-      <div class="fields">${field("tax", "c-tax-rate", { ...DECIMAL, unit: "%", hint: t("c-tax-text") })}</div>
+    <${Fold}
+      name="tax"
+      text=${body.tax_ppm ? t("c-tax-included", { percent: body.tax_ppm / 10_000 }) : t("c-no-tax")}
+    >
+      <div class="fields">
+        ${field("tax", "c-tax-rate", { ...DECIMAL, unit: "%", hint: t("c-tax-text") })}
+      </div>
     <//>
     <${Fold} name="sale" text=${saleText.filter(Boolean).join(" ")}>
       <div class="fields">
-        ${!hasOpened && field("sale/opening", "c-opening", { options: optionsOf("opening", ["now", "at", "hand"]) })}
+        ${!hasOpened &&
+          field("sale/opening", "c-opening", {
+            options: optionsOf("opening", ["now", "at", "hand"]),
+          })}
         ${!hasOpened && sale.opening === "at" && field("sale/opens", "c-opens", TIME)}
         ${field("sale/ends", "c-ends", { ...TIME, hint: t("c-ends-text") })}
         ${field("sale/minutes", "c-minutes", WHOLE)}
-        ${field("sale/limit", "c-limit", { ...WHOLE, hint: `${t("c-limit-text")} ${t("c-empty-unlimited")}`, wide: true })}
-        ${field("sale/offer", "c-offer-minutes", { ...WHOLE, placeholder: t("c-automatic"), hint: t("c-offer-text"), wide: true })}
+        ${field("sale/limit", "c-limit", {
+          ...WHOLE,
+          hint: `${t("c-limit-text")} ${t("c-empty-unlimited")}`,
+          wide: true,
+        })}
+        ${field("sale/offer", "c-offer-minutes", {
+          ...WHOLE,
+          placeholder: t("c-automatic"),
+          hint: t("c-offer-text"),
+          wide: true,
+        })}
         ${field("sale/orphans", "c-orphans", { type: "checkbox" })}
       </div>
     <//>
     <${Fold} name="refunds" text=${t(`c-who-${refunds.who}-text`)}>
       <div class="fields">
-        ${field("refunds/who", "c-who", { options: optionsOf("who", ["staff", "buyer", "nobody"]), hint: t("c-who-hint") })}
-        ${
-          refunds.who === "buyer" && [
-            field("refunds/hours", "c-refund-hours", { ...WHOLE, hint: t("c-refund-hours-text") }),
-            field("refunds/percent", "c-keep-share", { ...DECIMAL, unit: "%" }),
-            field("refunds/fixed", "c-keep-fixed", { ...DECIMAL, unit: form.currency }),
-          ]
-        }
+        ${field("refunds/who", "c-who", {
+          options: optionsOf("who", ["staff", "buyer", "nobody"]),
+          hint: t("c-who-hint"),
+        })}
+        ${refunds.who === "buyer" && [
+          field("refunds/hours", "c-refund-hours", { ...WHOLE, hint: t("c-refund-hours-text") }),
+          field("refunds/percent", "c-keep-share", { ...DECIMAL, unit: "%" }),
+          field("refunds/fixed", "c-keep-fixed", { ...DECIMAL, unit: form.currency }),
+        ]}
       </div>
     <//>
-    <${Fold} name="entry" text=${`${t("c-doors-text", { minutes: entry.before })} ${t(`c-reentry-${body.entry.reentry}`)}.`}>
+    <${Fold}
+      name="entry"
+      text=${`${t("c-doors-text", { minutes: entry.before })} ` +
+        `${t(`c-reentry-${body.entry.reentry}`)}.`}
+    >
       <div class="fields">
         ${field("entry/before", "c-doors-before", WHOLE)}
         ${field("entry/after", "c-doors-after", { ...WHOLE, hint: t("c-doors-after-text") })}
-        ${field("entry/reentry", "c-reentry", { options: reentries, value: body.entry.reentry, wide: true })}
+        ${field("entry/reentry", "c-reentry", {
+          options: reentries,
+          value: body.entry.reentry,
+          wide: true,
+        })}
         ${entry.reentry === "times" && field("entry/times", "c-times", WHOLE)}
         ${field("entry/transfer", "c-transfer", { type: "checkbox" })}
       </div>
@@ -160,9 +268,18 @@ export function BuyersView({ form }) {
   const { time_zone: zone } = form.venue;
   const start = body.starts_at;
   const name = body.name ?? t("c-your-event");
-  const event = { ...form, name, colors: colorsIn(form.palette), starts_at: start ?? new Date().toISOString(), time_zone: zone };
-  const price = (/** @type {number | null} */ amount) => (amount === null ? "–" : money(moneyOf(amount, form.currency)));
-  const line = (/** @type {string | null} */ label, /** @type {string} */ value) => html`<li><span>${label}</span><b>${value}</b></li>`;
+  const event = {
+    ...form,
+    name,
+    colors: colorsIn(form.palette),
+    starts_at: start ?? new Date().toISOString(),
+    time_zone: zone,
+  };
+  const price = (/** @type {number | null} */ amount) =>
+    amount === null ? "–" : money(moneyOf(amount, form.currency));
+  const line = (/** @type {string | null} */ label, /** @type {string} */ value) => html`
+    <li><span>${label}</span><b>${value}</b></li>
+  `;
   const levels = usedLevels(form.plan);
   const fixedText = (/** @type {number | null} */ amount) => {
     const cheaper = levels.filter(({ at }) => (body.prices[at] ?? Infinity) < (amount ?? 0));
@@ -174,19 +291,32 @@ export function BuyersView({ form }) {
     .filter((type) => type.name && type.active)
     .map((type) => {
       if ("amount" in type) return line(type.name, fixedText(type.amount));
-      return line(type.name, type.percent_bps ? t("c-share-of-price", { percent: type.percent_bps / 100 }) : t("free"));
+      return line(
+        type.name,
+        type.percent_bps ? t("c-share-of-price", { percent: type.percent_bps / 100 }) : t("free"),
+      );
     });
-  const doors = start && timeOf(Date.parse(start) - ((body.entry.doors_before_s ?? 0) / 60) * MINUTE, zone);
-  return html`<section class="buyers-view" aria-label=${t("c-buyers-view")}>
-    <p class="hint">${t("c-buyers-view")}</p>
-    <div class="tinted" style=${colorsOf(event)}>
-      <${Poster} event=${event} isBanner />
-      <p class="headline">${name}</p>
-      <p><b>${start ? longDate(start, zone) : t("c-date")}</b><br />${venueText(form.venue) || t("c-venue")}</p>
-    </div>
-    <ul class="figures">
-      ${levels.map((level) => line(levels.length > 1 ? level.name : t("c-ticket"), price(body.prices[level.at])))} ${types}
-      ${doors && line(t("c-doors"), doors)}
-    </ul>
-  </section>`;
+  const doors =
+    start && timeOf(Date.parse(start) - ((body.entry.doors_before_s ?? 0) / 60) * MINUTE, zone);
+  return html`
+    <section class="buyers-view" aria-label=${t("c-buyers-view")}>
+      <p class="hint">${t("c-buyers-view")}</p>
+      <div class="tinted" style=${colorsOf(event)}>
+        <${Poster} event=${event} isBanner />
+        <p class="headline">${name}</p>
+        <p>
+          <b>${start ? longDate(start, zone) : t("c-date")}</b>
+          <br />
+          ${venueText(form.venue) || t("c-venue")}
+        </p>
+      </div>
+      <ul class="figures">
+        ${levels.map((level) =>
+          line(levels.length > 1 ? level.name : t("c-ticket"), price(body.prices[level.at])),
+        )}${" "}
+        ${types}
+        ${doors && line(t("c-doors"), doors)}
+      </ul>
+    </section>
+  `;
 }

@@ -1,4 +1,5 @@
-// Writing to the audience of an event: its announcement, which also explains a postponement or a cancellation.
+// Writing to the audience of an event: its announcement, which also explains a
+// postponement or a cancellation.
 
 import { Announcement } from "../../shared/prose.js";
 import { t } from "../../shared/texts.js";
@@ -9,15 +10,32 @@ import { Action, Fields, Opens, Section } from "../parts.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 
-/** @param {FullEvent} event @param {string | null} announcement */
-const save = ({ id, version }, announcement) => write("PATCH", `/event/${id}`, { announcement }, { version });
+/**
+ * @param {FullEvent} event
+ * @param {string | null} announcement
+ */
+const save = ({ id, version }, announcement) =>
+  write("PATCH", `/event/${id}`, { announcement }, { version });
 
-/** A field for an announcement, and its preview. @param {string} name @param {string} label @param {string} [first] */
+/**
+ * A field for an announcement, and its preview.
+ * @param {string} name
+ * @param {string} label
+ * @param {string} [first]
+ */
 export function useMessage(name, label, first = "") {
   const [value, setValue] = useState(first);
-  const onInput = (/** @type {{currentTarget: HTMLTextAreaElement}} */ { currentTarget }) => setValue(currentTarget.value);
+  const onInput = (/** @type {{currentTarget: HTMLTextAreaElement}} */ { currentTarget }) =>
+    setValue(currentTarget.value);
   const text = value.trim();
-  const preview = text && html`<div class="stack"><p class="soft">${t("c-message-preview")}</p><${Announcement} text=${text} /></div>`;
+  const preview =
+    text &&
+    html`
+      <div class="stack">
+        <p class="soft">${t("c-message-preview")}</p>
+        <${Announcement} text=${text} />
+      </div>
+    `;
   return {
     text,
     preview,
@@ -28,25 +46,47 @@ export function useMessage(name, label, first = "") {
 
 /** @param {{event: FullEvent}} props */
 export function Announce({ event }) {
-  const draw = (/** @type {() => void} */ close) => html`<${Compose} event=${event} close=${close} />`;
-  return html`<${Section} id="announcement" title=${t("c-announcement")} text=${t("c-announcement-text")}>
-    <${Announcement} text=${event.announcement} />
-    <div class="actions">
-      <${Opens} label=${t(event.announcement ? "c-announcement-change" : "c-announcement-write")} draw=${draw} />
-      ${event.announcement && html`<${Action} look="link" run=${() => save(event, null)}>${t("c-announcement-remove")}<//>`}
-    </div>
-  <//>`;
+  const draw = (/** @type {() => void} */ close) => html`
+    <${Compose} event=${event} close=${close} />
+  `;
+  return html`
+    <${Section} id="announcement" title=${t("c-announcement")} text=${t("c-announcement-text")}>
+      <${Announcement} text=${event.announcement} />
+      <div class="actions">
+        <${Opens}
+          label=${t(event.announcement ? "c-announcement-change" : "c-announcement-write")}
+          draw=${draw}
+        />
+        ${event.announcement && html`
+          <${Action} look="link" run=${() => save(event, null)}>${t("c-announcement-remove")}<//>
+        `}
+      </div>
+    <//>
+  `;
 }
 
-/** Nothing can be sent until the number of recipients is on the screen. @param {{event: FullEvent, close: () => void}} props */
+/**
+ * Nothing can be sent until the number of recipients is on the screen.
+ * @param {{event: FullEvent, close: () => void}} props
+ */
 function Compose({ event, close }) {
-  const { text, field, preview } = useMessage("announcement", t("c-announcement"), event.announcement);
+  const { text, field, preview } = useMessage(
+    "announcement",
+    t("c-announcement"),
+    event.announcement,
+  );
   /** @type {import("../data.js").Read<Schema<"Recipients">>} */
   const { data, error, reload, isFresh } = useRead(`/event/${event.id}/recipients`, 15_000);
   if (!data || !isFresh) return html`<${Failure} error=${error} retry=${reload} />`;
   const count = text === event.announcement ? 0 : data.count;
   const send = async () => (await save(event, text), close(), announce(t("command-done")));
-  return html`<${Fields} look="button" fields=${[{ ...field, required: true }]} send=${send}
-    submit=${t(count > 0 ? "c-save-and-mail" : "c-save-changes")}
-    after=${html`${preview}<p role="status">${t("c-recipients", { count })}</p>`} />`;
+  return html`
+    <${Fields}
+      look="button"
+      fields=${[{ ...field, required: true }]}
+      send=${send}
+      submit=${t(count > 0 ? "c-save-and-mail" : "c-save-changes")}
+      after=${html`${preview}<p role="status">${t("c-recipients", { count })}</p>`}
+    />
+  `;
 }

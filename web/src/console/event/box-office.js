@@ -20,20 +20,32 @@ import { Collect, Reservations, Reserve } from "./reservations.js";
 const TICKETS_MAX = 50;
 const QUIET = { isQuiet: true };
 
-/** Whether an error says that a hold has ended. @param {unknown} error */
-const isGone = (error) => error instanceof ApiError && ([404, 410].includes(error.status) || error.code === "hold_ended");
+/**
+ * Whether an error says that a hold has ended.
+ * @param {unknown} error
+ */
+const isGone = (error) =>
+  error instanceof ApiError && ([404, 410].includes(error.status) || error.code === "hold_ended");
 
-/** A heading that takes the focus, because the button that led here is gone. @param {{children?: unknown}} props */
+/**
+ * A heading that takes the focus, because the button that led here is gone.
+ * @param {{children?: unknown}} props
+ */
 function Step({ children }) {
   const node = useRef(/** @type {HTMLElement | null} */ (null));
   useLayoutEffect(() => node.current?.focus(), []);
   return html`<h2 ref=${node} tabindex="-1">${children}</h2>`;
 }
 
-/** The hold that the seller is taking money for. The tab remembers it, so that it survives a reload. @param {string} event */
+/**
+ * The hold that the seller is taking money for. The tab remembers it, so that it survives a reload.
+ * @param {string} event
+ */
 function useHold(event) {
   const key = `boxoffice.console.${session.user?.id}.hold.${event}`;
-  const [state, setState] = useState(/** @type {{hold?: Schema<"Hold"> | null, error?: unknown}} */ ({}));
+  const [state, setState] = useState(
+    /** @type {{hold?: Schema<"Hold"> | null, error?: unknown}} */ ({}),
+  );
   const setHold = (/** @type {Schema<"Hold"> | null} */ hold) => {
     if (hold) sessionStorage.setItem(key, hold.id);
     else sessionStorage.removeItem(key);
@@ -66,30 +78,81 @@ export function BoxOffice({ event, item }) {
   // Seats that were not paid go back on sale, or to their reservation, when the seller leaves.
   const open = useRef(hold);
   open.current = hold;
-  const release = () => open.current && write("DELETE", `/event/${event.id}/hold/${open.current.id}`);
+  const release = () =>
+    open.current && write("DELETE", `/event/${event.id}/hold/${open.current.id}`);
   useLayoutEffect(() => () => void (release()?.catch(() => {}) && setHold(null)), []);
   if (!sale) return html`<${Failure} error=${error} retry=${load} />`;
   if (hold === undefined) return html`<${Failure} error=${holdError} retry=${resume} />`;
-  const paid = (/** @type {Sold} */ result) => (setHold(null), show(""), setSold(result), sale.selection.clear());
-  const cancel = async () => (await release()?.catch((failure) => isGone(failure) || Promise.reject(failure)), setHold(null));
-  const held = (/** @type {Schema<"Hold">} */ next) => (setHold(next), setSold(null), setSaid(""), show(""), setName(shown?.name));
-  const reserved = (/** @type {string} */ name) => (setHold(null), sale.selection.clear(), setSaid(t("c-reserved-for", { name })));
+  const paid = (/** @type {Sold} */ result) => (
+    setHold(null),
+    show(""),
+    setSold(result),
+    sale.selection.clear()
+  );
+  const cancel = async () => (
+    await release()?.catch((failure) => isGone(failure) || Promise.reject(failure)),
+    setHold(null)
+  );
+  const held = (/** @type {Schema<"Hold">} */ next) => (
+    setHold(next),
+    setSold(null),
+    setSaid(""),
+    show(""),
+    setName(shown?.name)
+  );
+  const reserved = (/** @type {string} */ name) => (
+    setHold(null),
+    sale.selection.clear(),
+    setSaid(t("c-reserved-for", { name }))
+  );
   const shown = hold ? undefined : reservations.find(({ id }) => id === shownId);
-  const touched = reservations.filter(({ seats }) => seats.some(({ index }) => sale.selection.chosen.has(index)));
-  const link = (/** @type {Schema<"Reservation">} */ { id, name }) =>
-    html`<p><button type="button" class="link" onClick=${() => show(id)}>${t("c-reserved-for", { name })}</button></p>`;
-  let side = html`${said && sale.selection.chosen.size === 0 && html`<${Step}><span class="good">${said}</span><//>`}
-    ${touched.map(link)}<${Choice} sale=${sale} held=${held} />`;
+  const touched = reservations.filter(({ seats }) =>
+    seats.some(({ index }) => sale.selection.chosen.has(index)),
+  );
+  const link = (/** @type {Schema<"Reservation">} */ { id, name }) => html`
+    <p>
+      <button type="button" class="link" onClick=${() => show(id)}>
+        ${t("c-reserved-for", { name })}
+      </button>
+    </p>
+  `;
+  let side = html`
+    ${said && sale.selection.chosen.size === 0 && html`
+      <${Step}><span class="good">${said}</span><//>
+    `}
+    ${touched.map(link)}
+    <${Choice} sale=${sale} held=${held} />
+  `;
   const caller = name ?? reservations.find((one) => one.hold === hold?.id)?.name;
-  if (hold) side = html`<${Payment} ...${{ event, hold, setHold, paid, cancel, reserved, caller }} />`;
-  else if (sold) side = html`<${Receipt} event=${event} sold=${sold} next=${() => setSold(null)} />`;
-  return html`<${Failure} error=${list.error} retry=${list.reload} />
-  ${!hold && html`<${Reservations} event=${event} own=${reservations} show=${(/** @type {string} */ id) => (list.reload(), show(id))} />`}
-  ${shown && html`<${Collect} key=${placesOf(shown).length} event=${event} reservation=${shown} held=${held} close=${() => show("")} />`}
-  <div class="with-side">
-    ${sale.model.count > 0 && html`<div inert=${Boolean(hold || sold)}><${Picker} sale=${sale} /></div>`}
-    <div class="stack side-panel">${side}</div>
-  </div>`;
+  if (hold)
+    side = html`<${Payment} ...${{ event, hold, setHold, paid, cancel, reserved, caller }} />`;
+  else if (sold)
+    side = html`<${Receipt} event=${event} sold=${sold} next=${() => setSold(null)} />`;
+  return html`
+    <${Failure} error=${list.error} retry=${list.reload} />
+    ${!hold && html`
+      <${Reservations}
+        event=${event}
+        own=${reservations}
+        show=${(/** @type {string} */ id) => (list.reload(), show(id))}
+      />
+    `}
+    ${shown && html`
+      <${Collect}
+        key=${placesOf(shown).length}
+        event=${event}
+        reservation=${shown}
+        held=${held}
+        close=${() => show("")}
+      />
+    `}
+    <div class="with-side">
+      ${sale.model.count > 0 && html`
+        <div inert=${Boolean(hold || sold)}><${Picker} sale=${sale} /></div>
+      `}
+      <div class="stack side-panel">${side}</div>
+    </div>
+  `;
 }
 
 /** @param {{sale: import("./picker.js").StaffSale, held: (hold: Schema<"Hold">) => void}} props */
@@ -100,15 +163,29 @@ function Choice({ sale, held }) {
   const picked = areas.reduce((sum, { quantity }) => sum + quantity, selection.chosen.size);
   const hold = async () => {
     if (picked + best === 0) throw new Error(t("c-choose-first"));
-    const choice = picked > 0 ? { seats: [...selection.chosen], areas } : { best: { quantity: best, split: true } };
+    const choice =
+      picked > 0
+        ? { seats: [...selection.chosen], areas }
+        : { best: { quantity: best, split: true } };
     held(await write("POST", `/event/${event.id}/hold`, { ...choice, in_person: true }, QUIET));
   };
-  const line = (/** @type {string} */ label, /** @type {string} */ note, /** @type {object} */ stepper) =>
-    html`<div class="quantity">
-      <p><b>${label}</b><br /><span class="soft">${note}</span></p><${Stepper} label=${label} ...${stepper} />
-    </div>`;
-  return html`${selection.chosen.size > 0 ? html`<${Chosen} sale=${sale} />` : html`<h2>${t("c-sell-tickets")}</h2>`}
-    ${model.count > 0 && picked === 0 && line(t("c-best-seats"), t("c-or-on-map"), { value: best, max: TICKETS_MAX, set: setBest })}
+  const line = (
+    /** @type {string} */ label,
+    /** @type {string} */ note,
+    /** @type {object} */ stepper,
+  ) => html`
+    <div class="quantity">
+      <p><b>${label}</b><br /><span class="soft">${note}</span></p>
+      <${Stepper} label=${label} ...${stepper} />
+    </div>
+  `;
+  return html`
+    ${selection.chosen.size > 0
+      ? html`<${Chosen} sale=${sale} />`
+      : html`<h2>${t("c-sell-tickets")}</h2>`}
+    ${model.count > 0 &&
+      picked === 0 &&
+      line(t("c-best-seats"), t("c-or-on-map"), { value: best, max: TICKETS_MAX, set: setBest })}
     ${model.areas.map(({ name, level }, area) =>
       line(name, t("c-area-offer", { price: money(prices.of(level)), count: sale.freeIn(area) }), {
         value: selection.areas.get(area) ?? 0,
@@ -117,64 +194,141 @@ function Choice({ sale, held }) {
       }),
     )}
     <${Action} look="button" run=${hold}>${t("c-continue", { count: picked || best })}<//>
-    ${picked > 0 && html`<p><button type="button" class="link" onClick=${() => selection.clear()}>${t("c-clear")}</button></p>`}`;
+    ${picked > 0 && html`
+      <p>
+        <button type="button" class="link" onClick=${() => selection.clear()}>
+          ${t("c-clear")}
+        </button>
+      </p>
+    `}
+  `;
 }
 
 /**
- * @param {{event: FullEvent, hold: Schema<"Hold">, setHold: (hold: Schema<"Hold">) => void, paid: (sold: Sold) => void,
- *   cancel: () => Promise<void>, reserved: (name: string) => void, caller?: string}} props `caller` reserved the held seats
+ * @param {{
+ *   event: FullEvent,
+ *   hold: Schema<"Hold">,
+ *   setHold: (hold: Schema<"Hold">) => void,
+ *   paid: (sold: Sold) => void,
+ *   cancel: () => Promise<void>,
+ *   reserved: (name: string) => void,
+ *   caller?: string,
+ * }} props `caller` reserved the held seats
  */
 function Payment({ event, hold, setHold, paid, cancel, reserved, caller }) {
   const path = `/event/${event.id}/hold/${hold.id}`;
   const types = event.ticket_types ?? [];
   const places = placesOf(hold);
   const [tender, setTender] = useState("cash");
-  const [names, setNames] = useState(() => places.map((_, at) => types[hold.tickets?.[at].ticket_type ?? -1]?.name ?? ""));
+  const [names, setNames] = useState(() =>
+    places.map((_, at) => types[hold.tickets?.[at].ticket_type ?? -1]?.name ?? ""),
+  );
   const [typing, setTyping] = useState(/** @type {{isBusy?: boolean, error?: unknown}} */ ({}));
   const changes = useRef({ last: Promise.resolve(), count: 0 }).current;
   const choose = (/** @type {string[]} */ next) => {
     const turn = ++changes.count;
     setNames(next);
     setTyping({ isBusy: true });
-    const send = async () => setHold(await write("PATCH", path, { ticket_types: next.map((name) => name || null) }, QUIET));
-    const settle = (/** @type {unknown} */ error) => void (turn === changes.count && setTyping({ error }));
+    const send = async () =>
+      setHold(
+        await write("PATCH", path, { ticket_types: next.map((name) => name || null) }, QUIET),
+      );
+    const settle = (/** @type {unknown} */ error) =>
+      void (turn === changes.count && setTyping({ error }));
     changes.last = changes.last.then(send).then(() => settle(undefined), settle);
   };
   const pay = async (/** @type {Record<string, string>} */ { name, email }) => {
     // The seller must have seen the total that is recorded.
     if (typing.isBusy || typing.error) throw new Error(t("c-check-types"));
-    paid({ order: await write("POST", `${path}/pay`, { in_person: tender, name: name || undefined, email: email || undefined }), email });
+    paid({
+      order: await write("POST", `${path}/pay`, {
+        in_person: tender,
+        name: name || undefined,
+        email: email || undefined,
+      }),
+      email,
+    });
   };
-  const options = [["", t("c-full-price")], ...types.filter(({ active }) => active).map(({ name }) => [name])];
+  const options = [
+    ["", t("c-full-price")],
+    ...types.filter(({ active }) => active).map(({ name }) => [name]),
+  ];
   const ticket = (/** @type {object} */ place, /** @type {number} */ at) =>
     options.length === 1
       ? html`<p>${placeOf(place)}</p>`
-      : html`<${Input} name="type" label=${`${at + 1}. ${placeOf(place)}`} unit=${money(hold.tickets?.[at].price)} options=${options}
-          value=${names[at]} onChange=${(/** @type {any} */ change) => choose(names.with(at, change.target.value))} />`;
+      : html`
+          <${Input}
+            name="type"
+            label=${`${at + 1}. ${placeOf(place)}`}
+            unit=${money(hold.tickets?.[at].price)}
+            options=${options}
+            value=${names[at]}
+            onChange=${(/** @type {any} */ change) => choose(names.with(at, change.target.value))}
+          />
+        `;
   const fields = [
-    { name: "name", label: t("field-name"), unit: t("c-optional"), maxlength: 120, defaultValue: caller, wide: true },
-    { name: "email", type: "email", label: t("field-email"), unit: t("c-optional"), hint: t("c-email-text"), wide: true },
+    {
+      name: "name",
+      label: t("field-name"),
+      unit: t("c-optional"),
+      maxlength: 120,
+      defaultValue: caller,
+      wide: true,
+    },
+    {
+      name: "email",
+      type: "email",
+      label: t("field-email"),
+      unit: t("c-optional"),
+      hint: t("c-email-text"),
+      wide: true,
+    },
   ];
   const total = money(hold.total, { exact: true });
-  return html`<${Step}>${t("c-to-pay", { total: tender === "free" ? money({ ...hold.total, amount: 0 }, { exact: true }) : total })}<//>
-    <p class="hint">${t("c-held-for", { time: countdown(Date.parse(hold.expires_at), useNow()).text })}</p>
+  return html`
+    <${Step}>
+      ${t("c-to-pay", {
+        total: tender === "free" ? money({ ...hold.total, amount: 0 }, { exact: true }) : total,
+      })}
+    <//>
+    <p class="hint">
+      ${t("c-held-for", { time: countdown(Date.parse(hold.expires_at), useNow()).text })}
+    </p>
     ${places.map(ticket)}
     <${Failure} error=${typing.error} retry=${() => choose(names)} />
-    <${Fields} look="button wide" submit=${t(`c-take-${tender}`, { total })} fields=${fields} send=${pay}>
-      <${Choices} label=${t("c-by-payment")} value=${tender} set=${setTender}
-        options=${["cash", "terminal", "free"].map((name) => [name, t(`c-payment-${name}`)])} />
+    <${Fields}
+      look="button wide"
+      submit=${t(`c-take-${tender}`, { total })}
+      fields=${fields}
+      send=${pay}
+    >
+      <${Choices}
+        label=${t("c-by-payment")}
+        value=${tender}
+        set=${setTender}
+        options=${["cash", "terminal", "free"].map((name) => [name, t(`c-payment-${name}`)])}
+      />
     <//>
     ${!caller && html`<${Reserve} path=${path} done=${reserved} />`}
-    <p><${Action} look="link" run=${cancel}>${t(caller ? "c-keep-reserved" : "c-release-hold")}<//></p>`;
+    <p>
+      <${Action} look="link" run=${cancel}>${t(caller ? "c-keep-reserved" : "c-release-hold")}<//>
+    </p>
+  `;
 }
 
 /** @param {{event: FullEvent, sold: Sold, next: () => void}} props */
 function Receipt({ event, sold: { order, email }, next }) {
-  return html`<${Step}><span class="good">${t("c-sold-for", { total: money(order.total, { exact: true }) })}</span><//>
+  return html`
+    <${Step}>
+      <span class="good">${t("c-sold-for", { total: money(order.total, { exact: true }) })}</span>
+    <//>
     <p>
-      <a class="link" href="/console/e/${event.id}/orders/${order.id}">${t("c-order", { receipt: String(order.receipt) })}</a>
+      <a class="link" href="/console/e/${event.id}/orders/${order.id}">
+        ${t("c-order", { receipt: String(order.receipt) })}
+      </a>
       ${email && html`<br />${t("c-mailed-to", { email })}`}
     </p>
     <${Action} look="button" run=${() => printTickets(event, order)}>${t("c-print")}<//>
-    <button type="button" class="button outline" onClick=${next}>${t("c-next-sale")}</button>`;
+    <button type="button" class="button outline" onClick=${next}>${t("c-next-sale")}</button>
+  `;
 }

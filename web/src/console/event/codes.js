@@ -12,7 +12,11 @@ import { decimalsOf, Invalid, localOf, Parser, unscaled } from "../values.js";
 
 const LIMITS = /** @type {const} */ (["tickets_max", "uses_max", "per_user_max"]);
 
-/** @param {Partial<Schema<"Promo">>} promo @param {string} currency @param {string} zone */
+/**
+ * @param {Partial<Schema<"Promo">>} promo
+ * @param {string} currency
+ * @param {string} zone
+ */
 const limitFields = (promo, currency, zone) => [
   ...LIMITS.map((name) => ({
     name,
@@ -28,11 +32,24 @@ const limitFields = (promo, currency, zone) => [
     defaultValue: unscaled(promo.budget?.amount, decimalsOf(currency)),
     wide: true,
   },
-  { name: "from", label: t("c-code-from"), type: "datetime-local", defaultValue: localOf(promo.from, zone) },
-  { name: "until", label: t("c-code-until"), type: "datetime-local", defaultValue: localOf(promo.until, zone) },
+  {
+    name: "from",
+    label: t("c-code-from"),
+    type: "datetime-local",
+    defaultValue: localOf(promo.from, zone),
+  },
+  {
+    name: "until",
+    label: t("c-code-until"),
+    type: "datetime-local",
+    defaultValue: localOf(promo.until, zone),
+  },
 ];
 
-/** @param {Values} values @param {Parser} parse */
+/**
+ * @param {Values} values
+ * @param {Parser} parse
+ */
 const limitsOf = (values, parse) => ({
   ...Object.fromEntries(LIMITS.map((name) => [name, parse.whole(name, values[name])])),
   budget: parse.amount("budget", values.budget),
@@ -50,29 +67,67 @@ export function Codes({ event, status: { currency } }) {
   const names = (allocations.data?.data ?? []).map(({ name }) => [name]);
   const create = (/** @type {Values} */ values) => {
     const parse = new Parser(currency, zone);
-    const gives = { percent_bps: parse.percent("percent_bps", values.percent_bps), amount: parse.amount("amount", values.amount) };
-    const body = parse.done({ code: values.code, ...gives, allocation: values.allocation || null, ...limitsOf(values, parse) });
-    if (!gives.percent_bps && !gives.amount && !body.allocation) throw new Invalid("percent_bps", t("c-code-gives-nothing"));
+    const gives = {
+      percent_bps: parse.percent("percent_bps", values.percent_bps),
+      amount: parse.amount("amount", values.amount),
+    };
+    const body = parse.done({
+      code: values.code,
+      ...gives,
+      allocation: values.allocation || null,
+      ...limitsOf(values, parse),
+    });
+    if (!gives.percent_bps && !gives.amount && !body.allocation)
+      throw new Invalid("percent_bps", t("c-code-gives-nothing"));
     return write("POST", `/event/${id}/promo`, body);
   };
   const fields = [
-    { name: "code", label: t("c-code"), hint: t("c-code-text"), required: true, minlength: 3, maxlength: 40, wide: true },
+    {
+      name: "code",
+      label: t("c-code"),
+      hint: t("c-code-text"),
+      required: true,
+      minlength: 3,
+      maxlength: 40,
+      wide: true,
+    },
     { name: "percent_bps", label: t("c-discount"), unit: "%", inputmode: "decimal" },
     { name: "amount", label: t("c-or-amount"), unit: currency, inputmode: "decimal" },
-    names.length > 0 && { name: "allocation", label: t("c-unlocks"), options: [["", "–"], ...names], wide: true },
+    names.length > 0 && {
+      name: "allocation",
+      label: t("c-unlocks"),
+      options: [["", "–"], ...names],
+      wide: true,
+    },
     ...limitFields({}, currency, zone),
   ];
   const rows = (codes.data?.data ?? []).map((promo) => cellsOf(promo, event, currency));
   const head = [t("c-code"), t("c-gives"), t("c-state"), t("c-tab-orders"), t("nav-tickets"), ""];
-  return html`<${Section} title=${t("c-tab-codes")} text=${t("c-codes-text")}>
-      ${rows.length > 0 && html`<${Table} label=${t("c-tab-codes")} main=${0} head=${head} right=${[3, 4, 5]} rows=${rows} />`}
+  return html`
+    <${Section} title=${t("c-tab-codes")} text=${t("c-codes-text")}>
+      ${rows.length > 0 && html`
+        <${Table}
+          label=${t("c-tab-codes")}
+          main=${0}
+          head=${head}
+          right=${[3, 4, 5]}
+          rows=${rows}
+        />
+      `}
       <${ListEnd} list=${codes} />
-      <div><${Ask} look="button" label=${t("c-create-code")} fields=${fields} send=${create} /></div>
+      <div>
+        <${Ask} look="button" label=${t("c-create-code")} fields=${fields} send=${create} />
+      </div>
     <//>
-    <${Allocations} id=${id} list=${allocations} />`;
+    <${Allocations} id=${id} list=${allocations} />
+  `;
 }
 
-/** @param {Schema<"Promo">} promo @param {FullEvent} event @param {string} currency */
+/**
+ * @param {Schema<"Promo">} promo
+ * @param {FullEvent} event
+ * @param {string} currency
+ */
 function cellsOf(promo, { id, time_zone: zone }, currency) {
   const { code, uses, active, until, percent_bps: share } = promo;
   const change = (/** @type {Values} */ values) => {
@@ -93,34 +148,66 @@ function cellsOf(promo, { id, time_zone: zone }, currency) {
   return [
     html`<b>${code}</b>`,
     [discount && `−${discount}`, promo.allocation].filter(Boolean).join(", "),
-    active ? (until ? t("c-until", { date: shortDate(until, zone) }) : t("c-code-active")) : t("c-code-off"),
+    active
+      ? until
+        ? t("c-until", { date: shortDate(until, zone) })
+        : t("c-code-active")
+      : t("c-code-off"),
     used(uses.sold + uses.held, promo.uses_max),
     used(uses.tickets, promo.tickets_max),
-    html`<${Ask} key=${code} look="link" label=${t("c-change")} title=${code} submit=${t("c-save")} fields=${fields} send=${change}>
-      <p class="hint">${t("c-empty-unlimited")}</p>
-    <//>`,
+    html`
+      <${Ask}
+        key=${code}
+        look="link"
+        label=${t("c-change")}
+        title=${code}
+        submit=${t("c-save")}
+        fields=${fields}
+        send=${change}
+      >
+        <p class="hint">${t("c-empty-unlimited")}</p>
+      <//>
+    `,
   ];
 }
 
 /** @param {{id: string, list: import("../data.js").Read<Schema<"ListOfAllocation">>}} props */
 function Allocations({ id, list }) {
   const rows = (list.data?.data ?? []).map(({ name, seats, seats_available: free, areas }) => {
-    const places = areas.filter(({ available }) => available > 0).map(({ index, available }) => ({ area: index, quantity: available }));
+    const places = areas
+      .filter(({ available }) => available > 0)
+      .map(({ index, available }) => ({ area: index, quantity: available }));
     const left = places.reduce((all, { quantity }) => all + quantity, free);
-    const unsold = seats.filter(({ state }) => state !== "sold" && state !== "held").map(({ index }) => index);
-    const release = () => write("POST", `/event/${id}/allocation`, { name, action: "remove", seats: unsold, areas: places });
-    const button = html`<${Ask} key=${name} look="link" label=${t("c-put-on-sale")} send=${release}>
-      <p>${t("c-release", { count: left, name })}</p>
-    <//>`;
+    const unsold = seats
+      .filter(({ state }) => state !== "sold" && state !== "held")
+      .map(({ index }) => index);
+    const release = () =>
+      write("POST", `/event/${id}/allocation`, {
+        name,
+        action: "remove",
+        seats: unsold,
+        areas: places,
+      });
+    const button = html`
+      <${Ask} key=${name} look="link" label=${t("c-put-on-sale")} send=${release}>
+        <p>${t("c-release", { count: left, name })}</p>
+      <//>
+    `;
     return [html`<b>${name}</b>`, count(left), left > 0 && button];
   });
-  return html`<${Section} title=${t("c-allocations")} text=${t("c-allocations-text")}>
-    ${
-      rows.length > 0 &&
-      html`<${Table} label=${t("c-allocations")} main=${0} head=${[t("field-name"), t("c-available"), ""]} right=${[1, 2]}
-      rows=${rows} />`
-    }
-    <${ListEnd} list=${list} />
-    <p><a class="link" href="/console/e/${id}/seats">${t("c-allocate-on-map")}</a></p>
-  <//>`;
+  return html`
+    <${Section} title=${t("c-allocations")} text=${t("c-allocations-text")}>
+      ${rows.length > 0 && html`
+        <${Table}
+          label=${t("c-allocations")}
+          main=${0}
+          head=${[t("field-name"), t("c-available"), ""]}
+          right=${[1, 2]}
+          rows=${rows}
+        />
+      `}
+      <${ListEnd} list=${list} />
+      <p><a class="link" href="/console/e/${id}/seats">${t("c-allocate-on-map")}</a></p>
+    <//>
+  `;
 }

@@ -1,4 +1,5 @@
-// The door of an event: access for stewards' phones, the counts of each gate, and conflicts between offline scans.
+// The door of an event: access for stewards' phones, the counts of each gate, and conflicts
+// between offline scans.
 
 import { count, shortDate } from "../../shared/format.js";
 import { QrCode } from "../../shared/qr.js";
@@ -20,63 +21,110 @@ export function Door({ event }) {
   const failure = html`<${Failure} error=${error} retry=${reload} />`;
   if (!report) return failure;
   const path = (/** @type {string} */ gate) => `/event/${id}/gate/${encodeURIComponent(gate)}`;
-  const connect = async (/** @type {string} */ gate) => setAccess(await write("POST", `${path(gate)}/token`));
+  const connect = async (/** @type {string} */ gate) =>
+    setAccess(await write("POST", `${path(gate)}/token`));
   const rows = report.gates.map(({ gate, is_closed: isClosed, ...counts }) => [
     html`<b>${gate}</b> ${isClosed && html`<span class="soft">${t("c-gate-closed")}</span>`}`,
     ...[counts.in, counts.out, counts.refused].map(count),
-    html`<div class="actions" key=${gate}>
-      <${Action} look="link" run=${() => connect(gate)}>${t(isClosed ? "c-reopen-gate" : "c-connect")}<//>
-      ${
-        !isClosed &&
-        html`<${Ask} look="link" label=${t("c-close-gate")} send=${() => write("DELETE", path(gate))}>
-          <p>${t("c-close-gate-text", { gate })}</p>
-        <//>`
-      }
-    </div>`,
+    html`
+      <div class="actions" key=${gate}>
+        <${Action} look="link" run=${() => connect(gate)}>
+          ${t(isClosed ? "c-reopen-gate" : "c-connect")}
+        <//>
+        ${!isClosed && html`
+          <${Ask} look="link" label=${t("c-close-gate")} send=${() => write("DELETE", path(gate))}>
+            <p>${t("c-close-gate-text", { gate })}</p>
+          <//>
+        `}
+      </div>
+    `,
   ]);
   const doors = event.date_unknown
     ? ""
-    : t("c-doors-times", { open: shortDate(entry.doors_open_at, zone), close: shortDate(entry.doors_close_at, zone) });
+    : t("c-doors-times", {
+        open: shortDate(entry.doors_open_at, zone),
+        close: shortDate(entry.doors_close_at, zone),
+      });
   const figures = [
     [t("c-admitted"), t("c-of", { part: count(report.admitted), whole: count(report.issued) })],
     [t("c-inside"), count(report.inside)],
     [t("c-conflicts"), count(report.conflict_count)],
   ];
-  const fields = [{ name: "name", label: t("c-gate-name"), placeholder: t("c-gate-example"), required: true, maxlength: 40 }];
-  return html`<${Figures} items=${figures} />${failure}
+  const fields = [
+    {
+      name: "name",
+      label: t("c-gate-name"),
+      placeholder: t("c-gate-example"),
+      required: true,
+      maxlength: 40,
+    },
+  ];
+  return html`
+    <${Figures} items=${figures} />
+    ${failure}
     <${Section} title=${t("c-gates")} text=${`${t("c-gates-text")} ${doors}`}>
-      ${
-        rows.length > 0 &&
-        html`<${Table} label=${t("c-gates")} main=${0} head=${[t("c-gate"), t("c-in"), t("c-out"), t("c-refused"), ""]}
+      ${rows.length > 0 && html`
+        <${Table}
+          label=${t("c-gates")}
+          main=${0}
+          head=${[t("c-gate"), t("c-in"), t("c-out"), t("c-refused"), ""]}
           right=${[1, 2, 3, 4]}
-          rows=${rows} />`
-      }
-      <${Fields} look="button" submit=${t("c-add-gate")} fields=${fields} send=${(/** @type {any} */ { name }) => connect(name)} clears />
+          rows=${rows}
+        />
+      `}
+      <${Fields}
+        look="button"
+        submit=${t("c-add-gate")}
+        fields=${fields}
+        send=${(/** @type {any} */ { name }) => connect(name)}
+        clears
+      />
     <//>
     ${report.conflict_count > 0 && html`<${Conflicts} event=${event} report=${report} />`}
-    ${access && html`<${Access} access=${access} close=${() => setAccess(null)} />`}`;
+    ${access && html`<${Access} access=${access} close=${() => setAccess(null)} />`}
+  `;
 }
 
-/** A seller cannot create links, and scans with their own session. @param {import("../event.js").TabProps} props */
+/**
+ * A seller cannot create links, and scans with their own session.
+ * @param {import("../event.js").TabProps} props
+ */
 export function SellerDoor({ event }) {
-  const fields = [{ name: "gate", label: t("c-gate"), defaultValue: t("c-tab-sell"), required: true, maxlength: 40 }];
+  const fields = [
+    {
+      name: "gate",
+      label: t("c-gate"),
+      defaultValue: t("c-tab-sell"),
+      required: true,
+      maxlength: 40,
+    },
+  ];
   const open = async (/** @type {Record<string, string>} */ { gate }) =>
     navigate(`/gate#${new URLSearchParams({ event: event.id, gate })}`);
-  return html`<${Section} title=${t("c-scan-here")} text=${t("c-scan-here-text")}>
-    <${Fields} look="button" submit=${t("c-open-scanner")} fields=${fields} send=${open} />
-  <//>`;
+  return html`
+    <${Section} title=${t("c-scan-here")} text=${t("c-scan-here-text")}>
+      <${Fields} look="button" submit=${t("c-open-scanner")} fields=${fields} send=${open} />
+    <//>
+  `;
 }
 
 /** @param {{access: Schema<"GateToken">, close: () => void}} props */
 function Access({ access, close }) {
   const url = new URL(access.page, location.origin).href;
-  return html`<${Dialog} title=${access.gate} close=${close}>
-    <p>${t("c-access-text")}</p>
-    <${QrCode} text=${url} label=${t("c-access-code")} />
-    <${Input} name="link" label=${t("c-access-link")} value=${url} readonly
-      onFocus=${(/** @type {any} */ event) => event.target.select()} />
-    ${location.protocol !== "https:" && html`<p class="notice">${t("c-needs-https")}</p>`}
-  <//>`;
+  return html`
+    <${Dialog} title=${access.gate} close=${close}>
+      <p>${t("c-access-text")}</p>
+      <${QrCode} text=${url} label=${t("c-access-code")} />
+      <${Input}
+        name="link"
+        label=${t("c-access-link")}
+        value=${url}
+        readonly
+        onFocus=${(/** @type {any} */ event) => event.target.select()}
+      />
+      ${location.protocol !== "https:" && html`<p class="notice">${t("c-needs-https")}</p>`}
+    <//>
+  `;
 }
 
 /** @param {{event: import("../../types.js").FullEvent, report: Schema<"ScanReport">}} props */
@@ -92,13 +140,20 @@ function Conflicts({ event, report }) {
     t(`c-conflict-${reason}`),
     ticket && html`<${Action} look="link" run=${() => open(ticket)}>${t("c-show-order")}<//>`,
   ]);
-  return html`<${Section} title=${t("c-conflicts")} text=${t("c-conflicts-text")}>
-    <${Table} label=${t("c-conflicts")} main=${2} head=${[t("c-date"), t("c-gate"), t("c-reason"), ""]} right=${[3]} rows=${rows} />
-    ${
-      report.conflicts.has_more &&
-      html`<p class="hint">
-      ${t("c-of", { part: count(rows.length), whole: count(report.conflict_count) })}
-    </p>`
-    }
-  <//>`;
+  return html`
+    <${Section} title=${t("c-conflicts")} text=${t("c-conflicts-text")}>
+      <${Table}
+        label=${t("c-conflicts")}
+        main=${2}
+        head=${[t("c-date"), t("c-gate"), t("c-reason"), ""]}
+        right=${[3]}
+        rows=${rows}
+      />
+      ${report.conflicts.has_more && html`
+        <p class="hint">
+          ${t("c-of", { part: count(rows.length), whole: count(report.conflict_count) })}
+        </p>
+      `}
+    <//>
+  `;
 }

@@ -14,7 +14,10 @@ import { placeOf, printTickets } from "./print.js";
 /** @typedef {Schema<"EventTicket">} Ticket */
 
 const exact = (/** @type {Schema<"Money"> | undefined} */ amount) => money(amount, { exact: true });
-/** Staff hand such money back. The API records their refunds as done at once. @param {Schema<"Order">} order */
+/**
+ * Staff hand such money back. The API records their refunds as done at once.
+ * @param {Schema<"Order">} order
+ */
 const isPaidToStaff = (order) => order.in_person === "cash" || order.in_person === "terminal";
 
 /** @param {{event: FullEvent, id: string}} props */
@@ -26,7 +29,9 @@ export function Order({ event, id }) {
   /** @type {ReturnType<typeof useList<Ticket>>} */
   const tickets = useList(`/event/${event.id}/ticket?q=${id}`);
   const [said, setSaid] = useState("");
-  const failure = html`<${Failure} error=${error ?? tickets.error} retry=${() => (reload(), tickets.reload())} />`;
+  const failure = html`
+    <${Failure} error=${error ?? tickets.error} retry=${() => (reload(), tickets.reload())} />
+  `;
   if (!order || !tickets.data) return failure;
   const { buyer, confirmed_at: at } = listed.data?.data[0] ?? {};
   const isValid = tickets.data.data.some(({ state }) => state !== "void");
@@ -39,45 +44,73 @@ export function Order({ event, id }) {
     [t("c-total"), exact(order.total), taxText(order)],
     [t("c-refunded"), exact(order.refunded)],
     [t("c-state"), t(order.owed ? "c-order-owed" : `c-order-${order.state}`)],
-    [t("c-by-payment"), t(`c-payment-${order.in_person ?? "online"}`), order.promo && `${order.promo}: −${exact(order.discount)}`],
+    [
+      t("c-by-payment"),
+      t(`c-payment-${order.in_person ?? "online"}`),
+      order.promo && `${order.promo}: −${exact(order.discount)}`,
+    ],
   ];
-  return html`<div class="stack roomy">
-    <div class="toolbar">
-      <div>
-        <h2>${[order.receipt && t("c-order", { receipt: String(order.receipt) }), buyer?.name].filter(Boolean).join(", ") || id}</h2>
-        <p class="soft">${[buyer?.email, at && shortDate(at, event.time_zone)].filter(Boolean).join(", ")}</p>
+  return html`
+    <div class="stack roomy">
+      <div class="toolbar">
+        <div>
+          <h2>
+            ${[order.receipt && t("c-order", { receipt: String(order.receipt) }), buyer?.name]
+              .filter(Boolean)
+              .join(", ") || id}
+          </h2>
+          <p class="soft">
+            ${[buyer?.email, at && shortDate(at, event.time_zone)].filter(Boolean).join(", ")}
+          </p>
+        </div>
+        <div class="actions">
+          ${isValid && buyer?.email && html`<${Action} run=${resend}>${t("c-resend")}<//>`}
+          ${isValid && html`<${Action} run=${() => printTickets(event, order)}>${t("c-print")}<//>`}
+          ${session.hasRole("admin") && (buyer?.name || buyer?.email) && html`
+            <${EraseGuest} id=${buyer.id} />
+          `}
+        </div>
       </div>
-      <div class="actions">
-        ${isValid && buyer?.email && html`<${Action} run=${resend}>${t("c-resend")}<//>`}
-        ${isValid && html`<${Action} run=${() => printTickets(event, order)}>${t("c-print")}<//>`}
-        ${session.hasRole("admin") && (buyer?.name || buyer?.email) && html`<${EraseGuest} id=${buyer.id} />`}
-      </div>
+      ${said && html`<p class="notice good">${said}</p>`} ${failure}
+      ${order.owed && (order.in_person || session.hasRole("coordinator")) && html`
+        <${Owed} order=${order} owed=${order.owed} />
+      `}
+      <${Figures} items=${figures} />
+      <${Tickets} event=${event} order=${order} tickets=${tickets.data.data} />
+      <${Movements} order=${order} zone=${event.time_zone} />
     </div>
-    ${said && html`<p class="notice good">${said}</p>`} ${failure}
-    ${order.owed && (order.in_person || session.hasRole("coordinator")) && html`<${Owed} order=${order} owed=${order.owed} />`}
-    <${Figures} items=${figures} />
-    <${Tickets} event=${event} order=${order} tickets=${tickets.data.data} />
-    <${Movements} order=${order} zone=${event.time_zone} />
-  </div>`;
+  `;
 }
 
 /** @param {{order: Schema<"Order">, owed: Schema<"Money">}} props */
 function Owed({ order: { id, in_person: tender }, owed }) {
   const refund = (/** @type {object} */ body) => write("POST", `/order/${id}/refund`, body);
   if (tender) {
-    return html`<div class="stack">
-      <p class="notice error">${t(`c-hand-back-${tender}`, { amount: exact(owed) })}</p>
-      <div class="actions"><${Action} run=${() => refund({ amount: owed.amount })}>${t("c-handed-back", { amount: exact(owed) })}<//></div>
-    </div>`;
+    return html`
+      <div class="stack">
+        <p class="notice error">${t(`c-hand-back-${tender}`, { amount: exact(owed) })}</p>
+        <div class="actions">
+          <${Action} run=${() => refund({ amount: owed.amount })}>
+            ${t("c-handed-back", { amount: exact(owed) })}
+          <//>
+        </div>
+      </div>
+    `;
   }
-  return html`<div class="stack">
-    <p class="notice error">${t("c-owed", { amount: exact(owed) })}</p>
-    <div class="actions">
-      <${Action} run=${() => refund({ amount: owed.amount })}>${t("c-refund-again")}<//>
-      <${Ask} label=${t("c-paid-elsewhere")} submit=${t("c-save")} fields=${[reasonField()]}
-        send=${(/** @type {object} */ values) => refund({ ...values, paid_elsewhere: true })} />
+  return html`
+    <div class="stack">
+      <p class="notice error">${t("c-owed", { amount: exact(owed) })}</p>
+      <div class="actions">
+        <${Action} run=${() => refund({ amount: owed.amount })}>${t("c-refund-again")}<//>
+        <${Ask}
+          label=${t("c-paid-elsewhere")}
+          submit=${t("c-save")}
+          fields=${[reasonField()]}
+          send=${(/** @type {object} */ values) => refund({ ...values, paid_elsewhere: true })}
+        />
+      </div>
     </div>
-  </div>`;
+  `;
 }
 
 /** @param {{event: FullEvent, order: Schema<"Order">, tickets: Ticket[]}} props */
@@ -86,62 +119,112 @@ function Tickets({ event, order, tickets }) {
   const mayManage = session.hasRole("coordinator");
   const mayRefund = mayManage || Boolean(order.in_person);
   const valid = tickets.filter(({ state }) => state !== "void");
-  // A ticked ticket stays chosen when it turns out to be refunded. Otherwise, a retry would refund all the others.
+  // A ticked ticket stays chosen when it turns out to be refunded. Otherwise, a retry would
+  // refund all the others.
   const chosen = tickets.filter(({ id }) => ticked.includes(id));
   const affected = chosen.length > 0 ? chosen : valid;
   const query = affected.map(({ id }) => id).join();
   /** @type {import("../data.js").Read<Schema<"OrderOptions">>} */
-  const options = useRead(mayRefund && query ? `/order/${order.id}/options?tickets=${query}` : null);
+  const options = useRead(
+    mayRefund && query ? `/order/${order.id}/options?tickets=${query}` : null,
+  );
   const amount = exact(options.data?.refund);
   const reason = options.data?.refund_refusal;
   const refund = async (/** @type {Record<string, string>} */ { reason, block }) => {
-    await write("POST", `/order/${order.id}/refund`, { tickets: affected.map(({ id }) => id), reason, block: Boolean(block) });
+    await write("POST", `/order/${order.id}/refund`, {
+      tickets: affected.map(({ id }) => id),
+      reason,
+      block: Boolean(block),
+    });
     setTicked([]);
   };
   const rows = tickets.map((ticket, at) => {
     const { id, state, last_scan: scan } = ticket;
-    const toggle = () => setTicked(ticked.includes(id) ? ticked.filter((other) => other !== id) : [...ticked, id]);
+    const toggle = () =>
+      setTicked(ticked.includes(id) ? ticked.filter((other) => other !== id) : [...ticked, id]);
     return [
-      html`<label class="check">
-        ${mayRefund &&
-        html`<input type="checkbox" disabled=${state === "void" && !ticked.includes(id)} checked=${chosen.includes(ticket)}
-          onChange=${toggle} />`}
-        ${at + 1}. ${placeOf(ticket)}
-      </label>`,
+      html`
+        <label class="check">
+          ${mayRefund && html`
+            <input
+              type="checkbox"
+              disabled=${state === "void" && !ticked.includes(id)}
+              checked=${chosen.includes(ticket)}
+              onChange=${toggle}
+            />
+          `}
+          ${at + 1}. ${placeOf(ticket)}
+        </label>
+      `,
       ticket.ticket_type ?? t("c-full-price"),
       ticket.name,
       t(`c-ticket-${state}`),
       scan &&
-        html`<div class="actions">
-          ${t(scan.manual ? "c-scanned-by-hand" : "c-scanned", { date: shortDate(scan.at, event.time_zone), gate: scan.gate })}
-          ${
-            mayManage &&
-            state.startsWith("checked") &&
-            html`<${Action} look="link" run=${() => write("POST", `/event/${event.id}/scan/undo`, { ticket: id })}>${t("c-undo-scan")}<//>`
-          }
-        </div>`,
+        html`
+          <div class="actions">
+            ${t(scan.manual ? "c-scanned-by-hand" : "c-scanned", {
+              date: shortDate(scan.at, event.time_zone),
+              gate: scan.gate,
+            })}
+            ${mayManage && state.startsWith("checked") && html`
+              <${Action}
+                look="link"
+                run=${() => write("POST", `/event/${event.id}/scan/undo`, { ticket: id })}
+              >
+                ${t("c-undo-scan")}
+              <//>
+            `}
+          </div>
+        `,
       exact(ticket.price),
     ];
   });
-  const fields = [{ ...reasonField(), required: false }, mayManage && { name: "block", type: "checkbox", label: t("c-keep-off-sale") }];
-  const head = [t("c-ticket"), t("c-type"), t("c-holder"), t("c-state"), t("c-last-scan"), t("c-price")];
-  return html`<div class="stack">
-    ${rows.length > 0 && html`<${Table} label=${t("nav-tickets")} main=${0} head=${head} right=${[5]} rows=${rows} />`}
-    ${reason && reason !== "other" && html`<p class="hint">${t(reason === "disputed" ? "c-refund-disputed" : "c-refund-own")}</p>`}
-    <${Failure} error=${options.error} retry=${options.reload} />
-    ${valid.length > 0 && !mayRefund && html`<p class="hint">${t("c-refund-online")}</p>`}
-    ${
-      valid.length > 0 &&
-      amount &&
-      html`<div class="actions">
-      <${Ask} label=${chosen.length > 0 ? t("c-refund-some", { count: chosen.length }) : t("c-refund-all")}
-        submit=${t("c-refund-amount", { amount })} fields=${fields} send=${refund}>
-        <p>${t(order.in_person ? "c-refund-by-hand" : "c-refund-text", { amount, count: affected.length })}</p>
-      <//>
-      ${valid.length > 1 && chosen.length === 0 && html`<p class="hint">${t("c-tick-text")}</p>`}
-    </div>`
-    }
-  </div>`;
+  const fields = [
+    { ...reasonField(), required: false },
+    mayManage && { name: "block", type: "checkbox", label: t("c-keep-off-sale") },
+  ];
+  const head = [
+    t("c-ticket"),
+    t("c-type"),
+    t("c-holder"),
+    t("c-state"),
+    t("c-last-scan"),
+    t("c-price"),
+  ];
+  return html`
+    <div class="stack">
+      ${rows.length > 0 && html`
+        <${Table} label=${t("nav-tickets")} main=${0} head=${head} right=${[5]} rows=${rows} />
+      `}
+      ${reason && reason !== "other" && html`
+        <p class="hint">${t(reason === "disputed" ? "c-refund-disputed" : "c-refund-own")}</p>
+      `}
+      <${Failure} error=${options.error} retry=${options.reload} />
+      ${valid.length > 0 && !mayRefund && html`<p class="hint">${t("c-refund-online")}</p>`}
+      ${valid.length > 0 && amount && html`
+        <div class="actions">
+          <${Ask}
+            label=${chosen.length > 0
+              ? t("c-refund-some", { count: chosen.length })
+              : t("c-refund-all")}
+            submit=${t("c-refund-amount", { amount })}
+            fields=${fields}
+            send=${refund}
+          >
+            <p>
+              ${t(order.in_person ? "c-refund-by-hand" : "c-refund-text", {
+                amount,
+                count: affected.length,
+              })}
+            </p>
+          <//>
+          ${valid.length > 1 && chosen.length === 0 && html`
+            <p class="hint">${t("c-tick-text")}</p>
+          `}
+        </div>
+      `}
+    </div>
+  `;
 }
 
 /** @param {{order: Schema<"Order">, zone: string}} props */
@@ -164,13 +247,22 @@ function Movements({ order, zone }) {
       one.provider_id,
       `−${exact(one.amount)}`,
     ]),
-    ...disputes.map((one) => [one.opened_at, t(`c-dispute-${one.state}`), "", one.id, exact(one.amount)]),
+    ...disputes.map((one) => [
+      one.opened_at,
+      t(`c-dispute-${one.state}`),
+      "",
+      one.id,
+      exact(one.amount),
+    ]),
   ];
   const rows = lines
     .sort(([a = ""], [b = ""]) => Date.parse(a) - Date.parse(b))
     .map(([at = "", ...rest]) => [shortDate(at, zone), ...rest]);
   const head = [t("c-date"), t("c-movements"), t("c-reason"), t("c-provider-id"), t("c-amount")];
-  return rows.length > 0 && html`<${Table} label=${t("c-movements")} main=${1} head=${head} right=${[4]} rows=${rows} />`;
+  return (
+    rows.length > 0 &&
+    html`<${Table} label=${t("c-movements")} main=${1} head=${head} right=${[4]} rows=${rows} />`
+  );
 }
 
 /** @param {{id: string}} props */
@@ -178,8 +270,13 @@ function EraseGuest({ id }) {
   const erase = () =>
     write("POST", `/user/${id}/erase`).catch((error) => {
       // The usual texts of these refusals speak to the buyer.
-      const isRefused = error instanceof ApiError && ["erasure_refused", "wrong_state"].includes(error.code);
+      const isRefused =
+        error instanceof ApiError && ["erasure_refused", "wrong_state"].includes(error.code);
       throw isRefused ? new Error(t(`c-erase-guest-${error.code}`)) : error;
     });
-  return html`<${Ask} look="link" label=${t("c-erase-guest")} send=${erase}><p>${t("c-erase-guest-text")}</p><//>`;
+  return html`
+    <${Ask} look="link" label=${t("c-erase-guest")} send=${erase}>
+      <p>${t("c-erase-guest-text")}</p>
+    <//>
+  `;
 }

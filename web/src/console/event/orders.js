@@ -12,25 +12,48 @@ import { Order } from "./order.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 
-const STATES = ["confirmed", "partially_refunded", "refunded", "cancelled", "charged_back", "awaiting_payment", "failed"];
-const HEAD = ["c-number", "field-name", "field-email", "c-ordered", "c-state", "c-by-payment", "nav-tickets", "c-total"];
+const STATES = [
+  "confirmed",
+  "partially_refunded",
+  "refunded",
+  "cancelled",
+  "charged_back",
+  "awaiting_payment",
+  "failed",
+];
+const HEAD = [
+  "c-number",
+  "field-name",
+  "field-email",
+  "c-ordered",
+  "c-state",
+  "c-by-payment",
+  "nav-tickets",
+  "c-total",
+];
 const TYPING_PAUSE = 250;
 const EXPORT_TIMEOUT_MS = 300_000;
 
 /** @param {import("../event.js").TabProps} props */
-export const Orders = ({ event, item }) => (item ? html`<${Order} event=${event} id=${item} />` : html`<${Search} event=${event} />`);
+export const Orders = ({ event, item }) =>
+  item ? html`<${Order} event=${event} id=${item} />` : html`<${Search} event=${event} />`;
 
 /** @param {{event: FullEvent}} props */
 function Search({ event }) {
-  // The search is in the history, not the URL: it survives going back, and keeps names out of logs and bookmarks.
-  const [typed, setTyped] = useState(/** @type {{q: string, state: string}} */ (history.state?.search ?? { q: "", state: "" }));
+  // The search is in the history, not the URL: it survives going back, and keeps names out
+  // of logs and bookmarks.
+  const [typed, setTyped] = useState(
+    /** @type {{q: string, state: string}} */ (history.state?.search ?? { q: "", state: "" }),
+  );
   const [asked, setAsked] = useState(typed);
   useEffect(() => {
     history.replaceState({ ...history.state, search: typed }, "");
     const timer = setTimeout(() => setAsked(typed), TYPING_PAUSE);
     return () => clearTimeout(timer);
   }, [typed]);
-  const query = String(new URLSearchParams(Object.entries(asked).filter(([, value]) => value.trim())));
+  const query = String(
+    new URLSearchParams(Object.entries(asked).filter(([, value]) => value.trim())),
+  );
   /** @type {ReturnType<typeof useList<Schema<"EventOrder">>>} */
   const list = useList(`/event/${event.id}/order${query && `?${query}`}`);
   const last = useRef(/** @type {Schema<"EventOrder">[]} */ ([]));
@@ -39,54 +62,98 @@ function Search({ event }) {
   const head = HEAD.map((id) => t(id));
   const isWide = event.series && asked.q.trim();
   const save = (/** @type {string} */ kind) => async () =>
-    download(await api.file(`/event/${event.id}/${kind}`, "text/csv", EXPORT_TIMEOUT_MS), `${event.name} ${kind}s.csv`);
+    download(
+      await api.file(`/event/${event.id}/${kind}`, "text/csv", EXPORT_TIMEOUT_MS),
+      `${event.name} ${kind}s.csv`,
+    );
   const bind = (/** @type {"q" | "state"} */ name) => ({
     name,
     value: typed[name],
     onInput: (/** @type {any} */ input) => setTyped({ ...typed, [name]: input.target.value }),
   });
-  const states = [["", t("c-all-orders")], ...STATES.map((state) => [state, t(`c-order-${state}`)])];
-  return html`<div class="stack">
-    <div class="toolbar">
-      <${Input} type="search" label=${t("c-find-order")} placeholder=${t("c-find-order-text")} maxlength="254" ...${bind("q")} />
-      <${Input} label=${t("c-state")} options=${states} ...${bind("state")} />
-      ${session.hasRole("coordinator") &&
-      html`<div class="actions">
-        <${Action} run=${save("order")}>${t("c-export-orders")}<//><${Action} run=${save("ticket")}>${t("c-export-tickets")}<//>
-      </div>`}
+  const states = [
+    ["", t("c-all-orders")],
+    ...STATES.map((state) => [state, t(`c-order-${state}`)]),
+  ];
+  return html`
+    <div class="stack">
+      <div class="toolbar">
+        <${Input}
+          type="search"
+          label=${t("c-find-order")}
+          placeholder=${t("c-find-order-text")}
+          maxlength="254"
+          ...${bind("q")}
+        />
+        <${Input} label=${t("c-state")} options=${states} ...${bind("state")} />
+        ${session.hasRole("coordinator") && html`
+          <div class="actions">
+            <${Action} run=${save("order")}>${t("c-export-orders")}<//>
+            <${Action} run=${save("ticket")}>${t("c-export-tickets")}<//>
+          </div>
+        `}
+      </div>
+      <p class="hidden" role="status">
+        ${list.data && t("c-orders-found", { count: rows.length })}
+      </p>
+      ${rows.length > 0 && html`
+        <${Table} label=${t("c-tab-orders")} main=${1} head=${head} right=${[6, 7]} rows=${rows} />
+      `}
+      <${ListEnd}
+        list=${list}
+        empty=${t(isWide ? "c-no-match-here" : query ? "c-no-match" : "c-no-orders")}
+      />
+      ${isWide && html`<${OtherDates} event=${event} query=${query} />`}
     </div>
-    <p class="hidden" role="status">${list.data && t("c-orders-found", { count: rows.length })}</p>
-    ${rows.length > 0 && html`<${Table} label=${t("c-tab-orders")} main=${1} head=${head} right=${[6, 7]} rows=${rows} />`}
-    <${ListEnd} list=${list} empty=${t(isWide ? "c-no-match-here" : query ? "c-no-match" : "c-no-orders")} />
-    ${isWide && html`<${OtherDates} event=${event} query=${query} />`}
-  </div>`;
+  `;
 }
 
-/** The matches in the other dates of the series. @param {{event: FullEvent, query: string}} props */
+/**
+ * The matches in the other dates of the series.
+ * @param {{event: FullEvent, query: string}} props
+ */
 function OtherDates({ event, query }) {
-  const { data, error, reload } = useLoad(`other dates of ${event.id} ${query}`, async (isWanted) => {
-    const found = { rows: /** @type {unknown[][]} */ ([]), hasMore: false };
-    const search = async (/** @type {FullEvent} */ date) => {
-      const list = await read(`/event/${date.id}/order?${query}&limit=20`);
-      for (const order of list.data) found.rows.push([html`<b>${startText(date)}</b>`, ...cellsOf(date, order)]);
-      found.hasMore ||= list.has_more;
-    };
-    const dates = (await datesOf(event.series)).filter(({ id, sale }) => sale && id !== event.id);
-    return { failed: await forEachDate(dates, search, isWanted), ...found };
-  });
+  const { data, error, reload } = useLoad(
+    `other dates of ${event.id} ${query}`,
+    async (isWanted) => {
+      const found = { rows: /** @type {unknown[][]} */ ([]), hasMore: false };
+      const search = async (/** @type {FullEvent} */ date) => {
+        const list = await read(`/event/${date.id}/order?${query}&limit=20`);
+        for (const order of list.data)
+          found.rows.push([html`<b>${startText(date)}</b>`, ...cellsOf(date, order)]);
+        found.hasMore ||= list.has_more;
+      };
+      const dates = (await datesOf(event.series)).filter(({ id, sale }) => sale && id !== event.id);
+      return { failed: await forEachDate(dates, search, isWanted), ...found };
+    },
+  );
   const rows = data?.rows ?? [];
   const head = ["c-performance", ...HEAD].map((id) => t(id));
-  const status = data ? t(data.hasMore ? "c-more-matches" : "c-orders-found", { count: rows.length }) : t("c-searching");
-  return html`<h2>${t("c-other-dates")}</h2>
-    <${Failure} error=${error} retry=${reload} /><${FailedDates} text=${t("c-search-failed")} failed=${data?.failed} retry=${reload} />
+  const status = data
+    ? t(data.hasMore ? "c-more-matches" : "c-orders-found", { count: rows.length })
+    : t("c-searching");
+  return html`
+    <h2>${t("c-other-dates")}</h2>
+    <${Failure} error=${error} retry=${reload} />
+    <${FailedDates} text=${t("c-search-failed")} failed=${data?.failed} retry=${reload} />
     <p class="soft" role="status">${!error && status}</p>
-    ${rows.length > 0 && html`<${Table} label=${t("c-other-dates")} main=${2} head=${head} right=${[7, 8]} rows=${rows} />`}`;
+    ${rows.length > 0 && html`
+      <${Table} label=${t("c-other-dates")} main=${2} head=${head} right=${[7, 8]} rows=${rows} />
+    `}
+  `;
 }
 
-/** @param {FullEvent} event @param {Schema<"EventOrder">} order */
+/**
+ * @param {FullEvent} event
+ * @param {Schema<"EventOrder">} order
+ */
 const cellsOf = (event, order) => [
   order.receipt,
-  html`<a class="row-link" href="/console/e/${event.id}/orders/${order.id}">${order.buyer.name || t("c-no-name")}</a>`,
+  html`
+    <a class="row-link" href="/console/e/${event.id}/orders/${order.id}">
+      ${order.buyer.name || t("c-no-name")}
+    </a>
+  `,
   html`<span class="soft">${order.buyer.email}</span>`,
   order.confirmed_at && shortDate(order.confirmed_at, event.time_zone),
   t(order.owed ? "c-order-owed" : `c-order-${order.state}`),

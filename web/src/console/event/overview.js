@@ -30,57 +30,106 @@ export function Overview({ event, status }) {
     disputed > 0 && t("c-disputed", { amount: sum(disputed, currency) }),
   ];
   const figures = [
-    [t("c-sold"), count(status.sold), t("c-sold-note", { capacity: count(status.capacity), held: status.held, waiting: status.waiting })],
-    [t("c-gross"), sum(gross, currency), discounts > 0 && t("c-after-discounts", { amount: sum(discounts, currency) })],
+    [
+      t("c-sold"),
+      count(status.sold),
+      t("c-sold-note", {
+        capacity: count(status.capacity),
+        held: status.held,
+        waiting: status.waiting,
+      }),
+    ],
+    [
+      t("c-gross"),
+      sum(gross, currency),
+      discounts > 0 && t("c-after-discounts", { amount: sum(discounts, currency) }),
+    ],
     [t("c-refunded"), sum(refunded, currency), back.filter(Boolean).join(", ")],
     [t("c-net"), sum(net, currency), tax !== 0 && t("c-with-tax", { amount: sum(tax, currency) })],
   ];
   const url = `${location.origin}/e/${event.id}`;
-  return html`<div class="stack roomy">
-    <${Incidents} event=${event.id} incidents=${status.incidents} />
-    ${refunds && html`<${Refunds} refunds=${refunds} report=${report} />`}
-    <${Figures} items=${figures} />
-    <${Failure} error=${error} retry=${reload} />
-    ${report?.orders === 0 && html`<p class="lead">${t("c-no-sales")} <a class="link" href=${url}>${url}</a></p>`}
-    ${report && report.orders > 0 && html`<${DailyChart} report=${report} zone=${event.time_zone} /><${Breakdowns} report=${report} />`}
-  </div>`;
+  return html`
+    <div class="stack roomy">
+      <${Incidents} event=${event.id} incidents=${status.incidents} />
+      ${refunds && html`<${Refunds} refunds=${refunds} report=${report} />`}
+      <${Figures} items=${figures} />
+      <${Failure} error=${error} retry=${reload} />
+      ${report?.orders === 0 && html`
+        <p class="lead">${t("c-no-sales")} <a class="link" href=${url}>${url}</a></p>
+      `}
+      ${report && report.orders > 0 && html`
+        <${DailyChart} report=${report} zone=${event.time_zone} />
+        <${Breakdowns} report=${report} />
+      `}
+    </div>
+  `;
 }
 
-/** The refunds of a cancelled event. @param {{refunds: Schema<"RefundCounts">, report?: Report}} props */
+/**
+ * The refunds of a cancelled event.
+ * @param {{refunds: Schema<"RefundCounts">, report?: Report}} props
+ */
 function Refunds({ refunds, report }) {
-  const byStaff = report?.by_payment.filter(({ key, takings }) => (key === "cash" || key === "terminal") && takings.net > 0) ?? [];
-  return html`<div class="notice">
-    <p>${t("c-refund-progress", { ...refunds })}</p>
-    ${report && byStaff.map(({ key, takings }) => html`<p>${t(`c-hand-back-${key}`, { amount: sum(takings.net, report.currency) })}</p>`)}
-  </div>`;
+  const byStaff =
+    report?.by_payment.filter(
+      ({ key, takings }) => (key === "cash" || key === "terminal") && takings.net > 0,
+    ) ?? [];
+  return html`
+    <div class="notice">
+      <p>${t("c-refund-progress", { ...refunds })}</p>
+      ${report &&
+        byStaff.map(({ key, takings }) => html`
+          <p>${t(`c-hand-back-${key}`, { amount: sum(takings.net, report.currency) })}</p>
+        `)}
+    </div>
+  `;
 }
 
 /** @param {{event: string, incidents: Schema<"Incidents">}} props */
 function Incidents({ event, incidents }) {
-  const kinds = /** @type {const} */ (["refund_failed", "disputed"]).filter((kind) => incidents[kind].count > 0);
-  const link = (/** @type {string} */ order, /** @type {number} */ at) =>
-    html`<a class="link" href="/console/e/${event}/orders/${order}">${t("c-open-order", { number: at + 1 })}</a>`;
+  const kinds = /** @type {const} */ (["refund_failed", "disputed"]).filter(
+    (kind) => incidents[kind].count > 0,
+  );
+  const link = (/** @type {string} */ order, /** @type {number} */ at) => html`
+    <a class="link" href="/console/e/${event}/orders/${order}">
+      ${t("c-open-order", { number: at + 1 })}
+    </a>
+  `;
   return kinds.map(
-    (
-      kind,
-    ) => html`<p class="notice error actions">
-    ${t(`c-incident-${kind}`, { count: incidents[kind].count })} ${incidents[kind].orders.slice(0, 10).map(link)}
-  </p>`,
+    (kind) => html`
+      <p class="notice error actions">
+        ${t(`c-incident-${kind}`, { count: incidents[kind].count })}${" "}
+        ${incidents[kind].orders.slice(0, 10).map(link)}
+      </p>
+    `,
   );
 }
 
 /** @param {{report: Report, zone: string}} props */
 function DailyChart({ report: { by_day: lines, currency }, zone }) {
   const nets = new Map(lines.map(({ key, takings }) => [Date.parse(key ?? ""), takings.net]));
-  const last = Math.min(Date.parse(isoDay(api.now(), zone)), Math.max(...nets.keys()) + DAYS_MIN * DAY);
+  const last = Math.min(
+    Date.parse(isoDay(api.now(), zone)),
+    Math.max(...nets.keys()) + DAYS_MIN * DAY,
+  );
   const first = Math.min(...nets.keys(), last - (DAYS_MIN - 1) * DAY);
   const times = Array.from({ length: (last - first) / DAY + 1 }, (_, at) => first + at * DAY);
-  const format = (/** @type {number} */ amount) => money(moneyOf(Math.round(amount), currency), { exact: amount === 0 });
+  const format = (/** @type {number} */ amount) =>
+    money(moneyOf(Math.round(amount), currency), { exact: amount === 0 });
   const series = [{ label: t("c-net"), values: times.map((day) => nets.get(day) ?? 0) }];
-  return html`<section>
-    <h2>${t("c-daily")}</h2>
-    <${Chart} label=${t("c-daily")} times=${times} series=${series} format=${format} zone="UTC" isBars />
-  </section>`;
+  return html`
+    <section>
+      <h2>${t("c-daily")}</h2>
+      <${Chart}
+        label=${t("c-daily")}
+        times=${times}
+        series=${series}
+        format=${format}
+        zone="UTC"
+        isBars
+      />
+    </section>
+  `;
 }
 
 /** @param {{report: Report}} props */
@@ -91,40 +140,51 @@ function Breakdowns({ report }) {
     "net",
     ...(report.by_day.some(({ takings }) => takings.tax) ? ["tax"] : []),
   ]);
-  /** @param {string} name @param {[string, Schema<"Takings">][]} lines */
+  /**
+   * @param {string} name
+   * @param {[string, Schema<"Takings">][]} lines
+   */
   const table = (name, lines) =>
     lines.length > 0 &&
-    html`<${Table} label=${t(`c-by-${name}`)} main=${0} right=${[1, 2, 3, 4, 5]}
-      head=${[t(`c-by-${name}`), t("nav-tickets"), ...columns.map((column) => t(`c-${column}`))]}
-      rows=${lines.map(([label, takings]) => [
-        label,
-        count(takings.tickets - takings.refunded_tickets),
-        ...columns.map((column) => sum(takings[column], report.currency)),
-      ])} />`;
+    html`
+      <${Table}
+        label=${t(`c-by-${name}`)}
+        main=${0}
+        right=${[1, 2, 3, 4, 5]}
+        head=${[t(`c-by-${name}`), t("nav-tickets"), ...columns.map((column) => t(`c-${column}`))]}
+        rows=${lines.map(([label, takings]) => [
+          label,
+          count(takings.tickets - takings.refunded_tickets),
+          ...columns.map((column) => sum(takings[column], report.currency)),
+        ])}
+      />
+    `;
   const tills = report.by_seller.toReversed();
-  return html`<div class="breakdowns">
-    ${table(
-      "level",
-      report.by_level.map(({ key, takings }) => [key ?? "", takings]),
-    )}
-    ${table(
-      "type",
-      report.by_ticket_type.map(({ key, takings }) => [key ?? t("c-full-price"), takings]),
-    )}
-    ${table(
-      "payment",
-      report.by_payment.map(({ key, takings }) => [t(`c-payment-${key}`), takings]),
-    )}
-    ${table(
-      "seller",
-      tills.map(({ day, seller, payment, takings }) => [
-        `${seller.name || seller.id}, ${dayText(day)}, ${t(`c-payment-${payment}`)}`,
-        takings,
-      ]),
-    )}
-    ${table(
-      "day",
-      report.by_day.toReversed().map(({ key, takings }) => [dayText(key ?? ""), takings]),
-    )}
-  </div>`;
+  return html`
+    <div class="breakdowns">
+      ${table(
+        "level",
+        report.by_level.map(({ key, takings }) => [key ?? "", takings]),
+      )}
+      ${table(
+        "type",
+        report.by_ticket_type.map(({ key, takings }) => [key ?? t("c-full-price"), takings]),
+      )}
+      ${table(
+        "payment",
+        report.by_payment.map(({ key, takings }) => [t(`c-payment-${key}`), takings]),
+      )}
+      ${table(
+        "seller",
+        tills.map(({ day, seller, payment, takings }) => [
+          `${seller.name || seller.id}, ${dayText(day)}, ${t(`c-payment-${payment}`)}`,
+          takings,
+        ]),
+      )}
+      ${table(
+        "day",
+        report.by_day.toReversed().map(({ key, takings }) => [dayText(key ?? ""), takings]),
+      )}
+    </div>
+  `;
 }

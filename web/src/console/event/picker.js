@@ -1,4 +1,5 @@
-// The shop's live map for staff, who can select any seat: by a click, with a rectangle, or by its row and number.
+// The shop's live map for staff, who can select any seat: by a click, with a rectangle, or
+// by its row and number.
 
 import { BLOCKED, FREE } from "../../shared/map/state.js";
 import { Sale } from "../../shared/sale/sale.js";
@@ -30,13 +31,20 @@ class StaffSelection {
     else this.add([seat]);
   }
 
-  /** Seats that are held or sold are left out. @param {number[]} seats */
+  /**
+   * Seats that are held or sold are left out.
+   * @param {number[]} seats
+   */
   add(seats) {
-    for (const seat of seats) if ([FREE, BLOCKED].includes(this.sale.seats.states[seat])) this.chosen.add(seat);
+    for (const seat of seats)
+      if ([FREE, BLOCKED].includes(this.sale.seats.states[seat])) this.chosen.add(seat);
     this.sale.notify([]);
   }
 
-  /** @param {number} area @param {number} quantity */
+  /**
+   * @param {number} area
+   * @param {number} quantity
+   */
   setArea(area, quantity) {
     if (quantity > 0) this.areas.set(area, quantity);
     else this.areas.delete(area);
@@ -54,24 +62,36 @@ class StaffSelection {
 
 /** @typedef {Sale & {selection: StaffSelection}} StaffSale */
 
-/** An event's seats, kept up to date. @param {import("../../types.js").FullEvent} event */
+/**
+ * An event's seats, kept up to date.
+ * @param {import("../../types.js").FullEvent} event
+ */
 export function useStaffSale(event) {
   const [state, setState] = useState(/** @type {{sale?: StaffSale, error?: unknown}} */ ({}));
   const redraw = useRedraw();
-  const ready = (/** @type {Sale} */ sale) => setState({ sale: Object.assign(sale, { selection: new StaffSelection(sale) }) });
+  const ready = (/** @type {Sale} */ sale) =>
+    setState({ sale: Object.assign(sale, { selection: new StaffSelection(sale) }) });
   const load = () => void Sale.load(api, event).then(ready, (error) => setState({ error }));
   useLayoutEffect(load, [event.id]);
   useLayoutEffect(() => (state.sale?.listeners.add(redraw), state.sale?.watch()), [state.sale]);
   return { ...state, load };
 }
 
-/** The seats in words, if they are few. @param {{sale: StaffSale}} props */
+/**
+ * The seats in words, if they are few.
+ * @param {{sale: StaffSale}} props
+ */
 export function Chosen({ sale: { model, selection } }) {
-  const rows = selection.chosen.size <= 200 ? rowsOf([...selection.chosen].map((seat) => model.place(seat))) : [];
-  return html`<div role="status">
-    <h2>${t("c-selected", { count: selection.chosen.size })}</h2>
-    ${rows.length <= 6 && rows.map(({ section, text }) => html`<p>${section}, ${text}</p>`)}
-  </div>`;
+  const rows =
+    selection.chosen.size <= 200
+      ? rowsOf([...selection.chosen].map((seat) => model.place(seat)))
+      : [];
+  return html`
+    <div role="status">
+      <h2>${t("c-selected", { count: selection.chosen.size })}</h2>
+      ${rows.length <= 6 && rows.map(({ section, text }) => html`<p>${section}, ${text}</p>`)}
+    </div>
+  `;
 }
 
 /** @param {{sale: StaffSale, tool?: string}} props `tool` is what dragging a mouse does at first */
@@ -80,25 +100,34 @@ export function Picker({ sale, tool: first = "move" }) {
   const [tool, setTool] = useState(matchMedia("(pointer: coarse)").matches ? "move" : first);
   const look = lookOf(sale.amounts());
   const tools = ["move", "rectangle"].map((name) => [name, t(`c-tool-${name}`)]);
-  return html`<div class="staff-map">
-    <${Choices} label=${t("c-tool")} options=${tools} value=${tool} set=${setTool} />
-    <div class="map-box">
-      <${MapCanvas} sale=${sale} look=${look} control=${control} />
-      ${tool === "rectangle" && html`<${Rectangle} sale=${sale} control=${control} />`}
+  return html`
+    <div class="staff-map">
+      <${Choices} label=${t("c-tool")} options=${tools} value=${tool} set=${setTool} />
+      <div class="map-box">
+        <${MapCanvas} sale=${sale} look=${look} control=${control} />
+        ${tool === "rectangle" && html`<${Rectangle} sale=${sale} control=${control} />`}
+      </div>
+      <${MapFoot} sale=${sale} look=${look} control=${control} />
+      <details class="fold">
+        <summary><b>${t("c-by-number")}</b></summary>
+        <${ByNumber} sale=${sale} control=${control} />
+      </details>
     </div>
-    <${MapFoot} sale=${sale} look=${look} control=${control} />
-    <details class="fold"><summary><b>${t("c-by-number")}</b></summary><${ByNumber} sale=${sale} control=${control} /></details>
-  </div>`;
+  `;
 }
 
-/** Lies on the map, and selects the seats that a drag encloses. @param {{sale: StaffSale, control: {current: MapInput | null}}} props */
+/**
+ * Lies on the map, and selects the seats that a drag encloses.
+ * @param {{sale: StaffSale, control: {current: MapInput | null}}} props
+ */
 function Rectangle({ sale: { model, selection }, control }) {
   const [drag, setDrag] = useState(/** @type {number[] | null} */ (null));
   const onPointerDown = (/** @type {PointerEvent & {currentTarget: Element}} */ event) => {
     event.currentTarget.setPointerCapture(event.pointerId);
     setDrag([event.offsetX, event.offsetY, event.offsetX, event.offsetY]);
   };
-  const onPointerMove = (/** @type {PointerEvent} */ { offsetX, offsetY }) => drag && setDrag([drag[0], drag[1], offsetX, offsetY]);
+  const onPointerMove = (/** @type {PointerEvent} */ { offsetX, offsetY }) =>
+    drag && setDrag([drag[0], drag[1], offsetX, offsetY]);
   const onPointerUp = (/** @type {PointerEvent} */ { offsetX, offsetY }) => {
     const view = control.current?.view;
     setDrag(null);
@@ -110,14 +139,34 @@ function Rectangle({ sale: { model, selection }, control }) {
       return seat >= 0 && selection.toggle(seat);
     }
     const isInside = (/** @type {number} */ seat) =>
-      (model.x[seat] - x0) * (model.x[seat] - x1) <= 0 && (model.y[seat] - y0) * (model.y[seat] - y1) <= 0;
+      (model.x[seat] - x0) * (model.x[seat] - x1) <= 0 &&
+      (model.y[seat] - y0) * (model.y[seat] - y1) <= 0;
     selection.add([...model.names.keys()].filter(isInside));
   };
-  const [left, top, right, bottom] = drag ? [Math.min, Math.max].flatMap((pick) => [pick(drag[0], drag[2]), pick(drag[1], drag[3])]) : [];
-  return html`<div class="rectangle" onPointerDown=${onPointerDown} onPointerMove=${onPointerMove} onPointerUp=${onPointerUp}
-    onPointerCancel=${() => setDrag(null)} onWheel=${(/** @type {WheelEvent} */ event) => control.current?.wheel(event)}>
-    ${drag && html`<i style=${{ left: `${left}px`, top: `${top}px`, width: `${right - left}px`, height: `${bottom - top}px` }} />`}
-  </div>`;
+  const [left, top, right, bottom] = drag
+    ? [Math.min, Math.max].flatMap((pick) => [pick(drag[0], drag[2]), pick(drag[1], drag[3])])
+    : [];
+  return html`
+    <div
+      class="rectangle"
+      onPointerDown=${onPointerDown}
+      onPointerMove=${onPointerMove}
+      onPointerUp=${onPointerUp}
+      onPointerCancel=${() => setDrag(null)}
+      onWheel=${(/** @type {WheelEvent} */ event) => control.current?.wheel(event)}
+    >
+      ${drag && html`
+        <i
+          style=${{
+            left: `${left}px`,
+            top: `${top}px`,
+            width: `${right - left}px`,
+            height: `${bottom - top}px`,
+          }}
+        />
+      `}
+    </div>
+  `;
 }
 
 /** @param {{sale: StaffSale, control: {current: MapInput | null}}} props */
@@ -127,17 +176,27 @@ function ByNumber({ sale: { model, selection }, control }) {
   const select = async (/** @type {Record<string, string>} */ values) => {
     const { first, count } = model.rows[Number(values.row)];
     const names = numbersIn(values.seats)?.map(String) ?? values.seats.split(/[,\s]+/);
-    const seats = Array.from({ length: count }, (_, at) => first + at).filter((seat) => !values.seats || names.includes(model.names[seat]));
+    const seats = Array.from({ length: count }, (_, at) => first + at).filter(
+      (seat) => !values.seats || names.includes(model.names[seat]),
+    );
     selection.add(seats);
-    if (!seats.some((seat) => selection.chosen.has(seat))) throw new Invalid("seats", t("c-no-such-seats"));
+    if (!seats.some((seat) => selection.chosen.has(seat)))
+      throw new Invalid("seats", t("c-no-such-seats"));
     control.current?.showSeats(seats);
   };
   const fields = [
     { name: "row", label: t("c-column-row"), options: rows },
     { name: "seats", label: t("c-tab-seats"), hint: t("c-seats-example") },
   ];
-  return html`<${Fields} submit=${t("c-select")} fields=${fields} send=${select}>
-    <${Input} name="section" label=${t("c-column-section")} options=${model.sections.map(({ name }, at) => [String(at), name])}
-      value=${String(section)} onChange=${(/** @type {any} */ event) => setSection(Number(event.target.value))} />
-  <//>`;
+  return html`
+    <${Fields} submit=${t("c-select")} fields=${fields} send=${select}>
+      <${Input}
+        name="section"
+        label=${t("c-column-section")}
+        options=${model.sections.map(({ name }, at) => [String(at), name])}
+        value=${String(section)}
+        onChange=${(/** @type {any} */ event) => setSection(Number(event.target.value))}
+      />
+    <//>
+  `;
 }

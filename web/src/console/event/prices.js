@@ -25,13 +25,24 @@ export function Prices({ event }) {
     t(`c-policy-${level.policy.type}`),
     count(level.taken),
     money(level.price, { exact: true }),
-    html`<${Opens} look="link" label=${t("c-correct")} title=${level.name}
-      draw=${(/** @type {() => void} */ close) => html`<${Correction} event=${event} level=${level} close=${close} />`} />`,
+    html`
+      <${Opens}
+        look="link"
+        label=${t("c-correct")}
+        title=${level.name}
+        draw=${(/** @type {() => void} */ close) => html`
+          <${Correction} event=${event} level=${level} close=${close} />
+        `}
+      />
+    `,
   ]);
   const head = [t("c-by-level"), t("c-fold-pricing"), t("c-sold-or-held"), t("c-price"), ""];
-  return html`<${Section} title=${t("c-prices")} text=${t("c-correct-text")}>
-    <${Table} label=${t("c-prices")} main=${0} head=${head} right=${[2, 3, 4]} rows=${rows} /><${Failure} error=${error} retry=${reload} />
-  <//>`;
+  return html`
+    <${Section} title=${t("c-prices")} text=${t("c-correct-text")}>
+      <${Table} label=${t("c-prices")} main=${0} head=${head} right=${[2, 3, 4]} rows=${rows} />
+      <${Failure} error=${error} retry=${reload} />
+    <//>
+  `;
 }
 
 /** @param {{event: FullEvent, level: Schema<"LevelPrice">, close: () => void}} props */
@@ -45,7 +56,13 @@ function Correction({ event, level, close }) {
   const { isBusy, run } = useAction();
   const parse = new Parser(currency, event.time_zone);
   const price = parse.amount("price", form.price, true);
-  const policy = policyBody(form.policy, price, { opens: null, start: event.starts_at }, parse, "policy");
+  const policy = policyBody(
+    form.policy,
+    price,
+    { opens: null, start: event.starts_at },
+    parse,
+    "policy",
+  );
   const from = Date.parse(form.policy.since);
   const until = Date.parse(event.starts_at);
   const canDraw = policy.type !== "fixed" && Object.keys(parse.errors).length === 0 && from < until;
@@ -57,7 +74,12 @@ function Correction({ event, level, close }) {
     if (needsPause && !hasPaused.current) (await move("pause"), (hasPaused.current = true));
     try {
       // With steps, the number of sold tickets decides the price.
-      const body = { level: level.level, price: policy.type === "tiers" ? undefined : price, policy, reason };
+      const body = {
+        level: level.level,
+        price: policy.type === "tiers" ? undefined : price,
+        policy,
+        reason,
+      };
       await write("PATCH", `/event/${event.id}/price`, body);
     } finally {
       if (hasPaused.current) (await move("resume"), (hasPaused.current = false));
@@ -68,21 +90,50 @@ function Correction({ event, level, close }) {
       from: priceOf(base.price, base.policy),
       to: priceOf(form.price, form.policy),
     };
-    if (!isSame(change.from, change.to)) offerToLaterDates(event, { changes: [change], reason: form.reason.trim() });
+    if (!isSame(change.from, change.to))
+      offerToLaterDates(event, { changes: [change], reason: form.reason.trim() });
   };
   const failed = (/** @type {unknown} */ error) => {
-    if (error instanceof ApiError && error.code === "field_frozen" && !needsPause) return setNeedsPause(true);
-    refuse(Object.keys(fieldErrors(error)).length > 0 ? fieldErrors(error) : { request: reasonOf(error) });
+    if (error instanceof ApiError && error.code === "field_frozen" && !needsPause)
+      return setNeedsPause(true);
+    refuse(
+      Object.keys(fieldErrors(error)).length > 0
+        ? fieldErrors(error)
+        : { request: reasonOf(error) },
+    );
   };
-  const onSubmit = (/** @type {Event} */ submit) => (submit.preventDefault(), run(() => correct().catch(failed)));
-  const question = { event: event.id, layout: event.layout, level: level.level, policy, from, until };
-  return html`<form class="form" ref=${binding.root} onSubmit=${onSubmit}>
-    ${field("price", "c-price", { inputmode: "decimal", unit: currency })}
-    <${PolicyFields} binding=${binding} path="policy" policy=${form.policy} currency=${currency} />
-    ${canDraw && html`<${PolicyChart} question=${question} currency=${currency} zone=${event.time_zone} />`}
-    ${field("reason", "c-reason", { hint: t("c-reason-public"), maxlength: 255 })}
-    <${Failure} error=${binding.unplaced.join(" ")} />
-    ${needsPause && html`<p class="notice" role="alert">${t("c-needs-pause")}</p>`}
-    <p><button class="button" aria-disabled=${isBusy}>${t(needsPause ? "c-pause-and-correct" : "c-correct-price")}</button></p>
-  </form>`;
+  const onSubmit = (/** @type {Event} */ submit) => (
+    submit.preventDefault(),
+    run(() => correct().catch(failed))
+  );
+  const question = {
+    event: event.id,
+    layout: event.layout,
+    level: level.level,
+    policy,
+    from,
+    until,
+  };
+  return html`
+    <form class="form" ref=${binding.root} onSubmit=${onSubmit}>
+      ${field("price", "c-price", { inputmode: "decimal", unit: currency })}
+      <${PolicyFields}
+        binding=${binding}
+        path="policy"
+        policy=${form.policy}
+        currency=${currency}
+      />
+      ${canDraw && html`
+        <${PolicyChart} question=${question} currency=${currency} zone=${event.time_zone} />
+      `}
+      ${field("reason", "c-reason", { hint: t("c-reason-public"), maxlength: 255 })}
+      <${Failure} error=${binding.unplaced.join(" ")} />
+      ${needsPause && html`<p class="notice" role="alert">${t("c-needs-pause")}</p>`}
+      <p>
+        <button class="button" aria-disabled=${isBusy}>
+          ${t(needsPause ? "c-pause-and-correct" : "c-correct-price")}
+        </button>
+      </p>
+    </form>
+  `;
 }

@@ -33,7 +33,10 @@ export function Crowd({ id }) {
   const chosen = inside.filter(({ person }) => selected.includes(person));
   const select = (/** @type {Visitor[]} */ people, /** @type {boolean} */ isOn) => {
     const ids = people.map(({ person }) => person);
-    setSelected((last) => [...last.filter((person) => !ids.includes(person)), ...(isOn ? ids : [])]);
+    setSelected((last) => [
+      ...last.filter((person) => !ids.includes(person)),
+      ...(isOn ? ids : []),
+    ]);
     setSaid("");
   };
   const send = async (/** @type {Record<string, string>} */ { reason }) => {
@@ -45,58 +48,110 @@ export function Crowd({ id }) {
     setSaid(text);
     announce(text);
   };
-  const group = (/** @type {ReturnType<typeof byNetwork>[number]} */ { network, people }) =>
-    html`<${Network} key=${network} network=${network} people=${people} selected=${selected} select=${select} />`;
-  return html`<${Section} id="inside" title=${t("inside")} text=${t("inside-text")}>
-    <${Failure} error=${error} retry=${reload} />
-    ${list && inside.length === 0 && html`<p class="soft">${t("inside-nobody")}</p>`}
-    ${inside.length >= LISTED_MAX && html`<p class="notice">${t("inside-first", { count: inside.length })}</p>`}
-    ${groups.slice(0, shown).map(group)}
-    ${
-      groups.length > shown &&
-      html`<p><button type="button" class="link" onClick=${() => setShown(shown + NETWORKS_STEP)}>${t("show-more")}</button></p>`
-    }
-    <div class=${chosen.length > 0 ? "save-bar" : "actions"} hidden=${inside.length === 0 && !said}>
-      <button type="button" class="button outline signal" aria-disabled=${chosen.length === 0}
-        onClick=${() => chosen.length > 0 && setAsked(chosen)}>${t("void-ask")}</button>
-      <p class=${said ? "good" : "soft"}>${said || t("inside-selected", { count: chosen.length })}</p>
-    </div>
-    ${asked && html`<${Confirm} people=${asked} send=${send} close=${() => setAsked(null)} />`}
-  <//>`;
+  const group = (/** @type {ReturnType<typeof byNetwork>[number]} */ { network, people }) => html`
+    <${Network}
+      key=${network}
+      network=${network}
+      people=${people}
+      selected=${selected}
+      select=${select}
+    />
+  `;
+  return html`
+    <${Section} id="inside" title=${t("inside")} text=${t("inside-text")}>
+      <${Failure} error=${error} retry=${reload} />
+      ${list && inside.length === 0 && html`<p class="soft">${t("inside-nobody")}</p>`}
+      ${inside.length >= LISTED_MAX && html`
+        <p class="notice">${t("inside-first", { count: inside.length })}</p>
+      `}
+      ${groups.slice(0, shown).map(group)}
+      ${groups.length > shown && html`
+        <p>
+          <button type="button" class="link" onClick=${() => setShown(shown + NETWORKS_STEP)}>
+            ${t("show-more")}
+          </button>
+        </p>
+      `}
+      <div
+        class=${chosen.length > 0 ? "save-bar" : "actions"}
+        hidden=${inside.length === 0 && !said}
+      >
+        <button
+          type="button"
+          class="button outline signal"
+          aria-disabled=${chosen.length === 0}
+          onClick=${() => chosen.length > 0 && setAsked(chosen)}
+        >
+          ${t("void-ask")}
+        </button>
+        <p class=${said ? "good" : "soft"}>
+          ${said || t("inside-selected", { count: chosen.length })}
+        </p>
+      </div>
+      ${asked && html`<${Confirm} people=${asked} send=${send} close=${() => setAsked(null)} />`}
+    <//>
+  `;
 }
 
 /** @param {Visitor[]} people */
 const heldBy = (people) => people.reduce((sum, { held }) => sum + held, 0);
 
-/** @param {{network: string, people: Visitor[], selected: string[], select: (people: Visitor[], isOn: boolean) => void}} props */
+/**
+ * @param {{
+ *   network: string,
+ *   people: Visitor[],
+ *   selected: string[],
+ *   select: (people: Visitor[], isOn: boolean) => void,
+ * }} props
+ */
 function Network({ network, people, selected, select }) {
   const box = (/** @type {Visitor[]} */ some) => {
     const count = some.filter(({ person }) => selected.includes(person)).length;
     const checked = count === some.length;
-    return { type: "checkbox", checked, indeterminate: count > 0 && !checked, onChange: () => select(some, !checked) };
+    return {
+      type: "checkbox",
+      checked,
+      indeterminate: count > 0 && !checked,
+      onChange: () => select(some, !checked),
+    };
   };
   const line = (/** @type {Visitor} */ one) => {
     const { name, email, id } = one.account;
-    return html`<li key=${one.person}><label>
-      <input ...${box([one])} />
-      <span>${name} <span class=${name ? "soft" : undefined}>${email || id}</span></span>
-      <span class="soft">${t("inside-held", { count: one.held })}</span>
-    </label></li>`;
+    return html`
+      <li key=${one.person}>
+        <label>
+          <input ...${box([one])} />
+          <span>${name} <span class=${name ? "soft" : undefined}>${email || id}</span></span>
+          <span class="soft">${t("inside-held", { count: one.held })}</span>
+        </label>
+      </li>
+    `;
   };
   const title = network ? t("inside-network", { network }) : t("inside-others");
   const hint = t("inside-summary", { count: people.length, held: heldBy(people) });
   const head = network
     ? html`<${Input} label=${title} hint=${hint} ...${box(people)} />`
     : html`<div><b>${title}</b><p class="hint">${hint}</p></div>`;
-  return html`<div class="crowd" role="group" aria-label=${title}>${head}<ul>${people.map(line)}</ul></div>`;
+  return html`
+    <div class="crowd" role="group" aria-label=${title}>${head}<ul>${people.map(line)}</ul></div>
+  `;
 }
 
-/** @param {{people: Visitor[], send: (values: Record<string, string>) => Promise<void>, close: () => void}} props */
-const Confirm = ({ people, send, close }) =>
-  html`<${Dialog} title=${t("void-title", { count: people.length })} close=${close}>
+/**
+ * @param {{
+ *   people: Visitor[],
+ *   send: (values: Record<string, string>) => Promise<void>,
+ *   close: () => void,
+ * }} props
+ */
+const Confirm = ({ people, send, close }) => html`
+  <${Dialog} title=${t("void-title", { count: people.length })} close=${close}>
     <${Fields} look="button" submit=${t("void-submit")} fields=${[reasonField()]} send=${send}>
       <p>${t("void-text")}</p>
       <p>${t("void-record")}</p>
-      ${people.some(({ in_network: count }) => count > 1) && html`<p class="notice">${t("void-carrier")}</p>`}
+      ${people.some(({ in_network: count }) => count > 1) && html`
+        <p class="notice">${t("void-carrier")}</p>
+      `}
     <//>
-  <//>`;
+  <//>
+`;

@@ -13,7 +13,8 @@ const BEACON = "drand quicknet";
 export const PROOFS = { account: true, mail: true, work: false, partner: false };
 
 /**
- * A proposal for the end of early joining: ten minutes before the sale opens, or in ten minutes if that is over.
+ * A proposal for the end of early joining: ten minutes before the sale opens, or in ten
+ * minutes if that is over.
  * @param {{on_sale_at?: string, time_zone: string}} event
  * @param {number} now milliseconds since the epoch, by the server's clock
  * @returns {string} in the format of date inputs, in the venue's time zone
@@ -24,7 +25,11 @@ export function proposedEnd({ on_sale_at, time_zone: zone }, now) {
   return localOf(end, zone);
 }
 
-/** The body of the request that creates a queue. @param {FormData} form @param {string} zone */
+/**
+ * The body of the request that creates a queue.
+ * @param {FormData} form
+ * @param {string} zone
+ */
 export const termsOf = (form, zone) => ({
   closes_at: instantOf(String(form.get("closes_at")), zone),
   identities: form.getAll("identities"),
@@ -45,10 +50,15 @@ export function stage({ state, closes_at: end, beacon_late: isLate }, { beacon =
 }
 
 /**
- * The people inside by network, in the order of the list. Those who share no network with others are one group, with an empty name.
+ * The people inside by network, in the order of the list. Those who share no network with others
+ * are one group, with an empty name.
  * @param {Schema<"QueueVisitor">[]} inside
  */
 export function byNetwork(inside) {
-  const nameOf = (/** @type {Schema<"QueueVisitor">} */ { network = "", in_network: count }) => (count > 1 ? network : "");
-  return [...new Set(inside.map(nameOf))].map((network) => ({ network, people: inside.filter((one) => nameOf(one) === network) }));
+  const nameOf = (/** @type {Schema<"QueueVisitor">} */ { network = "", in_network: count }) =>
+    count > 1 ? network : "";
+  return [...new Set(inside.map(nameOf))].map((network) => ({
+    network,
+    people: inside.filter((one) => nameOf(one) === network),
+  }));
 }

@@ -17,21 +17,46 @@ import { PROOFS, proposedEnd, stage, termsOf } from "./queue-terms.js";
 
 const REFRESH_MS = 3000;
 
-/** @param {string} text @param {object} input */
-const choice = (text, input) => ({ type: "checkbox", name: text, label: t(`choice-${text}`), hint: t(`choice-${text}-text`), ...input });
+/**
+ * @param {string} text
+ * @param {object} input
+ */
+const choice = (text, input) => ({
+  type: "checkbox",
+  name: text,
+  label: t(`choice-${text}`),
+  hint: t(`choice-${text}-text`),
+  ...input,
+});
 
-/** @param {string} name @param {object} input */
-const term = (name, input) => ({ name, label: t(`terms-${name}`), hint: t(`terms-${name}-text`), required: true, ...input });
+/**
+ * @param {string} name
+ * @param {object} input
+ */
+const term = (name, input) => ({
+  name,
+  label: t(`terms-${name}`),
+  hint: t(`terms-${name}-text`),
+  required: true,
+  ...input,
+});
 
 /** @param {Partial<Schema<"QueueDraw">>} draw */
 const paceFields = (draw) =>
-  /** @type {const} */ (["active_max", "rate_max"]).map((name) => term(name, { type: "number", min: 1, defaultValue: draw[name] }));
+  /** @type {const} */ (["active_max", "rate_max"]).map((name) =>
+    term(name, { type: "number", min: 1, defaultValue: draw[name] }),
+  );
 
 /** @param {import("../event.js").TabProps} props */
 export function Queue({ event }) {
   /** @type {Read<Schema<"QueueDraw">>} */
-  const { data: draw, error, reload } = useRead(`/event/${event.id}/queue/draw`, event.sale?.queue ? REFRESH_MS : null);
-  if (error instanceof ApiError && error.status === 404) return html`<${Creation} event=${event} />`;
+  const {
+    data: draw,
+    error,
+    reload,
+  } = useRead(`/event/${event.id}/queue/draw`, event.sale?.queue ? REFRESH_MS : null);
+  if (error instanceof ApiError && error.status === 404)
+    return html`<${Creation} event=${event} />`;
   if (draw) return html`<${Control} event=${event} draw=${draw} />`;
   return html`<${Failure} error=${error} retry=${reload} />`;
 }
@@ -49,12 +74,17 @@ function Creation({ event }) {
   const proofs = Object.entries(PROOFS).map(([name, isUsual]) =>
     choice(name, { name: "identities", value: name, defaultChecked: isUsual }),
   );
-  return html`<${Section} title=${t("creation")} text=${t("creation-text")}>
-    <${Fields} look="button" submit=${t("creation-submit")} fields=${fields} send=${send}>
-      <p class="notice">${t("creation-warning")}</p>
-      <fieldset class="stack"><legend>${t("proofs")}</legend>${proofs.map((proof) => html`<${Input} ...${proof} />`)}</fieldset>
+  return html`
+    <${Section} title=${t("creation")} text=${t("creation-text")}>
+      <${Fields} look="button" submit=${t("creation-submit")} fields=${fields} send=${send}>
+        <p class="notice">${t("creation-warning")}</p>
+        <fieldset class="stack">
+          <legend>${t("proofs")}</legend>
+          ${proofs.map((proof) => html`<${Input} ...${proof} />`)}
+        </fieldset>
+      <//>
     <//>
-  <//>`;
+  `;
 }
 
 /** @param {{event: FullEvent, draw: Schema<"QueueDraw">}} props */
@@ -66,8 +96,13 @@ function Control({ event: { id, time_zone: zone }, draw }) {
   const heading = useRef(/** @type {HTMLElement | null} */ (null));
   const [title, text] = queue ? stage(queue, draw, zone) : [];
   useEffect(() => void (title && announce(`${title}. ${text}`)), [title]);
-  useLayoutEffect(() => heading.current?.focus({ preventScroll: true }), [Boolean(queue && status.data)]);
-  const failure = html`<${Failure} error=${error ?? status.error} retry=${() => (reload(), status.reload())} />`;
+  useLayoutEffect(
+    () => heading.current?.focus({ preventScroll: true }),
+    [Boolean(queue && status.data)],
+  );
+  const failure = html`
+    <${Failure} error=${error ?? status.error} retry=${() => (reload(), status.reload())} />
+  `;
   if (!queue || !status.data) return failure;
   if (queue.state === "removed") return html`<${Section} title=${title} text=${text} />`;
 
@@ -82,18 +117,29 @@ function Control({ event: { id, time_zone: zone }, draw }) {
       if (verb !== "bypass") heading.current?.focus();
       return t("command-done");
     };
-    return html`<${Section} id=${verb} key=${verb} title=${t(`command-${verb}`)} text=${about}>
-      <${Fields} submit=${t(`command-${verb}`)} fields=${fields} send=${send} clears />
-    <//>`;
+    return html`
+      <${Section} id=${verb} key=${verb} title=${t(`command-${verb}`)} text=${about}>
+        <${Fields} submit=${t(`command-${verb}`)} fields=${fields} send=${send} clears />
+      <//>
+    `;
   };
-  const field = (/** @type {string} */ name, type = "text") => ({ name, type, label: t(`input-${name}`), required: true, wide: true });
+  const field = (/** @type {string} */ name, type = "text") => ({
+    name,
+    type,
+    label: t(`input-${name}`),
+    required: true,
+    wide: true,
+  });
   const { state } = queue;
   const { beacon_round: round, beacon_url: url } = draw.closing ?? {};
   // Usually, the nodes fetch the signature themselves.
   const needsBeacon = state === "drawing" && queue.beacon_late;
-  const source = html`${t("beacon-known")} <a class="link" href=${url} target="_blank" rel="noreferrer">
-    ${t("beacon-round", { round: String(round) })}
-  </a>`;
+  const source = html`
+    ${t("beacon-known")}${" "}
+    <a class="link" href=${url} target="_blank" rel="noreferrer">
+      ${t("beacon-round", { round: String(round) })}
+    </a>
+  `;
   const numbers = {
     joined: queue.count,
     entered: status.data.entered,
@@ -102,12 +148,16 @@ function Control({ event: { id, time_zone: zone }, draw }) {
     holding: status.data.holding,
     voided: status.data.voided,
   };
-  return html`<div class="stack">
+  return html`
+    <div class="stack">
       <div>
         <h2 ref=${heading} tabindex="-1">${title}</h2>
         <p>${text} <a class="link" href="/event/${id}/wait">${t("open-waiting-page")}</a></p>
       </div>
-      <${Figures} items=${Object.entries(numbers).map(([name, value]) => [t(`number-${name}`), count(value)])} />${failure}
+      <${Figures}
+        items=${Object.entries(numbers).map(([name, value]) => [t(`number-${name}`), count(value)])}
+      />
+      ${failure}
     </div>
     ${needsBeacon && command("beacon", [field("signature")], source)}
     ${state === "joining" && html`<${Postpone} id=${id} end=${queue.closes_at} zone=${zone} />`}
@@ -118,7 +168,8 @@ function Control({ event: { id, time_zone: zone }, draw }) {
     ${state !== "drained" && command("bypass", [field("email", "email"), reasonField()])}
     ${state !== "drained" && command("drain", [choice("sure", { required: true }), reasonField()])}
     <${Removal} id=${id} queue=${queue} />
-    <${Keys} draw=${draw} partnerKey=${status.data.partner_key} />`;
+    <${Keys} draw=${draw} partnerKey=${status.data.partner_key} />
+  `;
 }
 
 /** @param {{id: string, queue: Schema<"Queue">}} props */
@@ -126,16 +177,25 @@ function Removal({ id, queue }) {
   const people = queue.count === 0 ? "empty" : queue.state === "drained" ? "drained" : "waiting";
   const title = t("command-remove");
   const text = t(`command-remove-${people}`);
-  const ask = html`<div><${Ask} label=${title} send=${() => write("DELETE", `/event/${id}/queue`)}><p>${text}</p><//></div>`;
-  return html`<${Section} id="remove" title=${title} text=${text}>${people !== "waiting" && ask}<//>`;
+  const ask = html`
+    <div>
+      <${Ask} label=${title} send=${() => write("DELETE", `/event/${id}/queue`)}><p>${text}</p><//>
+    </div>
+  `;
+  return html`
+    <${Section} id="remove" title=${title} text=${text}>${people !== "waiting" && ask}<//>
+  `;
 }
 
 /** @param {{draw: Schema<"QueueDraw">, partnerKey: string}} props */
-const Keys = ({ draw, partnerKey }) =>
-  html`<${Section} title=${t("keys")}>
+const Keys = ({ draw, partnerKey }) => html`
+  <${Section} title=${t("keys")}>
     <p>${t("keys-commitment")}<br /><code>${draw.commitment}</code></p>
-    ${draw.identities.includes("partner") && html`<details><summary>${t("keys-partner")}</summary><code>${partnerKey}</code></details>`}
-  <//>`;
+    ${draw.identities.includes("partner") && html`
+      <details><summary>${t("keys-partner")}</summary><code>${partnerKey}</code></details>
+    `}
+  <//>
+`;
 
 /** @param {{id: string, end: string, zone: string}} props `end` is when early joining ends now */
 function Postpone({ id, end, zone }) {
@@ -143,24 +203,39 @@ function Postpone({ id, end, zone }) {
     const parse = new Parser("", zone);
     const later = parse.done(parse.time("closes_at", typed, true)) ?? "";
     const earliest = Math.max(Date.parse(end), api.now());
-    if (Date.parse(later) <= earliest) throw new Invalid("closes_at", t("later-invalid", { end: shortDate(earliest, zone) }));
+    if (Date.parse(later) <= earliest)
+      throw new Invalid("closes_at", t("later-invalid", { end: shortDate(earliest, zone) }));
     await write("PATCH", `/event/${id}/queue`, { closes_at: later, reason });
     return t("later-done", { end: shortDate(later, zone) });
   };
-  const time = { name: "closes_at", type: "datetime-local", label: t("later-end"), hint: t("later-end-text"), required: true, wide: true };
+  const time = {
+    name: "closes_at",
+    type: "datetime-local",
+    label: t("later-end"),
+    hint: t("later-end-text"),
+    required: true,
+    wide: true,
+  };
   const fields = [{ ...time, defaultValue: localOf(end, zone) }, reasonField()];
-  return html`<${Section} id="postpone" title=${t("later")} text=${t("later-text")}>
-    <${Fields} submit=${t("later-submit")} fields=${fields} send=${send} />
-  <//>`;
+  return html`
+    <${Section} id="postpone" title=${t("later")} text=${t("later-text")}>
+      <${Fields} submit=${t("later-submit")} fields=${fields} send=${send} />
+    <//>
+  `;
 }
 
 /** @param {{id: string, draw: Schema<"QueueDraw">}} props */
 function Pace({ id, draw }) {
   const setPace = async (/** @type {Record<string, string>} */ values) => {
-    await write("PATCH", `/event/${id}/queue`, { active_max: Number(values.active_max), rate_max: Number(values.rate_max) });
+    await write("PATCH", `/event/${id}/queue`, {
+      active_max: Number(values.active_max),
+      rate_max: Number(values.rate_max),
+    });
     return t("c-saved");
   };
-  return html`<${Section} id="pace" title=${t("c-pace")} text=${t("c-pace-text")}>
-    <${Fields} submit=${t("c-save")} fields=${paceFields(draw)} send=${setPace} />
-  <//>`;
+  return html`
+    <${Section} id="pace" title=${t("c-pace")} text=${t("c-pace-text")}>
+      <${Fields} submit=${t("c-save")} fields=${paceFields(draw)} send=${setPace} />
+    <//>
+  `;
 }

@@ -1,4 +1,5 @@
-// Reservations at the box office: find one by its name in any date of a series, then sell or release its seats.
+// Reservations at the box office: find one by its name in any date of a series, then sell
+// or release its seats.
 
 import { ApiError } from "../../shared/api.js";
 import { isOver, startText } from "../../shared/format.js";
@@ -17,9 +18,15 @@ import { placeOf, placesOf } from "./print.js";
 
 const TYPING_PAUSE = 250;
 
-/** Gives the refusals with these codes a text of their own. @param {string} text @param {string[]} codes */
+/**
+ * Gives the refusals with these codes a text of their own.
+ * @param {string} text
+ * @param {string[]} codes
+ */
 const explain = (text, codes) => (/** @type {unknown} */ error) =>
-  Promise.reject(error instanceof ApiError && codes.includes(error.code) ? new Error(t(text)) : error);
+  Promise.reject(
+    error instanceof ApiError && codes.includes(error.code) ? new Error(t(text)) : error,
+  );
 
 /** @param {Reservation} reservation */
 const seatsText = ({ seats, areas }) =>
@@ -29,22 +36,42 @@ const seatsText = ({ seats, areas }) =>
     .join("; ");
 
 /** @param {FullEvent} date */
-const dateText = (date) => html`${startText(date)} ${date.status === "cancelled" && html`<${State} event=${date} />`}`;
+const dateText = (date) => html`
+  ${startText(date)} ${date.status === "cancelled" && html`<${State} event=${date} />`}
+`;
 
-/** Turns a hold into a reservation. @param {{path: string, done: (name: string) => void}} props `path` is that of the hold */
+/**
+ * Turns a hold into a reservation.
+ * @param {{path: string, done: (name: string) => void}} props `path` is that of the hold
+ */
 export function Reserve({ path, done }) {
   const fields = [
     { name: "name", label: t("field-name"), required: true, maxlength: 120, wide: true },
-    { name: "note", label: t("c-reservation-note"), unit: t("c-optional"), maxlength: 255, wide: true },
+    {
+      name: "note",
+      label: t("c-reservation-note"),
+      unit: t("c-optional"),
+      maxlength: 255,
+      wide: true,
+    },
   ];
   const send = (/** @type {Record<string, string>} */ values) =>
-    write("POST", `${path}/reserve`, values).then(() => done(values.name), explain("c-reserve-blocked", ["seat_unavailable"]));
-  return html`<${Ask} label=${t("c-reserve-for")} submit=${t("c-reserve")} fields=${fields} send=${send}>
-    <p>${t("c-reserve-text")}</p>
-  <//>`;
+    write("POST", `${path}/reserve`, values).then(
+      () => done(values.name),
+      explain("c-reserve-blocked", ["seat_unavailable"]),
+    );
+  return html`
+    <${Ask} label=${t("c-reserve-for")} submit=${t("c-reserve")} fields=${fields} send=${send}>
+      <p>${t("c-reserve-text")}</p>
+    <//>
+  `;
 }
 
-/** The matches in this date, and then in the coming dates of its series. @param {FullEvent} event @param {string} typed */
+/**
+ * The matches in this date, and then in the coming dates of its series.
+ * @param {FullEvent} event
+ * @param {string} typed
+ */
 function useSearch(event, typed) {
   const [text, setText] = useState(typed);
   useEffect(() => {
@@ -54,22 +81,36 @@ function useSearch(event, typed) {
   return useLoad(text ? `reservations ${event.id} ${text}` : null, async (isWanted) => {
     const found = /** @type {{date: FullEvent, one: Reservation}[]} */ ([]);
     const search = async (/** @type {FullEvent} */ date) => {
-      for (const one of (await read(`/event/${date.id}/reservation?q=${encodeURIComponent(text)}`)).data) found.push({ date, one });
+      for (const one of (await read(`/event/${date.id}/reservation?q=${encodeURIComponent(text)}`))
+        .data)
+        found.push({ date, one });
     };
-    const others = (await datesOf(event.series)).filter((date) => date.sale && date.id !== event.id && !isOver(date, api.now()));
+    const others = (await datesOf(event.series)).filter(
+      (date) => date.sale && date.id !== event.id && !isOver(date, api.now()),
+    );
     return { found, failed: await forEachDate([event, ...others], search, isWanted) };
   });
 }
 
-/** The list and its search. @param {{event: FullEvent, own: Reservation[], show: (id: string) => void}} props `own` are of this date */
+/**
+ * The list and its search.
+ * @param {{event: FullEvent, own: Reservation[], show: (id: string) => void}} props
+ *   `own` are of this date
+ */
 export function Reservations({ event, own, show }) {
   const [typed, setTyped] = useState("");
   const { data, error, reload } = useSearch(event, typed.trim());
   /** @type {{date: FullEvent, one: Reservation}[] | undefined} */
-  const found = typed.trim() ? data?.found : own.toSorted((a, b) => a.name.localeCompare(b.name)).map((one) => ({ date: event, one }));
+  const found = typed.trim()
+    ? data?.found
+    : own.toSorted((a, b) => a.name.localeCompare(b.name)).map((one) => ({ date: event, one }));
   const rows = (found ?? []).map(({ date, one }) => [
     date.id === event.id
-      ? html`<button type="button" class="link" onClick=${() => show(one.id)}>${one.name || t("c-no-name")}</button>`
+      ? html`
+          <button type="button" class="link" onClick=${() => show(one.id)}>
+            ${one.name || t("c-no-name")}
+          </button>
+        `
       : html`<a class="link" href="/console/e/${date.id}/sell/${one.id}">${one.name}</a>`,
     dateText(date),
     seatsText(one),
@@ -77,22 +118,44 @@ export function Reservations({ event, own, show }) {
   ]);
   const head = [t("field-name"), t("c-date"), t("c-tab-seats"), t("c-reservation-note")];
   const mustCall = event.status === "cancelled" && own.length > 0;
-  return html`<details class="fold reservations" open=${mustCall}>
-    <summary><b>${t("c-reservations")}</b><span class="soft">${t("c-reservations-count", { count: own.length })}</span></summary>
-    <div class="stack">
-      ${mustCall && html`<p class="notice">${t("c-reservations-cancelled")}</p>`}
-      <${Input} type="search" name="caller" label=${t("c-find-reservation")} placeholder=${t("c-find-reservation-text")} maxlength="120"
-        value=${typed} onInput=${(/** @type {any} */ input) => setTyped(input.target.value)} />
-      <${Failure} error=${error} retry=${reload} /><${FailedDates} text=${t("c-search-failed")} failed=${data?.failed} retry=${reload} />
-      ${rows.length > 0 && html`<${Table} label=${t("c-reservations")} main=${0} head=${head} rows=${rows} />`}
-      ${rows.length === 0 && !error && html`<p class="soft" role="status">${t(found ? "c-no-reservation" : "c-searching")}</p>`}
-    </div>
-  </details>`;
+  return html`
+    <details class="fold reservations" open=${mustCall}>
+      <summary>
+        <b>${t("c-reservations")}</b>
+        <span class="soft">${t("c-reservations-count", { count: own.length })}</span>
+      </summary>
+      <div class="stack">
+        ${mustCall && html`<p class="notice">${t("c-reservations-cancelled")}</p>`}
+        <${Input}
+          type="search"
+          name="caller"
+          label=${t("c-find-reservation")}
+          placeholder=${t("c-find-reservation-text")}
+          maxlength="120"
+          value=${typed}
+          onInput=${(/** @type {any} */ input) => setTyped(input.target.value)}
+        />
+        <${Failure} error=${error} retry=${reload} />
+        <${FailedDates} text=${t("c-search-failed")} failed=${data?.failed} retry=${reload} />
+        ${rows.length > 0 && html`
+          <${Table} label=${t("c-reservations")} main=${0} head=${head} rows=${rows} />
+        `}
+        ${rows.length === 0 && !error && html`
+          <p class="soft" role="status">${t(found ? "c-no-reservation" : "c-searching")}</p>
+        `}
+      </div>
+    </details>
+  `;
 }
 
 /**
  * The dialog that sells or releases the ticked seats of a reservation.
- * @param {{event: FullEvent, reservation: Reservation, held: (hold: Schema<"Hold">) => void, close: () => void}} props
+ * @param {{
+ *   event: FullEvent,
+ *   reservation: Reservation,
+ *   held: (hold: Schema<"Hold">) => void,
+ *   close: () => void,
+ * }} props
  */
 export function Collect({ event, reservation, held, close }) {
   const { id, name, note, hold } = reservation;
@@ -102,22 +165,50 @@ export function Collect({ event, reservation, held, close }) {
   const chosen = places.filter((_, at) => ticks[at]);
   const send = (/** @type {string} */ route, more = {}) => {
     if (chosen.length === 0) throw new Error(t("c-choose-first"));
-    const areas = reservation.areas.map((own) => ({ area: own.index, quantity: chosen.filter(({ area }) => area === own).length }));
-    const body = { seats: chosen.flatMap(({ seat }) => seat?.index ?? []), areas: areas.filter(({ quantity }) => quantity), ...more };
-    return write("POST", `${path}/${route}`, body).catch(explain("c-reservation-changed", ["not_found", "wrong_state"]));
+    const areas = reservation.areas.map((own) => ({
+      area: own.index,
+      quantity: chosen.filter(({ area }) => area === own).length,
+    }));
+    const body = {
+      seats: chosen.flatMap(({ seat }) => seat?.index ?? []),
+      areas: areas.filter(({ quantity }) => quantity),
+      ...more,
+    };
+    return write("POST", `${path}/${route}`, body).catch(
+      explain("c-reservation-changed", ["not_found", "wrong_state"]),
+    );
   };
   const sell = async () => held(await send("hold", { reservation: id }));
-  const release = async () => (await send(`reservation/${id}/release`), close(), announce(t("command-done")));
-  const resume = async () => held(await read(`${path}/hold/${hold}`).catch(explain("c-colleague-sells", ["not_found"])));
-  const tick = (/** @type {object} */ place, /** @type {number} */ at) =>
-    html`<${Input} type="checkbox" label=${placeOf(place)} checked=${ticks[at]} onChange=${() => setTicks(ticks.with(at, !ticks[at]))} />`;
-  const choice = html`${places.map(tick)}
-    ${event.status !== "cancelled" && html`<${Action} look="button" run=${sell}>${t("c-sell-reserved", { count: chosen.length })}<//>`}
-    <${Action} run=${release}>${t("c-release-reserved", { count: chosen.length })}<//>`;
-  return html`<${Dialog} title=${name || t("c-no-name")} close=${close}>
-    <div class="stack">
-      <p class="soft">${dateText(event)}<br />${note}</p>
-      ${hold ? html`<p>${t("c-being-sold")}</p><${Action} run=${resume}>${t("c-resume-sale")}<//>` : choice}
-    </div>
-  <//>`;
+  const release = async () => (
+    await send(`reservation/${id}/release`),
+    close(),
+    announce(t("command-done"))
+  );
+  const resume = async () =>
+    held(await read(`${path}/hold/${hold}`).catch(explain("c-colleague-sells", ["not_found"])));
+  const tick = (/** @type {object} */ place, /** @type {number} */ at) => html`
+    <${Input}
+      type="checkbox"
+      label=${placeOf(place)}
+      checked=${ticks[at]}
+      onChange=${() => setTicks(ticks.with(at, !ticks[at]))}
+    />
+  `;
+  const choice = html`
+    ${places.map(tick)}
+    ${event.status !== "cancelled" && html`
+      <${Action} look="button" run=${sell}>${t("c-sell-reserved", { count: chosen.length })}<//>
+    `}
+    <${Action} run=${release}>${t("c-release-reserved", { count: chosen.length })}<//>
+  `;
+  return html`
+    <${Dialog} title=${name || t("c-no-name")} close=${close}>
+      <div class="stack">
+        <p class="soft">${dateText(event)}<br />${note}</p>
+        ${hold
+          ? html`<p>${t("c-being-sold")}</p><${Action} run=${resume}>${t("c-resume-sale")}<//>`
+          : choice}
+      </div>
+    <//>
+  `;
 }

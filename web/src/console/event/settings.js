@@ -43,26 +43,32 @@ const unsaved = new Map();
 export function Settings({ event, status: { state }, isFresh }) {
   /** @type {import("../data.js").Read<Schema<"CompactLayout">>} */
   const layout = useRead(`/layout/${event.layout}/compact`);
-  if (state === "cancelled") return html`<p class="lead">${t("c-sale-cancelled")}</p><${Announce} event=${event} />`;
+  if (state === "cancelled")
+    return html`<p class="lead">${t("c-sale-cancelled")}</p><${Announce} event=${event} />`;
   const move = (/** @type {string} */ verb) => async () => {
     await write("POST", `/event/${event.id}/${verb === "reopen" ? "open" : verb}`);
     announce(t("command-done"));
   };
-  return html`<${Section} title=${t("c-fold-sale")} text=${t(`c-sale-${state}`)}>
-      <div class="actions">${MOVES[state].map((verb) => html`<${Action} run=${move(verb)}>${t(`c-move-${verb}`)}<//>`)}</div>
+  return html`
+    <${Section} title=${t("c-fold-sale")} text=${t(`c-sale-${state}`)}>
+      <div class="actions">
+        ${MOVES[state].map((verb) => html`<${Action} run=${move(verb)}>${t(`c-move-${verb}`)}<//>`)}
+      </div>
     <//>
     <${Announce} event=${event} />
     <${Prices} event=${event} />
     <${Section} title=${t("c-details")} text=${t("c-details-text")}>
       <${Failure} error=${layout.error} retry=${layout.reload} />
-      ${
-        isFresh &&
-        layout.data &&
-        html`<${Details} event=${event} layout=${layout.data}
-        hasOpened=${!["published", "scheduled"].includes(state)} />`
-      }
+      ${isFresh && layout.data && html`
+        <${Details}
+          event=${event}
+          layout=${layout.data}
+          hasOpened=${!["published", "scheduled"].includes(state)}
+        />
+      `}
     <//>
-    <${CallOff} event=${event} />`;
+    <${CallOff} event=${event} />
+  `;
 }
 
 /** @param {EventForm} form */
@@ -83,7 +89,8 @@ function Details({ event, layout, hasOpened }) {
   const [isAsking, setAsking] = useState(false);
   // Only what was changed here is sent, so a colleague's correction of another field stays.
   const changes = changesOf(correctable(form), correctable(base));
-  // At a venue in another time zone, the typed times stay and become other moments. Those that cannot be typed stay as they are.
+  // At a venue in another time zone, the typed times stay and become other moments. Those that
+  // cannot be typed stay as they are.
   if (hasOpened) delete changes.on_sale_at;
   if (event.date_unknown) delete changes.starts_at;
   else if (form.start !== base.start) changes.starts_at = correctable(form).starts_at;
@@ -93,14 +100,21 @@ function Details({ event, layout, hasOpened }) {
     setBase(next);
     binding.set("", next);
   };
-  useLayoutEffect(() => void (isChanged ? unsaved.set(event.id, { form, base }) : unsaved.delete(event.id)));
+  useLayoutEffect(
+    () => void (isChanged ? unsaved.set(event.id, { form, base }) : unsaved.delete(event.id)),
+  );
   useLayoutEffect(() => void (isChanged || reset(event)), [event.version]);
   const save = async (/** @type {boolean} */ isConfirmed) => {
     const { errors } = bodyOf(form);
     binding.refuse(errors);
     if (Object.keys(errors).length > 0) return;
     const path = `/event/${event.id}`;
-    if (!isConfirmed && MAILED.some((name) => name in changes) && (await read(`${path}/sale`)).sold > 0) return setAsking(true);
+    if (
+      !isConfirmed &&
+      MAILED.some((name) => name in changes) &&
+      (await read(`${path}/sale`)).sold > 0
+    )
+      return setAsking(true);
     const send = (/** @type {number} */ version) => write("PATCH", path, changes, { version });
     await send(event.version).catch(async (error) => {
       if (!(error instanceof ApiError && error.code === "version_mismatch")) throw error;
@@ -110,36 +124,79 @@ function Details({ event, layout, hasOpened }) {
     reset(await read(`${path}?expand=venue,performers`));
     setSaved(true);
   };
-  const submit = (isConfirmed = false) => (setAsking(false), run(() => save(isConfirmed).catch((error) => showRefusal(binding, error))));
+  const submit = (isConfirmed = false) => (
+    setAsking(false),
+    run(() => save(isConfirmed).catch((error) => showRefusal(binding, error)))
+  );
   const time = { type: "datetime-local", disabled: event.date_unknown };
-  return html`<div class="stack" ref=${binding.root}>
-    <div class="fields">
-      ${field("name", "c-event-name", { wide: true, maxlength: 200 })}
-      ${field("start", "c-start", { ...time, hint: t("c-start-text", { zone: form.venue.time_zone }) })} ${field("end", "c-end", time)}
+  return html`
+    <div class="stack" ref=${binding.root}>
+      <div class="fields">
+        ${field("name", "c-event-name", { wide: true, maxlength: 200 })}
+        ${field("start", "c-start", {
+          ...time,
+          hint: t("c-start-text", { zone: form.venue.time_zone }),
+        })}${" "}
+        ${field("end", "c-end", time)}
+      </div>
+      <${VenueFields} binding=${binding} venues=${venues.data?.data ?? []} mustExist />
+      <div>
+        <${Fold}
+          name="about"
+          text=${t(form.images.length > 0 ? "c-about-picture" : "c-about-text")}
+        >
+          <${About} binding=${binding} />
+        <//>
+        <${Terms} binding=${binding} fixedTypes=${base.types.length} hasOpened=${hasOpened} />
+      </div>
+      <div class=${isChanged ? "save-bar" : "actions"}>
+        <${Failure} error=${binding.unplaced.join(" ")} />
+        <button
+          type="button"
+          class="button"
+          aria-disabled=${isBusy || !isChanged}
+          onClick=${() => isChanged && submit()}
+        >
+          ${t("c-save-changes")}
+        </button>
+        ${isChanged && html`
+          <button type="button" class="link" onClick=${() => reset(event)}>
+            ${t("c-discard")}
+          </button>
+        `}
+        <p class="good" role="status">${isSaved && !isChanged && t("c-saved")}</p>
+      </div>
+      ${isAsking && html`
+        <${Confirm}
+          event=${event}
+          isMoved=${"starts_at" in changes}
+          close=${() => setAsking(false)}
+          save=${submit}
+        />
+      `}
     </div>
-    <${VenueFields} binding=${binding} venues=${venues.data?.data ?? []} mustExist />
-    <div>
-      <${Fold} name="about" text=${t(form.images.length > 0 ? "c-about-picture" : "c-about-text")}><${About} binding=${binding} /><//>
-      <${Terms} binding=${binding} fixedTypes=${base.types.length} hasOpened=${hasOpened} />
-    </div>
-    <div class=${isChanged ? "save-bar" : "actions"}>
-      <${Failure} error=${binding.unplaced.join(" ")} />
-      <button type="button" class="button" aria-disabled=${isBusy || !isChanged}
-        onClick=${() => isChanged && submit()}>${t("c-save-changes")}</button>
-      ${isChanged && html`<button type="button" class="link" onClick=${() => reset(event)}>${t("c-discard")}</button>`}
-      <p class="good" role="status">${isSaved && !isChanged && t("c-saved")}</p>
-    </div>
-    ${isAsking && html`<${Confirm} event=${event} isMoved=${"starts_at" in changes} close=${() => setAsking(false)} save=${submit} />`}
-  </div>`;
+  `;
 }
 
-/** @param {{event: FullEvent, isMoved: boolean, close: () => void, save: (isConfirmed: boolean) => void}} props */
-const Confirm = ({ event, isMoved, close, save }) =>
-  html`<${Dialog} title=${t("c-save-changes")} close=${close}>
+/**
+ * @param {{
+ *   event: FullEvent,
+ *   isMoved: boolean,
+ *   close: () => void,
+ *   save: (isConfirmed: boolean) => void,
+ * }} props
+ */
+const Confirm = ({ event, isMoved, close, save }) => html`
+  <${Dialog} title=${t("c-save-changes")} close=${close}>
     <${Affected} event=${event} />
     ${isMoved && html`<${Scanned} id=${event.id} />`}
-    <p><button type="button" class="button" onClick=${() => save(true)}>${t("c-save-and-mail")}</button></p>
-  <//>`;
+    <p>
+      <button type="button" class="button" onClick=${() => save(true)}>
+        ${t("c-save-and-mail")}
+      </button>
+    </p>
+  <//>
+`;
 
 /** @param {{event: FullEvent}} props */
 function CallOff({ event }) {
@@ -147,35 +204,76 @@ function CallOff({ event }) {
   const reason = text || undefined;
   const postpone = (/** @type {Record<string, string>} */ values) => {
     const parse = new Parser("", event.time_zone);
-    const body = parse.done({ starts_at: parse.time("starts_at", values.starts_at) ?? undefined, reason });
+    const body = parse.done({
+      starts_at: parse.time("starts_at", values.starts_at) ?? undefined,
+      reason,
+    });
     return write("POST", `/event/${event.id}/postpone`, body).then(clear);
   };
   const cancel = (/** @type {Record<string, string>} */ { name }) => {
-    if (name.toLowerCase() !== event.name.toLowerCase()) throw new Invalid("name", t("c-type-name", { name: event.name }));
+    if (name.toLowerCase() !== event.name.toLowerCase())
+      throw new Invalid("name", t("c-type-name", { name: event.name }));
     return write("POST", `/event/${event.id}/cancel`, { reason });
   };
   const hint = t("c-new-start-text", { zone: event.time_zone });
-  return html`<${Section} title=${t("c-call-off")} text=${t("c-call-off-text")}>
-    <div class="actions">
-      <${Ask} label=${t(event.date_unknown ? "c-set-date" : "c-postpone")} send=${postpone}
-        fields=${[{ name: "starts_at", type: "datetime-local", label: t("c-new-start"), hint, wide: true }, field]}
-        after=${preview || (event.announcement && html`<p class="notice">${t("c-announcement-stays", { text: event.announcement })}</p>`)}>
-        <${Affected} event=${event} /><${Scanned} id=${event.id} />
-      <//>
-      <${Ask} look="button outline signal" label=${t("c-cancel-event")} send=${cancel}
-        fields=${[{ name: "name", label: t("c-type-name", { name: event.name }), required: true, wide: true }, field]} after=${preview}>
-        <${Affected} event=${event} isCancelled />
-      <//>
-    </div>
-  <//>`;
+  return html`
+    <${Section} title=${t("c-call-off")} text=${t("c-call-off-text")}>
+      <div class="actions">
+        <${Ask}
+          label=${t(event.date_unknown ? "c-set-date" : "c-postpone")}
+          send=${postpone}
+          fields=${[
+            {
+              name: "starts_at",
+              type: "datetime-local",
+              label: t("c-new-start"),
+              hint,
+              wide: true,
+            },
+            field,
+          ]}
+          after=${preview ||
+            (event.announcement && html`
+              <p class="notice">${t("c-announcement-stays", { text: event.announcement })}</p>
+            `)}
+        >
+          <${Affected} event=${event} />
+          <${Scanned} id=${event.id} />
+        <//>
+        <${Ask}
+          look="button outline signal"
+          label=${t("c-cancel-event")}
+          send=${cancel}
+          fields=${[
+            {
+              name: "name",
+              label: t("c-type-name", { name: event.name }),
+              required: true,
+              wide: true,
+            },
+            field,
+          ]}
+          after=${preview}
+        >
+          <${Affected} event=${event} isCancelled />
+        <//>
+      </div>
+    <//>
+  `;
 }
 
-/** A new date does not reset the scans. @param {{id: string}} props */
+/**
+ * A new date does not reset the scans.
+ * @param {{id: string}} props
+ */
 function Scanned({ id }) {
   /** @type {import("../data.js").Read<Schema<"ScanReport">>} */
   const { data: report, error, reload, isFresh } = useRead(`/event/${id}/scan?limit=1`);
   if (!report || !isFresh) return html`<${Failure} error=${error} retry=${reload} />`;
-  return report.admitted > 0 && html`<p class="notice error">${t("c-stay-scanned", { count: report.admitted })}</p>`;
+  return (
+    report.admitted > 0 &&
+    html`<p class="notice error">${t("c-stay-scanned", { count: report.admitted })}</p>`
+  );
 }
 
 /** @param {{event: FullEvent, isCancelled?: boolean}} props */
@@ -186,14 +284,13 @@ function Affected({ event, isCancelled }) {
   const { orders, total, currency } = report;
   const paid = report.by_payment.filter(({ takings }) => takings.net > 0);
   const tickets = total.tickets - total.refunded_tickets;
-  return html`<p><b>${event.name}<br />${startText({ ...event, date_unknown: false }, longDate)}</b></p>
+  return html`
+    <p><b>${event.name}<br />${startText({ ...event, date_unknown: false }, longDate)}</b></p>
     <p>${t("c-affected", { orders, tickets, amount: sum(total.net, currency) })}</p>
-    ${
-      isCancelled &&
-      paid.map(
-        ({ key, takings }) => html`<p
-      class="notice">${t(`c-back-${key}`, { amount: sum(takings.net, currency) })}</p>`,
-      )
-    }
-    <p>${t(isCancelled ? "c-cancel-text" : "c-postpone-text")}</p>`;
+    ${isCancelled &&
+      paid.map(({ key, takings }) => html`
+        <p class="notice">${t(`c-back-${key}`, { amount: sum(takings.net, currency) })}</p>
+      `)}
+    <p>${t(isCancelled ? "c-cancel-text" : "c-postpone-text")}</p>
+  `;
 }

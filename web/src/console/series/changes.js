@@ -4,28 +4,72 @@ import { bodyOf, changesOf, policyForm, usedLevels } from "../editor/form.js";
 import { shifted } from "../values.js";
 
 /** @import { EventForm, PolicyForm } from "../editor/form.js" */
-/** @typedef {{path: string[], from: any, to: any}} Change of one value of `sharedOf`, such as `["entry", "before"]` */
+/**
+ * @typedef {{path: string[], from: any, to: any}} Change of one value of `sharedOf`, such as
+ *   `["entry", "before"]`
+ */
 
-/** Ticket holders get an e-mail about these changes. @param {Change} change */
-export const isMailed = ({ path }) => /^(about,(name|venue|performers|age)|times,end|entry,\w+)$/.test(path.join());
+/**
+ * Ticket holders get an e-mail about these changes.
+ * @param {Change} change
+ */
+export const isMailed = ({ path }) =>
+  /^(about,(name|venue|performers|age)|times,end|entry,\w+)$/.test(path.join());
 
-/** @param {string} price @param {PolicyForm | null | undefined} policy */
+/**
+ * @param {string} price
+ * @param {PolicyForm | null | undefined} policy
+ */
 export function priceOf(price, policy) {
   const { type, steps, floor, ceiling } = policy ?? policyForm(undefined, 0);
-  return { price, type, ...(type === "tiers" && { steps }), ...(type === "demand" && { floor, ceiling }) };
+  return {
+    price,
+    type,
+    ...(type === "tiers" && { steps }),
+    ...(type === "demand" && { floor, ceiling }),
+  };
 }
 
 /**
- * What dates can share, in groups. Times are milliseconds after the start on the wall clock, and prices are by currency and level.
- * @param {EventForm} form @returns {Record<string, Record<string, any>>}
+ * What dates can share, in groups. Times are milliseconds after the start on the wall clock, and
+ * prices are by currency and level.
+ * @param {EventForm} form
+ * @returns {Record<string, Record<string, any>>}
  */
 function sharedOf(form) {
-  const { name, description, category, performers, palette, age, images, organiser, tax, refunds, entry } = form;
+  const {
+    name,
+    description,
+    category,
+    performers,
+    palette,
+    age,
+    images,
+    organiser,
+    tax,
+    refunds,
+    entry,
+  } = form;
   const { ends, ...sale } = form.sale;
-  const offset = (/** @type {string} */ local) => (local ? Date.parse(`${local}Z`) - Date.parse(`${form.start}Z`) : null);
-  const prices = usedLevels(form.plan).map(({ name, at }) => [`${form.currency} ${name}`, priceOf(form.prices[at], form.pricing[at])]);
+  const offset = (/** @type {string} */ local) =>
+    local ? Date.parse(`${local}Z`) - Date.parse(`${form.start}Z`) : null;
+  const prices = usedLevels(form.plan).map(({ name, at }) => [
+    `${form.currency} ${name}`,
+    priceOf(form.prices[at], form.pricing[at]),
+  ]);
   return structuredClone({
-    about: { name, description, category, performers, palette, age, images, organiser, tax, venue: form.venue.id },
+    about: {
+      name,
+      description,
+      category,
+      performers,
+      palette,
+      age,
+      images,
+      organiser,
+      tax,
+      venue: form.venue.id,
+    },
     times: { end: offset(form.end), ends: offset(ends) },
     types: Object.fromEntries(form.types.map((type) => [type.name.trim(), type])),
     prices: Object.fromEntries(prices),
@@ -33,14 +77,26 @@ function sharedOf(form) {
   });
 }
 
-/** Whether two typed values mean the same, such as `25` and `25,00`. @param {unknown} a @param {unknown} b */
+/**
+ * Whether two typed values mean the same, such as `25` and `25,00`.
+ * @param {unknown} a
+ * @param {unknown} b
+ */
 export function isSame(a, b) {
-  const plain = (/** @type {string} */ text) => (/^\d+([.,]\d*)?$/.test(text) ? Number(text.replace(",", ".")) : text);
-  const [first, second] = [a, b].map((one) => JSON.stringify(one, (_, part) => (typeof part === "string" ? plain(part.trim()) : part)));
+  const plain = (/** @type {string} */ text) =>
+    /^\d+([.,]\d*)?$/.test(text) ? Number(text.replace(",", ".")) : text;
+  const [first, second] = [a, b].map((one) =>
+    JSON.stringify(one, (_, part) => (typeof part === "string" ? plain(part.trim()) : part)),
+  );
   return first === second;
 }
 
-/** What an edit of one date means for the others. @param {EventForm} before @param {EventForm} after @returns {Change[]} */
+/**
+ * What an edit of one date means for the others.
+ * @param {EventForm} before
+ * @param {EventForm} after
+ * @returns {Change[]}
+ */
 export function sharedChanges(before, after) {
   const from = sharedOf(before);
   const to = sharedOf(after);
@@ -48,27 +104,47 @@ export function sharedChanges(before, after) {
   if (before.end === after.end) to.times.end = from.times.end;
   if (before.sale.ends === after.sale.ends) to.times.ends = from.times.ends;
   const inGroup = (/** @type {string} */ group) =>
-    Object.keys({ ...from[group], ...to[group] }).map((name) => ({ path: [group, name], from: from[group][name], to: to[group][name] }));
+    Object.keys({ ...from[group], ...to[group] }).map((name) => ({
+      path: [group, name],
+      from: from[group][name],
+      to: to[group][name],
+    }));
   const all = Object.keys(to).flatMap(inGroup);
-  return all.filter(({ path, from, to }) => !isSame(from, to) && (path[0] !== "prices" || (from && to)));
+  return all.filter(
+    ({ path, from, to }) => !isSame(from, to) && (path[0] !== "prices" || (from && to)),
+  );
 }
 
 /**
- * Applies changes to another date. Where it differed before, it keeps its value and `hasOwn` is set, unless `mustReplace`.
- * `body` is for `PATCH /event/{id}`, and empty if nothing is left to do. `levels` are the indexes of the prices that change.
- * @param {EventForm} own @param {Change[]} changes
+ * Applies changes to another date. Where it differed before, it keeps its value and `hasOwn` is
+ * set, unless `mustReplace`. `body` is for `PATCH /event/{id}`, and empty if nothing is left to do.
+ * `levels` are the indexes of the prices that change.
+ * @param {EventForm} own
+ * @param {Change[]} changes
  */
 export function applied(own, changes, mustReplace = false) {
   const shared = sharedOf(own);
   const valueAt = (/** @type {string[]} */ [group, name]) => shared[group][name];
   const open = changes.filter(({ path, to }) => !isSame(valueAt(path), to));
-  const taken = open.filter(({ path, from }) => (mustReplace ? path[0] !== "prices" || valueAt(path) : isSame(valueAt(path), from)));
+  const taken = open.filter(({ path, from }) =>
+    mustReplace ? path[0] !== "prices" || valueAt(path) : isSame(valueAt(path), from),
+  );
   for (const { path, to } of taken) shared[path[0]][path[1]] = to;
   const { about, times, types, prices, sale, refunds, entry } = shared;
-  const [end, ends] = [times.end, times.ends].map((ms) => (ms === null ? "" : shifted(own.start, ms)));
-  const form = Object.assign(structuredClone(own), about, { end, refunds, entry, venue: own.venue, sale: { ...sale, ends } });
+  const [end, ends] = [times.end, times.ends].map((ms) =>
+    ms === null ? "" : shifted(own.start, ms),
+  );
+  const form = Object.assign(structuredClone(own), about, {
+    end,
+    refunds,
+    entry,
+    venue: own.venue,
+    sale: { ...sale, ends },
+  });
   form.types = Object.values(types).filter(Boolean);
-  const levels = usedLevels(own.plan).filter(({ name }) => taken.some(({ path }) => path.join() === `prices,${own.currency} ${name}`));
+  const levels = usedLevels(own.plan).filter(({ name }) =>
+    taken.some(({ path }) => path.join() === `prices,${own.currency} ${name}`),
+  );
   for (const { name, at } of levels) {
     const { price, ...policy } = prices[`${own.currency} ${name}`];
     form.prices[at] = price;
@@ -76,8 +152,12 @@ export function applied(own, changes, mustReplace = false) {
   }
   const next = bodyOf(form);
   const last = bodyOf(own);
-  const body = changesOf({ ...next.body, venue: about.venue }, { ...last.body, venue: own.venue.id });
-  if (levels.length > 0) Object.assign(body, { prices: next.body.prices, pricing: next.body.pricing });
+  const body = changesOf(
+    { ...next.body, venue: about.venue },
+    { ...last.body, venue: own.venue.id },
+  );
+  if (levels.length > 0)
+    Object.assign(body, { prices: next.body.prices, pricing: next.body.pricing });
   const problem = Object.entries(next.errors).find(([field]) => !last.errors[field])?.[1];
   return { body, levels: levels.map(({ at }) => at), hasOwn: taken.length < open.length, problem };
 }

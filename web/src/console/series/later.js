@@ -1,4 +1,5 @@
-// Offers to apply a saved change to the later dates of a series. The offer stays on the device until it is done or declined.
+// Offers to apply a saved change to the later dates of a series. The offer stays on the device
+// until it is done or declined.
 
 import { ApiError } from "../../shared/api.js";
 import { startText } from "../../shared/format.js";
@@ -13,73 +14,128 @@ import { applied, isMailed } from "./changes.js";
 import { byStart, datesOf, FailedDates, forEachDate } from "./dates.js";
 
 /** @import { FullEvent } from "../../types.js" */
-/** @typedef {{changes: import("./changes.js").Change[], reason?: string}} Offer `reason` is that of a new price */
+/**
+ * @typedef {{changes: import("./changes.js").Change[], reason?: string}} Offer `reason`
+ *   is that of a new price
+ */
 
 const QUIET = { isQuiet: true };
-const storageKey = (/** @type {string} */ id) => `boxoffice.console.${session.user?.id}.later.${id}`;
+const storageKey = (/** @type {string} */ id) =>
+  `boxoffice.console.${session.user?.id}.later.${id}`;
 
-/** Makes `LaterDates` ask. @param {FullEvent} event @param {Offer} offer */
+/**
+ * Makes `LaterDates` ask.
+ * @param {FullEvent} event
+ * @param {Offer} offer
+ */
 export function offerToLaterDates(event, offer) {
   if (!event.series || offer.changes.length === 0) return;
-  localStorage.setItem(storageKey(event.id), JSON.stringify({ ...offer, starts_at: event.starts_at }));
+  localStorage.setItem(
+    storageKey(event.id),
+    JSON.stringify({ ...offer, starts_at: event.starts_at }),
+  );
   refresh();
 }
 
-/** The dialog about the event's last change, if there is one to offer. @param {{event: FullEvent}} props */
+/**
+ * The dialog about the event's last change, if there is one to offer.
+ * @param {{event: FullEvent}} props
+ */
 export function LaterDates({ event }) {
   const key = storageKey(event.id);
   const { data, error, isFresh, reload } = useLoad(key, async () => {
     const offer = JSON.parse(localStorage.getItem(key) ?? "null");
     if (!offer) return null;
-    const isLater = (/** @type {FullEvent} */ date) => date.id !== event.id && byStart(date, offer) >= 0;
-    const dates = (await datesOf(event.series)).filter((date) => isLater(date) && !["cancelled", "over"].includes(stateOf(date)));
+    const isLater = (/** @type {FullEvent} */ date) =>
+      date.id !== event.id && byStart(date, offer) >= 0;
+    const dates = (await datesOf(event.series)).filter(
+      (date) => isLater(date) && !["cancelled", "over"].includes(stateOf(date)),
+    );
     return dates.length > 0 ? { offer, dates } : localStorage.removeItem(key);
   });
   const action = useAction();
   const forget = () => localStorage.removeItem(key);
   if (!isFresh || !(data || error)) return null;
   const close = () => (forget(), reload());
-  return html`<${Dialog} title=${t("c-later-dates")} close=${() => action.isBusy || close()}>
-    ${data && html`<${Apply} ...${data} ...${action} forget=${forget} close=${close} />`}<${Failure} error=${error} retry=${reload} />
-  <//>`;
+  return html`
+    <${Dialog} title=${t("c-later-dates")} close=${() => action.isBusy || close()}>
+      ${data && html`<${Apply} ...${data} ...${action} forget=${forget} close=${close} />`}
+      <${Failure} error=${error} retry=${reload} />
+    <//>
+  `;
 }
 
-/** @param {{offer: Offer, dates: FullEvent[], forget: () => void, close: () => void} & ReturnType<typeof useAction>} props */
+/**
+ * @param {{
+ *   offer: Offer,
+ *   dates: FullEvent[],
+ *   forget: () => void,
+ *   close: () => void,
+ * } & ReturnType<typeof useAction>} props
+ */
 function Apply({ offer, dates, forget, close, isBusy, run }) {
-  const [failed, setFailed] = useState(/** @type {import("./dates.js").FailedDate[] | undefined} */ (undefined));
+  const [failed, setFailed] = useState(
+    /** @type {import("./dates.js").FailedDate[] | undefined} */ (undefined),
+  );
   const [hasOwn, setHasOwn] = useState(/** @type {Record<string, boolean>} */ ({}));
   const apply = async (/** @type {FullEvent[]} */ chosen, mustReplace = false) => {
     const change = (/** @type {FullEvent} */ { id }) =>
-      changeDate(id, offer, mustReplace).then((result) => setHasOwn((last) => ({ ...last, [id]: result })));
+      changeDate(id, offer, mustReplace).then((result) =>
+        setHasOwn((last) => ({ ...last, [id]: result })),
+      );
     const left = await forEachDate(chosen, change);
     setFailed(left);
     if (left.length === 0) forget();
   };
-  const button = (/** @type {string} */ text, /** @type {() => unknown} */ action, look = "button") =>
-    html`<button type="button" class=${look} aria-disabled=${isBusy} onClick=${() => run(action)}>${text}</button>`;
+  const button = (
+    /** @type {string} */ text,
+    /** @type {() => unknown} */ action,
+    look = "button",
+  ) => html`
+    <button type="button" class=${look} aria-disabled=${isBusy} onClick=${() => run(action)}>
+      ${text}
+    </button>
+  `;
   const [own, done] = [true, false].map((value) => dates.filter(({ id }) => hasOwn[id] === value));
   const tickets = dates.reduce((sum, { sale }) => sum + (sale?.sold ?? 0), 0);
   const isDone = failed?.length === 0;
   const next = failed ? t("try-again") : t("c-later-apply", { count: dates.length });
-  return html`<div class="stack">
-    ${!failed && html`<p>${t("c-later-text", { date: startText(dates[0]) })}</p>`}
-    ${!failed && offer.changes.some(isMailed) && tickets > 0 && html`<p class="notice">${t("c-later-mailed", { tickets })}</p>`}
-    ${!failed && offer.changes.some(({ path }) => path[0] === "prices") && html`<p>${t("c-later-pause")}</p>`}
-    <p class="strong" role="status">${(isBusy || failed) && t("c-later-done", { done: done.length, count: dates.length })}</p>
-    <${FailedDates} text=${t("c-dates-failed")} failed=${failed} />
-    ${own.length > 0 && html`<div class="notice">${t("c-later-own")}
-      <ul>${own.map((date) => html`<li><b>${startText(date)}</b></li>`)}</ul></div>`}
-    <p class="actions">
-      ${isDone ? button(t("c-later-close"), close) : button(next, () => apply(failed?.map(({ date }) => date) ?? dates))}
-      ${!failed && button(t("c-later-decline"), close, "link")}
-      ${isDone && own.length > 0 && button(t("c-later-replace"), () => apply(own, true), "link")}
-    </p>
-  </div>`;
+  return html`
+    <div class="stack">
+      ${!failed && html`<p>${t("c-later-text", { date: startText(dates[0]) })}</p>`}
+      ${!failed && offer.changes.some(isMailed) && tickets > 0 && html`
+        <p class="notice">${t("c-later-mailed", { tickets })}</p>
+      `}
+      ${!failed && offer.changes.some(({ path }) => path[0] === "prices") && html`
+        <p>${t("c-later-pause")}</p>
+      `}
+      <p class="strong" role="status">
+        ${(isBusy || failed) && t("c-later-done", { done: done.length, count: dates.length })}
+      </p>
+      <${FailedDates} text=${t("c-dates-failed")} failed=${failed} />
+      ${own.length > 0 && html`
+        <div class="notice">
+          ${t("c-later-own")}
+          <ul>${own.map((date) => html`<li><b>${startText(date)}</b></li>`)}</ul>
+        </div>
+      `}
+      <p class="actions">
+        ${isDone
+          ? button(t("c-later-close"), close)
+          : button(next, () => apply(failed?.map(({ date }) => date) ?? dates))}
+        ${!failed && button(t("c-later-decline"), close, "link")}
+        ${isDone && own.length > 0 && button(t("c-later-replace"), () => apply(own, true), "link")}
+      </p>
+    </div>
+  `;
 }
 
 /**
- * Sends only what the date still lacks, so it can be repeated. Returns whether the date kept a value of its own.
- * @param {string} id @param {Offer} offer @param {boolean} mustReplace
+ * Sends only what the date still lacks, so it can be repeated. Returns whether the date
+ * kept a value of its own.
+ * @param {string} id
+ * @param {Offer} offer
+ * @param {boolean} mustReplace
  */
 async function changeDate(id, { changes, reason = t("c-later-reason") }, mustReplace) {
   const path = `/event/${id}`;
@@ -94,13 +150,16 @@ async function changeDate(id, { changes, reason = t("c-later-reason") }, mustRep
   if (problem) throw new Error(problem);
   const { prices, pricing, ...details } = body;
   const fields = isDraft ? body : details;
-  if (Object.keys(fields).length > 0) await write("PATCH", path, fields, { ...QUIET, version: event.version });
-  // The pause is noted on the device, so that another attempt resumes the sale, also after a reload.
+  if (Object.keys(fields).length > 0)
+    await write("PATCH", path, fields, { ...QUIET, version: event.version });
+  // The pause is noted on the device, so that another attempt resumes the sale,
+  // also after a reload.
   const paused = `${storageKey(id)}.paused`;
   try {
     for (const level of isDraft ? [] : levels) {
       const price = pricing[level].type === "tiers" ? undefined : prices[level];
-      const send = () => write("PATCH", `${path}/price`, { level, price, policy: pricing[level], reason }, QUIET);
+      const send = () =>
+        write("PATCH", `${path}/price`, { level, price, policy: pricing[level], reason }, QUIET);
       await send().catch((error) => {
         if (!(error instanceof ApiError && error.code === "field_frozen")) throw error;
         localStorage.setItem(paused, JSON.stringify(changes));
@@ -110,7 +169,9 @@ async function changeDate(id, { changes, reason = t("c-later-reason") }, mustRep
   } finally {
     if (localStorage.getItem(paused) === JSON.stringify(changes)) {
       await read(`${path}/sale`)
-        .then(({ state }) => state === "paused" && write("POST", `${path}/resume`, undefined, QUIET))
+        .then(
+          ({ state }) => state === "paused" && write("POST", `${path}/resume`, undefined, QUIET),
+        )
         .catch(() => Promise.reject(new Error(t("c-later-paused"))));
     }
     localStorage.removeItem(paused);

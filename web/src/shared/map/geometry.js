@@ -23,8 +23,8 @@ export function measurePitch(x, y, rows) {
 }
 
 /**
- * Reduces large gaps between parts of a plan along one axis, to at most a third of the width of all parts. Distances within the parts do
- * not change.
+ * Reduces large gaps between parts of a plan along one axis, to at most a third of the width of all
+ * parts. Distances within the parts do not change.
  * @param {Float32Array} places coordinates of all seats and areas
  * @param {number} pitch
  * @returns {(at: number) => number} maps a coordinate to where it is drawn
@@ -39,7 +39,8 @@ export function closer(places, pitch) {
   const empty = gaps.reduce((sum, gap) => sum + gap.width, 0);
   const widest = Math.max(pitch * 12, (sorted[sorted.length - 1] - sorted[0] - empty) / 3);
   const wide = gaps.filter((gap) => gap.width > widest);
-  return (at) => wide.reduce((drawn, gap) => (at >= gap.end ? drawn - (gap.width - widest) : drawn), at);
+  return (at) =>
+    wide.reduce((drawn, gap) => (at >= gap.end ? drawn - (gap.width - widest) : drawn), at);
 }
 
 /**
@@ -56,7 +57,8 @@ export function convexHull(points) {
     /** @type {[number, number][]} */
     const chain = [];
     for (const point of list) {
-      while (chain.length > 1 && turn(chain[chain.length - 2], chain[chain.length - 1], point) <= 0) chain.pop();
+      while (chain.length > 1 && turn(chain[chain.length - 2], chain[chain.length - 1], point) <= 0)
+        chain.pop();
       chain.push(point);
     }
     chain.pop();
@@ -117,7 +119,11 @@ export function grow(hull, by) {
   return convexHull(corners);
 }
 
-/** @param {[number, number][]} hull @param {number} x @param {number} y */
+/**
+ * @param {[number, number][]} hull
+ * @param {number} x
+ * @param {number} y
+ */
 export function inside(hull, x, y) {
   let odd = false;
   for (let i = 0, j = hull.length - 1; i < hull.length; j = i++) {
@@ -128,7 +134,10 @@ export function inside(hull, x, y) {
   return odd;
 }
 
-/** @param {[number, number][]} points @returns {Box} */
+/**
+ * @param {[number, number][]} points
+ * @returns {Box}
+ */
 export const boxOf = (points) =>
   points.reduce((box, [x, y]) => union([box, { x0: x, y0: y, x1: x, y1: y }]), {
     x0: Infinity,
@@ -137,10 +146,21 @@ export const boxOf = (points) =>
     y1: -Infinity,
   });
 
-/** @param {{x: number, y: number, width: number, height: number}} shape @returns {Box} */
-export const boxAround = ({ x, y, width, height }) => ({ x0: x - width / 2, x1: x + width / 2, y0: y - height / 2, y1: y + height / 2 });
+/**
+ * @param {{x: number, y: number, width: number, height: number}} shape
+ * @returns {Box}
+ */
+export const boxAround = ({ x, y, width, height }) => ({
+  x0: x - width / 2,
+  x1: x + width / 2,
+  y0: y - height / 2,
+  y1: y + height / 2,
+});
 
-/** @param {Box[]} boxes @returns {Box} */
+/**
+ * @param {Box[]} boxes
+ * @returns {Box}
+ */
 export function union(boxes) {
   const all = { x0: Infinity, y0: Infinity, x1: -Infinity, y1: -Infinity };
   for (const box of boxes) {
@@ -212,11 +232,15 @@ export function stageShape(model) {
     return width > 0 && height > 0 ? { x, y, width, height, surrounded } : null;
   }
   let width = (model.box.x1 - model.box.x0) * 0.36;
-  const wanted = Math.min(width * 0.16, Math.max(model.pitch * 2, (Math.min(up, down) - model.pitch) * 1.6));
+  const wanted = Math.min(
+    width * 0.16,
+    Math.max(model.pitch * 2, (Math.min(up, down) - model.pitch) * 1.6),
+  );
   const height = Number.isFinite(wanted) ? wanted : width * 0.12;
   for (let seat = 0; seat < model.count; seat++) {
     const room = Math.abs(model.x[seat] - x) - model.pitch * 2;
-    if (Math.abs(model.y[seat] - y) < height / 2 + model.pitch) width = Math.min(width, Math.max(0, room * 2));
+    if (Math.abs(model.y[seat] - y) < height / 2 + model.pitch)
+      width = Math.min(width, Math.max(0, room * 2));
   }
   return width > 0 ? { x, y, width, height, surrounded } : null;
 }

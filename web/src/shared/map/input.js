@@ -1,4 +1,5 @@
-// Pointer, wheel and keyboard input on the map. Moves the view, and reports clicks on seats and areas.
+// Pointer, wheel and keyboard input on the map. Moves the view, and reports
+// clicks on seats and areas.
 
 import { SEAT_CLICK, SEAT_TOUCH, SEATS_SHOWN } from "./view.js";
 
@@ -6,7 +7,8 @@ import { SEAT_CLICK, SEAT_TOUCH, SEATS_SHOWN } from "./view.js";
 const DRAG = 8;
 
 /**
- * @typedef {{kind: "seat", seat: number} | {kind: "section", section: number} | {kind: "area", area: number} | {kind: "none"}} Hit
+ * @typedef {{kind: "seat", seat: number} | {kind: "section", section: number}
+ *   | {kind: "area", area: number} | {kind: "none"}} Hit
  * @typedef {{click: (hit: Hit) => void, hover: (hit: Hit, x: number, y: number) => void}} Listener
  */
 
@@ -16,7 +18,8 @@ const DRAG = 8;
  * @param {import("./view.js").View} view
  * @param {number} sx
  * @param {number} sy
- * @param {boolean} finger whether the pointer is a finger, which hits seats only when they are far apart
+ * @param {boolean} finger whether the pointer is a finger, which hits seats only
+ *   when they are far apart
  * @returns {Hit}
  */
 export function hitTest(model, view, sx, sy, finger) {
@@ -55,7 +58,10 @@ export class MapInput {
     canvas.addEventListener("keydown", (event) => this.key(event));
   }
 
-  /** @param {MouseEvent} event @returns {[number, number]} */
+  /**
+   * @param {MouseEvent} event
+   * @returns {[number, number]}
+   */
   at(event) {
     const box = this.map.canvas.getBoundingClientRect();
     return [event.clientX - box.left, event.clientY - box.top];
@@ -77,7 +83,8 @@ export class MapInput {
     const [x, y] = this.at(event);
     const before = this.pointers.get(event.pointerId);
     if (!before) {
-      if (event.pointerType !== "touch") this.listener.hover(hitTest(this.map.model, this.view, x, y, false), x, y);
+      if (event.pointerType !== "touch")
+        this.listener.hover(hitTest(this.map.model, this.view, x, y, false), x, y);
       return;
     }
     if (this.pointers.size === 2) this.pinch(event.pointerId, x, y);
@@ -90,15 +97,29 @@ export class MapInput {
     this.pointers.set(event.pointerId, { x, y });
   }
 
-  /** @param {number} id @param {number} x @param {number} y */
+  /**
+   * @param {number} id
+   * @param {number} x
+   * @param {number} y
+   */
   pinch(id, x, y) {
     this.moved = true;
     const [a, b] = [...this.pointers.values()];
-    const before = { distance: Math.hypot(a.x - b.x, a.y - b.y), x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 };
-    const other = /** @type {{x: number, y: number}} */ ([...this.pointers].find(([key]) => key !== id)?.[1]);
+    const before = {
+      distance: Math.hypot(a.x - b.x, a.y - b.y),
+      x: (a.x + b.x) / 2,
+      y: (a.y + b.y) / 2,
+    };
+    const other = /** @type {{x: number, y: number}} */ (
+      [...this.pointers].find(([key]) => key !== id)?.[1]
+    );
     const centre = { x: (x + other.x) / 2, y: (y + other.y) / 2 };
     this.view.pan(centre.x - before.x, centre.y - before.y);
-    this.view.zoom(Math.hypot(x - other.x, y - other.y) / Math.max(1, before.distance), centre.x, centre.y);
+    this.view.zoom(
+      Math.hypot(x - other.x, y - other.y) / Math.max(1, before.distance),
+      centre.x,
+      centre.y,
+    );
     this.map.refresh();
   }
 
@@ -110,7 +131,8 @@ export class MapInput {
     const hit = hitTest(this.map.model, this.view, x, y, finger);
     const { seatPixels } = this.view;
     if (hit.kind === "seat" || hit.kind === "area") this.listener.click(hit);
-    else if (finger && seatPixels >= SEATS_SHOWN && seatPixels < SEAT_TOUCH) this.zoomBy((SEAT_TOUCH + 2) / seatPixels, x, y);
+    else if (finger && seatPixels >= SEATS_SHOWN && seatPixels < SEAT_TOUCH)
+      this.zoomBy((SEAT_TOUCH + 2) / seatPixels, x, y);
     else if (hit.kind === "section" && seatPixels < SEAT_CLICK) this.showSection(hit.section);
   }
 
@@ -145,7 +167,10 @@ export class MapInput {
     this.map.refresh();
   }
 
-  /** Zooms around a point on the screen. @param {number} factor */
+  /**
+   * Zooms around a point on the screen.
+   * @param {number} factor
+   */
   zoomBy(factor, sx = this.view.width / 2, sy = this.view.height / 2) {
     const { view } = this;
     const goal = Math.min(view.maxScale, Math.max(view.fitScale * 0.9, view.scale * factor));
@@ -157,27 +182,44 @@ export class MapInput {
     this.glideTo(this.view.target(this.view.box, 20));
   }
 
-  /** Brings a section into view, near enough to click its seats. @param {number} index */
+  /**
+   * Brings a section into view, near enough to click its seats.
+   * @param {number} index
+   */
   showSection(index) {
     const { view } = this;
     const goal = view.target(this.map.model.sections[index].box, 40);
     const least = Math.min(view.maxScale, (SEAT_CLICK + 4) / view.pitch);
     if (goal.scale < least) {
       const { cx, cy } = this.map.model.sections[index];
-      this.glideTo({ scale: least, x: view.width / 2 - cx * least, y: view.height / 2 - cy * least });
+      this.glideTo({
+        scale: least,
+        x: view.width / 2 - cx * least,
+        y: view.height / 2 - cy * least,
+      });
     } else this.glideTo(goal);
   }
 
-  /** Brings seats into view, unless they can be seen well already. @param {number[]} seats */
+  /**
+   * Brings seats into view, unless they can be seen well already.
+   * @param {number[]} seats
+   */
   showSeats(seats) {
     const { model } = this.map;
     const { x0, x1, y0, y1 } = this.view.visible();
-    const isSeen = (/** @type {number} */ seat) => model.x[seat] > x0 && model.x[seat] < x1 && model.y[seat] > y0 && model.y[seat] < y1;
-    if (seats.length === 0 || (this.view.seatPixels >= SEAT_CLICK * 1.5 && seats.every(isSeen))) return;
+    const isSeen = (/** @type {number} */ seat) =>
+      model.x[seat] > x0 && model.x[seat] < x1 && model.y[seat] > y0 && model.y[seat] < y1;
+    if (seats.length === 0 || (this.view.seatPixels >= SEAT_CLICK * 1.5 && seats.every(isSeen)))
+      return;
     const xs = seats.map((seat) => model.x[seat]);
     const ys = seats.map((seat) => model.y[seat]);
     const room = (model.pitch * Math.min(this.view.width, this.view.height)) / 48;
-    const box = { x0: Math.min(...xs) - room, x1: Math.max(...xs) + room, y0: Math.min(...ys) - room, y1: Math.max(...ys) + room };
+    const box = {
+      x0: Math.min(...xs) - room,
+      x1: Math.max(...xs) + room,
+      y0: Math.min(...ys) - room,
+      y1: Math.max(...ys) + room,
+    };
     this.glideTo(this.view.target(box, 20));
   }
 
@@ -194,9 +236,16 @@ export class MapInput {
     const step = (/** @type {number} */ now) => {
       const t = length === 0 ? 1 : Math.min(1, Math.max(0, (now - began) / length));
       const ease = 1 - (1 - t) ** 3;
-      const scale = Math.exp(Math.log(from.scale) + (Math.log(goal.scale) - Math.log(from.scale)) * ease);
-      const part = goal.scale === from.scale ? ease : (scale - from.scale) / (goal.scale - from.scale);
-      Object.assign(view, { scale, x: from.x + (goal.x - from.x) * part, y: from.y + (goal.y - from.y) * part });
+      const scale = Math.exp(
+        Math.log(from.scale) + (Math.log(goal.scale) - Math.log(from.scale)) * ease,
+      );
+      const part =
+        goal.scale === from.scale ? ease : (scale - from.scale) / (goal.scale - from.scale);
+      Object.assign(view, {
+        scale,
+        x: from.x + (goal.x - from.x) * part,
+        y: from.y + (goal.y - from.y) * part,
+      });
       this.map.refresh();
       if (t < 1) this.glide = requestAnimationFrame(step);
     };

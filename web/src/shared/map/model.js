@@ -1,13 +1,43 @@
-// A layout as flat arrays with everything the map needs: outlines, spacing, labels and a grid for hit tests. Pure.
+// A layout as flat arrays with everything the map needs: outlines, spacing, labels and a grid
+// for hit tests. Pure.
 
-import { boxAround, boxOf, buildGrid, closer, clusters, convexHull, grow, inside, measurePitch, stageShape, union } from "./geometry.js";
+import {
+  boxAround,
+  boxOf,
+  buildGrid,
+  closer,
+  clusters,
+  convexHull,
+  grow,
+  inside,
+  measurePitch,
+  stageShape,
+  union,
+} from "./geometry.js";
 
 /**
  * @typedef {{name: string, section: number, first: number, count: number}} Row
- * @typedef {{name: string, first: number, count: number, rows: number[], hulls: [number, number][][], box: import("./geometry.js").Box,
- *            cx: number, cy: number}} Section
- * @typedef {{name: string, capacity: number, level: number, x: number, y: number, width: number, height: number}} Area
- * @typedef {[name: string, level: number, dx: number, dy: number, kind?: string | number]} Seat placed relative to the previous seat
+ * @typedef {{
+ *   name: string,
+ *   first: number,
+ *   count: number,
+ *   rows: number[],
+ *   hulls: [number, number][][],
+ *   box: import("./geometry.js").Box,
+ *   cx: number,
+ *   cy: number,
+ * }} Section
+ * @typedef {{
+ *   name: string,
+ *   capacity: number,
+ *   level: number,
+ *   x: number,
+ *   y: number,
+ *   width: number,
+ *   height: number,
+ * }} Area
+ * @typedef {[name: string, level: number, dx: number, dy: number, kind?: string | number]} Seat
+ *   placed relative to the previous seat
  * @typedef {object} Layout
  * @property {{name: string}[]} levels
  * @property {{name: string, rows: {name: string, seats: Seat[], aisles?: number[]}[]}[]} sections
@@ -22,7 +52,9 @@ export const KINDS = ["standard", "accessible", "companion", "restricted"];
 export class SeatModel {
   /** @param {Layout} layout as `GET /layout/{hash}/compact` returns it */
   constructor(layout) {
-    const total = layout.sections.flatMap((section) => section.rows).reduce((sum, row) => sum + row.seats.length, 0);
+    const total = layout.sections
+      .flatMap((section) => section.rows)
+      .reduce((sum, row) => sum + row.seats.length, 0);
     /** Number of seats. */
     this.count = total;
     this.x = new Float32Array(total);
@@ -31,7 +63,10 @@ export class SeatModel {
     this.kind = new Uint8Array(total);
     this.section = new Uint16Array(total);
     this.row = new Uint32Array(total);
-    /** 1 for a seat that is next to the previous one: in the same row, and with no aisle between them. */
+    /**
+     * 1 for a seat that is next to the previous one: in the same row, and with
+     * no aisle between them.
+     */
     this.joined = new Uint8Array(total);
     /** @type {string[]} */
     this.names = new Array(total);
@@ -40,7 +75,10 @@ export class SeatModel {
     /** @type {Section[]} */
     this.sections = [];
     this.levels = layout.levels;
-    /** The focal point: the stage or pitch. @type {{x: number, y: number} | null} */
+    /**
+     * The focal point: the stage or pitch.
+     * @type {{x: number, y: number} | null}
+     */
     this.focal = layout.focal ? { x: layout.focal[0], y: layout.focal[1] } : null;
     this.fillSeats(layout);
     this.pitch = measurePitch(this.x, this.y, this.rows);
@@ -50,7 +88,10 @@ export class SeatModel {
     /** @type {Area[]} */
     this.areas = areas.map((area) => this.placeArea(area, areas));
     /** @type {import("./geometry.js").Box} */
-    this.box = union([...this.sections.map((section) => section.box), ...this.areas.map(boxAround)]);
+    this.box = union([
+      ...this.sections.map((section) => section.box),
+      ...this.areas.map(boxAround),
+    ]);
     /** The rectangle of the stage or pitch. */
     this.stage = stageShape(this);
     if (this.stage) this.box = union([this.box, boxAround(this.stage)]);
@@ -58,13 +99,17 @@ export class SeatModel {
   }
 
   /**
-   * Reduces large gaps in the plan. For example, grandstands around a race track can be a hundred rows apart.
+   * Reduces large gaps in the plan. For example, grandstands around a race track can be
+   * a hundred rows apart.
    * @param {{x: number, y: number}[]} areas
    */
   drawCloser(areas) {
     const others = this.focal ? [...areas, this.focal] : areas;
     for (const axis of /** @type {const} */ (["x", "y"])) {
-      const drawn = closer(Float32Array.from([...this[axis], ...others.map((one) => one[axis])]), this.pitch);
+      const drawn = closer(
+        Float32Array.from([...this[axis], ...others.map((one) => one[axis])]),
+        this.pitch,
+      );
       for (let seat = 0; seat < this.count; seat++) this[axis][seat] = drawn(this[axis][seat]);
       for (const one of others) one[axis] = drawn(one[axis]);
     }
@@ -83,10 +128,24 @@ export class SeatModel {
         for (const one of row.seats) this.putSeat(seat++, one, number);
         this.joined.fill(1, rowFirst + 1, seat);
         for (const place of row.aisles ?? []) this.joined[rowFirst + place] = 0;
-        this.rows.push({ name: row.name, section: number, first: rowFirst, count: seat - rowFirst });
+        this.rows.push({
+          name: row.name,
+          section: number,
+          first: rowFirst,
+          count: seat - rowFirst,
+        });
       }
       const box = { x0: 0, y0: 0, x1: 0, y1: 0 };
-      this.sections.push({ name: section.name, first, count: seat - first, rows, hulls: [], box, cx: 0, cy: 0 });
+      this.sections.push({
+        name: section.name,
+        first,
+        count: seat - first,
+        rows,
+        hulls: [],
+        box,
+        cx: 0,
+        cy: 0,
+      });
     }
   }
 
@@ -101,7 +160,8 @@ export class SeatModel {
     this.level[seat] = level;
     this.x[seat] = (this.x[seat - 1] ?? 0) + dx;
     this.y[seat] = (this.y[seat - 1] ?? 0) + dy;
-    this.kind[seat] = typeof kind === "number" ? kind : Math.max(0, KINDS.indexOf(kind ?? "standard"));
+    this.kind[seat] =
+      typeof kind === "number" ? kind : Math.max(0, KINDS.indexOf(kind ?? "standard"));
     this.section[seat] = section;
     this.row[seat] = this.rows.length;
   }
@@ -125,12 +185,17 @@ export class SeatModel {
   }
 
   /**
-   * Computes the size of an area: large enough for its capacity and its name, but never covering a seat or another area.
-   * @param {Layout["areas"][number]} area @param {Layout["areas"]} all
+   * Computes the size of an area: large enough for its capacity and its name, but never covering a
+   * seat or another area.
+   * @param {Layout["areas"][number]} area
+   * @param {Layout["areas"]} all
    * @returns {Area}
    */
   placeArea(area, all) {
-    const side = Math.max(Math.sqrt(Math.max(1, area.capacity)) * this.pitch * 0.55, this.pitch * 7);
+    const side = Math.max(
+      Math.sqrt(Math.max(1, area.capacity)) * this.pitch * 0.55,
+      this.pitch * 7,
+    );
     const half = side * 0.8;
     const tall = side * 0.4;
     let share = 1;
@@ -139,7 +204,11 @@ export class SeatModel {
       const dy = Math.abs(this.y[seat] - area.y);
       share = Math.min(share, Math.max((dx - this.pitch) / half, (dy - this.pitch) / tall));
     }
-    for (const { x, y } of all) share = Math.min(share, 0.47 * Math.max(Math.abs(x - area.x) / half, Math.abs(y - area.y) / tall) || 1);
+    for (const { x, y } of all)
+      share = Math.min(
+        share,
+        0.47 * Math.max(Math.abs(x - area.x) / half, Math.abs(y - area.y) / tall) || 1,
+      );
     share = Math.max(share, (this.pitch * 0.5) / tall);
     return {
       name: area.name,
@@ -165,8 +234,16 @@ export class SeatModel {
     const line = (/** @type {number} */ at) => Math.floor((at - grid.y0) / grid.cell);
     let best = -1;
     let nearest = reach * reach;
-    for (let gy = Math.max(0, line(y - reach)); gy <= Math.min(grid.lines - 1, line(y + reach)); gy++) {
-      for (let gx = Math.max(0, column(x - reach)); gx <= Math.min(grid.columns - 1, column(x + reach)); gx++) {
+    for (
+      let gy = Math.max(0, line(y - reach));
+      gy <= Math.min(grid.lines - 1, line(y + reach));
+      gy++
+    ) {
+      for (
+        let gx = Math.max(0, column(x - reach));
+        gx <= Math.min(grid.columns - 1, column(x + reach));
+        gx++
+      ) {
         const cell = gy * grid.columns + gx;
         for (let at = grid.start[cell]; at < grid.start[cell + 1]; at++) {
           const seat = grid.items[at];
@@ -182,14 +259,16 @@ export class SeatModel {
   }
 
   /**
-   * Whether a box can hold the label of a section: it covers no seat, and no other section is nearer.
+   * Whether a box can hold the label of a section: it covers no seat, and no
+   * other section is nearer.
    * @param {number} section
    * @param {import("./geometry.js").Box} box
    */
   isClearFor(section, { x0, x1, y0, y1 }) {
     const y = (y0 + y1) / 2;
     const reach = (y1 - y0) / 2 + this.pitch * 0.5;
-    for (let x = x0; x < x1 + reach / 2; x += reach / 2) if (this.seatAt(Math.min(x, x1), y, reach) >= 0) return false;
+    for (let x = x0; x < x1 + reach / 2; x += reach / 2)
+      if (this.seatAt(Math.min(x, x1), y, reach) >= 0) return false;
     const nearest = this.seatAt((x0 + x1) / 2, y, x1 - x0 + this.pitch * 2);
     return nearest >= 0 && this.section[nearest] === section;
   }
@@ -204,7 +283,14 @@ export class SeatModel {
     let best = -1;
     for (const [index, section] of this.sections.entries()) {
       const { box } = section;
-      if (x < box.x0 || x > box.x1 || y < box.y0 || y > box.y1 || !section.hulls.some((hull) => inside(hull, x, y))) continue;
+      if (
+        x < box.x0 ||
+        x > box.x1 ||
+        y < box.y0 ||
+        y > box.y1 ||
+        !section.hulls.some((hull) => inside(hull, x, y))
+      )
+        continue;
       if (best < 0 || section.count < this.sections[best].count) best = index;
     }
     return best;
@@ -216,7 +302,9 @@ export class SeatModel {
    * @param {number} y
    */
   areaAt(x, y) {
-    return this.areas.findIndex((area) => Math.abs(x - area.x) <= area.width / 2 && Math.abs(y - area.y) <= area.height / 2);
+    return this.areas.findIndex(
+      (area) => Math.abs(x - area.x) <= area.width / 2 && Math.abs(y - area.y) <= area.height / 2,
+    );
   }
 
   /**
@@ -224,7 +312,11 @@ export class SeatModel {
    * @param {number} seat
    */
   place(seat) {
-    return { section: this.sections[this.section[seat]].name, row: this.rows[this.row[seat]].name, seat: this.names[seat] };
+    return {
+      section: this.sections[this.section[seat]].name,
+      row: this.rows[this.row[seat]].name,
+      seat: this.names[seat],
+    };
   }
 
   /**

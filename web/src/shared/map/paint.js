@@ -24,7 +24,8 @@ export const INKS = {
 
 /**
  * @typedef {typeof INKS.light} Ink
- * @typedef {{ink: Ink, colors: string[], dimmed: boolean[], marksBlocked?: boolean}} Look `colors` and `dimmed` are by price level
+ * @typedef {{ink: Ink, colors: string[], dimmed: boolean[], marksBlocked?: boolean}} Look `colors`
+ *   and `dimmed` are by price level
  */
 
 /**
@@ -34,12 +35,14 @@ export const INKS = {
  */
 export function levelColors(amounts, ramp) {
   const ranked = [...new Set(amounts)].sort((a, b) => a - b);
-  const share = (/** @type {number} */ amount) => (ranked.length > 1 ? ranked.indexOf(amount) / (ranked.length - 1) : 0.4);
+  const share = (/** @type {number} */ amount) =>
+    ranked.length > 1 ? ranked.indexOf(amount) / (ranked.length - 1) : 0.4;
   return amounts.map((amount) => ramp[Math.round(share(amount) * (ramp.length - 1))]);
 }
 
 /**
- * Draws one seat centred at a point: a disc if it is free, a ring if it is held, and a small dot if it is sold.
+ * Draws one seat centred at a point: a disc if it is free, a ring if it is held, and a
+ * small dot if it is sold.
  * @param {CanvasRenderingContext2D} ctx
  * @param {number} x
  * @param {number} y
@@ -86,7 +89,13 @@ export function paintChosen(ctx, x, y, r, ink) {
   ctx.stroke();
 }
 
-/** @param {CanvasRenderingContext2D} ctx @param {number} x @param {number} y @param {number} r @param {boolean} square */
+/**
+ * @param {CanvasRenderingContext2D} ctx
+ * @param {number} x
+ * @param {number} y
+ * @param {number} r
+ * @param {boolean} square
+ */
 function blob(ctx, x, y, r, square) {
   if (square || r < 1) return ctx.fillRect(x - r * 0.9, y - r * 0.9, r * 1.8, r * 1.8);
   ctx.beginPath();
@@ -101,5 +110,7 @@ function blob(ctx, x, y, r, square) {
 export function inkOn(color) {
   const value = Number.parseInt(color.slice(1), 16);
   const linear = (/** @type {number} */ shift) => (((value >> shift) & 255) / 255) ** 2.2;
-  return 0.2126 * linear(16) + 0.7152 * linear(8) + 0.0722 * linear(0) > 0.2 ? INKS.light.text : INKS.light.paper;
+  return 0.2126 * linear(16) + 0.7152 * linear(8) + 0.0722 * linear(0) > 0.2
+    ? INKS.light.text
+    : INKS.light.paper;
 }

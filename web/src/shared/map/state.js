@@ -1,4 +1,5 @@
-// The states of seats: free, held, sold or not for sale. Decodes the packed format and applies deltas. Pure.
+// The states of seats: free, held, sold or not for sale. Decodes the packed format and
+// applies deltas. Pure.
 
 export const FREE = 0;
 export const HELD = 1;
@@ -20,7 +21,8 @@ const STATE_NUMBERS = /** @type {Record<string, number>} */ ({
  * A state as a number. The server sends numbers or names.
  * @param {number | string} state
  */
-export const stateNumber = (state) => (typeof state === "number" ? state & 3 : (STATE_NUMBERS[state] ?? BLOCKED));
+export const stateNumber = (state) =>
+  typeof state === "number" ? state & 3 : (STATE_NUMBERS[state] ?? BLOCKED);
 
 /**
  * Decodes two bits per seat, lowest bits first.
@@ -30,9 +32,11 @@ export const stateNumber = (state) => (typeof state === "number" ? state & 3 : (
  */
 export function decodeStates(packed, seats) {
   const bytes = atob(packed.replaceAll("-", "+").replaceAll("_", "/"));
-  if (bytes.length * 4 < seats) throw new RangeError(`${bytes.length} bytes cannot hold ${seats} seats`);
+  if (bytes.length * 4 < seats)
+    throw new RangeError(`${bytes.length} bytes cannot hold ${seats} seats`);
   const states = new Uint8Array(seats);
-  for (let seat = 0; seat < seats; seat++) states[seat] = (bytes.charCodeAt(seat >> 2) >> ((seat & 3) * 2)) & 3;
+  for (let seat = 0; seat < seats; seat++)
+    states[seat] = (bytes.charCodeAt(seat >> 2) >> ((seat & 3) * 2)) & 3;
   return states;
 }
 
@@ -77,7 +81,8 @@ export class SeatStates {
     /** @type {number[]} */
     const changed = [];
     for (const [seat, state] of set) {
-      if (seat >= 0 && seat < this.states.length && this.set(seat, stateNumber(state))) changed.push(seat);
+      if (seat >= 0 && seat < this.states.length && this.set(seat, stateNumber(state)))
+        changed.push(seat);
     }
     if (rev !== undefined) this.rev = rev;
     return changed;
@@ -97,7 +102,10 @@ export class SeatStates {
     return true;
   }
 
-  /** Whether a seat is free that is neither a wheelchair space nor a companion seat. @param {ArrayLike<number>} kinds by seat */
+  /**
+   * Whether a seat is free that is neither a wheelchair space nor a companion seat.
+   * @param {ArrayLike<number>} kinds by seat
+   */
   hasOrdinary(kinds) {
     for (let seat = this.states.indexOf(0); seat >= 0; seat = this.states.indexOf(0, seat + 1)) {
       if (kinds[seat] !== 1 && kinds[seat] !== 2) return true;

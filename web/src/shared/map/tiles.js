@@ -1,4 +1,5 @@
-// Cached pictures of sections, drawn once per zoom step. When a seat changes, only that seat is redrawn.
+// Cached pictures of sections, drawn once per zoom step. When a seat changes, only
+// that seat is redrawn.
 
 import { paintSeat } from "./paint.js";
 
@@ -11,7 +12,14 @@ const PIXELS_MAX = 24_000_000;
  */
 export const zoomStep = (scale) => 2 ** (Math.ceil(Math.log2(scale) * 2) / 2);
 
-/** @typedef {{canvas: HTMLCanvasElement, ctx: CanvasRenderingContext2D, step: number, used: number}} Tile */
+/**
+ * @typedef {{
+ *   canvas: HTMLCanvasElement,
+ *   ctx: CanvasRenderingContext2D,
+ *   step: number,
+ *   used: number,
+ * }} Tile
+ */
 
 /** An LRU cache of section pictures. */
 export class Tiles {
@@ -66,7 +74,8 @@ export class Tiles {
     canvas.height = Math.max(1, Math.ceil((section.box.y1 - section.box.y0) * step));
     const ctx = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d"));
     const tile = { canvas, ctx, step, used: ++this.tick };
-    for (let seat = section.first; seat < section.first + section.count; seat++) this.paint(tile, section, seat, look);
+    for (let seat = section.first; seat < section.first + section.count; seat++)
+      this.paint(tile, section, seat, look);
     this.tiles.set(index, tile);
     this.pixels += canvas.width * canvas.height;
     this.evict();

@@ -38,14 +38,23 @@ export class View {
     return this.pitch * this.scale;
   }
 
-  /** @param {import("./geometry.js").Box} box @param {number} margin */
+  /**
+   * @param {import("./geometry.js").Box} box
+   * @param {number} margin
+   */
   scaleFor(box, margin) {
     const width = Math.max(1, this.width - margin * 2);
     const height = Math.max(1, this.height - margin * 2);
-    return Math.min(width / Math.max(1e-6, box.x1 - box.x0), height / Math.max(1e-6, box.y1 - box.y0));
+    return Math.min(
+      width / Math.max(1e-6, box.x1 - box.x0),
+      height / Math.max(1e-6, box.y1 - box.y0),
+    );
   }
 
-  /** @param {number} width @param {number} height */
+  /**
+   * @param {number} width
+   * @param {number} height
+   */
   resize(width, height) {
     const whole = this.width === 1 || this.scale <= this.fitScale * 1.02;
     const [x, y] = this.toPlan(this.width / 2, this.height / 2);
@@ -69,10 +78,17 @@ export class View {
    */
   target(box, margin) {
     const scale = Math.min(this.scaleFor(box, margin), this.maxScale);
-    return { scale, x: this.width / 2 - ((box.x0 + box.x1) / 2) * scale, y: this.height / 2 - ((box.y0 + box.y1) / 2) * scale };
+    return {
+      scale,
+      x: this.width / 2 - ((box.x0 + box.x1) / 2) * scale,
+      y: this.height / 2 - ((box.y0 + box.y1) / 2) * scale,
+    };
   }
 
-  /** @param {number} dx @param {number} dy */
+  /**
+   * @param {number} dx
+   * @param {number} dy
+   */
   pan(dx, dy) {
     this.x += dx;
     this.y += dy;
@@ -96,7 +112,12 @@ export class View {
 
   /** Keeps part of the plan visible. */
   clamp() {
-    const hold = (/** @type {number} */ at, /** @type {number} */ low, /** @type {number} */ high, /** @type {number} */ size) => {
+    const hold = (
+      /** @type {number} */ at,
+      /** @type {number} */ low,
+      /** @type {number} */ high,
+      /** @type {number} */ size,
+    ) => {
       const margin = Math.min(size * 0.5, (high - low) * this.scale * 0.5);
       return Math.min(size - margin - low * this.scale, Math.max(margin - high * this.scale, at));
     };
@@ -104,17 +125,28 @@ export class View {
     this.y = hold(this.y, this.box.y0, this.box.y1, this.height);
   }
 
-  /** @param {number} sx @param {number} sy @returns {[number, number]} */
+  /**
+   * @param {number} sx
+   * @param {number} sy
+   * @returns {[number, number]}
+   */
   toPlan(sx, sy) {
     return [(sx - this.x) / this.scale, (sy - this.y) / this.scale];
   }
 
-  /** @param {number} x @param {number} y @returns {[number, number]} */
+  /**
+   * @param {number} x
+   * @param {number} y
+   * @returns {[number, number]}
+   */
   toScreen(x, y) {
     return [x * this.scale + this.x, y * this.scale + this.y];
   }
 
-  /** The part of the plan that is visible. @returns {import("./geometry.js").Box} */
+  /**
+   * The part of the plan that is visible.
+   * @returns {import("./geometry.js").Box}
+   */
   visible() {
     const [x0, y0] = this.toPlan(0, 0);
     const [x1, y1] = this.toPlan(this.width, this.height);

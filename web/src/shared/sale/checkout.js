@@ -1,4 +1,5 @@
-// The checkout of one event: hold, pay, release. Needs neither the DOM nor the seating plan. Calls `changed` after each change.
+// The checkout of one event: hold, pay, release. Needs neither the DOM nor the seating plan. Calls
+// `changed` after each change.
 
 import { ApiError, newKey } from "../api.js";
 import { hasText } from "../texts.js";
@@ -7,7 +8,8 @@ import { hasText } from "../texts.js";
 /**
  * @typedef {Schema<"Hold">} Hold
  * @typedef {"choosing" | "holding" | "held" | "paying" | "pending" | "done"} Phase
- * @typedef {{id: string, args?: Record<string, string | number>} | {error: unknown}} Notice a text, or a failed request
+ * @typedef {{id: string, args?: Record<string, string | number>} | {error: unknown}} Notice a
+ *   text, or a failed request
  * @typedef {(string | null)[]} Types the name of a type for each ticket; null is the full price
  * @typedef {Pick<Storage, "getItem" | "setItem" | "removeItem">} Store
  */
@@ -15,7 +17,10 @@ import { hasText } from "../texts.js";
 /** States in which a hold can still be paid. */
 const ALIVE = ["active", "paying"];
 
-/** The reasons for `wrong_state` when joining a waiting list have no codes: words of the server's detail, and the text for fans. */
+/**
+ * The reasons for `wrong_state` when joining a waiting list have no codes: words of the server's
+ * detail, and the text for fans.
+ */
 const WAITLIST_REFUSALS = [
   ["another account", "wait-other-account"],
   ["are on sale", "wait-on-sale"],
@@ -23,13 +28,23 @@ const WAITLIST_REFUSALS = [
   ["held for you", "wait-has-offer"],
 ];
 
-/** The place in a store of an event's hold, as `{hold, intent, name}`. @param {string} event */
+/**
+ * The place in a store of an event's hold, as `{hold, intent, name}`.
+ * @param {string} event
+ */
 export const holdPlace = (event) => `boxoffice.hold.${event}`;
 
-/** The place in a store of an event's selection, as `{seats, areas, promo, intent}`. @param {{id: string, layout: string}} event */
+/**
+ * The place in a store of an event's selection, as `{seats, areas, promo, intent}`.
+ * @param {{id: string, layout: string}} event
+ */
 export const selectionPlace = ({ id, layout }) => `boxoffice.selection.${id}.${layout}`;
 
-/** A stored object; empty if there is none, or it is damaged. @param {Store} store @param {string} place */
+/**
+ * A stored object; empty if there is none, or it is damaged.
+ * @param {Store} store
+ * @param {string} place
+ */
 export function stored(store, place) {
   try {
     return JSON.parse(store.getItem(place) ?? "{}") ?? {};
@@ -50,25 +65,46 @@ export class Checkout {
     this.event = event;
     this.store = store;
     this.place = holdPlace(event.id);
-    /** What the waiting page stores: the person's `pass`, `place` and `session` in the event's queue. */
+    /**
+     * What the waiting page stores: the person's `pass`, `place` and `session`
+     * in the event's queue.
+     */
     this.queue = `boxoffice.queue.${event.id}`;
     const { hold = null, intent = null } = stored(store, this.place);
     /** @type {Hold | null} */
     this.hold = hold;
-    /** The last request, until its outcome is known. A retry uses the same key. @type {{body: string, key: string} | null} */
+    /**
+     * The last request, until its outcome is known. A retry uses the same key.
+     * @type {{body: string, key: string} | null}
+     */
     this.intent = intent;
     /** @type {Phase} */
     this.phase = hold ? "held" : "choosing";
-    /** The hold that ended without a payment, so that its seats can be held again. @type {Hold | null} */
+    /**
+     * The hold that ended without a payment, so that its seats can be held again.
+     * @type {Hold | null}
+     */
     this.ended = null;
-    /** The total that the next hold of the same seats accepts, after their price has changed. @type {Hold["total"] | null} */
+    /**
+     * The total that the next hold of the same seats accepts, after their price has changed.
+     * @type {Hold["total"] | null}
+     */
     this.accepted = null;
-    /** The ticket types that the buyer has chosen, until the hold has them. @type {Types | null} */
+    /**
+     * The ticket types that the buyer has chosen, until the hold has them.
+     * @type {Types | null}
+     */
     this.wanted = null;
-    /** The request for types whose outcome is not known. Nothing can be paid meanwhile. @type {{types: Types, key: string} | null} */
+    /**
+     * The request for types whose outcome is not known. Nothing can be paid meanwhile.
+     * @type {{types: Types, key: string} | null}
+     */
     this.retyping = null;
     this.isRetyping = false;
-    /** Why the last choice of types failed. @type {unknown} */
+    /**
+     * Why the last choice of types failed.
+     * @type {unknown}
+     */
     this.typesError = null;
     /** The id of a hold with a declined payment. Its total is fixed. */
     this.declined = "";
@@ -76,7 +112,10 @@ export class Checkout {
     this.round = "";
     /** The id of the paid order; empty if it is not known. */
     this.order = "";
-    /** The user's entry in the waiting list, once they have joined it. @type {Schema<"WaitlistEntry"> | null} */
+    /**
+     * The user's entry in the waiting list, once they have joined it.
+     * @type {Schema<"WaitlistEntry"> | null}
+     */
     this.waiting = null;
     /** @type {Notice | null} */
     this.notice = null;
@@ -88,12 +127,18 @@ export class Checkout {
     this.changed = () => {};
   }
 
-  /** The pass of the time in which the buyer can hold seats, if they entered from the event's queue. @returns {string | undefined} */
+  /**
+   * The pass of the time in which the buyer can hold seats, if they entered from the event's queue.
+   * @returns {string | undefined}
+   */
   pass() {
     return stored(this.store, this.queue).session?.pass;
   }
 
-  /** Forgets what the waiting page stored. @param {...string} parts */
+  /**
+   * Forgets what the waiting page stored.
+   * @param {...string} parts
+   */
   leaveQueue(...parts) {
     const own = stored(this.store, this.queue);
     if (!own.session) return;
@@ -126,7 +171,8 @@ export class Checkout {
   }
 
   /**
-   * Sends a hold in the sale round that the page knows. If seats are on sale in a newer one, sends another hold for that.
+   * Sends a hold in the sale round that the page knows. If seats are on sale in a newer one, sends
+   * another hold for that.
    * @param {Schema<"HoldBody">} body
    * @returns {Promise<Hold>}
    */
@@ -135,19 +181,28 @@ export class Checkout {
     try {
       return await this.send("hold", named, this.pass());
     } catch (error) {
-      const next = error instanceof ApiError && error.code === "sale_round_changed" ? error.problem.sale_round : this.round;
+      const next =
+        error instanceof ApiError && error.code === "sale_round_changed"
+          ? error.problem.sale_round
+          : this.round;
       if (next === this.round) throw error;
       this.round = next;
       return this.sendHold(body);
     }
   }
 
-  /** Holds the seats of the hold that ended, with its types. If they cost more now, the next call accepts the new total. */
+  /**
+   * Holds the seats of the hold that ended, with its types. If they cost more now, the next call
+   * accepts the new total.
+   */
   async holdAgain() {
     const { ended } = this;
     if (!ended) return null;
     // A new hold starts with full prices.
-    const reduction = (ended.tickets ?? []).reduce((sum, { price, full_price: full }) => sum + full.amount - price.amount, 0);
+    const reduction = (ended.tickets ?? []).reduce(
+      (sum, { price, full_price: full }) => sum + full.amount - price.amount,
+      0,
+    );
     const refusal = await this.holdWith({
       seats: ended.seats.map(({ index }) => index),
       areas: (ended.areas ?? []).map(({ index, quantity = 1 }) => ({ area: index, quantity })),
@@ -163,17 +218,29 @@ export class Checkout {
     return refusal;
   }
 
-  /** @param {Hold} hold @returns {Types} */
+  /**
+   * @param {Hold} hold
+   * @returns {Types}
+   */
   typesOf({ tickets = [] }) {
-    return tickets.map(({ ticket_type: index = -1 }) => this.event.ticket_types?.[index]?.name ?? null);
+    return tickets.map(
+      ({ ticket_type: index = -1 }) => this.event.ticket_types?.[index]?.name ?? null,
+    );
   }
 
   /** Whether a payment has been started, which fixes the total. */
   isFixed() {
-    return this.phase !== "held" || Boolean(this.hold?.order || this.intent) || this.declined === this.hold?.id;
+    return (
+      this.phase !== "held" ||
+      Boolean(this.hold?.order || this.intent) ||
+      this.declined === this.hold?.id
+    );
   }
 
-  /** Chooses the ticket types. One request runs at a time, so the last choice wins. @param {Types | null} [types] none tries again */
+  /**
+   * Chooses the ticket types. One request runs at a time, so the last choice wins.
+   * @param {Types | null} [types] none tries again
+   */
   async setTypes(types = this.wanted) {
     if (this.isFixed()) return;
     this.wanted = types;
@@ -181,16 +248,23 @@ export class Checkout {
     this.changed();
     if (this.isRetyping) return;
     this.isRetyping = true;
-    while (this.hold && this.wanted && !this.typesError) await this.sendTypes(this.hold, this.wanted);
+    while (this.hold && this.wanted && !this.typesError)
+      await this.sendTypes(this.hold, this.wanted);
     this.isRetyping = false;
     this.changed();
   }
 
-  /** @param {Hold} hold @param {Types} wanted */
+  /**
+   * @param {Hold} hold
+   * @param {Types} wanted
+   */
   async sendTypes({ id }, wanted) {
     const { types, key } = (this.retyping ??= { types: wanted, key: newKey() });
     try {
-      const hold = await this.api.request("PATCH", `/event/${this.event.id}/hold/${id}`, { body: { ticket_types: types }, key });
+      const hold = await this.api.request("PATCH", `/event/${this.event.id}/hold/${id}`, {
+        body: { ticket_types: types },
+        key,
+      });
       if (this.hold?.id === id) this.keep(hold);
       if (this.wanted === types) this.wanted = null;
       this.retyping = null;
@@ -217,18 +291,27 @@ export class Checkout {
     } catch (error) {
       const refusal = this.settle(error);
       // The place in the queue belongs to another account.
-      if (refusal?.problem.errors?.[0]?.code === "other_person" && pass) return this.joinWaitlist(wanted, "");
-      const known = refusal?.code === "wrong_state" && WAITLIST_REFUSALS.find(([words]) => refusal.problem.detail?.includes(words));
+      if (refusal?.problem.errors?.[0]?.code === "other_person" && pass)
+        return this.joinWaitlist(wanted, "");
+      const known =
+        refusal?.code === "wrong_state" &&
+        WAITLIST_REFUSALS.find(([words]) => refusal.problem.detail?.includes(words));
       this.tell(known ? { id: known[1] } : { error });
     }
   }
 
-  /** Whether the hold can be paid or released now. A payment that waits for confirmation at the bank is then cancelled. */
+  /**
+   * Whether the hold can be paid or released now. A payment that waits for confirmation at the
+   * bank is then cancelled.
+   */
   mayAct() {
     return this.phase === "held" || this.bankPage() !== null;
   }
 
-  /** Whether the payment waits for its turn, because more people pay than the provider accepts. The hold can still be released. */
+  /**
+   * Whether the payment waits for its turn, because more people pay than the provider accepts. The
+   * hold can still be released.
+   */
   isQueued() {
     return this.phase === "pending" && this.hold?.payment === "queued";
   }
@@ -236,7 +319,9 @@ export class Checkout {
   async release() {
     if (!this.hold || !(this.mayAct() || this.isQueued())) return;
     try {
-      await this.api.request("DELETE", `/event/${this.event.id}/hold/${this.hold.id}`, { key: newKey() });
+      await this.api.request("DELETE", `/event/${this.event.id}/hold/${this.hold.id}`, {
+        key: newKey(),
+      });
     } catch (error) {
       if (!isGone(error)) return this.tell({ error });
       if (error.problem.state === "converted") return this.look();
@@ -245,8 +330,10 @@ export class Checkout {
   }
 
   /**
-   * Releases the hold, and holds its seats again for another user. If `changeUser` fails, the buyer can still hold them again.
-   * @param {() => Promise<void>} changeUser not called if the hold cannot be released, or turns out to be paid
+   * Releases the hold, and holds its seats again for another user. If `changeUser` fails, the buyer
+   * can still hold them again.
+   * @param {() => Promise<void>} changeUser not called if the hold cannot be released, or
+   *   turns out to be paid
    */
   async holdAs(changeUser) {
     const hold = this.hold ?? this.ended;
@@ -258,7 +345,10 @@ export class Checkout {
     await this.holdAgain();
   }
 
-  /** Pays the hold. @param {string} [method] a token of the payment provider; a free hold needs none */
+  /**
+   * Pays the hold.
+   * @param {string} [method] a token of the payment provider; a free hold needs none
+   */
   async pay(method) {
     const { hold } = this;
     if (!hold || !this.mayAct() || this.wanted) return;
@@ -267,12 +357,19 @@ export class Checkout {
       const answer = await this.send(`hold/${hold.id}/pay`, { payment_method: method });
       this.intent = null;
       if (answer.$status !== 202) return this.finish(answer.id);
-      this.keep({ ...hold, next_action: undefined, ...answer, seats: hold.seats, areas: hold.areas });
+      this.keep({
+        ...hold,
+        next_action: undefined,
+        ...answer,
+        seats: hold.seats,
+        areas: hold.areas,
+      });
       this.wait();
     } catch (error) {
       const refusal = this.settle(error);
       // An earlier attempt is still running, or has succeeded.
-      if (refusal?.code === "payment_in_progress" || refusal?.problem.state === "converted") return void this.wait();
+      if (refusal?.code === "payment_in_progress" || refusal?.problem.state === "converted")
+        return void this.wait();
       if (isGone(error)) return this.drop({ id: "hold-over" });
       const after = refusal?.problem.hold;
       if (after && !ALIVE.includes(after.state)) return this.drop({ id: "pay-declined-last" });
@@ -301,7 +398,10 @@ export class Checkout {
     return typeof url === "string" && /^https?:\/\//.test(url) ? url : null;
   }
 
-  /** Ignores the stored hold if it is not this one. @param {string} id */
+  /**
+   * Ignores the stored hold if it is not this one.
+   * @param {string} id
+   */
   expect(id) {
     if (this.hold && this.hold.id !== id) {
       this.hold = null;
@@ -343,21 +443,30 @@ export class Checkout {
     this.keep(hold);
     if (hold.state === "paying") return void this.wait();
     const failed = this.phase === "pending" || hold.decline_code || hold.error_code;
-    const reason = [`error-payment_declined-${hold.decline_code}`, `error-${hold.decline_code}`].find(hasText) ?? "pay-failed";
+    const reason =
+      [`error-payment_declined-${hold.decline_code}`, `error-${hold.decline_code}`].find(hasText) ??
+      "pay-failed";
     this.enter("held", failed ? { id: hold.error_code ? "pay-unavailable" : reason } : this.notice);
   }
 
-  /** Called while the countdown is at zero. Asks the server first, because a payment with a lost response may have succeeded. */
+  /**
+   * Called while the countdown is at zero. Asks the server first, because a payment with a lost
+   * response may have succeeded.
+   */
   async expired() {
     if (this.phase !== "held" || this.isExpiring) return;
     this.isExpiring = true;
     const failure = await this.look();
     this.isExpiring = false;
-    if (this.phase !== "held" || !this.hold || Date.parse(this.hold.expires_at) > this.api.now()) return;
+    if (this.phase !== "held" || !this.hold || Date.parse(this.hold.expires_at) > this.api.now())
+      return;
     if (!failure || !this.intent) this.drop({ id: "hold-over" });
   }
 
-  /** @param {string} order its id @param {string} [hold] its id */
+  /**
+   * @param {string} order its id
+   * @param {string} [hold] its id
+   */
   finish(order, hold = this.hold?.id) {
     this.order = order;
     this.forget(hold);
@@ -366,14 +475,21 @@ export class Checkout {
     this.enter("done");
   }
 
-  /** Ends the hold without a payment. @param {Notice | null} why null if the user released it @param {string} [hold] its id */
+  /**
+   * Ends the hold without a payment.
+   * @param {Notice | null} why null if the user released it
+   * @param {string} [hold] its id
+   */
   drop(why, hold = this.hold?.id) {
     this.ended = why && this.hold;
     this.forget(hold);
     this.enter("choosing", why);
   }
 
-  /** Forgets a hold. The store may have a newer one, from another tab. @param {string | undefined} id */
+  /**
+   * Forgets a hold. The store may have a newer one, from another tab.
+   * @param {string | undefined} id
+   */
   forget(id) {
     if (stored(this.store, this.place).hold?.id === id) this.store.removeItem(this.place);
     this.hold = null;
@@ -391,18 +507,28 @@ export class Checkout {
   }
 
   /**
-   * Sends a request about the event. After an unknown outcome, the same request gets the same idempotency key.
-   * @param {string} path @param {object} body @param {string} [pass]
+   * Sends a request about the event. After an unknown outcome, the same request gets the
+   * same idempotency key.
+   * @param {string} path
+   * @param {object} body
+   * @param {string} [pass]
    */
   send(path, body, pass) {
     const text = JSON.stringify([path, body]);
     if (this.intent?.body !== text) this.intent = { body: text, key: newKey() };
     if (this.hold) this.keep(this.hold);
     const onRetry = () => this.tell({ id: "retrying" });
-    return this.api.post(`/event/${this.event.id}/${path}`, body, { key: this.intent.key, pass, onRetry });
+    return this.api.post(`/event/${this.event.id}/${path}`, body, {
+      key: this.intent.key,
+      pass,
+      onRetry,
+    });
   }
 
-  /** Forgets the key of a failed request if its outcome is known, and then returns the refusal. @param {unknown} error */
+  /**
+   * Forgets the key of a failed request if its outcome is known, and then returns the refusal.
+   * @param {unknown} error
+   */
   settle(error) {
     if (!(error instanceof ApiError) || error.unknown) return null;
     // A server that is busy now says nothing about an earlier request with this key.
@@ -410,7 +536,10 @@ export class Checkout {
     return error;
   }
 
-  /** @param {Phase} phase @param {Notice | null} [notice] */
+  /**
+   * @param {Phase} phase
+   * @param {Notice | null} [notice]
+   */
   enter(phase, notice = null) {
     this.phase = phase;
     this.tell(notice);
@@ -423,5 +552,10 @@ export class Checkout {
   }
 }
 
-/** Whether an error says that a hold has ended, or is not the user's. @param {unknown} error @returns {error is ApiError} */
-const isGone = (error) => error instanceof ApiError && ["hold_expired", "hold_ended", "not_found"].includes(error.code);
+/**
+ * Whether an error says that a hold has ended, or is not the user's.
+ * @param {unknown} error
+ * @returns {error is ApiError}
+ */
+const isGone = (error) =>
+  error instanceof ApiError && ["hold_expired", "hold_ended", "not_found"].includes(error.code);

@@ -1,8 +1,9 @@
 // The WebSocket of the live seat map: decides which messages can be applied, and reconnects.
 
 /**
- * What to do with a message, given the last revision that was applied. A delta has states, not differences, so it can be applied if it
- * starts before our revision and ends after it. If it starts after our revision, there is a gap. Pure.
+ * What to do with a message, given the last revision that was applied. A delta has states, not
+ * differences, so it can be applied if it starts before our revision and ends after it. If it
+ * starts after our revision, there is a gap. Pure.
  * @param {number} rev
  * @param {any} message
  * @returns {"snapshot" | "apply" | "skip" | "ask" | "resync" | "bye" | "other"}
@@ -27,7 +28,8 @@ export function judge(rev, message) {
  * @param {number} attempt from 0
  * @param {() => number} random
  */
-export const reconnectDelay = (attempt, random = Math.random) => Math.min(500 * 2 ** attempt, 10_000) * (0.5 + random() / 2);
+export const reconnectDelay = (attempt, random = Math.random) =>
+  Math.min(500 * 2 ** attempt, 10_000) * (0.5 + random() / 2);
 
 /** Close codes after which the client does not reconnect. */
 const FINAL_CODES = [4403, 4404];
@@ -44,20 +46,34 @@ export class LiveSeats {
   /**
    * @param {string} event id
    * @param {Handlers} handlers
-   * @param {{open?: (url: string) => WebSocket, later?: (run: () => void, ms: number) => any}} [seams] for tests
+   * @param {{
+   *   open?: (url: string) => WebSocket,
+   *   later?: (run: () => void, ms: number) => any,
+   * }} [seams] for tests
    */
   constructor(event, handlers, seams = {}) {
     this.handlers = handlers;
-    this.url = `${globalThis.location?.protocol === "https:" ? "wss" : "ws"}://${globalThis.location?.host}/event/${event}/seat/live`;
+    this.url =
+      `${globalThis.location?.protocol === "https:" ? "wss" : "ws"}://` +
+      `${globalThis.location?.host}/event/${event}/seat/live`;
     this.open = seams.open ?? ((url) => new WebSocket(url, "boxoffice.seat.v1"));
     this.later = seams.later ?? ((run, ms) => setTimeout(run, ms));
     this.attempt = 0;
     this.closed = false;
-    /** Gaps since the last applied message. After the first one, the client requests a delta, after further ones a snapshot. */
+    /**
+     * Gaps since the last applied message. After the first one, the client requests a delta, after
+     * further ones a snapshot.
+     */
     this.gaps = 0;
-    /** Whether to apply the next snapshot regardless of its revision: after a `resync`, or when the client has requested one. */
+    /**
+     * Whether to apply the next snapshot regardless of its revision: after a `resync`, or when the
+     * client has requested one.
+     */
     this.needsSnapshot = false;
-    /** The reconnect delay that a draining node requested: minimum and maximum, in milliseconds. @type {[number, number] | null} */
+    /**
+     * The reconnect delay that a draining node requested: minimum and maximum, in milliseconds.
+     * @type {[number, number] | null}
+     */
     this.asked = null;
     this.connect();
   }
@@ -74,13 +90,18 @@ export class LiveSeats {
   /** @param {number} since 0 requests a snapshot */
   subscribe(since) {
     this.needsSnapshot = since === 0;
-    this.socket?.send(JSON.stringify(since > 0 ? { type: "subscribe", since } : { type: "subscribe" }));
+    this.socket?.send(
+      JSON.stringify(since > 0 ? { type: "subscribe", since } : { type: "subscribe" }),
+    );
   }
 
   /** @param {any} message */
   receive(message) {
     const rev = this.handlers.rev();
-    const verdict = this.needsSnapshot && message.type === "delta" ? "skip" : judge(this.needsSnapshot ? 0 : rev, message);
+    const verdict =
+      this.needsSnapshot && message.type === "delta"
+        ? "skip"
+        : judge(this.needsSnapshot ? 0 : rev, message);
     this.attempt = 0;
     if (verdict === "snapshot") this.needsSnapshot = false;
     if (verdict === "resync") this.needsSnapshot = true;
@@ -88,7 +109,8 @@ export class LiveSeats {
     if (verdict === "apply") this.handlers.delta(message);
     if (verdict === "ask") this.subscribe(this.gaps++ === 0 ? rev : 0);
     if (verdict === "snapshot" || verdict === "apply") this.gaps = 0;
-    if (verdict === "bye") this.asked = Array.isArray(message.reconnect_ms) ? message.reconnect_ms : null;
+    if (verdict === "bye")
+      this.asked = Array.isArray(message.reconnect_ms) ? message.reconnect_ms : null;
   }
 
   /** @param {number} code */

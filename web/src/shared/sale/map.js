@@ -1,4 +1,5 @@
-// The seat map on the page: its canvas, the card next to the mouse, the legend and the zoom buttons.
+// The seat map on the page: its canvas, the card next to the mouse, the legend
+// and the zoom buttons.
 
 import { money } from "../format.js";
 import { MapInput } from "../map/input.js";
@@ -16,29 +17,52 @@ import { placesText, sectionText } from "./parts.js";
 
 const STATES = ["free", "held", "sold", "blocked"];
 
-/** The seats that the user has selected or holds. @param {Sale} sale */
-export const ownSeats = ({ selection, checkout }) => [...selection.chosen, ...(checkout.hold?.seats ?? []).map(({ index }) => index)];
+/**
+ * The seats that the user has selected or holds.
+ * @param {Sale} sale
+ */
+export const ownSeats = ({ selection, checkout }) => [
+  ...selection.chosen,
+  ...(checkout.hold?.seats ?? []).map(({ index }) => index),
+];
 
-/** A seat's price or state, and its kind: `€85, wheelchair space`. @param {Sale} sale @param {number} seat */
+/**
+ * A seat's price or state, and its kind: `€85, wheelchair space`.
+ * @param {Sale} sale
+ * @param {number} seat
+ */
 export function seatText(sale, seat) {
   const { model, seats, prices } = sale;
   const isPriced = seats.states[seat] === FREE || ownSeats(sale).includes(seat);
-  const first = isPriced ? money(prices.of(model.level[seat])) : t(`seat-${STATES[seats.states[seat]]}`);
+  const first = isPriced
+    ? money(prices.of(model.level[seat]))
+    : t(`seat-${STATES[seats.states[seat]]}`);
   return model.kind[seat] > 0 ? `${first}, ${t(`kind-${KINDS[model.kind[seat]]}`)}` : first;
 }
 
-/** @param {Sale} sale @returns {import("../map/render.js").Labels} */
+/**
+ * @param {Sale} sale
+ * @returns {import("../map/render.js").Labels}
+ */
 export function labelsOf(sale) {
   const { model, prices, event } = sale;
   // Formatting is too slow for each section in each frame.
   const texts = new Map();
-  const levels = model.sections.map(({ first, count }) => [...new Set(model.level.slice(first, first + count))]);
+  const levels = model.sections.map(({ first, count }) => [
+    ...new Set(model.level.slice(first, first + count)),
+  ]);
   const label = (/** @type {number} */ level, /** @type {number[]} */ others = []) => {
     if (level < 0) return { level, text: t("map-sold-out") };
     const price = prices.of(level);
     const hasHigher = others.some((other) => prices.of(other).amount > price.amount);
     const key = `${price.amount} ${hasHigher}`;
-    if (!texts.has(key)) texts.set(key, hasHigher ? t("price-from", { price: money(price, { exact: price.amount === 0 }) }) : money(price));
+    if (!texts.has(key))
+      texts.set(
+        key,
+        hasHigher
+          ? t("price-from", { price: money(price, { exact: price.amount === 0 }) })
+          : money(price),
+      );
     return { level, text: texts.get(key) };
   };
   return {
@@ -49,21 +73,41 @@ export function labelsOf(sale) {
   };
 }
 
-/** @param {{sale: Sale, look: Look, control: {current: MapInput | null}}} props `control` gets the object that moves the map */
+/**
+ * @param {{sale: Sale, look: Look, control: {current: MapInput | null}}} props `control` gets the
+ *   object that moves the map
+ */
 export function MapCanvas({ sale, look, control }) {
   const canvas = useRef(/** @type {HTMLCanvasElement | null} */ (null));
-  const [hover, setHover] = useState(/** @type {{hit: Hit, x: number, y: number}} */ ({ hit: { kind: "none" }, x: 0, y: 0 }));
+  const [hover, setHover] = useState(
+    /** @type {{hit: Hit, x: number, y: number}} */ ({ hit: { kind: "none" }, x: 0, y: 0 }),
+  );
   const { model, seats, selection } = sale;
   useLayoutEffect(() => {
     if (!canvas.current) return;
-    const map = new SeatMap(canvas.current, model, seats, new View(model.box, model.pitch), look, labelsOf(sale));
+    const map = new SeatMap(
+      canvas.current,
+      model,
+      seats,
+      new View(model.box, model.pitch),
+      look,
+      labelsOf(sale),
+    );
     control.current = new MapInput(map, {
       click(hit) {
         if (hit.kind === "seat") selection.toggle(hit.seat);
         if (hit.kind !== "area") return;
-        selection.setArea(hit.area, Math.min(sale.freeIn(hit.area), (selection.areas.get(hit.area) ?? 0) + 1));
+        selection.setArea(
+          hit.area,
+          Math.min(sale.freeIn(hit.area), (selection.areas.get(hit.area) ?? 0) + 1),
+        );
       },
-      hover: (hit, x, y) => setHover({ hit: hit.kind === "section" && map.view.seatPixels >= SEAT_CLICK ? { kind: "none" } : hit, x, y }),
+      hover: (hit, x, y) =>
+        setHover({
+          hit: hit.kind === "section" && map.view.seatPixels >= SEAT_CLICK ? { kind: "none" } : hit,
+          x,
+          y,
+        }),
     });
     const changed = (/** @type {number[]} */ list) => map.changed(list);
     sale.listeners.add(changed);
@@ -77,12 +121,23 @@ export function MapCanvas({ sale, look, control }) {
     const map = control.current?.map;
     if (!map) return;
     map.chosen = ownSeats(sale);
-    map.hover = { seat: hit.kind === "seat" ? hit.seat : -1, section: hit.kind === "section" ? hit.section : -1 };
+    map.hover = {
+      seat: hit.kind === "seat" ? hit.seat : -1,
+      section: hit.kind === "section" ? hit.section : -1,
+    };
     map.restyle(look);
   });
   const isActive = hit.kind === "seat" ? seats.states[hit.seat] === FREE : hit.kind !== "none";
-  return html`<canvas ref=${canvas} class=${isActive ? "map is-active" : "map"} tabindex="0" role="img" aria-label=${t("map-label")} />
-    <${HoverCard} sale=${sale} ...${hover} width=${control.current?.view.width ?? 0} />`;
+  return html`
+    <canvas
+      ref=${canvas}
+      class=${isActive ? "map is-active" : "map"}
+      tabindex="0"
+      role="img"
+      aria-label=${t("map-label")}
+    />
+    <${HoverCard} sale=${sale} ...${hover} width=${control.current?.view.width ?? 0} />
+  `;
 }
 
 /** @param {{sale: Sale, hit: Hit, x: number, y: number, width: number}} props */
@@ -96,32 +151,63 @@ function HoverCard({ sale, hit, x, y, width }) {
     const level = sale.cheapestInSection(hit.section);
     const count = sale.seats.free[hit.section];
     const price =
-      level < 0 ? t("sale-sold-out") : t("free-from", { count, amount: prices.of(level).amount, price: money(prices.of(level)) });
+      level < 0
+        ? t("sale-sold-out")
+        : t("free-from", {
+            count,
+            amount: prices.of(level).amount,
+            price: money(prices.of(level)),
+          });
     lines = [sectionText(model.sections[hit.section].name), price];
   } else return null;
-  const style = { left: `${x}px`, top: `${y}px`, translate: `${-100 * (x / width)}% ${y < 90 ? "28px" : "calc(-100% - 24px)"}` };
-  return html`<p class="hover-card" style=${style} aria-hidden="true"><b>${lines[0]}</b>${lines[1]}</p>`;
+  const style = {
+    left: `${x}px`,
+    top: `${y}px`,
+    translate: `${-100 * (x / width)}% ${y < 90 ? "28px" : "calc(-100% - 24px)"}`,
+  };
+  return html`
+    <p class="hover-card" style=${style} aria-hidden="true"><b>${lines[0]}</b>${lines[1]}</p>
+  `;
 }
 
-/** The prices of the levels that the plan uses, cheapest first, each once. @param {Sale} sale */
+/**
+ * The prices of the levels that the plan uses, cheapest first, each once.
+ * @param {Sale} sale
+ */
 export function usePriceList(sale) {
-  const levels = useMemo(() => [...new Set([...sale.model.level, ...sale.model.areas.map(({ level }) => level)])], [sale]);
-  const byAmount = new Map(levels.map((level) => [sale.prices.of(level).amount, { level, price: sale.prices.of(level) }]));
+  const levels = useMemo(
+    () => [...new Set([...sale.model.level, ...sale.model.areas.map(({ level }) => level)])],
+    [sale],
+  );
+  const byAmount = new Map(
+    levels.map((level) => [sale.prices.of(level).amount, { level, price: sale.prices.of(level) }]),
+  );
   return [...byAmount.values()].sort((a, b) => a.price.amount - b.price.amount);
 }
 
 /** @param {{sale: Sale, look: Look, control: {current: MapInput | null}}} props */
 export function MapFoot({ sale, look, control }) {
   const hasSpaces = useMemo(() => sale.model.kind.includes(1), [sale]);
-  const zoom = (/** @type {string} */ label, /** @type {string} */ sign, /** @type {number} */ factor) =>
-    html`<button type="button" aria-label=${label} onClick=${() => control.current?.zoomBy(factor)}>${sign}</button>`;
-  return html`<div class="map-foot">
-    <ul class="legend figures" tabindex="0" aria-label=${t("legend")}>
-      ${usePriceList(sale).map(({ level, price }) => html`<li><i class="dot" style=${{ color: look.colors[level] }} />${money(price)}</li>`)}
-      <li><i class="dot held" />${t("seat-held")}</li>
-      <li><i class="dot sold" />${t("seat-sold")}</li>
-      ${hasSpaces && html`<li><i class="dot square" />${t("accessible")}</li>`}
-    </ul>
-    ${zoom(t("zoom-out"), "−", 1 / 2.2)}${zoom(t("zoom-in"), "+", 2.2)}
-  </div>`;
+  const zoom = (
+    /** @type {string} */ label,
+    /** @type {string} */ sign,
+    /** @type {number} */ factor,
+  ) => html`
+    <button type="button" aria-label=${label} onClick=${() => control.current?.zoomBy(factor)}>
+      ${sign}
+    </button>
+  `;
+  return html`
+    <div class="map-foot">
+      <ul class="legend figures" tabindex="0" aria-label=${t("legend")}>
+        ${usePriceList(sale).map(({ level, price }) => html`
+          <li><i class="dot" style=${{ color: look.colors[level] }} />${money(price)}</li>
+        `)}
+        <li><i class="dot held" />${t("seat-held")}</li>
+        <li><i class="dot sold" />${t("seat-sold")}</li>
+        ${hasSpaces && html`<li><i class="dot square" />${t("accessible")}</li>`}
+      </ul>
+      ${zoom(t("zoom-out"), "−", 1 / 2.2)}${zoom(t("zoom-in"), "+", 2.2)}
+    </div>
+  `;
 }

@@ -1,4 +1,5 @@
-// An event's sale while it is on the screen: its plan, seats and prices, kept up to date, and the buyer's selection. Does not use the DOM.
+// An event's sale while it is on the screen: its plan, seats and prices, kept up to date, and the
+// buyer's selection. Does not use the DOM.
 
 import { Checkout } from "./checkout.js";
 import { LiveSeats } from "./live.js";
@@ -9,21 +10,37 @@ import { Selection } from "./selection.js";
 
 /** @import { Schema } from "../../types.js" */
 
-/** The log index in a revision (`group:index` or `group:index:incarnation`); 0 if there is none. @param {string | null} revision */
+/**
+ * The log index in a revision (`group:index` or `group:index:incarnation`); 0 if there is none.
+ * @param {string | null} revision
+ */
 const indexOf = (revision) => Number(revision?.split(":")[1]) || 0;
 
 export class Sale {
-  /** @param {import("../api.js").Api} api @param {Schema<"Event">} event */
+  /**
+   * @param {import("../api.js").Api} api
+   * @param {Schema<"Event">} event
+   */
   static async load(api, event) {
     const plan = (/** @type {string} */ hash) => api.get(`/layout/${hash}/compact`);
-    const [map, layout] = await Promise.all([api.get(`/event/${event.id}/seat`), plan(event.layout)]);
+    const [map, layout] = await Promise.all([
+      api.get(`/event/${event.id}/seat`),
+      plan(event.layout),
+    ]);
     // A cached event may name the plan from before a correction.
-    return new Sale(api, { ...event, layout: map.layout }, map, map.layout === event.layout ? layout : await plan(map.layout));
+    return new Sale(
+      api,
+      { ...event, layout: map.layout },
+      map,
+      map.layout === event.layout ? layout : await plan(map.layout),
+    );
   }
 
   /**
-   * @param {import("../api.js").Api} api @param {Schema<"Event">} event
-   * @param {Schema<"SeatMap"> & {$revision: string | null}} map @param {import("../map/model.js").Layout} layout
+   * @param {import("../api.js").Api} api
+   * @param {Schema<"Event">} event
+   * @param {Schema<"SeatMap"> & {$revision: string | null}} map
+   * @param {import("../map/model.js").Layout} layout
    */
   constructor(api, event, map, layout) {
     this.api = api;
@@ -36,7 +53,10 @@ export class Sale {
     this.state = map.sale;
     /** Free places by the name of a section or area. */
     this.available = new Map(map.counts.map(({ section, available }) => [section, available]));
-    /** The cheapest level with a free seat, by section. @type {Map<number, number>} */
+    /**
+     * The cheapest level with a free seat, by section.
+     * @type {Map<number, number>}
+     */
     this.cheapest = new Map();
     this.checkout = new Checkout(api, event, localStorage);
     this.checkout.round = map.sale_round ?? "";
@@ -44,19 +64,29 @@ export class Sale {
     this.selection.sawChanges();
     /** Increases when seats or prices change. */
     this.version = 0;
-    /** Called after each change, with the seats whose state changed. @type {Set<(seats: number[]) => void>} */
+    /**
+     * Called after each change, with the seats whose state changed.
+     * @type {Set<(seats: number[]) => void>}
+     */
     this.listeners = new Set();
     // A stored hold may turn out to be paid. The buyer is here for more tickets.
-    this.checkout.changed = () => (this.checkout.phase === "done" ? this.checkout.enter("choosing") : this.notify([]));
+    this.checkout.changed = () =>
+      this.checkout.phase === "done" ? this.checkout.enter("choosing") : this.notify([]);
   }
 
-  /** Starts the live updates. @returns {() => void} stops them */
+  /**
+   * Starts the live updates.
+   * @returns {() => void} stops them
+   */
   watch() {
     const live = new LiveSeats(this.event.id, {
       rev: () => this.seats.rev,
       snapshot: (message) => {
         if (message.layout && message.layout !== this.event.layout) return location.reload();
-        this.after(this.seats.replace(decodeStates(message.state, this.model.count), message.rev), message);
+        this.after(
+          this.seats.replace(decodeStates(message.state, this.model.count), message.rev),
+          message,
+        );
       },
       delta: (message) => this.after(this.seats.apply(message.set ?? [], message.rev), message),
     });
@@ -65,8 +95,11 @@ export class Sale {
 
   /**
    * @param {number[]} changed seats
-   * @param {{agg?: Record<string, number[]>, sale?: Schema<"SeatMap">["sale"], prices?: Parameters<Prices["take"]>[0]}} message
-   *   counts (available, held, sold) by section or area, the state of the sale, and prices
+   * @param {{
+   *   agg?: Record<string, number[]>,
+   *   sale?: Schema<"SeatMap">["sale"],
+   *   prices?: Parameters<Prices["take"]>[0],
+   * }} message counts (available, held, sold) by section or area, the state of the sale, and prices
    */
   after(changed, { agg = {}, sale, prices }) {
     const before = this.total().amount;
@@ -74,7 +107,8 @@ export class Sale {
     for (const [name, [available]] of Object.entries(agg)) this.available.set(name, available);
     if (this.prices.take(prices).length > 0) this.cheapest.clear();
     for (const seat of changed) this.cheapest.delete(this.model.section[seat]);
-    if (this.total().amount !== before && this.checkout.phase === "choosing") this.checkout.notice = { id: "repriced" };
+    if (this.total().amount !== before && this.checkout.phase === "choosing")
+      this.checkout.notice = { id: "repriced" };
     this.version++;
     this.selection.sawChanges();
     this.notify(changed);
@@ -86,11 +120,14 @@ export class Sale {
   }
 
   /**
-   * Holds the selection at the total that is shown, or the best seats. After a refusal, shows what the live updates have missed.
+   * Holds the selection at the total that is shown, or the best seats. After a refusal, shows what
+   * the live updates have missed.
    * @param {Schema<"BestBody">} [best]
    */
   async hold(best) {
-    const refusal = await (best ? this.selection.holdBest(best) : this.selection.holdChosen(this.total()));
+    const refusal = await (best
+      ? this.selection.holdBest(best)
+      : this.selection.holdChosen(this.total()));
     /** @type {Schema<"SeatConflict">[] | undefined} */
     const conflicts = refusal?.problem.conflicts;
     if (conflicts)
@@ -99,10 +136,14 @@ export class Sale {
         {},
       );
     if (refusal?.code === "price_changed") {
-      // If this fails, the next hold is refused again: it never costs more than the total that was shown.
+      // If this fails, the next hold is refused again: it never costs more than the
+      // total that was shown.
       /** @type {Schema<"SeatMap"> | null} */
       const map = await this.api.get(`/event/${this.event.id}/seat`).catch(() => null);
-      if (map) this.after([], { prices: Object.fromEntries(map.prices.map(({ level, price }) => [level, price.amount])) });
+      if (map)
+        this.after([], {
+          prices: Object.fromEntries(map.prices.map(({ level, price }) => [level, price.amount])),
+        });
     }
     return refusal;
   }
@@ -117,12 +158,18 @@ export class Sale {
     return this.model.levels.map((_, level) => this.prices.of(level).amount);
   }
 
-  /** The number of free places of an area. @param {number} area */
+  /**
+   * The number of free places of an area.
+   * @param {number} area
+   */
   freeIn(area) {
     return this.available.get(this.model.areas[area].name) ?? 0;
   }
 
-  /** The cheapest level with a free seat in a range of seats; -1 if none is free. @param {{first: number, count: number}} range */
+  /**
+   * The cheapest level with a free seat in a range of seats; -1 if none is free.
+   * @param {{first: number, count: number}} range
+   */
   cheapestIn({ first, count }) {
     let best = -1;
     for (let seat = first; seat < first + count; seat++) {
@@ -133,7 +180,10 @@ export class Sale {
     return best;
   }
 
-  /** The same for a section, cached. @param {number} section */
+  /**
+   * The same for a section, cached.
+   * @param {number} section
+   */
   cheapestInSection(section) {
     const level = this.cheapest.get(section) ?? this.cheapestIn(this.model.sections[section]);
     this.cheapest.set(section, level);
@@ -142,6 +192,9 @@ export class Sale {
 
   /** Whether nothing is left but accessible seats, which the waiting list does not offer. */
   isSoldOut() {
-    return this.model.areas.every((_, area) => this.freeIn(area) === 0) && !this.seats.hasOrdinary(this.model.kind);
+    return (
+      this.model.areas.every((_, area) => this.freeIn(area) === 0) &&
+      !this.seats.hasOrdinary(this.model.kind)
+    );
   }
 }

@@ -1,4 +1,5 @@
-// The seats and places that a buyer has selected, until they are held. Survives a reload and a login. Does not use the DOM.
+// The seats and places that a buyer has selected, until they are held. Survives a reload and a
+// login. Does not use the DOM.
 
 import { selectionPlace, stored } from "./checkout.js";
 import { FREE } from "../map/state.js";
@@ -6,7 +7,8 @@ import { isOrdinary, orphans, withoutCompanion } from "./offers.js";
 
 /**
  * What the buyer should know about the selection. `seats` are the seats in question.
- * @typedef {{kind: "taken", seats: number[], instead: number[]}} Taken `instead` is a complete other selection, or empty
+ * @typedef {{kind: "taken", seats: number[], instead: number[]}} Taken `instead` is a complete
+ *   other selection, or empty
  * @typedef {Taken | {kind: "wheelchair" | "alone" | "companion" | "held", seats: number[]}} Advice
  */
 /** @import { Schema } from "../../types.js" */
@@ -33,9 +35,15 @@ export class Selection {
     const saved = stored(store, this.place);
     /** @type {Set<number>} */
     this.chosen = new Set(saved.seats);
-    /** Number of selected places in areas, by area index. @type {Map<number, number>} */
+    /**
+     * Number of selected places in areas, by area index.
+     * @type {Map<number, number>}
+     */
     this.areas = new Map(saved.areas);
-    /** The promo code, as typed. @type {string} */
+    /**
+     * The promo code, as typed.
+     * @type {string}
+     */
     this.promo = saved.promo ?? "";
     /** @type {Advice | null} */
     this.advice = null;
@@ -62,27 +70,40 @@ export class Selection {
     return false;
   }
 
-  /** Selects or deselects a seat. Asks before the first wheelchair space. @param {number} seat @param {boolean} [isConfirmed] */
+  /**
+   * Selects or deselects a seat. Asks before the first wheelchair space.
+   * @param {number} seat
+   * @param {boolean} [isConfirmed]
+   */
   toggle(seat, isConfirmed = false) {
     if (!this.checkEditable()) return;
     if (!this.chosen.delete(seat)) {
       if (this.seats.states[seat] !== FREE || !this.checkLimit()) return;
       const isSpace = (/** @type {number} */ one) => this.model.kind[one] === 1;
-      if (isSpace(seat) && !isConfirmed && ![...this.chosen].some(isSpace)) return this.advise({ kind: "wheelchair", seats: [seat] });
+      if (isSpace(seat) && !isConfirmed && ![...this.chosen].some(isSpace))
+        return this.advise({ kind: "wheelchair", seats: [seat] });
       this.chosen.add(seat);
     }
     this.advise(this.brokenRule());
   }
 
-  /** @param {number} area @param {number} quantity */
+  /**
+   * @param {number} area
+   * @param {number} quantity
+   */
   setArea(area, quantity) {
-    if (!this.checkEditable() || (quantity > (this.areas.get(area) ?? 0) && !this.checkLimit())) return;
+    if (!this.checkEditable() || (quantity > (this.areas.get(area) ?? 0) && !this.checkLimit()))
+      return;
     if (quantity > 0) this.areas.set(area, quantity);
     else this.areas.delete(area);
     this.advise(this.brokenRule());
   }
 
-  /** Replaces the selection. @param {number[]} seats @param {Map<number, number>} [areas] */
+  /**
+   * Replaces the selection.
+   * @param {number[]} seats
+   * @param {Map<number, number>} [areas]
+   */
   take(seats, areas = new Map()) {
     if (!this.checkEditable()) return;
     this.chosen = new Set(seats.filter((seat) => this.seats.states[seat] === FREE));
@@ -90,7 +111,10 @@ export class Selection {
     this.advise(this.brokenRule());
   }
 
-  /** The seat rule that the selection breaks. @returns {Advice | null} */
+  /**
+   * The seat rule that the selection breaks.
+   * @returns {Advice | null}
+   */
   brokenRule() {
     const spaces = withoutCompanion(this.model, this.seats.states, this.chosen);
     if (spaces.length > 0) return { kind: "companion", seats: spaces };
@@ -98,46 +122,73 @@ export class Selection {
     return alone.length > 0 ? { kind: "alone", seats: alone } : null;
   }
 
-  /** Deselects the seats that another buyer took. While the outcome of a hold is unknown, they may be the user's own. */
+  /**
+   * Deselects the seats that another buyer took. While the outcome of a hold is unknown, they
+   * may be the user's own.
+   */
   sawChanges() {
     if (this.checkout.phase !== "choosing" || this.checkout.intent) return;
     const lost = [...this.chosen].filter((seat) => this.seats.states[seat] !== FREE);
     if (lost.length > 0) this.lose(lost, []);
   }
 
-  /** @param {number[]} lost @param {number[]} proposed the server's alternative */
+  /**
+   * @param {number[]} lost
+   * @param {number[]} proposed the server's alternative
+   */
   lose(lost, proposed) {
     const size = this.chosen.size;
     const [first] = lost;
     // Two seats that are taken one after the other are one piece of news.
     const earlier = this.advice?.kind === "taken" ? this.advice.seats : [];
     for (const seat of lost) this.chosen.delete(seat);
-    const instead = proposed.length > 0 ? proposed : this.nearestBlock(first, size + earlier.length);
+    const instead =
+      proposed.length > 0 ? proposed : this.nearestBlock(first, size + earlier.length);
     this.advise({ kind: "taken", seats: [...earlier, ...lost].sort((a, b) => a - b), instead });
   }
 
-  /** The nearest free block at the same price that breaks no rule, or none. @param {number} near @param {number} size */
+  /**
+   * The nearest free block at the same price that breaks no rule, or none.
+   * @param {number} near
+   * @param {number} size
+   */
   nearestBlock(near, size) {
     const { model, seats } = this;
-    const blockAt = (/** @type {number} */ first) => Array.from({ length: size }, (_, at) => first + at);
+    const blockAt = (/** @type {number} */ first) =>
+      Array.from({ length: size }, (_, at) => first + at);
     const first = model.nextBest(near, (start) => {
       const block = blockAt(start);
-      const fits = block.every((seat) => (seat === start || model.joined[seat]) && seats.states[seat] === FREE && isOrdinary(model, seat));
-      return fits && !(this.event.orphan_rule && orphans(model, seats.states, new Set(block)).length > 0);
+      const fits = block.every(
+        (seat) =>
+          (seat === start || model.joined[seat]) &&
+          seats.states[seat] === FREE &&
+          isOrdinary(model, seat),
+      );
+      return (
+        fits && !(this.event.orphan_rule && orphans(model, seats.states, new Set(block)).length > 0)
+      );
     });
     return first < 0 ? [] : blockAt(first);
   }
 
-  /** Holds the selection. @param {Schema<"Money">} expected the total that was shown */
+  /**
+   * Holds the selection.
+   * @param {Schema<"Money">} expected the total that was shown
+   */
   holdChosen(expected) {
     return this.hold({
       ...(this.chosen.size > 0 && { seats: [...this.chosen].sort((a, b) => a - b) }),
-      ...(this.areas.size > 0 && { areas: [...this.areas].map(([area, quantity]) => ({ area, quantity })) }),
+      ...(this.areas.size > 0 && {
+        areas: [...this.areas].map(([area, quantity]) => ({ area, quantity })),
+      }),
       expect_total: expected,
     });
   }
 
-  /** Lets the server choose: it can split a party, and knows the seats that a promo code opens. @param {Schema<"BestBody">} best */
+  /**
+   * Lets the server choose: it can split a party, and knows the seats that a promo code opens.
+   * @param {Schema<"BestBody">} best
+   */
   holdBest(best) {
     return this.hold({ best });
   }
@@ -159,20 +210,33 @@ export class Selection {
     return refusal;
   }
 
-  /** Turns a refusal about certain seats into advice. @param {import("../api.js").ApiError} refusal */
+  /**
+   * Turns a refusal about certain seats into advice.
+   * @param {import("../api.js").ApiError} refusal
+   */
   refused({ code, problem }) {
     const indexes = (/** @type {{index: number}[]} */ list = []) => list.map(({ index }) => index);
     if (code === "orphan_seats") {
       const seats = indexes(problem.seats);
-      this.advise({ kind: seats.every((seat) => isOrdinary(this.model, seat)) ? "alone" : "companion", seats });
+      this.advise({
+        kind: seats.every((seat) => isOrdinary(this.model, seat)) ? "alone" : "companion",
+        seats,
+      });
     }
     if (code !== "seat_unavailable") return;
-    const { conflicts, alternatives, areas = [] } = /** @type {Schema<"problem.seat_unavailable">} */ (problem);
+    const {
+      conflicts,
+      alternatives,
+      areas = [],
+    } = /** @type {Schema<"problem.seat_unavailable">} */ (problem);
     for (const { index, available } of areas) {
       if (available > 0) this.areas.set(index, available);
       else this.areas.delete(index);
       this.save();
-      this.checkout.tell({ id: "area-short", args: { area: this.model.areas[index].name, available } });
+      this.checkout.tell({
+        id: "area-short",
+        args: { area: this.model.areas[index].name, available },
+      });
     }
     // A seat that is free for others is not among those of the promo code.
     const taken = conflicts.filter(({ state }) => state !== "available");
@@ -189,6 +253,14 @@ export class Selection {
 
   save() {
     const intent = this.checkout.hold ? null : this.checkout.intent;
-    this.store.setItem(this.place, JSON.stringify({ seats: [...this.chosen], areas: [...this.areas], promo: this.promo, intent }));
+    this.store.setItem(
+      this.place,
+      JSON.stringify({
+        seats: [...this.chosen],
+        areas: [...this.areas],
+        promo: this.promo,
+        intent,
+      }),
+    );
   }
 }

@@ -1,4 +1,5 @@
-// The forms that mailed links open, and the one that asks for such a link. A link does nothing until the user confirms it.
+// The forms that mailed links open, and the one that asks for such a link. A link does nothing
+// until the user confirms it.
 
 import { ApiError } from "../../shared/api.js";
 import { AFTER_CONFIRMING, loginUrl, mailedToken, navigate, ownPage } from "../../shared/router.js";
@@ -25,7 +26,8 @@ const LINKS = {
   reset: {
     fields: [NewPasswordField],
     next: "/login",
-    send: ({ password }, token) => endsSessions("/user/password/reset/confirm", { token, password }),
+    send: ({ password }, token) =>
+      endsSessions("/user/password/reset/confirm", { token, password }),
   },
   undo: {
     fields: [NewPasswordField],
@@ -54,14 +56,19 @@ const LINKS = {
     token: "guest",
     next: "/tickets",
     send: async ({ password }, token) => {
-      // This only asks for the address. With `refresh`, the device's own session survives, in case the claim is refused.
+      // This only asks for the address. With `refresh`, the device's own session survives, in case
+      // the claim is refused.
       const { email } = (await api.post("/user/guest/open", { token, refresh: true })).user;
       await api.post("/user/guest/claim", { token, password }).finally(() => session.restore());
       // The link is used up. If this fails, the next page offers the login.
       await session.logIn(email, password).catch(() => {});
     },
   },
-  forget: { fields: [], token: "guest", send: (_, token) => endsSessions("/user/guest/erase", { token }) },
+  forget: {
+    fields: [],
+    token: "guest",
+    send: (_, token) => endsSessions("/user/guest/erase", { token }),
+  },
   join: {
     fields: [],
     token: "guest",
@@ -73,14 +80,19 @@ const LINKS = {
     fields: [NameField, EmailField, NewPasswordField],
     send: async ({ name, email, password }, token) => {
       await api.post("/admin/claim", { token, name, email, password });
-      // The link is used up. If this fails, the console offers the login, which can also ask for a second factor.
+      // The link is used up. If this fails, the console offers the login, which can also ask
+      // for a second factor.
       await session.logIn(email, password).catch(() => {});
       navigate("/console", { replace: true });
     },
   },
 };
 
-/** Sends a request that ends the sessions of an account. This device's may be one of them. @param {string} path @param {object} body */
+/**
+ * Sends a request that ends the sessions of an account. This device's may be one of them.
+ * @param {string} path
+ * @param {object} body
+ */
 async function endsSessions(path, body) {
   await api.post(path, body);
   await session.restore();
@@ -93,22 +105,34 @@ export const isLink = (kind) => Object.hasOwn(LINKS, kind);
 export function LinkPage({ kind }) {
   const { fields, send, needsAccount, next, token: source = kind } = LINKS[kind];
   const [token] = useState(() => mailedToken(source));
-  const [state, setState] = useState(/** @type {"open" | "done" | "over"} */ (token || kind === "forgot" ? "open" : "over"));
-  const [waitlist] = useState(() => kind === "email" && ownPage(localStorage.getItem(AFTER_CONFIRMING)));
+  const [state, setState] = useState(
+    /** @type {"open" | "done" | "over"} */ (token || kind === "forgot" ? "open" : "over"),
+  );
+  const [waitlist] = useState(
+    () => kind === "email" && ownPage(localStorage.getItem(AFTER_CONFIRMING)),
+  );
   const title = t(`${kind}-title`);
   useTitle(title);
-  const page = (/** @type {string} */ lead, /** @type {unknown} */ content) =>
-    html`<${FormPage} title=${title} lead=${lead}>${content}<//>`;
-  const button = (/** @type {string} */ href, /** @type {string} */ label) => html`<a class="button" href=${href}>${label}</a>`;
+  const page = (/** @type {string} */ lead, /** @type {unknown} */ content) => html`
+    <${FormPage} title=${title} lead=${lead}>${content}<//>
+  `;
+  const button = (/** @type {string} */ href, /** @type {string} */ label) => html`
+    <a class="button" href=${href}>${label}</a>
+  `;
 
-  if (state === "done" && waitlist) return page(t("email-done"), button(waitlist, t("back-to-waitlist")));
+  if (state === "done" && waitlist)
+    return page(t("email-done"), button(waitlist, t("back-to-waitlist")));
   if (state === "done")
-    return page(t(`${kind}-done`), button(next ?? "/", t(next ? (next === "/login" ? "log-in" : "show-tickets") : "all-events")));
+    return page(
+      t(`${kind}-done`),
+      button(next ?? "/", t(next ? (next === "/login" ? "log-in" : "show-tickets") : "all-events")),
+    );
   if (state === "over") {
     const renewal = { email: "/account", claim: "" }[kind] ?? "/account#forgot";
     return page(t("error-link_expired"), renewal && button(renewal, t("ask-new-link")));
   }
-  if (needsAccount && (session.user?.role ?? "guest") === "guest") return page(t("log-in-for-link"), button(loginUrl(), t("log-in")));
+  if (needsAccount && (session.user?.role ?? "guest") === "guest")
+    return page(t("log-in-for-link"), button(loginUrl(), t("log-in")));
   const submit = async (/** @type {Record<string, string>} */ values) => {
     try {
       await send(values, token);
@@ -123,9 +147,19 @@ export function LinkPage({ kind }) {
   };
   return page(
     t(`${kind}-text`, { email: session.user?.email ?? "" }),
-    html`<${Form} submit=${t(`${kind}-submit`)} send=${submit}>${fields.map((field) => html`<${field} />`)}<//>
-      ${kind === "guest" && html`<p><a class="link" href="/account#keep">${t("keep-title")}</a></p>`}
-      ${(kind === "guest" || kind === "keep") && html`<p><a class="link" href="/account#join">${t("join-title")}</a></p>`}
-      ${kind === "guest" && html`<p><a class="link" href="/account#forget">${t("forget-title")}</a></p>`}`,
+    html`
+      <${Form} submit=${t(`${kind}-submit`)} send=${submit}>
+        ${fields.map((field) => html`<${field} />`)}
+      <//>
+      ${kind === "guest" && html`
+        <p><a class="link" href="/account#keep">${t("keep-title")}</a></p>
+      `}
+      ${(kind === "guest" || kind === "keep") && html`
+        <p><a class="link" href="/account#join">${t("join-title")}</a></p>
+      `}
+      ${kind === "guest" && html`
+        <p><a class="link" href="/account#forget">${t("forget-title")}</a></p>
+      `}
+    `,
   );
 }

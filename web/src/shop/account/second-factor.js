@@ -1,4 +1,5 @@
-// Setting up a second factor: the password, then the key for an authenticator app, then its first code.
+// Setting up a second factor: the password, then the key for an authenticator app,
+// then its first code.
 
 import { QrCode } from "../../shared/qr.js";
 import { api, session } from "../../shared/shop.js";
@@ -13,21 +14,27 @@ export const assets = ["shop/account/account.css", "account.ftl"];
 
 export function Enrolment() {
   const [key, setKey] = useState(/** @type {{secret: string, uri: string} | null} */ (null));
-  const begin = async (/** @type {Values} */ { current }) => setKey(await api.post("/user/totp", { password: current }));
+  const begin = async (/** @type {Values} */ { current }) =>
+    setKey(await api.post("/user/totp", { password: current }));
   const confirm = async (/** @type {Values} */ { code }) => {
     await session.confirmSecondFactor(code);
     announce(t("factor-on"));
     document.getElementById("main")?.focus({ preventScroll: true });
   };
-  if (!key) return html`<${Form} outline submit=${t("factor-begin")} send=${begin}><${CurrentPasswordField} /><//>`;
-  return html`<${Form} key="confirm" submit=${t("factor-confirm")} send=${confirm}>
-    <div class="factor-key">
-      <p>${t("factor-scan")}</p>
-      <${QrCode} text=${key.uri} label=${t("factor-qr")} />
-      <code translate="no">${key.secret.replace(/.{4}(?!$)/g, "$& ")}</code>
-      <p><a class="link" href=${key.uri}>${t("factor-open")}</a></p>
-    </div>
-    <${CodeField} />
-    <p class="hint">${t("factor-effects")}</p>
-  <//>`;
+  if (!key)
+    return html`
+      <${Form} outline submit=${t("factor-begin")} send=${begin}><${CurrentPasswordField} /><//>
+    `;
+  return html`
+    <${Form} key="confirm" submit=${t("factor-confirm")} send=${confirm}>
+      <div class="factor-key">
+        <p>${t("factor-scan")}</p>
+        <${QrCode} text=${key.uri} label=${t("factor-qr")} />
+        <code translate="no">${key.secret.replace(/.{4}(?!$)/g, "$& ")}</code>
+        <p><a class="link" href=${key.uri}>${t("factor-open")}</a></p>
+      </div>
+      <${CodeField} />
+      <p class="hint">${t("factor-effects")}</p>
+    <//>
+  `;
 }

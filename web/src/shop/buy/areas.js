@@ -18,24 +18,39 @@ export function Areas({ event }) {
   if (!sale) return html`<div class="areas"><${Failure} error=${error} retry=${load} /></div>`;
   const { model, selection, checkout, prices } = sale;
   if (sale.isSoldOut() && !checkout.hold && selection.quantity() === 0) {
-    return html`<div class="areas">
-      <h2>${t("sale-sold-out")}</h2>
-      <${Lazy} load=${() => import("./waitlist.js")} name="Waitlist" event=${event} />
-    </div>`;
+    return html`
+      <div class="areas">
+        <h2>${t("sale-sold-out")}</h2>
+        <${Lazy} load=${() => import("./waitlist.js")} name="Waitlist" event=${event} />
+      </div>
+    `;
   }
-  const line = (/** @type {import("../../shared/map/model.js").Area} */ { name, level }, /** @type {number} */ area) => {
+  const line = (
+    /** @type {import("../../shared/map/model.js").Area} */ { name, level },
+    /** @type {number} */ area,
+  ) => {
     const free = sale.freeIn(area);
     const value = selection.areas.get(area) ?? 0;
     const set = (/** @type {number} */ quantity) => selection.setArea(area, quantity);
-    const note = free === 0 ? t("sale-sold-out") : free <= FEW && html`<span class="signal">${t("sale-few", { count: free })}</span>`;
-    return html`<li class="line">
-      <span><b>${name}</b><small class="figures">${money(prices.of(level))}${note && html`, ${note}`}</small></span>
-      <${Stepper} label=${name} value=${value} max=${checkout.hold ? 0 : free} set=${set} />
-    </li>`;
+    const note =
+      free === 0
+        ? t("sale-sold-out")
+        : free <= FEW && html`<span class="signal">${t("sale-few", { count: free })}</span>`;
+    return html`
+      <li class="line">
+        <span>
+          <b>${name}</b>
+          <small class="figures">${money(prices.of(level))}${note && html`, ${note}`}</small>
+        </span>
+        <${Stepper} label=${name} value=${value} max=${checkout.hold ? 0 : free} set=${set} />
+      </li>
+    `;
   };
-  return html`<div class="areas">
-    <ul>${model.areas.map(line)}</ul>
-    <${Message} notice=${checkout.notice} />
-    <${Bar} sale=${sale} />
-  </div>`;
+  return html`
+    <div class="areas">
+      <ul>${model.areas.map(line)}</ul>
+      <${Message} notice=${checkout.notice} />
+      <${Bar} sale=${sale} />
+    </div>
+  `;
 }

@@ -1,4 +1,5 @@
-// From a selection to the checkout: the bar with the total, and the dialog for a guest's details and a promo code.
+// From a selection to the checkout: the bar with the total, and the dialog for a guest's
+// details and a promo code.
 
 import { holdCountdown, money, saleNote, saleState } from "../../shared/format.js";
 import { loginUrl, navigate } from "../../shared/router.js";
@@ -11,7 +12,10 @@ import { noticeText, useRedraw } from "../../shared/sale/parts.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 
-/** Loads an event's sale, keeps it up to date, and redraws the component after each change. @param {FullEvent | undefined} event */
+/**
+ * Loads an event's sale, keeps it up to date, and redraws the component after each change.
+ * @param {FullEvent | undefined} event
+ */
 export function useSale(event) {
   const [state, setState] = useState(/** @type {{sale?: Sale, error?: unknown}} */ ({}));
   const redraw = useRedraw();
@@ -29,7 +33,8 @@ export function useSale(event) {
     sale.listeners.add(redraw);
     if (sale.checkout.hold) session.ready.then(() => sale.checkout.look());
     // The browser may keep this page while the checkout changes the hold.
-    const onShow = (/** @type {PageTransitionEvent} */ { persisted }) => persisted && location.reload();
+    const onShow = (/** @type {PageTransitionEvent} */ { persisted }) =>
+      persisted && location.reload();
     addEventListener("pageshow", onShow);
     const stop = sale.watch();
     return () => {
@@ -42,23 +47,33 @@ export function useSale(event) {
   return { ...state, load };
 }
 
-/** Why no seats can be held now; null if they can. @param {Sale} sale @param {number} now */
+/**
+ * Why no seats can be held now; null if they can.
+ * @param {Sale} sale
+ * @param {number} now
+ */
 function closedText({ event, state }, now) {
   const live = { ...event, sale: event.sale && { ...event.sale, state } };
   return saleState(live, now) === "on_sale" ? null : (saleNote(live, now)?.text ?? null);
 }
 
-/** `2 seats, row 6`. @param {Sale} sale */
+/**
+ * `2 seats, row 6`.
+ * @param {Sale} sale
+ */
 function summary({ selection, model }) {
   const count = selection.quantity();
   const rows = new Set([...selection.chosen].map((seat) => model.row[seat]));
   if (selection.areas.size > 0) return t("count-tickets", { count });
-  return rows.size === 1 ? t("count-in-row", { count, row: model.rows[[...rows][0]].name }) : t("count-seats", { count });
+  return rows.size === 1
+    ? t("count-in-row", { count, row: model.rows[[...rows][0]].name })
+    : t("count-seats", { count });
 }
 
 /**
  * The selection's total and the button to continue, or the running hold. Its height never changes.
- * @param {{sale: Sale, best?: Schema<"BestBody">}} props `best` is what to ask the server for if nothing is selected
+ * @param {{sale: Sale, best?: Schema<"BestBody">}} props `best` is what to ask the server for
+ *   if nothing is selected
  */
 export function Bar({ sale, best = { quantity: 1 } }) {
   const { checkout, selection, event } = sale;
@@ -76,12 +91,24 @@ export function Bar({ sale, best = { quantity: 1 } }) {
     if (refusal?.code === "unauthenticated") setDialog("details");
     return refusal?.code === "promo_refused" ? noticeText({ error: refusal }) : "";
   };
-  const draw = (/** @type {unknown} */ title, /** @type {unknown} */ line, /** @type {unknown} */ action) =>
-    html`<div class="bar">
+  const draw = (
+    /** @type {unknown} */ title,
+    /** @type {unknown} */ line,
+    /** @type {unknown} */ action,
+  ) => html`
+    <div class="bar">
       <div><b aria-live="polite">${title}</b><p class="soft figures">${line}</p></div>
       ${action}
-      ${dialog && html`<${Details} sale=${sale} hasCode=${dialog === "code"} send=${send} close=${() => setDialog("")} />`}
-    </div>`;
+      ${dialog && html`
+        <${Details}
+          sale=${sale}
+          hasCode=${dialog === "code"}
+          send=${send}
+          close=${() => setDialog("")}
+        />
+      `}
+    </div>
+  `;
 
   if (hold && left) {
     const pay = html`<a class="button" href="/checkout/${event.id}/${hold.id}">${t("pay-now")}</a>`;
@@ -89,7 +116,11 @@ export function Bar({ sale, best = { quantity: 1 } }) {
   }
   const closed = closedText(sale, now);
   if (event.sale?.queue && !checkout.pass() && !["closed", "cancelled"].includes(sale.state)) {
-    return draw(t("queue-first"), closed, html`<a class="button" href="/event/${event.id}/wait">${t("queue-go")}</a>`);
+    return draw(
+      t("queue-first"),
+      closed,
+      html`<a class="button" href="/event/${event.id}/wait">${t("queue-go")}</a>`,
+    );
   }
   if (closed) return draw(closed, selection.quantity() > 0 && summary(sale), null);
 
@@ -97,12 +128,24 @@ export function Bar({ sale, best = { quantity: 1 } }) {
   const code = selection.promo.trim();
   const isOff = checkout.phase !== "choosing" || (isEmpty && !code && !best.split);
   const onClick = () => isOff || (user ? send() : setDialog("details"));
-  const line = html`${!isEmpty && html`<span>${money(sale.total(), { exact: true })}</span>`}
-    <button type="button" class="link" onClick=${() => setDialog("code")}>${code ? t("code-change") : t("code-add")}</button>`;
-  const label = t(checkout.phase === "holding" ? "holding" : isEmpty && !isOff ? "find-seats" : "continue");
+  const line = html`
+    ${!isEmpty && html`<span>${money(sale.total(), { exact: true })}</span>`}
+    <button type="button" class="link" onClick=${() => setDialog("code")}>
+      ${code ? t("code-change") : t("code-add")}
+    </button>
+  `;
+  const label = t(
+    checkout.phase === "holding" ? "holding" : isEmpty && !isOff ? "find-seats" : "continue",
+  );
   const title = isEmpty ? t(sale.model.count > 0 ? "none-seats" : "none-tickets") : summary(sale);
-  const button = html`<button type="button" class="button" aria-disabled=${isOff} onClick=${onClick}>${label}</button>`;
-  return draw(title, line, isEmpty && isOff && !best.accessible && sale.isSoldOut() ? null : button);
+  const button = html`
+    <button type="button" class="button" aria-disabled=${isOff} onClick=${onClick}>${label}</button>
+  `;
+  return draw(
+    title,
+    line,
+    isEmpty && isOff && !best.accessible && sale.isSoldOut() ? null : button,
+  );
 }
 
 /** What was typed into the dialog, in case it is closed and opened again. */
@@ -131,23 +174,57 @@ function Details({ sale: { selection, checkout }, hasCode, send, close }) {
   };
   const bind = (/** @type {string} */ value, /** @type {(value: string) => void} */ set) => ({
     value,
-    onInput: (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget }) => set(currentTarget.value),
+    onInput: (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget }) =>
+      set(currentTarget.value),
   });
   const email = bind(typed.email, (value) => (typed.email = value));
   const name = bind(typed.name, (value) => (typed.name = value));
   const code = bind(selection.promo, (value) => ((selection.promo = value), selection.save()));
-  useEffect(() => void (showsCode && !hasCode && document.getElementsByName("promo")[0]?.focus()), [showsCode]);
-  return html`<${Dialog} title=${t(isGuest ? "details-title" : "code-add")} close=${close}>
-    <${Form} submit=${t(isOnlyCode ? "code-use" : "to-payment")} send=${submit}>
-      ${isGuest &&
-      html`<${Field} label=${t("details-email")} name="email" type="email" autocomplete="email" maxlength="254" ...${email} />
-        <${Field} label=${t("field-name")} name="name" autocomplete="name" maxlength="120" ...${name} />`}
-      ${showsCode && html`<${Field} label=${t("code")} name="promo" required=${false} autocomplete="off" maxlength="40" ...${code} />`}
+  useEffect(
+    () => void (showsCode && !hasCode && document.getElementsByName("promo")[0]?.focus()),
+    [showsCode],
+  );
+  return html`
+    <${Dialog} title=${t(isGuest ? "details-title" : "code-add")} close=${close}>
+      <${Form} submit=${t(isOnlyCode ? "code-use" : "to-payment")} send=${submit}>
+        ${isGuest && html`
+          <${Field}
+            label=${t("details-email")}
+            name="email"
+            type="email"
+            autocomplete="email"
+            maxlength="254"
+            ...${email}
+          />
+          <${Field}
+            label=${t("field-name")}
+            name="name"
+            autocomplete="name"
+            maxlength="120"
+            ...${name}
+          />
+        `}
+        ${showsCode && html`
+          <${Field}
+            label=${t("code")}
+            name="promo"
+            required=${false}
+            autocomplete="off"
+            maxlength="40"
+            ...${code}
+          />
+        `}
+      <//>
+      ${isGuest && html`
+        <p class="details-links">
+          <a class="link" href=${loginUrl()}>${t("log-in")}</a>
+          ${!showsCode && html`
+            <button type="button" class="link" onClick=${() => setShowsCode(true)}>
+              ${t("code-add")}
+            </button>
+          `}
+        </p>
+      `}
     <//>
-    ${isGuest &&
-    html`<p class="details-links">
-      <a class="link" href=${loginUrl()}>${t("log-in")}</a>
-      ${!showsCode && html`<button type="button" class="link" onClick=${() => setShowsCode(true)}>${t("code-add")}</button>`}
-    </p>`}
-  <//>`;
+  `;
 }

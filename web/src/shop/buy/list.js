@@ -19,46 +19,93 @@ export function SeatList({ sale, look }) {
   const heading = useRef(/** @type {HTMLElement | null} */ (null));
   useLayoutEffect(() => heading.current?.focus(), [section, row]);
 
-  const line = (/** @type {string} */ name, /** @type {number} */ level, /** @type {number} */ count, /** @type {() => void} */ open) =>
-    html`<li>
-      <button type="button" class="offer" aria-disabled=${level < 0} onClick=${() => level < 0 || open()}>
+  const line = (
+    /** @type {string} */ name,
+    /** @type {number} */ level,
+    /** @type {number} */ count,
+    /** @type {() => void} */ open,
+  ) => html`
+    <li>
+      <button
+        type="button"
+        class="offer"
+        aria-disabled=${level < 0}
+        onClick=${() => level < 0 || open()}
+      >
         <i class=${level < 0 ? "dot sold" : "dot"} style=${{ color: look.colors[level] }} />
         <b>${name}</b>
-        <span class="soft figures">${level < 0 ? t("sale-sold-out") : t("free-from", { count, amount: prices.of(level).amount, price: money(prices.of(level)) })}</span>
+        <span class="soft figures">
+          ${level < 0
+            ? t("sale-sold-out")
+            : t("free-from", {
+                count,
+                amount: prices.of(level).amount,
+                price: money(prices.of(level)),
+              })}
+        </span>
       </button>
-    </li>`;
+    </li>
+  `;
   const sectionLine = (/** @type {{name: string}} */ { name }, /** @type {number} */ index) =>
-    line(sectionText(name), sale.cheapestInSection(index), seats.free[index], () => go({ section: index, row: -1 }));
-  const areaLine = (/** @type {{name: string, level: number}} */ { name, level }, /** @type {number} */ area) =>
-    line(name, sale.freeIn(area) > 0 ? level : -1, sale.freeIn(area), () => selection.setArea(area, (selection.areas.get(area) ?? 0) + 1));
+    line(sectionText(name), sale.cheapestInSection(index), seats.free[index], () =>
+      go({ section: index, row: -1 }),
+    );
+  const areaLine = (
+    /** @type {{name: string, level: number}} */ { name, level },
+    /** @type {number} */ area,
+  ) =>
+    line(name, sale.freeIn(area) > 0 ? level : -1, sale.freeIn(area), () =>
+      selection.setArea(area, (selection.areas.get(area) ?? 0) + 1),
+    );
   const rowLine = (/** @type {number} */ index) => {
     const one = model.rows[index];
     const free = seatsIn(one).filter((seat) => seats.states[seat] === FREE).length;
-    return line(t("row", { row: one.name }), sale.cheapestIn(one), free, () => go({ section, row: index }));
+    return line(t("row", { row: one.name }), sale.cheapestIn(one), free, () =>
+      go({ section, row: index }),
+    );
   };
   const own = ownSeats(sale);
   const seatButton = (/** @type {number} */ seat) => {
     const label = `${t("seat", { seat: model.names[seat] })}, ${seatText(sale, seat)}`;
     const isOff = seats.states[seat] !== FREE && !own.includes(seat);
-    return html`<li>
-      <button type="button" aria-label=${label} title=${label} aria-pressed=${own.includes(seat)} aria-disabled=${isOff}
-        style=${{ "--level": look.colors[model.level[seat]] }} onClick=${() => selection.toggle(seat)}>
-        ${model.names[seat]} ${!isOff && html`<small>${money(prices.of(model.level[seat]))}</small>`}
-      </button>
-    </li>`;
+    return html`
+      <li>
+        <button
+          type="button"
+          aria-label=${label}
+          title=${label}
+          aria-pressed=${own.includes(seat)}
+          aria-disabled=${isOff}
+          style=${{ "--level": look.colors[model.level[seat]] }}
+          onClick=${() => selection.toggle(seat)}
+        >
+          ${model.names[seat]}${" "}
+          ${!isOff && html`<small>${money(prices.of(model.level[seat]))}</small>`}
+        </button>
+      </li>
+    `;
   };
 
   const title = [section < 0 ? t("sections") : sectionText(model.sections[section].name)];
   if (row >= 0) title.push(t("row", { row: model.rows[row].name }));
   const back = () => go({ section: row >= 0 ? section : -1, row: -1 });
-  return html`<section class="seat-list">
-    <div class="panel-head">
-      <h2 ref=${heading} tabindex="-1">${title.join(", ")}</h2>
-      ${section >= 0 && html`<button type="button" class="plain" onClick=${back}>${t(row >= 0 ? "all-rows" : "all-sections")}</button>`}
-    </div>
-    <ul key=${`${section} ${row}`} class=${row >= 0 ? "seat-grid" : ""}>
-      ${section < 0 && [model.sections.map(sectionLine), model.areas.map(areaLine)]}
-      ${section >= 0 && (row >= 0 ? seatsIn(model.rows[row]).map(seatButton) : model.sections[section].rows.map(rowLine))}
-    </ul>
-  </section>`;
+  return html`
+    <section class="seat-list">
+      <div class="panel-head">
+        <h2 ref=${heading} tabindex="-1">${title.join(", ")}</h2>
+        ${section >= 0 && html`
+          <button type="button" class="plain" onClick=${back}>
+            ${t(row >= 0 ? "all-rows" : "all-sections")}
+          </button>
+        `}
+      </div>
+      <ul key=${`${section} ${row}`} class=${row >= 0 ? "seat-grid" : ""}>
+        ${section < 0 && [model.sections.map(sectionLine), model.areas.map(areaLine)]}
+        ${section >= 0 &&
+          (row >= 0
+            ? seatsIn(model.rows[row]).map(seatButton)
+            : model.sections[section].rows.map(rowLine))}
+      </ul>
+    </section>
+  `;
 }

@@ -7,7 +7,8 @@ import { Failure } from "../../shared/ui.js";
 import { html, useEffect, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
 
 /**
- * Gets the token to pay with: empty if the form shows what is missing. Fails with a message for the user.
+ * Gets the token to pay with: empty if the form shows what is missing. Fails with a
+ * message for the user.
  * @typedef {(isRetry: boolean) => Promise<string>} GetToken
  * @typedef {{onReady: (method: {getToken: GetToken}) => void}} Props
  */
@@ -23,12 +24,24 @@ const TEST_CARDS = [
 export function TestCards({ onReady }) {
   const [chosen, setChosen] = useState(TEST_CARDS[0][0]);
   useLayoutEffect(() => onReady({ getToken: async () => chosen }), [chosen]);
-  const card = (/** @type {string[]} */ [token, digits]) =>
-    html`<label class="choice">
-      <input type="radio" name="card" value=${token} checked=${token === chosen} onChange=${() => setChosen(token)} />
+  const card = (/** @type {string[]} */ [token, digits]) => html`
+    <label class="choice">
+      <input
+        type="radio"
+        name="card"
+        value=${token}
+        checked=${token === chosen}
+        onChange=${() => setChosen(token)}
+      />
       <span>${t("test-card", { digits })} <small>${t(`card-${token}`)}</small></span>
-    </label>`;
-  return html`<fieldset class="test-cards"><legend>${t("test-mode")}</legend>${TEST_CARDS.map(card)}</fieldset>`;
+    </label>
+  `;
+  return html`
+    <fieldset class="test-cards">
+      <legend>${t("test-mode")}</legend>
+      ${TEST_CARDS.map(card)}
+    </fieldset>
+  `;
 }
 
 /** @param {Props & {publishableKey: string, total: import("../stripe.js").Total}} props */
@@ -38,19 +51,29 @@ export function StripeCard({ publishableKey, total, onReady }) {
   const load = async () => {
     if (!node.current) return;
     setState({});
-    const form = await CardForm.mount(node.current, { key: publishableKey, total, locale: language === "de" ? "de" : "en" }).catch(
-      () => {},
-    );
+    const form = await CardForm.mount(node.current, {
+      key: publishableKey,
+      total,
+      locale: language === "de" ? "de" : "en",
+    }).catch(() => {});
     setState(form ? { form } : { hasFailed: true });
     if (form) onReady({ getToken: (isRetry) => tokenOf(form, isRetry) });
   };
   useEffect(() => void load(), []);
   useEffect(() => state.form?.setTotal(total), [state.form, total.amount]);
-  return html`<${Failure} error=${state.hasFailed && t("card-not-loaded")} retry=${load} />
-    <div ref=${node} class=${state.form || state.hasFailed ? "card-form" : "card-form is-waiting"} />`;
+  return html`
+    <${Failure} error=${state.hasFailed && t("card-not-loaded")} retry=${load} />
+    <div
+      ref=${node}
+      class=${state.form || state.hasFailed ? "card-form" : "card-form is-waiting"}
+    />
+  `;
 }
 
-/** @param {CardForm} form @param {boolean} isRetry */
+/**
+ * @param {CardForm} form
+ * @param {boolean} isRetry
+ */
 async function tokenOf(form, isRetry) {
   const result = await form.token(isRetry, session.user?.email);
   if ("token" in result) return result.token;

@@ -6,13 +6,23 @@ import { findOffers, keepPositions, orphans } from "../../shared/sale/offers.js"
 import { t } from "../../shared/texts.js";
 import { html, useId, useLayoutEffect, useMemo, useRef } from "../../vendor/preact.js";
 import { usePriceList } from "../../shared/sale/map.js";
-import { noticeText, numbersText, placesText, sectionText, Stepper } from "../../shared/sale/parts.js";
+import {
+  noticeText,
+  numbersText,
+  placesText,
+  sectionText,
+  Stepper,
+} from "../../shared/sale/parts.js";
 
 /** @import { Offer, Wish } from "../../shared/sale/offers.js" */
 /** @import { Sale } from "../../shared/sale/sale.js" */
 /** @import { Look } from "../../shared/map/paint.js" */
 
-/** The offers for a wish. While seats are sold, those that are still good stay where they are. @param {Sale} sale @param {Wish} wish */
+/**
+ * The offers for a wish. While seats are sold, those that are still good stay where they are.
+ * @param {Sale} sale
+ * @param {Wish} wish
+ */
 export function useOffers(sale, wish) {
   const shown = useMemo(() => ({ offers: /** @type {Offer[]} */ ([]) }), [wish]);
   return useMemo(() => {
@@ -22,8 +32,14 @@ export function useOffers(sale, wish) {
     } = sale;
     const amounts = sale.amounts();
     const isGood = (/** @type {Offer} */ { seats, level }) =>
-      amounts[level] <= wish.maxPrice && seats.every((seat) => states[seat] === FREE) && !orphans(model, states, new Set(seats)).length;
-    return (shown.offers = keepPositions(shown.offers, () => findOffers(model, states, amounts, wish), isGood));
+      amounts[level] <= wish.maxPrice &&
+      seats.every((seat) => states[seat] === FREE) &&
+      !orphans(model, states, new Set(seats)).length;
+    return (shown.offers = keepPositions(
+      shown.offers,
+      () => findOffers(model, states, amounts, wish),
+      isGood,
+    ));
   }, [wish, sale.version]);
 }
 
@@ -35,124 +51,248 @@ export function Filters({ sale, wish, setWish, isSoldOut }) {
     .slice(0, -1);
   const hasSpaces = useMemo(() => sale.model.kind.includes(1), [sale]);
   // A dynamic price may have moved away from the limit that the user chose.
-  const isListed = wish.maxPrice === Infinity || prices.some(({ amount }) => amount === wish.maxPrice);
+  const isListed =
+    wish.maxPrice === Infinity || prices.some(({ amount }) => amount === wish.maxPrice);
   if (!isListed) prices.push({ ...sale.prices.unit, amount: wish.maxPrice });
   const onCount = (/** @type {number} */ quantity) => setWish({ ...wish, quantity });
   const onPrice = (/** @type {{currentTarget: HTMLSelectElement}} */ event) =>
     setWish({ ...wish, maxPrice: Number(event.currentTarget.value) });
-  return html`<div class="wish">
-    <div class="line" hidden=${isSoldOut}>
-      <span>${t("people")}</span>
-      <${Stepper} label=${t("people")} value=${wish.quantity} min=${1} max=${sale.selection.limit} set=${onCount} />
+  return html`
+    <div class="wish">
+      <div class="line" hidden=${isSoldOut}>
+        <span>${t("people")}</span>
+        <${Stepper}
+          label=${t("people")}
+          value=${wish.quantity}
+          min=${1}
+          max=${sale.selection.limit}
+          set=${onCount}
+        />
+      </div>
+      ${prices.length > 0 && html`
+        <div class="line" hidden=${isSoldOut}>
+          <label for=${id}>${t("max-price")}</label>
+          <select id=${id} value=${wish.maxPrice} onChange=${onPrice}>
+            <option value="Infinity">${t("max-price-any")}</option>
+            ${prices.map((price) => html`<option value=${price.amount}>${money(price)}</option>`)}
+          </select>
+        </div>
+      `}
+      ${hasSpaces && html`
+        <label class="line">
+          ${t("want-accessible")}
+          <input
+            type="checkbox"
+            checked=${wish.accessible}
+            onChange=${() => setWish({ ...wish, accessible: !wish.accessible })}
+          />
+        </label>
+      `}
     </div>
-    ${prices.length > 0 &&
-    html`<div class="line" hidden=${isSoldOut}>
-      <label for=${id}>${t("max-price")}</label>
-      <select id=${id} value=${wish.maxPrice} onChange=${onPrice}>
-        <option value="Infinity">${t("max-price-any")}</option>
-        ${prices.map((price) => html`<option value=${price.amount}>${money(price)}</option>`)}
-      </select>
-    </div>`}
-    ${hasSpaces &&
-    html`<label class="line">
-      ${t("want-accessible")}
-      <input type="checkbox" checked=${wish.accessible} onChange=${() => setWish({ ...wish, accessible: !wish.accessible })} />
-    </label>`}
-  </div>`;
+  `;
 }
 
-/** The areas that have room for a party. @param {Sale} sale @param {Wish} wish */
+/**
+ * The areas that have room for a party.
+ * @param {Sale} sale
+ * @param {Wish} wish
+ */
 export const areasFor = (sale, { quantity, maxPrice, accessible }) =>
   [...sale.model.areas.entries()].filter(
-    ([area, { level }]) => !accessible && sale.freeIn(area) >= quantity && sale.prices.of(level).amount <= maxPrice,
+    ([area, { level }]) =>
+      !accessible && sale.freeIn(area) >= quantity && sale.prices.of(level).amount <= maxPrice,
   );
 
-/** @param {{sale: Sale, look: Look, wish: Wish, offers: Offer[], take: (seats: number[], areas?: Map<number, number>) => void}} props */
+/**
+ * @param {{
+ *   sale: Sale,
+ *   look: Look,
+ *   wish: Wish,
+ *   offers: Offer[],
+ *   take: (seats: number[], areas?: Map<number, number>) => void,
+ * }} props
+ */
 export function Offers({ sale, look, wish, offers, take }) {
   const { model, prices, selection } = sale;
   const isWhole = selection.quantity() === wish.quantity;
-  /** @param {{key: string, level: number, title: string, note: string, isOn: boolean, isMixed?: boolean, onClick: () => void}} offer */
-  const line = ({ key, level, title, note, isOn, isMixed, onClick }) =>
-    html`<li key=${key}>
+  /**
+   * @param {{
+   *   key: string,
+   *   level: number,
+   *   title: string,
+   *   note: string,
+   *   isOn: boolean,
+   *   isMixed?: boolean,
+   *   onClick: () => void,
+   * }} offer
+   */
+  const line = ({ key, level, title, note, isOn, isMixed, onClick }) => html`
+    <li key=${key}>
       <button type="button" class="offer" aria-pressed=${isOn && isWhole} onClick=${onClick}>
         <i class="dot" style=${{ color: look.colors[level] }} />
         <b>${title}</b>
         <small>${note}</small>
-        <span class="figures"><b>${isMixed ? t("price-up-to", { price: money(prices.of(level)) }) : money(prices.of(level))}</b>${wish.quantity > 1 && prices.of(level).amount > 0 && html` <small>${t("each")}</small>`}</span>
+        <span class="figures">
+          <b>
+            ${isMixed
+              ? t("price-up-to", { price: money(prices.of(level)) })
+              : money(prices.of(level))}
+          </b>
+          ${wish.quantity > 1 && prices.of(level).amount > 0 && html` <small>${t("each")}</small>`}
+        </span>
       </button>
-    </li>`;
+    </li>
+  `;
   const seatLines = offers.map(({ seats, level }) => {
     const places = seats.map((seat) => model.place(seat));
     const isRestricted = seats.some((seat) => model.kind[seat] === 3);
-    const note = [sectionText(places[0].section), isRestricted && t("kind-restricted")].filter(Boolean).join(", ");
+    const note = [sectionText(places[0].section), isRestricted && t("kind-restricted")]
+      .filter(Boolean)
+      .join(", ");
     const isOn = seats.every((seat) => selection.chosen.has(seat));
-    const isMixed = seats.some((seat) => prices.of(model.level[seat]).amount !== prices.of(level).amount);
-    return line({ key: `${seats}`, level, title: placesText(places), note, isOn, isMixed, onClick: () => take(seats) });
+    const isMixed = seats.some(
+      (seat) => prices.of(model.level[seat]).amount !== prices.of(level).amount,
+    );
+    return line({
+      key: `${seats}`,
+      level,
+      title: placesText(places),
+      note,
+      isOn,
+      isMixed,
+      onClick: () => take(seats),
+    });
   });
   const areaLines = areasFor(sale, wish).map(([area, { name, level }]) => {
     const onClick = () => take([], new Map([[area, wish.quantity]]));
-    return line({ key: name, level, title: name, note: t("unreserved"), isOn: selection.areas.get(area) === wish.quantity, onClick });
+    return line({
+      key: name,
+      level,
+      title: name,
+      note: t("unreserved"),
+      isOn: selection.areas.get(area) === wish.quantity,
+      onClick,
+    });
   });
-  if (seatLines.length + areaLines.length === 0) return html`<p class="no-offers soft">${t("no-offers", { count: wish.quantity })}</p>`;
+  if (seatLines.length + areaLines.length === 0)
+    return html`<p class="no-offers soft">${t("no-offers", { count: wish.quantity })}</p>`;
   return html`<ul class="offers" aria-label=${t("offers")}>${seatLines}${areaLines}</ul>`;
 }
 
-/** The selected seats and places. @param {{sale: Sale}} props */
+/**
+ * The selected seats and places.
+ * @param {{sale: Sale}} props
+ */
 export function Picked({ sale }) {
   const { model, prices, selection } = sale;
   if (selection.quantity() === 0) return null;
   const seatLine = (/** @type {number} */ seat) => {
     const place = model.place(seat);
     const remove = () => (selection.toggle(seat), document.getElementById("main")?.focus());
-    return html`<li class="line" key=${seat}>
-      <span><b>${placesText([place])}</b><small>${sectionText(place.section)}, ${money(prices.of(model.level[seat]))}</small></span>
-      <button type="button" class="plain" aria-label="${t("remove")}: ${placesText([place])}" onClick=${remove}>${t("remove")}</button>
-    </li>`;
+    return html`
+      <li class="line" key=${seat}>
+        <span>
+          <b>${placesText([place])}</b>
+          <small>${sectionText(place.section)}, ${money(prices.of(model.level[seat]))}</small>
+        </span>
+        <button
+          type="button"
+          class="plain"
+          aria-label="${t("remove")}: ${placesText([place])}"
+          onClick=${remove}
+        >
+          ${t("remove")}
+        </button>
+      </li>
+    `;
   };
   const areaLine = (/** @type {[number, number]} */ [area, value]) => {
     const { name, level } = model.areas[area];
-    return html`<li class="line" key=${name}>
-      <span><b>${name}</b><small>${money(prices.of(level))}</small></span>
-      <${Stepper} label=${name} value=${value} max=${sale.freeIn(area)} set=${(/** @type {number} */ to) => selection.setArea(area, to)} />
-    </li>`;
+    return html`
+      <li class="line" key=${name}>
+        <span><b>${name}</b><small>${money(prices.of(level))}</small></span>
+        <${Stepper}
+          label=${name}
+          value=${value}
+          max=${sale.freeIn(area)}
+          set=${(/** @type {number} */ to) => selection.setArea(area, to)}
+        />
+      </li>
+    `;
   };
-  return html`<div class="picked">
-    <h3>${t("picked")}</h3>
-    <ul>${[...selection.chosen].sort((a, b) => a - b).map(seatLine)}${[...selection.areas].map(areaLine)}</ul>
-  </div>`;
+  return html`
+    <div class="picked">
+      <h3>${t("picked")}</h3>
+      <ul>
+        ${[...selection.chosen].sort((a, b) => a - b).map(seatLine)}
+        ${[...selection.areas].map(areaLine)}
+      </ul>
+    </div>
+  `;
 }
 
 /**
  * What to tell the buyer, and what they can do about it.
- * @param {Sale} sale @param {(seats: number[], areas?: Map<number, number>) => void} take
+ * @param {Sale} sale
+ * @param {(seats: number[], areas?: Map<number, number>) => void} take
  * @returns {{text: string, isUrgent?: boolean, action?: [string, () => void]} | null}
  */
 export function adviceOf(sale, take) {
   const { model, selection, checkout } = sale;
   const { advice } = selection;
-  if (checkout.ended && checkout.notice && "id" in checkout.notice && checkout.notice.id.startsWith("hold-")) {
-    return { text: `${t(checkout.notice.id)} ${t("maybe-free")}`, action: [t("hold-again", { count: 2 }), () => checkout.holdAgain()] };
+  if (
+    checkout.ended &&
+    checkout.notice &&
+    "id" in checkout.notice &&
+    checkout.notice.id.startsWith("hold-")
+  ) {
+    return {
+      text: `${t(checkout.notice.id)} ${t("maybe-free")}`,
+      action: [t("hold-again", { count: 2 }), () => checkout.holdAgain()],
+    };
   }
-  if (checkout.notice) return { text: noticeText(checkout.notice), isUrgent: checkout.phase !== "holding" };
+  if (checkout.notice)
+    return { text: noticeText(checkout.notice), isUrgent: checkout.phase !== "holding" };
   if (!advice) return null;
   const text = (/** @type {number[]} */ list) => placesText(list.map((seat) => model.place(seat)));
   const names = advice.seats.map((seat) => model.names[seat]);
-  const args = { count: advice.seats.length, places: text(advice.seats), seats: numbersText(names) };
+  const args = {
+    count: advice.seats.length,
+    places: text(advice.seats),
+    seats: numbersText(names),
+  };
   const said = t(`advice-${advice.kind}`, args);
-  const add = () => advice.seats.filter((seat) => !selection.chosen.has(seat)).forEach((seat) => selection.toggle(seat, true));
-  if (advice.kind === "held") return { text: said, action: [t("release"), () => (selection.advise(null), checkout.release())] };
-  if (advice.kind === "wheelchair" || advice.kind === "companion") return { text: said, action: [t("advice-need"), add] };
+  const add = () =>
+    advice.seats
+      .filter((seat) => !selection.chosen.has(seat))
+      .forEach((seat) => selection.toggle(seat, true));
+  if (advice.kind === "held")
+    return {
+      text: said,
+      action: [t("release"), () => (selection.advise(null), checkout.release())],
+    };
+  if (advice.kind === "wheelchair" || advice.kind === "companion")
+    return { text: said, action: [t("advice-need"), add] };
   if (advice.kind !== "taken") {
-    if (selection.quantity() + args.count > selection.limit) return { text: `${said} ${t("advice-move")}` };
+    if (selection.quantity() + args.count > selection.limit)
+      return { text: `${said} ${t("advice-move")}` };
     return { text: `${said} ${t("advice-take-too", args)}`, action: [t("advice-take", args), add] };
   }
   const { instead } = advice;
   if (instead.length === 0 || instead.some((seat) => sale.seats.states[seat] !== FREE)) {
     return { text: `${said} ${t("advice-choose", args)}`, isUrgent: true };
   }
-  const offer = { count: instead.length, places: text(instead), price: money(sale.prices.total(model, instead, new Map())) };
+  const offer = {
+    count: instead.length,
+    places: text(instead),
+    price: money(sale.prices.total(model, instead, new Map())),
+  };
   const swap = () => take(instead, selection.areas);
-  return { text: `${said} ${t("advice-instead", offer)}`, isUrgent: true, action: [t("advice-take", offer), swap] };
+  return {
+    text: `${said} ${t("advice-instead", offer)}`,
+    isUrgent: true,
+    action: [t("advice-take", offer), swap],
+  };
 }
 
 /** @param {{sale: Sale, advice: NonNullable<ReturnType<typeof adviceOf>>}} props */
@@ -165,15 +305,22 @@ export function Advice({ sale, advice: { text, isUrgent, action } }) {
     const own = node.current;
     if (isQuestion) own?.querySelector("button")?.focus();
     return () => {
-      const isLost = own?.contains(document.activeElement) || document.activeElement === document.body;
+      const isLost =
+        own?.contains(document.activeElement) || document.activeElement === document.body;
       if (isLost && before instanceof HTMLElement) queueMicrotask(() => before.focus());
     };
   }, [isQuestion]);
-  return html`<div class="advice" ref=${node}>
-    <p role="alert" class=${isUrgent ? "signal" : ""}>${text}</p>
-    <div>
-      ${action && html`<button type="button" class="link" onClick=${action[1]}>${action[0]}</button>`}
-      <button type="button" class="plain" onClick=${() => sale.selection.advise(null)}>${t(action ? "dismiss" : "got-it")}</button>
+  return html`
+    <div class="advice" ref=${node}>
+      <p role="alert" class=${isUrgent ? "signal" : ""}>${text}</p>
+      <div>
+        ${action && html`
+          <button type="button" class="link" onClick=${action[1]}>${action[0]}</button>
+        `}
+        <button type="button" class="plain" onClick=${() => sale.selection.advise(null)}>
+          ${t(action ? "dismiss" : "got-it")}
+        </button>
+      </div>
     </div>
-  </div>`;
+  `;
 }

@@ -9,15 +9,23 @@ import { html, useState } from "../../vendor/preact.js";
 /** @import { FullEvent, Schema } from "../../types.js" */
 /** @import { Checkout, Hold } from "../../shared/sale/checkout.js" */
 
-/** Explains why a choice was refused. @param {unknown} error @param {Schema<"TicketType">[]} types */
+/**
+ * Explains why a choice was refused.
+ * @param {unknown} error
+ * @param {Schema<"TicketType">[]} types
+ */
 function refusalOf(error, types) {
   if (!(error instanceof ApiError)) return error;
   const type = types.find(({ name }) => name === error.problem.ticket_type);
-  if (type) return t(`types-${error.problem.reason}`, { name: type.name, most: type.per_order_max ?? 0 });
+  if (type)
+    return t(`types-${error.problem.reason}`, { name: type.name, most: type.per_order_max ?? 0 });
   return ["wrong_state", "validation_failed"].includes(error.code) ? t("types-refused") : error;
 }
 
-/** In the order of the hold's tickets. @param {Hold} hold */
+/**
+ * In the order of the hold's tickets.
+ * @param {Hold} hold
+ */
 const labelsOf = ({ seats, areas = [] }) => [
   ...seats.map(({ row = "", name = "" }) => t("row-seats", { row, seats: name, count: 1 })),
   ...areas.flatMap(({ area = "", quantity = 1 }) =>
@@ -36,27 +44,45 @@ export function TicketTypes({ event: { ticket_types: types = [] }, hold, checkou
   const { typesError } = checkout;
   const error = !isFixed && refusalOf(typesError, types);
   const retry = checkout.wanted ? () => checkout.setTypes() : undefined;
-  const field = (/** @type {NonNullable<Hold["tickets"]>[number]} */ ticket, /** @type {number} */ at) => {
-    const onChange = (/** @type {Event & {currentTarget: HTMLSelectElement}} */ { currentTarget }) => {
+  const field = (
+    /** @type {NonNullable<Hold["tickets"]>[number]} */ ticket,
+    /** @type {number} */ at,
+  ) => {
+    const onChange = (
+      /** @type {Event & {currentTarget: HTMLSelectElement}} */ { currentTarget },
+    ) => {
       setLast(at);
       checkout.setTypes(names.with(at, currentTarget.value || null));
     };
     const option = (/** @type {Schema<"TicketType">} */ type, /** @type {number} */ index) => {
       const price = index === ticket.ticket_type ? ticket.price : ticket.type_prices[index];
-      return price && (type.active || type.name === names[at]) && html`<option value=${type.name}>${type.name}, ${money(price)}</option>`;
+      return (
+        price &&
+        (type.active || type.name === names[at]) &&
+        html`<option value=${type.name}>${type.name}, ${money(price)}</option>`
+      );
     };
-    return html`<div class="field">
-      <label for="type-${at}">${labels[at]}</label>
-      <select id="type-${at}" value=${names[at] ?? ""} disabled=${isFixed || isPaying} onChange=${onChange}>
-        <option value="">${t("types-full")}, ${money(ticket.full_price)}</option>
-        ${types.map(option)}
-      </select>
-      ${at === last && html`<${Failure} error=${error} retry=${retry} />`}
-    </div>`;
+    return html`
+      <div class="field">
+        <label for="type-${at}">${labels[at]}</label>
+        <select
+          id="type-${at}"
+          value=${names[at] ?? ""}
+          disabled=${isFixed || isPaying}
+          onChange=${onChange}
+        >
+          <option value="">${t("types-full")}, ${money(ticket.full_price)}</option>
+          ${types.map(option)}
+        </select>
+        ${at === last && html`<${Failure} error=${error} retry=${retry} />`}
+      </div>
+    `;
   };
-  return html`<fieldset class="types">
-    <legend>${t("types-title")}</legend>
-    ${hold.tickets.map(field)}
-    ${isFixed && checkout.mayAct() && html`<p class="hint">${t("types-fixed")}</p>`}
-  </fieldset>`;
+  return html`
+    <fieldset class="types">
+      <legend>${t("types-title")}</legend>
+      ${hold.tickets.map(field)}
+      ${isFixed && checkout.mayAct() && html`<p class="hint">${t("types-fixed")}</p>`}
+    </fieldset>
+  `;
 }

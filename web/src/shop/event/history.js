@@ -8,18 +8,32 @@ import { html, useEffect, useState } from "../../vendor/preact.js";
 
 /** @import { List, Schema } from "../../types.js" */
 
-/** @param {{event: string, levels: Schema<"LevelPrice">[]}} props the levels whose price can move */
+/**
+ * @param {{event: string, levels: Schema<"LevelPrice">[]}} props the levels whose price can move
+ */
 export function PriceHistory({ event, levels }) {
-  const [chosen, choose] = useState(() => [...levels].sort((a, b) => b.version - a.version)[0].level);
+  const [chosen, choose] = useState(
+    () => [...levels].sort((a, b) => b.version - a.version)[0].level,
+  );
   const level = levels.find((one) => one.level === chosen) ?? levels[0];
-  const tab = (/** @type {Schema<"LevelPrice">} */ one) =>
-    html`<button type="button" class="plain" aria-pressed=${one === level} onClick=${() => choose(one.level)}>${one.name}</button>`;
-  return html`<section class="history">
-    <h2>${t(`price-moves-${level.policy.type}`)}</h2>
-    <p>${t("price-promise", { floor: money(level.floor), ceiling: money(level.ceiling) })}</p>
-    ${levels.length > 1 && html`<div class="history-levels">${levels.map(tab)}</div>`}
-    <${Chart} key=${level.level} event=${event} level=${level} />
-  </section>`;
+  const tab = (/** @type {Schema<"LevelPrice">} */ one) => html`
+    <button
+      type="button"
+      class="plain"
+      aria-pressed=${one === level}
+      onClick=${() => choose(one.level)}
+    >
+      ${one.name}
+    </button>
+  `;
+  return html`
+    <section class="history">
+      <h2>${t(`price-moves-${level.policy.type}`)}</h2>
+      <p>${t("price-promise", { floor: money(level.floor), ceiling: money(level.ceiling) })}</p>
+      ${levels.length > 1 && html`<div class="history-levels">${levels.map(tab)}</div>`}
+      <${Chart} key=${level.level} event=${event} level=${level} />
+    </section>
+  `;
 }
 
 /** @param {{event: string, levels: Schema<"LevelPrice">[]}} props fixed prices that have changed */
@@ -27,8 +41,9 @@ export const Corrections = ({ event, levels }) =>
   levels.map((level) => html`<${Fixed} key=${level.level} event=${event} level=${level} />`);
 
 /** @param {{event: string, level: Schema<"LevelPrice">}} props */
-const Fixed = ({ event, level }) =>
-  html`<${Correction} level=${level} change=${useChanges(event, level).changes.findLast(isCorrection)} />`;
+const Fixed = ({ event, level }) => html`
+  <${Correction} level=${level} change=${useChanges(event, level).changes.findLast(isCorrection)} />
+`;
 
 /** @param {Schema<"PriceChange">} change */
 const isCorrection = ({ corrected_price: price, from, to }) => price !== undefined && from !== to;
@@ -37,13 +52,19 @@ const isCorrection = ({ corrected_price: price, from, to }) => price !== undefin
 function Correction({ level: { name, price }, change }) {
   if (!change) return null;
   const [from, to] = [change.from, change.to].map((amount) => money({ ...price, amount }));
-  return html`<p class="hint">
-    ${t("price-corrected", { level: name, from, to, date: shortDate(change.at) })}${" "}
-    ${change.reason && t("price-reason", { reason: change.reason })}
-  </p>`;
+  return html`
+    <p class="hint">
+      ${t("price-corrected", { level: name, from, to, date: shortDate(change.at) })}${" "}
+      ${change.reason && t("price-reason", { reason: change.reason })}
+    </p>
+  `;
 }
 
-/** All changes of a level, oldest first. After a change, only the last page is read again. @param {string} event @param {Schema<"LevelPrice">} level */
+/**
+ * All changes of a level, oldest first. After a change, only the last page is read again.
+ * @param {string} event
+ * @param {Schema<"LevelPrice">} level
+ */
 function useChanges(event, { level, version }) {
   const [read, setRead] = useState({
     full: /** @type {Schema<"PriceChange">[]} */ ([]),
@@ -56,7 +77,8 @@ function useChanges(event, { level, version }) {
       for (let { full, cursor } = read; ;) {
         /** @type {List<Schema<"PriceChange">>} */
         const page = await api.get(
-          `/event/${event}/price/history?level=${level}&limit=100${cursor && `&cursor=${encodeURIComponent(cursor)}`}`,
+          `/event/${event}/price/history?level=${level}&limit=100` +
+            (cursor && `&cursor=${encodeURIComponent(cursor)}`),
         );
         if (!page.next_cursor) return setRead({ full, last: page.data, cursor });
         full = [...full, ...page.data];
@@ -81,23 +103,37 @@ function Chart({ event, level }) {
   const high = Math.max(...amounts);
   const now = api.now();
   const since = changes[0] ? Date.parse(changes[0].at) : now;
-  const x = (/** @type {string} */ at) => 5 + Math.min(1, (Date.parse(at) - since) / Math.max(1, now - since)) * 95;
+  const x = (/** @type {string} */ at) =>
+    5 + Math.min(1, (Date.parse(at) - since) / Math.max(1, now - since)) * 95;
   const y = (/** @type {number} */ amount) => 100 - ((amount - low) / (high - low)) * 100;
-  const line = `M0 ${y(first)}${changes.map(({ at, to }) => `H${x(at)}V${y(to)}`).join("")}H100V${y(price.amount)}`;
+  const line =
+    `M0 ${y(first)}` +
+    changes.map(({ at, to }) => `H${x(at)}V${y(to)}`).join("") +
+    `H100V${y(price.amount)}`;
   const summary = changes[0]
-    ? t("price-since", { count: changes.length, date: shortDate(since), first: money({ ...price, amount: first }) })
+    ? t("price-since", {
+        count: changes.length,
+        date: shortDate(since),
+        first: money({ ...price, amount: first }),
+      })
     : t("price-unmoved");
-  return html`<figure class="chart">
-    <p class="hint">${t("price-ceiling", { price: money(ceiling) })}</p>
-    <div class="plot">
-      <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
-        <path class="bounds" d="M0 ${y(ceiling.amount)}H100M0 ${y(floor.amount)}H100" />
-        <path d=${line} />
-      </svg>
-      <b class="headline" style=${{ top: `${y(price.amount)}%` }}><span class="hidden">${t("price-now")}</span> ${money(price)}</b>
-    </div>
-    <p class="hint">${t("price-floor", { price: money(floor) })}</p>
-    <${Correction} level=${level} change=${all[corrected]} />
-    <figcaption>${error ? html`<${Failure} error=${error} retry=${load} />` : summary}</figcaption>
-  </figure>`;
+  return html`
+    <figure class="chart">
+      <p class="hint">${t("price-ceiling", { price: money(ceiling) })}</p>
+      <div class="plot">
+        <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
+          <path class="bounds" d="M0 ${y(ceiling.amount)}H100M0 ${y(floor.amount)}H100" />
+          <path d=${line} />
+        </svg>
+        <b class="headline" style=${{ top: `${y(price.amount)}%` }}>
+          <span class="hidden">${t("price-now")}</span> ${money(price)}
+        </b>
+      </div>
+      <p class="hint">${t("price-floor", { price: money(floor) })}</p>
+      <${Correction} level=${level} change=${all[corrected]} />
+      <figcaption>
+        ${error ? html`<${Failure} error=${error} retry=${load} />` : summary}
+      </figcaption>
+    </figure>
+  `;
 }

@@ -1,4 +1,5 @@
-// The one next step on an event's page: choose seats, pick a number of tickets, wait for the sale, queue, or join the waiting list.
+// The one next step on an event's page: choose seats, pick a number of tickets, wait for the sale,
+// queue, or join the waiting list.
 
 import { countdown, isOver, longDate, saleNote, saleState } from "../../shared/format.js";
 import { useNow } from "../../shared/shop.js";
@@ -11,34 +12,71 @@ import { html } from "../../vendor/preact.js";
 
 const DAY = 86_400;
 
-/** Whether the waiting page has let this device in, and its time is not over. @param {string} event @param {number} now */
-const hasEntered = (event, now) => Date.parse(JSON.parse(localStorage.getItem(`boxoffice.queue.${event}`) ?? "{}").session?.until) > now;
+/**
+ * Whether the waiting page has let this device in, and its time is not over.
+ * @param {string} event
+ * @param {number} now
+ */
+const hasEntered = (event, now) =>
+  Date.parse(JSON.parse(localStorage.getItem(`boxoffice.queue.${event}`) ?? "{}").session?.until) >
+  now;
 
-/** @param {{event: FullEvent, children: ComponentChildren}} props `children` is the list of prices */
+/**
+ * @param {{event: FullEvent, children: ComponentChildren}} props `children` is the list of prices
+ */
 export function NextStep({ event, children: prices }) {
   const now = useNow();
   const { id, sale } = event;
   const state = event.status === "cancelled" ? "cancelled" : (saleState(event, now) ?? "published");
   const mustQueue = sale?.queue && !hasEntered(id, now);
-  const queue = html`<a class="button wide" href="/event/${id}/wait">${t("join-queue")}</a><p class="hint">${t("about-queue")}</p>`;
+  const queue = html`
+    <a class="button wide" href="/event/${id}/wait">${t("join-queue")}</a>
+    <p class="hint">${t("about-queue")}</p>
+  `;
   const note = saleNote(event, now);
 
   if (state === "cancelled" || state === "closed") {
     const next = state === "closed" && isOver(event, now) ? "over" : state;
-    return html`<h2>${note?.text}</h2><p>${t(`next-${next}`)}</p><a class="button wide" href="/">${t("all-events")}</a>`;
+    return html`
+      <h2>${note?.text}</h2>
+      <p>${t(`next-${next}`)}</p>
+      <a class="button wide" href="/">${t("all-events")}</a>
+    `;
   }
   if (state === "scheduled" && event.on_sale_at) {
     const { seconds, text } = countdown(Date.parse(event.on_sale_at), now);
-    return html`<h2 class="figures">${seconds > 2 * DAY ? t("opens-in-days", { days: Math.round(seconds / DAY) }) : t("opens-in", { time: text })}</h2>
+    return html`
+      <h2 class="figures">
+        ${seconds > 2 * DAY
+          ? t("opens-in-days", { days: Math.round(seconds / DAY) })
+          : t("opens-in", { time: text })}
+      </h2>
       <p>${t("opens-at", { date: longDate(event.on_sale_at, event.time_zone) })}</p>
-      ${mustQueue && queue} ${prices}`;
+      ${mustQueue && queue} ${prices}
+    `;
   }
-  if (state !== "on_sale") return html`<h2>${note?.text}</h2><p>${t(`next-${state}`)}</p>${mustQueue && queue} ${prices}`;
+  if (state !== "on_sale")
+    return html`<h2>${note?.text}</h2><p>${t(`next-${state}`)}</p>${mustQueue && queue} ${prices}`;
   if (sale?.seats === 0 && !mustQueue)
-    return html`<${Lazy} key="areas" load=${() => import("../buy/areas.js")} name="Areas" event=${event} />`;
+    return html`
+      <${Lazy} key="areas" load=${() => import("../buy/areas.js")} name="Areas" event=${event} />
+    `;
   if (sale?.available === 0) {
-    return html`<h2>${note?.text}</h2><${Lazy} key="waitlist" load=${() => import("../buy/waitlist.js")} name="Waitlist" event=${event} />${prices}`;
+    return html`
+      <h2>${note?.text}</h2>
+      <${Lazy}
+        key="waitlist"
+        load=${() => import("../buy/waitlist.js")}
+        name="Waitlist"
+        event=${event}
+      />
+      ${prices}
+    `;
   }
-  return html`${mustQueue ? queue : html`<a class="button wide" href="/e/${id}/seats">${t("choose-seats")}</a>`}
-    ${note && html`<p class="signal"><b>${note.text}</b></p>`} ${prices}`;
+  return html`
+    ${mustQueue
+      ? queue
+      : html`<a class="button wide" href="/e/${id}/seats">${t("choose-seats")}</a>`}
+    ${note && html`<p class="signal"><b>${note.text}</b></p>`} ${prices}
+  `;
 }

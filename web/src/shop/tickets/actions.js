@@ -14,7 +14,11 @@ import { isOwned } from "./wallet.js";
 /** @import { Wallet } from "./load.js" */
 /** @import { Ticket } from "./wallet.js" */
 
-/** What the API allows for a ticket now, and a sentence about refunds. @param {Ticket} ticket @param {Wallet} wallet */
+/**
+ * What the API allows for a ticket now, and a sentence about refunds.
+ * @param {Ticket} ticket
+ * @param {Wallet} wallet
+ */
 function useOptions({ id, order, event, state, price }, wallet) {
   const isOpen = state === "issued" && !isOver(event, api.now());
   /** @type {ReturnType<typeof useGet<Schema<"OrderOptions">>>} */
@@ -23,15 +27,25 @@ function useOptions({ id, order, event, state, price }, wallet) {
   // The result also depends on the order's other tickets.
   useEffect(() => data && reload(), [wallet.tickets?.filter(isOwned).length]);
   const { refund, refund_refusal: reason = "policy", transferable = false } = data ?? {};
-  const hasTerms = data && event.refunds.who === "buyer" && price.amount > 0 && !["used", "transferred", "other"].includes(reason);
-  const terms = hasTerms && (reason === "policy" ? refundText(event.refunds, event.time_zone, api.now()) : t(`no-refund-${reason}`));
+  const hasTerms =
+    data &&
+    event.refunds.who === "buyer" &&
+    price.amount > 0 &&
+    !["used", "transferred", "other"].includes(reason);
+  const terms =
+    hasTerms &&
+    (reason === "policy"
+      ? refundText(event.refunds, event.time_zone, api.now())
+      : t(`no-refund-${reason}`));
   return { refund, transferable, terms };
 }
 
 /** @param {{ticket: Ticket, wallet: Wallet}} props */
 export function Actions({ ticket, wallet }) {
   // A dialog keeps its key, so that a second attempt after a lost response has no second effect.
-  const [open, setOpen] = useState(/** @type {{name: string, key: string, refund?: Schema<"Money">} | null} */ (null));
+  const [open, setOpen] = useState(
+    /** @type {{name: string, key: string, refund?: Schema<"Money">} | null} */ (null),
+  );
   const [said, setSaid] = useState("");
   const { error, run } = useAction();
   const { id, state, code, event } = ticket;
@@ -52,12 +66,20 @@ export function Actions({ ticket, wallet }) {
     close();
     setSaid(text);
     announce(text);
-    wallet.expect((tickets) => !tickets.some((one) => one.id === id && one.state === state && one.code === code));
+    wallet.expect(
+      (tickets) =>
+        !tickets.some((one) => one.id === id && one.state === state && one.code === code),
+    );
   };
-  const button = (/** @type {string} */ label, /** @type {() => unknown} */ action) =>
-    html`<button type="button" class="link" onClick=${() => (setSaid(""), run(action))}>${label}</button>`;
-  const opener = (/** @type {string} */ name) => button(t(`action-${name}`), () => setOpen({ name, key: newKey(), refund }));
-  const withdraw = async () => (await api.request("DELETE", `${path}/transfer`, { key: newKey() }), changed(t("withdrawn")));
+  const button = (/** @type {string} */ label, /** @type {() => unknown} */ action) => html`
+    <button type="button" class="link" onClick=${() => (setSaid(""), run(action))}>${label}</button>
+  `;
+  const opener = (/** @type {string} */ name) =>
+    button(t(`action-${name}`), () => setOpen({ name, key: newKey(), refund }));
+  const withdraw = async () => (
+    await api.request("DELETE", `${path}/transfer`, { key: newKey() }),
+    changed(t("withdrawn"))
+  );
   const savePdf = async () => download(await api.file(`${path}.pdf`), `${id}.pdf`);
 
   /** @type {Record<string, (key: string) => unknown>} */
@@ -65,7 +87,11 @@ export function Actions({ ticket, wallet }) {
     transfer: (key) => {
       const send = async (/** @type {Record<string, string>} */ { to }) => {
         try {
-          await api.post(`${path}/transfer`, { to }, { key: key + encodeURIComponent(to).slice(0, 200) });
+          await api.post(
+            `${path}/transfer`,
+            { to },
+            { key: key + encodeURIComponent(to).slice(0, 200) },
+          );
           changed(t("offered", { to }));
         } catch (error) {
           if (!(error instanceof ApiError && error.code === "email_unconfirmed")) throw error;
@@ -76,8 +102,19 @@ export function Actions({ ticket, wallet }) {
           return t("transfer-needs-link", { email });
         }
       };
-      return html`<p>${t("about-transfer", { place: placeOf(ticket) })}</p>
-        <${Form} submit=${t("send-ticket")} send=${send}><${Field} label=${t("friend-email")} name="to" type="email" maxlength="254" autocomplete="off" defaultValue=${friend} /><//>`;
+      return html`
+        <p>${t("about-transfer", { place: placeOf(ticket) })}</p>
+        <${Form} submit=${t("send-ticket")} send=${send}>
+          <${Field}
+            label=${t("friend-email")}
+            name="to"
+            type="email"
+            maxlength="254"
+            autocomplete="off"
+            defaultValue=${friend}
+          />
+        <//>
+      `;
     },
     refund: (key) => {
       // If only the response was lost, the ticket no longer names an amount.
@@ -85,29 +122,56 @@ export function Actions({ ticket, wallet }) {
       const send = async () => {
         /** @type {Schema<"Refund">} */
         const { amount } = await api.post(`${path}/refund`, {}, { key });
-        changed(amount.amount > 0 ? t("refunded", { amount: money(amount, { exact: true }) }) : t("returned"));
+        changed(
+          amount.amount > 0
+            ? t("refunded", { amount: money(amount, { exact: true }) })
+            : t("returned"),
+        );
       };
-      const amounts = { place: placeOf(ticket), paid: money(ticket.price, { exact: true }), amount: money(refund, { exact: true }) };
-      return html`<p>${t(ticket.price.amount > 0 ? "about-refund" : "about-return", amounts)}</p>
-        <${Form} submit=${refund?.amount ? t("refund-amount", amounts) : t("action-refund")} send=${send} />`;
+      const amounts = {
+        place: placeOf(ticket),
+        paid: money(ticket.price, { exact: true }),
+        amount: money(refund, { exact: true }),
+      };
+      return html`
+        <p>${t(ticket.price.amount > 0 ? "about-refund" : "about-return", amounts)}</p>
+        <${Form}
+          submit=${refund?.amount ? t("refund-amount", amounts) : t("action-refund")}
+          send=${send}
+        />
+      `;
     },
     reissue: (key) => {
-      const send = async () => (await api.request("POST", `${path}/reissue`, { key }), changed(t("reissued")));
+      const send = async () => (
+        await api.request("POST", `${path}/reissue`, { key }),
+        changed(t("reissued"))
+      );
       return html`<p>${t("about-reissue")}</p><${Form} submit=${t("replace-code")} send=${send} />`;
     },
   };
   const isComing = isOwned(ticket) && !isOver(event, api.now()) && !isUndated(event);
   const admits = isOwned(ticket) && state !== "offered" && code;
-  return html`<div class="pass-actions">
-    ${said && html`<p class="notice">${said}</p>`}
-    <${Failure} error=${error} />
-    <div>
-      ${transferable && opener("transfer")} ${state === "offered" && button(t("action-withdraw"), withdraw)}
-      ${refund && opener("refund")} ${isComing && html`<a class="link" href="/event/${event.id}.ics">${t("add-to-calendar")}</a>`}
-      ${admits && button(t("action-pdf"), savePdf)} ${admits && button(t("action-print"), () => print())}
-      ${admits && state === "issued" && opener("reissue")}
+  return html`
+    <div class="pass-actions">
+      ${said && html`<p class="notice">${said}</p>`}
+      <${Failure} error=${error} />
+      <div>
+        ${transferable && opener("transfer")}${" "}
+        ${state === "offered" && button(t("action-withdraw"), withdraw)}
+        ${refund && opener("refund")}${" "}
+        ${isComing && html`
+          <a class="link" href="/event/${event.id}.ics">${t("add-to-calendar")}</a>
+        `}
+        ${admits && button(t("action-pdf"), savePdf)}${" "}
+        ${admits && button(t("action-print"), () => print())}
+        ${admits && state === "issued" && opener("reissue")}
+      </div>
+      ${terms && html`<p>${terms}</p>`}
+      ${open && html`
+        <${Dialog} title=${t(`action-${open.name}`)} close=${close}>
+          ${dialogs[open.name](open.key)}
+        <//>
+      `}
     </div>
-    ${terms && html`<p>${terms}</p>`}
-    ${open && html`<${Dialog} title=${t(`action-${open.name}`)} close=${close}>${dialogs[open.name](open.key)}<//>`}
-  </div>`;
+  `;
 }

@@ -16,7 +16,10 @@ import { placeOf } from "../tickets.js";
 /** How often the lists are read again, in milliseconds. */
 const REFRESH = 15_000;
 
-/** @param {{user: Schema<"Account">, token: string, wallet: Wallet}} props `token` is from the e-mail about an offer, and confirms the address */
+/**
+ * @param {{user: Schema<"Account">, token: string, wallet: Wallet}} props `token` is from the
+ *   e-mail about an offer, and confirms the address
+ */
 export function Inbox({ user, token, wallet }) {
   const isGuest = user.role === "guest";
   const [isConfirming, setConfirming] = useState(Boolean(token));
@@ -25,7 +28,10 @@ export function Inbox({ user, token, wallet }) {
   /** @type {ReturnType<typeof useGet<List<Schema<"WaitlistEntry">>>>} */
   const waits = useGet(wallet.isFresh && !isGuest ? "/user/waitlist" : null);
   const { error, run } = useAction();
-  useInterval(() => void (document.hidden || (offers.data && offers.reload(), waits.reload())), REFRESH);
+  useInterval(
+    () => void (document.hidden || (offers.data && offers.reload(), waits.reload())),
+    REFRESH,
+  );
   useEffect(() => {
     if (!token || isGuest) return;
     run(async () => {
@@ -33,38 +39,66 @@ export function Inbox({ user, token, wallet }) {
       sessionStorage.removeItem("boxoffice.link.offer");
     });
   }, []);
-  if (isGuest) return html`<p class="notice">${t("visitor-offered-text")} <a class="link" href=${loginUrl()}>${t("log-in")}</a></p>`;
+  if (isGuest)
+    return html`
+      <p class="notice">
+        ${t("visitor-offered-text")} <a class="link" href=${loginUrl()}>${t("log-in")}</a>
+      </p>
+    `;
 
   const accept = async (/** @type {string} */ id) => {
     await api.post(`/user/transfer/${id}/accept`, {});
     offers.reload();
-    wallet.expect((tickets) => tickets.some((ticket) => ticket.id === id && ticket.state === "issued"));
+    wallet.expect((tickets) =>
+      tickets.some((ticket) => ticket.id === id && ticket.state === "issued"),
+    );
   };
   const leave = async (/** @type {Schema<"WaitlistEntry">} */ { event, offer }) => {
     await api.request("DELETE", `/event/${event}/waitlist`, { key: newKey() });
     // Otherwise, every page would ask to pay for the offer until its time is over.
-    if (offer && stored(localStorage, holdPlace(event)).hold?.id === offer.id) localStorage.removeItem(holdPlace(event));
+    if (offer && stored(localStorage, holdPlace(event)).hold?.id === offer.id)
+      localStorage.removeItem(holdPlace(event));
     waits.reload();
   };
-  const offer = (/** @type {Schema<"Ticket">} */ ticket) =>
-    html`<div class="inbox" key=${ticket.id}>
-      <div><h2>${t("offer-title", { event: ticket.event_summary?.name ?? "" })}</h2><p>${placeOf(ticket)}</p></div>
-      <button type="button" class="button outline" onClick=${() => run(() => accept(ticket.id))}>${t("accept-ticket")}</button>
-    </div>`;
-  return html`<${Failure} error=${error} /> ${offers.data?.data.map(offer)}
-    ${waits.data?.data.map((entry) => html`<${Waiting} key=${entry.event} entry=${entry} leave=${() => run(() => leave(entry))} />`)}`;
+  const offer = (/** @type {Schema<"Ticket">} */ ticket) => html`
+    <div class="inbox" key=${ticket.id}>
+      <div>
+        <h2>${t("offer-title", { event: ticket.event_summary?.name ?? "" })}</h2>
+        <p>${placeOf(ticket)}</p>
+      </div>
+      <button type="button" class="button outline" onClick=${() => run(() => accept(ticket.id))}>
+        ${t("accept-ticket")}
+      </button>
+    </div>
+  `;
+  return html`
+    <${Failure} error=${error} /> ${offers.data?.data.map(offer)}
+    ${waits.data?.data.map((entry) => html`
+      <${Waiting} key=${entry.event} entry=${entry} leave=${() => run(() => leave(entry))} />
+    `)}
+  `;
 }
 
 /** @param {{entry: Schema<"WaitlistEntry">, leave: () => void}} props */
 function Waiting({ entry: { event: id, quantity: count, position = 0, offer }, leave }) {
   const { data: event } = useEvent(id);
   if (!event) return null;
-  return html`<div class="inbox">
-    <div>
-      <h2><a href="/e/${id}">${event.name}</a></h2>
-      <p class=${offer ? "signal" : ""}>${offer ? t("wait-offer", { count, until: shortDate(offer.expires_at) }) : t("wait-position", { count, position })}</p>
+  return html`
+    <div class="inbox">
+      <div>
+        <h2><a href="/e/${id}">${event.name}</a></h2>
+        <p class=${offer ? "signal" : ""}>
+          ${offer
+            ? t("wait-offer", { count, until: shortDate(offer.expires_at) })
+            : t("wait-position", { count, position })}
+        </p>
+      </div>
+      <button type="button" class="link" onClick=${leave}>
+        ${t(offer ? "wait-release" : "wait-leave")}
+      </button>
+      ${offer && html`
+        <a class="button outline" href="/checkout/${id}/${offer.id}">${t("pay-now")}</a>
+      `}
     </div>
-    <button type="button" class="link" onClick=${leave}>${t(offer ? "wait-release" : "wait-leave")}</button>
-    ${offer && html`<a class="button outline" href="/checkout/${id}/${offer.id}">${t("pay-now")}</a>`}
-  </div>`;
+  `;
 }

@@ -20,10 +20,21 @@ const PATIENCE = 60_000;
  * @param {string} user
  */
 export function useTickets(user) {
-  /** @type {{tickets: Ticket[] | undefined, isComplete: boolean, isStored: boolean, isFresh?: boolean, isStale?: boolean, error?: unknown}} */
+  /**
+   * @type {{
+   *   tickets: Ticket[] | undefined,
+   *   isComplete: boolean,
+   *   isStored: boolean,
+   *   isFresh?: boolean,
+   *   isStale?: boolean,
+   *   error?: unknown,
+   * }}
+   */
   const first = { tickets: storedTickets(localStorage, user), isComplete: true, isStored: true };
   const [state, setState] = useState(first);
-  const [awaited, setAwaited] = useState(/** @type {{isDone: (tickets: Ticket[]) => boolean, until: number} | null} */ (null));
+  const [awaited, setAwaited] = useState(
+    /** @type {{isDone: (tickets: Ticket[]) => boolean, until: number} | null} */ (null),
+  );
   const isLoading = useRef(false);
   const reload = async () => {
     if (isLoading.current) return;
@@ -31,7 +42,12 @@ export function useTickets(user) {
     try {
       await session.ready;
       const read = await fetchTickets(api, storedTickets(localStorage, user) ?? []);
-      if (session.user?.id === user) setState({ ...read, isStored: storeTickets(localStorage, user, read.tickets), isFresh: true });
+      if (session.user?.id === user)
+        setState({
+          ...read,
+          isStored: storeTickets(localStorage, user, read.tickets),
+          isFresh: true,
+        });
     } catch (error) {
       setState((last) => ({ ...last, error }));
     }
@@ -44,10 +60,18 @@ export function useTickets(user) {
   }, []);
   const { tickets = [] } = state;
   const isChanging =
-    !state.isComplete || tickets.some(({ pending }) => pending) || (awaited && awaited.until > Date.now() && !awaited.isDone(tickets));
-  useInterval(() => void (document.hidden || reload()), isChanging && !state.error && !state.isStale ? SOON : LATER);
+    !state.isComplete ||
+    tickets.some(({ pending }) => pending) ||
+    (awaited && awaited.until > Date.now() && !awaited.isDone(tickets));
+  useInterval(
+    () => void (document.hidden || reload()),
+    isChanging && !state.error && !state.isStale ? SOON : LATER,
+  );
 
-  /** A change reaches the list a moment after it was made. @param {(tickets: Ticket[]) => boolean} isDone */
+  /**
+   * A change reaches the list a moment after it was made.
+   * @param {(tickets: Ticket[]) => boolean} isDone
+   */
   const expect = (isDone) => {
     setAwaited({ isDone, until: Date.now() + PATIENCE });
     reload();
@@ -56,7 +80,10 @@ export function useTickets(user) {
   return { ...state, worksOffline: state.isStored && hasShell, reload, expect };
 }
 
-/** Installs the service worker, which stores the shop's files. Returns whether it has done so. @param {boolean} isWanted */
+/**
+ * Installs the service worker, which stores the shop's files. Returns whether it has done so.
+ * @param {boolean} isWanted
+ */
 function useOfflineShell(isWanted) {
   const [isReady, setReady] = useState(false);
   useEffect(() => {

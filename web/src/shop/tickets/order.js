@@ -16,7 +16,10 @@ import { isOwned } from "./wallet.js";
 /** @import { Wallet } from "./load.js" */
 /** @import { Ticket } from "./wallet.js" */
 
-/** @param {{id: string, event: string | null, wallet: Wallet}} props `event` is in the return address of the bank */
+/**
+ * @param {{id: string, event: string | null, wallet: Wallet}} props `event` is in the
+ *   return address of the bank
+ */
 export function Order({ id, event, wallet }) {
   /** @type {ReturnType<typeof useGet<Schema<"Order">>>} */
   const { data: order, error, reload } = useGet(`/order/${encodeURIComponent(id)}`);
@@ -25,7 +28,9 @@ export function Order({ id, event, wallet }) {
   const tickets = wallet.tickets?.filter((ticket) => ticket.order === id && isOwned(ticket)) ?? [];
   useInterval(reload, error ? 3000 : null);
   useEffect(() => {
-    const stored = storedHolds().find((one) => (order ? one.hold.id === order.hold : one.event === event));
+    const stored = storedHolds().find((one) =>
+      order ? one.hold.id === order.hold : one.event === event,
+    );
     const [eventId, hold] = order ? [order.event, order.hold] : [event, stored?.hold.id];
     // The checkout waits for the bank, and explains a payment that failed.
     if (isUnpaid && hold) navigate(`/checkout/${eventId}/${hold}`, { replace: true });
@@ -36,20 +41,26 @@ export function Order({ id, event, wallet }) {
 
   if (tickets.length > 0) return html`<${Going} order=${order} tickets=${tickets} />`;
   const state = order?.state === "confirmed" ? "paid" : order && !isUnpaid ? "over" : "waiting";
-  return html`<div class="page empty order-waiting">
-    <h1>${t(`order-${state}`)}</h1>
-    <p>${t(`order-${state}-text`)}</p>
-    ${!isUnknown && html`<${Failure} error=${error} retry=${reload} />`}
-  </div>`;
+  return html`
+    <div class="page empty order-waiting">
+      <h1>${t(`order-${state}`)}</h1>
+      <p>${t(`order-${state}-text`)}</p>
+      ${!isUnknown && html`<${Failure} error=${error} retry=${reload} />`}
+    </div>
+  `;
 }
 
 /** @param {{order: Schema<"Order">}} props */
 function Paid({ order }) {
   const { total, tax, in_person: tender } = order;
-  return html`<p>
-    <b class="good">${t(tender ? "paid-in-person" : "paid-total", { total: money(total, { exact: true }) })}</b>
-    ${tax && html`<br /><span class="hint">${taxText(order)}</span>`}
-  </p>`;
+  return html`
+    <p>
+      <b class="good">
+        ${t(tender ? "paid-in-person" : "paid-total", { total: money(total, { exact: true }) })}
+      </b>
+      ${tax && html`<br /><span class="hint">${taxText(order)}</span>`}
+    </p>
+  `;
 }
 
 /** @param {{order: Schema<"Order"> | undefined, tickets: Ticket[]}} props */
@@ -59,23 +70,45 @@ function Going({ order, tickets }) {
   const { email = "", role = "" } = session.user ?? {};
   const close = () => setOpen("");
   useEffect(() => announce(t("order-paid")), []);
-  return html`<div class="going">
+  return html`
+    <div class="going">
       <div class="band tinted" style=${colorsOf(event)}>
         <div class="band-text">
           <h1>${t("order-paid")}</h1>
           <p class="band-facts"><b>${event.name}</b> ${startText(event, longDate)}</p>
-          <p class="band-action"><a class="button" href="/tickets/${id}">${t("open-tickets", { count: tickets.length })}</a></p>
+          <p class="band-action">
+            <a class="button" href="/tickets/${id}">
+              ${t("open-tickets", { count: tickets.length })}
+            </a>
+          </p>
         </div>
         <${Poster} event=${event} width=${1280} isBanner />
       </div>
     </div>
     <div class="page receipt">
       <p>
-        ${t("sent-to", { email })} ${role === "guest" && html`${" "}<button type="button" class="link" onClick=${() => setOpen("address")}>${t("wrong-address")}</button>`}
+        ${t("sent-to", { email })}${" "}
+        ${role === "guest" && html`
+          ${" "}
+          <button type="button" class="link" onClick=${() => setOpen("address")}>
+            ${t("wrong-address")}
+          </button>
+        `}
       </p>
       ${order && order.total.amount > 0 && html`<${Paid} order=${order} />`}
-      ${role === "guest" && html`<p><button type="button" class="link" onClick=${() => setOpen("account")}>${t("offer-account")}</button></p>`}
-      ${open === "address" && html`<${Dialog} title=${t("wrong-address")} close=${close}><p>${t("wrong-address-text")}</p><//>`}
-      ${open === "account" && html`<${Dialog} title=${t("offer-account")} close=${close}><${AccountOffer} /><//>`}
-    </div>`;
+      ${role === "guest" && html`
+        <p>
+          <button type="button" class="link" onClick=${() => setOpen("account")}>
+            ${t("offer-account")}
+          </button>
+        </p>
+      `}
+      ${open === "address" && html`
+        <${Dialog} title=${t("wrong-address")} close=${close}><p>${t("wrong-address-text")}</p><//>
+      `}
+      ${open === "account" && html`
+        <${Dialog} title=${t("offer-account")} close=${close}><${AccountOffer} /><//>
+      `}
+    </div>
+  `;
 }

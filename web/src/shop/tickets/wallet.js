@@ -1,24 +1,48 @@
-// The user's tickets on this device, so that they open without a network or a quorum. Does not use the DOM.
+// The user's tickets on this device, so that they open without a network or a quorum.
+// Does not use the DOM.
 
 import { ApiError } from "../../shared/api.js";
 import { isOver, isUndated } from "../../shared/format.js";
 
 /** @import { List, Schema } from "../../types.js" */
-/** A ticket with `?expand=event`. @typedef {Omit<Schema<"Ticket">, "event"> & {event: Schema<"Event">}} Ticket */
-/** @typedef {{event: Schema<"Event">, summary: Schema<"EventSummary"> | undefined, tickets: Ticket[], isPast: boolean}} Group */
+/**
+ * A ticket with `?expand=event`.
+ * @typedef {Omit<Schema<"Ticket">, "event"> & {event: Schema<"Event">}} Ticket
+ */
+/**
+ * @typedef {{
+ *   event: Schema<"Event">,
+ *   summary: Schema<"EventSummary"> | undefined,
+ *   tickets: Ticket[],
+ *   isPast: boolean,
+ * }} Group
+ */
 
 /** `Session` deletes it when the user logs out. */
 const KEY = "boxoffice.tickets";
 
-/** The tickets that were last stored for a user; undefined if none were. @param {Storage} store @param {string} user @returns {Ticket[] | undefined} */
+/**
+ * The tickets that were last stored for a user; undefined if none were.
+ * @param {Storage} store
+ * @param {string} user
+ * @returns {Ticket[] | undefined}
+ */
 export function storedTickets(store, user) {
   const stored = JSON.parse(store.getItem(KEY) ?? "null");
   return stored?.user === user ? stored.tickets : undefined;
 }
 
-/** @param {Storage} store @param {string} user @param {Ticket[]} tickets @returns {boolean} whether the device had room */
+/**
+ * @param {Storage} store
+ * @param {string} user
+ * @param {Ticket[]} tickets
+ * @returns {boolean} whether the device had room
+ */
 export function storeTickets(store, user, tickets) {
-  const small = tickets.map((ticket) => ({ ...ticket, event: { ...ticket.event, description: "" } }));
+  const small = tickets.map((ticket) => ({
+    ...ticket,
+    event: { ...ticket.event, description: "" },
+  }));
   try {
     store.setItem(KEY, JSON.stringify({ user, tickets: small }));
     return true;
@@ -28,8 +52,8 @@ export function storeTickets(store, user, tickets) {
 }
 
 /**
- * Reads all tickets. If a part of the cluster did not respond, the tickets that it would know stay as they were.
- * Without a quorum, it reads the node's own copy, which `isStale`.
+ * Reads all tickets. If a part of the cluster did not respond, the tickets that it would know stay
+ * as they were. Without a quorum, it reads the node's own copy, which `isStale`.
  * @param {import("../../shared/api.js").Api} api
  * @param {Ticket[]} known
  * @returns {Promise<{tickets: Ticket[], isComplete: boolean, isStale?: boolean}>}
@@ -42,7 +66,9 @@ export async function fetchTickets(api, known) {
     if (error.code !== "no_quorum") return readTickets(api, known, "");
     const { tickets } = await readTickets(api, [], "&consistency=local");
     // The device may have read from a node that was further ahead.
-    const kept = known.filter(({ id, epoch }) => !tickets.some((ticket) => ticket.id === id && ticket.epoch > epoch));
+    const kept = known.filter(
+      ({ id, epoch }) => !tickets.some((ticket) => ticket.id === id && ticket.epoch > epoch),
+    );
     return {
       tickets: [...tickets.filter(({ id }) => !kept.some((ticket) => ticket.id === id)), ...kept],
       isComplete: false,
@@ -51,7 +77,11 @@ export async function fetchTickets(api, known) {
   }
 }
 
-/** @param {import("../../shared/api.js").Api} api @param {Ticket[]} known @param {string} query further parameters */
+/**
+ * @param {import("../../shared/api.js").Api} api
+ * @param {Ticket[]} known
+ * @param {string} query further parameters
+ */
 async function readTickets(api, known, query) {
   /** @type {Ticket[]} */
   const fresh = [];
@@ -59,36 +89,58 @@ async function readTickets(api, known, query) {
   let isComplete = true;
   do {
     /** @type {List<Ticket> & {complete?: boolean}} */
-    const page = await api.get(`/user/ticket?limit=100&expand=event${query}${cursor && `&cursor=${encodeURIComponent(cursor)}`}`, {
-      attempts: 1,
-    });
+    const page = await api.get(
+      `/user/ticket?limit=100&expand=event${query}` +
+        (cursor && `&cursor=${encodeURIComponent(cursor)}`),
+      { attempts: 1 },
+    );
     // A node that does not know an event yet sends only its id.
     const whole = page.data.filter(({ event }) => typeof event === "object");
     fresh.push(...whole);
     isComplete &&= page.complete !== false && whole.length === page.data.length;
     cursor = page.next_cursor ?? "";
   } while (cursor);
-  const kept = isComplete ? [] : known.filter(({ id }) => !fresh.some((ticket) => ticket.id === id));
+  const kept = isComplete
+    ? []
+    : known.filter(({ id }) => !fresh.some((ticket) => ticket.id === id));
   return { tickets: [...fresh, ...kept], isComplete };
 }
 
-/** Whether the ticket is still the user's, and not refunded. @param {Ticket} ticket */
+/**
+ * Whether the ticket is still the user's, and not refunded.
+ * @param {Ticket} ticket
+ */
 export const isOwned = ({ state }) => state !== "void" && state !== "transferred";
 
-/** Tickets by event: the next event first, and past events last, newest first. @param {Ticket[]} tickets @param {number} now @returns {Group[]} */
+/**
+ * Tickets by event: the next event first, and past events last, newest first.
+ * @param {Ticket[]} tickets
+ * @param {number} now
+ * @returns {Group[]}
+ */
 export function byEvent(tickets, now) {
   /** @type {Map<string, Group>} */
   const groups = new Map();
   const inOrder = [...tickets].sort(
-    (a, b) => Number(isOwned(b)) - Number(isOwned(a)) || (a.seat?.index ?? 0) - (b.seat?.index ?? 0) || a.id.localeCompare(b.id),
+    (a, b) =>
+      Number(isOwned(b)) - Number(isOwned(a)) ||
+      (a.seat?.index ?? 0) - (b.seat?.index ?? 0) ||
+      a.id.localeCompare(b.id),
   );
   for (const ticket of inOrder) {
     const { event, event_summary: summary } = ticket;
-    const group = groups.get(event.id) ?? { event, summary, tickets: [], isPast: isOver(event, now) };
+    const group = groups.get(event.id) ?? {
+      event,
+      summary,
+      tickets: [],
+      isPast: isOver(event, now),
+    };
     group.tickets.push(ticket);
     groups.set(event.id, group);
   }
   const start = (/** @type {Group} */ { event, isPast }) =>
     isUndated(event) ? Number.MAX_SAFE_INTEGER : Date.parse(event.starts_at) * (isPast ? -1 : 1);
-  return [...groups.values()].sort((a, b) => Number(a.isPast) - Number(b.isPast) || start(a) - start(b));
+  return [...groups.values()].sort(
+    (a, b) => Number(a.isPast) - Number(b.isPast) || start(a) - start(b),
+  );
 }

@@ -53,8 +53,8 @@ impl Place {
     }
 }
 
-/// Sets the event's venue and plan if they exist, and returns those that must be created. A draft that moves to another venue takes its
-/// plan, unless the body has one.
+/// Sets the event's venue and plan if they exist, and returns those that must be created. A draft
+/// that moves to another venue takes its plan, unless the body has one.
 pub async fn resolve(
     app: &App,
     write: WriteContext,
@@ -71,7 +71,8 @@ pub async fn resolve(
         Some(object) => match venue_input(check, object) {
             None => None,
             Some(input) => {
-                let [name, city, zone] = [&input.name, &input.city, &input.time_zone].map(|text| text.as_deref().unwrap_or_default());
+                let [name, city, zone] = [&input.name, &input.city, &input.time_zone]
+                    .map(|text| text.as_deref().unwrap_or_default());
                 let found = app.backend.find_venue(cx, name, city, zone).await?;
                 place.new_venue = found.is_none().then_some(input);
                 found
@@ -79,17 +80,25 @@ pub async fn resolve(
         },
     };
     let venue = named.as_deref().or(current);
-    let zone = place.new_venue.as_ref().map_or(venue.map(|venue| &venue.time_zone), |new| new.time_zone.as_ref());
+    let zone = place
+        .new_venue
+        .as_ref()
+        .map_or(venue.map(|venue| &venue.time_zone), |new| new.time_zone.as_ref());
     place.zone = zone.and_then(|zone| zones::find(zone));
-    if let (Some(current), Some(zone), None, None) = (current, zone, &body.starts_at, &body.starts_local) {
+    if let (Some(current), Some(zone), None, None) =
+        (current, zone, &body.starts_at, &body.starts_local)
+    {
         check_same_local_start(check, event, &current.time_zone, zone);
     }
-    let moves = named.as_ref().filter(|venue| venue.id != event.venue && event.status == EventStatus::Draft);
+
+    let moves = named
+        .as_ref()
+        .filter(|venue| venue.id != event.venue && event.status == EventStatus::Draft);
     let hash = match &body.plan {
         None => moves.and_then(|venue| venue.plan).or(current.map(|_| event.plan)),
-        Some(Value::String(text)) => {
-            PlanHash::parse(text).map_err(|_| check.add_problem("/plan", "invalid_id", "must be the id of a layout")).ok()
-        }
+        Some(Value::String(text)) => PlanHash::parse(text)
+            .map_err(|_| check.add_problem("/plan", "invalid_id", "must be the id of a layout"))
+            .ok(),
         Some(object) => {
             if let Some(Imported { plan, warnings }) = uploaded_plan(check, object).await? {
                 place.new_plan = Some(plan);
@@ -103,13 +112,18 @@ pub async fn resolve(
         event.plan = hash;
         place.layout = found(app.price_lists.layout(&*app.backend, cx, hash).await)?;
         if place.layout.is_none() {
-            check.add_problem("/plan", "no_such_layout", "this layout does not exist: upload it with POST /layout");
+            check.add_problem(
+                "/plan",
+                "no_such_layout",
+                "this layout does not exist: upload it with POST /layout",
+            );
         }
     } else if body.plan.is_none() && (named.is_some() || place.new_venue.is_some()) {
         check.add_problem(
             "/plan",
             "missing",
-            "is required, because the venue has none; the simplest is {\"standing\": {\"capacity\": 500}}",
+            "is required, because the venue has none; the simplest is {\"standing\": \
+             {\"capacity\": 500}}",
         );
     }
     Ok(place)
@@ -117,14 +131,23 @@ pub async fn resolve(
 
 /// Asks for the start if clocks at the new venue show another time.
 fn check_same_local_start(check: &mut Check, event: &Event, old_zone: &str, new_zone: &str) {
-    let [old, new] = [old_zone, new_zone].map(|zone| zones::local(event.starts_at, zone).strftime("%Y-%m-%dT%H:%M").to_string());
+    let [old, new] = [old_zone, new_zone]
+        .map(|zone| zones::local(event.starts_at, zone).strftime("%Y-%m-%dT%H:%M").to_string());
     if old != new && !event.is_undated {
-        let detail = format!("the new venue is in {new_zone}: send {old} to keep the local time, or {new} to keep the moment");
+        let detail = format!(
+            "the new venue is in {new_zone}: send {old} to keep the local time, or {new} to \
+             keep the moment"
+        );
         check.add_problem("/starts_local", "missing", detail);
     }
 }
 
-async fn venue_by_id(app: &App, cx: Context, check: &mut Check, text: &str) -> BackendResult<Option<Arc<Venue>>> {
+async fn venue_by_id(
+    app: &App,
+    cx: Context,
+    check: &mut Check,
+    text: &str,
+) -> BackendResult<Option<Arc<Venue>>> {
     let Some(id) = check.id("/venue", text) else { return Ok(None) };
     let venue = found(app.backend.venue(cx, id).await)?;
     if venue.is_none() {
@@ -136,8 +159,14 @@ async fn venue_by_id(app: &App, cx: Context, check: &mut Check, text: &str) -> B
 fn venue_input(check: &mut Check, object: &Value) -> Option<VenueInput> {
     match VenueInput::deserialize(object) {
         Ok(body) if object.is_object() => return Some(body.checked(check, "/venue", true)),
-        Err(error) if object.is_object() => check.add_problem("/venue", "invalid", error.to_string()),
-        _ => check.add_problem("/venue", "invalid", "must be the id of a venue, or an object with name, city and time_zone"),
+        Err(error) if object.is_object() => {
+            check.add_problem("/venue", "invalid", error.to_string())
+        }
+        _ => check.add_problem(
+            "/venue",
+            "invalid",
+            "must be the id of a venue, or an object with name, city and time_zone",
+        ),
     }
     None
 }
@@ -146,10 +175,13 @@ async fn uploaded_plan(check: &mut Check, object: &Value) -> HttpResult<Option<I
     match read_plan(object.to_string().into(), Fix::None).await? {
         Ok(imported) => return Ok(Some(imported)),
         Err(ImportError::Invalid(problems)) => {
-            problems
-                .listed
-                .iter()
-                .for_each(|one| check.add_problem(format!("/plan{}", one.pointer), one.code.into_str(), one.detail.clone()));
+            problems.listed.iter().for_each(|one| {
+                check.add_problem(
+                    format!("/plan{}", one.pointer),
+                    one.code.into_str(),
+                    one.detail.clone(),
+                )
+            });
         }
         Err(error) => check.add_problem("/plan", "unknown_format", error.to_string()),
     }

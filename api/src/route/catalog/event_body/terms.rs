@@ -4,7 +4,9 @@ use boxoffice_ledger::command::{Event, EventStatus, RefundWho, SaleTerms};
 use boxoffice_ledger::limits::{HOLD_ITEMS_MAX, HOLD_TTL_RANGE, OFFER_TTL_MAX, PRICE_MAX};
 use boxoffice_ledger::model::orders::TaxRate;
 use boxoffice_ledger::model::pricing::{BPS, Policy};
-use boxoffice_ledger::model::ticket_types::{GATE_NOTE_CHARS_MAX, TYPE_NAME_CHARS_MAX, TYPES_MAX, TicketType, TypePrice};
+use boxoffice_ledger::model::ticket_types::{
+    GATE_NOTE_CHARS_MAX, TYPE_NAME_CHARS_MAX, TYPES_MAX, TicketType, TypePrice,
+};
 use boxoffice_ledger::model::tickets::{DOORS_MAX, EntryTerms, Reentry};
 use boxoffice_ledger::time::{Millis, Timestamp};
 use schemars::JsonSchema;
@@ -31,7 +33,8 @@ const HOURS_BEFORE_MAX: u64 = 8784;
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct EntryBody {
-    /// `out_then_in` admits again after an exit scan. `daily` also admits again on each day, from 5:00 at the venue.
+    /// `out_then_in` admits again after an exit scan. `daily` also admits again on each day, from
+    /// 5:00 at the venue.
     #[schemars(extend("enum" = ["none", "out_then_in", "daily", "times", null]))]
     reentry: Option<String>,
     /// With `times`: how often a ticket admits in total.
@@ -40,7 +43,8 @@ pub struct EntryBody {
     /// How many seconds before the start the doors open; by default, 6 hours.
     #[schemars(range(max = DOORS_MAX.0 / 1000))]
     doors_before_s: Option<u64>,
-    /// How many seconds after the start the doors close; by default, at `ends_at`, but not within 12 hours.
+    /// How many seconds after the start the doors close; by default, at `ends_at`, but not within
+    /// 12 hours.
     #[serde(default, deserialize_with = "nullable")]
     #[schemars(with = "Option<u64>", range(max = DOORS_MAX.0 / 1000))]
     doors_after_s: Option<Option<u64>>,
@@ -79,16 +83,19 @@ pub struct RefundPolicyBody {
 pub struct TicketTypeBody {
     #[schemars(length(max = TYPE_NAME_CHARS_MAX), pattern(LINE))]
     name: String,
-    /// The share of the seat's price that it costs, in basis points: 7500 is three quarters, and 0 is free.
+    /// The share of the seat's price that it costs, in basis points: 7500 is three quarters, and 0
+    /// is free.
     #[schemars(range(max = BPS))]
     percent_bps: Option<u32>,
-    /// A fixed price in minor units. It must not exceed the highest price of the event. A seat that costs less keeps its price.
+    /// A fixed price in minor units. It must not exceed the highest price of the event. A seat that
+    /// costs less keeps its price.
     #[schemars(range(max = PRICE_MAX))]
     amount: Option<u64>,
     /// Most tickets of this type in one order.
     #[schemars(range(min = 1, max = HOLD_ITEMS_MAX))]
     per_order_max: Option<u32>,
-    /// Whether it is only sold together with a ticket that does not have this condition, as for a companion.
+    /// Whether it is only sold together with a ticket that does not have this condition, as for a
+    /// companion.
     accompanied: Option<bool>,
     /// What the gate shows with such a ticket, such as "Check student card".
     #[schemars(length(max = GATE_NOTE_CHARS_MAX))]
@@ -111,16 +118,28 @@ pub fn apply(body: &EventBody, check: &mut Check, event: &mut Event, hold_ttl_mi
         terms.hold_ttl = Millis::from_secs(seconds.min(HOLD_TTL_S_MAX));
     }
     if let Some(seconds) = body.offer_ttl_s {
-        check.range("/offer_ttl_s", seconds.unwrap_or(hold_ttl_min_s), hold_ttl_min_s, OFFER_TTL_S_MAX);
+        check.range(
+            "/offer_ttl_s",
+            seconds.unwrap_or(hold_ttl_min_s),
+            hold_ttl_min_s,
+            OFFER_TTL_S_MAX,
+        );
         terms.offer_ttl = seconds.map(|seconds| Millis::from_secs(seconds.min(OFFER_TTL_S_MAX)));
     }
     check.range("/per_user_limit", body.per_user_limit.unwrap_or(0).into(), 0, PER_USER_MAX.into());
-    check.range("/abandoned_holds_max", body.abandoned_holds_max.unwrap_or(0).into(), 0, ABANDONED_HOLDS_MAX.into());
+    check.range(
+        "/abandoned_holds_max",
+        body.abandoned_holds_max.unwrap_or(0).into(),
+        0,
+        ABANDONED_HOLDS_MAX.into(),
+    );
     terms.per_user_limit = body.per_user_limit.unwrap_or(terms.per_user_limit);
     terms.abandoned_holds_max = body.abandoned_holds_max.unwrap_or(terms.abandoned_holds_max);
     terms.orphan_rule = body.orphan_rule.unwrap_or(terms.orphan_rule);
     match (&body.on_sale_at, body.open_sale) {
-        (Some(Some(_)), Some(false)) => check.add_problem("/open_sale", "conflict", "must not be false if on_sale_at is set"),
+        (Some(Some(_)), Some(false)) => {
+            check.add_problem("/open_sale", "conflict", "must not be false if on_sale_at is set")
+        }
         (Some(Some(text)), _) => {
             terms.opens_at = Some(check.timestamp("/on_sale_at", text));
             terms.opens_by_hand = false;
@@ -150,22 +169,46 @@ pub fn apply(body: &EventBody, check: &mut Check, event: &mut Event, hold_ttl_mi
 pub fn check_amounts_replaced(body: &EventBody, check: &mut Check, old: &SaleTerms) {
     let kept = [
         ("/prices", body.prices.is_none() && old.prices.iter().any(|price| *price > 0)),
-        ("/pricing", body.pricing.is_none() && old.pricing.iter().any(|policy| *policy != Policy::Fixed)),
-        ("/ticket_types", body.ticket_types.is_none() && old.ticket_types.iter().any(|one| matches!(one.price, TypePrice::Fixed(1..)))),
-        ("/refunds/keep_fixed", body.refunds.as_ref().is_none_or(|refunds| refunds.keep_fixed.is_none()) && old.refunds.keep_fixed > 0),
+        (
+            "/pricing",
+            body.pricing.is_none() && old.pricing.iter().any(|policy| *policy != Policy::Fixed),
+        ),
+        (
+            "/ticket_types",
+            body.ticket_types.is_none()
+                && old.ticket_types.iter().any(|one| matches!(one.price, TypePrice::Fixed(1..))),
+        ),
+        (
+            "/refunds/keep_fixed",
+            body.refunds.as_ref().is_none_or(|refunds| refunds.keep_fixed.is_none())
+                && old.refunds.keep_fixed > 0,
+        ),
     ];
     for (pointer, _) in kept.into_iter().filter(|(_, is_kept)| *is_kept) {
-        check.add_problem(pointer, "missing", "is required with another currency: amounts are not converted");
+        check.add_problem(
+            pointer,
+            "missing",
+            "is required with another currency: amounts are not converted",
+        );
     }
 }
 
 /// The types in the body, merged by name with those that must be kept.
-fn ticket_types(check: &mut Check, bodies: &[TicketTypeBody], kept: &[TicketType]) -> Vec<TicketType> {
-    let mut types: Vec<TicketType> = kept.iter().map(|old| TicketType { is_active: false, ..old.clone() }).collect();
+fn ticket_types(
+    check: &mut Check,
+    bodies: &[TicketTypeBody],
+    kept: &[TicketType],
+) -> Vec<TicketType> {
+    let mut types: Vec<TicketType> =
+        kept.iter().map(|old| TicketType { is_active: false, ..old.clone() }).collect();
     for (at, body) in bodies.iter().enumerate().take(TYPES_MAX + 1) {
         let new = body.ticket_type(check, &format!("/ticket_types/{at}"));
         if bodies[..at].iter().any(|other| other.name.trim() == new.name) {
-            check.add_problem(format!("/ticket_types/{at}/name"), "duplicate", "another type has this name");
+            check.add_problem(
+                format!("/ticket_types/{at}/name"),
+                "duplicate",
+                "another type has this name",
+            );
         }
         match types.iter_mut().find(|old| old.name == new.name) {
             Some(old) => *old = new,
@@ -173,7 +216,11 @@ fn ticket_types(check: &mut Check, bodies: &[TicketTypeBody], kept: &[TicketType
         }
     }
     if types.len() > TYPES_MAX {
-        check.add_problem("/ticket_types", "too_many", format!("an event has at most {TYPES_MAX} types, including those switched off"));
+        check.add_problem(
+            "/ticket_types",
+            "too_many",
+            format!("an event has at most {TYPES_MAX} types, including those switched off"),
+        );
     }
     types
 }
@@ -183,16 +230,31 @@ impl TicketTypeBody {
         let field = |name| format!("{pointer}/{name}");
         check.range(&field("percent_bps"), self.percent_bps.unwrap_or(0).into(), 0, BPS.into());
         check.range(&field("amount"), self.amount.unwrap_or(0), 0, PRICE_MAX);
-        check.range(&field("per_order_max"), self.per_order_max.unwrap_or(1).into(), 1, HOLD_ITEMS_MAX.into());
+        check.range(
+            &field("per_order_max"),
+            self.per_order_max.unwrap_or(1).into(),
+            1,
+            HOLD_ITEMS_MAX.into(),
+        );
         if self.percent_bps.is_some() == self.amount.is_some() {
-            check.add_problem(field("percent_bps"), "invalid", "exactly one of percent_bps and amount is required");
+            check.add_problem(
+                field("percent_bps"),
+                "invalid",
+                "exactly one of percent_bps and amount is required",
+            );
         }
         TicketType {
             name: check.line(&field("name"), &self.name, TYPE_NAME_CHARS_MAX),
-            price: self.amount.map_or(TypePrice::Percent(self.percent_bps.unwrap_or(BPS)), TypePrice::Fixed),
+            price: self
+                .amount
+                .map_or(TypePrice::Percent(self.percent_bps.unwrap_or(BPS)), TypePrice::Fixed),
             per_order_max: self.per_order_max,
             is_accompanied: self.accompanied.unwrap_or(false),
-            gate_note: check.optional_line(&field("gate_note"), self.gate_note.as_deref().unwrap_or_default(), GATE_NOTE_CHARS_MAX),
+            gate_note: check.optional_line(
+                &field("gate_note"),
+                self.gate_note.as_deref().unwrap_or_default(),
+                GATE_NOTE_CHARS_MAX,
+            ),
             is_active: self.active.unwrap_or(true),
         }
     }
@@ -206,9 +268,15 @@ impl RefundPolicyBody {
             (_, Some(Some(1..))) => ("/refunds/until_hours_before", 0),
             _ => return,
         };
-        if super::has_start(check) && event.terms.refunds.deadline(event.expected_start()).0.saturating_sub(earlier) > event.doors().open.0
+        if super::has_start(check)
+            && event.terms.refunds.deadline(event.expected_start()).0.saturating_sub(earlier)
+                > event.doors().open.0
         {
-            check.add_problem(pointer, "after_doors", "must not be after the doors open: see entry.doors_before_s");
+            check.add_problem(
+                pointer,
+                "after_doors",
+                "must not be after the doors open: see entry.doors_before_s",
+            );
         }
     }
 
@@ -218,20 +286,30 @@ impl RefundPolicyBody {
         let policy = &mut event.terms.refunds;
         match self.who.as_deref().map(str::parse) {
             Some(Ok(who)) => policy.who = who,
-            Some(Err(_)) => check.add_problem("/refunds/who", "invalid", "must be staff, buyer or nobody"),
+            Some(Err(_)) => {
+                check.add_problem("/refunds/who", "invalid", "must be staff, buyer or nobody")
+            }
             None => (),
         }
+
         let until = self.until.as_ref().and_then(Option::as_deref);
         let hours = self.until_hours_before.flatten();
         if until.is_some() && hours.is_some() {
-            check.add_problem("/refunds/until", "conflict", "must not be combined with until_hours_before");
+            check.add_problem(
+                "/refunds/until",
+                "conflict",
+                "must not be combined with until_hours_before",
+            );
         }
         check.range("/refunds/until_hours_before", hours.unwrap_or(0), 0, HOURS_BEFORE_MAX);
         if self.until.is_some() || hours.is_some() {
-            policy.until = until.map(|text| Timestamp(check.timestamp("/refunds/until", text).0.saturating_add(earlier)));
+            policy.until = until.map(|text| {
+                Timestamp(check.timestamp("/refunds/until", text).0.saturating_add(earlier))
+            });
         }
         if self.until_hours_before.is_some() || until.is_some() {
-            policy.before_start = hours.map(|hours| Millis::from_mins(hours.min(HOURS_BEFORE_MAX) * 60));
+            policy.before_start =
+                hours.map(|hours| Millis::from_mins(hours.min(HOURS_BEFORE_MAX) * 60));
         }
         check.range("/refunds/keep_bps", self.keep_bps.unwrap_or(0).into(), 0, BPS.into());
         check.range("/refunds/keep_fixed", self.keep_fixed.unwrap_or(0), 0, PRICE_MAX);
@@ -248,9 +326,16 @@ impl EntryBody {
             (Some("out_then_in"), None) => terms.reentry = Reentry::OutThenIn,
             (Some("daily"), None) => terms.reentry = Reentry::Daily,
             (Some("times"), Some(times @ 1..)) => terms.reentry = Reentry::Times(times),
-            (Some("times"), _) => check.add_problem("/entry/times", "out_of_range", "must be at least 1"),
-            _ => check.add_problem("/entry/reentry", "invalid", "must be none, out_then_in, daily, or times together with the field times"),
+            (Some("times"), _) => {
+                check.add_problem("/entry/times", "out_of_range", "must be at least 1")
+            }
+            _ => check.add_problem(
+                "/entry/reentry",
+                "invalid",
+                "must be none, out_then_in, daily, or times together with the field times",
+            ),
         }
+
         let mut doors = |pointer, seconds: u64| {
             check.range(pointer, seconds, 0, DOORS_MAX.0 / 1000);
             Millis::from_secs(seconds.min(DOORS_MAX.0 / 1000))
@@ -262,7 +347,8 @@ impl EntryBody {
             terms.doors_after = seconds.map(|seconds| doors("/entry/doors_after_s", seconds));
         }
         if let Some(text) = &self.transfer_until {
-            terms.transfer_until = text.as_deref().map(|text| check.timestamp("/entry/transfer_until", text));
+            terms.transfer_until =
+                text.as_deref().map(|text| check.timestamp("/entry/transfer_until", text));
         }
         terms.transfer = self.transfer.unwrap_or(terms.transfer);
     }

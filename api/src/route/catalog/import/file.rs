@@ -1,4 +1,5 @@
-//! Files as the body of an import. They become the same events that `boxoffice event import` sends for them.
+//! Files as the body of an import. They become the same events that `boxoffice event import` sends
+//! for them.
 
 use axum::http::{HeaderMap, header};
 use boxoffice_import::listings::{self, ListingError, Listings, Options};
@@ -17,7 +18,8 @@ const SKIPPED_MAX: usize = 1_000;
 
 #[derive(Deserialize, JsonSchema)]
 pub struct FileQuery {
-    /// Puts the events on sale, also the drafts of an earlier import. An event that overlaps another at its venue stays a draft.
+    /// Puts the events on sale, also the drafts of an earlier import. An event that overlaps
+    /// another at its venue stays a draft.
     pub publish: Option<bool>,
     /// For a file without prices: the price of every place, in minor units.
     price: Option<Number<u64>>,
@@ -27,7 +29,8 @@ pub struct FileQuery {
     capacity: Option<Number<u32>>,
     /// For a file without time zones: the IANA name for all its venues.
     time_zone: Option<String>,
-    /// For a CSV file: whether the day or the month is first in dates such as 01/05/2027. Without it, such dates are refused.
+    /// For a CSV file: whether the day or the month is first in dates such as 01/05/2027. Without
+    /// it, such dates are refused.
     #[schemars(extend("enum" = ["dmy", "mdy"]))]
     date_order: Option<String>,
 }
@@ -59,39 +62,69 @@ impl FileQuery {
             currency: self.currency,
             capacity: self.capacity.map(|capacity| capacity.0),
             time_zone: self.time_zone,
-            date_order: date_order.map_err(|_| HttpProblem::field("?date_order", "invalid", "must be dmy or mdy"))?,
+            date_order: date_order
+                .map_err(|_| HttpProblem::field("?date_order", "invalid", "must be dmy or mdy"))?,
         })
     }
 }
 
 /// Refuses a stated encoding that would be misread.
 pub fn check_charset(headers: &HeaderMap) -> HttpResult<()> {
-    let kind = headers.get(header::CONTENT_TYPE).and_then(|kind| kind.to_str().ok()).unwrap_or_default().to_ascii_lowercase();
-    match kind.split(';').find_map(|part| part.trim().strip_prefix("charset=")).map(|name| name.trim_matches('"')) {
-        None | Some("utf-8" | "utf8" | "utf-16" | "utf-16le" | "utf-16be" | "us-ascii" | "iso-8859-1" | "windows-1252") => Ok(()),
-        Some(other) => Err(HttpProblem::field("", "unknown_format", format!("the charset {other} cannot be read: save the file as UTF-8"))),
+    let kind = headers
+        .get(header::CONTENT_TYPE)
+        .and_then(|kind| kind.to_str().ok())
+        .unwrap_or_default()
+        .to_ascii_lowercase();
+    match kind
+        .split(';')
+        .find_map(|part| part.trim().strip_prefix("charset="))
+        .map(|name| name.trim_matches('"'))
+    {
+        None
+        | Some(
+            "utf-8" | "utf8" | "utf-16" | "utf-16le" | "utf-16be" | "us-ascii" | "iso-8859-1"
+            | "windows-1252",
+        ) => Ok(()),
+        Some(other) => Err(HttpProblem::field(
+            "",
+            "unknown_format",
+            format!("the charset {other} cannot be read: save the file as UTF-8"),
+        )),
     }
 }
 
-/// Reads a body that is not a list of events in our own JSON. If it was sent as JSON, `not_ours` says what is wrong with it.
+/// Reads a body that is not a list of events in our own JSON. If it was sent as JSON, `not_ours`
+/// says what is wrong with it.
 ///
 /// # Errors
 /// 422 if the format is unknown, or if no event can be read.
-pub async fn read(body: Bytes, options: Options, not_ours: Option<HttpProblem>) -> HttpResult<Upload> {
+pub async fn read(
+    body: Bytes,
+    options: Options,
+    not_ours: Option<HttpProblem>,
+) -> HttpResult<Upload> {
     let read = move || match (listings::read(&body, &options), not_ours) {
         (Ok(found), _) => upload(found),
-        (Err(ListingError::UnknownFormat), Some(problem)) if !is_foreign_json(&body) => Err(problem),
-        (Err(ListingError::Table { line, detail }), _) => Err(HttpProblem::field(format!("line {line}"), "invalid", detail)),
+        (Err(ListingError::UnknownFormat), Some(problem)) if !is_foreign_json(&body) => {
+            Err(problem)
+        }
+        (Err(ListingError::Table { line, detail }), _) => {
+            Err(HttpProblem::field(format!("line {line}"), "invalid", detail))
+        }
         (Err(error), _) => Err(HttpProblem::field("", "unknown_format", error.to_string())),
     };
     // Parsing a large file would block a thread that serves other requests.
-    tokio::task::spawn_blocking(read).await.map_err(|_| HttpProblem::new(Code::Internal, "The file could not be read."))?
+    tokio::task::spawn_blocking(read)
+        .await
+        .map_err(|_| HttpProblem::new(Code::Internal, "The file could not be read."))?
 }
 
 /// Whether the body is JSON with some content, but no attempt at our own format.
 fn is_foreign_json(body: &[u8]) -> bool {
     match serde_json::from_slice(body) {
-        Ok(serde_json::Value::Object(fields)) => !fields.is_empty() && !fields.contains_key("events"),
+        Ok(serde_json::Value::Object(fields)) => {
+            !fields.is_empty() && !fields.contains_key("events")
+        }
         Ok(serde_json::Value::Array(items)) => !items.is_empty(),
         _ => false,
     }
@@ -99,12 +132,19 @@ fn is_foreign_json(body: &[u8]) -> bool {
 
 fn upload(found: Listings) -> HttpResult<Upload> {
     let skipped = found.skipped.into_iter().take(SKIPPED_MAX);
-    let skipped: Vec<SkippedEntryOut> =
-        skipped.map(|skip| SkippedEntryOut { pointer: skip.pointer, code: skip.code.into_str(), detail: skip.detail }).collect();
+    let skipped: Vec<SkippedEntryOut> = skipped
+        .map(|skip| SkippedEntryOut {
+            pointer: skip.pointer,
+            code: skip.code.into_str(),
+            detail: skip.detail,
+        })
+        .collect();
     if found.listings.is_empty() {
-        let problem = HttpProblem::new(Code::ValidationFailed, "The file has no event that can be read.");
+        let problem =
+            HttpProblem::new(Code::ValidationFailed, "The file has no event that can be read.");
         return Err(problem.with("errors", serde_json::to_value(skipped).unwrap_or_default()));
     }
+
     let mut upload = Upload { skipped, warnings: found.warnings, ..Upload::default() };
     for listing in found.listings {
         let event = listing.to_json(None);

@@ -37,7 +37,10 @@ impl Counting {
             None => 0,
         };
         let counting = Self { prefix: prefix.into(), first, step };
-        let fits = names.iter().enumerate().all(|(seat, &name)| counting.name(seat).as_deref() == Some(name));
+        let fits = names
+            .iter()
+            .enumerate()
+            .all(|(seat, &name)| counting.name(seat).as_deref() == Some(name));
         fits.then_some(counting)
     }
 }
@@ -74,7 +77,8 @@ pub(super) struct PackedRow {
 pub(super) fn pack(row: &Row) -> PackedRow {
     let names: Vec<&str> = row.seats.iter().map(|seat| seat.name.as_str()).collect();
     let counting = Counting::of(&names);
-    let names = if counting.is_some() { Vec::new() } else { names.into_iter().map(String::from).collect() };
+    let names =
+        if counting.is_some() { Vec::new() } else { names.into_iter().map(String::from).collect() };
     let counting = counting.unwrap_or_default();
     let plain = row.seats.iter().all(|seat| seat.kind == SeatKind::Standard);
     PackedRow {
@@ -100,25 +104,34 @@ pub(super) fn decode(decoder: &mut Decoder<'_>, seats_most: usize) -> Result<Row
     if end - start > ROW_BYTES_MAX {
         return Err(CodecError::broken("a row of more than 1 MiB"));
     }
+
     let row: PackedRow = read_record(&decoder.input()[start..end])?;
     decoder.set_position(end);
     let seats = row.seats as usize;
     if seats > seats_most {
         return Err(CodecError::broken("too many seats"));
     }
+
     let names = read_names(&row, seats)?;
     let levels = read_runs(&row.levels, seats)?;
-    let kinds = if row.kinds.is_empty() { alloc::vec![0; seats] } else { read_runs(&row.kinds, seats)? };
+    let kinds =
+        if row.kinds.is_empty() { alloc::vec![0; seats] } else { read_runs(&row.kinds, seats)? };
     if row.xs.len() != seats || row.ys.len() != seats {
-        return Err(CodecError::broken("the number of coordinates in a row differs from its number of seats"));
+        return Err(CodecError::broken(
+            "the number of coordinates in a row differs from its number of seats",
+        ));
     }
+
     let points = sums(&row.xs).zip(sums(&row.ys)).map(|(x, y)| Point { x, y });
     let mut read = Row { name: row.name, seats: Vec::with_capacity(seats) };
     for (((name, level), kind), at) in names.into_iter().zip(levels).zip(kinds).zip(points) {
-        let level = u16::try_from(level).map_err(|_| CodecError::broken("an invalid price level"))?;
+        let level =
+            u16::try_from(level).map_err(|_| CodecError::broken("an invalid price level"))?;
         read.seats.push(Seat { name, level: LevelIndex(level), at, kind: read_kind(kind)? });
     }
-    if read.name.len() > NAME_BYTES_MAX || read.seats.iter().any(|seat| seat.name.len() > NAME_BYTES_MAX) {
+    if read.name.len() > NAME_BYTES_MAX
+        || read.seats.iter().any(|seat| seat.name.len() > NAME_BYTES_MAX)
+    {
         return Err(CodecError::broken("a name in a row is too long"));
     }
     Ok(read)
@@ -137,7 +150,8 @@ fn read_names(row: &PackedRow, seats: usize) -> Result<Vec<String>, CodecError> 
         return Err(CodecError::broken("a name in a row is too long"));
     }
     let counting = Counting { prefix: row.prefix.clone(), first: row.first, step: row.step };
-    let name = |seat| counting.name(seat).ok_or_else(|| CodecError::broken("seat numbers out of range"));
+    let name =
+        |seat| counting.name(seat).ok_or_else(|| CodecError::broken("seat numbers out of range"));
     (0..seats).map(name).collect()
 }
 

@@ -16,15 +16,26 @@ fn bowl(sections: u32, rows: u32, seats: u32) -> Plan {
         let across = along % 2000 - 1000;
         let radius = 5000 + row as i32 * 80;
         let at = Point { x: across * 50, y: radius - across * across / (2 * radius) };
-        Seat { name: (seat + 1).to_string(), level: LevelIndex((section % 4) as u16), at, kind: SeatKind::Standard }
+        Seat {
+            name: (seat + 1).to_string(),
+            level: LevelIndex((section % 4) as u16),
+            at,
+            kind: SeatKind::Standard,
+        }
     };
-    let row = |section, number: u32| Row { name: (number + 1).to_string(), seats: (0..seats).map(|s| seat(section, number, s)).collect() };
+    let row = |section, number: u32| Row {
+        name: (number + 1).to_string(),
+        seats: (0..seats).map(|s| seat(section, number, s)).collect(),
+    };
     let level = |number: u32| Level { name: format!("Category {number}"), color: number };
     Plan {
         name: "Bowl".to_string(),
         levels: (0..4).map(level).collect(),
         sections: (0..sections)
-            .map(|number| Section { name: (100 + number).to_string(), rows: (0..rows).map(|r| row(number, r)).collect() })
+            .map(|number| Section {
+                name: (100 + number).to_string(),
+                rows: (0..rows).map(|r| row(number, r)).collect(),
+            })
             .collect(),
         areas: vec![],
         focal: Point { x: 0, y: 0 },
@@ -48,18 +59,39 @@ fn a_bowl_of_82500_seats_is_small() {
 }
 
 fn seats() -> impl Strategy<Value = Vec<Seat>> {
-    let kinds = [SeatKind::Standard, SeatKind::Accessible, SeatKind::Companion, SeatKind::Restricted];
-    let seat = ("[A-C]{0,1}[0-9]{0,11}", 0_u16..3, any::<i32>(), any::<i32>(), proptest::sample::select(kinds.to_vec()));
+    let kinds =
+        [SeatKind::Standard, SeatKind::Accessible, SeatKind::Companion, SeatKind::Restricted];
+    let seat = (
+        "[A-C]{0,1}[0-9]{0,11}",
+        0_u16..3,
+        any::<i32>(),
+        any::<i32>(),
+        proptest::sample::select(kinds.to_vec()),
+    );
     let odd = proptest::collection::vec(
-        seat.prop_map(|(name, level, x, y, kind)| Seat { name, level: LevelIndex(level), at: Point { x, y }, kind }),
+        seat.prop_map(|(name, level, x, y, kind)| Seat {
+            name,
+            level: LevelIndex(level),
+            at: Point { x, y },
+            kind,
+        }),
         0..6,
     );
-    let counting = ("[A-Z]{0,2}", any::<u32>(), -3_i64..4, 0_u32..30).prop_map(|(prefix, first, step, count)| {
-        let name = |seat: u32| format!("{prefix}{}", (i64::from(first) + step * i64::from(seat)).unsigned_abs());
-        let at = |seat: u32| Point { x: seat as i32 * 50, y: 7 };
-        let seat = |seat| Seat { name: name(seat), level: LevelIndex(0), at: at(seat), kind: SeatKind::Standard };
-        (0..count).map(seat).collect::<Vec<_>>()
-    });
+    let counting = ("[A-Z]{0,2}", any::<u32>(), -3_i64..4, 0_u32..30).prop_map(
+        |(prefix, first, step, count)| {
+            let name = |seat: u32| {
+                format!("{prefix}{}", (i64::from(first) + step * i64::from(seat)).unsigned_abs())
+            };
+            let at = |seat: u32| Point { x: seat as i32 * 50, y: 7 };
+            let seat = |seat| Seat {
+                name: name(seat),
+                level: LevelIndex(0),
+                at: at(seat),
+                kind: SeatKind::Standard,
+            };
+            (0..count).map(seat).collect::<Vec<_>>()
+        },
+    );
     prop_oneof![odd, counting]
 }
 
@@ -67,7 +99,10 @@ proptest! {
     #[test]
     fn any_row_survives(rows in proptest::collection::vec(("[A-Z]{0,3}", seats()), 0..6)) {
         let rows: Vec<Row> = rows.into_iter().map(|(name, seats)| Row { name, seats }).collect();
-        let plan = Plan { sections: vec![Section { name: "S".to_string(), rows }, Section::default()], ..small() };
+        let plan = Plan {
+            sections: vec![Section { name: "S".to_string(), rows }, Section::default()],
+            ..small()
+        };
         let bytes = encode_plan(&plan);
         prop_assert_eq!(decode_plan(&bytes).unwrap(), plan);
     }
@@ -103,7 +138,8 @@ fn row(change: impl FnOnce(&mut PackedRow)) -> Vec<u8> {
 #[test]
 fn hostile_plans_are_refused_cheaply() {
     // A list that claims far more entries than it has, in each position of a plan.
-    let claims = |before: &[u8]| [&[VERSION, 0x85, 0x60], before, &[0x9a, 0xff, 0xff, 0xff, 0xff]].concat();
+    let claims =
+        |before: &[u8]| [&[VERSION, 0x85, 0x60], before, &[0x9a, 0xff, 0xff, 0xff, 0xff]].concat();
     let many_rows: Vec<PackedRow> = (0..200_001).map(|_| PackedRow::default()).collect();
     let cases = [
         ("levels", claims(&[])),
@@ -130,8 +166,10 @@ fn hostile_plans_are_refused_cheaply() {
     for (what, bytes) in cases {
         assert!(matches!(decode_plan(&bytes), Err(CodecError::Broken(_))), "{what}");
     }
+
     let longer = [encode_plan(&small()), vec![0]].concat();
-    let unknown = [longer, vec![VERSION, 0x86, 0x60], vec![VERSION + 1], row(|row| row.kinds = vec![9, 3])];
+    let unknown =
+        [longer, vec![VERSION, 0x86, 0x60], vec![VERSION + 1], row(|row| row.kinds = vec![9, 3])];
     assert!(unknown.iter().all(|bytes| matches!(decode_plan(bytes), Err(CodecError::Unknown(_)))));
 }
 

@@ -1,4 +1,5 @@
-//! Whole sales in simulated time: a crowd that chooses, pays, abandons and stays away, around the controller.
+//! Whole sales in simulated time: a crowd that chooses, pays, abandons and stays away, around the
+//! controller.
 
 use alloc::collections::{BTreeMap, BinaryHeap};
 use alloc::vec;
@@ -98,8 +99,14 @@ struct SaleResult {
     inside: u32,
 }
 
-/// Sells all seats. `drawn` people joined early, `late` others join in second `late_at`, and a share of all of them stays away.
-fn sale(drawn: u64, (late, late_at): (u64, u64), stay_away: f64, habits: BuyerBehaviour) -> SaleResult {
+/// Sells all seats. `drawn` people joined early, `late` others join in second `late_at`, and a
+/// share of all of them stays away.
+fn sale(
+    drawn: u64,
+    (late, late_at): (u64, u64),
+    stay_away: f64,
+    habits: BuyerBehaviour,
+) -> SaleResult {
     let terms = terms(habits.active_max, habits.rate_max, habits.session);
     let mut random = Random(fastrand::Rng::with_seed(1));
     let mut admission = Admission::new(habits.rate_max);
@@ -107,6 +114,7 @@ fn sale(drawn: u64, (late, late_at): (u64, u64), stay_away: f64, habits: BuyerBe
     if drawn == 0 {
         admission.threshold = FIRST_LATE;
     }
+
     let mut crowd = AdmissionInputs {
         uncounted_active: 0,
         uncounted_choosing: 0,
@@ -138,11 +146,12 @@ fn sale(drawn: u64, (late, late_at): (u64, u64), stay_away: f64, habits: BuyerBe
                     if let Some(second) = admission.second_mut(second) {
                         second.choosing -= 1;
                     }
-                    let (event, at) = match (random.0.f64() < ABANDON, random.0.f64() < habits.expire) {
-                        (false, _) => (Event::Pay, now + random.wait(habits.pay)),
-                        (true, true) => (Event::Abandon, now + habits.ttl),
-                        (true, false) => (Event::Abandon, now + random.wait(habits.pay)),
-                    };
+                    let (event, at) =
+                        match (random.0.f64() < ABANDON, random.0.f64() < habits.expire) {
+                            (false, _) => (Event::Pay, now + random.wait(habits.pay)),
+                            (true, true) => (Event::Abandon, now + habits.ttl),
+                            (true, false) => (Event::Abandon, now + random.wait(habits.pay)),
+                        };
                     plans.push(Reverse((at, event, count, second)));
                 }
                 Event::Pay => {
@@ -163,7 +172,12 @@ fn sale(drawn: u64, (late, late_at): (u64, u64), stay_away: f64, habits: BuyerBe
         for _ in 0..arrivals.remove(&now).unwrap_or(0) {
             result.entered += 1;
             admission.enter();
-            plans.push(Reverse((now + random.wait(habits.choose), Event::Choose, 0, admission.second)));
+            plans.push(Reverse((
+                now + random.wait(habits.choose),
+                Event::Choose,
+                0,
+                admission.second,
+            )));
         }
         result.inside = result.inside.max(admission.choosing(&terms) as u32 + crowd.holding);
         if now == late_at {
@@ -171,7 +185,10 @@ fn sale(drawn: u64, (late, late_at): (u64, u64), stay_away: f64, habits: BuyerBe
         }
         admission.step(Steady(now * 1_000_000), &terms, &crowd);
         let turn = crowd.below(admission.threshold) - below;
-        assert!(turn <= 2 * u64::from(habits.rate_max) + 1, "the turn of {turn} people came in second {now}");
+        assert!(
+            turn <= 2 * u64::from(habits.rate_max) + 1,
+            "the turn of {turn} people came in second {now}"
+        );
         below += turn;
         for _ in 0..turn {
             if random.0.f64() >= stay_away {
@@ -188,9 +205,17 @@ fn a_sale_takes_as_long_as_its_buyers() {
     let cases = [
         ("everyone comes", sale(9_900_000, (0, 1), 0.0, REAL), [650, 1_160, 4_500]),
         ("30 % stay away", sale(9_900_000, (0, 1), 0.3, REAL), [650, 1_160, 4_500]),
-        ("30,000 drawn, then 100,000 late", sale(30_000, (100_000, 1), 0.3, REAL), [650, 1_160, 4_500]),
+        (
+            "30,000 drawn, then 100,000 late",
+            sale(30_000, (100_000, 1), 0.3, REAL),
+            [650, 1_160, 4_500],
+        ),
         ("nobody early", sale(0, (100_000, 1), 0.3, REAL), [650, 1_160, 4_500]),
-        ("a quiet quarter of an hour, then 100,000 at once", sale(0, (100_000, 900), 0.3, REAL), [1_550, 2_060, 5_400]),
+        (
+            "a quiet quarter of an hour, then 100,000 at once",
+            sale(0, (100_000, 900), 0.3, REAL),
+            [1_550, 2_060, 5_400],
+        ),
         ("a load test", sale(9_900_000, (0, 1), 0.0, FAST), [69, 78, 130]),
         ("a load test, 30 % stay away", sale(9_900_000, (0, 1), 0.3, FAST), [124, 136, 200]),
     ];
@@ -233,14 +258,20 @@ fn admission_slows_down_with_the_system_but_never_stops() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 48, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(
+        ProptestConfig { cases: 48, failure_persistence: None, ..ProptestConfig::default() }
+    )]
 
-    /// Whatever the figures are, the threshold never falls, and no step lets in more people than the terms allow.
+    /// Whatever the figures are, the threshold never falls, and no step lets in more people than
+    /// the terms allow.
     #[test]
     fn the_threshold_only_rises(
         (active_max, rate_max, minutes) in (1_u32.., 1_u32.., 1_u64..60),
         drawn in prop_oneof![Just(0), 1_u64..100, 1..=QUEUE_PEOPLE_MAX],
-        steps in prop::collection::vec((any::<(u32, u32, bool)>(), 0_u32..50, prop_oneof![Just(0_u64), 0..1000_u64]), 1..300),
+        steps in prop::collection::vec(
+            (any::<(u32, u32, bool)>(), 0_u32..50, prop_oneof![Just(0_u64), 0..1000_u64]),
+            1..300,
+        ),
     ) {
         let terms = terms(active_max, rate_max, Millis::from_mins(minutes));
         let mut admission = Admission::new(rate_max);
@@ -249,12 +280,26 @@ proptest! {
         for (number, ((free, holding, is_slow), entered, joined)) in (0_u64..).zip(steps) {
             (0..entered).for_each(|_| admission.enter());
             late += joined;
-            let crowd = AdmissionInputs { uncounted_active: 0, uncounted_choosing: 0, free, holding, drawn, late, is_slow, is_paused: false };
+            let crowd = AdmissionInputs {
+                uncounted_active: 0,
+                uncounted_choosing: 0,
+                free,
+                holding,
+                drawn,
+                late,
+                is_slow,
+                is_paused: false,
+            };
             let before = admission.threshold;
             admission.step(Steady(number * 1_000_000), &terms, &crowd);
             prop_assert!(admission.threshold >= before);
-            prop_assert!(before >= FIRST_LATE || admission.threshold <= FIRST_LATE, "a step went beyond the border");
-            prop_assert!(crowd.below(admission.threshold) - crowd.below(before) <= u64::from(rate_max) + 1);
+            prop_assert!(
+                before >= FIRST_LATE || admission.threshold <= FIRST_LATE,
+                "a step went beyond the border"
+            );
+            prop_assert!(
+                crowd.below(admission.threshold) - crowd.below(before) <= u64::from(rate_max) + 1
+            );
             prop_assert!(admission.threshold <= FIRST_LATE + late + u64::from(rate_max));
         }
     }

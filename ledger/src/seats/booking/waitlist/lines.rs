@@ -1,7 +1,9 @@
-//! The index of a waiting list. It finds the next buyer for a seat without looking at those who cannot use it, of whom a tout can create
-//! thousands. Buyers for whom the same seats fit stand in one line, and only the first of each line is looked at.
+//! The index of a waiting list. It finds the next buyer for a seat without looking at those who
+//! cannot use it, of whom a tout can create thousands. Buyers for whom the same seats fit stand in
+//! one line, and only the first of each line is looked at.
 //!
-//! The index is derived, and only saves work: a replica that has just loaded a snapshot has other lines, and makes the same offers.
+//! The index is derived, and only saves work: a replica that has just loaded a snapshot has other
+//! lines, and makes the same offers.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
@@ -63,23 +65,35 @@ impl Lines {
 
     pub(crate) fn insert(&mut self, waiting: Waiting) {
         self.order.insert(waiting);
-        waiting.max_price.into_iter().for_each(|price| _ = self.by_price.insert((price, waiting.user)));
+        waiting
+            .max_price
+            .into_iter()
+            .for_each(|price| _ = self.by_price.insert((price, waiting.user)));
         self.line_up(waiting, None);
     }
 
     pub(crate) fn remove(&mut self, waiting: Waiting) {
         self.order.remove(waiting);
-        waiting.max_price.into_iter().for_each(|price| _ = self.by_price.remove((price, waiting.user)));
+        waiting
+            .max_price
+            .into_iter()
+            .for_each(|price| _ = self.by_price.remove((price, waiting.user)));
         self.take(waiting.user);
     }
 
-    /// Follows the present prices, limits and time. Moves only the buyers for whom they make a difference.
+    /// Follows the present prices, limits and time. Moves only the buyers for whom they make a
+    /// difference.
     pub(crate) fn update(&mut self, mut prices: Vec<u64>, limits: (u32, u32), now: Steady) {
         prices.sort_unstable();
         let mut affected = BTreeSet::new();
-        for (at, &new) in prices.iter().enumerate().filter(|&(at, new)| self.prices.get(at) != Some(new)) {
+        for (at, &new) in
+            prices.iter().enumerate().filter(|&(at, new)| self.prices.get(at) != Some(new))
+        {
             let old = self.prices.get(at).copied().unwrap_or(u64::MAX);
-            let between = self.by_price.starting_at((old.min(new), UserId(0))).take_while(|&(price, _)| price <= old.max(new));
+            let between = self
+                .by_price
+                .starting_at((old.min(new), UserId(0)))
+                .take_while(|&(price, _)| price <= old.max(new));
             affected.extend(between.map(|(_, user)| user));
         }
         self.prices = prices;
@@ -88,13 +102,19 @@ impl Lines {
                 self.line_up(waiting, origin);
             }
         }
+
         let has_new_limits = core::mem::replace(&mut self.limits, limits) != limits;
-        self.wake_while(Obstacle::Lapses(Steady(0)), |obstacle| has_new_limits || obstacle <= Obstacle::Lapses(now));
+        self.wake_while(Obstacle::Lapses(Steady(0)), |obstacle| {
+            has_new_limits || obstacle <= Obstacle::Lapses(now)
+        });
     }
 
     /// The first buyer of each line that can afford something.
     pub(crate) fn firsts(&self) -> impl Iterator<Item = (Waiting, Line)> {
-        self.lines.iter().filter(|(line, _)| line.levels > 0).filter_map(|(&line, buyers)| Some((buyers.first()?, line)))
+        self.lines
+            .iter()
+            .filter(|(line, _)| line.levels > 0)
+            .filter_map(|(&line, buyers)| Some((buyers.first()?, line)))
     }
 
     /// The first buyer of a line whose turn comes after this one.
@@ -110,8 +130,13 @@ impl Lines {
     /// Puts a buyer into the line with this origin.
     pub(crate) fn line_up(&mut self, waiting: Waiting, origin: Option<u64>) {
         self.take(waiting.user);
-        let levels = waiting.max_price.map_or(usize::MAX, |most| self.prices.partition_point(|&price| price <= most));
-        self.lines.entry(Line { levels, quantity: waiting.quantity, origin }).or_default().insert(waiting);
+        let levels = waiting
+            .max_price
+            .map_or(usize::MAX, |most| self.prices.partition_point(|&price| price <= most));
+        self.lines
+            .entry(Line { levels, quantity: waiting.quantity, origin })
+            .or_default()
+            .insert(waiting);
         self.spots.insert(waiting.user, (waiting, Spot::InLine(origin, levels)));
     }
 
@@ -122,7 +147,8 @@ impl Lines {
         self.spots.insert(waiting.user, (waiting, Spot::Resting(obstacle)));
     }
 
-    /// Puts an account and the accounts of its person back into the lines, because its seats or lapses have changed.
+    /// Puts an account and the accounts of its person back into the lines, because its seats or
+    /// lapses have changed.
     pub(crate) fn wake(&mut self, user: UserId, person: Option<PersonId>) {
         if self.resting.is_empty() {
             return;
@@ -130,12 +156,18 @@ impl Lines {
         if let Some(&(waiting, Spot::Resting(_))) = self.spots.get(&user) {
             self.line_up(waiting, None);
         }
-        self.wake_while(Obstacle::Limit(person), |obstacle| person.is_some() && obstacle == Obstacle::Limit(person));
+        self.wake_while(Obstacle::Limit(person), |obstacle| {
+            person.is_some() && obstacle == Obstacle::Limit(person)
+        });
     }
 
     fn wake_while(&mut self, from: Obstacle, is_gone: impl Fn(Obstacle) -> bool) {
-        let resting = self.resting.starting_at((from, UserId(0))).take_while(|&(obstacle, _)| is_gone(obstacle));
-        let woken: Vec<Waiting> = resting.filter_map(|(_, user)| Some(self.spots.get(&user)?.0)).collect();
+        let resting = self
+            .resting
+            .starting_at((from, UserId(0)))
+            .take_while(|&(obstacle, _)| is_gone(obstacle));
+        let woken: Vec<Waiting> =
+            resting.filter_map(|(_, user)| Some(self.spots.get(&user)?.0)).collect();
         woken.into_iter().for_each(|waiting| self.line_up(waiting, None));
     }
 
@@ -144,7 +176,11 @@ impl Lines {
         match self.spots.remove(&user) {
             Some((waiting, Spot::InLine(origin, levels))) => {
                 let line = Line { levels, quantity: waiting.quantity, origin };
-                if self.lines.get_mut(&line).is_some_and(|buyers| buyers.remove(waiting) && buyers.is_empty()) {
+                if self
+                    .lines
+                    .get_mut(&line)
+                    .is_some_and(|buyers| buyers.remove(waiting) && buyers.is_empty())
+                {
                     self.lines.remove(&line);
                 }
             }
@@ -156,9 +192,10 @@ impl Lines {
     /// Whether everyone who waits stands in one line or rests.
     pub(crate) fn is_consistent(&self) -> bool {
         let is_placed = |waiting: Waiting| match self.spots.get(&waiting.user) {
-            Some(&(_, Spot::InLine(origin, levels))) => {
-                self.lines.get(&Line { levels, quantity: waiting.quantity, origin }).is_some_and(|buyers| buyers.contains(waiting))
-            }
+            Some(&(_, Spot::InLine(origin, levels))) => self
+                .lines
+                .get(&Line { levels, quantity: waiting.quantity, origin })
+                .is_some_and(|buyers| buyers.contains(waiting)),
             Some(&(_, Spot::Resting(obstacle))) => self.resting.contains((obstacle, waiting.user)),
             None => false,
         };

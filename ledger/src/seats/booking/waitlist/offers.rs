@@ -16,7 +16,8 @@ use crate::time::Millis;
 
 const OFFER: u32 = 182;
 
-/// By default, an offer lasts for this part of the time that is left of the sale: two hours on the day before its end.
+/// By default, an offer lasts for this part of the time that is left of the sale: two hours on the
+/// day before its end.
 const OFFER_PARTS: u64 = 12;
 /// The range of that default. The longest one does not depend on the time of day.
 const OFFER_TIMES: (Millis, Millis) = (Millis::from_mins(30), Millis::from_mins(24 * 60));
@@ -32,7 +33,8 @@ enum Turn {
 }
 
 impl Transaction<'_> {
-    /// Offers free seats to all buyers on the list who can use them now, in the order of their turns.
+    /// Offers free seats to all buyers on the list who can use them now, in the order of their
+    /// turns.
     pub(crate) fn offer_seats(&mut self) {
         self.mark_sold_out();
         while core::mem::take(&mut self.sale.waitlist.is_outdated) && self.has_offers() {
@@ -46,9 +48,11 @@ impl Transaction<'_> {
                     continue;
                 }
                 match self.take_turn(next, line) {
-                    // The offer changed a price, so somebody who comes first may be able to use seats now.
+                    // The offer changed a price, so somebody who comes first may be able to use
+                    // seats now.
                     Turn::Offered if self.sale.waitlist.is_outdated || !self.has_offers() => break,
-                    Turn::Offered | Turn::Passed => turns.extend(self.sale.waitlist.lines.next(line, next).map(|next| (next, line))),
+                    Turn::Offered | Turn::Passed => turns
+                        .extend(self.sale.waitlist.lines.next(line, next).map(|next| (next, line))),
                     Turn::LineIsFull => {}
                     Turn::NoMatchingSeats => _ = unfit.insert((line.quantity, line.levels)),
                 }
@@ -59,20 +63,29 @@ impl Transaction<'_> {
     /// Whether somebody waits, and there is something to offer.
     fn has_offers(&self) -> bool {
         let list = &self.sale.waitlist;
-        let is_served = !list.lines.order().is_empty() && self.sale.queue().is_none_or(Queue::serves_waitlist);
-        is_served && self.check_on_sale(list.sales_end).is_ok() && self.sale.has_ordinary_on_sale(self.now.clock)
+        let is_served =
+            !list.lines.order().is_empty() && self.sale.queue().is_none_or(Queue::serves_waitlist);
+        is_served
+            && self.check_on_sale(list.sales_end).is_ok()
+            && self.sale.has_ordinary_on_sale(self.now.clock)
     }
 
-    /// Offers seats to a buyer. One who is over a limit is set aside, so that the next release does not look at them again.
+    /// Offers seats to a buyer. One who is over a limit is set aside, so that the next release does
+    /// not look at them again.
     fn take_turn(&mut self, next: Waiting, line: Line) -> Turn {
-        let Some(entry) = self.sale.waitlist.buyers.get(&next.user).copied() else { return Turn::Passed };
+        let Some(entry) = self.sale.waitlist.buyers.get(&next.user).copied() else {
+            return Turn::Passed;
+        };
         self.sale.waitlist.lines.checks += 1;
         if let Some(obstacle) = self.obstacle(&entry) {
             self.sale.waitlist.lines.rest(next, obstacle);
             return Turn::Passed;
         }
+
         let origin = self.sale.origin_of(next.user, &entry.bounds, true);
-        if let Some((origin, (full, _))) = origin.and_then(|origin| Some((origin, self.sale.full_origin(origin, next.quantity)?))) {
+        if let Some((origin, (full, _))) =
+            origin.and_then(|origin| Some((origin, self.sale.full_origin(origin, next.quantity)?)))
+        {
             if line.origin == Some(full) || line.origin == Some(origin.0) {
                 return Turn::LineIsFull;
             }
@@ -89,40 +102,68 @@ impl Transaction<'_> {
     fn obstacle(&self, entry: &WaitlistEntry) -> Option<Obstacle> {
         let Waiting { user, quantity, .. } = entry.waiting;
         let has = self.sale.user_count(user);
-        if let Some(until) = has.lapses.waits_until(self.sale.terms.abandoned_holds_max).filter(|until| *until > self.now.steady) {
+        if let Some(until) = has
+            .lapses
+            .waits_until(self.sale.terms.abandoned_holds_max)
+            .filter(|until| *until > self.now.steady)
+        {
             return Some(Obstacle::Lapses(until));
         }
-        let within = self.check_user_limit(user, quantity).and_then(|()| self.check_unpaid_limit(&entry.bounds, has, quantity));
+        let within = self
+            .check_user_limit(user, quantity)
+            .and_then(|()| self.check_unpaid_limit(&entry.bounds, has, quantity));
         within.is_err().then(|| Obstacle::Limit(self.sale.persons.of.get(&user).copied()))
     }
 
     fn make_offer(&mut self, entry: WaitlistEntry, picked: Picked) -> Result<(), Rejection> {
         let event = self.sale.id;
         let user = entry.waiting.user;
-        // The same on every replica. Offers to one buyer at the same time differ in the number of holds.
-        let hash = RecordHasher::new(OFFER).u128(event.0).u128(user.0).u64(self.now.steady.0).u64(self.sale.holds.len() as u64).finish();
+        // The same on every replica. Offers to one buyer at the same time differ in the number of
+        // holds.
+        let hash = RecordHasher::new(OFFER)
+            .u128(event.0)
+            .u128(user.0)
+            .u64(self.now.steady.0)
+            .u64(self.sale.holds.len() as u64)
+            .finish();
         let hold = HoldId::new(self.now.at.as_millis(), event.slot(), hash);
-        self.create_hold(&Buyer { hold, user, expect_total: None, bounds: entry.bounds, is_offer: true }, picked, None)?;
+        self.create_hold(
+            &Buyer { hold, user, expect_total: None, bounds: entry.bounds, is_offer: true },
+            picked,
+            None,
+        )?;
         self.set_waitlist_entry(user, Some(WaitlistEntry { offer: Some(hold), ..entry }));
         self.deliver(user, [Delivery::SeatsHeld { user, event, hold, is_revoked: false }]);
         Ok(())
     }
 
-    /// How long a new offer lasts. It ends with the sale, but leaves as much time to pay as any other hold. Until most seats are paid
-    /// for, it lasts no longer than a hold: otherwise anyone could hold all seats, and release them to their own entries for a day.
+    /// How long a new offer lasts. It ends with the sale, but leaves as much time to pay as any
+    /// other hold. Until most seats are paid for, it lasts no longer than a hold: otherwise anyone
+    /// could hold all seats, and release them to their own entries for a day.
     pub(crate) fn offer_time(&self) -> Millis {
         let terms = &self.sale.terms;
         let left = self.sale.waitlist.sales_end.map(|end| end.since(self.now.clock));
-        let usual = Millis(left.map_or(0, |left| left.0 / OFFER_PARTS)).clamp(OFFER_TIMES.0, OFFER_TIMES.1);
+        let usual =
+            Millis(left.map_or(0, |left| left.0 / OFFER_PARTS)).clamp(OFFER_TIMES.0, OFFER_TIMES.1);
         let totals = &self.sale.totals;
         let is_mostly_sold = totals.sold > totals.held.saturating_add(totals.available);
-        let longest = if is_mostly_sold { left.map_or(Millis(u64::MAX), |left| left.max(terms.hold_ttl)) } else { terms.hold_ttl };
+        let longest = if is_mostly_sold {
+            left.map_or(Millis(u64::MAX), |left| left.max(terms.hold_ttl))
+        } else {
+            terms.hold_ttl
+        };
         terms.offer_ttl.unwrap_or(usual).min(longest)
     }
 
     /// The best free seats for a party, or places of an area if no seats fit.
     pub(crate) fn seats_for(&mut self, quantity: u32, max_price: u64) -> Result<Picked, Rejection> {
-        let choice = Choice::Best { quantity, section: None, max_price: Some(max_price), split: false, accessible: false };
+        let choice = Choice::Best {
+            quantity,
+            section: None,
+            max_price: Some(max_price),
+            split: false,
+            accessible: false,
+        };
         self.best(&choice, None, true)
     }
 
@@ -132,9 +173,15 @@ impl Transaction<'_> {
         match state {
             HoldState::Active | HoldState::Paying => {}
             HoldState::Revoked => {
-                self.set_waitlist_entry(user, entry.map(|entry| WaitlistEntry { offer: None, ..entry }));
+                self.set_waitlist_entry(
+                    user,
+                    entry.map(|entry| WaitlistEntry { offer: None, ..entry }),
+                );
                 if let Some(hold) = entry.and_then(|entry| entry.offer) {
-                    self.deliver(user, [Delivery::SeatsHeld { user, event: self.sale.id, hold, is_revoked: true }]);
+                    self.deliver(
+                        user,
+                        [Delivery::SeatsHeld { user, event: self.sale.id, hold, is_revoked: true }],
+                    );
                 }
             }
             HoldState::Converted | HoldState::Released | HoldState::Expired => {

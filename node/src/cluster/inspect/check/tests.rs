@@ -72,9 +72,18 @@ fn a_new_cluster_is_clean() {
     machines.users.insert(GroupId(2), Default::default());
     for cut in [Cut::Whole, Cut::Ragged] {
         let found = all(&machines, counts, 4, cut);
-        assert_eq!(found.iter().map(|one| (one.group, &*one.kind)).collect::<Vec<_>>(), [(0, "catalog"), (1, "events"), (2, "users")]);
+        assert_eq!(
+            found.iter().map(|one| (one.group, &*one.kind)).collect::<Vec<_>>(),
+            [(0, "catalog"), (1, "events"), (2, "users")]
+        );
         assert!(found.iter().flat_map(|one| &one.findings).all(|finding| finding.violated == 0));
-        let names = |group: usize| found[group].findings.iter().map(|finding| finding.invariant.as_str()).collect::<Vec<_>>();
+        let names = |group: usize| {
+            found[group]
+                .findings
+                .iter()
+                .map(|finding| finding.invariant.as_str())
+                .collect::<Vec<_>>()
+        };
         let across = cut == Cut::Whole;
         assert_eq!(names(1).contains(&"delivery"), across);
         assert_eq!(names(2).contains(&"delivery"), across);
@@ -88,16 +97,28 @@ fn records_without_an_issued_ticket_are_found() {
     let records = vec![Delivery::Ticket(ticket()), Delivery::Order(record())];
     accounts.apply(AT, &AccountCommand::Deliver { records }, &mut Vec::new());
     assert_eq!((accounts.tickets().count(), accounts.orders().count()), (1, 1));
+
     let seats = SeatLedger::default();
     let finding = check_issued(&accounts, |asked| (asked == event()).then_some(&seats));
     assert_eq!((finding.checked, finding.violated), (2, 2));
-    assert!(finding.violations[0].ends_with("never issued") && finding.violations[1].ends_with("never sold"), "{finding:?}");
-    assert_eq!(check_issued(&accounts, |_| None).checked, 0, "a group that is not here says nothing");
+    assert!(
+        finding.violations[0].ends_with("never issued")
+            && finding.violations[1].ends_with("never sold"),
+        "{finding:?}"
+    );
+    assert_eq!(
+        check_issued(&accounts, |_| None).checked,
+        0,
+        "a group that is not here says nothing"
+    );
 }
 
 #[test]
 fn violations_are_counted_beyond_those_that_are_listed() {
     let mut finding = Finding::new("x", "y");
     (0..50).for_each(|number: u32| finding.record(Some(number.to_string())));
-    assert_eq!((finding.checked, finding.violated, finding.violations.len()), (50, 50, boxoffice_api::backend::VIOLATIONS_MAX));
+    assert_eq!(
+        (finding.checked, finding.violated, finding.violations.len()),
+        (50, 50, boxoffice_api::backend::VIOLATIONS_MAX)
+    );
 }

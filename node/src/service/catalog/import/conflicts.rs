@@ -1,4 +1,5 @@
-//! Compares imported events with those of the catalog: an entry may differ from its event, or overlap another one.
+//! Compares imported events with those of the catalog: an entry may differ from its event, or
+//! overlap another one.
 
 use std::collections::BTreeMap;
 
@@ -11,10 +12,12 @@ use boxoffice_ledger::time::Millis;
 
 /// How long an event without an end occupies its venue.
 const USUAL_DURATION: Millis = Millis::from_mins(3 * 60);
-/// An event of the same name that starts this close, and is not in the import, is probably the entry before a correction.
+/// An event of the same name that starts this close, and is not in the import, is probably the
+/// entry before a correction.
 const CORRECTION_MAX: Millis = Millis::from_mins(12 * 60);
 
-/// Refuses an entry that says something else than the event with its key. Optional fields count only if the entry has them.
+/// Refuses an entry that says something else than the event with its key. Optional fields count
+/// only if the entry has them.
 pub fn check_same(old: &Event, new: &Event) -> Result<(), Problem> {
     let fields = [
         ("name", old.name == new.name),
@@ -29,31 +32,68 @@ pub fn check_same(old: &Event, new: &Event) -> Result<(), Problem> {
         ("performers", new.performers.is_empty() || old.performers == new.performers),
         ("status (cancelled)", old.status != EventStatus::Cancelled),
     ];
-    let different: Vec<&str> = fields.into_iter().filter(|(_, is_same)| !is_same).map(|(name, _)| name).collect();
+    let different: Vec<&str> =
+        fields.into_iter().filter(|(_, is_same)| !is_same).map(|(name, _)| name).collect();
     if different.is_empty() {
         return Ok(());
     }
+
     let advice = "Edit that event, delete its draft, or give this entry another key";
-    let detail = format!("{:?} ({}) has the same key, but differs in: {}. {advice}", old.name, old.id, different.join(", "));
+    let detail = format!(
+        "{:?} ({}) has the same key, but differs in: {}. {advice}",
+        old.name,
+        old.id,
+        different.join(", ")
+    );
     Err(Problem { pointer: "/key".into(), code: "differs", detail })
 }
 
-/// For each draft, a warning if its venue has another event at that time. `imported` are all events of the request.
-pub fn overlaps(catalog: &CatalogLedger, drafts: &[Event], imported: &[EventId]) -> Vec<Option<String>> {
-    let mut by_venue: BTreeMap<_, Vec<&Event>> = drafts.iter().map(|draft| (draft.venue, Vec::new())).collect();
-    for event in catalog.events().chain(drafts).filter(|event| event.status != EventStatus::Cancelled && !event.is_undated) {
+/// For each draft, a warning if its venue has another event at that time. `imported` are all events
+/// of the request.
+pub fn overlaps(
+    catalog: &CatalogLedger,
+    drafts: &[Event],
+    imported: &[EventId],
+) -> Vec<Option<String>> {
+    let mut by_venue: BTreeMap<_, Vec<&Event>> =
+        drafts.iter().map(|draft| (draft.venue, Vec::new())).collect();
+    for event in catalog
+        .events()
+        .chain(drafts)
+        .filter(|event| event.status != EventStatus::Cancelled && !event.is_undated)
+    {
         by_venue.entry(event.venue).and_modify(|events| events.push(event));
     }
+
     let warning = |draft: &Event| {
-        let other = by_venue.get(&draft.venue)?.iter().copied().filter(|other| other.id != draft.id).find(|&other| {
-            let (first, second) = if other.starts_at < draft.starts_at { (other, draft) } else { (draft, other) };
-            let gap = second.starts_at.since(first.starts_at);
-            let is_corrected = gap <= CORRECTION_MAX && other.name == draft.name && !imported.contains(&other.id);
-            gap < first.duration.unwrap_or(USUAL_DURATION) || is_corrected
-        })?;
+        let other = by_venue
+            .get(&draft.venue)?
+            .iter()
+            .copied()
+            .filter(|other| other.id != draft.id)
+            .find(|&other| {
+                let (first, second) =
+                    if other.starts_at < draft.starts_at { (other, draft) } else { (draft, other) };
+                let gap = second.starts_at.since(first.starts_at);
+                let is_corrected = gap <= CORRECTION_MAX
+                    && other.name == draft.name
+                    && !imported.contains(&other.id);
+                gap < first.duration.unwrap_or(USUAL_DURATION) || is_corrected
+            })?;
         let venue = catalog.venue(draft.venue)?;
-        let label = |event: &Event| format!("{:?} ({})", event.name, zones::local(event.starts_at, &venue.time_zone).strftime("%F %H:%M"));
-        Some(format!("{} stays a draft, because it may overlap {} at {}: check both", label(draft), label(other), venue.name))
+        let label = |event: &Event| {
+            format!(
+                "{:?} ({})",
+                event.name,
+                zones::local(event.starts_at, &venue.time_zone).strftime("%F %H:%M")
+            )
+        };
+        Some(format!(
+            "{} stays a draft, because it may overlap {} at {}: check both",
+            label(draft),
+            label(other),
+            venue.name
+        ))
     };
     drafts.iter().map(warning).collect()
 }

@@ -24,13 +24,17 @@ impl Names {
             if self.venue_versions.insert(venue.id, venue.version) != Some(venue.version) {
                 let name = place(&venue.name, &venue.city, &venue.time_zone);
                 let holder = self.venue(&name).and_then(|id| catalog.venue(id));
-                if holder.is_none_or(|holder| place(&holder.name, &holder.city, &holder.time_zone) != name) {
+                if holder.is_none_or(|holder| {
+                    place(&holder.name, &holder.city, &holder.time_zone) != name
+                }) {
                     self.venues.insert(name, venue.id);
                 }
             }
         }
         for performer in catalog.performers() {
-            if self.performer_versions.insert(performer.id, performer.version) != Some(performer.version) {
+            if self.performer_versions.insert(performer.id, performer.version)
+                != Some(performer.version)
+            {
                 self.performers.entry(of_person(&performer.name)).or_insert(performer.id);
             }
         }

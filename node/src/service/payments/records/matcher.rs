@@ -28,22 +28,34 @@ pub fn users_of(sale: &EventSale) -> Vec<UserId> {
     let mut users = Vec::new();
     for order in sale.orders() {
         users.push(order.user);
-        users.extend(order.tickets().map(|(id, _)| sale.holder_of(order, id)).filter(|holder| *holder != order.user));
+        users.extend(
+            order
+                .tickets()
+                .map(|(id, _)| sale.holder_of(order, id))
+                .filter(|holder| *holder != order.user),
+        );
     }
     users
 }
 
 /// Reads a whole receipt number of this event, or its last part.
 fn receipt_serial(sale: &EventSale, text: &str) -> Option<u64> {
-    let receipt = Receipt { prefix: sale.terms().receipt_prefix, serial: text.rsplit('-').next()?.parse().ok()? };
-    (!text.contains('-') || receipt.to_string().eq_ignore_ascii_case(text)).then_some(receipt.serial)
+    let receipt = Receipt {
+        prefix: sale.terms().receipt_prefix,
+        serial: text.rsplit('-').next()?.parse().ok()?,
+    };
+    (!text.contains('-') || receipt.to_string().eq_ignore_ascii_case(text))
+        .then_some(receipt.serial)
 }
 
 impl Matcher {
     pub fn new(text: &str, sale: &EventSale, people: People) -> Self {
         let text = text.trim();
         let query = NameQuery::new(if text.starts_with('#') { "" } else { text });
-        let named = people.into_iter().filter(|(_, person)| query.matches(&[&person.name, &person.email])).map(|(user, _)| user);
+        let named = people
+            .into_iter()
+            .filter(|(_, person)| query.matches(&[&person.name, &person.email]))
+            .map(|(user, _)| user);
         Self {
             text: text.into(),
             users: named.chain(UserId::parse(text).ok()).collect(),
@@ -63,7 +75,10 @@ impl Matcher {
         self.is_whole_order(order)
             || self.ticket == Some(id)
             || self.users.contains(&sale.holder_of(order, id))
-            || matches!(place, Some(TicketPlace::Seat(seat)) if self.seats.binary_search(&seat).is_ok())
+            || matches!(
+                place,
+                Some(TicketPlace::Seat(seat)) if self.seats.binary_search(&seat).is_ok()
+            )
     }
 
     fn is_whole_order(&self, order: &Order) -> bool {
@@ -74,24 +89,31 @@ impl Matcher {
     }
 }
 
-/// The seats whose label ends with the words of the text. At least the row and the seat must be given.
+/// The seats whose label ends with the words of the text. At least the row and the seat must be
+/// given.
 fn seats(plan: &Plan, text: &str) -> Vec<SeatIndex> {
     let words = |text: &str| -> Vec<String> {
         let parts = text.split(|letter: char| !letter.is_alphanumeric()).map(letters);
         parts.filter(|word| !word.is_empty() && !FILLERS.contains(&word.as_str())).collect()
     };
     let mut wanted = words(text);
+
     // "A10" is row A, seat 10.
     if let [word] = &wanted[..]
         && let Some(digits @ 1..) = word.find(|letter: char| letter.is_ascii_digit())
     {
         wanted = vec![word[..digits].into(), word[digits..].into()];
     }
+
     let Some(last) = wanted.last().filter(|_| wanted.len() >= 2) else { return Vec::new() };
-    let rows = plan.sections.iter().flat_map(|section| section.rows.iter().map(move |row| (section, row)));
-    let all = (0_u32..).zip(rows.flat_map(|(section, row)| row.seats.iter().map(move |seat| (section, row, seat))));
+    let rows =
+        plan.sections.iter().flat_map(|section| section.rows.iter().map(move |row| (section, row)));
+    let all = (0_u32..).zip(
+        rows.flat_map(|(section, row)| row.seats.iter().map(move |seat| (section, row, seat))),
+    );
     let fitting = all.filter(|(_, (section, row, seat))| {
-        letters(&seat.name).ends_with(last) && words(&format!("{} {} {}", section.name, row.name, seat.name)).ends_with(&wanted)
+        letters(&seat.name).ends_with(last)
+            && words(&format!("{} {} {}", section.name, row.name, seat.name)).ends_with(&wanted)
     });
     fitting.map(|(index, _)| SeatIndex(index)).collect()
 }
@@ -104,16 +126,26 @@ mod tests {
 
     #[test]
     fn seats_are_found_by_the_end_of_their_label() {
-        let seat = |name: &str| Seat { name: name.into(), level: LevelIndex(0), at: Point::default(), kind: SeatKind::Standard };
+        let seat = |name: &str| Seat {
+            name: name.into(),
+            level: LevelIndex(0),
+            at: Point::default(),
+            kind: SeatKind::Standard,
+        };
         let row = |name: &str| Row { name: name.into(), seats: vec![seat("2"), seat("12")] };
         let section = |name: &str| Section { name: name.into(), rows: vec![row("1"), row("11")] };
-        let plan = Plan { sections: vec![section("Stalls"), section("Upper circle")], ..Plan::default() };
+        let plan =
+            Plan { sections: vec![section("Stalls"), section("Upper circle")], ..Plan::default() };
         let found = |text| seats(&plan, text).into_iter().map(|seat| seat.0).collect::<Vec<_>>();
         assert_eq!(found("Stalls-1-12"), [1]);
         assert_eq!(found("upper circle 11 2"), [6]);
         assert_eq!(found("Row 11, seat 2"), [2, 6]);
         assert!(found("12").is_empty());
-        let lettered = Plan { sections: vec![Section { name: "Stalls".into(), rows: vec![row("A")] }], ..Plan::default() };
+
+        let lettered = Plan {
+            sections: vec![Section { name: "Stalls".into(), rows: vec![row("A")] }],
+            ..Plan::default()
+        };
         assert_eq!(seats(&lettered, "a12"), [SeatIndex(1)]);
     }
 }
