@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::booking::typed;
 use super::{Client, ClientError};
-use crate::http::check::{Check, timestamp};
+use crate::http::check::Check;
 use crate::http::json::{PriceInputsOut, Rfc3339};
 use crate::route::booking::price_policy::PricePolicyBody;
 
@@ -223,7 +223,7 @@ mod tests {
     use boxoffice_ledger::model::plan::LevelIndex;
     use boxoffice_ledger::model::pricing::{CurvePoint, Demand, Tier};
     use boxoffice_ledger::money::Currency;
-    use boxoffice_ledger::time::Millis;
+    use boxoffice_ledger::time::{Millis, Timestamp};
 
     use super::*;
     use crate::http::json::PriceChangeOut;
