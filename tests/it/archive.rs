@@ -239,6 +239,7 @@ async fn an_archived_event_reads_as_before_and_comes_back_for_late_changes() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn files_are_repaired_copied_to_new_nodes_and_restored() {
     let dir = tempfile::tempdir().expect("a folder");
     let backup = Backup { dir: Some(dir.path().into()), ship_interval_s: 1, ..Backup::default() };

@@ -395,6 +395,7 @@ async fn damaged_logs_of_all_nodes_are_combined_without_loss() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_restored_queue_keeps_its_places() {
     let place = tempfile::tempdir().expect("a folder");
     let raft = RaftTuning { snapshot_entries: 20, keep_entries: 10, ..Options::default().raft };
@@ -428,6 +429,7 @@ async fn a_restored_queue_keeps_its_places() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_backup_without_a_join_list_is_reported_as_failed() {
     let cluster =
         Cluster::start(Options { nodes: 1, ..Options::default() }).expect("the cluster starts");

@@ -176,6 +176,7 @@ async fn webhook_took_everything(staff: &Client, receiver: &Receiver, hook: &str
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn expired_changes_are_reported_and_a_restart_keeps_the_others() {
     let cluster = Cluster::start(Options {
         nodes: 1,

@@ -304,6 +304,7 @@ async fn buyers_get_an_e_mail_about_a_new_name_or_venue() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_link_overtakes_a_backlog_which_survives_a_crash_and_a_server_with_five_connections() {
     let slow = Behaviour { latency: Duration::from_secs(3), connections_max: Some(5), refusals: 0 };
     let server = MailServer::listen("127.0.0.1:0", slow).await.expect("a mail server");
@@ -424,6 +425,7 @@ async fn zbar_reads_the_mailed_codes() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn refused_e_mails_are_sent_again() {
     let server = MailServer::start(2).await.expect("a mail server");
     let options = Options { nodes: 1, smtp: Some(server.url()), ..Options::default() };
@@ -519,6 +521,7 @@ async fn no_e_mail_about_offers_and_accounts_is_lost() {
 
 /// A ticket is offered for a week, and a former address stays reserved for as long.
 #[tokio::test]
+#[ignore = "campaign"]
 async fn both_sides_get_an_e_mail_when_an_offer_expires() {
     if faketime::library().is_none() {
         return skip("faketime", "install libfaketime");
@@ -569,6 +572,7 @@ async fn both_sides_get_an_e_mail_when_an_offer_expires() {
 /// People ask for a link while the mail server is down. It is mailed when the server is back,
 /// without another request.
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_link_that_the_mail_server_refused_is_mailed_later() {
     let server = MailServer::start(1).await.expect("a mail server");
     let options = Options { nodes: 1, smtp: Some(server.url()), ..Options::default() };

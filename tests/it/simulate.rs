@@ -21,17 +21,6 @@ fn simulate(arguments: &[&str]) -> String {
     text
 }
 
-/// Every 20th seed runs twice, and the hashes of all events must be equal.
-fn assert_seeds_pass(from: &str, seeds: &str) {
-    let text = simulate(&["--from", from, "--seeds", seeds, "--secs", "3", "--jobs", "2"]);
-    assert!(text.contains(&format!("{seeds} seeds, 0 broken")), "{text}");
-}
-
-#[test]
-fn ten_seeds_keep_every_promise() {
-    assert_seeds_pass("11", "10");
-}
-
 #[test]
 fn runs_with_shards_keep_every_promise_and_repeat() {
     for layout in [Layout::TwoShards, Layout::Growing] {
@@ -44,10 +33,12 @@ fn runs_with_shards_keep_every_promise_and_repeat() {
     }
 }
 
+/// Every 20th seed runs twice, and the hashes of all events must be equal.
 #[test]
 #[ignore = "campaign"]
 fn many_seeds_keep_every_promise() {
-    assert_seeds_pass("1", "80");
+    let text = simulate(&["--from", "1", "--seeds", "80", "--secs", "3", "--jobs", "2"]);
+    assert!(text.contains("80 seeds, 0 broken"), "{text}");
 }
 
 #[test]

@@ -28,7 +28,7 @@ pub struct Permit(Load);
 /// clusters.
 ///
 /// # Panics
-/// When campaigns are run in the default build, whose clusters are not the ones that they expect.
+/// When campaigns are run in the default build, which is too slow for them.
 pub fn permit(load: Load) -> Arc<Permit> {
     let runs_campaigns = std::env::args().any(|argument| argument.ends_with("-ignored"));
     assert!(cfg!(feature = "campaign") || !runs_campaigns, "run campaigns with scripts/campaigns");

@@ -39,6 +39,7 @@ async fn end_soon(organiser: &Client, event: &str) {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn people_and_guests_are_erased_and_their_orders_stay() {
     let options = Options {
         nodes: 1,

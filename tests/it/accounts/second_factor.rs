@@ -8,6 +8,7 @@ use boxoffice_tests::people::{self, PASSWORD, totp_code};
 use serde_json::json;
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn the_factor_is_required_survives_a_reset_and_is_removed_by_an_admin() {
     let cluster =
         Cluster::start(Options { nodes: 1, accounts: Accounts::default(), ..Options::default() })

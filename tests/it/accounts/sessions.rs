@@ -162,6 +162,7 @@ async fn a_mailed_link_sets_the_password_once() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_key_rotation_ends_tokens_of_the_command_line_but_not_sessions() {
     let cluster = own_cluster();
     let at = |node: u64| Client::at(&cluster.url(node));

@@ -9,6 +9,7 @@ use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_house_builds_a_team_and_sees_an_outage() {
     let cluster = Cluster::start(Options::default()).expect("the cluster starts");
     let colleague = appoint(&cluster, "coordinator").await;

@@ -190,6 +190,7 @@ async fn a_taken_email_is_revealed_only_with_its_link() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn the_first_admin_comes_from_a_link_that_is_in_no_log() {
     let cluster = Cluster::start(Options::default()).expect("the cluster starts");
     let client = Client::at(&cluster.url(1));
@@ -265,6 +266,7 @@ async fn the_first_admin_comes_from_a_link_that_is_in_no_log() {
 /// The link may be in somebody's shell history. It must not create an admin after there has been
 /// one, no matter how that one was appointed.
 #[tokio::test]
+#[ignore = "campaign"]
 async fn the_first_admins_link_expires_once_there_was_an_admin() {
     let cluster =
         Cluster::start(Options { nodes: 1, ..Options::default() }).expect("the node starts");
@@ -292,6 +294,7 @@ async fn the_first_admins_link_expires_once_there_was_an_admin() {
 
 /// The node crashes at some point of the change. A worker on another node completes it.
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_change_of_email_survives_a_crash_of_its_node() {
     let cluster = own_cluster();
     let two = Client::at(&cluster.url(2));

@@ -12,6 +12,7 @@ use super::*;
 use crate::media::{picture, shown, uploaded};
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_lost_node_is_restored_from_a_bucket() {
     let place = tempfile::tempdir().expect("a folder");
     let Some(moto) = Moto::start(place.path()).await else { return };

@@ -11,6 +11,7 @@ use super::*;
 const NODES: [u64; 3] = [1, 2, 4];
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_cluster_that_lost_all_disks_waits_and_is_restored_as_another_one() {
     let place = tempfile::tempdir().expect("a folder");
     let dir = place.path().join("backups");

@@ -160,6 +160,7 @@ async fn backups_need_every_shard(cluster: &Cluster, rescue: &str) {
 /// Old log entries have the people who were erased since. Most groups are on other nodes than the
 /// one that makes the backup.
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_full_backup_has_no_old_log_entries() {
     let place = tempfile::tempdir().expect("a folder");
     let backup = Backup { enabled: false, dir: Some(place.path().to_owned()), ..Backup::default() };
@@ -176,6 +177,7 @@ async fn a_full_backup_has_no_old_log_entries() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_backup_without_one_group_is_refused() {
     let place = tempfile::tempdir().expect("a folder");
     let from = place.path().display().to_string();

@@ -53,6 +53,7 @@ async fn a_hold_can_be_extended_once_a_minute() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn an_abandoned_hold_expires() {
     const TTL: Duration = Duration::from_secs(4);
     let mut options = Options::default();

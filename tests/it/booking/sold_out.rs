@@ -51,6 +51,7 @@ async fn a_refused_hold_never_succeeds_later() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_node_without_a_quorum_refuses_what_is_sold_out() {
     let cluster = own_cluster();
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(1)).await;

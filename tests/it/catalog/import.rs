@@ -27,6 +27,7 @@ Long Ago,conference,,2020-07-01 09:00,,Cloth Hall,Kraków,Poland,1000
 ";
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn listings_are_imported_once_and_found_everywhere() {
     let cluster = own_cluster();
     let file = cluster.config(1).with_file_name("conferences.csv");

@@ -7,6 +7,7 @@ use boxoffice_tests::http::{TIMEOUT, new_key};
 use boxoffice_tests::shop::{self, Terms};
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_visitor_counts_once_on_all_nodes() {
     let limits = Limits {
         address_per_minute: 1_000_000,

@@ -123,6 +123,7 @@ fn restart(cluster: &Cluster, rounds: u64) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
 async fn reads_on_changing_nodes_never_go_back() {
     let cluster = own_cluster();
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(SEATS)).await;

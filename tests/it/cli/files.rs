@@ -9,6 +9,7 @@ use super::snapshot::{same, table};
 use crate::shared::{cluster, own_cluster};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
 async fn the_files_of_a_stopped_node_match_the_cluster() {
     let cluster = own_cluster();
     let coordinator = cluster.client(1, Role::Coordinator);

@@ -33,6 +33,7 @@ fn init_gives_the_founders_their_shards_in_turn() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn commands_cover_all_shards_and_fail_without_one() {
     let cluster =
         Cluster::start(Options { nodes: 6, shards: 2, ..Options::default() }).expect("a cluster");

@@ -114,6 +114,7 @@ async fn without_a_majority_reads_continue_and_bookings_are_refused() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_fan_whose_access_token_has_expired_gets_her_ticket_without_a_majority() {
     let cluster = own_cluster();
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(1)).await;
@@ -144,6 +145,7 @@ async fn a_fan_whose_access_token_has_expired_gets_her_ticket_without_a_majority
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_paused_leader_resumes_safely() {
     let cluster = own_cluster();
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(40)).await;
@@ -177,6 +179,7 @@ async fn a_paused_leader_resumes_safely() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_node_without_data_serves_no_reads() {
     let cluster = Cluster::prepare(Options { takes_payments: false, ..Options::default() })
         .expect("the files are written");
@@ -190,6 +193,7 @@ async fn a_node_without_data_serves_no_reads() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_killed_leader_is_replaced_without_an_election_timeout() {
     let raft = RaftTuning {
         election_min_ms: 600_000,

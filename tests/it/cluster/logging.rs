@@ -33,6 +33,7 @@ async fn has_dropped_lines(client: &Client) -> bool {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_full_pipe_a_closed_pipe_and_sighup_cost_only_log_lines() {
     let cluster = Cluster::start(Options { nodes: 1, takes_payments: false, ..Options::default() })
         .expect("the cluster starts");
@@ -65,6 +66,7 @@ async fn a_full_pipe_a_closed_pipe_and_sighup_cost_only_log_lines() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_background_task_that_panics_ends_the_process() {
     let cluster = Cluster::start(Options { takes_payments: false, ..Options::default() })
         .expect("the cluster starts");

@@ -46,6 +46,7 @@ fn complaint(cluster: &Cluster, words: &[&str]) -> (i32, String) {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn nodes_join_die_are_replaced_and_never_reuse_a_number() {
     let mut cluster = Cluster::start(Options { takes_payments: false, ..Options::default() })
         .expect("the cluster starts");
@@ -285,6 +286,7 @@ fn a_new_cluster_is_written_once() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn the_last_copy_of_images_and_webhook_messages_survives_a_replacement() {
     // The new node starts from snapshots, so its journal has none of the orders.
     let raft = RaftTuning { snapshot_entries: 10, keep_entries: 2, ..Options::default().raft };

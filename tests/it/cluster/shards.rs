@@ -119,6 +119,7 @@ async fn a_shard_that_is_down_fails_only_the_requests_that_need_it() {
 
 /// The catalog loses its quorum too.
 #[tokio::test]
+#[ignore = "campaign"]
 async fn doors_and_tills_work_while_another_shard_is_down() {
     let cluster = Cluster::start(Options { nodes: 2, shards: 2, ..Options::default() })
         .expect("the cluster starts");
@@ -176,6 +177,7 @@ async fn statuses_after_log_out(cluster: &Cluster) -> Vec<u16> {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_session_ends_on_all_shards_at_once() {
     assert_eq!(statuses_after_log_out(&start("")).await, [401, 401]);
     assert_eq!(
@@ -186,6 +188,7 @@ async fn a_session_ends_on_all_shards_at_once() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_crowd_at_another_shard_costs_few_calls_and_sees_every_change() {
     let cluster = start("");
     let event =

@@ -133,6 +133,7 @@ fn is_http2(response: &[u8]) -> bool {
 
 /// A complete purchase over HTTPS, and new certificates for running nodes.
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_buyer_uses_https_while_certificates_are_replaced() {
     let cluster =
         Cluster::start(Options { https: true, takes_payments: false, ..Options::default() })

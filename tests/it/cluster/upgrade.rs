@@ -226,6 +226,7 @@ fn an_earlier_binary_is_replaced_during_a_sale() {
 }
 
 #[test]
+#[ignore = "campaign"]
 fn new_features_are_used_once_all_nodes_support_them() {
     let _permit = permit(Load::Heavy);
     let cluster = own_cluster();

@@ -20,6 +20,7 @@ use serde_json::{Value, json};
 const MINUTE: Duration = Duration::from_secs(60);
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_clock_that_is_off_by_an_hour_affects_neither_sessions_nor_payments() {
     if faketime::library().is_none() {
         return skip("faketime", "install libfaketime");
@@ -177,6 +178,7 @@ async fn clocks_that_were_all_ahead_need_a_single_command() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_clock_that_is_a_year_ahead_erases_nobody_and_its_close_can_be_put_right() {
     if faketime::library().is_none() {
         return skip("faketime", "install libfaketime");

@@ -34,6 +34,7 @@ pub fn complaints(validator: &Validator, value: &Value) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "campaign"]
 fn the_document_is_valid_openapi_3_1() {
     let text = include_str!("../../data/openapi/schema-3.1.json");
     let schema: Value = serde_json::from_str(text).expect("JSON");
@@ -46,6 +47,7 @@ fn the_document_is_valid_openapi_3_1() {
 }
 
 #[test]
+#[ignore = "campaign"]
 fn the_examples_match_their_schemas() {
     let document = printed();
     let mut count = 0;

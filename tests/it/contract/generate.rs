@@ -256,6 +256,7 @@ fn collect(value: &Value, at: &str, places: &mut Vec<String>) {
 }
 
 #[test]
+#[ignore = "campaign"]
 fn the_same_seed_makes_the_same_values() {
     let schema = json!({
         "type": "object",
@@ -281,6 +282,7 @@ fn the_same_seed_makes_the_same_values() {
 }
 
 #[test]
+#[ignore = "campaign"]
 fn every_place_has_invalid_variants() {
     let all = mutations(&json!({"a": 1, "b": [{"c": "x"}, 2]}));
     for one in [

@@ -46,6 +46,7 @@ const LAST: [&str; 6] =
 const REQUESTS_MIN: usize = 5000;
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_node_responds_as_documented() {
     check_node_1(Options { nodes: 1, ..Options::default() }).await;
 }
@@ -157,6 +158,7 @@ async fn served(cluster: &Cluster) -> Value {
 
 /// Proves that the test can fail: a changed document does not match the node.
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_wrong_document_is_found() {
     let mut document = super::document::printed();
     let schema = &mut document["components"]["schemas"]["Claim"];

@@ -45,6 +45,7 @@ fn nginx_hides_restarts_and_outages_and_caches_only_what_is_public() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_write_that_was_sent_is_never_repeated() {
     // One node is down. The others pass the health checks, but die before they respond to anything
     // else.

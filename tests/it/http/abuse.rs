@@ -73,6 +73,7 @@ async fn one_card_does_not_buy_the_house() {
 /// The payment provider limits the number of requests. Otherwise, anyone could use it up with
 /// payments for holds that they do not have.
 #[tokio::test]
+#[ignore = "campaign"]
 async fn only_buyers_who_hold_seats_cause_requests_to_the_payment_provider() {
     let cluster =
         Cluster::start(Options { nodes: 1, ..Options::default() }).expect("the node starts");

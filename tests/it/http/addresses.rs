@@ -37,6 +37,7 @@ async fn statuses(client: &Client, forwarded: &str, count: usize) -> Vec<u16> {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn clients_behind_a_proxy_have_limits_of_their_own() {
     let cluster = start(Limits {
         address_per_minute: 60,
@@ -85,6 +86,7 @@ async fn through_the_balancer(node: SocketAddr, client: Ipv4Addr) -> std::io::Re
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn the_proxy_protocol_provides_the_clients_address() {
     let proxies = vec![format!("{BALANCER}/32")];
     let cluster = start(Limits {
@@ -104,6 +106,7 @@ async fn the_proxy_protocol_provides_the_clients_address() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn idle_connections_leave_room_for_everybody_else() {
     let cluster = start(Limits { connections_max: 300, ..Limits::default() });
     let node: SocketAddr = cluster.address(1).parse().expect("an address");
@@ -124,6 +127,7 @@ async fn idle_connections_leave_room_for_everybody_else() {
 
 /// An account with an unconfirmed e-mail address has the same limits as a guest.
 #[tokio::test]
+#[ignore = "campaign"]
 async fn unconfirmed_accounts_of_one_address_cannot_hold_all_seats() {
     let cluster = start(Limits {
         proxies: vec!["127.0.0.0/8".into()],
@@ -163,6 +167,7 @@ async fn unconfirmed_accounts_of_one_address_cannot_hold_all_seats() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn guests_of_one_address_do_not_hold_the_whole_house() {
     let cluster = start(Limits {
         proxies: vec!["127.0.0.0/8".into()],

@@ -123,6 +123,7 @@ fn wrong_holds(event: &str) -> Vec<Case> {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn bad_input_is_refused_and_never_in_the_log() {
     // A separate cluster, so that writes of other tests do not change the indexes.
     let cluster =

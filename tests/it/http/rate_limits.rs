@@ -36,6 +36,7 @@ async fn let_through(client: &Client, path: &str, count: u32) -> u32 {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn requests_per_address_are_limited() {
     let cluster = start(Limits { address_per_minute: 60, ..Limits::default() });
     let client = Client::at(&cluster.url(1));
@@ -46,6 +47,7 @@ async fn requests_per_address_are_limited() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn trusted_addresses_have_no_limit_but_accounts_do() {
     let cluster = start(Limits {
         address_per_minute: 60,
@@ -72,6 +74,7 @@ async fn trusted_addresses_have_no_limit_but_accounts_do() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn guessing_passwords_is_slow() {
     let cluster = start(Limits { logins_per_minute: 5, ..Limits::default() });
     let client = Client::at(&cluster.url(1));
@@ -132,6 +135,7 @@ async fn a_browser_is_a_known_device_after_registration_or_log_in() {
 
 /// A stolen device cookie has its own limit, independent of the IP address.
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_known_device_has_its_own_limit_of_guesses() {
     let cluster = start(Limits { logins_per_minute: 5, ..Limits::default() });
     let client = Client::at(&cluster.url(1));

@@ -38,6 +38,7 @@ fn report(bench: Child) -> Value {
 }
 
 #[test]
+#[ignore = "campaign"]
 fn a_purchase_needs_few_log_entries_and_provider_calls() {
     let cluster = start(Options { nodes: 1, ..Options::default() });
     // Half a unit is for retries on a busy machine.
@@ -54,6 +55,7 @@ fn a_purchase_needs_few_log_entries_and_provider_calls() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_page_a_hold_and_a_payment_allocate_little() {
     let folder = tempfile::tempdir().expect("a folder");
     let socket = folder.path().join("allocations");

@@ -552,6 +552,7 @@ async fn webhooks_are_signed_and_repeated_until_accepted_even_after_a_crash() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_cluster_without_a_provider_sells_free_tickets() {
     let cluster = Cluster::start(Options { takes_payments: false, nodes: 1, ..Options::default() })
         .expect("the cluster starts");

@@ -29,21 +29,25 @@ const STACK_BYTES: usize = 64 << 20;
 const PERSON: PersonId = PersonId(1);
 
 #[test]
+#[ignore = "campaign"]
 fn only_an_open_queue_session_exempts_a_hold_from_shedding() {
     in_a_cluster(hold_during_an_overload);
 }
 
 #[test]
+#[ignore = "campaign"]
 fn a_node_that_is_behind_does_not_return_a_session_that_has_ended() {
     in_a_cluster(enter_at_an_isolated_node);
 }
 
 #[test]
+#[ignore = "campaign"]
 fn a_node_that_is_behind_does_not_return_a_place_that_is_used_up() {
     in_a_cluster(join_again_at_an_isolated_node);
 }
 
 #[test]
+#[ignore = "campaign"]
 fn a_node_that_is_behind_does_not_put_a_used_place_on_the_waiting_list() {
     in_a_cluster(join_the_waiting_list_at_a_node_with_a_full_disk);
 }

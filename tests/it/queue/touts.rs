@@ -85,6 +85,7 @@ async fn buy(queue: &Queue, fan: &Fan, session: &Value, seats: &[u32]) {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn the_limit_counts_per_person_across_accounts_and_entries() {
     let queue = queue(&staff(), Terms { per_user_limit: 4, ..Terms::free(100) }, 50).await;
     let home = "198.51.1.1";
@@ -112,6 +113,7 @@ async fn the_limit_counts_per_person_across_accounts_and_entries() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn an_address_has_a_limit_in_a_queue_unless_its_people_have_a_strong_proof() {
     for (price, address) in [(0, "198.51.2.1"), (500, "198.51.3.1")] {
         let queue =
@@ -143,6 +145,7 @@ async fn an_address_has_a_limit_in_a_queue_unless_its_people_have_a_strong_proof
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn one_network_does_not_freeze_the_admission_and_staff_void_its_places() {
     let staff = staff();
     let queue = queue(&staff, Terms::free(400), 4).await;
@@ -180,6 +183,7 @@ async fn one_network_does_not_freeze_the_admission_and_staff_void_its_places() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn terms_that_contradict_each_other_are_refused() {
     let staff = staff();
     let event = shop::put_on_sale(&staff, &Terms::free(1)).await;
@@ -214,6 +218,7 @@ async fn terms_that_contradict_each_other_are_refused() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn joining_the_waiting_list_early_gives_no_advantage() {
     let event = shop::put_on_sale(&staff(), &Terms::free(1).priced(2500)).await;
     let visitor = cluster().anonymous_client(1);
@@ -241,6 +246,7 @@ async fn joining_the_waiting_list_early_gives_no_advantage() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn the_waiting_list_asks_for_the_proof_of_the_queue_and_counts_its_person() {
     let staff = staff();
     let visitor = cluster().anonymous_client(1);
@@ -264,6 +270,7 @@ async fn the_waiting_list_asks_for_the_proof_of_the_queue_and_counts_its_person(
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_second_wave_of_seats_goes_to_the_people_in_the_queue() {
     let staff = staff();
     let queue = queue(&staff, Terms::free(3), 50).await;
@@ -283,6 +290,7 @@ async fn a_second_wave_of_seats_goes_to_the_people_in_the_queue() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_release_does_not_look_at_entries_that_cannot_use_the_seat() {
     let event = shop::put_on_sale(&staff(), &Terms::free(1).priced(2500)).await;
     let first = buyer();
@@ -313,6 +321,7 @@ async fn a_release_does_not_look_at_entries_that_cannot_use_the_seat() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn the_close_moves_for_staff_and_after_an_outage_until_the_list_is_closed() {
     let cluster = own_cluster();
     let staff = cluster.client(1, Role::Coordinator);

@@ -116,6 +116,7 @@ async fn ticket_survives_a_kill(cluster: &Cluster, event: &str, group_of: impl F
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_ticket_survives_a_crash_of_the_event_groups_leader() {
     let cluster = own_cluster();
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(20)).await;

@@ -127,6 +127,7 @@ async fn after_a_refund_is_opened() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn after_a_refund_is_sent() {
     a_refund_survives("payment.after_refund_sent").await;
 }
@@ -227,6 +228,7 @@ async fn after_orders_of_a_cancelled_event_are_refunded() {
 /// The node crashes when the sale is cancelled, but not yet the event in the catalog. The e-mails
 /// about refunds mention the cancellation nevertheless, and the next request completes it.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn after_a_sale_is_cancelled() {
     let shop = Shop::open().await;
     let visitor = shop.cluster.anonymous_client(1);

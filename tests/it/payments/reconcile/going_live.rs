@@ -54,6 +54,7 @@ async fn the_checklist_passes_only_if_the_provider_behaves_and_never_sends_a_liv
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn after_a_change_of_keys_test_orders_block_nothing_and_a_foreign_key_is_found() {
     let shop = Shop::open().await;
     let provider = shop.cluster.provider();

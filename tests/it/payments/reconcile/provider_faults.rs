@@ -62,6 +62,7 @@ impl Shop {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn a_refund_is_paid_once_although_the_provider_forgets_its_key() {
     let shop = Shop::open().await;
     let (order, _) = shop.buy_two(0, "pm_test_refund_pending").await;
@@ -94,6 +95,7 @@ async fn a_refund_is_paid_once_although_the_provider_forgets_its_key() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn errors_of_the_provider_are_not_declines_and_charge_nothing() {
     let shop = Shop::open().await;
     let hold = shop.hold(0).await;
@@ -134,6 +136,7 @@ async fn errors_of_the_provider_are_not_declines_and_charge_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn money_that_moves_at_the_provider_reaches_the_tickets_without_webhooks() {
     let cluster =
         Cluster::start(Options { nodes: 1, ..Options::default() }).expect("the node starts");
@@ -226,6 +229,7 @@ async fn money_that_moves_at_the_provider_reaches_the_tickets_without_webhooks()
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn payments_wait_for_the_rate_limit_through_a_restart_unless_they_are_released() {
     let shop = Shop::open().await;
     shop.control("faults", json!({"too_many": 1.0})).await;

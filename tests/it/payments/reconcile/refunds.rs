@@ -7,6 +7,7 @@ use serde_json::json;
 use super::{PRICE, Shop};
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn buyers_refund_by_the_policy_and_staff_refund_any_amount() {
     let shop = Shop::open().await;
     let held = shop::hold(&shop.buyer, &shop.event, &[1, 2]).await.expect(201);
@@ -58,6 +59,7 @@ async fn buyers_refund_by_the_policy_and_staff_refund_any_amount() {
 /// Kuwaiti dinars have three decimals, but the provider accepts only amounts that end with a zero.
 /// A discount divides the price into other amounts.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn tickets_are_refunded_in_amounts_that_the_provider_accepts() {
     let shop = Shop::open().await;
     let terms = Terms {
@@ -91,6 +93,7 @@ async fn tickets_are_refunded_in_amounts_that_the_provider_accepts() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn a_reservation_that_cannot_be_captured_cancels_the_order() {
     let shop = Shop::open().await;
     let order = shop.buy(3, "pm_test_capture_fails").await;
@@ -101,6 +104,7 @@ async fn a_reservation_that_cannot_be_captured_cancels_the_order() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn free_tickets_never_touch_the_provider() {
     let shop = Shop::open().await;
     let event = shop::put_on_sale(&shop.coordinator, &Terms::free(5)).await;

@@ -36,6 +36,7 @@ async fn accepting_at_the_bank_completes_the_purchase() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn after_declining_at_the_bank_the_buyer_can_pay_again() {
     let shop = Shop::open().await;
     let (hold, _, url) = at_the_bank(&shop, 2).await;
@@ -57,6 +58,7 @@ async fn after_declining_at_the_bank_the_buyer_can_pay_again() {
 /// The buyer returns from the bank's page and uses another card. The first card is not charged,
 /// whatever happens at its bank later.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn a_buyer_can_switch_cards_during_the_confirmation() {
     let shop = Shop::open().await;
     let (hold, key, url) = at_the_bank(&shop, 4).await;
@@ -73,6 +75,7 @@ async fn a_buyer_can_switch_cards_during_the_confirmation() {
 /// The buyer returns from the bank's page while the provider is down, and releases the seats. That
 /// does not wait for the provider. The bank authorizes the payment afterwards, and it is cancelled.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn a_buyer_can_release_the_seats_while_the_provider_is_down() {
     let shop = Shop::open().await;
     let (hold, _, url) = at_the_bank(&shop, 6).await;
@@ -91,6 +94,7 @@ async fn a_buyer_can_release_the_seats_while_the_provider_is_down() {
 /// A third failed attempt would release the seats. So the third payment is not replaced, and the
 /// buyer can still confirm it.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn the_last_attempt_is_not_replaced() {
     let shop = Shop::open().await;
     let hold = shop.hold(7).await;
@@ -110,6 +114,7 @@ async fn the_last_attempt_is_not_replaced() {
 /// The buyer never returns. The payment is cancelled at the provider, nothing is captured, and the
 /// buyer can pay again or release the seats.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn an_abandoned_confirmation_charges_nothing_and_frees_the_seats() {
     let shop = Shop::open_with(Options {
         nodes: 1,
