@@ -26,6 +26,7 @@ pub fn routes() -> &'static Routes {
     ROUTES.get_or_init(collect)
 }
 
+#[expect(clippy::too_many_lines, reason = "it is a table")]
 fn collect() -> Routes {
     let mut routes = Routes::default();
     routes.tag(

@@ -348,7 +348,7 @@ impl Requests {
                 ));
             }
             last = (kind, record.at);
-            count = count + 1;
+            count += 1;
             digest.add(hash(kind, record, reply));
         }
 

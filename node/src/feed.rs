@@ -131,7 +131,7 @@ impl Feed {
         for change in changes {
             match change {
                 Change::CatalogEvent { event, .. } => {
-                    drop(self.unranked.lock().events.insert(*event))
+                    self.unranked.lock().events.insert(*event);
                 }
                 Change::CatalogVenue { venue } => drop(self.unranked.lock().venues.insert(*venue)),
                 _ => {}

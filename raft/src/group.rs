@@ -53,6 +53,14 @@ pub struct Group {
     pub(crate) core: Arc<GroupCore>,
 }
 
+/// The vote and the end of the log of one replica. Both must survive any crash.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Durable {
+    pub term: Option<u64>,
+    pub voted_for: Option<u64>,
+    pub last_index: Option<u64>,
+}
+
 impl Group {
     /// Index of the first entry that this node's log still has.
     pub fn first_index(&self) -> u64 {
@@ -278,11 +286,14 @@ impl Group {
         self.core.progress.digests()
     }
 
-    /// What this node's log has reported as durable: (term, node) of the vote, and the last entry.
-    /// Both must survive any crash.
-    pub fn durable(&self) -> (Option<(u64, u64)>, Option<u64>) {
-        let vote = self.core.group_log.state().vote.map(|vote| (vote.term, vote.node));
-        (vote, self.core.group_log.written())
+    /// What this node's log has reported as durable.
+    pub fn durable(&self) -> Durable {
+        let vote = self.core.group_log.state().vote;
+        Durable {
+            term: vote.map(|vote| vote.term),
+            voted_for: vote.map(|vote| vote.node),
+            last_index: self.core.group_log.written(),
+        }
     }
 
     /// The status of the group on this node.

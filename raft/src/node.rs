@@ -34,7 +34,7 @@ use crate::group::progress::{Progress, SnapshotEvery};
 use crate::group::status::{NodeStatus, of_group};
 use crate::group::supervise::{self, Opener};
 use crate::log::{Log, LogOptions};
-use crate::options::{Listen, RaftOptions};
+use crate::options::{Listen, RaftOptions, Tuning};
 use crate::peers::PeerClient;
 use crate::peers::address_book::{AddressBook, StoredAddressBook, is_prepared};
 use crate::peers::blobs::{BlobPeers, BlobServer, Blobs};
@@ -339,15 +339,12 @@ impl Inner {
         };
         let mut groups = BTreeMap::new();
         for (id, snapshots) in snapshots {
+            let progress = Progress::new(every, options.tuning.digests_kept, housekeeping.clone());
             let context = GroupContext {
                 cluster: options.cluster.clone(),
                 group: id,
                 incarnation: incarnation.clone(),
-                progress: Arc::new(Progress::new(
-                    every,
-                    options.tuning.digests_kept,
-                    housekeeping.clone(),
-                )),
+                progress: Arc::new(progress),
                 time: time.clone(),
                 snapshots,
                 log: log.clone(),
@@ -401,27 +398,32 @@ impl Inner {
         inner.spawn(housekeeping::save_records(inner.peers.clone()));
         let opener = Opener { machines, random: env.random.clone(), config };
         inner.open_groups(&opener).await?;
-        let cores: Vec<_> = inner.groups.values().cloned().collect();
-        inner.spawn(housekeeping::heartbeat(
+        inner.spawn_group_tasks(&options.tuning, building, housekeeping);
+        Ok(inner)
+    }
+
+    /// Starts the background tasks that need open groups.
+    fn spawn_group_tasks(
+        &self,
+        tuning: &Tuning,
+        building: Arc<Semaphore>,
+        housekeeping: Arc<Notify>,
+    ) {
+        let cores: Vec<_> = self.groups.values().cloned().collect();
+        self.spawn(housekeeping::heartbeat(
             cores.clone(),
-            Duration::from_millis(options.tuning.heartbeat_ms),
+            Duration::from_millis(tuning.heartbeat_ms),
         ));
-        inner.spawn(housekeeping::pulse(cores.clone()));
-        inner.spawn(housekeeping::snapshots(
+        self.spawn(housekeeping::pulse(cores.clone()));
+        self.spawn(housekeeping::snapshots(
             cores.clone(),
-            inner.log.clone(),
+            self.log.clone(),
             building,
             housekeeping,
         ));
-        inner.spawn(failover::run(cores.clone(), inner.peers.clone()));
-        inner.spawn(housekeeping::watch_disk(inner.peers.clone(), inner.log.clone()));
-        inner.spawn(balance::run(
-            cores,
-            inner.peers.clone(),
-            inner.log.clone(),
-            options.tuning.spread_after,
-        ));
-        Ok(inner)
+        self.spawn(failover::run(cores.clone(), self.peers.clone()));
+        self.spawn(housekeeping::watch_disk(self.peers.clone(), self.log.clone()));
+        self.spawn(balance::run(cores, self.peers.clone(), self.log.clone(), tuning.spread_after));
     }
 
     /// Opens all groups concurrently, each in its own task.

@@ -93,8 +93,7 @@ async fn read_all(cluster: &Cluster, node: u64, reads: &[(&Client, String)]) -> 
     bodies
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn an_archived_event_reads_as_before_and_comes_back_for_late_changes() {
+fn start_with_no_cache_on_node_3() -> Cluster {
     let cluster = Cluster::prepare(Options::default()).expect("configurations are written");
     write_config(
         &cluster.config(3),
@@ -106,6 +105,25 @@ async fn an_archived_event_reads_as_before_and_comes_back_for_late_changes() {
     cluster.provider().spawn().expect("the provider starts");
     (1..=3).for_each(|node| cluster.spawn(node).expect("the node starts"));
     cluster.bootstrap().and_then(|()| cluster.wait_ready()).expect("the cluster is ready");
+    cluster
+}
+
+async fn lose_dispute(cluster: &Cluster, staff: &Client, order: &Value) {
+    let disputed = format!("/order/{}", id(order));
+    let lost = json!({
+        "payment_intent": staff.get(&disputed).await.expect(200)["attempts"][0]["provider_id"],
+        "status": "lost",
+    });
+    let _ = cluster.provider().client().post("/sandbox/dispute", &lost).await.expect(200);
+    eventually("the chargeback", TIMEOUT, async || {
+        (staff.get(&disputed).await.body["state"] == "charged_back").then_some(())
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_archived_event_reads_as_before_and_comes_back_for_late_changes() {
+    let cluster = start_with_no_cache_on_node_3();
     let visitor = cluster.anonymous_client(1);
     let staff = cluster.client(1, Role::Coordinator);
     let event = put_on_sale(&staff).await;
@@ -204,16 +222,7 @@ async fn an_archived_event_reads_as_before_and_comes_back_for_late_changes() {
     })
     .await;
 
-    let disputed = format!("/order/{}", id(&of_guest));
-    let lost = json!({
-        "payment_intent": staff.get(&disputed).await.expect(200)["attempts"][0]["provider_id"],
-        "status": "lost",
-    });
-    let _ = cluster.provider().client().post("/sandbox/dispute", &lost).await.expect(200);
-    eventually("the chargeback", TIMEOUT, async || {
-        (staff.get(&disputed).await.body["state"] == "charged_back").then_some(())
-    })
-    .await;
+    lose_dispute(&cluster, &staff, &of_guest).await;
     archive(&cluster, &event).await;
     assert_eq!(
         cluster.json(&["check", "payments", "-o", "json"]).expect("both sides agree")["totals"][0]

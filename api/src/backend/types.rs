@@ -338,8 +338,9 @@ pub struct OrderView {
     pub payment: Option<Progress>,
     /// The amount to pay, in minor units.
     pub total: u64,
-    /// Its promo code, and the discount in minor units.
-    pub promo: Option<(String, u64)>,
+    pub promo: Option<String>,
+    /// What the promo code took off, in minor units.
+    pub discount: u64,
     pub currency: Currency,
     /// The receipt number, once the order is confirmed.
     pub receipt: Option<Receipt>,

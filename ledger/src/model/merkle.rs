@@ -125,14 +125,14 @@ pub fn root_by_path(leaf: Hash, number: u64, count: u64, path: &[Hash]) -> Optio
             hash = parent(sibling, hash);
             // At the right edge, a subtree moves up until it is a right child.
             while place.is_multiple_of(2) && place != 0 {
-                place = place / 2;
-                last = last / 2;
+                place /= 2;
+                last /= 2;
             }
         } else {
             hash = parent(hash, sibling);
         }
-        place = place / 2;
-        last = last / 2;
+        place /= 2;
+        last /= 2;
     }
     (last == 0).then_some(hash)
 }

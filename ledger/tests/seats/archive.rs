@@ -391,14 +391,12 @@ fn a_file_has_no_address_and_no_words_of_a_buyer() {
 }
 
 proptest! {
-    #![proptest_config(
-        ProptestConfig {
-            cases: 48,
-            rng_seed: RngSeed::Fixed(1),
-            failure_persistence: None,
-            ..ProptestConfig::default(),
-        }
-    )]
+    #![proptest_config(ProptestConfig {
+        cases: 48,
+        rng_seed: RngSeed::Fixed(1),
+        failure_persistence: None,
+        ..ProptestConfig::default()
+    })]
 
     /// What a file leaves out has expired by the time of each archiving.
     #[test]

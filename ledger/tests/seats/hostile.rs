@@ -45,6 +45,7 @@ fn id() -> impl Strategy<Value = u128> {
     prop_oneof![4 => known, 1 => any::<u128>(), 1 => Just(u128::MAX)]
 }
 
+#[expect(clippy::too_many_lines, reason = "it lists every command")]
 fn of_buyers() -> impl Strategy<Value = SeatCommand> {
     let numbers = prop::collection::vec(edge(), 0..70);
     let text =

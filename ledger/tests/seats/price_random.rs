@@ -203,7 +203,7 @@ impl Run {
             }
             SeatCommand::Reprice { level, version, from, .. } => {
                 let view = self.ledger.event(event()).unwrap().price_view(*level).unwrap();
-                *version = view.version + *version;
+                *version += view.version;
                 *from = view.price;
             }
             _ => (),
@@ -303,14 +303,12 @@ fn explained(ledger: &SeatLedger) -> Result<(), String> {
 }
 
 proptest! {
-    #![proptest_config(
-        ProptestConfig {
-            cases: 64,
-            rng_seed: RngSeed::Fixed(31),
-            failure_persistence: None,
-            ..ProptestConfig::default(),
-        }
-    )]
+    #![proptest_config(ProptestConfig {
+        cases: 64,
+        rng_seed: RngSeed::Fixed(31),
+        failure_persistence: None,
+        ..ProptestConfig::default()
+    })]
 
     #[test]
     fn prices_stay_within_their_bounds_whatever_happens(

@@ -270,14 +270,12 @@ impl Run {
 }
 
 proptest! {
-    #![proptest_config(
-        ProptestConfig {
-            cases: 64,
-            rng_seed: RngSeed::Fixed(21),
-            failure_persistence: None,
-            ..ProptestConfig::default(),
-        }
-    )]
+    #![proptest_config(ProptestConfig {
+        cases: 64,
+        rng_seed: RngSeed::Fixed(21),
+        failure_persistence: None,
+        ..ProptestConfig::default()
+    })]
 
     #[test]
     fn codes_stay_within_their_caps_whatever_happens(entries in entries(200), cut in 0.0..1.0_f64) {

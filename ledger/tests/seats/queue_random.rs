@@ -289,14 +289,12 @@ impl Run {
 }
 
 proptest! {
-    #![proptest_config(
-        ProptestConfig {
-            cases: 48,
-            rng_seed: RngSeed::Fixed(34),
-            failure_persistence: None,
-            ..ProptestConfig::default(),
-        }
-    )]
+    #![proptest_config(ProptestConfig {
+        cases: 48,
+        rng_seed: RngSeed::Fixed(34),
+        failure_persistence: None,
+        ..ProptestConfig::default()
+    })]
 
     #[test]
     fn nobody_enters_before_their_turn_whatever_happens(

@@ -373,14 +373,12 @@ fn through_snapshot(ledger: &SeatLedger) -> SeatLedger {
 
 proptest! {
     // The seed is fixed, so that runs on different machines can be compared.
-    #![proptest_config(
-        ProptestConfig {
-            cases: 48,
-            rng_seed: RngSeed::Fixed(1),
-            failure_persistence: None,
-            ..ProptestConfig::default(),
-        }
-    )]
+    #![proptest_config(ProptestConfig {
+        cases: 48,
+        rng_seed: RngSeed::Fixed(1),
+        failure_persistence: None,
+        ..ProptestConfig::default()
+    })]
 
     #[test]
     fn invariants_hold_and_replays_and_snapshots_agree(

@@ -215,14 +215,12 @@ const BUSY: [&str; 9] = [
 ];
 
 proptest! {
-    #![proptest_config(
-        ProptestConfig {
-            cases: 48,
-            rng_seed: RngSeed::Fixed(36),
-            failure_persistence: None,
-            ..ProptestConfig::default(),
-        }
-    )]
+    #![proptest_config(ProptestConfig {
+        cases: 48,
+        rng_seed: RngSeed::Fixed(36),
+        failure_persistence: None,
+        ..ProptestConfig::default()
+    })]
 
     #[test]
     fn nothing_in_a_correction_makes_it_panic(

@@ -265,14 +265,12 @@ fn a_release_does_not_look_at_buyers_who_cannot_use_the_seat() {
 }
 
 proptest! {
-    #![proptest_config(
-        ProptestConfig {
-            cases: 96,
-            rng_seed: RngSeed::Fixed(35),
-            failure_persistence: None,
-            ..ProptestConfig::default(),
-        }
-    )]
+    #![proptest_config(ProptestConfig {
+        cases: 96,
+        rng_seed: RngSeed::Fixed(35),
+        failure_persistence: None,
+        ..ProptestConfig::default()
+    })]
 
     /// An ordinary hold for a person in line would find nothing, whatever happened before. A
     /// replica whose index is always new makes the same offers.

@@ -97,15 +97,13 @@ impl Salvage {
     ) -> Result<Vec<Entry>, LogError> {
         let Some(known) = self.groups.get(&group) else { return Ok(Vec::new()) };
         let mut bytes = 0;
-        let mut next = range.start;
         let mut wanted = Vec::new();
-        for (&index, place) in known.range(range) {
+        for (next, (&index, place)) in (range.start..).zip(known.range(range)) {
             bytes += place.slot.length();
             if index != next || (bytes > bytes_max && !wanted.is_empty()) {
                 break;
             }
             wanted.push((EntryId { term: place.term, node: place.node, index }, place.slot));
-            next += 1;
         }
         reader::read_locations(&self.shared, group, &wanted).map_err(|entry| entry.error)
     }

@@ -107,13 +107,14 @@ impl DataDir {
         self.log.groups().map(GroupId).collect()
     }
 
-    /// The first entry of a group that is not purged, and the last that is known to be committed.
-    pub fn range(&self, group: GroupId) -> (u64, u64) {
-        let state = self.log.state(group.0);
-        (
-            state.purged.map_or(0, |purged| purged.index + 1),
-            state.committed.map_or(0, |committed| committed.index),
-        )
+    /// The first entry of a group that is not purged.
+    pub fn first_index(&self, group: GroupId) -> u64 {
+        self.log.state(group.0).purged.map_or(0, |purged| purged.index + 1)
+    }
+
+    /// The last entry of a group that is known to be committed; 0 without any.
+    pub fn committed_index(&self, group: GroupId) -> u64 {
+        self.log.state(group.0).committed.map_or(0, |committed| committed.index)
     }
 
     /// Reads at most `count` committed entries, starting at `from` or at the first that is not
@@ -124,7 +125,8 @@ impl DataDir {
         from: u64,
         count: usize,
     ) -> Result<Vec<LogEntry>, DataDirError> {
-        let (first, committed) = self.range(group);
+        let first = self.first_index(group);
+        let committed = self.committed_index(group);
         let from = from.max(first);
         let left = usize::try_from((committed + 1).saturating_sub(from)).unwrap_or(usize::MAX);
         let found = self.log.read(group.0, from, count.min(left), READ_BYTES_MAX)?;
@@ -137,7 +139,8 @@ impl DataDir {
     /// `Gone` if neither the log nor a snapshot reaches back far enough, or another
     /// [`DataDirError`].
     pub fn replay(&self, group: GroupId, until: Until) -> Result<Replay<'_>, DataDirError> {
-        let (first, committed) = self.range(group);
+        let first = self.first_index(group);
+        let committed = self.committed_index(group);
         let snapshots = self.dir.join("snapshots");
         let found = store::list_read_only(&self.disk, &snapshots, &self.cluster, group)
             .map_err(io_error("read the snapshots"))?;
@@ -167,7 +170,7 @@ impl DataDir {
     /// Index of the last batch in the log with a stamp of this time or earlier; 0 if there is none.
     /// All batches before it count too, even those with a later stamp from a fast clock.
     fn last_before(&self, group: GroupId, at_us: u64) -> Result<u64, DataDirError> {
-        let mut next = self.range(group).0;
+        let mut next = self.first_index(group);
         let mut found = 0;
         loop {
             let entries = self.entries(group, next, ENTRIES_AT_ONCE)?;
@@ -208,11 +211,9 @@ pub struct ReplayedEntry {
 }
 
 impl Replay<'_> {
-    /// The last entry in the snapshot, and its wall time in microseconds. Zeros without a snapshot.
-    pub fn begins(&self) -> (u64, u64) {
-        self.snapshot.as_ref().map_or((0, 0), |snapshot| {
-            (snapshot.last.index, snapshot.head.stamp.unwrap_or_default().at_us)
-        })
+    /// The last entry in the snapshot; 0 without a snapshot.
+    pub fn snapshot_index(&self) -> u64 {
+        self.snapshot.as_ref().map_or(0, |snapshot| snapshot.last.index)
     }
 
     /// The frames of the snapshot, if there is one. An error is always the last item.

@@ -42,14 +42,14 @@ async fn a_stopped_nodes_directory_contains_the_history_of_its_group() {
     let dir = open(&cluster, 2).expect("it has stopped");
     assert_eq!((dir.cluster(), dir.node().0, dir.groups().len()), (&cluster_name(), 2, 1));
     let group = dir.groups()[0];
-    assert_eq!(dir.range(group).0, 0);
-    assert!(dir.range(group).1 >= applied, "what was applied is committed");
+    assert_eq!(dir.first_index(group), 0);
+    assert!(dir.committed_index(group) >= applied, "what was applied is committed");
     assert_eq!(dir.entries(group, 0, alive.len()).expect("a whole log"), alive);
 
     let all = steps(&dir, Until::Committed);
     assert_eq!(
         all.iter().map(|step| step.index).collect::<Vec<_>>(),
-        (0..=dir.range(group).1).collect::<Vec<_>>()
+        (0..=dir.committed_index(group)).collect::<Vec<_>>()
     );
     let commands: Vec<_> = all.iter().flat_map(|step| &step.commands).collect();
     assert_eq!(commands.len(), 9);
@@ -75,16 +75,19 @@ async fn a_replay_starts_from_a_snapshot_and_reports_purged_entries() {
     drop(stopped);
     let dir = open(&cluster, 3).expect("it has stopped");
     let group = dir.groups()[0];
-    let (first, committed) = dir.range(group);
+    let first = dir.first_index(group);
+    let committed = dir.committed_index(group);
     assert!(first > 1);
 
     let replay = dir.replay(group, Until::Index(committed)).expect("a snapshot is there");
-    assert!(replay.begins().0 + 1 >= first && replay.begins().1 > 0);
+    assert!(replay.snapshot_index() + 1 >= first);
     let frames = replay.frames().expect("a whole file").expect("a snapshot");
     let frames: Vec<_> = frames.map(|frame| frame.expect("a whole frame")).collect();
     assert!(!frames.is_empty());
     assert_eq!(
-        steps(&dir, Until::Index(committed)).last().map_or(replay.begins().0, |step| step.index),
+        steps(&dir, Until::Index(committed))
+            .last()
+            .map_or(replay.snapshot_index(), |step| step.index),
         committed
     );
     assert!(matches!(dir.replay(group, Until::Index(1)), Err(DataDirError::Gone { group: 0, .. })));

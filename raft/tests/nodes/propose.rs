@@ -123,7 +123,7 @@ async fn without_a_leader_the_deadline_gives_a_definite_refusal() {
             Err(error) if error.is_definite() => definite += 1,
             other => {
                 assert_eq!(other, Err(ProposeError::Unknown));
-                unknown = unknown + 1;
+                unknown += 1;
                 definite = 0;
             }
         }

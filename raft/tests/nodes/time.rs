@@ -27,7 +27,7 @@ async fn forward(group: &Group, leader: u64, after_us: u64) -> Result<reply::Bod
     };
     let body = request::Body::Forward(proto::Forward { commands: vec![command], after_us });
     loop {
-        match core_of(&group).peers.call(leader, group.id().0, Lane::Data, body.clone(), SOON).await
+        match core_of(group).peers.call(leader, group.id().0, Lane::Data, body.clone(), SOON).await
         {
             Ok(reply::Body::Forwarded(reply))
                 if reply.outcomes[0].result() == Outcome::NoLeader =>

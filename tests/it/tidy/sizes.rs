@@ -6,8 +6,8 @@ use std::fs;
 use super::source::{files, none, read, root, rust_files};
 
 const FOLDER_FILES_MAX: usize = 30;
-const FILE_LINES_MAX: usize = 500;
-const LINE_CHARS_MAX: usize = 140;
+const FILE_LINES_MAX: usize = 750;
+const LINE_CHARS_MAX: usize = 100;
 const SCRIPT_LINES_MAX: usize = 40;
 
 #[test]

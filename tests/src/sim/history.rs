@@ -186,14 +186,20 @@ impl History {
         let mut inner = self.inner.lock();
         match &intent.op {
             Op::Release(_, hold) => {
-                drop(inner.holds.get_mut(hold).map(|held| held.release_us.get_or_insert(now)))
+                if let Some(held) = inner.holds.get_mut(hold) {
+                    held.release_us.get_or_insert(now);
+                }
             }
             Op::Pay(_, hold) => {
-                drop(inner.holds.get_mut(hold).map(|held| held.pay_us.get_or_insert(now)))
+                if let Some(held) = inner.holds.get_mut(hold) {
+                    held.pay_us.get_or_insert(now);
+                }
             }
             Op::Hold(..) | Op::Extend(..) | Op::Refund(.., Refund::Goodwill(_)) => {}
             Op::Refund(hold, ..) => {
-                drop(inner.holds.get_mut(hold).map(|held| held.may_be_returned = true))
+                if let Some(held) = inner.holds.get_mut(hold) {
+                    held.may_be_returned = true;
+                }
             }
         }
     }
@@ -255,7 +261,9 @@ impl History {
                 inner.holds.entry(info.hold).or_insert(held);
             }
             (Op::Release(_, hold), Done::Hold(_)) => {
-                drop(inner.holds.get_mut(hold).map(|held| held.is_released = true))
+                if let Some(held) = inner.holds.get_mut(hold) {
+                    held.is_released = true;
+                }
             }
             (Op::Pay(_, hold), Done::Paid(confirmation)) => {
                 if let Some(held) = inner.holds.get_mut(hold) {

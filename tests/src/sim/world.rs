@@ -15,6 +15,7 @@ use boxoffice_ledger::ids::{ArchiveId, EventId, UserId};
 use boxoffice_node::testing::sim::{Idle, Node};
 use boxoffice_raft::disk::SimDisk;
 use boxoffice_raft::env::{Boot, Env};
+use boxoffice_raft::group::Durable;
 use boxoffice_raft::options::{Listen, RaftOptions, Tuning};
 use parking_lot::Mutex;
 use tokio::sync::mpsc::UnboundedSender;
@@ -44,9 +45,6 @@ pub enum Crash {
     /// The power fails. Data without a sync is kept, lost or torn, depending on this seed.
     Power(u64),
 }
-
-/// The state that a node reported as durable before its crash: its vote and its last index.
-pub type Durable = (Option<(u64, u64)>, Option<u64>);
 
 struct Live {
     boot: u64,
@@ -433,13 +431,13 @@ impl World {
     fn compare(&self, node: u64, opened: &Node) {
         let kept = self.kept.lock();
         for group in opened.raft().groups() {
-            let Some(((vote, written), snapshot)) = kept.get(&(node, group.id())) else { continue };
+            let Some((before, snapshot)) = kept.get(&(node, group.id())) else { continue };
             let status = group.status();
-            let (vote_now, _) = group.durable();
-            if vote_now.map(|vote| vote.0) < vote.map(|vote| vote.0) {
+            let after = group.durable();
+            if after.term < before.term {
                 self.trace.violation(
                     "vote_regressed",
-                    format!("node {node} {} had voted {vote:?}, now {vote_now:?}", group.id()),
+                    format!("node {node} {} had {before:?}, now {after:?}", group.id()),
                 );
             }
             // The log hides the loss of a snapshot, unless it was purged just before.
@@ -450,6 +448,7 @@ impl World {
                     format!("node {node} {} had a snapshot at {snapshot}, now {now}", group.id()),
                 );
             }
+            let written = before.last_index;
             if written.is_some_and(|written| status.last_index.max(status.snapshot_index) < written)
             {
                 let last = status.last_index;

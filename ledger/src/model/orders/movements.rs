@@ -168,9 +168,9 @@ impl Order {
             if refund.tickets.is_empty() && !has_failed {
                 for (balance, lack) in balances.iter_mut().zip(&mut lacking) {
                     let part = signed(amount).min(*lack);
-                    balance.refunded = balance.refunded + part;
-                    *lack = *lack - part;
-                    amount = amount - part as u64;
+                    balance.refunded += part;
+                    *lack -= part;
+                    amount -= part as u64;
                 }
             }
             for (ordinal, part) in self.divide(amount, &refund.tickets) {

@@ -41,6 +41,13 @@ pub(crate) fn tally<K: CowKey + Clone + Ord>(counts: &mut CowMap<K, u32>, key: K
     }
 }
 
+/// An address or network that is at its limit.
+pub(crate) struct FullOrigin {
+    pub key: u64,
+    /// In seats.
+    pub limit: u32,
+}
+
 impl EventSale {
     /// The origin under which a buyer's new hold counts.
     pub(crate) fn origin_of(
@@ -60,8 +67,8 @@ impl EventSale {
         Some(bounds.origin?.with(standing))
     }
 
-    /// The key and the limit of the address or network that has no room for so many more seats.
-    pub(crate) fn full_origin(&self, origin: Origin, count: u32) -> Option<(u64, u32)> {
+    /// The address or network that has no room for `count` more seats.
+    pub(crate) fn full_origin(&self, origin: Origin, count: u32) -> Option<FullOrigin> {
         let share = |percent: u64| {
             u32::try_from(u64::from(self.totals.total()) * percent / 100).unwrap_or(u32::MAX)
         };
@@ -73,7 +80,7 @@ impl EventSale {
                 let taken =
                     [&self.origins, &self.cards].into_iter().filter_map(|counts| counts.get(&key));
                 (taken.fold(count, |sum, taken| sum.saturating_add(*taken)) > limit)
-                    .then_some((key, limit))
+                    .then_some(FullOrigin { key, limit })
             },
         )
     }

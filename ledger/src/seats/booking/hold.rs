@@ -94,9 +94,8 @@ impl Transaction<'_> {
         if !bounds.is_in_person {
             self.check_user_limit(user, count)?;
             self.check_unpaid_limit(&bounds, has, count)?;
-            if let Some((_, limit)) = origin.and_then(|origin| self.sale.full_origin(origin, count))
-            {
-                return Err(Rejection::AddressLimit { limit });
+            if let Some(full) = origin.and_then(|origin| self.sale.full_origin(origin, count)) {
+                return Err(Rejection::AddressLimit { limit: full.limit });
             }
         }
 

@@ -105,8 +105,8 @@ fn check_entries(queue: &Queue) -> Check {
         );
         must!(entry.second <= queue.admission.second, "entry {number} is in the future");
         let (entered, choosing) = seconds.entry(entry.second).or_default();
-        *entered = *entered + 1;
-        *choosing = *choosing + u32::from(!entry.has_held);
+        *entered += 1;
+        *choosing += u32::from(!entry.has_held);
         if entry.until > queue.admission.second {
             let last = (queue.entry_of(entry.user), queue.last_entry(entry.person));
             must!(

@@ -186,10 +186,10 @@ impl OutboxRecords {
             for (_, record) in ledger.outbox_records(target, usize::MAX) {
                 match record {
                     Delivery::Ticket(ticket) => {
-                        drop(waiting.tickets.insert((ticket.user, ticket.id, ticket.epoch)))
+                        waiting.tickets.insert((ticket.user, ticket.id, ticket.epoch));
                     }
                     Delivery::Order(order) => {
-                        drop(waiting.orders.insert((order.user, order.id, order.revision)))
+                        waiting.orders.insert((order.user, order.id, order.revision));
                     }
                     Delivery::SeatsHeld { .. }
                     | Delivery::Incident { .. }

@@ -110,7 +110,7 @@ pub fn replay<M: Machine>(
     until: Until,
 ) -> anyhow::Result<LedgerAt<M>> {
     let mut replay = dir.replay(group, until)?;
-    let mut stood = LedgerAt { machine: M::default(), index: replay.begins().0, applied: 0 };
+    let mut stood = LedgerAt { machine: M::default(), index: replay.snapshot_index(), applied: 0 };
     if let Some(frames) = replay.frames()? {
         stood.machine =
             read(frames).with_context(|| format!("cannot read the snapshot of group {group}"))?;

@@ -113,10 +113,10 @@ impl PreviousStates {
                 }
             }
             Change::Area { event: of, area, before, .. } if *of == event => {
-                drop(self.areas.entry(*area).or_insert(*before))
+                self.areas.entry(*area).or_insert(*before);
             }
             Change::Sale { event: of, from, .. } if *of == event => {
-                drop(self.sale.get_or_insert(*from))
+                self.sale.get_or_insert(*from);
             }
             Change::Price { event: of, level, change } if *of == event => {
                 self.prices

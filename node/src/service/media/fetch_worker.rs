@@ -50,7 +50,7 @@ fn next_images(service: &Service, after: EventId) -> (Vec<MediaHash>, Option<Eve
     for event in catalog.events_after(after).take(EVENTS_AT_ONCE) {
         images.extend_from_slice(&event.images);
         last = Some(event.id);
-        seen = seen + 1;
+        seen += 1;
     }
     (images, last.filter(|_| seen == EVENTS_AT_ONCE))
 }

@@ -112,8 +112,8 @@ impl Service {
                 .pending_refunds(RefundId(0), OPEN_MAX)
                 .iter()
                 .for_each(|open| add(4, open.refund.requested_at));
-            owing = owing + ledger.owing_count();
-            disputed = disputed + ledger.disputed_count();
+            owing += ledger.owing_count();
+            disputed += ledger.disputed_count();
         }
 
         let by_kind =

@@ -223,7 +223,7 @@ mod tests {
         let mut now = Instant::now();
         let busy: Vec<GroupId> = (0..BUSY_SLOTS as u32).map(|slot| GroupId(slot % 4)).collect();
         let mut after = |intervals: u32, waiting: &[GroupId], left_out: u32| {
-            now = now + ROUND_INTERVAL * intervals;
+            now += ROUND_INTERVAL * intervals;
             turn.slot = left_out;
             turn.receivers(waiting, now).iter().map(|group| group.0).collect::<Vec<_>>()
         };
@@ -279,7 +279,7 @@ mod tests {
                 }
             }
             first = next;
-            rounds = rounds + 1;
+            rounds += 1;
         }
         assert!(failed > 0 && rounds < 20, "{rounds} rounds");
     }

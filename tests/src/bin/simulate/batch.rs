@@ -128,7 +128,7 @@ pub fn all(
             }
             let job = job(seed);
             let mut report = run(&job)?;
-            if twice_every > 0 && seed % twice_every == 0 {
+            if twice_every > 0 && seed.is_multiple_of(twice_every) {
                 let again = run(&job)?;
                 if again.hash != report.hash {
                     report.violations.push((

@@ -5,10 +5,11 @@
 use std::time::Duration;
 
 use boxoffice_raft::disk::SimDisk;
+use boxoffice_raft::group::Durable;
 use tokio::time::Instant;
 
 use crate::sim::nemesis::Nemesis;
-use crate::sim::world::{Crash, Durable};
+use crate::sim::world::Crash;
 
 /// How often the node is started before the nodes stop that know what it acknowledged.
 const STARTS: u64 = 5;

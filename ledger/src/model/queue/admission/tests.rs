@@ -155,8 +155,8 @@ fn sale(
                     plans.push(Reverse((at, event, count, second)));
                 }
                 Event::Pay => {
-                    sold = sold + count;
-                    crowd.holding = crowd.holding - 1;
+                    sold += count;
+                    crowd.holding -= 1;
                 }
                 Event::Abandon => {
                     crowd.free += count;

@@ -83,8 +83,8 @@ impl Transaction<'_> {
         }
 
         let origin = self.sale.origin_of(next.user, &entry.bounds, true);
-        if let Some((origin, (full, _))) =
-            origin.and_then(|origin| Some((origin, self.sale.full_origin(origin, next.quantity)?)))
+        if let Some((origin, full)) = origin
+            .and_then(|origin| Some((origin, self.sale.full_origin(origin, next.quantity)?.key)))
         {
             if line.origin == Some(full) || line.origin == Some(origin.0) {
                 return Turn::LineIsFull;
