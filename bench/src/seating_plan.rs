@@ -65,14 +65,6 @@ mod tests {
     use super::*;
 
     #[test]
-    #[ignore = "campaign"]
-    fn the_largest_plan_can_be_uploaded() {
-        let imported =
-            boxoffice_import::read_plan(plan(SEATS_MAX).to_string().as_bytes(), Default::default());
-        assert_eq!(imported.err().map(|error| error.to_string()), None);
-    }
-
-    #[test]
     fn the_plan_has_every_seat_once() {
         let seats = 2 * SECTION_ROWS * ROW_SEATS + 7;
         let plan = plan(seats);

@@ -184,7 +184,8 @@ id_type!(
     RefundId, "rfd_"
 );
 id_type!(
-    /// One log-in of an account, from its first refresh token to its last. Has the slot of the account.
+    /// One log-in of an account, from its first refresh token to its last. Has the slot of the
+    /// account.
     SessionId, "ses_"
 );
 id_type!(

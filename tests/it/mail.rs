@@ -595,6 +595,7 @@ async fn a_link_that_the_mail_server_refused_is_mailed_later() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_second_new_date_is_mailed_without_a_long_delay() {
     let staff = coordinator();
     let visitor = cluster().anonymous_client(2);

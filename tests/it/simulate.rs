@@ -22,6 +22,13 @@ fn simulate(arguments: &[&str]) -> String {
 }
 
 #[test]
+fn two_short_seeds_keep_every_promise() {
+    let text = simulate(&["--from", "11", "--seeds", "2", "--secs", "1", "--jobs", "2"]);
+    assert!(text.contains("2 seeds, 0 broken"), "{text}");
+}
+
+#[test]
+#[ignore = "campaign"]
 fn runs_with_shards_keep_every_promise_and_repeat() {
     for layout in [Layout::TwoShards, Layout::Growing] {
         let seed = (1..)

@@ -92,11 +92,17 @@ fn short(name: &str) -> String {
     name.replace("Out", "")
 }
 
-/// Shortens the names of types, and gives integers the maximum of their type instead of its name.
+/// Shortens the names of types, joins the lines of doc comments, and gives integers the maximum of
+/// their type instead of its name.
 fn tidy(mut schema: Value) -> Value {
     each(&mut schema, &|object| {
         if let Some(Value::String(target)) = object.get_mut("$ref") {
             *target = short(target);
+        }
+        if let Some(Value::String(text)) = object.get_mut("description") {
+            let paragraphs: Vec<_> =
+                text.split("\n\n").map(|lines| lines.replace('\n', " ")).collect();
+            *text = paragraphs.join("\n\n");
         }
         let most: u64 = match object.get("format").and_then(Value::as_str) {
             Some("uint8") => u8::MAX.into(),

@@ -237,16 +237,16 @@ mod tests {
 
     #[test]
     fn transparency_is_kept_and_large_images_are_scaled_down() {
-        let glass = RgbaImage::from_pixel(3000, 1000, Rgba([1, 2, 3, 100]));
+        let glass = RgbaImage::from_pixel(3000, 100, Rgba([1, 2, 3, 100]));
         let kept = reencode(&png(&glass.clone().into())).unwrap();
-        assert_eq!((kept.width, kept.height, kept.media_type), (2560, 853, PNG));
+        assert_eq!((kept.width, kept.height, kept.media_type), (2560, 85, PNG));
         let solid = RgbaImage::from_pixel(64, 64, Rgba([1, 2, 3, 255]));
         assert_eq!(reencode(&png(&solid.into())).unwrap().media_type, JPEG);
         let mut webp = Vec::new();
         photo(64, 32).write_with_encoder(WebPEncoder::new_lossless(&mut webp)).unwrap();
         assert_eq!(reencode(&webp).unwrap().width, 64);
         let half = scale_down(&kept.bytes, 1280).unwrap().unwrap();
-        assert_eq!((half.width, half.height, half.media_type), (1280, 426, PNG));
+        assert_eq!((half.width, half.height, half.media_type), (1280, 42, PNG));
         assert!(scale_down(&half.bytes, 1280).unwrap().is_none());
     }
 

@@ -196,6 +196,7 @@ async fn a_follower_catches_up_although_snapshots_are_taken_faster_than_it_reads
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
 async fn every_node_keeps_the_log_for_the_backup_until_its_disk_runs_short() {
     const MIB: u64 = 1 << 20;
     let tuning = Tuning {

@@ -2,6 +2,7 @@
 //! prints machine-readable figures. `overload`, `live`, `mix` and `read` measure other loads.
 //! `scale` counts the work of each node.
 
+use boxoffice_bench::seating_plan;
 use boxoffice_tests::binary;
 use boxoffice_tests::budget::{Load, permit};
 use serde_json::Value;
@@ -9,6 +10,7 @@ use serde_json::Value;
 use crate::shared::cluster;
 
 #[test]
+#[ignore = "campaign"]
 fn all_seats_are_sold_and_checked() {
     let _permit = permit(Load::Heavy);
     for mode in ["closed", "open"] {
@@ -194,4 +196,12 @@ fn the_busiest_of_six_nodes_applies_about_half_of_the_bookings() {
         .and_then(|word| word.parse().ok())
         .expect("the share is the last word");
     assert!((0.5..=0.65).contains(&share) && text.contains("6 nodes: 960 tickets"), "{text}");
+}
+
+#[test]
+#[ignore = "campaign"]
+fn the_largest_plan_can_be_uploaded() {
+    let plan = seating_plan::plan(seating_plan::SEATS_MAX).to_string();
+    let imported = boxoffice_import::read_plan(plan.as_bytes(), Default::default());
+    assert_eq!(imported.err().map(|error| error.to_string()), None);
 }

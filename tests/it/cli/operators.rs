@@ -132,6 +132,7 @@ fn the_doctor_checks_machine_nodes_and_cluster() {
 }
 
 #[test]
+#[ignore = "campaign"]
 fn unreachable_nodes_are_reported_and_the_others_checked() {
     let operator = operator();
     // This listener accepts connections but never responds, like a process that hangs.

@@ -8,6 +8,7 @@ use boxoffice_tests::shop::{self, Terms};
 use crate::shared::own_cluster;
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_stopped_cluster_continues_with_its_data() {
     let cluster = own_cluster();
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(4)).await;

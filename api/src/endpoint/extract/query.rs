@@ -45,7 +45,7 @@ impl<T: DeserializeOwned + JsonSchema> Describe for Query<T> {
                     .unwrap_or_default();
                 Parameter {
                     name,
-                    description: description.as_str().unwrap_or_default().replace('\n', " "),
+                    description: description.as_str().unwrap_or_default().to_owned(),
                     schema,
                 }
             };
