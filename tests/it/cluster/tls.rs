@@ -240,7 +240,7 @@ impl Shell {
             format!("[[members]]\nnode = 1\npeer = \"{peer}\"\nhttp = \"http://127.0.0.1:1\"\n");
         let own = format!("peer = \"{peer}\"\nsecret_file = \"secret\"\n");
         let text = format!(
-            "cluster = \"arena\"\nnode = 1\ndata_dir = \"data\"\nhttp = \"127.0.0.1:1\"\n\
+            "cluster = \"arena\"\nnode = 1\ndata_dir = \"data\"\nhttp = \"127.0.0.1:0\"\n\
              {own}{member}{tls}"
         );
         fs::write(self.folder.join("n1.toml"), text).expect("written");
