@@ -43,8 +43,8 @@ pub enum BackupCommand {
     #[command(after_help = "Examples:\n  boxoffice backup restore --from /mnt/backups --into \
                             n1.toml,n2.toml,n3.toml --dry-run\n  \
                             boxoffice backup restore --from /mnt/backups --until \
-                            2026-11-26T10:00:00Z --into n1.toml,n2.toml,n3.toml \\\n    \
-                            --out restored")]
+                            2026-11-26T10:00:00Z \\\n    \
+                            --into n1.toml,n2.toml,n3.toml --out restored")]
     Restore(restore::RestoreArgs),
     /// Put a restored cluster into service: list the payments whose orders are lost, refund them,
     /// and open sales.

@@ -43,8 +43,8 @@ pub enum ClusterCommand {
     #[command(after_help = "Examples (docs/production.md has a complete one):\n  \
                             boxoffice cluster init --dir arena --cluster arena --node box1 --node \
                             box2 --node box3 \\\n    \
-                            --config-dir /etc/boxoffice --data-dir /var/lib/boxoffice --public-url \
-                            https://tickets.example.net --proxy 10.0.0.9\n  \
+                            --config-dir /etc/boxoffice --data-dir /var/lib/boxoffice \\\n    \
+                            --public-url https://tickets.example.net --proxy 10.0.0.9\n  \
                             boxoffice cluster init --dir try --cluster try --node \
                             127.0.0.1:7580,http://127.0.0.1:7480")]
     Init(Box<init::InitArgs>),

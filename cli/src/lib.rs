@@ -37,7 +37,7 @@ pub const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (", env!("BOXOFFI
     bin_name = "boxoffice",
     version = VERSION,
     about = ABOUT,
-    after_help = exit::EXIT_CODES
+    after_help = format!("Benchmarks and `rush` are in boxoffice-bench.\n\n{}", exit::EXIT_CODES)
 )]
 struct Cli {
     #[command(subcommand)]

@@ -21,9 +21,9 @@ pub enum QueueCommand {
     /// Give an event a queue. From then on, only people who entered from it can hold seats. Needs
     /// the coordinator's token.
     #[command(after_help = "Examples:\n  boxoffice queue create evt_01k8... --closes-at \
-                            2027-05-01T09:50:00Z --active-max 5000 --rate-max 300\n  \
+                            2027-05-01T09:50:00Z --active-max 5000 \\\n    --rate-max 300\n  \
                             boxoffice queue create evt_01k8... --closes-at 2027-05-01T09:50:00Z \
-                            --active-max 5000 --rate-max 300 \\\n    \
+                            --active-max 5000 \\\n    --rate-max 300 \
                             --identities account,partner --beacon 'drand quicknet'")]
     Create(CreateArgs),
     /// Show the state of a queue, as everyone can see it.

@@ -28,7 +28,7 @@ pub enum CertCommand {
         after_help = "Examples:\n  boxoffice cluster cert node --dir certificates --cluster arena \
                       --node 1 --host box1.example.net\n  \
                       boxoffice cluster cert node --dir certificates --cluster arena --node 2 \
-                      --host 10.0.0.2 --days 90 -o json"
+                      --host 10.0.0.2 \\\n    --days 90 -o json"
     )]
     Node(NodeArgs),
     /// Renew a node's certificate with a new key, for the same names, also in the node's folder

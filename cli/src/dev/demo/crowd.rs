@@ -58,7 +58,7 @@ impl<'a> Crowd<'a> {
         let events: Vec<&DemoEvent> =
             events.iter().filter(|event| event.percent_to_sell > 0).collect();
         if !events.is_empty() {
-            stderr::print(&format!("selling tickets of {} events ...", events.len()));
+            stderr::print(&format!("the demo's buyers start on {} events", events.len()));
         }
         for event in events {
             if let Err(error) = self.buy_share(event, event.percent_to_sell).await {
