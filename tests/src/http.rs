@@ -21,6 +21,9 @@ const RESPONSE_MAX: Duration = Duration::from_secs(30);
 /// The pause between two attempts.
 const PAUSE: Duration = Duration::from_millis(50);
 
+/// How long a change of an event is repeated while the response is 202.
+const PROVISIONING_WAIT: Duration = Duration::from_secs(15);
+
 /// A response.
 #[derive(Clone, Debug)]
 pub struct Reply {
@@ -176,6 +179,11 @@ impl Client {
                     );
                     eprintln!("retrying after: {}", reply.text);
                 }
+                // On a busy machine, a node responds before an event's group has its new terms.
+                Ok(reply)
+                    if reply.status == 202
+                        && reply.body["object"] == "event"
+                        && since.elapsed() < PROVISIONING_WAIT => {}
                 Err(error) if !is_lost => {
                     eprintln!("retrying after: {error:?}");
                     is_lost = true;
