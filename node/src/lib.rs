@@ -16,6 +16,7 @@ mod mail;
 pub mod media;
 pub mod new_id;
 pub mod payments;
+pub mod problems;
 pub mod process;
 mod queue;
 mod replica;

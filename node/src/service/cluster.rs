@@ -9,6 +9,7 @@ pub mod members;
 pub mod members_worker;
 mod metrics;
 mod new_replicas;
+mod problems;
 pub mod readiness;
 pub mod registry;
 mod retention;

@@ -19,8 +19,8 @@ const LEDGER: &str = "
 ";
 
 const NODE: &str = "
-    process standby new_id download api_config texts accounts booking payments tickets mail media \
-        archive queue changes
+    process problems standby new_id download api_config texts accounts booking payments tickets \
+        mail media archive queue changes
     catalog feed replica cluster backup service start
 ";
 
