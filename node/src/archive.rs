@@ -144,6 +144,9 @@ impl Archive {
                 Err(NoResponse) => why = Unreadable::NoResponse,
             }
         }
+        if why == Unreadable::Lost {
+            self.files.mark_damaged(id);
+        }
         if is_new {
             tracing::error!(
                 %event,

@@ -2,5 +2,6 @@
 //! ledgers.
 
 pub mod certificates;
+pub mod damage;
 pub mod inspect;
 pub(crate) mod shared_settings;

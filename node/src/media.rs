@@ -17,6 +17,7 @@ mod jpeg;
 mod picture;
 mod store;
 
+use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -93,6 +94,8 @@ pub struct Library {
     /// Limits how many may wait for that.
     waiting: Semaphore,
     turns: [Mutex<()>; TURNS],
+    /// Stored files that do not match their hashes, and whether each was replaced.
+    damaged: parking_lot::Mutex<BTreeMap<MediaHash, bool>>,
 }
 
 impl Library {
@@ -126,6 +129,7 @@ impl Library {
             room: Arc::new(Semaphore::new(drawing)),
             waiting: Semaphore::new(WAITING_MAX),
             turns: std::array::from_fn(|_| Mutex::const_new(())),
+            damaged: parking_lot::Mutex::default(),
         }
     }
 
@@ -217,12 +221,35 @@ impl Library {
         Ok(found)
     }
 
+    /// Verifies the stored file of an image, and fetches it from another node if it is damaged.
+    /// Returns its size in bytes.
+    pub async fn scrub(&self, hash: MediaHash) -> usize {
+        if let Some(bytes) = self.verified_file(hash).await {
+            return bytes.len();
+        }
+        let _turn = self.lock_image(hash).await;
+        // A failure leaves the file on the list.
+        let _ = self.fetch_from_anyone(hash).await;
+        self.verified_file(hash).await.map_or(0, |bytes| bytes.len())
+    }
+
+    /// The images that are damaged, or were replaced for that reason since the last call.
+    pub fn take_damaged(&self) -> Vec<String> {
+        let mut damaged = self.damaged.lock();
+        let names = damaged.keys().map(|hash| format!("the image {hash}")).collect();
+        damaged.retain(|_, is_replaced| !*is_replaced);
+        names
+    }
+
     /// The stored file of this node, if its content matches the hash.
     async fn verified_file(&self, hash: MediaHash) -> Option<Bytes> {
         let bytes = self.store.read(Name { hash, width: None }).await?;
         let sound = hash_of(&bytes) == hash;
         if !sound {
             tracing::error!(%hash, "image damaged on disk, fetching it from another node");
+            self.damaged.lock().insert(hash, false);
+        } else {
+            self.damaged.lock().entry(hash).and_modify(|is_replaced| *is_replaced = true);
         }
         sound.then_some(bytes)
     }

@@ -19,11 +19,18 @@ impl Kind {
     /// What the operator should do.
     pub fn remedy(self) -> &'static str {
         match self {
-            Self::GroupHalted => "See docs/operations.md.",
+            Self::GroupHalted => {
+                "If `boxoffice doctor` shows it on one node only, restart or replace that node. \
+                 Otherwise report the bug, and install a version that fixes it. See \"A halted \
+                 group\" in docs/operations.md."
+            }
 
             Self::BrokenInvariant => "See docs/operations.md.",
 
-            Self::DamagedFile => "See docs/operations.md.",
+            Self::DamagedFile => {
+                "Check the node's disk and memory. The node replaces the file by itself if it can; \
+                 do not restart it before that. See \"Damaged files\" in docs/operations.md."
+            }
 
             Self::BackupFailing => "See docs/backup.md.",
         }

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 use std::io;
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use boxoffice_cluster_config::groups::{CATALOG, GroupCounts, GroupKind, Shard};
 use boxoffice_cluster_config::ids::GroupId;
@@ -83,6 +84,8 @@ pub struct Replica<M> {
 struct Reached {
     applied: AtomicU64,
     published: AtomicU64,
+    /// See [`Replica::is_discarded`].
+    is_discarded: AtomicBool,
 }
 
 impl<M> Clone for Replica<M> {
@@ -116,6 +119,12 @@ impl<M: Machine> Replica<M> {
         self.reached.applied.load(Ordering::Acquire)
     }
 
+    /// Whether the ledger was emptied because a rule panicked. Exact while the caller holds the
+    /// guard. The group halts right afterwards, and gets its last good state back.
+    pub fn is_discarded(&self) -> bool {
+        self.reached.is_discarded.load(Ordering::Acquire)
+    }
+
     /// Whether the changes up to a log index were published to the feed and its journal.
     pub fn has_published(&self, index: u64) -> bool {
         self.reached.published.load(Ordering::Acquire) >= index
@@ -130,7 +139,7 @@ impl<M: Machine> Replica<M> {
         let reached = Arc::clone(&self.reached);
         let applier =
             Applier { group, state, reached, feed, changes: Vec::new(), is_restored: false };
-        if self.index() > 0 {
+        if self.index() > 0 || self.is_discarded() {
             applier.replace(M::default(), 0);
         }
         Box::new(applier)
@@ -163,6 +172,7 @@ impl<M: Machine> Applier<M> {
             let mut state = self.state.write();
             *state = ledger;
             self.reached.applied.store(index, Ordering::Release);
+            self.reached.is_discarded.store(false, Ordering::Release);
         }
         self.feed.reset(self.group);
         self.reached.published.store(index, Ordering::Release);
@@ -191,14 +201,24 @@ impl<M: Machine> StateMachine for Applier<M> {
         let is_new_level = {
             let mut ledger = self.state.write();
             let level = ledger.level();
-            for command in &decoded {
-                let reply = match command {
-                    Ok(command) => ledger.apply(now_of(stamp), command, &mut self.changes),
-                    Err(error) => M::malformed(&error.to_string()),
-                };
-                if let Some(replies) = &mut replies {
-                    replies.push(Bytes::from(M::encode_reply(&reply)));
+            let applied = catch_unwind(AssertUnwindSafe(|| {
+                for command in &decoded {
+                    let reply = match command {
+                        Ok(command) => ledger.apply(now_of(stamp), command, &mut self.changes),
+                        Err(error) => M::malformed(&error.to_string()),
+                    };
+                    crate::testing::planted::after_command(&self.changes);
+                    if let Some(replies) = &mut replies {
+                        replies.push(Bytes::from(M::encode_reply(&reply)));
+                    }
                 }
+            }));
+            if let Err(panic) = applied {
+                // Readers are waiting for the lock, and must not see a part of the entry.
+                let half_applied = std::mem::take(&mut *ledger);
+                self.reached.is_discarded.store(true, Ordering::Release);
+                drop((ledger, half_applied));
+                resume_unwind(panic);
             }
             self.reached.applied.store(position.index, Ordering::Release);
             ledger.level() != level

@@ -137,7 +137,7 @@ impl Service {
     }
 
     /// This node's replica of the seat ledger of an event. Only for code that runs on a holder; all
-    /// other code uses [`Service::ask`].
+    /// other code uses [`Service::ask`]. Fails with `NoQuorum` if the group has halted.
     #[track_caller]
     pub fn seats(&self, event: EventId) -> BackendResult<&Replica<SeatLedger>> {
         self.seat_ledger(self.event_group(event))
@@ -146,13 +146,31 @@ impl Service {
     /// The same by its group.
     #[track_caller]
     pub fn seat_ledger(&self, group: GroupId) -> BackendResult<&Replica<SeatLedger>> {
+        self.check_running(group)?;
         self.own(&self.replicas.events, group)
     }
 
     /// The same for the account ledger of a group of users.
     #[track_caller]
     pub fn account_ledger(&self, group: GroupId) -> BackendResult<&Replica<AccountLedger>> {
+        self.check_running(group)?;
         self.own(&self.replicas.users, group)
+    }
+
+    /// Whether this node has a group, and it has halted here or for all nodes.
+    pub fn is_halted(&self, group: GroupId) -> bool {
+        self.groups.get(&group).is_some_and(Group::is_halted)
+    }
+
+    /// Refuses to read a halted group. Every sale needs the catalog, so its last good state stays
+    /// readable if no node has a better one.
+    fn check_running(&self, group: GroupId) -> BackendResult<()> {
+        match self.groups.get(&group).filter(|handle| handle.is_halted()) {
+            Some(handle) if group != CATALOG || !handle.is_frozen() => {
+                Err(read_failure(ReadError::Halted))
+            }
+            _ => Ok(()),
+        }
     }
 
     #[track_caller]
@@ -213,6 +231,7 @@ impl Service {
         if cx.freshness == Freshness::Linearizable {
             return self.barrier(cx, group).await;
         }
+        self.check_running(group)?;
         let handle = self.group(group)?;
         for revision in cx.freshness.at_least() {
             if revision.incarnation != handle.incarnation()
@@ -274,7 +293,7 @@ impl Service {
         select: impl FnOnce(&M) -> T,
     ) -> BackendResult<Read<T>> {
         let reached = self.fresh(cx, replica.group()).await?;
-        Ok(read_at(replica, reached, select))
+        read_at(replica, reached, select)
     }
 
     /// Reads an item that this replica may not have yet. If it is missing, a quorum confirms that
@@ -290,7 +309,7 @@ impl Service {
             return Ok(some(found));
         }
         let reached = self.barrier(cx, replica.group()).await?;
-        Ok(some(read_at(replica, reached, select)))
+        read_at(replica, reached, select).map(some)
     }
 }
 
@@ -301,10 +320,13 @@ fn read_at<M: Machine, T>(
     replica: &Replica<M>,
     (reached, age_ms): (Revision, u64),
     select: impl FnOnce(&M) -> T,
-) -> Read<T> {
+) -> BackendResult<Read<T>> {
     let ledger = replica.read();
+    if replica.is_discarded() {
+        return Err(read_failure(ReadError::Halted));
+    }
     let revision = Revision { index: reached.index.max(replica.index()), ..reached };
-    Read { value: select(&ledger), revision, age_ms }
+    Ok(Read { value: select(&ledger), revision, age_ms })
 }
 
 fn some<T>(read: Read<Option<T>>) -> Option<Read<T>> {

@@ -510,6 +510,21 @@ pub struct Pong {
     pub digests: ::prost::alloc::vec::Vec<GroupDigest>,
     #[prost(bool, tag = "23")]
     pub has_slow_disk: bool,
+    #[prost(message, repeated, tag = "24")]
+    pub replicas: ::prost::alloc::vec::Vec<ReplicaState>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReplicaState {
+    #[prost(uint32, tag = "1")]
+    pub group: u32,
+    /// The last entry that the sender knows to be committed.
+    #[prost(uint64, tag = "2")]
+    pub committed: u64,
+    #[prost(bool, tag = "3")]
+    pub is_halted: bool,
+    /// Whether the sender leads, and a quorum follows it.
+    #[prost(bool, tag = "4")]
+    pub is_leader: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Setting {

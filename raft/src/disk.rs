@@ -99,6 +99,10 @@ pub trait DiskFile: Send + Sync {
     /// # Errors
     /// As for `sync_data`.
     fn sync_all(&self) -> io::Result<()>;
+
+    /// Asks the kernel to drop the first `bytes` from the page cache, so that the next read comes
+    /// from the disk.
+    fn drop_cache(&self, _bytes: u64) {}
 }
 
 /// Whether the error means that the disk or the quota is full. This is temporary: it ends when

@@ -45,7 +45,7 @@ pub enum ReadError {
     NoLeader,
     #[error("the read index was not applied before the deadline")]
     Deadline,
-    /// The group has halted on this node.
+    /// The group has halted on this node, or for all nodes.
     #[error("the group has halted")]
     Halted,
     /// This node lacks entries, and its disk has no room for them.

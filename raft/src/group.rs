@@ -5,6 +5,7 @@ pub(crate) mod batcher;
 pub(crate) mod core;
 pub(crate) mod digests;
 pub(crate) mod freshness;
+pub(crate) mod halts;
 pub(crate) mod install;
 pub(crate) mod log_store;
 pub mod membership;
@@ -19,6 +20,7 @@ pub(crate) mod supervise;
 mod transfer;
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Acquire;
 use std::time::Duration;
 
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
@@ -157,7 +159,7 @@ impl Group {
         let deadline = proposal.deadline;
         // The queue closes a little after the core has stopped. Until then, it would still send
         // commands to the last known leader.
-        if self.core.progress.halted().is_some() {
+        if self.is_halted() {
             return Err(ProposeError::Halted);
         }
         if self.core.has_lost_quorum() && self.stays_lost().await {
@@ -250,7 +252,28 @@ impl Group {
 
     /// Whether this node leads, as far as it knows. Only a commit or a read barrier proves it.
     pub fn is_leader(&self) -> bool {
-        self.core.leadership().is_leader
+        self.core.leadership().is_leader && self.core.progress.halted().is_none()
+    }
+
+    /// Whether the group has halted on this node, or for all nodes. Its state machine may then be
+    /// incomplete, unless the group [is frozen](Group::is_frozen).
+    pub fn is_halted(&self) -> bool {
+        self.core.is_halted()
+    }
+
+    /// Whether the group has halted for all nodes, and this node's state machine has a complete
+    /// state from before that.
+    pub fn is_frozen(&self) -> bool {
+        let core = &self.core;
+        let is_whole = core.progress.halted().is_none() || core.is_rolled_back.load(Acquire);
+        self.is_halted() && is_whole && halts::is_shared(core)
+    }
+
+    /// The last committed entry, if the group is frozen and has halted on this node too. The log
+    /// then has every entry that was ever acknowledged.
+    pub fn halted_end(&self) -> Option<u64> {
+        let state = halts::state_of(&self.core);
+        (state.is_halted && self.is_frozen()).then_some(state.committed)
     }
 
     /// Subscribes to changes of leadership, so that workers of the leader can start and stop.
@@ -310,8 +333,9 @@ impl Group {
         let wanted = core.progress.applied();
         let deadline = Instant::now() + SNAPSHOT_MAX;
         loop {
-            if let Some(newest) =
-                core.snapshots.newest().filter(|newest| newest.last.index >= wanted)
+            if let Some(newest) = core.snapshots.newest()
+                && newest.last.index >= wanted
+                && !newest.is_damaged()
             {
                 return Ok(newest.last.index);
             }

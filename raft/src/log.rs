@@ -41,7 +41,7 @@
 //! process: it is unknown what is on the disk.
 //!
 //! Reading order: `types`, `format`, `memory`, `durable`, `shared`, `writer`, `segments`,
-//! `preallocator`, `reclaim`, `recovery`, `reader`, `view`, `salvage`.
+//! `preallocator`, `reclaim`, `recovery`, `reader`, `scrub`, `view`, `salvage`.
 
 mod durable;
 mod format;
@@ -53,6 +53,7 @@ mod reclaim;
 mod recovery;
 mod runs;
 mod salvage;
+mod scrub;
 mod segments;
 mod shared;
 mod spawn;

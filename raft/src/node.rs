@@ -5,9 +5,11 @@ pub(crate) mod balance;
 mod failover;
 mod handler;
 mod housekeeping;
+mod scrub;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
+use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -30,6 +32,7 @@ use crate::group::Group;
 use crate::group::adapter::GroupContext;
 use crate::group::batcher;
 use crate::group::core::{GroupCore, Parts};
+use crate::group::halts;
 use crate::group::progress::{Progress, SnapshotEvery};
 use crate::group::status::{NodeStatus, of_group};
 use crate::group::supervise::{self, Opener};
@@ -79,6 +82,8 @@ struct Running {
     tasks: Mutex<Vec<AbortHandle>>,
     /// Set when the node starts to shut down.
     stopping: AtomicBool,
+    /// Small files that were found damaged, and are not reported yet.
+    damaged: Mutex<Vec<PathBuf>>,
 }
 
 impl RaftNode {
@@ -145,6 +150,19 @@ impl RaftNode {
     /// All groups, in ascending order.
     pub fn groups(&self) -> Vec<Group> {
         self.inner.groups.values().map(|core| Group { core: core.clone() }).collect()
+    }
+
+    /// If a group has halted for all nodes: the holder that knows most of its committed log. This
+    /// also works for groups of other shards.
+    pub fn halted_holder(&self, id: GroupId) -> Option<NodeId> {
+        halts::halted_holder(&self.inner.peers, id, self.inner.groups.get(&id).map(AsRef::as_ref))
+    }
+
+    /// The peer that last reported that it leads a group. This also works for a group that has
+    /// halted on this node.
+    pub fn reported_leader(&self, id: GroupId) -> Option<NodeId> {
+        let replicas = self.inner.peers.replicas_of(id);
+        replicas.iter().find(|(_, replica)| replica.is_leader).map(|(node, _)| *node)
     }
 
     /// The address of the peer service, if this node listens.
@@ -426,13 +444,13 @@ impl Inner {
         self.spawn(balance::run(cores, self.peers.clone(), self.log.clone(), tuning.spread_after));
     }
 
-    /// Opens all groups concurrently, each in its own task.
+    /// Opens all groups concurrently, each in its own task. One that halts stays closed.
     async fn open_groups(self: &Arc<Self>, opener: &Opener) -> Result<(), StartError> {
         let mut opening = JoinSet::new();
         for core in self.groups.values().cloned() {
             let opener = opener.clone();
             opening.spawn(async move {
-                let opened = supervise::open(&core, &opener).await;
+                let opened = supervise::open_or_halt(&core, &opener).await;
                 (core, opened)
             });
         }
@@ -445,8 +463,10 @@ impl Inner {
                 group: core.id.0,
                 reason: error.to_string(),
             })?;
-            self.spawn(batcher::run(core.clone()));
-            self.spawn(supervise::watch(core, opener.clone(), raft));
+            if let Some(raft) = raft {
+                self.spawn(batcher::run(core.clone()));
+                self.spawn(supervise::watch(core, opener.clone(), raft));
+            }
         }
         Ok(())
     }

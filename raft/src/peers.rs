@@ -17,7 +17,7 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use boxoffice_cluster_config::ids::{ClusterId, NodeId};
+use boxoffice_cluster_config::ids::{ClusterId, GroupId, NodeId};
 use bytes::Bytes;
 use parking_lot::Mutex;
 use tokio::sync::watch;
@@ -51,6 +51,9 @@ pub enum CallError {
     Lost(String),
 }
 
+/// How long a peer's report about its replicas is valid.
+const REPLICAS_TTL: Duration = Duration::from_secs(10);
+
 /// The health of a peer, from its last response to a ping.
 #[derive(Clone, Copy, Debug)]
 pub struct Health {
@@ -71,6 +74,8 @@ pub struct PeerClient {
     records: Arc<PeerRecords>,
     synced: SyncedGroups,
     health: Mutex<BTreeMap<u64, Health>>,
+    /// The replicas of each peer, from its last response to a ping.
+    replicas: Mutex<BTreeMap<u64, Vec<proto::ReplicaState>>>,
     expelled: OnceLock<String>,
     refusals: Arc<Refusals>,
     settings: Settings,
@@ -107,6 +112,7 @@ impl PeerClient {
             records,
             synced,
             health,
+            replicas: Mutex::default(),
             expelled,
             refusals,
             settings,
@@ -466,6 +472,19 @@ impl PeerClient {
     /// Records that a peer responded to a ping.
     pub fn record_pong(&self, node: u64, pong: &proto::Pong) {
         self.health.lock().insert(node, Health { heard: Instant::now(), writable: pong.writable });
+        self.replicas.lock().insert(node, pong.replicas.clone());
+    }
+
+    /// The replicas of a group on the peers that responded recently.
+    pub fn replicas_of(&self, group: GroupId) -> Vec<(NodeId, proto::ReplicaState)> {
+        let heard: Vec<u64> =
+            self.others().filter(|node| self.is_alive(*node, REPLICAS_TTL)).collect();
+        let replicas = self.replicas.lock();
+        let of_peer = |node: u64| {
+            let replica = replicas.get(&node)?.iter().find(|replica| replica.group == group.0)?;
+            Some((NodeId(node), *replica))
+        };
+        heard.into_iter().filter_map(of_peer).collect()
     }
 
     /// The health of a peer, if it responded within `age_max`.

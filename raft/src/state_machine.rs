@@ -44,7 +44,8 @@ pub trait StateMachine: Send + 'static {
     ///
     /// # Errors
     /// `Halt` if this node cannot apply the batch (an unknown command, a broken invariant). The
-    /// group then halts on this node.
+    /// group then halts on this node, as it does after a panic. A new machine gets the entries
+    /// before this one, and the half-applied state must not be visible until then.
     fn apply(
         &mut self,
         position: Position,

@@ -1,7 +1,9 @@
 //! Failovers, members, shards, upgrades, TLS and monitoring.
 
+mod damage;
 mod failover;
 mod forwarding;
+mod halts;
 mod logging;
 mod members;
 mod metrics;

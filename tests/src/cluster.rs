@@ -242,6 +242,11 @@ impl Cluster {
         self.process(node).reap().is_some()
     }
 
+    /// Nodes run without the planted bugs after their next start.
+    pub fn fix_bugs(&mut self) {
+        self.options.planted = "";
+    }
+
     /// Starts a stopped node.
     pub fn spawn(&self, node: u64) -> anyhow::Result<()> {
         self.spawn_to_crash(node, None)

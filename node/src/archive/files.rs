@@ -1,6 +1,7 @@
 //! The archive files of one node: `archive/<slot>/<id>`. A file is the content of one event in
 //! zstd, and is named by its hash.
 
+use std::collections::BTreeSet;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -48,11 +49,18 @@ pub struct Files {
     dir: PathBuf,
     /// Two writers of one file would share its temporary file.
     writing: Arc<Mutex<()>>,
+    /// See [`Files::take_damaged`].
+    damaged: Arc<Mutex<BTreeSet<ArchiveId>>>,
 }
 
 impl Files {
     pub fn new(disk: Arc<dyn Disk>, data_dir: &Path) -> Self {
-        Self { disk, dir: data_dir.join("archive"), writing: Arc::default() }
+        Self {
+            disk,
+            dir: data_dir.join("archive"),
+            writing: Arc::default(),
+            damaged: Arc::default(),
+        }
     }
 
     /// The files in a data directory on the real disk.
@@ -71,8 +79,20 @@ impl Files {
         let is_intact = is_file(id, &bytes);
         if !is_intact {
             tracing::warn!(file = %id, "archive file damaged on disk");
+            self.mark_damaged(id);
         }
         is_intact.then_some(bytes)
+    }
+
+    /// Records that a file is damaged or lost.
+    pub fn mark_damaged(&self, id: ArchiveId) {
+        self.damaged.lock().insert(id);
+    }
+
+    /// The paths of the files that reads have found damaged since the last call.
+    pub fn take_damaged(&self) -> Vec<String> {
+        let damaged = std::mem::take(&mut *self.damaged.lock());
+        damaged.into_iter().map(|id| self.path(id).display().to_string()).collect()
     }
 
     /// Reads a part of a file, unchecked; `None` if it is missing or cannot be read.
@@ -93,6 +113,7 @@ impl Files {
         let warn = |error: &io::Error| {
             if error.kind() != ErrorKind::NotFound {
                 tracing::warn!(file = %id, %error, "failed to read an archive file");
+                self.mark_damaged(id);
             }
         };
         read().inspect_err(warn).ok()

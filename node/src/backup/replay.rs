@@ -7,6 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use anyhow::{Context, bail, ensure};
 use boxoffice_cluster_config::groups::{CATALOG, GroupKind};
@@ -127,7 +128,15 @@ impl<M: Machine> Group<M> {
             let mut changes = Vec::new();
             for command in &commands {
                 match M::decode_command(command) {
-                    Ok(command) => drop(self.machine.apply(now_of(stamp), &command, &mut changes)),
+                    Ok(command) => {
+                        let apply = || self.machine.apply(now_of(stamp), &command, &mut changes);
+                        ensure!(
+                            catch_unwind(AssertUnwindSafe(apply)).is_ok(),
+                            "a rule panics at entry {}: use a version in which that bug is fixed, \
+                             or an earlier time",
+                            entry.index
+                        );
+                    }
                     Err(error @ CodecError::Unknown(_)) => bail!("entry {}: {error}", entry.index),
                     // A malformed command was refused, and had no effect.
                     Err(_) => {}

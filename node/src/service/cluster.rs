@@ -12,6 +12,7 @@ mod new_replicas;
 mod problems;
 pub mod readiness;
 pub mod registry;
+pub mod replicas_worker;
 mod retention;
 mod status;
 
@@ -22,6 +23,7 @@ use boxoffice_ledger::model::members::Founder;
 use parking_lot::Mutex;
 
 use crate::cluster::certificates::Certificates;
+use crate::cluster::damage::Damage;
 use crate::queue::join_list::SharedFiles;
 
 pub struct State {
@@ -34,6 +36,7 @@ pub struct State {
     /// What the current membership change waits for, on the leader of the catalog.
     settling: Mutex<Option<String>>,
     retention: Mutex<retention::RetentionClock>,
+    damage: Mutex<Damage>,
 }
 
 impl State {
@@ -50,6 +53,7 @@ impl State {
             shared_files,
             settling: Mutex::default(),
             retention: Mutex::default(),
+            damage: Mutex::default(),
         }
     }
 

@@ -98,6 +98,13 @@ pub fn by_group<T>(
     groups
 }
 
+impl Ask<'_> {
+    /// Whether this node answers the query itself.
+    pub fn is_local(&self) -> bool {
+        self.service.has_group(self.group) && self.node.is_none_or(|node| node == self.service.node)
+    }
+}
+
 impl Service {
     /// Starts a query. Its answer is as fresh as the context requires, and fails with `NoQuorum` if
     /// no holder responds.
@@ -118,6 +125,13 @@ impl Service {
             group,
             node: self.groups.get(&group).and_then(|group| group.leader()),
         }
+    }
+
+    /// Starts a query for a backup. If the group has halted, it goes to a holder that has all of
+    /// its committed log.
+    pub fn ask_history(&self, cx: Context, group: GroupId) -> Ask<'_> {
+        let leader = || self.raft.reported_leader(group).filter(|_| self.is_halted(group));
+        Ask { service: self, cx, group, node: self.raft.halted_holder(group).or_else(leader) }
     }
 
     /// Starts a query to the group of an event.
@@ -289,7 +303,7 @@ impl Holder for Service {
             None => self.cluster.is_founder(),
         };
         is_member
-            && (handle.age_ms() <= READY_AGE_MS
+            && ((handle.age_ms() <= READY_AGE_MS && !handle.is_halted())
                 || (insists && of_replica(&handle.status()).is_ok()))
     }
 

@@ -27,6 +27,7 @@ pub fn start(service: &Arc<Service>) {
     let mut workers = of_ledgers(service);
     workers.spawn(catalog::search_worker::run(Arc::clone(service)));
     workers.spawn(media::fetch_worker::run(Arc::clone(service)));
+    workers.spawn(cluster::replicas_worker::run(Arc::clone(service)));
     workers.spawn(backup::jobs_worker::run(Arc::clone(service)));
     workers.spawn(queue::draw_worker::run(Arc::clone(service)));
     workers.spawn(accounts::admin_worker::run(Arc::clone(service)));

@@ -13,6 +13,8 @@
 //! | `refused-before-gone` | a removed node is refused while it still votes |
 //! | `cached-session` | a session of another shard is checked only once |
 //! | `backup-without-group` | a backup leaves out the groups of other shards |
+//! | `seat-13-panics` | a rule panics after it has changed seat 13 of an event |
+//! | `performer-panics` | a rule of the catalog panics after it has stored a performer |
 
 mod archive;
 mod machine;
@@ -22,6 +24,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use boxoffice_ledger::ids::SessionId;
+use boxoffice_ledger::model::change::Change;
+use boxoffice_ledger::model::plan::SeatIndex;
 use boxoffice_raft::state_machine::Machines;
 use parking_lot::Mutex;
 
@@ -42,6 +46,21 @@ pub fn plant(
         boxoffice_ledger::testing::planted::create_archived_events();
     }
     (machine::wrap(replicas, machines), Arc::new(PlantedProvider(provider)))
+}
+
+/// Panics in the middle of an entry, if a bug is planted that these changes trigger.
+#[inline]
+pub fn after_command(changes: &[Change]) {
+    use boxoffice_raft::testing::planted::{has, is_enabled};
+    let triggers = |change: &Change| match change {
+        Change::Seats { seats, .. } => has("seat-13-panics") && seats.contains(&SeatIndex(13)),
+        Change::CatalogPerformer { .. } => has("performer-panics"),
+        _ => false,
+    };
+    if is_enabled() && changes.iter().any(triggers) {
+        // Tests fail if the panic hook reports anything.
+        std::panic::resume_unwind(Box::new("a bug in a rule"));
+    }
 }
 
 /// Whether the bug `cached-session` is planted, and this session was checked before.

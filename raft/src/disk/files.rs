@@ -49,3 +49,19 @@ pub fn write_checked(disk: &dyn Disk, dir: &Path, name: &str, bytes: &[u8]) -> i
     disk.rename(&temporary, &dir.join(name))?;
     disk.sync_dir(dir)
 }
+
+/// Verifies a file of [`write_checked`], if it exists, and calls `rewrite` if it is damaged.
+/// Returns its path in that case.
+pub fn scrub_checked(
+    disk: &dyn Disk,
+    path: PathBuf,
+    rewrite: impl FnOnce() -> io::Result<()>,
+) -> Option<PathBuf> {
+    let error =
+        read_checked(disk, &path).err().filter(|error| error.kind() != ErrorKind::NotFound)?;
+    tracing::error!(file = %path.display(), %error, "file damaged, writing it again");
+    if let Err(error) = rewrite() {
+        tracing::error!(file = %path.display(), %error, "failed to replace a damaged file");
+    }
+    Some(path)
+}

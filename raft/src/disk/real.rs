@@ -126,4 +126,12 @@ impl DiskFile for RealFile {
     fn sync_all(&self) -> io::Result<()> {
         self.0.sync_all()
     }
+
+    #[cfg(target_os = "linux")]
+    fn drop_cache(&self, bytes: u64) {
+        if let Some(bytes) = std::num::NonZeroU64::new(bytes) {
+            // It is only advice.
+            let _ = rustix::fs::fadvise(&self.0, 0, Some(bytes), rustix::fs::Advice::DontNeed);
+        }
+    }
 }

@@ -16,9 +16,10 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use super::progress::Progress;
 use crate::blocking::blocking;
-use crate::codec::decode_batch;
+use crate::codec::{self, decode_batch};
 use crate::disk::is_full;
-use crate::log::Log;
+use crate::entries::READ_BYTES_MAX;
+use crate::log::{GroupLog, Log};
 use crate::proto;
 use crate::snapshot::store::{Snapshot, Store};
 use crate::state_machine::{Frozen, Position, StateMachine};
@@ -78,6 +79,25 @@ impl Adapter {
         }
     }
 
+    /// Loads the newest snapshot and applies the log up to the entry `last`, without a core.
+    pub async fn replay(mut self, log: &GroupLog, last: u64) -> io::Result<()> {
+        if let Some(snapshot) = self.context.snapshots.newest() {
+            self.install_snapshot(&snapshot.meta()?, snapshot).await?;
+        }
+        while self.context.progress.applied() < last {
+            let next = self.last.map_or(0, |id| id.index + 1);
+            let entries = log.read(next..last + 1, READ_BYTES_MAX).map_err(io::Error::other)?;
+            if entries.first().is_none_or(|first| first.id.index != next) {
+                return Err(io::Error::other(format!("entry {next} is not in the log")));
+            }
+            for entry in entries {
+                self.apply_entry(codec::from_log(entry)?, false)?;
+                tokio::task::coop::consume_budget().await;
+            }
+        }
+        Ok(())
+    }
+
     fn halt(&self, index: u64, reason: &str) -> io::Error {
         let group = self.context.group;
         tracing::error!(%group, index, reason, "the group has halted on this node");
@@ -101,25 +121,15 @@ impl Adapter {
         };
         let machine = self.machine.get_mut().as_mut().ok_or_else(lost)?;
 
-        // A panic halts the group. Otherwise it would repeat after every reopening.
         let mut replies = Vec::with_capacity(if awaited { commands.len() } else { 0 });
         let begun = Instant::now();
-        let applied = catch_unwind(AssertUnwindSafe(|| {
-            machine.apply(position, stamp, &commands, awaited.then_some(&mut replies))
-        }));
-        match applied {
-            Ok(Ok(())) if !awaited || replies.len() == commands.len() => {}
-            Ok(Ok(())) => {
+        match machine.apply(position, stamp, &commands, awaited.then_some(&mut replies)) {
+            Ok(()) if !awaited || replies.len() == commands.len() => {}
+            Ok(()) => {
                 let reason = format!("{} replies for {} commands", replies.len(), commands.len());
                 return Err(self.halt(index, &reason));
             }
-            Ok(Err(halt)) => return Err(self.halt(index, &halt.reason)),
-            Err(panic) => {
-                return Err(self.halt(
-                    index,
-                    &format!("the state machine panicked: {}", panic_text(panic.as_ref())),
-                ));
-            }
+            Err(halt) => return Err(self.halt(index, &halt.reason)),
         }
         self.stamp = stamp;
         self.context.progress.applies.count(begun.elapsed());
@@ -133,6 +143,12 @@ impl Adapter {
 
     /// Applies one entry. `awaited`: a caller on this node waits for the replies.
     fn apply_entry(&mut self, entry: RaftEntry, awaited: bool) -> io::Result<Replies> {
+        let index = entry.log_id.index;
+        catch_panic(|| self.apply_payload(entry, awaited))
+            .unwrap_or_else(|reason| Err(self.halt(index, &reason)))
+    }
+
+    fn apply_payload(&mut self, entry: RaftEntry, awaited: bool) -> io::Result<Replies> {
         // The groups of every later incarnation start with a snapshot, which has its number.
         self.context.incarnation.set_once(0);
         let id = entry.log_id;
@@ -202,9 +218,14 @@ fn lost() -> io::Error {
     io::Error::other("the state machine was lost in a failed restore")
 }
 
-fn panic_text(panic: &(dyn std::any::Any + Send)) -> &str {
-    let text = panic.downcast_ref::<&str>().copied();
-    text.or_else(|| panic.downcast_ref::<String>().map(String::as_str)).unwrap_or("no message")
+/// Turns a panic of the state machine into the reason for a halt. Otherwise it would repeat after
+/// every reopening.
+fn catch_panic<T>(work: impl FnOnce() -> T) -> Result<T, String> {
+    catch_unwind(AssertUnwindSafe(work)).map_err(|panic| {
+        let text = panic.downcast_ref::<&str>().copied();
+        let text = text.or_else(|| panic.downcast_ref::<String>().map(String::as_str));
+        format!("the state machine panicked: {}", text.unwrap_or("no message"))
+    })
 }
 
 impl RaftStateMachine<Config> for Adapter {
@@ -265,7 +286,8 @@ impl RaftStateMachine<Config> for Adapter {
         let source = snapshot.clone();
         let machine = blocking(self.context.inline, move || {
             let mut frames = source.read()?;
-            machine.restore(source.last.index, &mut frames)?;
+            catch_panic(|| machine.restore(source.last.index, &mut frames))
+                .map_err(|reason| io::Error::new(io::ErrorKind::Unsupported, reason))??;
             if frames.next().is_some() {
                 return Err(io::Error::new(
                     io::ErrorKind::InvalidData,

@@ -74,6 +74,10 @@ pub struct GroupCore {
     pub arriving: tokio::sync::Mutex<Option<IncomingSnapshot>>,
     /// The last entry that each follower has applied, from its responses to this leader.
     pub followers_applied: Mutex<BTreeMap<u64, u64>>,
+    /// As of the last round of pings, see `halts`.
+    pub has_halted_for_all: AtomicBool,
+    /// Whether the group has halted here, and the machine has the state of the last good entry.
+    pub is_rolled_back: AtomicBool,
     raft: RwLock<Option<Raft>>,
     leadership: watch::Sender<Leadership>,
     led_since: Mutex<Instant>,
@@ -138,6 +142,8 @@ impl GroupCore {
             runtime,
             arriving: tokio::sync::Mutex::new(None),
             followers_applied: Mutex::default(),
+            has_halted_for_all: AtomicBool::new(false),
+            is_rolled_back: AtomicBool::new(false),
             raft: RwLock::new(None),
             leadership: watch::Sender::new(Leadership::default()),
             led_since: Mutex::new(Instant::now()),
@@ -222,6 +228,11 @@ impl GroupCore {
     /// How many comparisons found a difference to a peer's replica.
     pub fn mismatches(&self) -> u64 {
         self.mismatches.load(Relaxed)
+    }
+
+    /// Whether the group has halted on this node, or for all nodes.
+    pub fn is_halted(&self) -> bool {
+        self.progress.halted().is_some() || self.has_halted_for_all.load(Relaxed)
     }
 
     /// Halts the group on this node.

@@ -136,7 +136,9 @@ async fn fetch(
     let take_over = blocking(core.context.inline, move || {
         whole.map(|whole| store.finish_receive(whole)).transpose()
     });
-    let kept = with_keep_alive(core, from, offer, take_over).await?;
+    let kept = with_keep_alive(core, from, offer, take_over).await.inspect_err(|error| {
+        tracing::warn!(group = %core.id, from, %error, "received snapshot refused");
+    })?;
     kept.ok_or_else(|| std::io::Error::other("the received snapshot is missing"))
 }
 
@@ -147,7 +149,15 @@ pub async fn read_chunk(core: &Arc<GroupCore>, read: proto::ReadSnapshot) -> Han
         return Err(refusal(Reason::NotFound, "the snapshot was deleted"));
     };
     let bytes_max = (read.bytes_max as usize).min(core.tuning.chunk_bytes);
-    let chunk = blocking(core.context.inline, move || snapshot.chunk(read.offset, bytes_max)).await;
+    let source = snapshot.clone();
+    let chunk = blocking(core.context.inline, move || source.chunk(read.offset, bytes_max)).await;
+    let is_last = read.offset.saturating_add(bytes_max as u64) >= snapshot.bytes;
+    if bytes_max > 0 && (is_last || !chunk.as_ref().is_ok_and(|chunk| !chunk.is_empty())) {
+        // The peer refuses a damaged file, and would get the same one again and again.
+        let store = core.snapshots.clone();
+        let verify = move || store.verify(&snapshot, &mut |_| {});
+        core.runtime.spawn(blocking(core.context.inline, verify));
+    }
     let chunk = chunk.map_err(|error| refusal(Reason::Other, &error.to_string()))?;
     Ok(reply::Body::Chunk(proto::SnapshotChunk { data: chunk.into() }))
 }

@@ -58,7 +58,7 @@ async fn rounds(core: Arc<GroupCore>) {
 }
 
 async fn round(core: &Arc<GroupCore>, readers: &[Reader]) -> ReadPoint {
-    if core.progress.halted().is_some() {
+    if core.is_halted() {
         return Err(ReadError::Halted);
     }
     let mut leadership = core.watch_leadership();

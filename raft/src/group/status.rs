@@ -10,6 +10,7 @@ use openraft::async_runtime::WatchReceiver;
 use strum::IntoStaticStr;
 
 use super::core::GroupCore;
+use super::halts;
 use crate::histogram::Durations;
 use crate::log::EntryId;
 use crate::log::LogStats;
@@ -96,6 +97,8 @@ pub struct GroupStatus {
     pub digest_mismatches: u64,
     /// Why the group has halted on this node, if it has.
     pub halted: Option<String>,
+    /// Whether the group has halted for all nodes, so that no other node can serve it either.
+    pub has_halted_for_all: bool,
 }
 
 /// The status of a node and its groups.
@@ -158,6 +161,7 @@ pub fn of_group(core: &GroupCore) -> GroupStatus {
         has_room: core.has_room(),
         digest_mismatches: core.mismatches(),
         halted: core.progress.halted().map(str::to_owned),
+        has_halted_for_all: halts::is_shared(core),
     };
     let Some(raft) = core.raft() else { return status };
     let receiver = raft.metrics();

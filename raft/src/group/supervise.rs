@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Release;
 use std::time::Duration;
 
 use openraft::async_runtime::WatchReceiver;
@@ -75,11 +76,41 @@ pub fn raft_config(
     config.validate().map(Arc::new).map_err(|error| error.to_string())
 }
 
-/// Opens a group: reconciles log and snapshots, replays the committed entries, and starts the core.
+/// Opens a group. `None` if it halts during the replay.
 ///
 /// # Errors
 /// If log or snapshots cannot be read, or the state machine refuses them.
-pub async fn open(core: &Arc<GroupCore>, opener: &Opener) -> io::Result<Raft> {
+pub async fn open_or_halt(core: &Arc<GroupCore>, opener: &Opener) -> io::Result<Option<Raft>> {
+    let opened = open(core, opener).await;
+    if opened.is_err() && core.progress.halted().is_some() {
+        stay_halted(core, opener).await;
+        return Ok(None);
+    }
+    opened.map(Some)
+}
+
+/// Refuses all commands, and rebuilds the state of the last good entry, because the machine may
+/// have applied a part of the next one. The log and the snapshots stay as they are.
+async fn stay_halted(core: &GroupCore, opener: &Opener) {
+    tracing::error!(
+        group = %core.id,
+        reason = core.progress.halted(),
+        "the group stays halted on this node until an operator intervenes"
+    );
+    core.queue.refuse_all(ProposeError::Halted, true);
+    let last_good = core.progress.applied();
+    let empty = || Adapter::new((opener.machines)(core.id), core.context.clone());
+    match empty().replay(&core.group_log, last_good).await {
+        Ok(()) => core.is_rolled_back.store(true, Release),
+        Err(error) => {
+            tracing::error!(group = %core.id, %error, "failed to load the state before the halt");
+            drop(empty());
+        }
+    }
+}
+
+/// Reconciles log and snapshots, replays the committed entries, and starts the core.
+async fn open(core: &Arc<GroupCore>, opener: &Opener) -> io::Result<Raft> {
     reconcile(core).await?;
     let log = LogStore::new(
         core.group_log.clone(),
@@ -149,14 +180,8 @@ pub async fn watch(core: Arc<GroupCore>, opener: Opener, mut raft: Raft) {
         core.forget_leader();
         // The core may be dead already. After this, its tasks have ended.
         let _ = timeout(Duration::from_secs(5), raft.shutdown()).await;
-        if let Some(reason) = core.progress.halted() {
-            tracing::error!(
-                group = %core.id,
-                reason,
-                "the group stays halted on this node until an operator intervenes"
-            );
-            core.queue.refuse_all(ProposeError::Halted, true);
-            return;
+        if core.progress.halted().is_some() {
+            return stay_halted(&core, &opener).await;
         }
         let count = core.count_reopening();
         tracing::error!(
@@ -166,8 +191,9 @@ pub async fn watch(core: Arc<GroupCore>, opener: Opener, mut raft: Raft) {
         );
         raft = loop {
             sleep(Duration::from_millis(100 * count.min(20))).await;
-            match open(&core, &opener).await {
-                Ok(raft) => break raft,
+            match open_or_halt(&core, &opener).await {
+                Ok(Some(raft)) => break raft,
+                Ok(None) => return,
                 Err(error) => {
                     tracing::error!(
                         group = %core.id,
@@ -175,10 +201,6 @@ pub async fn watch(core: Arc<GroupCore>, opener: Opener, mut raft: Raft) {
                         "failed to reopen the group, retrying"
                     )
                 }
-            }
-            if core.progress.halted().is_some() {
-                core.queue.refuse_all(ProposeError::Halted, true);
-                return;
             }
         };
     }

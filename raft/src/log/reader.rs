@@ -34,6 +34,7 @@ pub(super) fn read(
                 // The segment may have been recycled, or the entry moved, after the lookup. Then
                 // look it up again.
                 if cell.memory.lock().is_at(index, place) {
+                    shared.mark_damaged(place.segment(), &error);
                     return Err(error);
                 }
             }

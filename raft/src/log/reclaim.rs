@@ -67,8 +67,19 @@ impl Writer {
     /// Due: the log exceeds the limit by a quarter, and by at least one segment, so groups had time
     /// to take snapshots. Worthwhile: at most half of the segment is live, or all live entries
     /// together take at most half of the limit. So moving costs at most as much as it frees.
+    /// Condemned segments are emptied whenever the disk has room.
     pub(super) fn relocate(&mut self) -> Result<bool, LogError> {
-        if !std::mem::take(&mut self.relocation) {
+        let condemned = self.shared.segments.condemned().filter(|_| !self.shared.is_full());
+        if condemned.is_some_and(|last| last == self.active.number || self.active.frames < 2) {
+            if condemned == Some(self.active.number) {
+                self.next_segment(format::ALIGN)?;
+            }
+            self.ensure_room(format::ALIGN)?;
+            self.mark()?;
+            self.reclaim();
+            return Ok(true);
+        }
+        if !std::mem::take(&mut self.relocation) && condemned.is_none() {
             return Ok(false);
         }
         let options = &self.shared.options;
@@ -87,7 +98,7 @@ impl Writer {
             .map(|extent| extent.bytes)
             .sum();
         let helps = self.live_bytes(oldest) <= size / 2 || alive <= options.reclaim_bytes / 2;
-        if bytes <= options.reclaim_bytes + slack || !helps {
+        if condemned.is_none() && (bytes <= options.reclaim_bytes + slack || !helps) {
             return Ok(false);
         }
 
@@ -107,7 +118,9 @@ impl Writer {
         let bytes_max = self.frame_bytes();
         for (group, durable) in &self.groups {
             let cell = self.shared.cell(*group);
-            for extent in durable.extents().filter(|extent| extent.segment == segment) {
+            let unreadable = self.shared.unreadable.lock().get(group).copied();
+            let extents = durable.extents().filter(|extent| extent.segment == segment);
+            for extent in extents.filter(|extent| unreadable < Some(extent.first)) {
                 let mut places =
                     cell.memory.lock().locations_in(segment, extent.first, extent.last);
                 let fits = places.iter().take_while(|(_, place)| {
@@ -120,12 +133,13 @@ impl Writer {
                 let entries = match read_locations(&self.shared, *group, &places) {
                     Ok(entries) => entries,
                     Err(UnreadableEntry { index, error, .. }) => {
-                        tracing::error!(
-                            %error,
-                            group,
-                            index,
-                            "failed to move an old log entry, keeping its segment"
-                        );
+                        // Without a checksum's verdict, any entry of the read may be the bad one.
+                        let last = match (&error, places.last()) {
+                            (LogError::Io { .. }, Some((last, _))) => last.index,
+                            _ => index,
+                        };
+                        self.shared.unreadable.lock().insert(*group, last);
+                        self.shared.mark_damaged(segment, &error);
                         continue;
                     }
                 };

@@ -40,6 +40,8 @@ struct Inner {
     spares: Vec<Spare>,
     spare_next: u64,
     retired: VecDeque<(u64, Segment)>,
+    /// See [`Segments::condemn`]. Numbers start at 1.
+    condemned: u64,
 }
 
 /// An open segment.
@@ -123,6 +125,25 @@ impl Segments {
         self.inner.lock().live.keys().next().copied()
     }
 
+    /// Marks the segments up to this one for removal: their live entries are moved, and their files
+    /// are deleted instead of recycled.
+    pub fn condemn(&self, number: u64) {
+        let mut inner = self.inner.lock();
+        inner.condemned = inner.condemned.max(number);
+    }
+
+    /// The newest condemned segment, as long as it is live.
+    pub fn condemned(&self) -> Option<u64> {
+        let inner = self.inner.lock();
+        Some(inner.condemned).filter(|number| inner.live.contains_key(number))
+    }
+
+    /// Opens a live segment by its name, as the next start would.
+    pub fn reopen(&self, number: u64) -> io::Result<Segment> {
+        let file: Arc<dyn DiskFile> = self.disk.open(&self.path(number))?.into();
+        Ok(Segment { bytes: file.size()?, file })
+    }
+
     pub fn totals(&self) -> Totals {
         let inner = self.inner.lock();
         Totals {
@@ -195,13 +216,15 @@ impl Segments {
         }
     }
 
-    /// Turns one retired segment into a spare, or deletes it if it has another size or there are
-    /// enough spares. False if there is none.
+    /// Turns one retired segment into a spare, or deletes it if it has another size, is condemned,
+    /// or there are enough spares. False if there is none.
     pub fn recycle(&self, spare_bytes: u64) -> Result<bool, LogError> {
         let (number, segment, keep, spare_path) = {
             let mut inner = self.inner.lock();
             let Some((number, segment)) = inner.retired.front().cloned() else { return Ok(false) };
-            let keep = segment.bytes == spare_bytes && inner.spares.len() < SPARES_MAX;
+            let keep = segment.bytes == spare_bytes
+                && inner.spares.len() < SPARES_MAX
+                && number > inner.condemned;
             let spare_path = self.spare_path(&mut inner);
             (number, segment, keep, spare_path)
         };

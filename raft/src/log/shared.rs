@@ -4,7 +4,7 @@
 //! Locks are taken in the order group, queue; none is held during I/O or while a callback runs.
 
 use std::any::Any;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 
@@ -125,6 +125,12 @@ pub(super) struct Shared {
     pub preallocate: Notify,
     full: AtomicBool,
     pub pinning: Mutex<Vec<u32>>,
+    /// The active segment, and the offset at which its synced frames end.
+    pub tail: Mutex<(u64, u64)>,
+    /// Segments in which damage was found.
+    pub damaged: Mutex<BTreeSet<u64>>,
+    /// For each group, the last entry that could not be moved because of damage.
+    pub unreadable: Mutex<BTreeMap<u32, u64>>,
     loops: Mutex<Loops>,
     loops_ended: Condvar,
     all_ended: Notify,
@@ -160,6 +166,9 @@ impl Shared {
             preallocate: Notify::new(),
             full: AtomicBool::new(false),
             pinning: Mutex::default(),
+            tail: Mutex::default(),
+            damaged: Mutex::default(),
+            unreadable: Mutex::default(),
             loops: Mutex::new(Loops { running: 0, lock: Some(lock) }),
             loops_ended: Condvar::new(),
             all_ended: Notify::new(),
@@ -249,6 +258,15 @@ impl Shared {
         self.work.notify_one();
         self.preallocate.notify_one();
         drained
+    }
+
+    /// Records damage, and lets the writer replace the segment.
+    pub fn mark_damaged(&self, segment: u64, reason: &dyn std::fmt::Display) {
+        if self.damaged.lock().insert(segment) {
+            tracing::error!(segment, %reason, "log segment damaged, replacing it");
+        }
+        self.segments.condemn(segment);
+        self.work.notify_one();
     }
 
     /// Sets whether the disk is too full for new entries.

@@ -84,6 +84,7 @@ impl Writer {
         let held = BTreeMap::new();
         let builder = FrameBuilder::default();
         let running = shared.loop_guard();
+        *shared.tail.lock() = (active.number, active.offset);
         Self {
             shared,
             groups,
@@ -250,7 +251,7 @@ impl Writer {
     }
 
     /// Activates a new segment. It can be called again after it failed on a full disk.
-    fn next_segment(&mut self, bytes: u64) -> Result<(), LogError> {
+    pub(super) fn next_segment(&mut self, bytes: u64) -> Result<(), LogError> {
         let number = self.active.number + 1;
         let options = &self.shared.options;
         if self.next.is_none() {
@@ -332,6 +333,7 @@ impl Writer {
         active.offset += frame.len() as u64;
         active.frames += 1;
         self.sequence += 1;
+        *self.shared.tail.lock() = (active.number, active.offset);
         Ok(())
     }
 

@@ -22,6 +22,7 @@ use crate::group::batcher::to_wire;
 use crate::group::core::GroupCore;
 use crate::group::digests;
 use crate::group::freshness::Report;
+use crate::group::halts;
 use crate::group::install;
 use crate::group::membership;
 use crate::group::queue::{Collector, Proposal};
@@ -76,6 +77,7 @@ impl Handler {
                 cluster_us: self.time.agreed_us(),
                 writable: self.log.writable(),
                 has_slow_disk: self.peers.has_slow_disk.load(Relaxed),
+                replicas: self.groups.values().map(|core| halts::state_of(core)).collect(),
                 book,
                 introduction: Some(self.peers.introduction()),
                 settings: self.peers.settings().announced(),

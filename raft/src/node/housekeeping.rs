@@ -19,11 +19,13 @@ use crate::env::Lane;
 use crate::group::adapter::Raft;
 use crate::group::core::GroupCore;
 use crate::group::digests::{Comparison, PeerDigests};
+use crate::group::halts;
 use crate::group::queue::Proposal;
 use crate::log::Log;
 use crate::peers::outages::{Change, PeerLog};
 use crate::peers::{CallError, PeerClient};
 use crate::proto::{self, reply, request};
+use crate::snapshot::store::Snapshot;
 use crate::time::ClusterTime;
 
 const PING_EVERY: Duration = Duration::from_secs(1);
@@ -48,7 +50,7 @@ const CUT_OFF: Duration = Duration::from_secs(3);
 
 /// Asks every peer for its clock, health and digests.
 pub async fn ping(peers: Arc<PeerClient>, time: Arc<ClusterTime>, groups: Vec<Arc<GroupCore>>) {
-    let mut comparison = Comparison::new(groups);
+    let mut comparison = Comparison::new(groups.clone());
     let mut ticks = interval(PING_EVERY);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let mut quickly = 20;
@@ -84,6 +86,7 @@ pub async fn ping(peers: Arc<PeerClient>, time: Arc<ClusterTime>, groups: Vec<Ar
         }
         let book = peers.book().current();
         comparison.end(&own, &responses, &book);
+        groups.iter().for_each(|core| halts::refresh(core));
         time.set_members(book.members.len());
         time.correct();
     }
@@ -239,6 +242,7 @@ pub async fn snapshots(
             // As long as the backup needs the entries, another snapshot frees no space.
             let pins = pinning.contains(&core.id.0) && core.purge_max() > purged;
             let wanted = core.progress.snapshot_due()
+                || needs_repair(core)
                 || (pins && core.progress.entries_since_snapshot() > 0);
             if wanted
                 && log.writable()
@@ -248,20 +252,31 @@ pub async fn snapshots(
                 build(core, &raft).await;
             }
             purge(core, &raft, purged, pins).await;
+            purge_unreadable(core, &raft).await;
         }
     }
 }
 
+/// Whether only a new snapshot can replace a damaged snapshot or a damaged entry.
+fn needs_repair(core: &GroupCore) -> bool {
+    let newest = core.snapshots.newest();
+    let uncovered = |index: u64| {
+        newest.as_ref().is_none_or(|newest| newest.last.index < index)
+            && core.progress.applied() >= index.max(1)
+    };
+    newest.as_ref().is_some_and(Snapshot::is_damaged)
+        || core.group_log.unreadable().is_some_and(uncovered)
+}
+
 /// Triggers a snapshot and waits up to 10 seconds for it, so that builds do not overlap.
 async fn build(core: &GroupCore, raft: &Raft) {
-    let before = core.snapshots.newest().map(|snapshot| snapshot.last);
+    let newest = || core.snapshots.newest().map(|newest| (newest.last, newest.is_damaged()));
+    let before = newest();
     if raft.trigger().snapshot().await.is_err() {
         return;
     }
     let begun = Instant::now();
-    while core.snapshots.newest().map(|snapshot| snapshot.last) == before
-        && begun.elapsed() < Duration::from_secs(10)
-    {
+    while newest() == before && begun.elapsed() < Duration::from_secs(10) {
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
 }
@@ -290,6 +305,21 @@ async fn purge(core: &GroupCore, raft: &Raft, purged: u64, pins: bool) {
     }
     if raft.trigger().purge_log(bound).await.is_ok() {
         pause_lagging_followers(core, raft, bound);
+    }
+}
+
+/// Purges damaged entries once an intact snapshot covers them. Followers and the backup cannot get
+/// past them anyway, and the node would not start with them.
+async fn purge_unreadable(core: &GroupCore, raft: &Raft) {
+    let Some(index) = core.group_log.unreadable() else { return };
+    if core.snapshots.newest().is_none_or(|newest| newest.last.index < index || newest.is_damaged())
+    {
+        return;
+    }
+    let store = core.snapshots.clone();
+    if blocking(core.context.inline, move || store.verify_newest()).await.is_ok() {
+        // If the core has stopped, the next round tries again.
+        let _ = raft.trigger().purge_log(index).await;
     }
 }
 

@@ -14,7 +14,7 @@ use parking_lot::RwLock;
 use prost::Message;
 
 use crate::disk::Disk;
-use crate::disk::files::{is_claimed, read_checked, write_checked};
+use crate::disk::files::{is_claimed, read_checked, scrub_checked, write_checked};
 use crate::proto;
 
 const BOOK_FILE: &str = "peers";
@@ -195,6 +195,13 @@ impl StoredAddressBook {
     /// The current book.
     pub fn current(&self) -> Arc<AddressBook> {
         self.book.read().clone()
+    }
+
+    /// See [`scrub_checked`].
+    pub(crate) fn scrub(&self) -> Option<PathBuf> {
+        scrub_checked(self.disk.as_ref(), self.dir.join(BOOK_FILE), || {
+            write(self.disk.as_ref(), &self.dir, &self.cluster, &self.book.write())
+        })
     }
 
     /// Replaces the book by one that is not older, and stores it. Returns whether anything changed.

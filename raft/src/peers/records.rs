@@ -47,7 +47,7 @@ use tokio::sync::Notify;
 use super::synced::{Synced, from_wire, to_wire};
 use crate::blocking::blocking;
 use crate::disk::Disk;
-use crate::disk::files::{read_checked, write_checked};
+use crate::disk::files::{read_checked, scrub_checked, write_checked};
 use crate::env::Boot;
 use crate::proto;
 
@@ -218,6 +218,14 @@ impl PeerRecords {
     pub async fn save(self: &Arc<Self>) -> io::Result<()> {
         let records = self.clone();
         blocking(self.inline, move || records.write()).await
+    }
+
+    /// See [`scrub_checked`].
+    pub(crate) fn scrub(&self) -> Option<PathBuf> {
+        scrub_checked(self.disk.as_ref(), self.dir.join(RECORDS_FILE), || {
+            self.state.lock().changed = true;
+            self.write()
+        })
     }
 
     fn write(&self) -> io::Result<()> {

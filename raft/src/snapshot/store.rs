@@ -7,10 +7,14 @@
 //!
 //! Snapshots leave enough free space for the log. Otherwise a single large one would stop all
 //! groups of the node.
+//!
+//! A snapshot that is found damaged stays the newest one until another replaces it, because the
+//! core stops without a snapshot that covers its purged log.
 
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::Duration;
 
 use boxoffice_cluster_config::ids::{ClusterName, GroupId};
@@ -38,9 +42,15 @@ pub struct Snapshot {
     pub bytes: u64,
     name: String,
     file: Arc<dyn DiskFile>,
+    is_damaged: Arc<AtomicBool>,
 }
 
 impl Snapshot {
+    /// Whether [`Store::verify`] has found damage.
+    pub fn is_damaged(&self) -> bool {
+        self.is_damaged.load(Relaxed)
+    }
+
     /// The metadata for openraft.
     pub fn meta(&self) -> io::Result<SnapshotMeta> {
         let last_membership =
@@ -146,6 +156,8 @@ pub struct Store {
     idle_max: Duration,
     /// When a lack of space was last logged.
     lack_logged: Mutex<Option<Instant>>,
+    /// Files that were found damaged since [`Store::take_damaged`].
+    damaged: Mutex<Vec<PathBuf>>,
 }
 
 impl Store {
@@ -175,6 +187,7 @@ impl Store {
                             "snapshot damaged, moved aside"
                         );
                         store.disk.rename(&path, &dir.join(format!("{name}.damaged")))?;
+                        store.damaged.lock().push(path);
                     }
                 }
             }
@@ -197,6 +210,7 @@ impl Store {
             sending,
             idle_max: Duration::ZERO,
             lack_logged,
+            damaged: Mutex::default(),
         }
     }
 
@@ -209,9 +223,10 @@ impl Store {
         self.kept.lock().last().cloned()
     }
 
-    /// The snapshot that ends with this entry.
+    /// The snapshot that ends with this entry, unless it is damaged.
     pub fn find(&self, last: EntryId) -> Option<Snapshot> {
-        self.kept.lock().iter().find(|snapshot| snapshot.last == last).cloned()
+        let kept = self.kept.lock();
+        kept.iter().find(|snapshot| snapshot.last == last && !snapshot.is_damaged()).cloned()
     }
 
     /// The snapshot to send to followers: the one that they read, or else the newest.
@@ -221,7 +236,7 @@ impl Store {
 
     fn sending(&self) -> Option<Snapshot> {
         let mut sending = self.sending.lock();
-        sending.take_if(|(_, read_at)| read_at.elapsed() > self.idle_max);
+        sending.take_if(|(sent, read_at)| sent.is_damaged() || read_at.elapsed() > self.idle_max);
         sending.as_ref().map(|(snapshot, _)| snapshot.clone())
     }
 
@@ -237,7 +252,7 @@ impl Store {
     pub fn read_by_peer(&self, last: EntryId) -> Option<Snapshot> {
         let mut sending = self.sending.lock();
         if let Some((snapshot, read_at)) =
-            sending.as_mut().filter(|(snapshot, _)| snapshot.last == last)
+            sending.as_mut().filter(|(sent, _)| sent.last == last && !sent.is_damaged())
         {
             *read_at = Instant::now();
             return Some(snapshot.clone());
@@ -273,8 +288,55 @@ impl Store {
     /// entry.
     pub fn verify_newest(&self) -> io::Result<Option<u64>> {
         let Some(newest) = self.newest() else { return Ok(None) };
-        verify(newest.file.clone())?;
+        self.verify(&newest, &mut |_| {})?;
         Ok(Some(newest.last.index))
+    }
+
+    /// Verifies all snapshots. See [`Store::verify`].
+    pub fn scrub(&self, pace: &mut dyn FnMut(usize)) {
+        let kept = self.kept.lock().clone();
+        for snapshot in kept {
+            snapshot.file.drop_cache(snapshot.bytes);
+            // The damage is recorded.
+            let _ = self.verify(&snapshot, pace);
+        }
+    }
+
+    /// Reads a whole snapshot. `pace` gets the size of each frame in bytes, and may sleep.
+    ///
+    /// # Errors
+    /// If it cannot be read. It then counts as damaged, and is deleted once a newer one is intact.
+    pub fn verify(&self, snapshot: &Snapshot, pace: &mut dyn FnMut(usize)) -> io::Result<()> {
+        let path = self.dir.join(&snapshot.name);
+        let file = match self.disk.open(&path) {
+            Ok(file) => Ok(file.into()),
+            Err(error)
+                if error.kind() == ErrorKind::NotFound && self.find(snapshot.last).is_some() =>
+            {
+                Err(error)
+            }
+            Err(_) => Ok(snapshot.file.clone()),
+        };
+        let verified = file.and_then(Reader::open).and_then(|mut frames| {
+            frames.try_for_each(|frame| frame.map(|frame| pace(frame.len())))
+        });
+        if let Err(error) = &verified
+            && !snapshot.is_damaged.swap(true, Relaxed)
+        {
+            tracing::error!(file = %path.display(), %error, "snapshot damaged, replacing it");
+            self.damaged.lock().push(path);
+            self.prune(&mut self.kept.lock());
+        }
+        verified
+    }
+
+    /// The files that are damaged, or were replaced for that reason since the last call.
+    pub fn take_damaged(&self) -> Vec<PathBuf> {
+        let mut paths = std::mem::take(&mut *self.damaged.lock());
+        let kept = self.kept.lock();
+        let damaged = kept.iter().filter(|snapshot| snapshot.is_damaged());
+        paths.extend(damaged.map(|snapshot| self.dir.join(&snapshot.name)));
+        paths
     }
 
     /// Whether the disk has room for the next snapshot, as far as its size is known.
@@ -405,8 +467,16 @@ impl Store {
         kept.retain(|other| other.last != last);
         kept.push(snapshot.clone());
         kept.sort_by_key(|snapshot| snapshot.last);
-        while kept.len() > KEPT {
-            let old = kept.remove(0);
+        self.prune(&mut kept);
+        Ok(snapshot)
+    }
+
+    /// Deletes damaged snapshots other than the newest, and the oldest beyond [`KEPT`].
+    fn prune(&self, kept: &mut Vec<Snapshot>) {
+        let damaged =
+            |kept: &[Snapshot]| kept.split_last()?.1.iter().position(Snapshot::is_damaged);
+        while let Some(at) = damaged(kept).or((kept.len() > KEPT).then_some(0)) {
+            let old = kept.remove(at);
             if let Err(error) = self.disk.remove(&self.dir.join(&old.name)) {
                 tracing::warn!(
                     group = %self.group,
@@ -416,7 +486,6 @@ impl Store {
                 );
             }
         }
-        Ok(snapshot)
     }
 
     fn load(&self, name: String) -> io::Result<Snapshot> {
@@ -431,7 +500,7 @@ impl Store {
         let head = Reader::open(file.clone())?.head().clone();
         let last: EntryId = head.last.unwrap_or_default().into();
         self.check_head(&head, last)?;
-        Ok(Snapshot { head, last, bytes, name, file })
+        Ok(Snapshot { head, last, bytes, name, file, is_damaged: Arc::default() })
     }
 
     fn check_head(&self, head: &SnapshotHead, last: EntryId) -> io::Result<()> {

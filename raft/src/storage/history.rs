@@ -16,7 +16,7 @@ use crate::codec;
 use crate::disk::files::{log_dir, snapshot_dir};
 use crate::disk::{Disk, RealDisk};
 use crate::error::StartError;
-use crate::log::{Entry, EntryId, GroupLog, Log, LogOptions};
+use crate::log::{Entry, EntryId, GroupLog, Log, LogError, LogOptions};
 use crate::proto;
 use crate::snapshot::store::{Snapshot, Store};
 use crate::state_machine::Frozen;
@@ -129,8 +129,8 @@ impl History {
     /// least one, unless the range is empty.
     ///
     /// # Errors
-    /// `NotFound` if the first entry is no longer (or not yet) in the log, or any error of reading
-    /// the log.
+    /// `NotFound` if the first entry is no longer (or not yet) in the log or an entry is damaged,
+    /// or any other error of reading the log.
     pub fn entries(&self, range: Range<u64>, bytes_max: usize) -> io::Result<Vec<Entry>> {
         if range.is_empty() {
             return Ok(Vec::new());
@@ -140,7 +140,10 @@ impl History {
             HistorySource::Of { log, .. } => log.read(range, bytes_max),
             HistorySource::Merged(log) => log.entries(range, bytes_max),
         };
-        let entries = entries.map_err(io::Error::other)?;
+        let entries = entries.map_err(|error| match error {
+            LogError::Damaged { .. } => io::Error::new(ErrorKind::NotFound, error),
+            _ => io::Error::other(error),
+        })?;
         if entries.first().is_none_or(|first| first.id.index != start) {
             return Err(io::Error::new(
                 ErrorKind::NotFound,

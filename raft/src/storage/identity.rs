@@ -15,7 +15,7 @@ use parking_lot::Mutex;
 use prost::Message;
 
 use crate::disk::Disk;
-use crate::disk::files::{IDENTITY_FILE, read_checked, write_checked};
+use crate::disk::files::{IDENTITY_FILE, read_checked, scrub_checked, write_checked};
 use crate::env::{Boot, Random};
 use crate::error::StartError;
 use crate::proto;
@@ -172,6 +172,14 @@ impl Identity {
         let mut refused = self.refused.lock();
         refused.get_or_insert_with(|| reason.to_owned());
         self.write(self.founding(), refused.as_deref())
+    }
+
+    /// See [`scrub_checked`].
+    pub(crate) fn scrub(&self) -> Option<PathBuf> {
+        scrub_checked(self.disk.as_ref(), self.dir.join(IDENTITY_FILE), || {
+            let refused = self.refused.lock();
+            self.write(self.founding(), refused.as_deref())
+        })
     }
 
     fn write(&self, founding: Option<&Founding>, refused: Option<&str>) -> io::Result<()> {

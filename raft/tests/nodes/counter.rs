@@ -25,8 +25,8 @@ pub struct State {
 }
 
 /// Commands are text: `+7` adds, `+7 3` adds once for the key 3, `due 5` sets a deadline 5
-/// milliseconds after its batch, `pulse` does nothing, `halt` halts, `panic` panics, `bulk 1000`
-/// adds 1000 bytes to the state. Tests can access the state.
+/// milliseconds after its batch, `pulse` does nothing, `halt` halts, `panic` adds 1 and panics,
+/// `bulk 1000` adds 1000 bytes to the state. Tests can access the state.
 pub struct Counter(pub Arc<Mutex<State>>);
 
 impl Counter {
@@ -51,7 +51,10 @@ impl State {
             }
             None if command == "pulse" => {}
             None if command == "halt" => return Err(Halt::new("told to halt")),
-            None if command == "panic" => panic!("told to panic"),
+            None if command == "panic" => {
+                self.sum += 1;
+                panic!("told to panic")
+            }
             Some((number, key)) => {
                 let key = key.parse::<u64>().unwrap_or(0);
                 if !self.keys.contains_key(&key) {

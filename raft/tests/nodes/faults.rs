@@ -152,8 +152,8 @@ async fn a_group_whose_core_died_is_reopened_from_the_log() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_halt_stops_only_one_group_and_for_good() {
     for poison in ["halt", "panic"] {
-        let cluster = Cluster::new(2, quick()).await;
-        cluster.leader(0).await;
+        let mut cluster = Cluster::new(2, quick()).await;
+        cluster.add(1, 0, 7).await.expect("healthy");
         // The last node may never learn that the entry is committed, because no other node is left
         // to report it.
         let halted = || {
@@ -185,6 +185,16 @@ async fn a_halt_stops_only_one_group_and_for_good() {
         let read = cluster.group(node, 0).wait_applied(1000, Instant::now() + SOON).await;
         assert_eq!(read, Err(ReadError::Halted));
         cluster.add(3, 1, 1).await.expect("other groups go on");
+
+        // Its shutdown makes the committed index durable, so the group halts during the start.
+        cluster.nodes.remove(&node).expect("it runs").shutdown().await;
+        cluster.start(node);
+        assert!(cluster.group(node, 0).status().halted.is_some());
+        eventually("all nodes to know", || (1..=3).all(|node| cluster.group(node, 0).is_frozen()))
+            .await;
+        assert_eq!(cluster.state(node, 0).sum, 7, "nothing of the bad entry is left");
+        assert!(cluster.group(node, 0).halted_end() > Some(cluster.group(node, 0).applied()));
+        cluster.add(node, 1, 2).await.expect("other groups go on after a restart");
     }
 }
 

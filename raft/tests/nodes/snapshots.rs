@@ -7,7 +7,7 @@ use boxoffice_raft::disk::Disk;
 use boxoffice_raft::options::Tuning;
 use tokio::time::Instant;
 
-use super::cluster::{Cluster, DATA_DIR, SOON, Writers, eventually, quick, retry};
+use super::cluster::{Cluster, DATA_DIR, SOON, Writers, eventually, quick, retry, sum};
 
 /// Frequent snapshots and a short log.
 fn forgetful() -> Tuning {
@@ -236,4 +236,69 @@ async fn every_node_keeps_the_log_for_the_backup_until_its_disk_runs_short() {
     let written = writers.stop().await;
     cluster.converge(0).await;
     written.check(&cluster.state(3, 0));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_leader_replaces_a_damaged_snapshot_that_a_follower_needs() {
+    let mut cluster = Cluster::new(1, forgetful()).await;
+    let missing = cluster.converge(0).await;
+    cluster.kill(3);
+    let writers = Writers::start(&cluster, 0, &[1, 2]);
+    let purged = || (1..=2).all(|node| cluster.group(node, 0).status().purged_index > missing + 20);
+    eventually("the others to forget what node 3 lacks", purged).await;
+    let written = writers.stop().await;
+    cluster.converge(0).await;
+    for node in 1..=2 {
+        cluster.group(node, 0).snapshot_now().await.expect("healthy");
+        for file in files(&cluster, node) {
+            cluster.disks[&node].flip(&file, 60, 1);
+        }
+    }
+
+    cluster.start(3);
+    cluster.converge(0).await;
+    written.check(&cluster.state(3, 0));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_scrub_replaces_damaged_files_so_that_all_nodes_still_start() {
+    let mut cluster = Cluster::new(2, Tuning { is_backed_up: true, ..quick() }).await;
+    let marker = 918_273_645;
+    for group in 0..2 {
+        cluster.add(1, group, 5).await.expect("healthy");
+    }
+    cluster.add(1, 0, marker).await.expect("healthy");
+    cluster.converge(0).await;
+    cluster.converge(1).await;
+
+    for node in 1..=3 {
+        cluster.group(node, 1).snapshot_now().await.expect("healthy");
+        let (raft, disk) = (&cluster.nodes[&node], &cluster.disks[&node]);
+        raft.scrub(&mut |_| {});
+        assert_eq!(raft.take_damaged_files(), [] as [PathBuf; 0]);
+
+        let segment = Path::new(DATA_DIR).join("log/0000000000000001.log");
+        let mut bytes = vec![0; 1 << 20];
+        disk.open(&segment).unwrap().read_at(0, &mut bytes).unwrap();
+        let entry = bytes.windows(9).position(|text| text == marker.to_string().as_bytes());
+        let damaged = [
+            (Path::new(DATA_DIR).join("identity"), 6),
+            (files(&cluster, node).remove(0), 60),
+            (segment.clone(), entry.expect("the entry is in the first segment") as u64),
+        ];
+        assert!(damaged.iter().all(|(path, offset)| disk.flip(path, *offset, 1)));
+        raft.scrub(&mut |_| {});
+        let reported = raft.take_damaged_files();
+        assert!(damaged.iter().all(|(path, _)| reported.contains(path)), "{reported:?}");
+        let is_repaired = || raft.take_damaged_files().is_empty() && !disk.exists(&segment);
+        eventually("the files to be replaced", is_repaired).await;
+        assert_eq!(cluster.group(node, 1).first_index(), 0, "intact entries stay for the backup");
+    }
+
+    (1..=3).for_each(|node| cluster.kill(node));
+    (1..=3).for_each(|node| cluster.start(node));
+    for (group, expected) in [(0, marker + 6), (1, 6)] {
+        assert_eq!(sum(&cluster.add(1, group, 1).await.expect("healthy")), expected);
+    }
+    assert!(cluster.nodes.values().all(|node| node.take_damaged_files().is_empty()));
 }

@@ -111,7 +111,7 @@ impl ArchiveAdmin for Service {
 
 impl Service {
     /// A copy of the stubs of each event group that this node has.
-    pub(super) fn all_stubs(&self) -> Vec<Stubs> {
+    pub fn all_stubs(&self) -> Vec<Stubs> {
         self.replicas.events.values().map(|seats| seats.read().stubs().clone()).collect()
     }
 

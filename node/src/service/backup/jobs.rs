@@ -169,12 +169,10 @@ impl Service {
             {
                 continue;
             }
-            let end = self
-                .ask(cx, group)
-                .digest()
-                .await
-                .map_err(|_| anyhow::anyhow!("{group} has no quorum"))?;
-            let history: Arc<dyn Source> = match self.groups.get(&group) {
+            let ask = self.ask_history(cx, group);
+            let end = ask.digest().await.map_err(|_| anyhow::anyhow!("{group} has no quorum"))?;
+            let own = self.groups.get(&group).filter(|_| ask.is_local());
+            let history: Arc<dyn Source> = match own {
                 Some(own) => Arc::new(own.clone()),
                 None => Arc::new(RemoteHistory { service: Arc::clone(self), end: end.revision }),
             };

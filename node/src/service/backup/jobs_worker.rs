@@ -114,13 +114,18 @@ async fn watch_dir(service: &Service) {
     }
 }
 
-/// Makes and extends backups whenever this node leads the catalog.
+/// Whether this node leads the catalog, or stands in because the catalog has halted.
+fn makes_backups(service: &Service) -> bool {
+    leads_catalog(service) || service.raft.halted_holder(CATALOG) == Some(service.node)
+}
+
+/// Makes and extends backups whenever that is this node's duty.
 async fn lead(service: Arc<Service>) {
     let mut duty = LeaderState::default();
     loop {
         tokio::time::sleep(POLL_INTERVAL).await;
         keep_log(&service);
-        if !leads_catalog(&service) {
+        if !makes_backups(&service) {
             if duty.next.is_some() {
                 reset_status(&service);
                 duty = LeaderState::default();
@@ -128,6 +133,8 @@ async fn lead(service: Arc<Service>) {
             continue;
         }
         let asked = service.replicas.catalog.read().backup_status().asked;
+        // A halted catalog cannot record that the request is done.
+        let asked = asked.filter(|_| !service.is_halted(CATALOG));
         if duty.next.is_none() && service.backup.config.enabled {
             service.backup.status.change(|now| now.since_us = Some(service.clock().0));
         }
@@ -272,7 +279,8 @@ impl LeaderState {
 
         // The last record of this kind is itself one new entry. Ignore it, so that a quiet cluster
         // stays quiet.
-        if news(service.replicas.catalog.read().backup_status()) <= 1 {
+        if news(service.replicas.catalog.read().backup_status()) <= 1 || service.is_halted(CATALOG)
+        {
             return;
         }
 
@@ -329,7 +337,10 @@ impl LeaderState {
         // Keep the whole log until the backup is complete, so that it has the entries after each
         // snapshot.
         service.groups.values().for_each(|group| group.keep_entries_after(Some(0)));
-        if service.counts.all().any(|group| !service.has_group(group)) {
+        // While the catalog is halted, no node gives up any of it.
+        if service.counts.all().any(|group| !service.has_group(group))
+            && !service.is_halted(CATALOG)
+        {
             let nothing = CatalogCommand::BackupStatus(BackupCommand::Shipped(Vec::new()));
             write::<CatalogLedger>(service, CATALOG, &nothing)
                 .await
@@ -444,7 +455,7 @@ async fn extend(
     let mut is_last = false;
     while !is_last {
         is_last = tokio::time::timeout(ship_after(service), copied.notified()).await.is_ok();
-        if !leads_catalog(service) {
+        if !makes_backups(service) {
             // The new leader extends it.
             break;
         }
@@ -485,7 +496,7 @@ async fn add_archive_files(
     for group in service.counts.event_groups() {
         let known = files.listed.entry(group).or_default();
         let new = service
-            .ask(linearizable(context()), group)
+            .ask_history(linearizable(context()), group)
             .archive_files(known.len())
             .await
             .map_err(|_| no_quorum(group))?
@@ -548,7 +559,7 @@ async fn add_lists(
     for group in service.counts.event_groups() {
         queues.extend(
             service
-                .ask(linearizable(context()), group)
+                .ask_history(linearizable(context()), group)
                 .queues()
                 .await
                 .map_err(|_| no_quorum(group))?
@@ -579,7 +590,7 @@ async fn add_list(
     event: EventId,
 ) -> anyhow::Result<()> {
     let list = service
-        .ask_event(linearizable(context()), event)
+        .ask_history(linearizable(context()), service.event_group(event))
         .join_list(event)
         .await
         .map_err(|_| no_quorum(service.event_group(event)))?;

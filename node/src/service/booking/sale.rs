@@ -35,7 +35,9 @@ impl Service {
 
     /// The sale of an event as far as this node knows, without its round.
     pub fn sale_view(&self, id: EventId) -> Option<SaleView> {
-        let (summary, index) = match self.replicas.events.get(&self.event_group(id)) {
+        let group = self.event_group(id);
+        let replica = self.replicas.events.get(&group).filter(|_| !self.is_halted(group));
+        let (summary, index) = match replica {
             Some(replica) => {
                 let ledger = replica.read();
                 (ledger.summary(id)?, replica.index())

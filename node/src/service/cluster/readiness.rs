@@ -82,11 +82,21 @@ fn of_setting(compared: &Comparison) -> Result<(), String> {
     ))
 }
 
-/// Checks that the replica of a group can be read.
+/// The verdict about a halted group. If it has halted for all nodes, no other node would serve it
+/// either, so this one stays in the load balancer for the other groups.
+fn of_halt(status: &GroupStatus) -> Option<Result<(), String>> {
+    if status.has_halted_for_all {
+        return Some(Ok(()));
+    }
+    let reason = status.halted.as_ref()?;
+    Some(Err(format!("group {} has halted on this node: {reason}", status.group)))
+}
+
+/// Checks that the replica of a group is no reason to send reads to another node.
 pub fn of_replica(status: &GroupStatus) -> Result<(), String> {
     let group = status.group;
-    if let Some(reason) = &status.halted {
-        return Err(format!("group {group} has halted on this node: {reason}"));
+    if let Some(verdict) = of_halt(status) {
+        return verdict;
     }
     if status.role == Role::Stopped {
         return Err(format!("this node is loading group {group} again"));
@@ -103,8 +113,8 @@ pub fn of_replica(status: &GroupStatus) -> Result<(), String> {
 
 fn of_group(status: &GroupStatus) -> Result<(), String> {
     let group = status.group;
-    if let Some(reason) = &status.halted {
-        return Err(format!("group {group} has halted on this node: {reason}"));
+    if let Some(verdict) = of_halt(status) {
+        return verdict;
     }
 
     let Some(leader) = status.leader else {

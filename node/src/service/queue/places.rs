@@ -17,12 +17,16 @@ impl Service {
     /// The tree over a join list. Once this returns, this node's list has the same people: it gets
     /// them a moment after the ledger.
     pub async fn tree_of(&self, group: GroupId, event: EventId) -> Option<Tree> {
-        let replica = self.seat_ledger(group).ok()?;
+        let replica = self.own(&self.replicas.events, group).ok()?;
         let (tree, index) = {
             let ledger = replica.read();
             (ledger.event(event)?.queue()?.list().clone(), replica.index())
         };
         while !replica.has_published(index) {
+            if replica.index() < index {
+                // The group has halted or was reopened.
+                return None;
+            }
             tokio::time::sleep(POLL_INTERVAL).await;
         }
         Some(tree)

@@ -218,6 +218,16 @@ impl Local<'_> {
         self.service.read(self.cx, self.service.seat_ledger(self.group)?, select).await
     }
 
+    /// The same, but a halted group answers from its last good state.
+    async fn seats_for_backup<T>(
+        self,
+        select: impl FnOnce(&SeatLedger) -> T,
+    ) -> BackendResult<Read<T>> {
+        let Read { revision, age_ms, .. } = self.history_end().await?;
+        let replica = self.service.own(&self.service.replicas.events, self.group)?;
+        read_at(replica, (revision, age_ms), select)
+    }
+
     fn round(self, ledger: &SeatLedger, event: EventId) -> Option<u64> {
         ledger.sale_round(event, self.service.times(self.group))
     }
@@ -510,7 +520,7 @@ impl Local<'_> {
         };
         loop {
             let Read { value: are_there, revision, age_ms } =
-                read_at(self.service.seat_ledger(self.group)?, (revision, age_ms), are_there);
+                read_at(self.service.seat_ledger(self.group)?, (revision, age_ms), are_there)?;
             if are_there {
                 return Ok(Read { value: (), revision, age_ms });
             }
@@ -582,7 +592,7 @@ impl Local<'_> {
     pub(super) async fn queues(self) -> BackendResult<Read<Vec<KeptList>>> {
         let service = self.service;
         let events = self
-            .seats(|ledger| {
+            .seats_for_backup(|ledger| {
                 ledger
                     .events()
                     .filter(|sale| sale.queue().is_some())
@@ -600,7 +610,7 @@ impl Local<'_> {
     }
 
     pub(super) async fn join_list(self, event: EventId) -> BackendResult<Streamed<Option<Tree>>> {
-        self.position().await?;
+        self.history_end().await?;
         let tree = self.service.tree_of(self.group, event).await;
         let list = self.service.lists().get(event);
         let count = tree.as_ref().map_or(0, Tree::count);
@@ -625,7 +635,7 @@ impl Local<'_> {
     }
 
     pub(super) async fn archive_files(self, known: usize) -> BackendResult<Read<Vec<ListedFile>>> {
-        let stubs = self.seats(|ledger| ledger.stubs().clone()).await?;
+        let stubs = self.seats_for_backup(|ledger| ledger.stubs().clone()).await?;
         Ok(stubs.map(|stubs| {
             if stubs.files().count() == known { Vec::new() } else { stubs.files().collect() }
         }))

@@ -142,6 +142,15 @@ impl Local<'_> {
         Ok(Read { value: (), revision, age_ms })
     }
 
+    /// The position up to which a backup takes the log. A halted group has not applied all of it.
+    pub(super) async fn history_end(self) -> BackendResult<Read<()>> {
+        let Some(index) = self.service.group(self.group)?.halted_end() else {
+            return self.position().await;
+        };
+        let (revision, age_ms) = self.service.applied_revision(self.group);
+        Ok(Read { value: (), revision: Revision { index, ..revision }, age_ms })
+    }
+
     pub(super) async fn request_is_new(self, request: Request) -> BackendResult<Read<bool>> {
         let is_new = |requests: &Requests| requests.check(request) == Lookup::New;
         match self.service.counts.kind(self.group) {
@@ -276,14 +285,14 @@ impl Local<'_> {
     }
 
     pub(super) async fn digest(self) -> BackendResult<Read<Option<[u8; 16]>>> {
-        let position = self.position().await?;
+        let position = self.history_end().await?;
         let group = self.service.group(self.group)?;
         let digest = group.digest_at(position.revision.index);
         Ok(position.map(|()| digest.map(u128::to_le_bytes)))
     }
 
     pub(super) async fn snapshot(self) -> BackendResult<Streamed<Option<SnapshotHead>>> {
-        self.position().await?;
+        self.history_end().await?;
         let snapshot = self
             .service
             .group(self.group)?
@@ -308,8 +317,8 @@ impl Local<'_> {
         end: u64,
         bytes_max: usize,
     ) -> BackendResult<Read<Option<Vec<WireEntry>>>> {
-        // Entries that are not applied may still be replaced.
-        let position = self.position().await?;
+        // Entries that are not committed may still be replaced.
+        let position = self.history_end().await?;
         let history = self.service.group(self.group)?.history();
         let end = end.min(position.revision.index + 1);
         let entries = match blocking(move || history.entries(first..end, bytes_max)).await {
@@ -351,7 +360,7 @@ pub fn blocking_messages(
     })
 }
 
-/// The history of a group in another shard, up to a revision.
+/// The history of a group on another node, up to a revision.
 pub struct RemoteHistory {
     pub service: Arc<Service>,
     pub end: Revision,
@@ -359,7 +368,7 @@ pub struct RemoteHistory {
 
 impl RemoteHistory {
     fn ask(&self) -> super::Ask<'_> {
-        self.service.ask(
+        self.service.ask_history(
             Context { freshness: Freshness::AtLeast(self.end), ..context_of_system() },
             GroupId(self.end.group),
         )

@@ -46,8 +46,8 @@ macro_rules! queries {
         impl Ask<'_> {$(
             $(#[$doc])*
             pub async fn $name(self, $($argument: $type),*) -> BackendResult<$reply> {
-                let Self { service, cx, group, node } = self;
-                if service.has_group(group) && node.is_none_or(|node| node == service.node) {
+                let Self { service, cx, group, .. } = self;
+                if self.is_local() {
                     return Local { service, cx, group }.$name($($argument),*).await;
                 }
                 // Without the box, the futures of all local queries would be large enough for it.
@@ -109,7 +109,7 @@ queries! {
     10 fn journal(after: ChangeId, marks_end: bool) -> Read<JournalRows>;
     /// The positions before the oldest change in the journal, and after the newest.
     11 fn journal_range() -> Read<JournalRange>;
-    /// The digest of the state at the revision, if the replica still has it.
+    /// The end of the history for a backup, and the digest there if the replica has it.
     12 fn digest() -> Read<Option<[u8; 16]>>;
     /// A new snapshot, followed by its frames.
     13 fn snapshot() -> Streamed<Option<SnapshotHead>>;
