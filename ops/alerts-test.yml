@@ -60,7 +60,7 @@ tests:
   - {series: 'boxoffice_payment_webhooks_total{instance="n1",result="ok"}', values: '0+5x30 150x120'}
   - {series: 'boxoffice_payment_webhooks_total{instance="n1",result="bad_signature"}', values: '0x150'}
   - {series: 'boxoffice_payment_events_total{instance="n1"}', values: '0+5x150'}
-  - {series: 'boxoffice_refunds_failed{instance="n1"}', values: '0x30 1x120'}
+  - {series: 'boxoffice_problems{instance="n1",kind="refund_failed"}', values: '0x30 1x120'}
   - {series: 'boxoffice_disputes_open{instance="n1"}', values: '0x30 1x120'}
   - {series: 'boxoffice_payments_blocked_total{instance="n1"}', values: '0x30 0+9x120'}
   alert_rule_test:
@@ -100,12 +100,12 @@ tests:
     exp_alerts:
     - exp_labels: {severity: warn}
       exp_annotations: {summary: "the payment provider's webhooks fail or do not arrive"}
-  - {alertname: BoxofficeRefundFailed, eval_time: 29m}
-  - alertname: BoxofficeRefundFailed
+  - {alertname: BoxofficeProblem, eval_time: 29m}
+  - alertname: BoxofficeProblem
     eval_time: 120m
     exp_alerts:
-    - exp_labels: {severity: warn}
-      exp_annotations: {summary: "buyers lack money because their refunds failed"}
+    - exp_labels: {severity: warn, kind: refund_failed}
+      exp_annotations: {summary: "refund_failed: run boxoffice doctor"}
   - {alertname: BoxofficeDispute, eval_time: 29m}
   - alertname: BoxofficeDispute
     eval_time: 120m
@@ -215,7 +215,7 @@ tests:
     - exp_labels: {severity: page}
       exp_annotations: {summary: "no node is ready: load balancers send no traffic to any"}
 
-- name: an upgrade that stops half way, settings that differ, a small disk, no backup
+- name: an upgrade that stops half way, settings that differ, no backup
   interval: 1m
   input_series:
   - {series: 'boxoffice_build_info{job="boxoffice",instance="n1",version="1.0.0"}', values: '1x30 stale'}
@@ -225,8 +225,6 @@ tests:
   - {series: 'boxoffice_group_digest_mismatches_total{job="boxoffice",instance="n1",group="4"}', values: '0x10 2x220'}
   - {series: 'boxoffice_setting_mismatches{job="boxoffice",instance="n1",setting="tickets"}', values: '1x230'}
   - {series: 'boxoffice_setting_mismatches{job="boxoffice",instance="n1",setting="groups"}', values: '0x230'}
-  - {series: 'boxoffice_disk_free_bytes{job="boxoffice",instance="n1"}', values: '1000000000x230'}
-  - {series: 'boxoffice_disk_free_bytes{job="boxoffice",instance="n2"}', values: '9000000000x230'}
   - {series: 'boxoffice_backup_exists{job="boxoffice",instance="n1"}', values: '0x100 1x130'}
   - {series: 'boxoffice_backup_exists{job="boxoffice",instance="n2"}', values: '0x230'}
   alert_rule_test:
@@ -246,11 +244,6 @@ tests:
     exp_alerts:
     - exp_labels: {severity: warn, setting: tickets}
       exp_annotations: {summary: "`tickets` differs between nodes"}
-  - alertname: BoxofficeDiskSpace
-    eval_time: 10m
-    exp_alerts:
-    - exp_labels: {severity: warn, job: boxoffice, instance: n1}
-      exp_annotations: {summary: "n1: less than 2 GiB of disk left"}
   - {alertname: BoxofficeNoBackup, eval_time: 50m}
   - alertname: BoxofficeNoBackup
     eval_time: 90m

@@ -10,6 +10,12 @@ groups:
       severity: page
     annotations:
       summary: "{{ $labels.instance }} is down"
+  - alert: BoxofficeProblem
+    expr: max by (kind) (boxoffice_problems) > 0
+    labels:
+      severity: warn
+    annotations:
+      summary: "{{ $labels.kind }}: run boxoffice doctor"
   - alert: BoxofficeNotReady
     expr: boxoffice_node_is_ready == 0
     for: 2m
@@ -64,13 +70,6 @@ groups:
       severity: page
     annotations:
       summary: "{{ $labels.instance }}: less than 256 MiB of disk left, no new log entries"
-  - alert: BoxofficeDiskSpace
-    expr: boxoffice_disk_free_bytes < 2 * 1024 * 1024 * 1024
-    for: 5m
-    labels:
-      severity: warn
-    annotations:
-      summary: "{{ $labels.instance }}: less than 2 GiB of disk left"
   - alert: BoxofficeMixedVersions
     expr: count(count by (version) (boxoffice_build_info)) > 1
     for: 1h
@@ -197,12 +196,6 @@ groups:
       severity: warn
     annotations:
       summary: "the payment provider's webhooks fail or do not arrive"
-  - alert: BoxofficeRefundFailed
-    expr: max(boxoffice_refunds_failed) > 0 or sum(increase(boxoffice_unsold_refunds_failed_total[3d])) > 0
-    labels:
-      severity: warn
-    annotations:
-      summary: "buyers lack money because their refunds failed"
   - alert: BoxofficeCardTesting
     expr: sum(increase(boxoffice_payments_blocked_total[10m])) > 10
     labels:
@@ -215,12 +208,6 @@ groups:
       severity: warn
     annotations:
       summary: "a payment is disputed"
-  - alert: BoxofficeCertificate
-    expr: min(boxoffice_certificate_remaining_seconds) < 30 * 86400
-    labels:
-      severity: warn
-    annotations:
-      summary: "a certificate expires within 30 days"
   # The first backup is made soon after the first start. A node that has just joined does not know of it for a moment.
   - alert: BoxofficeNoBackup
     expr: max(boxoffice_backup_exists) == 0

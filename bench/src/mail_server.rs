@@ -27,6 +27,8 @@ pub struct MailServer {
 pub struct Behaviour {
     /// How many e-mails are refused with "try again later".
     pub refusals: usize,
+    /// How many more e-mails are accepted. Then the server replies as Exchange and Exim do.
+    pub quota: Option<usize>,
     /// The time that each e-mail takes.
     pub latency: Duration,
     /// Further connections get a 421.
@@ -105,7 +107,11 @@ async fn serve(stream: TcpStream, state: Arc<Mutex<State>>) -> io::Result<()> {
             }
             "RCPT" => {
                 to = line.split(['<', '>']).nth(1).unwrap_or_default().to_owned();
-                if to.starts_with(NOBODY) { "550 no such mailbox\r\n" } else { "250 ok\r\n" }
+                match state.lock().behaviour.quota {
+                    _ if to.starts_with(NOBODY) => "550 no such mailbox\r\n",
+                    Some(0) if to.len().is_multiple_of(2) => "550 exceeded hour limit\r\n",
+                    _ => "250 ok\r\n",
+                }
             }
             "QUIT" => return stream.write_all(b"221 bye\r\n").await,
             _ => "250 ok\r\n",
@@ -131,6 +137,10 @@ async fn receive(
         state.behaviour.refusals -= 1;
         return Ok("451 try again later\r\n");
     }
+    if state.behaviour.quota == Some(0) {
+        return Ok("554 5.2.0 STOREDRV.Submission.Exception\r\n");
+    }
+    state.behaviour.quota = state.behaviour.quota.map(|left| left - 1);
     state.arrivals.push((to.to_owned(), Instant::now()));
     if state.messages.len() < KEPT_MAX {
         state.messages.push(String::from_utf8_lossy(&message).into_owned());

@@ -59,29 +59,35 @@ enum Verdict {
 struct Finding {
     verdict: Verdict,
     /// The name of the check.
-    check: &'static str,
+    check: String,
     /// This machine, a node or the cluster.
     place: String,
     /// What was found.
     detail: String,
     /// How to fix it; empty if all is well.
-    advice: &'static str,
+    advice: String,
 }
 
 impl Finding {
     fn new(
         verdict: Verdict,
-        check: &'static str,
+        check: &str,
         place: &str,
         detail: impl Into<String>,
-        advice: &'static str,
+        advice: &str,
     ) -> Self {
-        let advice = if verdict == Verdict::Ok { "" } else { advice };
-        Self { verdict, check, place: place.to_owned(), detail: detail.into(), advice }
+        let advice = if verdict == Verdict::Ok { "" } else { advice }.to_owned();
+        Self {
+            verdict,
+            check: check.to_owned(),
+            place: place.to_owned(),
+            detail: detail.into(),
+            advice,
+        }
     }
 
     fn json(&self) -> Value {
-        let advice = (!self.advice.is_empty()).then_some(self.advice);
+        let advice = (!self.advice.is_empty()).then_some(&self.advice);
         json!({
             "check": self.check,
             "place": self.place,
@@ -138,7 +144,7 @@ pub fn run(args: &DoctorArgs) -> anyhow::Result<ExitCode> {
                 };
                 vec![
                     found.verdict.into_str().to_owned(),
-                    found.check.to_owned(),
+                    found.check.clone(),
                     found.place.clone(),
                     detail,
                 ]

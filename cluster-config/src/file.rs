@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 
 use crate::accounts::Accounts;
+use crate::alerts::Alerts;
 use crate::archive::Archive;
 use crate::backup::Backup;
 use crate::beacon::Beacon;
@@ -80,6 +81,9 @@ pub struct Config {
     /// E-mails to users.
     #[serde(default)]
     pub mail: Mail,
+    /// Who hears of problems.
+    #[serde(default)]
+    pub alerts: Alerts,
     /// Storage of images.
     #[serde(default)]
     pub media: Media,
@@ -379,6 +383,11 @@ impl Config {
         })
     }
 
+    /// Who gets e-mails about problems.
+    pub fn alerts_email(&self) -> Option<&str> {
+        self.alerts.email.as_deref().or(self.site.contact_email.as_deref())
+    }
+
     /// Whether this node is a founder of the cluster.
     pub fn is_founder(&self) -> bool {
         self.members.iter().any(|member| member.node == self.node)
@@ -520,6 +529,7 @@ impl Config {
         found.extend(self.limits.errors());
         found.extend(self.site.errors());
         found.extend(self.mail.errors());
+        found.extend(self.alerts.errors());
         found.extend(self.changes.error());
         found.extend(self.payment.errors());
         found.extend(self.media.errors());

@@ -3,6 +3,7 @@
 
 pub mod accounts;
 pub mod addresses;
+pub mod alerts;
 pub mod archive;
 pub mod backup;
 pub mod beacon;

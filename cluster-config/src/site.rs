@@ -90,9 +90,6 @@ impl Site {
             }
         }
 
-        let is_email = |text: &str| {
-            text.trim_matches('@').contains('@') && !text.contains(char::is_whitespace)
-        };
         if let Some(email) = self.contact_email.as_deref().filter(|email| !is_email(email)) {
             found.push(format!(
                 "site.contact_email = {email:?}: write an e-mail address, such as help@example.net"
@@ -119,6 +116,10 @@ impl Site {
         }
         found
     }
+}
+
+pub(crate) fn is_email(text: &str) -> bool {
+    text.trim_matches('@').matches('@').count() == 1 && !text.contains(char::is_whitespace)
 }
 
 #[cfg(test)]

@@ -144,6 +144,11 @@ impl Feed {
         std::mem::take(&mut *self.unindexed.lock())
     }
 
+    /// Puts an event back that could not be indexed.
+    pub fn index_again(&self, event: EventId) {
+        self.unindexed.lock().events.insert(event);
+    }
+
     fn note_for_index(&self, changes: &[Change]) {
         let mut unindexed = None;
         let mut last_sale = None;

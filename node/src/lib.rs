@@ -3,6 +3,7 @@
 //! of outside systems, and never names the service.
 
 mod accounts;
+mod alerts;
 mod api_config;
 pub mod archive;
 pub mod backup;
@@ -32,4 +33,5 @@ pub use catalog::event_lists::local_time;
 pub use mail::open as open_mailer;
 pub use queue::beacon::check as check_beacon;
 pub use service::catalog::search_worker::local_day;
+pub use service::workers::Worker;
 pub use texts::Texts;

@@ -7,7 +7,7 @@ pub mod incidents;
 mod message;
 pub mod notices;
 mod pool;
-mod retries;
+mod refusals;
 mod smtp;
 mod stats;
 
@@ -22,7 +22,7 @@ use fluent_bundle::{FluentArgs, FluentValue};
 use crate::texts::Texts;
 use files::FileMailer;
 use message::Sender;
-pub use retries::Retries;
+pub use refusals::Refusals;
 use smtp::SmtpMailer;
 pub use stats::MailStats;
 
@@ -103,18 +103,17 @@ pub enum SendError {
     Unwritten(Failure),
 }
 
-/// What a refusal says about the chances of an e-mail.
+/// Whose fault a refusal is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refusal {
     /// The recipient does not exist, or the address cannot be used.
     Undeliverable,
-    /// The server calls it permanent, but does not say whose fault it is.
-    Permanent,
-    /// The server asks for another try.
-    Temporary,
-    /// The server names a reason that an operator can remove, such as a quota, or that we may not
-    /// relay.
-    Policy,
+    /// The recipient's, such as a full mailbox or a domain that is not found.
+    Recipient,
+    /// The server refuses the recipient, and does not say why in a form that programs can read.
+    Unexplained,
+    /// Ours, such as a quota, or that we may not relay.
+    Ours,
 }
 
 impl From<Failure> for SendError {

@@ -1,9 +1,9 @@
 //! What needs an operator: the kinds of problems, and the remedy of each.
 
-use strum::IntoStaticStr;
+use strum::{IntoStaticStr, VariantArray};
 
 /// A kind of problem. Operators' alerts match on its name, so do not rename one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Kind {
     GroupHalted,
@@ -13,6 +13,17 @@ pub enum Kind {
     DamagedFile,
 
     BackupFailing,
+
+    NotReady,
+    NodeDown,
+    ReplicasDiffer,
+    DiskFilling,
+    CertificateExpiring,
+    PaymentAccount,
+    RefundFailed,
+    EmailFailing,
+    EmailGivenUp,
+    WorkStuck,
 }
 
 impl Kind {
@@ -33,12 +44,47 @@ impl Kind {
             }
 
             Self::BackupFailing => "See docs/backup.md.",
+
+            Self::NotReady => {
+                "This node sells nothing. See BoxofficeNotReady in docs/operations.md."
+            }
+            Self::NodeDown => {
+                "Start that node, or replace it: see \"A dead node\" in docs/members.md."
+            }
+            Self::ReplicasDiffer => "See \"Replicas that differ\" in docs/operations.md.",
+            Self::DiskFilling => {
+                "Free some space, or enlarge the disk. Sales stop when it is full."
+            }
+            Self::CertificateExpiring => {
+                "Replace its files, for example with `boxoffice cluster cert renew`. The node \
+                 loads them by itself."
+            }
+            Self::PaymentAccount => {
+                "Nobody can pay. Check the key and the account; the node's log has the provider's \
+                 reason."
+            }
+            Self::RefundFailed => {
+                "Pay these buyers in another way. The console shows their orders, and `boxoffice \
+                 check payments` the payments without one."
+            }
+            Self::EmailFailing => {
+                "Check the mail server, its quota and the section [mail]. The e-mails are retried; \
+                 refused ones for three days."
+            }
+            Self::EmailGivenUp => {
+                "Repair the mail server. Buyers still find their tickets in the shop, and the \
+                 console can send an order again."
+            }
+            Self::WorkStuck => {
+                "The work is retried, and other work goes on. Remove the cause. A panic is a bug: \
+                 report it with the node's log."
+            }
         }
     }
 
     /// `cause` says what is wrong and where. It must not contain personal data.
     pub fn because(self, cause: impl Into<String>) -> Problem {
-        Problem { kind: self, cause: cause.into() }
+        Problem { kind: self, cause: cause.into(), count: 1 }
     }
 }
 
@@ -47,4 +93,6 @@ impl Kind {
 pub struct Problem {
     pub kind: Kind,
     pub cause: String,
+    /// How many things have this cause.
+    pub count: usize,
 }

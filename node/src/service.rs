@@ -62,6 +62,8 @@ pub struct Service {
     pub feed: Arc<Feed>,
     /// Tokens and keyed hashes from the cluster's secret.
     pub credentials: Credentials,
+    /// The items of workers that have failed.
+    pub items: workers::Items,
 
     pub booking: booking::State,
     pub payments: payments::State,
@@ -75,6 +77,7 @@ pub struct Service {
     pub archive: archive::State,
     pub backup: backup::State,
     pub cluster: cluster::State,
+    pub alerts: cluster::alerts_worker::State,
 }
 
 /// Wraps a privileged command with its caller, for the audit trail.

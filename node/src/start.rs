@@ -207,6 +207,7 @@ pub(crate) fn assemble(
         replicas,
         feed,
         credentials: Credentials::new(secret),
+        items: workers::Items::default(),
         booking: service::booking::State::new(&event_groups),
         payments: service::payments::State::new(
             outside.provider,
@@ -228,6 +229,7 @@ pub(crate) fn assemble(
             outside.certificates,
             shared_files,
         ),
+        alerts: service::cluster::alerts_worker::State::new(config),
     });
     raft.serve_blobs(Arc::downgrade(&service) as Weak<dyn Blobs>);
     raft.calls().serve(Arc::downgrade(&service) as Weak<dyn Holder>);

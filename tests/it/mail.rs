@@ -306,7 +306,11 @@ async fn buyers_get_an_e_mail_about_a_new_name_or_venue() {
 #[tokio::test]
 #[ignore = "campaign"]
 async fn a_link_overtakes_a_backlog_which_survives_a_crash_and_a_server_with_five_connections() {
-    let slow = Behaviour { latency: Duration::from_secs(3), connections_max: Some(5), refusals: 0 };
+    let slow = Behaviour {
+        latency: Duration::from_secs(3),
+        connections_max: Some(5),
+        ..Behaviour::default()
+    };
     let server = MailServer::listen("127.0.0.1:0", slow).await.expect("a mail server");
     let cluster = Cluster::start(Options { smtp: Some(server.url()), ..Options::default() })
         .expect("the cluster starts");
@@ -450,18 +454,30 @@ async fn refused_e_mails_are_sent_again() {
     .await;
     says(&message, &[&format!("To: {email}"), "Test Hall"]);
 
-    // Only the e-mail that is always refused stays in its queue, and operators see it.
+    // Only the e-mail that is always refused stays in its queue, and it alarms nobody.
     let operator = cluster.client(1, Role::Operator);
-    let metrics = shop::eventually("one unsent e-mail", TIMEOUT, async || {
-        Some(operator.get("/metrics").await.text)
-            .filter(|text| text.contains("boxoffice_emails_unsent{queue=\"transactional\"} 1"))
+    let lines = [
+        "boxoffice_emails_unsent{queue=\"transactional\"} 1",
+        "boxoffice_email_unsent_age_seconds{queue=\"transactional\"} 0.0\n",
+        "boxoffice_email_attempts_total{result=\"sent\"} 1",
+    ];
+    shop::eventually("one unsent e-mail", TIMEOUT, async || {
+        let metrics = operator.get("/metrics").await.text;
+        lines.iter().all(|line| metrics.contains(line)).then_some(())
     })
     .await;
-    let age = metrics.lines().find_map(|line| {
-        line.strip_prefix("boxoffice_email_unsent_age_seconds{queue=\"transactional\"} ")
-    });
-    assert!(age.and_then(|age| age.parse::<f64>().ok()) > Some(0.0), "{metrics}");
-    says(&metrics, &["boxoffice_email_attempts_total{result=\"sent\"} 1"]);
+
+    // A server over its quota accepts an e-mail now and then.
+    server.set(Behaviour { quota: Some(0), ..Behaviour::default() });
+    let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(4)).await;
+    for (seat, name) in (0..).zip(["a", "bb", "ccc", "dddd"]) {
+        shop::buy(&people::guest(&client, &new_email(name)).await, &event, seat).await;
+    }
+    for count in 2..=5 {
+        server.set(Behaviour { quota: Some(1), ..Behaviour::default() });
+        let has_arrived = async || (server.messages().len() == count).then_some(());
+        shop::eventually("another buyer's tickets", TIMEOUT, has_arrived).await;
+    }
 }
 
 /// The mail server is down while a ticket is offered and an account changes, and then the node

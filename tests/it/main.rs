@@ -27,3 +27,4 @@ mod media;
 mod queue;
 mod simulate;
 mod tidy;
+mod workers;

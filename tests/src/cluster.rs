@@ -242,9 +242,9 @@ impl Cluster {
         self.process(node).reap().is_some()
     }
 
-    /// Nodes run without the planted bugs after their next start.
-    pub fn fix_bugs(&mut self) {
-        self.options.planted = "";
+    /// Changes [`Options::planted`] for the next starts of nodes.
+    pub fn plant(&mut self, bugs: &'static str) {
+        self.options.planted = bugs;
     }
 
     /// Starts a stopped node.

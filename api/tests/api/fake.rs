@@ -435,5 +435,6 @@ fn node_view() -> NodeView {
         feature_level_supported: 1,
         writable: true,
         expelled: None,
+        problems: Vec::new(),
     }
 }

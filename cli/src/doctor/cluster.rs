@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use boxoffice_api::backend::NodeView;
+use boxoffice_api::backend::{NodeView, ProblemView};
 use boxoffice_api::client::{Client, ClientError};
 use boxoffice_cluster_config::file::Config;
 use boxoffice_ledger::model::members::MemberState;
@@ -25,9 +25,6 @@ const SYNC_FAIL_S: f64 = 0.2;
 /// The largest offset of a node's clock from the cluster's time, in seconds.
 const SKEW_WARN_S: f64 = 0.5;
 const SKEW_FAIL_S: f64 = 10.0;
-/// The remaining validity of certificates, in days.
-const CERTIFICATE_WARN_DAYS: f64 = 30.0;
-const CERTIFICATE_FAIL_DAYS: f64 = 3.0;
 /// The age of the last good backup, in hours.
 const BACKUP_WARN_H: f64 = 26.0;
 const BACKUP_FAIL_H: f64 = 24.0 * 7.0;
@@ -75,6 +72,7 @@ pub async fn check_cluster(
     let responded: Vec<&NodeResponses> =
         responses.iter().filter_map(|(_, response)| response.as_ref().ok()).collect();
     let statuses: Vec<&NodeView> = responded.iter().map(|response| &response.sample.node).collect();
+    findings.extend(check_problems(&statuses));
     findings.extend(super::groups::check(&members, &statuses));
     findings.extend(check_all(&responded));
     let samples: Vec<&Sample> = responded.iter().map(|response| &response.sample).collect();
@@ -168,16 +166,6 @@ fn check_node(name: &str, response: &NodeResponses) -> Vec<Finding> {
             "free some space, or check the disk; the node then recovers by itself",
         ));
     }
-    if sample.sum("group_digest_mismatches_total") > 0.0 {
-        let advice = "see \"Replicas that differ\" in docs/operations.md";
-        findings.push(Finding::new(
-            Verdict::Fail,
-            "replicas",
-            name,
-            "a replica differs from that of another node",
-            advice,
-        ));
-    }
     if let Some(slow) = percentile(&sample.steps("log_fsync_seconds"), 0.99) {
         let detail = match slow.is_finite() {
             true => format!("p99 within {:.0} ms", slow * 1000.0),
@@ -212,24 +200,25 @@ fn check_node(name: &str, response: &NodeResponses) -> Vec<Finding> {
             FILES_ADVICE,
         ));
     }
-
-    for of in ["peers", "ca", "clients"] {
-        let Some(left) =
-            sample.value(&format!("certificate_remaining_seconds{{listener=\"{of}\"}}"))
-        else {
-            continue;
-        };
-        let days = left / 86_400.0;
-        let verdict = Verdict::above(-days, -CERTIFICATE_WARN_DAYS, -CERTIFICATE_FAIL_DAYS);
-        findings.push(Finding::new(
-            verdict,
-            "certificate",
-            name,
-            format!("{of}: {days:.0} days left"),
-            "run `boxoffice cluster cert renew`",
-        ));
-    }
     findings
+}
+
+/// The nodes' own lists of problems. One that several nodes have is shown once.
+fn check_problems(nodes: &[&NodeView]) -> Vec<Finding> {
+    let mut places = BTreeMap::<_, Vec<String>>::new();
+    for node in nodes {
+        for ProblemView { kind, count, cause, remedy } in &node.problems {
+            places.entry((kind, count, cause, remedy)).or_default().push(format!("n{}", node.node));
+        }
+    }
+    if places.is_empty() && !nodes.is_empty() {
+        return vec![Finding::new(Verdict::Ok, "problems", "the cluster", "none", "")];
+    }
+    let findings = places.into_iter().map(|((kind, count, cause, remedy), nodes)| {
+        let detail = if *count > 1 { format!("{count} in all: {cause}") } else { cause.clone() };
+        Finding::new(Verdict::Fail, kind, &nodes.join(" "), detail, remedy)
+    });
+    findings.collect()
 }
 
 /// The upper bound of the bucket with this quantile; infinite for the last bucket.
@@ -411,8 +400,6 @@ mod tests {
                        boxoffice_log_fsync_seconds_bucket{le=\"0.05\"} 100\n\
                        boxoffice_log_fsync_seconds_bucket{le=\"+Inf\"} 100\n\
                        boxoffice_search_lag_seconds 45\n\
-                       boxoffice_group_digest_mismatches_total{group=\"3\"} 2\n\
-                       boxoffice_certificate_remaining_seconds{listener=\"peers\"} 864000\n\
                        boxoffice_setting_mismatches{setting=\"tickets\"} 2\n\
                        boxoffice_setting_mismatches{setting=\"groups\"} 0\n";
         let found = check_node(
@@ -425,10 +412,8 @@ mod tests {
                 "fail ready the disk is full",
                 "warn settings `tickets` differs between nodes",
                 "fail disk too full or too slow for new log entries",
-                "fail replicas a replica differs from that of another node",
                 "warn log sync p99 within 50 ms",
                 "fail search 45 s behind the catalog",
-                "warn certificate peers: 10 days left"
             ]
         );
         assert!(

@@ -35,10 +35,11 @@ pub fn check(config: &Config) -> Vec<Finding> {
             "fill in [site]",
         ),
         (
-            limits.metrics_readers.is_empty(),
-            "Prometheus cannot read the metrics, so no alert fires",
-            "set limits.metrics_readers",
+            limits.metrics_readers.is_empty() && config.alerts.ping_url.is_none(),
+            "nobody notices a dead server",
+            "set alerts.ping_url, or limits.metrics_readers for Prometheus",
         ),
+        (config.alerts_email().is_none(), "no e-mail reports problems", "set alerts.email"),
         (
             config.members.len() < 3,
             "the cluster was founded with one node",

@@ -1,5 +1,5 @@
-//! Checks of payments, from the metrics of all nodes: the provider's account, stuck steps, failed
-//! refunds, disputes and webhooks.
+//! Checks of payments, from the metrics of all nodes: the provider's events, stuck steps,
+//! disputes and webhooks.
 
 use boxoffice_cluster_config::payment::{Payment, ProviderKind};
 use boxoffice_node::payments::stripe::checklist::is_key_pair;
@@ -81,21 +81,14 @@ pub fn check(samples: &[&Sample]) -> Vec<Finding> {
             samples.iter().map(|sample| (&sample.node, sample.value(name).unwrap_or(0.0))),
         )
     };
-    let mut findings = vec![if most("payment_account_has_error") > 0.0 {
-        let advice = "nobody can pay. The log of the nodes has the provider's reason; check the \
-                      key and the account";
-        Finding::new(Verdict::Fail, "payment provider", ALL, "it refuses our requests", advice)
-    } else {
-        let age = most("payment_events_age_seconds");
-        let advice = "check the provider's status, and the log of the catalog's leader";
-        Finding::new(
-            Verdict::above(age, EVENTS_WARN_S, EVENTS_FAIL_S),
-            "payment provider",
-            ALL,
-            format!("events read {age:.0} s ago"),
-            advice,
-        )
-    }];
+    let age = most("payment_events_age_seconds");
+    let mut findings = vec![Finding::new(
+        Verdict::above(age, EVENTS_WARN_S, EVENTS_FAIL_S),
+        "payment provider",
+        ALL,
+        format!("events read {age:.0} s ago"),
+        "check the provider's status, and the log of the catalog's leader",
+    )];
     let stuck = STEPS.into_iter().filter_map(|(kind, warn, fail)| {
         let labels = format!("{{kind=\"{kind}\"}}");
         let count = total(&format!("payments_open{labels}"));
@@ -120,28 +113,7 @@ pub fn check(samples: &[&Sample]) -> Vec<Finding> {
         findings.push(Finding::new(Verdict::Ok, "payments", ALL, "none is stuck", ""));
     }
 
-    let failed = total("refunds_failed");
     let disputed = total("disputes_open");
-    let advice = "the buyers lack their money. The organisers have an e-mail; `GET \
-                  /event/{id}/sale` lists the orders";
-    findings.push(Finding::new(
-        Verdict::above(failed, 0.0, 0.0),
-        "refunds",
-        ALL,
-        format!("{failed} orders with a failed refund"),
-        advice,
-    ));
-    if sum("unsold_refunds_failed_total") > 0.0 {
-        let advice = "`boxoffice check payments` names it: pay the buyer in another way";
-        findings.push(Finding::new(
-            Verdict::Warn,
-            "refunds",
-            ALL,
-            "a payment without tickets could not be refunded",
-            advice,
-        ));
-    }
-
     let advice = "respond in the provider's dashboard before the deadline";
     findings.push(Finding::new(
         Verdict::above(disputed, 0.0, f64::INFINITY),
@@ -190,10 +162,6 @@ mod tests {
                 .is_empty()
         );
         assert_eq!(
-            problems(&["payment_account_has_error 1"]),
-            ["fail payment provider: it refuses our requests"]
-        );
-        assert_eq!(
             problems(&["payment_events_age_seconds 1700"]),
             ["fail payment provider: events read 1700 s ago"]
         );
@@ -203,10 +171,7 @@ mod tests {
             "payments_open_age_seconds{kind=\"capture\"} 7200",
         ];
         assert_eq!(problems(&stuck), ["fail payments: 3 open captures, the oldest for 120 min"]);
-        assert_eq!(
-            problems(&["refunds_failed 2", "disputes_open 1"]),
-            ["fail refunds: 2 orders with a failed refund", "warn disputes: 1 open"]
-        );
+        assert_eq!(problems(&["disputes_open 1"]), ["warn disputes: 1 open"]);
         assert_eq!(
             problems(&["payment_events_total 50"]),
             ["warn payment webhooks: 0 received, 0 with a bad signature, 0 failed"]

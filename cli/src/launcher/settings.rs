@@ -79,6 +79,7 @@ impl LocalCluster {
             raft: Default::default(),
             media: Default::default(),
             tickets: Default::default(),
+            alerts: Default::default(),
             archive: Default::default(),
             changes: Default::default(),
             beacon: Default::default(),

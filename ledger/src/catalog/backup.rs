@@ -41,8 +41,11 @@ impl CatalogLedger {
                 reply_of(Ok(CatalogOutcome::Done))
             }
             BackupCommand::Restored(recovery) => {
-                self.backup_status =
-                    BackupStatus { recovery: Some(*recovery), ..BackupStatus::default() };
+                self.backup_status = BackupStatus {
+                    recovery: Some(*recovery),
+                    owed_since: self.backup_status.owed_since,
+                    ..BackupStatus::default()
+                };
                 // The members belong to the previous incarnation of the cluster. The first leader
                 // of the new incarnation records its founders.
                 self.members = Members::default();
@@ -67,8 +70,8 @@ impl CatalogLedger {
                     }),
                 },
             ),
-            BackupCommand::Reconciled { incarnation, asked, returned } => {
-                self.backup_status.mark_reconciled(*incarnation, *asked, *returned);
+            BackupCommand::Reconciled { incarnation, asked, returned, owed_since } => {
+                self.backup_status.mark_reconciled(*incarnation, *asked, *returned, *owed_since);
                 reply_of(Ok(CatalogOutcome::Done))
             }
         }

@@ -116,7 +116,8 @@ pub enum BackupCommand {
     /// incarnation.
     #[n(2)]
     Restored(#[n(0)] Recovery),
-    /// All payments that the cut does not contain are settled with the payment provider.
+    /// Each payment that the cut does not contain has had a try at the payment provider, so sales
+    /// open. A repeat changes only `owed_since`.
     #[n(3)]
     Reconciled {
         #[n(0)]
@@ -127,6 +128,9 @@ pub enum BackupCommand {
         /// The number of payments that were refunded.
         #[n(2)]
         returned: u64,
+        /// See [`BackupStatus::owed_since`].
+        #[n(3)]
+        owed_since: Option<Timestamp>,
     },
     /// The last log entry of each group that the newest backup contains, ascending by group. Nodes
     /// must keep all later entries.
@@ -156,6 +160,10 @@ pub struct BackupStatus {
     /// The last log entry of each group that the newest backup contains, ascending by group.
     #[n(4)]
     pub shipped: Vec<(u32, u64)>,
+    /// Some payments from this time on were lost by a restore, and are not returned yet. It
+    /// outlasts further restores.
+    #[n(6)]
+    pub owed_since: Option<Timestamp>,
 }
 
 impl BackupStatus {
@@ -192,13 +200,21 @@ impl BackupStatus {
     }
 
     /// Has no effect if it concerns another incarnation of the cluster.
-    pub(crate) fn mark_reconciled(&mut self, incarnation: u64, asked: u64, returned: u64) {
-        if let Some(recovery) =
-            self.recovery.as_mut().filter(|recovery| recovery.incarnation == incarnation)
-            && recovery.state == RecoveryState::Reconciling
-        {
+    pub(crate) fn mark_reconciled(
+        &mut self,
+        incarnation: u64,
+        asked: u64,
+        returned: u64,
+        owed_since: Option<Timestamp>,
+    ) {
+        let is_meant = |recovery: &&mut Recovery| {
+            recovery.incarnation == incarnation && recovery.state != RecoveryState::Standby
+        };
+        let Some(recovery) = self.recovery.as_mut().filter(is_meant) else { return };
+        if recovery.state == RecoveryState::Reconciling {
             *recovery = Recovery { state: RecoveryState::Open, asked, returned, ..*recovery };
         }
+        self.owed_since = owed_since;
     }
 
     /// The contribution to the state's digest.

@@ -64,8 +64,8 @@ impl SmtpMailer {
         connection: &mut AsyncSmtpConnection,
         message: &[u8],
     ) -> Result<(), SendError> {
-        connection.command(commands::Data).await.map_err(|error| refused("the e-mail", &error))?;
-        connection.message(message).await.map(drop).map_err(|error| refused("the e-mail", &error))
+        connection.command(commands::Data).await.map_err(|error| refused(Step::Data, &error))?;
+        connection.message(message).await.map(drop).map_err(|error| refused(Step::Data, &error))
     }
 
     async fn connect(&self) -> Result<AsyncSmtpConnection, SendError> {
@@ -128,7 +128,7 @@ impl SmtpMailer {
             .command(commands::Rcpt::new(to, Vec::new()))
             .await
             .map(drop)
-            .map_err(|error| refused("the recipient", &error))
+            .map_err(|error| refused(Step::Recipient, &error))
     }
 
     /// Starts an e-mail to the sender, because many servers check the sender and the greeting only
@@ -137,12 +137,8 @@ impl SmtpMailer {
         let mut connection = self.connect().await?;
         match self.start_transaction(&mut connection, self.sender.address().clone(), false).await {
             // The sender need not have a mailbox.
-            Ok(())
-            | Err(SendError::Refused(
-                _,
-                Refusal::Undeliverable | Refusal::Permanent | Refusal::Temporary,
-            )) => {}
-            Err(error) => return Err(error),
+            Err(SendError::Refused(_, refusal)) if refusal != Refusal::Ours => {}
+            started => started?,
         }
 
         let tls = if connection.is_encrypted() { "with" } else { "without" };
@@ -232,35 +228,38 @@ fn unavailable(what: &str, error: &Error) -> SendError {
     SendError::Unavailable(format!("{what}: {error}"))
 }
 
-/// The error of a step at which the server knows the recipient.
-fn refused(what: &str, error: &Error) -> SendError {
-    let Some(code) = error.status().map(u16::from) else {
+/// A step at which the server knows the recipient.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Step {
+    Recipient,
+    Data,
+}
+
+fn refused(step: Step, error: &Error) -> SendError {
+    // 421 ends the connection, and 530 asks for a log-in.
+    let Some(code) = error.status().map(u16::from).filter(|code| !matches!(code, 421 | 530)) else {
         return unavailable("the connection to the mail server failed", error);
     };
     let reply = std::error::Error::source(error).map(ToString::to_string).unwrap_or_default();
+    // Operators read this, and replies repeat the recipient's address.
+    let words = reply.split(' ').map(|word| if word.contains('@') { "ADDRESS" } else { word });
     SendError::Refused(
-        format!("the mail server refuses {what}: {code} {reply}"),
-        refusal(code, &reply),
+        format!("the mail server replies {code} {}", words.collect::<Vec<_>>().join(" ")),
+        refusal(step, &reply),
     )
 }
 
-/// What a reply means. Its text usually starts with an enhanced status code (RFC 3463); Exim, for
-/// one, sends only words.
-fn refusal(code: u16, reply: &str) -> Refusal {
+/// What the enhanced status code (RFC 3463) at the start of a reply means. Words are not read: they
+/// differ between servers and languages.
+fn refusal(step: Step, reply: &str) -> Refusal {
     let status: Vec<&str> = reply.split(' ').next().unwrap_or_default().split('.').collect();
-    let mut words = reply.split(' ').map(str::to_ascii_lowercase);
-    let blames_us = words.any(|word| {
-        ["relay", "relaying", "sender", "helo", "authentication", "quota"].contains(&word.as_str())
-    });
     match status[..] {
-        ["5", "1", "1" | "2" | "3" | "6" | "10"] | ["5", "2", "1"] => Refusal::Undeliverable,
-        // The recipient's mailbox is full.
-        ["5", "2", "2"] => Refusal::Permanent,
-        ["4", "2", _] => Refusal::Temporary,
-        [_, "3" | "7", _] | [_, "1", "7" | "8"] | [_, "4", "5"] => Refusal::Policy,
-        _ if blames_us || matches!(code, 421 | 530) => Refusal::Policy,
-        _ if code >= 500 => Refusal::Permanent,
-        _ => Refusal::Temporary,
+        ["5", "1", "1" | "2" | "3" | "6" | "10"] => Refusal::Undeliverable,
+        // After the data, some servers report the sender's quota as a full mailbox.
+        _ if step == Step::Data => Refusal::Ours,
+        ["4", "1", "1" | "2" | "3"] | ["4" | "5", "2", "1" | "2"] => Refusal::Recipient,
+        ["4" | "5", "3" | "5" | "7", _] | [_, "1", "7" | "8"] | [_, "4", "5"] => Refusal::Ours,
+        _ => Refusal::Unexplained,
     }
 }
 

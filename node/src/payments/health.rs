@@ -26,8 +26,6 @@ pub struct EventStats {
     pub webhooks_failed: AtomicU64,
     /// Events of this cluster that were read from the provider's list.
     pub listed: AtomicU64,
-    /// Reports that a payment without an order could not be refunded.
-    pub unsold_refunds_failed: AtomicU64,
     /// When this node last reached the end of that list, or began to follow it; `None` while
     /// another node follows it.
     pub caught_up_at: Mutex<Option<Instant>>,

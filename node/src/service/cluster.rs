@@ -1,5 +1,6 @@
 //! Members, feature levels, status, metrics and inspection.
 
+pub mod alerts_worker;
 mod cluster_status;
 mod inspection;
 mod last_copies;
@@ -37,6 +38,7 @@ pub struct State {
     settling: Mutex<Option<String>>,
     retention: Mutex<retention::RetentionClock>,
     damage: Mutex<Damage>,
+    past_failures: problems::PastFailures,
 }
 
 impl State {
@@ -54,6 +56,7 @@ impl State {
             settling: Mutex::default(),
             retention: Mutex::default(),
             damage: Mutex::default(),
+            past_failures: Mutex::default(),
         }
     }
 

@@ -6,10 +6,12 @@ mod metrics;
 mod notices;
 pub mod sender_worker;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use boxoffice_cluster_config::file::Config;
+use boxoffice_cluster_config::ids::GroupId;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
@@ -30,6 +32,8 @@ pub struct State {
     seller: Arc<[String]>,
     links: Mutex<Links>,
     link_added: Notify,
+    /// The notices that only their recipients keep from being sent, by group and number.
+    bouncing: Mutex<BTreeSet<(GroupId, u64)>>,
 }
 
 impl State {
@@ -41,7 +45,7 @@ impl State {
             .emails_per_minute
             .and_then(|count| Duration::from_secs(60).checked_div(count))
             .unwrap_or_default();
-        let (stats, links, link_added) = Default::default();
+        let (stats, links, link_added, bouncing) = Default::default();
         let texts = Texts::of(&config.site.language)?;
         let seller = texts.seller_lines(&config.site).into();
         Ok(Self {
@@ -54,11 +58,12 @@ impl State {
             seller,
             links,
             link_added,
+            bouncing,
         })
     }
 
     /// Every e-mail of this node leaves here. Returns whether there was one. See [`Mailer::send`].
-    async fn send(&self, email: Option<Email>) -> Result<bool, SendError> {
+    pub async fn send(&self, email: Option<Email>) -> Result<bool, SendError> {
         match email {
             Some(_) if self.standby.is_on() => {
                 Err(SendError::Unavailable("the cluster is on standby after a restore".into()))

@@ -32,6 +32,9 @@ use crate::service::{Service, context_of_system};
 /// itself.
 const RESERVATION_TIME: Duration = Duration::from_millis(300);
 
+/// Why a refund is stuck after [`Refunding::Undecided`](crate::payments::Refunding::Undecided).
+pub const UNDECIDED: &str = "the provider is still processing it, or repeats an earlier error";
+
 pub struct State {
     provider: Arc<dyn PaymentProvider>,
     pacer: Arc<Pacer>,

@@ -2,79 +2,153 @@
 //! during a change of leader: receivers identify commands by a natural key, so a repeat changes
 //! nothing.
 
+mod items;
+
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{BackendResult, Context, Freshness};
-use boxoffice_cluster_config::critical;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_ledger::machine::Machine;
-use tokio::task::{JoinError, JoinSet};
+use futures::FutureExt;
+use futures::future::BoxFuture;
+use strum::{IntoStaticStr, VariantArray};
+use tokio::task::JoinSet;
 
 use super::{Applied, Service};
 use super::{
     accounts, archive, backup, booking, catalog, changes, cluster, mail, media, payments, queue,
     tickets,
 };
+pub use items::{Failed, Items, Retry};
 
 /// The pause after a failure, and the polling interval without a notification.
 pub(super) const PAUSE: Duration = Duration::from_millis(500);
 
-/// Starts all workers of this node. If one of them panics, the process ends.
+/// Every worker, by the name that logs and problems give it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case", const_into_str)]
+pub enum Worker {
+    AddressChanges,
+    AfterRestore,
+    Alerts,
+    ArchiveFiles,
+    Archiving,
+    Backups,
+    CatalogNews,
+    Draws,
+    Erasures,
+    FirstAdmin,
+    GuestErasures,
+    Images,
+    JoinLists,
+    Joins,
+    Levels,
+    Mail,
+    Members,
+    Outbox,
+    Payments,
+    Prices,
+    ProviderReports,
+    Provisioning,
+    QueueSteps,
+    Registry,
+    Replicas,
+    Search,
+    Summaries,
+    Views,
+    Webhooks,
+}
+
+impl Worker {
+    pub const ALL: &[Self] = Self::VARIANTS;
+}
+
+/// Starts all workers of this node.
 pub fn start(service: &Arc<Service>) {
-    let mut workers = of_ledgers(service);
-    workers.spawn(catalog::search_worker::run(Arc::clone(service)));
-    workers.spawn(media::fetch_worker::run(Arc::clone(service)));
-    workers.spawn(cluster::replicas_worker::run(Arc::clone(service)));
-    workers.spawn(backup::jobs_worker::run(Arc::clone(service)));
-    workers.spawn(queue::draw_worker::run(Arc::clone(service)));
-    workers.spawn(accounts::admin_worker::run(Arc::clone(service)));
+    let mut all = Starter { service, tasks: of_ledgers(service) };
+    all.start(Worker::Alerts, cluster::alerts_worker::run);
+    all.start(Worker::Search, catalog::search_worker::run);
+    all.start(Worker::Images, media::fetch_worker::run);
+    all.start(Worker::Replicas, cluster::replicas_worker::run);
+    all.start(Worker::Backups, backup::jobs_worker::run);
+    all.start(Worker::Draws, queue::draw_worker::run);
+    all.start(Worker::FirstAdmin, accounts::admin_worker::run);
     for group in service.followable_groups().filter(|group| service.has_group(*group)) {
-        workers.spawn(changes::webhooks_worker::run(Arc::clone(service), group));
+        all.start_in(group, Worker::Webhooks, changes::webhooks_worker::run);
     }
     for &group in service.replicas.users.keys() {
-        workers.spawn(accounts::address_changes_worker::run(Arc::clone(service), group));
-        workers.spawn(accounts::erasure_worker::resume(Arc::clone(service), group));
-        workers.spawn(accounts::erasure_worker::erase_guests(Arc::clone(service), group));
+        all.start_in(group, Worker::AddressChanges, accounts::address_changes_worker::run);
+        all.start_in(group, Worker::Erasures, accounts::erasure_worker::resume);
+        all.start_in(group, Worker::GuestErasures, accounts::erasure_worker::erase_guests);
     }
-    tokio::spawn(critical::task(pass_on_panics(workers)));
+    all.tasks.detach_all();
 }
 
 /// Starts the workers that only use ledgers, their files and the payment provider. They have no
 /// threads or connections of their own.
 pub fn of_ledgers(service: &Arc<Service>) -> JoinSet<()> {
-    let mut workers = JoinSet::new();
-    workers.spawn(cluster::members_worker::run(Arc::clone(service)));
-    workers.spawn(cluster::levels_worker::run(Arc::clone(service)));
-    workers.spawn(cluster::registry::track_registry(Arc::clone(service)));
-    workers.spawn(catalog::provisioning_worker::run(Arc::clone(service)));
-    workers.spawn(backup::after_restore_worker::run(Arc::clone(service)));
-    workers.spawn(payments::provider_reports_worker::run(Arc::clone(service)));
-    workers.spawn(mail::catalog_news_worker::run(Arc::clone(service)));
-    workers.spawn(catalog::views_worker::run(Arc::clone(service)));
-    workers.spawn(queue::join_lists_worker::run(Arc::clone(service)));
-    workers.spawn(archive::files_worker::run(Arc::clone(service)));
-    workers.spawn(mail::sender_worker::run(Arc::clone(service)));
+    let mut all = Starter { service, tasks: JoinSet::new() };
+    all.start(Worker::Members, cluster::members_worker::run);
+    all.start(Worker::Levels, cluster::levels_worker::run);
+    all.start(Worker::Registry, cluster::registry::track_registry);
+    all.start(Worker::Provisioning, catalog::provisioning_worker::run);
+    all.start(Worker::AfterRestore, backup::after_restore_worker::run);
+    all.start(Worker::ProviderReports, payments::provider_reports_worker::run);
+    all.start(Worker::CatalogNews, mail::catalog_news_worker::run);
+    all.start(Worker::Views, catalog::views_worker::run);
+    all.start(Worker::JoinLists, queue::join_lists_worker::run);
+    all.start(Worker::ArchiveFiles, archive::files_worker::run);
+    all.start(Worker::Mail, mail::sender_worker::run);
     for &group in service.replicas.events.keys() {
-        workers.spawn(tickets::outbox_worker::run(Arc::clone(service), group));
-        workers.spawn(payments::reconcile_worker::run(Arc::clone(service), group));
-        workers.spawn(catalog::summaries_worker::run(Arc::clone(service), group));
-        workers.spawn(booking::prices_worker::run(Arc::clone(service), group));
-        workers.spawn(queue::joins_worker::run(Arc::clone(service), group));
-        workers.spawn(queue::steps_worker::run(Arc::clone(service), group));
-        workers.spawn(archive::archiving_worker::run(Arc::clone(service), group));
+        all.start_in(group, Worker::Outbox, tickets::outbox_worker::run);
+        all.start_in(group, Worker::Payments, payments::reconcile_worker::run);
+        all.start_in(group, Worker::Summaries, catalog::summaries_worker::run);
+        all.start_in(group, Worker::Prices, booking::prices_worker::run);
+        all.start_in(group, Worker::Joins, queue::joins_worker::run);
+        all.start_in(group, Worker::QueueSteps, queue::steps_worker::run);
+        all.start_in(group, Worker::Archiving, archive::archiving_worker::run);
     }
-    workers
+    all.tasks
 }
 
-/// Waits for the workers, and panics as soon as one of them has.
-async fn pass_on_panics(mut workers: JoinSet<()>) {
-    while let Some(ended) = workers.join_next().await {
-        if let Err(Ok(panic)) = ended.map_err(JoinError::try_into_panic) {
-            std::panic::resume_unwind(panic);
-        }
+struct Starter<'a> {
+    service: &'a Arc<Service>,
+    tasks: JoinSet<()>,
+}
+
+type Loop = Box<dyn Fn(Arc<Service>) -> BoxFuture<'static, ()> + Send + Sync>;
+
+impl Starter<'_> {
+    fn start<F: Future<Output = ()> + Send + 'static>(
+        &mut self,
+        worker: Worker,
+        run: fn(Arc<Service>) -> F,
+    ) {
+        self.spawn(worker, "the loop".into(), Box::new(move |service| run(service).boxed()));
+    }
+
+    fn start_in<F: Future<Output = ()> + Send + 'static>(
+        &mut self,
+        group: GroupId,
+        worker: Worker,
+        run: fn(Arc<Service>, GroupId) -> F,
+    ) {
+        let id = format!("the loop of {group}");
+        self.spawn(worker, id, Box::new(move |service| run(service, group).boxed()));
+    }
+
+    /// A worker's loop is an item too, so it starts again after a panic between its items.
+    fn spawn(&mut self, worker: Worker, id: String, run: Loop) {
+        let service = Arc::clone(self.service);
+        self.tasks.spawn(async move {
+            let work = || run(Arc::clone(&service)).map(Ok);
+            while let Err(retry) = service.run_item(worker, &id, work()).await {
+                tokio::time::sleep_until(retry.at).await;
+            }
+        });
     }
 }
 

@@ -12,6 +12,8 @@
 //! | `cache-serves-old-row` | a cached order is used although its event has a newer file |
 //! | `refused-before-gone` | a removed node is refused while it still votes |
 //! | `cached-session` | a session of another shard is checked only once |
+//! | `first-try-panics` | each item of each worker panics once |
+//! | `first-notice-panics` | the first e-mail to an account panics whenever it is written |
 //! | `backup-without-group` | a backup leaves out the groups of other shards |
 //! | `seat-13-panics` | a rule panics after it has changed seat 13 of an event |
 //! | `performer-panics` | a rule of the catalog panics after it has stored a performer |
@@ -21,7 +23,8 @@ mod machine;
 mod provider;
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::fmt::Display;
+use std::sync::{Arc, OnceLock};
 
 use boxoffice_ledger::ids::SessionId;
 use boxoffice_ledger::model::change::Change;
@@ -68,4 +71,15 @@ pub fn is_cached(session: Option<SessionId>) -> bool {
     static CHECKED: Mutex<BTreeSet<SessionId>> = Mutex::new(BTreeSet::new());
     boxoffice_raft::testing::planted::has("cached-session")
         && session.is_some_and(|session| !CHECKED.lock().insert(session))
+}
+
+/// Whether a planted bug lets this try of a worker's item panic.
+pub fn is_doomed(worker: &'static str, item: &dyn Display) -> bool {
+    use boxoffice_raft::testing::planted::has;
+    static TRIED: Mutex<BTreeSet<(&str, String)>> = Mutex::new(BTreeSet::new());
+    static FIRST: OnceLock<String> = OnceLock::new();
+    if has("first-notice-panics") && item.to_string().starts_with("notice") {
+        return *FIRST.get_or_init(|| item.to_string()) == item.to_string();
+    }
+    has("first-try-panics") && TRIED.lock().insert((worker, item.to_string()))
 }

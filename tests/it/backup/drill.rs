@@ -242,3 +242,30 @@ async fn operators_learn_that_a_lost_payment_was_not_refunded() {
     };
     shop::eventually("the doctor's warning", TIMEOUT, is_told).await;
 }
+
+#[tokio::test]
+#[ignore = "campaign"]
+async fn sales_open_although_a_refund_fails_and_it_is_paid_once_after_a_restart() {
+    let house = House::open().await;
+    let provider = house.live.provider();
+    let cut = shipped(&house.live).await;
+    let ada = house.sell(&house.live, "ada", 0).await;
+    house.live.kill(1);
+    provider.set_faults(&json!({"error_before": 1.0})).await;
+    let copy = house.restore(&["--until", &cut]);
+    activated(&copy, &[1]).await;
+    house.await_mail(&ada, "no longer valid").await;
+
+    // The provider repeats its error until it forgets the key.
+    provider.set_faults(&json!({})).await;
+    house.sell(&copy, "bea", 0).await;
+    copy.kill(1);
+    let refunded = async || {
+        Vec::from_iter(provider.ledger().await.iter_mut().map(|line| line["refunded"].take()))
+    };
+    assert_eq!(refunded().await, [0, 0]);
+    provider.set_faults(&json!({"key_ttl_ms": 1})).await;
+    copy.spawn(1).expect("it starts again");
+    let is_paid = async || (refunded().await == [2_500, 0]).then_some(());
+    shop::eventually("the refund", TIMEOUT, is_paid).await;
+}

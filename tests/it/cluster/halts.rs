@@ -83,7 +83,7 @@ async fn other_groups_sell_and_backups_go_on_until_a_fixed_version_resumes() {
     assert_eq!(shop::seat_states(&visitor, &open, 14).await[..9], [2; 9]);
 
     // The node that still has the bug is now the only one that halts.
-    cluster.fix_bugs();
+    cluster.plant("");
     restart(&cluster, &[1, 2]);
     wait_for_status(&cluster, 3, "/readyz", 503).await;
     wait_for_status(&cluster, 3, "/readyz/reads", 503).await;

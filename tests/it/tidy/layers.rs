@@ -20,7 +20,7 @@ const LEDGER: &str = "
 
 const NODE: &str = "
     process problems standby new_id download api_config texts accounts booking payments tickets \
-        mail media archive queue changes
+        mail alerts media archive queue changes
     catalog feed replica cluster backup service start
 ";
 

@@ -9,7 +9,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::{IntoStaticStr, VariantNames};
 
-use crate::backend::{BackupStatus, GroupView, NodeView};
+use crate::backend::{BackupStatus, GroupView, NodeView, ProblemView};
 use crate::wire::{Named, object};
 
 /// The cluster, as the answering node sees it.
@@ -57,6 +57,8 @@ pub struct NodeHealth {
     pub reachable: bool,
     /// Why it is not reachable, or else why it is not ready for traffic. Null if it is ready.
     pub problem: Option<String>,
+    /// What needs an operator on that node. Empty if it is not reachable.
+    pub problems: Vec<ProblemView>,
     /// Null if it is not reachable.
     pub version: Option<String>,
 }

@@ -50,6 +50,23 @@ pub struct NodeView {
     /// copy or was lost.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub expelled: Option<String>,
+    /// What needs an operator now, by kind.
+    #[serde(default)]
+    pub problems: Vec<ProblemView>,
+}
+
+/// A node's current problems of one kind.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "NodeProblem")]
+pub struct ProblemView {
+    /// Such as `backup_failing`. Later versions add kinds.
+    pub kind: String,
+    /// How many things are affected, such as e-mails or groups.
+    pub count: usize,
+    /// What is wrong, in English.
+    pub cause: String,
+    /// What to do, in English.
+    pub remedy: String,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]

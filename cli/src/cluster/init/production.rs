@@ -227,6 +227,11 @@ impl Production {
             text("smtp_user", self.smtp_user.as_ref(), "tickets"),
             file(self.smtp_user.is_some(), "smtp_password_file", "smtp-password"),
             text("from", self.mail_from.as_ref(), "Arena Tickets <tickets@example.net>"),
+            "\n# Problems are mailed to site.contact_email by default. A monitor notices a dead \
+             node.\n[alerts]"
+                .to_owned(),
+            text("email", None, "ops@example.net"),
+            text("ping_url", None, "https://monitor.example.net/KEY/{node}"),
             "\n# Without `dir` or a bucket, backups are lost with their node. `boxoffice secret` \
              prints a key.\n[backup]"
                 .to_owned(),

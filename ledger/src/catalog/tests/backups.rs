@@ -45,7 +45,12 @@ fn restored() -> CatalogCommand {
 }
 
 fn reconciled(incarnation: u64) -> CatalogCommand {
-    CatalogCommand::BackupStatus(BackupCommand::Reconciled { incarnation, asked: 4, returned: 1 })
+    CatalogCommand::BackupStatus(BackupCommand::Reconciled {
+        incarnation,
+        asked: 4,
+        returned: 1,
+        owed_since: None,
+    })
 }
 
 /// Applies a command, and checks that the state survives a snapshot.
@@ -111,6 +116,22 @@ fn a_backup_request_is_in_the_audit_trail_once() {
         .map(|entry| entry.object.clone())
         .collect();
     assert_eq!(noted, [BackupId(10).to_string()]);
+}
+
+#[test]
+fn owed_money_outlasts_another_restore() {
+    let mut ledger = CatalogLedger::default();
+    let owed_since = Some(Timestamp(6));
+    let owing = BackupCommand::Reconciled { incarnation: 30, asked: 4, returned: 1, owed_since };
+    apply(&mut ledger, &restored());
+    for command in [BackupCommand::Activate { incarnation: 30 }, owing] {
+        apply(&mut ledger, &CatalogCommand::BackupStatus(command));
+    }
+    assert!(ledger.backup_status().is_open());
+    let mut again = ledger.clone();
+    apply(&mut again, &restored());
+    apply(&mut ledger, &reconciled(30));
+    assert_eq!([again, ledger].map(|one| one.backup_status().owed_since), [owed_since, None]);
 }
 
 #[test]

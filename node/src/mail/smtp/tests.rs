@@ -134,21 +134,18 @@ async fn a_server_that_stops_responding_does_not_block_e_mails_for_ever() {
 
 #[test]
 fn replies_say_whose_fault_a_refusal_is() {
-    for (code, reply, expected) in [
-        (
-            550,
-            "5.1.1 <sender@b>: Recipient address rejected: User unknown in relay recipient table",
-            Refusal::Undeliverable,
-        ),
-        (550, "Unrouteable address", Refusal::Permanent),
-        (452, "4.2.2 The account is over quota", Refusal::Temporary),
-        (451, "try again later", Refusal::Temporary),
-        (554, "5.7.1 <a@b>: Relay access denied", Refusal::Policy),
-        (550, "relay not permitted", Refusal::Policy),
-        (504, "5.5.2 <box>: Helo command rejected: need fully-qualified hostname", Refusal::Policy),
-        (550, "5.4.5 Daily user sending limit exceeded", Refusal::Policy),
+    for (step, reply, expected) in [
+        (Step::Recipient, "5.1.1 <sender@b>: User unknown in relay table", Refusal::Undeliverable),
+        (Step::Recipient, "4.1.2 <a@gmial.example>: Domain not found", Refusal::Recipient),
+        (Step::Recipient, "5.2.2 The account is over quota", Refusal::Recipient),
+        (Step::Recipient, "Unrouteable address", Refusal::Unexplained),
+        (Step::Recipient, "exceeded hour limit", Refusal::Unexplained),
+        (Step::Recipient, "5.7.1 <a@b>: Relay access denied", Refusal::Ours),
+        (Step::Recipient, "5.4.5 Daily user sending limit exceeded", Refusal::Ours),
+        (Step::Data, "5.2.0 STOREDRV.Submission.Exception", Refusal::Ours),
+        (Step::Data, "5.2.2 mailbox full", Refusal::Ours),
     ] {
-        assert_eq!(refusal(code, reply), expected, "{reply}");
+        assert_eq!(refusal(step, reply), expected, "{reply}");
     }
 }
 

@@ -89,6 +89,7 @@ impl Service {
         done_by_link(
             self.write_account(cx, user, &AccountCommand::Email { user, command }).await?,
         )?;
+        boxoffice_raft::crash_point!("email.after_confirm");
         self.resume_email_change(cx, user).await
     }
 

@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Instant;
 
+use boxoffice_api::backend::Failure;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::ids::UserId;
 
 use crate::service::Service;
-use crate::service::workers::{PAUSE, context, leads};
+use crate::service::workers::{PAUSE, Worker, context, leads};
 
 pub async fn run(service: Arc<Service>, group: GroupId) {
     let Some(replica) = service.replicas.users.get(&group).cloned() else { return };
@@ -27,8 +28,14 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         for user in moving {
             let since = *seen.entry(user).or_insert_with(Instant::now);
             if since.elapsed() >= PAUSE {
-                // An error such as a taken address completes the change, too: it is abandoned.
-                let _ = service.resume_email_change(context(), user).await;
+                let work = async {
+                    match service.resume_email_change(context(), user).await {
+                        // A taken address completes the change, too: it is abandoned.
+                        Ok(_) | Err(Failure::Rejected(..)) => Ok(()),
+                        Err(failure) => Err(failure.into()),
+                    }
+                };
+                let _ = service.run_item(Worker::AddressChanges, user, work).await;
             }
         }
     }

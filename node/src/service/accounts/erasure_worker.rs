@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use boxoffice_api::backend::{BackendResult, Failure};
+use boxoffice_api::backend::Failure;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::AccountLedger;
@@ -14,7 +14,7 @@ use boxoffice_ledger::ids::{EventId, UserId};
 use super::erasure::closes_at;
 use crate::process::blocking::blocking;
 use crate::service::Service;
-use crate::service::workers::{PAUSE, context, leads};
+use crate::service::workers::{Failed, PAUSE, Worker, context, leads};
 
 /// How long an erasure is left to its request.
 const TAKE_OVER_AFTER: Duration = Duration::from_secs(2);
@@ -35,15 +35,17 @@ pub async fn resume(service: Arc<Service>, group: GroupId) {
         };
         seen.retain(|user| pending.contains(user));
         for user in seen {
-            match service.resume_erasure(context(), user).await {
-                Ok(_) => tracing::info!(%user, "completed an interrupted erasure"),
-                Err(Failure::Rejected(..)) => {
-                    tracing::info!(%user, "interrupted erasure refused, account reopened")
+            let work = async {
+                match service.resume_erasure(context(), user).await {
+                    Ok(_) => tracing::info!(%user, "completed an interrupted erasure"),
+                    Err(Failure::Rejected(..)) => {
+                        tracing::info!(%user, "interrupted erasure refused, account reopened")
+                    }
+                    Err(failure) => return Err(failure.into()),
                 }
-                Err(failure) => {
-                    tracing::debug!(%user, ?failure, "failed to complete an erasure, will retry")
-                }
-            }
+                Ok(())
+            };
+            let _ = service.run_item(Worker::Erasures, user, work).await;
         }
         seen = pending;
     }
@@ -57,17 +59,16 @@ pub async fn erase_guests(service: Arc<Service>, group: GroupId) {
         if !leads(&service, group) {
             continue;
         }
-        match erase_due_guests(&service, group).await {
-            Ok(()) => tokio::time::sleep(search_pause).await,
-            Err(failure) => {
-                tracing::debug!(%group, ?failure, "failed to erase guests, will retry");
-                tokio::time::sleep(search_pause / 60).await;
-            }
-        }
+        let search = due_guests(&service, group);
+        let is_done = match service.run_item(Worker::GuestErasures, group, search).await {
+            Ok(due) => erase_all(&service, group, due).await,
+            Err(_) => false,
+        };
+        tokio::time::sleep(if is_done { search_pause } else { search_pause / 60 }).await;
     }
 }
 
-async fn erase_due_guests(service: &Arc<Service>, group: GroupId) -> BackendResult<()> {
+async fn due_guests(service: &Arc<Service>, group: GroupId) -> Result<Vec<UserId>, Failed> {
     service.barrier(context(), CATALOG).await?;
     let frozen = AccountLedger::clone(&service.account_ledger(group)?.read());
     let shared = Arc::clone(service);
@@ -78,31 +79,37 @@ async fn erase_due_guests(service: &Arc<Service>, group: GroupId) -> BackendResu
             .map(|(user, _)| user)
             .collect())
     };
-    let due: Vec<UserId> = blocking(search).await.map_err(|_| Failure::Unknown)?;
+    blocking(search).await.map_err(Failed::fault)
+}
+
+/// Returns whether none has failed.
+async fn erase_all(service: &Service, group: GroupId, guests: Vec<UserId>) -> bool {
     let mut erased = 0_u64;
-    for user in due {
-        if !leads(service, group) {
-            break;
-        }
-        // The guest may have become a customer since the search.
-        let Some(guest) = service
-            .account_now(context(), user)
-            .await?
-            .filter(|account| account.role == Role::Guest)
-        else {
-            continue;
-        };
-        match service.erase(context(), &guest, None).await {
-            Ok(_) => erased += 1,
-            // The guest is still needed, such as for a refund. The next search finds them again.
-            Err(Failure::Rejected(..)) => {}
-            Err(failure) => return Err(failure),
+    let mut is_done = true;
+    for user in guests.into_iter().take_while(|_| leads(service, group)) {
+        match service.run_item(Worker::GuestErasures, user, erase(service, user)).await {
+            Ok(is_erased) => erased += u64::from(is_erased),
+            Err(_) => is_done = false,
         }
     }
     if erased > 0 {
         tracing::info!(%group, erased, "erased guests after their last event");
     }
-    Ok(())
+    is_done
+}
+
+async fn erase(service: &Service, user: UserId) -> Result<bool, Failed> {
+    // The guest may have become a customer since the search.
+    let account = service.account_now(context(), user).await?;
+    let Some(guest) = account.filter(|account| account.role == Role::Guest) else {
+        return Ok(false);
+    };
+    match service.erase(context(), &guest, None).await {
+        Ok(_) => Ok(true),
+        // The guest is still needed, such as for a refund. The next search finds them again.
+        Err(Failure::Rejected(..)) => Ok(false),
+        Err(failure) => Err(failure.into()),
+    }
 }
 
 /// Whether all of a guest's events are over for long enough.

@@ -9,7 +9,7 @@ use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::ids::EventId;
 
 use crate::service::Service;
-use crate::service::workers::{PAUSE, context, leads};
+use crate::service::workers::{Failed, PAUSE, Worker, context, leads};
 
 const EVERY: Duration = Duration::from_secs(10);
 /// All stubs are compared with the catalog in every sixth round. The request that changes a date
@@ -45,10 +45,11 @@ async fn recall_wanted(service: &Service, group: GroupId, compare: bool) {
     }
 
     for event in wanted {
-        if let Err(failure) = service.recall(long_context(), event).await {
-            service.archive.files.count_failure();
-            tracing::warn!(%event, ?failure, "failed to recall an archived event, retrying");
-        }
+        let work = async {
+            let recalled = service.recall(long_context(), event).await;
+            recalled.map_err(|failure| failed(service, failure))
+        };
+        let _ = service.run_item(Worker::Archiving, event, work).await;
     }
 }
 
@@ -58,19 +59,27 @@ async fn archive_due(service: &Service, group: GroupId) {
         if !leads(service, group) {
             return;
         }
-        match service.archive_event(long_context(), event).await {
-            Ok(_) => {}
-            Err(Failure::Rejected(rejection, _)) => {
-                tracing::debug!(%event, ?rejection, "event not archived yet")
+        let work = async {
+            match service.archive_event(long_context(), event).await {
+                Ok(_) => {}
+                Err(Failure::Rejected(rejection, _)) => {
+                    tracing::debug!(%event, ?rejection, "event not archived yet")
+                }
+                Err(failure) => {
+                    // Usually a node is down or full, and the next event would fail too.
+                    tokio::time::sleep(EVERY).await;
+                    return Err(failed(service, failure));
+                }
             }
-            Err(failure) => {
-                service.archive.files.count_failure();
-                tracing::warn!(%event, ?failure, "failed to archive an event, retrying");
-                // Usually a node is down or full, and the next event would fail too.
-                tokio::time::sleep(EVERY).await;
-            }
-        }
+            Ok(())
+        };
+        let _ = service.run_item(Worker::Archiving, event, work).await;
     }
+}
+
+fn failed(service: &Service, failure: Failure) -> Failed {
+    service.archive.files.count_failure();
+    failure.into()
 }
 
 async fn wait_until_quiet(service: &Service, group: GroupId) {

@@ -8,6 +8,7 @@ use boxoffice_ledger::seats::{ListedFile, Stubs};
 
 use crate::process::blocking::blocking;
 use crate::service::Service;
+use crate::service::workers::{Failed, Worker};
 
 /// The pause between two passes over all files.
 const EVERY: Duration = Duration::from_secs(10);
@@ -20,8 +21,7 @@ pub async fn run(service: Arc<Service>) {
         tokio::time::sleep(EVERY).await;
         let all = service.all_stubs();
         for listed in service.missing_files() {
-            // A failure is logged, and the file stays on the list.
-            let _ = service.archive_file(listed).await;
+            fetch(&service, listed).await;
         }
         for stubs in &all {
             for files in stubs.files().collect::<Vec<_>>().chunks(FILES_AT_ONCE) {
@@ -43,9 +43,19 @@ async fn check(service: &Service, files: Vec<ListedFile>) {
     .await;
     for listed in lacking.unwrap_or_default() {
         if !service.archive.files.missing.lock().contains_key(&listed.id) {
-            let _ = service.archive_file(listed).await;
+            fetch(service, listed).await;
         }
     }
+}
+
+/// After a failure, the file stays on the list of missing ones.
+async fn fetch(service: &Service, listed: ListedFile) {
+    let work = async {
+        service.archive_file(listed).await.map_err(|why| {
+            Failed::outage(format!("no node has sent it ({why:?}): run `boxoffice archive repair`"))
+        })
+    };
+    let _ = service.run_item(Worker::ArchiveFiles, listed.id, work).await;
 }
 
 /// Deletes the join lists that had not been deleted when their events were archived.

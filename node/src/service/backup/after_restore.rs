@@ -1,6 +1,7 @@
 //! From a restore to open sales. On standby, operators see the payments whose orders are lost. Once
 //! they activate the cluster, it tells those buyers, voids or refunds their payments, and settles
-//! the ones that were open at the cut. Nothing is sold until this is complete.
+//! the ones that were open at the cut. Nothing is sold until each has had one try. The catalog
+//! records whether some money is still owed, and its leader retries that while sales go on.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
@@ -19,14 +20,15 @@ use boxoffice_ledger::outcome::CatalogOutcome;
 use boxoffice_ledger::states::AttemptState;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
-use futures::future::{join_all, try_join_all};
-use futures::{StreamExt, TryStreamExt, stream};
+use futures::future::try_join_all;
+use futures::{FutureExt, StreamExt, TryStreamExt, stream};
 
 use crate::new_id;
 use crate::payments::{NoResponse, ProviderPayment, ProviderStatus};
 use crate::service::catalog::events::bad_cursor;
+use crate::service::payments::UNDECIDED;
 use crate::service::payments::provider_reports::RetryReason;
-use crate::service::payments::reconcile::StepOutcome;
+use crate::service::workers::{Failed, Worker};
 use crate::service::{Service, audited, context_of_system, linearizable, refused};
 
 /// Concurrent calls to the provider, for each group.
@@ -48,10 +50,13 @@ pub struct Settled {
     pub asked: u64,
     /// Those that were voided or refunded.
     pub returned: u64,
+    /// Whether some of these are not done yet.
+    pub is_owed: bool,
 }
 
 /// A payment for which the restored state has no tickets.
-struct Lost(ProviderPayment);
+#[derive(Clone)]
+pub(super) struct Lost(ProviderPayment);
 
 impl Lost {
     /// What the provider still reserves or keeps, in minor units.
@@ -95,7 +100,8 @@ impl Restores for Service {
             return Ok(read.map(|_| Page { items: Vec::new(), next: None }));
         };
         let found =
-            tokio::time::timeout_at(cx.deadline.into(), self.lost_on_page(&recovery, cursor)).await;
+            tokio::time::timeout_at(cx.deadline.into(), self.lost_on_page(recovery.cut_at, cursor))
+                .await;
         let Ok(Ok((_, Page { items, next }))) = found else { return Err(Failure::ProviderError) };
         Ok(read.map(|_| Page { items: items.into_iter().map(Lost::view).collect(), next }))
     }
@@ -139,83 +145,83 @@ impl Service {
         Ok(())
     }
 
-    /// Settles all payments that the restore left open. It can be repeated after a failure without
-    /// doing anything twice.
+    /// Tries to settle all payments that the restore left open. It can be repeated after a failure
+    /// without doing anything twice.
     ///
     /// # Errors
-    /// What did not respond, as text.
-    pub(super) async fn settle_after_restore(
-        &self,
-        recovery: &Recovery,
-    ) -> Result<Settled, &'static str> {
+    /// When a group has no quorum, or the provider does not list its payments.
+    pub(super) async fn settle_after_restore(&self, cut_at: Timestamp) -> Result<Settled, Failed> {
         for group in self.counts.all() {
-            self.ask(linearizable(context_of_system()), group)
-                .position()
-                .await
-                .map_err(|_| "a group has no quorum")?;
+            self.ask(linearizable(context_of_system()), group).position().await?;
         }
 
         let cx =
             Context { deadline: Instant::now() + GROUP_TIME, ..linearizable(context_of_system()) };
-        let mut asked = 0;
-        for open in
-            join_all(self.counts.event_groups().map(|group| self.ask(cx, group).reconcile_all()))
-                .await
-        {
-            let open = open.map_err(|_| "a group has no quorum")?.value;
-            asked +=
-                open.ok_or("the payment provider does not respond to queries about open payments")?;
-        }
+        let open = self.counts.event_groups().map(|group| self.ask(cx, group).reconcile_all());
+        let open: u64 = try_join_all(open).await?.iter().map(|count| count.value).sum();
         if !self.payments.takes_payments() {
-            if asked > 0 {
-                tracing::error!(open = asked, "open payments need a payment provider");
+            if open > 0 {
+                tracing::error!(open, "open payments need a payment provider");
             }
             return Ok(Settled::default());
         }
 
-        let mut settled = Settled { asked, returned: 0 };
+        let (listed, lost) = self.lost_since(cut_at).await?;
+        let notices = stream::iter(lost.clone()).map(|lost| self.tell_buyer(lost));
+        notices.buffer_unordered(CONCURRENCY).try_collect::<()>().await?;
+        let returned = lost.iter().filter(|lost| lost.outstanding() > 0).count() as u64;
+        let is_owed = !self.return_all(lost).await.is_empty();
+        Ok(Settled { asked: open + listed, returned, is_owed })
+    }
+
+    /// The lost payments from `since` on that were made before the activation.
+    pub(super) async fn owed_payments(
+        &self,
+        since: Timestamp,
+        recovery: &Recovery,
+    ) -> Result<Vec<Lost>, Failed> {
+        if !self.payments.takes_payments() {
+            return Err(Failed::fault("money is owed, but there is no payment provider"));
+        }
+        let (_, mut lost) = self.lost_since(since).await?;
+        let until_ms = recovery.lost_until.as_millis() + CLOCKS_S * 1000;
+        lost.retain(|lost| lost.0.origin.order.made_at_ms() <= until_ms);
+        Ok(lost)
+    }
+
+    /// Runs a step of each attempt. The payment worker repeats those that fail.
+    pub async fn reconcile_open(&self, attempts: Vec<OpenAttempt>) {
+        let step = |open: OpenAttempt| async move {
+            let work = self.reconcile(&open).map(Ok);
+            let _ = self.run_item(Worker::AfterRestore, open.attempt.id, work).await;
+        };
+        stream::iter(attempts).for_each_concurrent(CONCURRENCY, step).await;
+    }
+
+    /// The number of payments since shortly before a time, and those of them that are lost.
+    async fn lost_since(&self, since: Timestamp) -> Result<(u64, Vec<Lost>), NoResponse> {
+        let mut listed = 0;
+        let mut lost = Vec::new();
         let mut after = None;
         loop {
-            let found = self.lost_on_page(recovery, after.as_deref()).await;
-            let (count, page) =
-                found.map_err(|NoResponse| "the payment provider does not list its payments")?;
-            settled.asked += count as u64;
-            settled.returned +=
-                page.items.iter().filter(|lost| lost.outstanding() > 0).count() as u64;
-            let returns = stream::iter(page.items.into_iter().map(|lost| self.return_money(lost)))
-                .buffer_unordered(CONCURRENCY);
-            returns
-                .try_collect::<()>()
-                .await
-                .map_err(|NoResponse| "the payments of lost orders cannot be returned")?;
+            let (count, page) = self.lost_on_page(since, after.as_deref()).await?;
+            listed += count as u64;
+            lost.extend(page.items);
             after = page.next;
             if after.is_none() {
-                return Ok(settled);
+                return Ok((listed, lost));
             }
         }
     }
 
-    pub async fn reconcile_open(&self, attempts: Vec<OpenAttempt>) -> Result<(), NoResponse> {
-        let responded = |step: StepOutcome| {
-            if step == StepOutcome::NoResponse { Err(NoResponse) } else { Ok(()) }
-        };
-        let attempts = stream::iter(
-            attempts.into_iter().map(|open| async move { responded(self.reconcile(&open).await) }),
-        );
-        attempts.buffer_unordered(CONCURRENCY).try_collect().await
-    }
-
-    /// Reads a page of the payments since shortly before the cut. Returns their number, and those
-    /// that are lost.
+    /// The same for one page of the provider's list.
     async fn lost_on_page(
         &self,
-        recovery: &Recovery,
+        since: Timestamp,
         after: Option<&str>,
     ) -> Result<(usize, Page<Lost>), NoResponse> {
-        let listed = self
-            .payments
-            .list((recovery.cut_at.0 / 1_000_000).saturating_sub(CLOCKS_S), after)
-            .await?;
+        let since_s = (since.0 / 1_000_000).saturating_sub(CLOCKS_S);
+        let listed = self.payments.list(since_s, after).await?;
         let all =
             try_join_all(listed.payments.into_iter().map(|payment| self.if_lost(payment))).await?;
         Ok((all.len(), Page { items: all.into_iter().flatten().collect(), next: listed.next }))
@@ -240,9 +246,8 @@ impl Service {
 
     /// Also mails a buyer who has her money back: an earlier restore may have been discarded
     /// between its refund and its e-mail.
-    async fn return_money(&self, lost: Lost) -> Result<(), NoResponse> {
-        let amount = lost.outstanding();
-        let ProviderPayment { origin, reference, status, total, email, .. } = lost.0;
+    async fn tell_buyer(&self, lost: Lost) -> BackendResult<()> {
+        let ProviderPayment { origin, status, total, email, .. } = lost.0;
         if let Some(email) = email.filter(|_| {
             matches!(status, ProviderStatus::Authorized { .. } | ProviderStatus::Captured { .. })
         }) {
@@ -255,17 +260,32 @@ impl Service {
             let group = self.user_slot_group(new_id::slot_of_email(&email));
             let request = new_id::request(b"lost order", order.id.0, &[]);
             let command = AccountCommand::OrderLost { request, email, order };
-            self.write::<AccountLedger>(context_of_system(), group, &command)
-                .await
-                .map_err(|_| NoResponse)?;
+            self.write::<AccountLedger>(context_of_system(), group, &command).await?;
         }
+        Ok(())
+    }
+
+    /// Voids or refunds these payments. Returns those that are still owed.
+    pub(super) async fn return_all(&self, all: Vec<Lost>) -> Vec<Lost> {
+        let one = |lost: Lost| async move {
+            let work = self.return_money(&lost);
+            let is_owed =
+                self.run_item(Worker::AfterRestore, &lost.0.reference, work).await.is_err();
+            Vec::from_iter(is_owed.then_some(lost))
+        };
+        stream::iter(all).map(one).buffer_unordered(CONCURRENCY).concat().await
+    }
+
+    async fn return_money(&self, lost: &Lost) -> Result<(), Failed> {
+        let amount = lost.outstanding();
+        let ProviderPayment { origin, reference, status, total, .. } = &lost.0;
         if amount == 0
             && matches!(status, ProviderStatus::Cancelled | ProviderStatus::Captured { .. })
         {
             return Ok(());
         }
-        if !self.end_at_provider(origin, &reference, total.currency).await? {
-            return Err(NoResponse);
+        if !self.end_at_provider(*origin, reference, total.currency).await? {
+            return Err(Failed::fault(UNDECIDED));
         }
         tracing::warn!(
             attempt = %origin.attempt,

@@ -16,14 +16,15 @@ use boxoffice_ledger::states::SaleState;
 use futures::{StreamExt, stream};
 
 use super::import::is_imported;
-use crate::service::workers::{PAUSE, context, leads_catalog, wait_for_work, write};
+use crate::service::workers::{
+    Failed, PAUSE, Worker, context, leads_catalog, wait_for_work, write,
+};
 use crate::service::{Service, linearizable};
 
 /// Events that are set up concurrently.
 const CONCURRENCY: usize = 128;
 /// Events that are read from the catalog at a time.
 const ROUND: usize = 1_024;
-const NO_QUORUM: &str = "its group has no quorum";
 
 pub async fn run(service: Arc<Service>) {
     loop {
@@ -38,10 +39,13 @@ pub async fn run(service: Arc<Service>) {
                 break;
             }
             last = end;
-            let failed = stream::iter(waiting)
-                .map(|event| provision_or_warn(&service, event))
+            let service = &*service;
+            let results = stream::iter(waiting)
+                .map(|event| {
+                    service.run_item(Worker::Provisioning, event.id, provision(service, event))
+                })
                 .buffer_unordered(CONCURRENCY);
-            if failed.fold(false, |some, failed| async move { some || failed }).await {
+            if results.fold(false, |some, result| async move { some || result.is_err() }).await {
                 tokio::time::sleep(PAUSE).await;
             }
         }
@@ -59,20 +63,8 @@ fn waiting(service: &Service, after: Option<EventId>) -> Vec<Event> {
     events.filter(|event| event.status == EventStatus::Published).take(ROUND).cloned().collect()
 }
 
-/// Sets up an event. Returns whether that failed.
-async fn provision_or_warn(service: &Service, event: Event) -> bool {
-    let done = provision(service, &event).await;
-    if let Err(why) = &done {
-        tracing::warn!(
-            event = %event.id,
-            why,
-            "event not on sale with its newest terms yet, retrying"
-        );
-    }
-    done.is_err()
-}
-
-async fn provision(service: &Service, event: &Event) -> Result<(), &'static str> {
+async fn provision(service: &Service, event: Event) -> Result<(), Failed> {
+    let event = &event;
     if !event.provisioned {
         create_sale(service, event).await?;
     }
@@ -94,35 +86,23 @@ async fn provision(service: &Service, event: &Event) -> Result<(), &'static str>
         terms: event.terms.version,
         summary: summary(service, event).await?,
     };
-    write::<CatalogLedger>(service, CATALOG, &done)
-        .await
-        .map(drop)
-        .map_err(|_| "the catalog has no quorum")
+    write::<CatalogLedger>(service, CATALOG, &done).await?;
+    Ok(())
 }
 
-async fn summary(service: &Service, event: &Event) -> Result<Option<SaleSummary>, &'static str> {
-    let sale = service
-        .ask_event(linearizable(context()), event.id)
-        .sale(event.id)
-        .await
-        .map_err(|_| NO_QUORUM)?;
+async fn summary(service: &Service, event: &Event) -> Result<Option<SaleSummary>, Failed> {
+    let sale = service.ask_event(linearizable(context()), event.id).sale(event.id).await?;
     Ok(sale.value.map(|sale| sale.summary))
 }
 
-async fn create_sale(service: &Service, event: &Event) -> Result<(), &'static str> {
-    if !service
-        .ask_event(linearizable(context()), event.id)
-        .plan_exists(event.plan)
-        .await
-        .map_err(|_| NO_QUORUM)?
-        .value
-    {
+async fn create_sale(service: &Service, event: &Event) -> Result<(), Failed> {
+    if !service.ask_event(linearizable(context()), event.id).plan_exists(event.plan).await?.value {
         let bytes = service
             .replicas
             .catalog
             .read()
             .plan_bytes(event.plan)
-            .ok_or("the catalog does not have its plan")?;
+            .ok_or_else(|| Failed::fault("the catalog does not have its plan"))?;
         for chunk in super::venues::chunks(event.plan, &bytes) {
             send(service, event, SeatCommand::PlanChunk(chunk)).await?;
         }
@@ -147,12 +127,12 @@ async fn create_sale(service: &Service, event: &Event) -> Result<(), &'static st
     Ok(())
 }
 
-async fn send(service: &Service, event: &Event, command: SeatCommand) -> Result<(), &'static str> {
+async fn send(service: &Service, event: &Event, command: SeatCommand) -> Result<(), Failed> {
     let written = write::<SeatLedger>(service, service.event_group(event.id), &command).await;
-    match written.map_err(|_| NO_QUORUM)?.outcome {
+    match written?.outcome {
         // The sale is open already, or its coordinator has changed its state since.
         SeatOutcome::Rejected(Rejection::InvalidSaleTransition { .. }) => Ok(()),
-        SeatOutcome::Rejected(_) => Err("its group refused it"),
+        SeatOutcome::Rejected(why) => Err(Failed::fault(format!("its group refused it: {why:?}"))),
         _ => Ok(()),
     }
 }

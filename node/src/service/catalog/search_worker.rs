@@ -24,7 +24,7 @@ use boxoffice_search::{Availability, EventDoc, Fingerprints, LocalDay, SearchErr
 use crate::catalog::event_lists::local_time;
 use crate::feed::Unindexed;
 use crate::service::Service;
-use crate::service::workers::{PAUSE, wait_for_work};
+use crate::service::workers::{Failed, Worker, wait_for_work};
 
 /// Minimum time between two commits. It grows with the duration of the last commit, so that many
 /// changes are written in few large commits, but an event can always be found within a second.
@@ -79,14 +79,17 @@ pub async fn run(service: Arc<Service>) {
         // says, but must not lack any.
         let position = group.applied();
         let looked = Instant::now();
-        let changed = service.feed.take_unindexed();
-        everything |= changed.everything;
-        let done = if everything {
-            indexer.compare(position).await
-        } else {
-            indexer.follow(position, changed).await
+        let work = async {
+            let changed = service.feed.take_unindexed();
+            // Unless this round succeeds, the next one compares everything.
+            let done = if std::mem::replace(&mut everything, true) || changed.everything {
+                indexer.compare(position).await
+            } else {
+                indexer.follow(position, changed).await
+            };
+            done.map_err(Failed::outage)
         };
-        match done {
+        match service.run_item(Worker::Search, "the index", work).await {
             Ok(wrote) => {
                 everything = false;
                 indexer.failures = 0;
@@ -97,11 +100,9 @@ pub async fn run(service: Arc<Service>) {
                         .await;
                 }
             }
-            Err(error) => {
-                tracing::error!(%error, "failed to write the search index, retrying");
-                everything = true;
+            Err(retry) => {
                 indexer.failures += 1;
-                tokio::time::sleep(PAUSE).await;
+                tokio::time::sleep_until(retry.at).await;
             }
         }
         waker().await;
@@ -274,8 +275,17 @@ fn documents(service: &Service) -> impl Iterator<Item = EventDoc> + '_ {
     .flatten()
 }
 
-/// The indexed form of an event; `None` if searches must not find it.
+/// The indexed form of an event; `None` if searches must not find it. An event that fails is not
+/// found either, until a later round succeeds.
 fn document(service: &Service, id: EventId) -> Option<EventDoc> {
+    let document = service.compute_item(Worker::Search, id, || try_document(service, id));
+    document.unwrap_or_else(|| {
+        service.feed.index_again(id);
+        None
+    })
+}
+
+fn try_document(service: &Service, id: EventId) -> Option<EventDoc> {
     // The index is not updated when a sale opens by time, so it stores that time.
     let on_sale_from_us = service.sale_view(id).and_then(|sale| match sale.stage {
         SaleStage::OnSale => Some(0),

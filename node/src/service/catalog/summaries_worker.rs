@@ -12,7 +12,7 @@ use boxoffice_ledger::command::CatalogCommand;
 use boxoffice_ledger::ids::EventId;
 
 use crate::service::Service;
-use crate::service::workers::{leads, write};
+use crate::service::workers::{Worker, leads, write};
 
 const EVERY: Duration = Duration::from_secs(1);
 
@@ -40,7 +40,10 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         let mut batch = Vec::new();
         let mut bytes = 0;
         for &event in &owed {
-            let line = replica.read().summary(event);
+            let summary = || replica.read().summary(event);
+            let Some(line) = service.compute_item(Worker::Summaries, event, summary) else {
+                continue;
+            };
             bytes += line.as_ref().map_or(0, minicbor::len);
             lines.extend(line);
             batch.push(event);
@@ -48,11 +51,10 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
                 break;
             }
         }
-        if lines.is_empty()
-            || write::<CatalogLedger>(&service, CATALOG, &CatalogCommand::Summaries(lines))
-                .await
-                .is_ok()
-        {
+        let is_empty = lines.is_empty();
+        let command = CatalogCommand::Summaries(lines);
+        let work = async { Ok(write::<CatalogLedger>(&service, CATALOG, &command).await?) };
+        if is_empty || service.run_item(Worker::Summaries, group, work).await.is_ok() {
             for id in batch {
                 owed.remove(&id);
             }

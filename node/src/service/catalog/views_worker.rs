@@ -11,7 +11,7 @@ use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{CatalogCommand, EventViews};
 
 use crate::service::Service;
-use crate::service::workers::write;
+use crate::service::workers::{Worker, write};
 
 const EVERY: Duration = Duration::from_secs(5);
 
@@ -21,14 +21,14 @@ const EVENTS_MAX: usize = 500;
 pub async fn run(service: Arc<Service>) {
     loop {
         tokio::time::sleep(EVERY).await;
-        let lines = new_visitors(&service);
-        if !lines.is_empty()
-            && write::<CatalogLedger>(&service, CATALOG, &CatalogCommand::Views(lines))
-                .await
-                .is_err()
-        {
-            tracing::debug!("failed to count views: the catalog has no quorum");
-        }
+        let work = async {
+            let lines = new_visitors(&service);
+            if !lines.is_empty() {
+                write::<CatalogLedger>(&service, CATALOG, &CatalogCommand::Views(lines)).await?;
+            }
+            Ok(())
+        };
+        let _ = service.run_item(Worker::Views, "the new visitors", work).await;
     }
 }
 

@@ -27,7 +27,7 @@ use super::webhooks::scope_of;
 use crate::changes::journal::Gone;
 use crate::changes::webhooks::Sent;
 use crate::new_id;
-use crate::service::workers::{PAUSE, context, leads, write};
+use crate::service::workers::{Failed, PAUSE, Worker, context, leads, write};
 use crate::service::{Service, with_half_the_time};
 
 /// Pause between rounds, so that changes gather.
@@ -75,7 +75,13 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
                 cursor,
                 ahead: Arc::clone(&ahead),
             };
-            pumps.insert(webhook.id, tokio::spawn(pump.run(start)));
+            let id = format!("{} in {group}", webhook.id);
+            let work = async move {
+                if pump.service.run_item(Worker::Webhooks, id, pump.run(start)).await.is_err() {
+                    tokio::time::sleep(PAUSE).await;
+                }
+            };
+            pumps.insert(webhook.id, tokio::spawn(work));
         }
     }
 }
@@ -157,30 +163,28 @@ struct SendResult {
 }
 
 impl Dispatcher {
-    async fn run(self, start: ChangeId) {
-        if self.service.may_call(context(), &self.webhook).await != Ok(true) {
-            return tokio::time::sleep(PAUSE).await;
+    /// A delivery that the receiver refuses is no error: the catalog records it, and when to retry.
+    async fn run(&self, start: ChangeId) -> Result<(), Failed> {
+        if !self.service.may_call(context(), &self.webhook).await? {
+            tokio::time::sleep(PAUSE).await;
+            return Ok(());
         }
-        let stretch = self
-            .service
-            .read_batch(context(), start, &scope_of(&self.webhook), DELIVERIES_MAX)
-            .await;
-        match stretch {
-            Ok(Ok(stretch)) if stretch.items.is_empty() => {
+        let scope = scope_of(&self.webhook);
+        match self.service.read_batch(context(), start, &scope, DELIVERIES_MAX).await? {
+            Ok(stretch) if stretch.items.is_empty() => {
                 if stretch.next.index.saturating_sub(self.cursor.after.index) >= AHEAD_MAX {
                     self.report(stretch.next, Vec::new(), None).await;
                 } else {
                     self.ahead.lock().insert(self.webhook.id, (self.cursor.after, stretch.next));
                 }
             }
-            Ok(Ok(stretch)) => {
+            Ok(stretch) => {
                 let results = self.deliver(&stretch.items).await;
                 self.advance_cursor(&stretch.items, results, stretch.next).await;
             }
-            Ok(Err(gone)) => self.deliver_gap(gone).await,
-            // A node that may have the changes does not respond.
-            Err(_) => tokio::time::sleep(PAUSE).await,
+            Err(gone) => self.deliver_gap(gone).await,
         }
+        Ok(())
     }
 
     /// Sends each event's changes in order, and several events concurrently. After a failure no

@@ -105,9 +105,9 @@ impl Blobs for Service {
 
 fn node_health(member: &Member, report: Result<NodeReport, String>) -> NodeHealth {
     let reachable = report.is_ok();
-    let (problem, version) = match report {
-        Ok(report) => (report.not_ready, Some(report.status.version)),
-        Err(why) => (Some(why), None),
+    let (problem, version, problems) = match report {
+        Ok(report) => (report.not_ready, Some(report.status.version), report.status.problems),
+        Err(why) => (Some(why), None, Vec::new()),
     };
     NodeHealth {
         node: member.node,
@@ -116,6 +116,7 @@ fn node_health(member: &Member, report: Result<NodeReport, String>) -> NodeHealt
         state: Named(member.state),
         reachable,
         problem,
+        problems,
         version,
     }
 }

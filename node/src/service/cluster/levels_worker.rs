@@ -18,19 +18,28 @@ use boxoffice_ledger::model::members::MemberCommand;
 use boxoffice_ledger::seats::SeatLedger;
 
 use crate::service::Service;
-use crate::service::workers::{PAUSE, leads, leads_catalog, write};
+use crate::service::workers::{Failed, PAUSE, Worker, leads, write};
 
 pub async fn run(service: Arc<Service>) {
     loop {
         tokio::time::sleep(PAUSE).await;
-        let raised = match leads_catalog(&service) {
-            true => lead(&service).await,
-            false => Ok(()),
-        };
-        if let Err(failure) = raised.and(follow(&service).await) {
-            tracing::debug!(?failure, "failed to update the feature level, retrying");
+        for &group in service.groups.keys().filter(|group| leads(&service, **group)) {
+            let _ = service.run_item(Worker::Levels, group, update(&service, group)).await;
         }
     }
+}
+
+/// The other groups follow the level of the catalog.
+async fn update(service: &Service, group: GroupId) -> Result<(), Failed> {
+    let level = service.level(CATALOG);
+    match service.counts.kind(group) {
+        Some(GroupKind::Catalog) => lead(service).await?,
+        _ if service.level(group) >= level => {}
+        Some(GroupKind::Events) => raise::<SeatLedger>(service, group, level).await?,
+        Some(GroupKind::Users) => raise::<AccountLedger>(service, group, level).await?,
+        None => {}
+    }
+    Ok(())
 }
 
 /// On the leader of the catalog: records which levels the nodes support, and raises the cluster's
@@ -60,24 +69,6 @@ async fn lead(service: &Service) -> BackendResult<()> {
             level = service.level(CATALOG).0,
             "all nodes support a higher feature level"
         );
-    }
-    Ok(())
-}
-
-/// On the leaders of the other groups: raises their level to that of the catalog.
-async fn follow(service: &Service) -> BackendResult<()> {
-    let level = service.level(CATALOG);
-    for group in service
-        .groups
-        .keys()
-        .copied()
-        .filter(|group| leads(service, *group) && service.level(*group) < level)
-    {
-        match service.counts.kind(group) {
-            Some(GroupKind::Events) => raise::<SeatLedger>(service, group, level).await?,
-            Some(GroupKind::Users) => raise::<AccountLedger>(service, group, level).await?,
-            Some(GroupKind::Catalog) | None => {}
-        }
     }
     Ok(())
 }

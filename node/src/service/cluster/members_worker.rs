@@ -12,10 +12,11 @@ use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::CatalogCommand;
 use boxoffice_ledger::model::members::{MemberCommand, MemberState, Members};
+use futures::TryFutureExt;
 
 use super::new_replicas::NewReplicas;
 use super::registry::{Placement, target_members};
-use crate::service::workers::{PAUSE, context, leads_catalog, write};
+use crate::service::workers::{Failed, PAUSE, Retry, Worker, context, leads_catalog, write};
 use crate::service::{GroupMembers, Service};
 
 /// Steps in one group before the next group has its turn.
@@ -100,14 +101,15 @@ async fn converge_all(service: &Service, members: &Members) -> Round {
         // at once.
         let later = joining.difference(&round.arrived).copied().collect();
         let needs_proof = joining.iter().chain(&leaving).any(holds);
-        match converge(service, group, &later, needs_proof).await {
+        let work = converge(service, group, &later, needs_proof).map_err(Failed::outage);
+        match service.run_item(Worker::Members, group, work).await {
             Ok(behind) => {
                 if let Some(node) = behind.intersection(&round.arrived).next() {
                     round.note.get_or_insert(format!("{node} is receiving {group}"));
                 }
                 round.arrived.retain(|node| !behind.contains(node));
             }
-            Err(why) => {
+            Err(Retry { why, .. }) => {
                 round.note.get_or_insert(format!("{group}: {why}"));
                 round.arrived.retain(|node| !holds(node));
                 round.left.retain(|node| !holds(node));

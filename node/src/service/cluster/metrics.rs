@@ -87,6 +87,7 @@ impl Service {
         all.extend(self.of_archive());
         all.extend(of_process());
         all.push(self.of_certificates());
+        all.push(self.of_problems());
         all.push(Metric::gauge(
             "node_is_ready",
             "1 if `/readyz` reports this node as ready",

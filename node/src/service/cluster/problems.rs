@@ -1,19 +1,71 @@
-//! The one list of this node's current problems.
+//! The one list of this node's current problems. The status, `doctor`, the metrics, the console and
+//! the alerts read it.
+
+use std::collections::BTreeMap;
+
+use boxoffice_api::backend::{Metric, ProblemView, Sample};
+use boxoffice_cluster_config::ids::NodeId;
+use boxoffice_ledger::time::{Millis, Timestamp};
+use boxoffice_tls::certificate::format_duration;
+use parking_lot::Mutex;
+use strum::VariantArray;
 
 use crate::problems::{Kind, Problem};
 use crate::service::Service;
+use crate::service::workers::{Failed, Worker};
+
+/// How long a failure that is over stays on the list.
+const PAST_FOR: Millis = Millis::from_mins(24 * 60);
+/// Less free space is a problem. That leaves time before backups and images stop.
+const FREE_BYTES_MIN: u64 = 2 << 30;
+/// A certificate is a problem for this long before it expires, or for a quarter of its life if that
+/// is shorter. ACME clients renew after two thirds.
+const EXPIRY_S: u64 = 30 * 86_400;
+/// The most causes that are shown for a kind.
+const CAUSES_MAX: usize = 8;
+
+/// The last failure of each kind, and its time.
+pub(super) type PastFailures = Mutex<BTreeMap<Kind, (Problem, Timestamp)>>;
 
 impl Service {
     /// Reads only this node's memory, so it works without a quorum.
     pub fn problems(&self) -> Vec<Problem> {
-        let mut problems = Vec::new();
+        let now = self.clock();
+        let mut problems = self.items.problems(now);
         problems.extend(self.halted_groups());
-        problems.extend(self.cluster.damage.lock().problems(self.clock()));
+        problems.extend(self.cluster.damage.lock().problems(now));
 
         // Invariants and backups.
 
+        problems.extend(self.payment_problems());
+        problems.extend(self.machine_problems());
+        let mut past = self.cluster.past_failures.lock();
+        past.retain(|_, (_, at)| now.since(*at).max(at.since(now)) < PAST_FOR);
+        problems.extend(past.values().map(|(problem, _)| problem.clone()));
         problems.sort_by_key(|problem: &Problem| problem.kind);
         problems
+    }
+
+    /// Lists a failure that is over, for a day.
+    pub fn note_failure(&self, mut problem: Problem) {
+        let mut past = self.cluster.past_failures.lock();
+        problem.count += past.get(&problem.kind).map_or(0, |(earlier, _)| earlier.count);
+        past.insert(problem.kind, (problem, self.clock()));
+    }
+
+    /// Checks the conditions that are problems only if they last. As items, they get the same time
+    /// as any other hiccup.
+    pub(super) async fn watch_conditions(&self) {
+        let watch = async |id: String, kind, state: Result<(), String>| {
+            let state = state.map_err(|why| Failed::outage(why).reported_as(Some(kind)));
+            let _ = self.run_item(Worker::Alerts, id, std::future::ready(state)).await;
+        };
+        watch("this node".into(), Kind::NotReady, self.ready()).await;
+        let reachable = self.raft.status().reachable;
+        for node in self.other_members() {
+            let state = reachable.contains(&node).then_some(());
+            watch(node.to_string(), Kind::NodeDown, state.ok_or("no response".into())).await;
+        }
     }
 
     fn halted_groups(&self) -> impl Iterator<Item = Problem> {
@@ -23,5 +75,71 @@ impl Service {
             let reason = status.halted.unwrap_or_else(|| "at an entry of another node".into());
             Kind::GroupHalted.because(format!("group {} has halted {place}, {reason}", group.id()))
         })
+    }
+
+    fn other_members(&self) -> Vec<NodeId> {
+        let catalog = self.replicas.catalog.read();
+        let all = catalog.members().active().map(|member| NodeId(member.node));
+        all.filter(|node| *node != self.node).collect()
+    }
+
+    fn machine_problems(&self) -> Vec<Problem> {
+        let status = self.raft.status();
+        let mut problems = Vec::new();
+        if status.log.free_bytes < FREE_BYTES_MIN {
+            let cause = format!("{} MiB are free for the data", status.log.free_bytes >> 20);
+            problems.push(Kind::DiskFilling.because(cause));
+        }
+        for group in status.groups.iter().filter(|group| group.digest_mismatches > 0) {
+            let cause = format!("the replica of {} differs from another node's", group.group);
+            problems.push(Kind::ReplicasDiffer.because(cause));
+        }
+        let has_peers = !self.other_members().is_empty();
+        for (of, certificate) in self.cluster.certificates.current() {
+            let life_s = certificate.not_after_s.saturating_sub(certificate.not_before_s);
+            let left_s = certificate.not_after_s.saturating_sub(boxoffice_tls::now_s());
+            if left_s < EXPIRY_S.min(life_s / 4) && (has_peers || of == "clients") {
+                let cause = match left_s {
+                    0 => format!("the certificate of tls ({of}) has expired"),
+                    _ => format!(
+                        "the certificate of tls ({of}) expires in {}",
+                        format_duration(left_s)
+                    ),
+                };
+                problems.push(Kind::CertificateExpiring.because(cause));
+            }
+        }
+        problems
+    }
+
+    /// The problems, grouped by kind.
+    pub fn problem_views(&self) -> Vec<ProblemView> {
+        let view = |same: &[Problem]| {
+            let causes: Vec<&str> = same.iter().take(CAUSES_MAX).map(|one| &*one.cause).collect();
+            ProblemView {
+                kind: same[0].kind.into_str().into(),
+                count: same.iter().map(|one| one.count).sum(),
+                cause: causes.join("; "),
+                remedy: same[0].kind.remedy().into(),
+            }
+        };
+        self.problems().chunk_by(|one, other| one.kind == other.kind).map(view).collect()
+    }
+
+    pub(super) fn of_problems(&self) -> Metric {
+        let problems = self.problems();
+        let samples = Kind::VARIANTS.iter().map(|kind| Sample {
+            labels: vec![("kind", kind.into_str().to_owned())],
+            value: problems
+                .iter()
+                .filter(|one| one.kind == *kind)
+                .map(|one| one.count)
+                .sum::<usize>() as f64,
+        });
+        Metric::gauges(
+            "problems",
+            "Current problems; `boxoffice doctor` explains them",
+            samples.collect(),
+        )
     }
 }

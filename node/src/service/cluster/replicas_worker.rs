@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use crate::backup::target::{Throttle, run_in_background};
 use crate::service::Service;
-use crate::service::workers::PAUSE;
+use crate::service::workers::{Failed, PAUSE, Worker};
 
 /// Wall time from the start to the first pass, and between two passes, in microseconds.
 const FIRST_AFTER_US: u64 = 60_000_000;
@@ -48,11 +48,11 @@ async fn scrub_daily(service: &Arc<Service>) {
         if now_us < due_us {
             continue;
         }
-        match scrub(service).await {
-            Ok(()) => tracing::info!("files verified"),
-            Err(error) => tracing::error!("failed to verify the files: {error:#}"),
+        let work = async { scrub(service).await.map_err(Failed::fault) };
+        if service.run_item(Worker::Replicas, "the check of the files", work).await.is_ok() {
+            tracing::info!("files verified");
+            due_us = now_us + EVERY_US;
         }
-        due_us = now_us + EVERY_US;
     }
 }
 

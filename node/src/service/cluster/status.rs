@@ -50,6 +50,7 @@ impl Diagnostics for Service {
             feature_level_supported: Level::newest().0,
             writable: status.writable,
             expelled: status.expelled,
+            problems: self.problem_views(),
         }
     }
 

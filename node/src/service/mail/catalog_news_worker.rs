@@ -16,7 +16,9 @@ use boxoffice_ledger::outcome::AccountOutcome;
 use boxoffice_ledger::time::Timestamp;
 
 use crate::new_id::request;
-use crate::service::workers::{PAUSE, context, leads_catalog, wait_for_work, write};
+use crate::service::workers::{
+    Failed, PAUSE, Worker, context, leads_catalog, wait_for_work, write,
+};
 use crate::service::{Service, linearizable};
 
 /// Minimum time between two notices about the same event, so that a coordinator who edits it
@@ -65,12 +67,8 @@ pub async fn run(service: Arc<Service>) {
             if notified.get(&event.id).is_some_and(|last| last.is_too_recent(&event)) {
                 continue;
             }
-            if notify(&service, &event, known_start).await.is_none() {
-                tracing::warn!(
-                    event = %event.id,
-                    "some ticket holders cannot be notified of a change yet, retrying"
-                );
-            } else {
+            let work = notify(&service, &event, known_start);
+            if service.run_item(Worker::CatalogNews, event.id, work).await.is_ok() {
                 let quiet = notified.get(&event.id).map_or(QUIET_IF_URGENT, |last| last.quiet * 2);
                 let was_undated = event.is_undated;
                 let had_details = event.topics.has_details;
@@ -92,26 +90,22 @@ pub async fn run(service: Arc<Service>) {
             Vec::new()
         };
         for webhook in disabled {
-            if notify_owner(&service, &webhook).await.is_none() {
-                tracing::warn!(
-                    webhook = %webhook.id,
-                    "the owner of a disabled webhook cannot be notified yet, retrying"
-                );
-            }
+            let work = notify_owner(&service, &webhook);
+            let _ = service.run_item(Worker::CatalogNews, webhook.id, work).await;
         }
     }
 }
 
 /// Queues an e-mail to the owner of a webhook that was disabled.
-async fn notify_owner(service: &Service, webhook: &Webhook) -> Option<()> {
-    let disabled_at = webhook.unnotified?;
+async fn notify_owner(service: &Service, webhook: &Webhook) -> Result<(), Failed> {
+    let Some(disabled_at) = webhook.unnotified else { return Ok(()) };
     let request =
         request(b"boxoffice 2026 webhook disabled", webhook.id.0, &disabled_at.0.to_le_bytes());
     let command =
         AccountCommand::WebhookDisabled { request, user: webhook.owner, webhook: webhook.id };
-    let queued = service.write_account(context(), webhook.owner, &command).await.ok()?;
+    let queued = service.write_account(context(), webhook.owner, &command).await?;
     if queued.outcome != AccountOutcome::Done {
-        return None;
+        return Err(Failed::outage(format!("its owner's group replied {:?}", queued.outcome)));
     }
     tracing::warn!(
         webhook = %webhook.id,
@@ -119,12 +113,13 @@ async fn notify_owner(service: &Service, webhook: &Webhook) -> Option<()> {
     );
     let notified =
         CatalogCommand::Webhook(WebhookCommand::MarkNotified { webhook: webhook.id, disabled_at });
-    write::<CatalogLedger>(service, CATALOG, &notified).await.ok().map(drop)
+    write::<CatalogLedger>(service, CATALOG, &notified).await?;
+    Ok(())
 }
 
-async fn notify(service: &Service, event: &Event, known_start: Timestamp) -> Option<()> {
+async fn notify(service: &Service, event: &Event, known_start: Timestamp) -> Result<(), Failed> {
     // A buyer whose ticket arrives in their group after the change would get no notice of it.
-    service.ask_event(linearizable(context()), event.id).await_deliveries().await.ok()?;
+    service.ask_event(linearizable(context()), event.id).await_deliveries().await?;
     let command = |waiting: Vec<UserId>| {
         let key: Vec<u8> = waiting
             .iter()
@@ -142,7 +137,7 @@ async fn notify(service: &Service, event: &Event, known_start: Timestamp) -> Opt
         }
     };
     for group in service.counts.user_groups() {
-        write::<AccountLedger>(service, group, &command(Vec::new())).await.ok()?;
+        write::<AccountLedger>(service, group, &command(Vec::new())).await?;
     }
 
     let mut after = None;
@@ -150,17 +145,17 @@ async fn notify(service: &Service, event: &Event, known_start: Timestamp) -> Opt
         let mut users = service
             .ask_event(linearizable(context()), event.id)
             .waiting_users(event.id, after, WAITING_MAX)
-            .await
-            .ok()?
+            .await?
             .value;
         // An announcement alone is only for ticket holders.
         let Some(&last) = users.last().filter(|_| event.topics.has_details) else { break };
         after = Some(last);
         while let Some(group) = users.first().map(|user| service.user_group(*user)) {
             let waiting = users.extract_if(.., |user| service.user_group(*user) == group).collect();
-            write::<AccountLedger>(service, group, &command(waiting)).await.ok()?;
+            write::<AccountLedger>(service, group, &command(waiting)).await?;
         }
     }
     let notified = CatalogCommand::MarkNotified { event: event.id, news: event.news };
-    write::<CatalogLedger>(service, CATALOG, &notified).await.ok().map(drop)
+    write::<CatalogLedger>(service, CATALOG, &notified).await?;
+    Ok(())
 }

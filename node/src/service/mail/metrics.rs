@@ -1,6 +1,6 @@
 //! The metrics of what the cluster delivers to people outside: e-mails, and the calls of
 //! organisers' webhooks. Except for requested links and the tries, they come from the ledgers. So
-//! all holders report them, and a restart does not reset an age.
+//! a restart does not reset an age.
 
 use std::sync::Arc;
 
@@ -11,6 +11,7 @@ use boxoffice_ledger::time::Timestamp;
 
 use crate::service::Service;
 use crate::service::changes::webhooks::allows_calls;
+use crate::service::workers::leads;
 
 /// The e-mails in a queue.
 #[derive(Default)]
@@ -43,7 +44,8 @@ impl Service {
             ),
             Metric::gauges(
                 "email_unsent_age_seconds",
-                "Age of the oldest unsent e-mail; 0 if there is none",
+                "Age of the oldest unsent e-mail of this node, unless only its recipient is \
+                 refused; 0 if there is none",
                 by_queue(|unsent| unsent.age_s),
             ),
             Metric::counters(
@@ -66,10 +68,11 @@ impl Service {
             let accounts = replica.read();
             let mut waiting = accounts.notices().waiting(mail);
             let count = waiting.len();
-            unsent.add(
-                count,
-                waiting.next().map_or(0, |oldest| now.0.saturating_sub(oldest.queued_at.0)),
-            );
+            // Only the leader knows which recipients are refused.
+            let bouncing = self.mail.bouncing.lock();
+            let oldest = waiting.find(|queued| !bouncing.contains(&(*group, queued.number)));
+            let oldest = oldest.filter(|_| leads(self, *group));
+            unsent.add(count, oldest.map_or(0, |oldest| now.0.saturating_sub(oldest.queued_at.0)));
         }
         unsent
     }

@@ -2,10 +2,11 @@
 //! links that people asked it for.
 //!
 //! A notice leaves its queue shortly after the mail server has accepted its e-mail. So a crash
-//! loses none, but may send some twice. An e-mail that the server refuses is tried again later, and
-//! delays no other.
+//! loses none, but may send some twice. An e-mail that the server refuses is tried again later,
+//! behind new ones.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -17,9 +18,10 @@ use futures::stream::FuturesUnordered;
 use futures::{FutureExt, StreamExt};
 use tokio::time::{Instant, sleep_until};
 
-use crate::mail::{Retries, SendError};
+use crate::mail::{Refusal, Refusals, SendError};
+use crate::problems::Kind;
 use crate::service::Service;
-use crate::service::workers::{context, leads, write};
+use crate::service::workers::{Failed, Worker, context, leads, write};
 
 /// How often the queues are read, and sent notices are removed with one entry for each group.
 const ROUND: Duration = Duration::from_millis(250);
@@ -28,11 +30,32 @@ const ROUND_MAX: usize = 512;
 /// After this many tries in a row that found the mail server unavailable, the sender pauses.
 /// Servers block clients that keep failing.
 const OUTAGE: (u32, Duration) = (3, Duration::from_secs(3));
+/// Fewer recipients that the server refuses without a reason are taken for mistyped addresses.
+const UNEXPLAINED_MIN: usize = 3;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Key {
     Link(u64),
     Notice(GroupId, u64),
+}
+
+impl fmt::Display for Key {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Link(number) => write!(out, "link {number}"),
+            Self::Notice(group, number) => write!(out, "notice {number} of {group}"),
+        }
+    }
+}
+
+/// A try of an e-mail.
+struct Tried {
+    key: Key,
+    /// Whether there was something to send. `None` after a panic.
+    sent: Option<Result<bool, SendError>>,
+    refusals: Refusals,
+    /// `None` if it is sent or given up.
+    retry_at: Option<Instant>,
 }
 
 /// The e-mails to send next, by their [`Mail`], oldest first.
@@ -63,8 +86,11 @@ impl Lines {
 struct Sender<'a> {
     service: &'a Service,
     lines: Lines,
-    tries: Retries<Key>,
-    sending: FuturesUnordered<BoxFuture<'a, (Key, Result<bool, SendError>)>>,
+    /// The e-mails that wait for another try, and when that is due.
+    failed: BTreeMap<Key, (Instant, Refusals)>,
+    /// Whether the server refuses too many recipients for mistyped addresses.
+    refuses_many: bool,
+    sending: FuturesUnordered<BoxFuture<'a, Tried>>,
     /// The e-mails that are being sent, and the notices that are done (`true`) but still in their
     /// queue.
     taken: BTreeMap<Key, bool>,
@@ -75,11 +101,12 @@ struct Sender<'a> {
 
 pub async fn run(service: Arc<Service>) {
     let service = &*service;
-    let (lines, tries, sending, taken) = Default::default();
+    let (lines, failed, sending, taken) = Default::default();
     let mut sender = Sender {
         service,
         lines,
-        tries,
+        failed,
+        refuses_many: false,
         sending,
         taken,
         next_at: Instant::now(),
@@ -95,6 +122,7 @@ pub async fn run(service: Arc<Service>) {
             () = sleep_until(round_at) => {
                 round_at = Instant::now() + ROUND;
                 service.mail.mailer.close_idle();
+                sender.review_failed();
                 let done = sender.done().into_iter();
                 for (group, numbers) in done.filter(|(group, _)| removing.insert(*group)) {
                     // After a failure, the next round tries again.
@@ -111,19 +139,22 @@ pub async fn run(service: Arc<Service>) {
             {
                 sender.read(Mail::Urgent);
             }
-            Some((key, sent)) = sender.sending.next() => sender.record(key, &sent),
+            Some(tried) = sender.sending.next() => sender.record(tried),
             () = sleep_until(sender.next_at), if is_paused => {}
         }
     }
 }
 
 impl Sender<'_> {
-    /// Lines up the oldest e-mails of a kind.
+    /// Lines up the oldest e-mails of a kind, and behind them those that are due for a retry.
     fn read(&mut self, mail: Mail) {
         let service = self.service;
         let mut found = Vec::new();
-        let is_due =
-            |(_, key): &(u64, Key)| !self.taken.contains_key(key) && self.tries.is_due(key);
+        let is_due = |(_, key): &(u64, Key)| {
+            !self.taken.contains_key(key)
+                && self.failed.get(key).is_none_or(|(at, _)| *at <= Instant::now())
+        };
+        let is_new = |(_, key): &(u64, Key)| !self.failed.contains_key(key);
         for (&group, replica) in
             service.replicas.users.iter().filter(|(group, _)| leads(service, **group))
         {
@@ -133,7 +164,15 @@ impl Sender<'_> {
                 .notices()
                 .waiting(mail)
                 .map(|queued| (now.since(queued.queued_at).0, Key::Notice(group, queued.number)));
-            found.extend(waiting.filter(is_due).take(ROUND_MAX));
+            let mut retries = Vec::new();
+            let sort_out = |one: &(u64, Key)| {
+                if !is_new(one) && retries.len() < ROUND_MAX {
+                    retries.push(*one);
+                }
+                is_new(one)
+            };
+            found.extend(waiting.filter(is_due).filter(sort_out).take(ROUND_MAX));
+            found.append(&mut retries);
         }
         if mail == Mail::Urgent {
             found.extend(
@@ -146,7 +185,7 @@ impl Sender<'_> {
                     .filter(is_due),
             );
         }
-        found.sort_by_key(|(age_ms, _)| std::cmp::Reverse(*age_ms));
+        found.sort_by_key(|one| (!is_new(one), std::cmp::Reverse(one.0)));
         self.lines.waiting[mail as usize] = found.into_iter().map(|(_, key)| key).collect();
     }
 
@@ -162,42 +201,53 @@ impl Sender<'_> {
                 return true;
             }
             let Some(key) = self.lines.pop() else { break };
-            let sent = match key {
-                Key::Link(number) => service.mail_link(context(), number).boxed(),
-                Key::Notice(group, number) if leads(service, group) => {
-                    service.mail_notice(group, number).boxed()
-                }
-                Key::Notice(..) => continue,
-            };
+            if matches!(key, Key::Notice(group, _) if !leads(service, group)) {
+                continue;
+            }
             // Timers are late, so the rate may catch up a little.
             self.next_at = self.next_at.max(now - ROUND / 25) + service.mail.interval;
             self.taken.insert(key, false);
-            self.sending.push(sent.map(move |sent| (key, sent)).boxed());
+            let refusals = self.failed.remove(&key).map(|failed| failed.1).unwrap_or_default();
+            self.sending.push(send(service, key, refusals, self.refuses_many).boxed());
         }
         false
     }
 
-    fn record(&mut self, key: Key, sent: &Result<bool, SendError>) {
+    fn record(&mut self, Tried { key, sent, refusals, retry_at }: Tried) {
         let mail = &self.service.mail;
-        let is_over = self.tries.record_try(key, sent);
-        mail.stats.count(sent, is_over);
-        match sent {
+        let is_over = retry_at.is_none();
+        match &sent {
             // There was nothing to send, which does not count towards the rate.
-            Ok(false) => self.next_at -= mail.interval,
-            Err(SendError::Unavailable(_)) if self.failures_in_a_row >= OUTAGE.0 => {
+            Some(Ok(false)) => self.next_at -= mail.interval,
+            Some(Err(SendError::Unavailable(_))) if self.failures_in_a_row >= OUTAGE.0 => {
                 self.next_at = self.next_at.max(Instant::now() + OUTAGE.1)
             }
-            Err(SendError::Unavailable(_)) => self.failures_in_a_row += 1,
+            Some(Err(SendError::Unavailable(_))) => self.failures_in_a_row += 1,
             _ => self.failures_in_a_row = 0,
         }
-        if let Err(error) = sent {
-            tracing::warn!(%error, ?key, given_up = is_over, "failed to send an e-mail");
-        }
+        sent.inspect(|sent| mail.stats.count(sent, is_over));
+        self.failed.extend(retry_at.map(|at| (key, (at, refusals))));
         self.taken.remove(&key);
         match key {
             Key::Link(number) => mail.links.lock().record_try(number, is_over),
             Key::Notice(..) => self.taken.extend(is_over.then_some((key, true))),
         }
+    }
+
+    /// Finds the notices whose refusal is not the operator's problem.
+    fn review_failed(&mut self) {
+        let refused = |kind| {
+            self.failed.iter().filter_map(move |(key, (_, refusals))| match *key {
+                Key::Notice(group, number) if refusals.last() == Some(kind) => {
+                    Some((group, number))
+                }
+                _ => None,
+            })
+        };
+        let refuses_many = refused(Refusal::Unexplained).nth(UNEXPLAINED_MIN - 1).is_some();
+        let mistyped = refused(Refusal::Unexplained).take_while(|_| !refuses_many);
+        *self.service.mail.bouncing.lock() = refused(Refusal::Recipient).chain(mistyped).collect();
+        self.refuses_many = refuses_many;
     }
 
     /// Forgets the e-mails that have left their queues. Returns the notices that are done, and have
@@ -210,7 +260,7 @@ impl Sender<'_> {
                 .account_ledger(group)
                 .is_ok_and(|accounts| accounts.read().notices().get(number).is_some()),
         };
-        self.tries.retain_due(exists);
+        self.failed.retain(|key, (at, _)| *at > Instant::now() || exists(key));
         self.taken.retain(|key, _| exists(key));
         let mut done = BTreeMap::<GroupId, Vec<u64>>::new();
         for (key, is_done) in &self.taken {
@@ -221,6 +271,38 @@ impl Sender<'_> {
         done.values_mut().for_each(|numbers| numbers.truncate(4 * ROUND_MAX));
         done
     }
+}
+
+async fn send(service: &Service, key: Key, mut refusals: Refusals, refuses_many: bool) -> Tried {
+    let mut sent = None;
+    let work = async {
+        let result = match key {
+            Key::Link(number) => service.mail_link(context(), number).await,
+            Key::Notice(group, number) => service.mail_notice(group, number).await,
+        };
+        let Err(error) = sent.insert(result) else { return Ok(()) };
+        let failed = match &*error {
+            SendError::Unavailable(why) => Failed::outage(why),
+            SendError::Refused(why, _) => Failed::fault(why),
+            SendError::Unwritten(failure) => failure.clone().into(),
+        };
+        let is_given_up = refusals.record(error);
+        let is_ours = match refusals.last() {
+            None | Some(Refusal::Ours) => true,
+            Some(Refusal::Unexplained) => refuses_many,
+            Some(Refusal::Undeliverable | Refusal::Recipient) => false,
+        };
+        if !is_given_up {
+            return Err(failed.reported_as(is_ours.then_some(Kind::EmailFailing)));
+        }
+        tracing::warn!(%error, %key, "gave up an e-mail");
+        if is_ours {
+            service.note_failure(Kind::EmailGivenUp.because(format!("{key}: {error}")));
+        }
+        Ok(())
+    };
+    let retry_at = service.run_item(Worker::Mail, key, work).await.err().map(|retry| retry.at);
+    Tried { key, sent, refusals, retry_at }
 }
 
 #[cfg(test)]

@@ -10,6 +10,7 @@ use boxoffice_ledger::states::AttemptState;
 use boxoffice_ledger::time::Timestamp;
 
 use crate::payments::pacer::Limited;
+use crate::problems::{Kind, Problem};
 use crate::service::Service;
 
 /// The most open items of one kind that are read in each group, so that a large backlog does not
@@ -28,8 +29,6 @@ impl Service {
         let requests = self.payments.provider.requests();
         let events = &self.payments.event_stats;
         let Limited { refused, postponed: late } = self.payments.pacer.limited();
-        let has_error =
-            requests.account_error_at.is_some_and(|at| at.elapsed() < ACCOUNT_ERROR_TIME);
         let age = events.caught_up_at.lock().map_or(0.0, |at| at.elapsed().as_secs_f64());
         let webhooks = [
             ("ok", &events.webhooks_ok),
@@ -61,18 +60,12 @@ impl Service {
                 "payment_account_has_error",
                 "1 if there was such an error in the last 10 minutes, and no payment has reached \
                  a bank since",
-                f64::from(u8::from(has_error)),
+                f64::from(u8::from(self.has_account_error())),
             ),
             Metric::counters(
                 "payment_webhooks",
                 "Webhooks of the payment provider that this node received",
                 labelled("result", webhooks.map(|(result, count)| (result, count.load(Relaxed)))),
-            ),
-            Metric::counter(
-                "unsold_refunds_failed",
-                "Reports that a payment without tickets, such as that of an order lost by a \
-                 restore, could not be refunded",
-                events.unsold_refunds_failed.load(Relaxed),
             ),
             Metric::counter(
                 "payment_events",
@@ -86,6 +79,19 @@ impl Service {
             ),
         ]);
         all
+    }
+
+    fn has_account_error(&self) -> bool {
+        let last = self.payments.provider.requests().account_error_at;
+        last.is_some_and(|at| at.elapsed() < ACCOUNT_ERROR_TIME)
+    }
+
+    pub fn payment_problems(&self) -> impl Iterator<Item = Problem> {
+        let count = self.replicas.events.values().map(|seats| seats.read().owing_count()).sum();
+        let owing = Kind::RefundFailed.because(format!("orders with a failed refund: {count}"));
+        let refused = Kind::PaymentAccount.because("the payment provider refuses our requests");
+        let owing = (count > 0).then_some(Problem { count, ..owing });
+        owing.into_iter().chain(self.has_account_error().then_some(refused))
     }
 
     fn of_open_payments(&self) -> Vec<Metric> {

@@ -20,6 +20,7 @@ use super::reconcile::StepOutcome;
 use crate::payments::events::{ProviderEvent, Subject};
 use crate::payments::signature::Refused;
 use crate::payments::{NoResponse, Origin, ProviderStatus};
+use crate::problems::Kind;
 use crate::service::shards::FoundOrder;
 use crate::service::{Service, context_of_system, linearizable};
 
@@ -174,7 +175,9 @@ impl Service {
     /// No order records the refund of a payment without tickets, so its failure goes to the
     /// operators.
     pub(super) fn report_unsold_refund(&self, origin: Origin, reference: &str, code: &str) {
-        self.payments.event_stats.unsold_refunds_failed.fetch_add(1, Relaxed);
+        self.note_failure(Kind::RefundFailed.because(format!(
+            "{reference}, a payment without tickets, could not be refunded: {code}"
+        )));
         tracing::error!(
             order = %origin.order,
             reference,

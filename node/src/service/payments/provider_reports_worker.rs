@@ -1,6 +1,7 @@
 //! Follows the payment provider's list of events, on the leader of the catalog. So every refund,
 //! dispute and late authorization reaches the ledger, even if its webhook is lost. The cursor is in
-//! the catalog, and moves only past events that are handled.
+//! the catalog, and moves only past events that are handled. The leader reads on behind one that
+//! fails.
 //!
 //! Each round also asks for one of the refunds that are pending at the provider, in turn.
 
@@ -17,11 +18,10 @@ use futures::future::join_all;
 use futures::{StreamExt, stream};
 
 use super::provider_reports::RetryReason;
-use crate::payments::NoResponse;
 use crate::payments::events::ProviderEvent;
 use crate::service::Service;
 use crate::service::shards::PendingRefund;
-use crate::service::workers::{PAUSE, context, leads_catalog, write};
+use crate::service::workers::{Failed, PAUSE, Worker, context, leads_catalog, write};
 
 /// The pause between rounds is this fraction of the time since the last event, within these bounds.
 /// Stripe allows an idle shop 10,000 reads a month, and a round makes up to two.
@@ -30,6 +30,8 @@ const ROUND_PAUSE: (Duration, Duration) = (Duration::from_secs(2), Duration::fro
 /// The longest pause while a payment is undecided. Without webhooks, only the list may report its
 /// result.
 const PAYING_PAUSE: Duration = Duration::from_secs(5);
+/// The longest pause after a failure.
+const RETRY_PAUSE: Duration = Duration::from_secs(60);
 
 /// Number of events that are handled concurrently.
 const CONCURRENCY: usize = 50;
@@ -45,15 +47,21 @@ pub async fn run(service: Arc<Service>) {
         }
         let mut follower = Follower {
             active_at: Instant::now(),
-            handled: BTreeSet::new(),
+            seen: BTreeSet::new(),
+            open: Vec::new(),
+            ahead: None,
             end: None,
             next_refund: RefundId(0),
         };
         *service.payments.event_stats.caught_up_at.lock() = Some(Instant::now());
         while leads_catalog(&service) {
-            if follower.read_page(&service).await != Ok(true) {
+            let work = follower.read_page(&service);
+            let has_more = service.run_item(Worker::ProviderReports, "the list", work).await.ok();
+            if has_more != Some(true) {
                 follower.poll_refund(&service).await;
-                rest(&service, pause_after(follower.active_at.elapsed())).await;
+                let pause = pause_after(follower.active_at.elapsed());
+                let is_done = has_more.is_some() && follower.open.is_empty();
+                rest(&service, if is_done { pause } else { pause.min(RETRY_PAUSE) }).await;
             }
         }
         *service.payments.event_stats.caught_up_at.lock() = None;
@@ -84,8 +92,12 @@ async fn rest(service: &Service, mut left: Duration) {
 struct Follower {
     /// When the last new event was read.
     active_at: Instant,
-    /// The ids of the events after the cursor that are handled.
-    handled: BTreeSet<String>,
+    /// The ids of the events on the present page that are handled, or in `open`.
+    seen: BTreeSet<String>,
+    /// The events that must be handled again.
+    open: Vec<ProviderEvent>,
+    /// How far the list is read, if the catalog's cursor is behind that.
+    ahead: Option<String>,
     /// The end of the list in the previous round.
     end: Option<String>,
     next_refund: RefundId,
@@ -93,7 +105,7 @@ struct Follower {
 
 impl Follower {
     /// Handles the page after the cursor. Returns whether the next one should be read at once.
-    async fn read_page(&mut self, service: &Service) -> Result<bool, NoResponse> {
+    async fn read_page(&mut self, service: &Service) -> Result<bool, Failed> {
         let (cursor, first_event_ms) = {
             let catalog = service.replicas.catalog.read();
             (
@@ -103,11 +115,9 @@ impl Follower {
         };
         let since_s = (first_event_ms.unwrap_or(u64::MAX).min(service.clock().as_millis()) / 1000)
             .saturating_sub(CLOCKS_S);
+        let cursor = self.ahead.clone().unwrap_or(cursor);
         let page = service.payments.provider.events(&cursor, since_s).await?;
-        let later = self.handle(service, page.events).await;
-        if later.contains(&RetryReason::NoResponse) {
-            return Err(NoResponse);
-        }
+        self.handle(service, page.events).await;
         if !page.has_more {
             *service.payments.event_stats.caught_up_at.lock() = Some(Instant::now());
         }
@@ -116,55 +126,31 @@ impl Follower {
         // that is the same in two rounds.
         let is_complete = page.has_more
             || self.end.replace(page.next.clone()).is_some_and(|end| end == page.next);
-        if !later.is_empty() || !is_complete || page.next == cursor {
-            return Ok(false);
+        let has_moved = is_complete && page.next != cursor;
+        if has_moved {
+            self.ahead = Some(page.next);
+            self.seen.clear();
         }
-        write::<CatalogLedger>(service, CATALOG, &CatalogCommand::PaymentCursor(page.next))
-            .await
-            .map_err(|_| NoResponse)?;
-        self.handled.clear();
-        Ok(page.has_more)
+        if let Some(ahead) = self.ahead.clone().filter(|_| self.open.is_empty()) {
+            write::<CatalogLedger>(service, CATALOG, &CatalogCommand::PaymentCursor(ahead)).await?;
+            self.ahead = None;
+        }
+        Ok(has_moved && page.has_more)
     }
 
-    /// Handles the events that are not handled yet. Returns the reasons why some must be handled
-    /// again.
-    async fn handle(
-        &mut self,
-        service: &Service,
-        mut events: Vec<ProviderEvent>,
-    ) -> Vec<RetryReason> {
-        events.retain(|event| !self.handled.contains(&event.id));
-        let handle = |event: ProviderEvent| async move {
-            (service.handle_payment_event(&event).await, event)
-        };
-        let results: Vec<_> =
-            stream::iter(events).map(handle).buffered(CONCURRENCY).collect().await;
-        let mut later = Vec::new();
-        for (result, event) in results {
+    /// Handles the new events of a page, and the open ones.
+    async fn handle(&mut self, service: &Service, mut events: Vec<ProviderEvent>) {
+        events.retain(|event| self.seen.insert(event.id.clone()));
+        if !events.is_empty() {
             self.active_at = Instant::now();
-            match result {
-                Ok(()) => {
-                    service
-                        .payments
-                        .event_stats
-                        .listed
-                        .fetch_add(event.origin.is_some().into(), Relaxed);
-                    self.handled.insert(event.id);
-                }
-                // Waiting for the repair would hold up the events of all other payments.
-                Err(RetryReason::FileLost) => {
-                    let payment = event.reference;
-                    tracing::error!(
-                        payment,
-                        "payment event skipped, its archive file is lost: run `boxoffice check \
-                         payments` after the repair"
-                    );
-                    self.handled.insert(event.id);
-                }
-                Err(why) => later.push(why),
-            }
         }
-        later
+        events.splice(..0, self.open.clone());
+        let keep_if_open = |event: ProviderEvent| async move {
+            let id = format!("{} about {}", event.id, event.reference);
+            let done = service.run_item(Worker::ProviderReports, id, handle(service, &event)).await;
+            Vec::from_iter((!done.unwrap_or(false)).then_some(event))
+        };
+        self.open = stream::iter(events).map(keep_if_open).buffered(CONCURRENCY).concat().await;
     }
 
     async fn poll_refund(&mut self, service: &Service) {
@@ -175,7 +161,25 @@ impl Follower {
         let Some(PendingRefund { refund, event, order, reference }) = first else { return };
         self.next_refund = RefundId(refund.0.wrapping_add(1));
         // After a failure, it has another turn.
-        let _ = service.sync_refunds(event, order, &reference).await;
+        let work = async { Ok(service.sync_refunds(event, order, &reference).await?) };
+        let _ = service.run_item(Worker::ProviderReports, refund, work).await;
+    }
+}
+
+/// Returns false if it is too early for this event.
+async fn handle(service: &Service, event: &ProviderEvent) -> Result<bool, Failed> {
+    match service.handle_payment_event(event).await {
+        Ok(()) => {
+            service.payments.event_stats.listed.fetch_add(event.origin.is_some().into(), Relaxed);
+            Ok(true)
+        }
+        Err(RetryReason::InProgress) => Ok(false),
+        Err(RetryReason::NoResponse) => {
+            Err(Failed::outage("the provider or a group did not respond"))
+        }
+        Err(RetryReason::FileLost) => {
+            Err(Failed::fault("its archive file is lost: run `boxoffice archive repair`"))
+        }
     }
 }
 

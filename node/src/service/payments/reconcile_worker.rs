@@ -20,11 +20,12 @@ use futures::future::BoxFuture;
 use futures::stream::FuturesUnordered;
 use futures::{FutureExt, StreamExt};
 
+use super::UNDECIDED;
 use super::provider_reports::REQUEST_OWNS_ATTEMPT_MS;
 use super::reconcile::StepOutcome;
-use crate::payments::pacer;
+use crate::payments::{NoResponse, pacer};
 use crate::service::Service;
-use crate::service::workers::{PAUSE, leads};
+use crate::service::workers::{Failed, PAUSE, Retry, Worker, leads};
 
 /// Maximum number of concurrent steps per group in each [`Lane`]. The pacer of the payment provider
 /// limits their rate.
@@ -57,16 +58,6 @@ const RETRY: Duration = Duration::from_millis(250);
 
 /// The longest wait while the provider or the buyer needs more time.
 const WAIT_MAX: Duration = Duration::from_secs(20);
-
-/// The longest waits while the provider does not respond and seats stay pinned. The first one is
-/// short, because usually only single responses are lost. After `LOST_TRIES` attempts (half a
-/// minute) the provider is down, and the second one limits the load from all open jobs.
-const NO_RESPONSE_MAX: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(5));
-const LOST_TRIES: u32 = 16;
-
-/// Number of steps in a row without a response after which an error is logged for the operators,
-/// once.
-const PAGE_AFTER: u32 = 8;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Key {
@@ -137,12 +128,25 @@ impl Job {
         Duration::from_millis(after_ms.saturating_sub(now.since(attempt.begun).0))
     }
 
-    async fn step(self, service: &Service) -> StepOutcome {
-        match self {
-            Self::Attempt(open) => service.reconcile(&open).await,
-            Self::Refund(open) => service.send_refund(&open).await,
-            Self::Backlog(event) => service.refund_next(event, REFUND_NEXT).await,
-        }
+    async fn step(&self, service: &Service) -> Result<StepOutcome, Retry> {
+        let id = std::fmt::from_fn(|id| match self {
+            Self::Attempt(open) => write!(id, "{} of {}", open.attempt.id, open.order),
+            Self::Refund(open) => write!(id, "{} of {}", open.refund.id, open.order),
+            Self::Backlog(event) => write!(id, "the refunds of {event}"),
+        });
+        let work = async {
+            let step = match self {
+                Self::Attempt(open) => service.reconcile(open).await,
+                Self::Refund(open) => service.send_refund(open).await,
+                Self::Backlog(event) => service.refund_next(*event, REFUND_NEXT).await,
+            };
+            match (step, self) {
+                (StepOutcome::NoResponse, _) => Err(NoResponse.into()),
+                (StepOutcome::Waits, Self::Refund(_)) => Err(Failed::fault(UNDECIDED)),
+                _ => Ok(step),
+            }
+        };
+        service.run_item(Worker::Payments, id, work).await
     }
 }
 
@@ -159,9 +163,8 @@ struct Schedule {
 struct Entry {
     stage: Stage,
     next: Instant,
-    /// The result of the last steps, and how many in a row had it.
-    last: StepOutcome,
-    tries: u32,
+    /// How many steps have found that the provider or the buyer needs more time.
+    waits: u32,
     is_running: bool,
     lane: Lane,
 }
@@ -176,8 +179,7 @@ impl Schedule {
             let fresh = || Entry {
                 stage,
                 next: now + job.delay(steady),
-                last: StepOutcome::Moved,
-                tries: 0,
+                waits: 0,
                 is_running: false,
                 lane,
             };
@@ -206,39 +208,22 @@ impl Schedule {
 
     /// Records the result of a step. A job that moved is complete, or has another stage in the next
     /// pass.
-    fn record_result(&mut self, key: Key, step: StepOutcome, now: Instant) {
+    fn record_result(&mut self, key: Key, step: Result<StepOutcome, Retry>, now: Instant) {
         let Some(entry) = self.entries.get_mut(&key) else { return };
         entry.is_running = false;
         self.running[entry.lane as usize] -= 1;
-        if step == StepOutcome::Moved {
-            self.entries.remove(&key);
-            return;
+        match step {
+            Ok(StepOutcome::Moved) => drop(self.entries.remove(&key)),
+            Err(retry) => entry.next = retry.at.into_std(),
+            Ok(_) if entry.lane == Lane::Queued => self.queue_resumes = Some(now + pacer::PAUSE),
+            Ok(_) if entry.stage.attempt == Some(AttemptState::RequiresAction) => {
+                entry.next = now + WAIT_MAX
+            }
+            Ok(_) => {
+                entry.next = now + (RETRY * 2_u32.pow(entry.waits.min(7))).min(WAIT_MAX);
+                entry.waits = entry.waits.saturating_add(1);
+            }
         }
-        if entry.lane == Lane::Queued && step == StepOutcome::Waits {
-            self.queue_resumes = Some(now + pacer::PAUSE);
-            return;
-        }
-
-        // Waiting for a buyer must not continue with the long pauses of a provider that was down
-        // before.
-        entry.tries = if step == entry.last { entry.tries.saturating_add(1) } else { 1 };
-        entry.last = step;
-        if step == StepOutcome::NoResponse && entry.tries == PAGE_AFTER {
-            tracing::error!(
-                ?key,
-                "the payment provider is unreachable: payments and refunds wait until it responds"
-            );
-        }
-
-        let most = match step {
-            StepOutcome::NoResponse if entry.tries <= LOST_TRIES => NO_RESPONSE_MAX.0,
-            StepOutcome::NoResponse => NO_RESPONSE_MAX.1,
-            StepOutcome::Moved | StepOutcome::Waits => WAIT_MAX,
-        };
-        let is_at_bank =
-            step == StepOutcome::Waits && entry.stage.attempt == Some(AttemptState::RequiresAction);
-        entry.next = now
-            + if is_at_bank { most } else { (RETRY * 2_u32.pow(entry.tries.min(8) - 1)).min(most) };
     }
 
     /// When the next job is due. Jobs that wait for others to complete are not included, because
@@ -256,7 +241,7 @@ impl Schedule {
 
 pub async fn run(service: Arc<Service>, group: GroupId) {
     let mut schedule = Schedule::default();
-    let mut running: FuturesUnordered<BoxFuture<'static, (Key, StepOutcome)>> =
+    let mut running: FuturesUnordered<BoxFuture<'static, (Key, Result<StepOutcome, Retry>)>> =
         FuturesUnordered::new();
     let mut polled_at = Instant::now();
     let mut passes = 0_u64;
@@ -279,8 +264,8 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
             biased;
             () = rung => {}
             Some((key, step)) = running.next(), if !running.is_empty() => {
+                has_moved |= matches!(step, Ok(StepOutcome::Moved));
                 schedule.record_result(key, step, Instant::now());
-                has_moved |= step == StepOutcome::Moved;
                 continue;
             }
         }
@@ -360,48 +345,23 @@ mod tests {
 
     #[test]
     fn jobs_without_progress_are_retried_less_and_less_often() {
-        for (step, most) in
-            [(StepOutcome::Waits, WAIT_MAX), (StepOutcome::NoResponse, NO_RESPONSE_MAX.1)]
-        {
-            let mut schedule = Schedule::default();
-            let mut now = Instant::now();
-            let job = || Job::Backlog(EventId(1));
-            let mut waits = Vec::new();
-            for _ in 0..=LOST_TRIES {
-                assert_eq!(count(&mut schedule, job(), now), 1);
-                assert_eq!(count(&mut schedule, job(), now), 0, "it runs already");
-                schedule.record_result(job().key(), step, now);
-                let next = schedule.next().unwrap();
-                waits.push(next - now);
-                assert_eq!(count(&mut schedule, job(), now), 0, "it waits");
-                now = next;
-            }
-            let last = *waits.last().unwrap();
-            assert!(waits.is_sorted() && waits[0] == RETRY && last == most, "{waits:?}");
-            if step == StepOutcome::NoResponse {
-                assert!(
-                    waits[..LOST_TRIES as usize].iter().sum::<Duration>() < Duration::from_secs(35),
-                    "{waits:?}"
-                );
-            }
-            assert_eq!(count(&mut schedule, job(), now), 1);
-            schedule.record_result(job().key(), StepOutcome::Moved, now);
-            assert_eq!(count(&mut schedule, job(), now), 1, "what comes after it is due at once");
-        }
-    }
-
-    #[test]
-    fn a_provider_that_responds_again_is_asked_soon() {
         let mut schedule = Schedule::default();
-        let now = Instant::now();
+        let mut now = Instant::now();
         let job = || Job::Backlog(EventId(1));
-        for _ in 0..20 {
-            schedule.due(vec![job()], now + Duration::from_secs(3600), AT);
-            schedule.record_result(job().key(), StepOutcome::NoResponse, now);
+        let mut waits = Vec::new();
+        for _ in 0..10 {
+            assert_eq!(count(&mut schedule, job(), now), 1);
+            assert_eq!(count(&mut schedule, job(), now), 0, "it runs already");
+            schedule.record_result(job().key(), Ok(StepOutcome::Waits), now);
+            let next = schedule.next().unwrap();
+            waits.push(next - now);
+            assert_eq!(count(&mut schedule, job(), now), 0, "it waits");
+            now = next;
         }
-        assert_eq!(count(&mut schedule, job(), now + Duration::from_secs(3600)), 1);
-        schedule.record_result(job().key(), StepOutcome::Waits, now);
-        assert_eq!(schedule.next(), Some(now + RETRY));
+        assert!(waits.is_sorted() && waits[0] == RETRY && waits[9] == WAIT_MAX, "{waits:?}");
+        assert_eq!(count(&mut schedule, job(), now), 1);
+        schedule.record_result(job().key(), Ok(StepOutcome::Moved), now);
+        assert_eq!(count(&mut schedule, job(), now), 1, "what comes after it is due at once");
     }
 
     #[test]
@@ -409,7 +369,7 @@ mod tests {
         let mut schedule = Schedule::default();
         let now = Instant::now();
         assert_eq!(count(&mut schedule, attempt(1, AttemptState::Unknown, 0), now), 1);
-        schedule.record_result(Key::Attempt(AttemptId(1)), StepOutcome::Waits, now);
+        schedule.record_result(Key::Attempt(AttemptId(1)), Ok(StepOutcome::Waits), now);
         assert_eq!(count(&mut schedule, attempt(1, AttemptState::Unknown, 0), now), 0);
         assert_eq!(count(&mut schedule, attempt(1, AttemptState::Authorized, 0), now), 1);
     }
@@ -445,7 +405,7 @@ mod tests {
             let is_due = count(&mut schedule, Job::Attempt(open.clone()), now) > 0;
             is_due
                 .then(|| {
-                    schedule.record_result(Key::Attempt(AttemptId(1)), StepOutcome::Waits, now)
+                    schedule.record_result(Key::Attempt(AttemptId(1)), Ok(StepOutcome::Waits), now)
                 })
                 .is_some()
         });
@@ -464,7 +424,7 @@ mod tests {
         assert_eq!(second.len(), URGENT_MAX);
         assert!(second.iter().all(|job| job.lane() == Lane::Urgent));
         assert_eq!(schedule.next(), None, "all others wait for these, not for time");
-        schedule.record_result(first[0].key(), StepOutcome::Moved, now);
+        schedule.record_result(first[0].key(), Ok(StepOutcome::Moved), now);
         assert_eq!(schedule.next(), Some(now));
         assert_eq!(schedule.due(captures().collect(), now, AT).len(), 1);
     }
@@ -479,11 +439,11 @@ mod tests {
         let all = URGENT_MAX as u128 + 5;
         assert_eq!(schedule.due(jobs(0..all), now, AT).len(), URGENT_MAX);
         (0..5).for_each(|number| {
-            schedule.record_result(Key::Attempt(AttemptId(number)), StepOutcome::Moved, now)
+            schedule.record_result(Key::Attempt(AttemptId(number)), Ok(StepOutcome::Moved), now)
         });
         assert_eq!(schedule.due(jobs(5..all), now, AT).len(), 5);
         (5..all).for_each(|number| {
-            schedule.record_result(Key::Attempt(AttemptId(number)), StepOutcome::Waits, now)
+            schedule.record_result(Key::Attempt(AttemptId(number)), Ok(StepOutcome::Waits), now)
         });
         schedule.forget_others(&jobs(8..9));
         assert_eq!(schedule.entries.keys().collect::<Vec<_>>(), [&Key::Attempt(AttemptId(8))]);

@@ -211,9 +211,6 @@ impl Service {
         let id = open.refund.id;
         let reports = self.payments.provider.refunds(&open.reference).await?;
         let is_sent = reports.iter().any(|report| report.refund == Some(id));
-        let has_foreign = reports
-            .iter()
-            .any(|report| report.refund.is_none() && report.state != RefundState::Failed);
         self.record_refunds(event, order, reports).await?;
 
         // The refund may have shrunk or ended meanwhile, also under another leader.
@@ -239,13 +236,10 @@ impl Service {
         };
         crash_point!("payment.after_refund_sent");
         match sent {
-            // Together with a refund at the provider, this one may void all tickets. The other one
-            // may have failed since it was listed.
-            Refunding::Created(_) if has_foreign => {
+            // Together with a refund from the provider's dashboard, this one may void all tickets.
+            // That one may have been made, or have failed, since the list above.
+            Refunding::Created(_) => {
                 self.sync_refunds(event, order, reference).await.map(|()| StepOutcome::Moved)
-            }
-            Refunding::Created(report) => {
-                self.record_refunds(event, order, vec![report]).await.map(|()| StepOutcome::Moved)
             }
             Refunding::Undecided => Ok(StepOutcome::Waits),
             Refunding::Refused(code) => {

@@ -5,20 +5,16 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use boxoffice_api::backend::BackendResult;
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::model::queue::drand::{self, Signature};
+use boxoffice_ledger::model::queue::drand;
 use boxoffice_ledger::seats::{EventSale, QueueStep, SeatLedger};
 use boxoffice_ledger::time::{Millis, Now};
 
 use crate::service::Service;
-use crate::service::workers::{context, leads};
+use crate::service::workers::{Failed, Worker, context, leads};
 
 /// The pause between two looks at the queues. drand publishes a value as often.
 const ROUND_PAUSE: Duration = Duration::from_secs(3);
-
-/// The pause after a failure.
-const RETRY: Duration = Duration::from_secs(10);
 
 /// How long it takes until the servers have a new value.
 const PUBLICATION: Millis = Millis::from_secs(2);
@@ -30,22 +26,7 @@ pub async fn run(service: Arc<Service>) {
     loop {
         tokio::time::sleep(ROUND_PAUSE).await;
         for (event, round) in due(&service) {
-            match service.queue.beacon.signature(round).await {
-                Ok(signature) => {
-                    if let Err(failure) = draw(&service, event, signature).await {
-                        tracing::debug!(?failure, %event, "failed to perform a draw, retrying");
-                    }
-                }
-                Err(error) => {
-                    tracing::warn!(
-                        %event,
-                        round,
-                        error = %format!("{error:#}"),
-                        "failed to fetch a value of drand, the draw waits"
-                    );
-                    tokio::time::sleep(RETRY).await;
-                }
-            }
+            let _ = service.run_item(Worker::Draws, event, draw(&service, event, round)).await;
         }
     }
 }
@@ -69,7 +50,11 @@ fn due_in(ledger: &SeatLedger, now: Now) -> Vec<(EventId, u64)> {
     ledger.events().filter_map(due).collect()
 }
 
-async fn draw(service: &Service, event: EventId, signature: Signature) -> BackendResult<()> {
+async fn draw(service: &Service, event: EventId, round: u64) -> Result<(), Failed> {
+    let signature = service.queue.beacon.signature(round).await.map_err(|error| {
+        Failed::outage(format!("failed to fetch round {round} of drand, the draw waits: {error:#}"))
+    })?;
     let command = service.draw_command(event, Some(signature)).await?;
-    service.queue_write(context(), None, command).await.map(drop)
+    service.queue_write(context(), None, command).await?;
+    Ok(())
 }

@@ -11,19 +11,18 @@ use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::merkle::{TILE, Tree};
 use boxoffice_ledger::seats::EventSale;
+use futures::TryFutureExt;
 
 use crate::process::blocking::blocking;
 use crate::queue::join_list::{JoinList, is_kept, tile_name};
 use crate::service::Service;
+use crate::service::workers::{Failed, Worker};
 
 const EVERY: Duration = Duration::from_secs(1);
 
-/// Pause when no other node has a part of a list.
-const RETRY: Duration = Duration::from_secs(10);
-
 /// After this many attempts, parts that no node has are given up: about a minute, in which all
 /// nodes have read their logs.
-const MISSES_MAX: u32 = 6;
+const MISSES_MAX: u32 = 7;
 
 /// How long a node may take to send a tile.
 const TIMEOUT: Duration = Duration::from_secs(10);
@@ -36,11 +35,12 @@ async fn write(service: &Service) {
     loop {
         tokio::time::sleep(EVERY).await;
         let lists = Arc::clone(service.lists());
-        let _ = blocking(move || {
+        let work = blocking(move || {
             lists.write();
             Ok(())
-        })
-        .await;
+        });
+        let _ =
+            service.run_item(Worker::JoinLists, "new joins", work.map_err(Failed::outage)).await;
     }
 }
 
@@ -49,10 +49,8 @@ async fn complete_all(service: &Service) {
     let mut settled = BTreeSet::new();
     // How often in a row the other nodes did not have a part of a list.
     let mut misses = BTreeMap::<EventId, u32>::new();
-    let mut pause = EVERY;
     loop {
-        tokio::time::sleep(pause).await;
-        pause = EVERY;
+        tokio::time::sleep(EVERY).await;
         let mut queues = queues(service);
         // After a start, people wait for the lists of queues that they can join.
         queues.sort_by_cached_key(|(_, event)| service.is_over(*event));
@@ -64,22 +62,12 @@ async fn complete_all(service: &Service) {
             } else if settled.contains(&(event, is_kept)) {
                 continue;
             }
-            match complete_list(
-                service,
-                group,
-                event,
-                is_over,
-                is_kept,
-                misses.entry(event).or_default(),
-            )
-            .await
+            let misses = misses.entry(event).or_default();
+            let work = complete_list(service, group, event, is_over, is_kept, misses);
+            if let Ok(true) =
+                service.run_item(Worker::JoinLists, event, work.map_err(Failed::fault)).await
             {
-                Ok(true) => drop(settled.insert((event, is_kept))),
-                Ok(false) => {}
-                Err(error) => {
-                    tracing::warn!(%event, %error, "join list incomplete, retrying");
-                    pause = RETRY;
-                }
+                settled.insert((event, is_kept));
             }
         }
     }

@@ -11,11 +11,12 @@ use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::QueueCommand;
 use boxoffice_ledger::ids::{EventId, PersonId};
 use boxoffice_ledger::limits::QUEUE_JOINS_MAX;
+use futures::FutureExt;
 use futures::stream::{FuturesUnordered, StreamExt};
 
 use super::joins::Join;
 use crate::service::Service;
-use crate::service::workers::context;
+use crate::service::workers::{Worker, context};
 
 /// The pause before a failed entry is proposed again.
 const RETRY: Duration = Duration::from_millis(100);
@@ -49,7 +50,9 @@ fn by_event(batch: Vec<Join>) -> BTreeMap<EventId, Vec<Join>> {
 /// Adds people to the join list and tells them their places. Returns their number.
 async fn complete(service: &Service, event: EventId, joins: Vec<Join>) -> usize {
     let people: Vec<PersonId> = joins.iter().map(|join| join.person).collect();
-    respond_in_time(joins, add_all(service, event, &people)).await;
+    // After a panic their outcome is unknown, and they ask again.
+    let adding = service.run_item(Worker::Joins, event, add_all(service, event, &people).map(Ok));
+    respond_in_time(joins, adding.map(Result::unwrap_or_default)).await;
     people.len()
 }
 

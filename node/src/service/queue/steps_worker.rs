@@ -5,7 +5,6 @@
 
 use std::sync::Arc;
 
-use boxoffice_api::backend::BackendResult;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::QueueCommand;
 use boxoffice_ledger::ids::EventId;
@@ -14,7 +13,7 @@ use boxoffice_ledger::time::{Now, Timestamp};
 use boxoffice_raft::histogram::Durations;
 
 use crate::service::Service;
-use crate::service::workers::{PAUSE, context, leads};
+use crate::service::workers::{Failed, PAUSE, Worker, context, leads};
 
 /// If more than one percent of the commits take longer, fewer people are let in.
 const SLOW_US: u64 = 50_000;
@@ -41,7 +40,7 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         if !leads(&service, group) {
             continue;
         }
-        let mut due = due(&replica.read(), service.times(group), handle.incarnation());
+        let mut due = due(&service, &replica.read(), service.times(group), handle.incarnation());
         // The catalog knows when a sale ends.
         due.retain(|(event, due)| match due {
             Due::Restored => true,
@@ -63,19 +62,14 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         // The payment provider may accept fewer payments than people want to make.
         let is_slow = is_slow(before.0, commits) || payments != before.1;
         for (event, due) in due {
-            if let Err(failure) = carry_out(&service, event, due, is_slow, status.term).await {
-                tracing::debug!(
-                    ?failure,
-                    %event,
-                    ?due,
-                    "failed to take a step of a queue, retrying"
-                );
-            }
+            let id = format!("{event} at {due:?}");
+            let work = carry_out(&service, event, due, is_slow, status.term);
+            let _ = service.run_item(Worker::QueueSteps, id, work).await;
         }
     }
 }
 
-fn due(ledger: &SeatLedger, now: Now, incarnation: u64) -> Vec<(EventId, Due)> {
+fn due(service: &Service, ledger: &SeatLedger, now: Now, incarnation: u64) -> Vec<(EventId, Due)> {
     let due = |sale: &EventSale| {
         let queue = sale.queue()?;
         if queue.incarnation().number < incarnation {
@@ -88,7 +82,11 @@ fn due(ledger: &SeatLedger, now: Now, incarnation: u64) -> Vec<(EventId, Due)> {
     };
     let ends =
         ledger.events().filter_map(|sale| Some((sale.id(), Due::SalesEnd(sale.waitlist_end()?))));
-    ledger.events().filter_map(due).chain(ends).collect()
+    let queues = ledger.events().filter(|sale| sale.queue().is_some());
+    let steps = queues.filter_map(|sale| {
+        service.compute_item(Worker::QueueSteps, sale.id(), || due(sale)).flatten()
+    });
+    steps.chain(ends).collect()
 }
 
 async fn carry_out(
@@ -97,7 +95,7 @@ async fn carry_out(
     due: Due,
     is_slow: bool,
     term: u64,
-) -> BackendResult<()> {
+) -> Result<(), Failed> {
     let command = match due {
         Due::Restored => {
             QueueCommand::Restored { event, commitment: service.next_commitment(event)? }
@@ -108,7 +106,8 @@ async fn carry_out(
         Due::Step(QueueStep::Admit) => QueueCommand::Admit { event, is_slow },
         Due::SalesEnd(_) => QueueCommand::SalesEnd { event, at: service.sale_end(event) },
     };
-    service.queue_write(context(), None, command).await.map(drop)
+    service.queue_write(context(), None, command).await?;
+    Ok(())
 }
 
 /// The number of slow commits so far, and of all.

@@ -562,15 +562,14 @@ impl Local<'_> {
         self.seats(|ledger| !ledger.open_attempts(1, 0).is_empty()).await
     }
 
-    pub(super) async fn reconcile_all(self) -> BackendResult<Read<Option<u64>>> {
+    pub(super) async fn reconcile_all(self) -> BackendResult<Read<u64>> {
         let attempts =
             self.seats(|ledger| ledger.open_attempts(usize::MAX, usize::MAX)).await?.value;
         let count = attempts.len() as u64;
-        self.done(
-            (!self.service.payments.takes_payments()
-                || self.service.reconcile_open(attempts).await.is_ok())
-            .then_some(count),
-        )
+        if self.service.payments.takes_payments() {
+            self.service.reconcile_open(attempts).await;
+        }
+        self.done(count)
     }
 
     pub(super) async fn pending_refund(

@@ -193,9 +193,8 @@ queries! {
     60 fn await_deliveries() -> Read<()>;
     /// Runs the next step of an attempt, if it is open.
     61 fn reconcile(event: EventId, order: OrderId, attempt: AttemptId) -> Read<StepOutcome>;
-    /// Runs a step of every open attempt, if there is a provider. Returns their number; `None` if
-    /// the provider does not respond.
-    62 fn reconcile_all() -> Read<Option<u64>>;
+    /// Runs a step of every open attempt, if there is a provider. Returns their number.
+    62 fn reconcile_all() -> Read<u64>;
     /// The first refund from this one on that is pending at the provider.
     63 fn pending_refund(from: RefundId) -> Read<Option<PendingRefund>>;
     /// The events whose join lists are kept.

@@ -15,7 +15,7 @@ use boxoffice_ledger::seats::SeatLedger;
 use tokio::time::Instant;
 
 use crate::service::Service;
-use crate::service::workers::{PAUSE, leads, wait_for_work, write};
+use crate::service::workers::{Failed, PAUSE, Worker, leads, wait_for_work, write};
 
 /// A command takes no more records from this size on, so that two commands fit into one entry. A
 /// ticket has about 150 bytes.
@@ -96,11 +96,16 @@ async fn round(service: &Service, group: GroupId, turn: &mut Cursor) -> Option<u
         return Some(0);
     }
 
-    let deliveries = loads.into_iter().map(|load| async move {
-        let command = AccountCommand::Deliver { records: load.records };
-        let written = write::<AccountLedger>(service, load.receiver, &command).await;
-        let arrived = written.is_ok_and(|applied| applied.outcome == AccountOutcome::Done);
-        arrived.then_some(load.cursors)
+    let deliveries = loads.into_iter().map(|load| {
+        let Payload { receiver, records, cursors, .. } = load;
+        let work = async move {
+            let command = AccountCommand::Deliver { records };
+            match write::<AccountLedger>(service, receiver, &command).await?.outcome {
+                AccountOutcome::Done => Ok(cursors),
+                other => Err(Failed::outage(format!("the group replied {other:?}"))),
+            }
+        };
+        service.run_item(Worker::Outbox, format!("{group} to {receiver}"), work)
     });
     let arrived: BTreeMap<u32, u64> =
         futures::future::join_all(deliveries).await.into_iter().flatten().flatten().collect();
@@ -127,6 +132,10 @@ fn take(service: &Service, group: GroupId, turn: &mut Cursor) -> Vec<Payload> {
     let (loads, left_out) = pack(
         sooner.into_iter().chain(later).map(|target| (target, outbox.records(target))),
         receiver,
+        |load, target, records| {
+            let id = std::fmt::from_fn(|id| write!(id, "{group} to slot {target}"));
+            service.compute_item(Worker::Outbox, id, || load.add(target, records));
+        },
     );
     turn.slot = left_out;
     loads
@@ -169,6 +178,7 @@ impl Payload {
 fn pack<'a, R: Iterator<Item = (u64, &'a Delivery)>>(
     waiting: impl Iterator<Item = (u32, R)>,
     receiver: impl Fn(u32) -> GroupId,
+    add: impl Fn(&mut Payload, u32, R),
 ) -> (Vec<Payload>, u32) {
     let mut loads: BTreeMap<GroupId, Vec<Payload>> = BTreeMap::new();
     let mut left_out = None;
@@ -183,10 +193,11 @@ fn pack<'a, R: Iterator<Item = (u64, &'a Delivery)>>(
             of_group.push(Payload { receiver, records: Vec::new(), bytes: 0, cursors: Vec::new() });
         }
         if let Some(load) = of_group.last_mut() {
-            load.add(target, records);
+            add(load, target, records);
         }
     }
-    (loads.into_values().flatten().collect(), left_out.unwrap_or(0))
+    let loads = loads.into_values().flatten().filter(|load| !load.cursors.is_empty());
+    (loads.collect(), left_out.unwrap_or(0))
 }
 
 #[cfg(test)]
@@ -253,8 +264,11 @@ mod tests {
             let left = |slot: u32| (1_u64..).zip(&records).skip(arrived[slot as usize]);
             let waiting =
                 (first..slots).chain(0..first).filter(|slot| left(*slot).next().is_some());
-            let (loads, next) =
-                pack(waiting.map(|slot| (slot, left(slot))), |slot| GroupId(slot % 4));
+            let (loads, next) = pack(
+                waiting.map(|slot| (slot, left(slot))),
+                |slot| GroupId(slot % 4),
+                Payload::add,
+            );
             assert!(
                 loads.len() <= 4 * COMMANDS_MAX && (rounds > 0 || next > 0),
                 "the first round leaves something out"

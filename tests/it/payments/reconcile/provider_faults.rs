@@ -1,6 +1,8 @@
 //! A provider that behaves as Stripe may: it forgets keys, repeats its errors, loses webhooks, and
 //! moves money without being asked.
 
+use std::sync::Arc;
+
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::http::{TIMEOUT, new_key};
@@ -8,7 +10,12 @@ use boxoffice_tests::people;
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
 
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::Notify;
+
 use super::{PRICE, SEATS, Shop};
+use crate::backup::{config_of, write_config};
 
 impl Shop {
     /// Buys two seats, and waits for the capture. Returns the order's id and the provider's id of
@@ -121,7 +128,7 @@ async fn errors_of_the_provider_are_not_declines_and_charge_nothing() {
     );
     let is_logged = async || shop.cluster.log(1).contains("testmode_charges_only").then_some(());
     shop::eventually("the log line", TIMEOUT, is_logged).await;
-    assert!(shop.doctor().contains(&"fail payment provider".to_owned()));
+    assert!(shop.doctor().contains(&"fail payment_account".to_owned()));
 
     shop.control("faults", json!({"key_ttl_ms": 1})).await;
     let _ = shop.pay(&hold, "pm_test_error_after", &new_key()).await.expect(200);
@@ -132,7 +139,7 @@ async fn errors_of_the_provider_are_not_declines_and_charge_nothing() {
         2,
         "the payment was found, and not created again"
     );
-    assert!(!shop.doctor().contains(&"fail payment provider".to_owned()));
+    assert!(!shop.doctor().contains(&"fail payment_account".to_owned()));
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -182,7 +189,7 @@ async fn money_that_moves_at_the_provider_reaches_the_tickets_without_webhooks()
     );
     let problems = shop.doctor();
     assert!(
-        problems.contains(&"fail refunds".to_owned())
+        problems.contains(&"fail refund_failed".to_owned())
             && problems.contains(&"warn disputes".to_owned()),
         "{problems:?}"
     );
@@ -256,4 +263,58 @@ async fn payments_wait_for_the_rate_limit_through_a_restart_unless_they_are_rele
         shop.cluster.provider().ledger().await.iter().filter(|line| line["captured"] != 0).count(),
         1
     );
+}
+
+/// Passes connections on to the provider. It holds back refunds until `gate` has a permit, which it
+/// asks for with `asked`. It drops reads of the provider's events.
+async fn relay(listener: TcpListener, provider: String, asked: Arc<Notify>, gate: Arc<Notify>) {
+    while let Ok((node, _)) = listener.accept().await {
+        let upstream = TcpStream::connect(&provider).await.expect("the provider listens");
+        let (mut requests, mut to_node) = node.into_split();
+        let (mut responses, mut to_provider) = upstream.into_split();
+        tokio::spawn(async move { tokio::io::copy(&mut responses, &mut to_node).await });
+        let (asked, gate) = (Arc::clone(&asked), Arc::clone(&gate));
+        tokio::spawn(async move {
+            let mut bytes = Vec::with_capacity(8192);
+            while requests.read_buf(&mut bytes).await? > 0 && !bytes.starts_with(b"GET /v1/events")
+            {
+                if bytes.starts_with(b"POST /v1/refunds") {
+                    asked.notify_one();
+                    gate.notified().await;
+                }
+                to_provider.write_all(&bytes).await?;
+                bytes.clear();
+            }
+            std::io::Result::Ok(())
+        });
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
+async fn a_refund_from_the_dashboard_that_fails_just_before_ours_voids_no_ticket() {
+    let shop = Shop::open().await;
+    let (order, payment) = shop.buy_two(0, "pm_test_ok").await;
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+    let mut config = config_of(&shop.cluster, 1);
+    let url = format!("http://{}", listener.local_addr().expect("its address"));
+    let provider = config.payment.base_url.replace(url).expect("a URL").replace("http://", "");
+    write_config(&shop.cluster.config(1), &config);
+    let (asked, gate) = <(Arc<Notify>, Arc<Notify>)>::default();
+    tokio::spawn(relay(listener, provider, Arc::clone(&asked), Arc::clone(&gate)));
+    shop.cluster.stop(1).and_then(|()| shop.cluster.spawn(1)).expect("it starts again");
+    shop.cluster.wait_ready().expect("it is ready");
+
+    let goodwill = json!({"amount": PRICE});
+    let _ = shop.coordinator.post(&format!("/order/{order}/refund"), &goodwill).await.expect(201);
+    asked.notified().await;
+    let form = format!("payment_intent={payment}&amount={PRICE}");
+    let theirs = shop.cluster.provider().post_form("/v1/refunds", &form).await;
+    shop.order("their refund", &order, |order| order["refunds"][1].is_object()).await;
+    shop.control("faults", json!({"lost_webhook": 1.0})).await;
+    shop.control("refund", json!({"refund": theirs["id"], "status": "failed"})).await;
+    gate.notify_one();
+    let seen =
+        shop.order("our refund", &order, |order| order["refunds"][0]["state"] == "done").await;
+    assert_eq!(shop.revoked(&seen).await, 0, "{seen}");
 }

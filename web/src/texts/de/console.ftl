@@ -10,6 +10,10 @@ c-shop = Shop
 c-log-in = Melde dich an, um Veranstaltungen zu verwalten.
 c-staff-only = Dieses Konto kann keine Veranstaltungen verwalten. Bitte einen Admin, dich ins Team aufzunehmen, oder melde dich mit einem anderen an.
 c-cannot-log-in = Anmeldung geht nicht? Cluster prüfen
+c-problems = { $count ->
+    [one] Ein Problem muss behoben werden
+   *[other] { $count } Probleme müssen behoben werden
+}
 c-actions = Aktionen
 c-save = Speichern
 c-saved = Gespeichert.

@@ -10,6 +10,10 @@ c-shop = Shop
 c-log-in = Log in to manage events.
 c-staff-only = This account cannot manage events. Ask an admin to add you to the team, or log in with another one.
 c-cannot-log-in = Can’t log in? Check the cluster
+c-problems = { $count ->
+    [one] One problem needs your attention
+   *[other] { $count } problems need your attention
+}
 c-actions = Actions
 c-save = Save
 c-saved = Saved.

@@ -1,0 +1,29 @@
+//! The section `[alerts]`: who hears of a node's problems.
+
+use serde::{Deserialize, Serialize};
+
+use crate::mail::is_site;
+use crate::site::is_email;
+
+#[derive(Clone, Debug, Default, Deserialize, Serialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct Alerts {
+    /// Who gets an e-mail about each new kind of problem, and then one a day. Default:
+    /// `site.contact_email`.
+    pub email: Option<String>,
+    /// The address of a monitor, which the node calls every five minutes while it has no problem.
+    /// `{node}` stands for the node's number.
+    pub ping_url: Option<String>,
+}
+
+impl Alerts {
+    /// All mistakes in the section.
+    pub(crate) fn errors(&self) -> impl Iterator<Item = String> {
+        let email = self.email.as_deref().filter(|email| !is_email(email)).map(|email| {
+            format!("alerts.email = {email:?}: write one e-mail address, such as ops@example.net")
+        });
+        // The URL is not repeated, because it contains a secret.
+        let url = self.ping_url.as_deref().filter(|url| !is_site(url));
+        email.into_iter().chain(url.map(|_| "alerts.ping_url: write https://host/path".into()))
+    }
+}

@@ -1,0 +1,97 @@
+//! Tells the operator of problems: by e-mail, and by no longer calling a monitor. Runs on every
+//! node, and needs no quorum.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+use boxoffice_api::backend::ProblemView;
+use boxoffice_cluster_config::file::Config;
+use boxoffice_ledger::time::{Millis, Timestamp};
+
+use crate::alerts::{self, Mailed};
+use crate::process::blocking::blocking;
+use crate::service::Service;
+use crate::service::workers::{Failed, Worker};
+
+const EVERY: Duration = Duration::from_secs(1);
+const PING_EVERY: Millis = Millis::from_mins(5);
+
+pub struct State {
+    email: Option<String>,
+    ping_url: Option<String>,
+    /// The file of [`Mailed`].
+    file: PathBuf,
+}
+
+impl State {
+    pub fn new(config: &Config) -> Self {
+        let node = config.node.0.to_string();
+        Self {
+            email: config.alerts_email().map(str::to_owned),
+            ping_url: config.alerts.ping_url.as_ref().map(|url| url.replace("{node}", &node)),
+            file: config.data_dir.join("alerts"),
+        }
+    }
+}
+
+pub async fn run(service: Arc<Service>) {
+    let file = service.alerts.file.clone();
+    let mut mailed = blocking(move || Ok(Mailed::read(file))).await.unwrap_or_default();
+    // A problem that keeps its own e-mail from being sent is reported once it is over.
+    let mut unsent = BTreeMap::<String, ProblemView>::new();
+    let standby = service.replicas.standby();
+    let mut pinged_at = Timestamp(0);
+    loop {
+        tokio::time::sleep(EVERY).await;
+        if service.cluster_id().is_none() || standby.is_on() {
+            continue;
+        }
+        service.watch_conditions().await;
+        let now = service.clock();
+        let problems = service.problem_views();
+        let due = problems.iter().filter(|problem| mailed.is_due(&problem.kind, now));
+        unsent.extend(due.map(|problem| (problem.kind.clone(), problem.clone())));
+        if !unsent.is_empty() && tell(&service, unsent.values(), &problems).await {
+            mailed.add(std::mem::take(&mut unsent).into_keys(), now);
+            let copy = mailed.clone();
+            if let Err(error) = blocking(move || copy.write()).await {
+                tracing::warn!(%error, "failed to record an alert, a restart repeats it");
+            }
+        }
+        let is_due = now < pinged_at || now >= pinged_at.plus(PING_EVERY);
+        if let Some(url) =
+            service.alerts.ping_url.as_ref().filter(|_| is_due && problems.is_empty())
+        {
+            // The monitor reports missing calls, so their failure is no problem of its own.
+            let work = async {
+                alerts::ping(url).await.map_err(|error| Failed::fault(error).reported_as(None))
+            };
+            if service.run_item(Worker::Alerts, "the ping", work).await.is_ok() {
+                pinged_at = now;
+            }
+        }
+    }
+}
+
+/// Mails and logs these problems. Returns whether that is done.
+async fn tell(
+    service: &Service,
+    due: impl Iterator<Item = &ProblemView>,
+    current: &[ProblemView],
+) -> bool {
+    let due: Vec<&ProblemView> = due.collect();
+    let work = async {
+        if let Some(to) = service.alerts.email.clone() {
+            let place = format!("{} of {}", service.node, service.cluster.name.0);
+            let sent = service.mail.send(Some(alerts::email(to, &place, &due, current))).await;
+            sent.map_err(|error| Failed::fault(error).reported_as(None))?;
+        }
+        for ProblemView { kind, cause, remedy, .. } in &due {
+            tracing::error!(kind, cause, remedy, "a problem needs an operator");
+        }
+        Ok(())
+    };
+    service.run_item(Worker::Alerts, "the e-mail", work).await.is_ok()
+}
