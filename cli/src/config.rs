@@ -10,6 +10,8 @@ use clap::{Args, Subcommand};
 use serde_json::{Map, Value, json};
 
 use super::terminal::output::{Output, flatten, table};
+use boxoffice_node::backup::location::Location;
+use boxoffice_node::cluster::certificates;
 use boxoffice_node::process::settings;
 
 /// Works with configuration files.
@@ -47,7 +49,7 @@ pub struct ShowArgs {
 /// Runs a command.
 ///
 /// # Errors
-/// When the file cannot be read or is not valid.
+/// When the file cannot be read, or a node would not start with it.
 pub fn run(command: ConfigCommand) -> anyhow::Result<ExitCode> {
     match command {
         ConfigCommand::Check(args) => check(&args.config),
@@ -58,24 +60,13 @@ pub fn run(command: ConfigCommand) -> anyhow::Result<ExitCode> {
 fn check(path: &std::path::Path) -> anyhow::Result<ExitCode> {
     let config = settings::for_this_machine(&settings::sources(path)?)?;
     crate::traces::check_environment()?;
-    boxoffice_node::start::check_data_format(&config.data_dir)?;
-    boxoffice_node::process::secret::read(&config.secret_file)?;
-    boxoffice_node::payments::open(&config, Default::default())?;
-    boxoffice_node::open_mailer(&config)?;
-    for exposed in boxoffice_node::process::permissions::exposed(&config) {
-        eprintln!("note: {exposed}, so other users have access: run chmod go= on it");
+    // systemd runs this before every start. So only what `serve` refuses may fail here.
+    let mut notes = boxoffice_node::start::check(&config)?;
+    notes.extend(certificates::check(&config).unwrap_or_else(|error| vec![format!("{error:#}")]));
+    if let Err(error) = Location::of_config(&config.backup, &config.data_dir) {
+        notes.push(format!("backups will fail: {error:#}"));
     }
-
-    for warning in boxoffice_node::check_beacon(&config.beacon)?
-        .into_iter()
-        .map(String::from)
-        .chain(config.limits.warnings())
-    {
-        eprintln!("note: {warning}");
-    }
-    boxoffice_node::backup::location::Location::of_config(&config.backup, &config.data_dir)?;
-    config.media.s3.as_ref().map(boxoffice_node::media::open_bucket).transpose()?;
-    for note in boxoffice_node::cluster::certificates::check(&config)? {
+    for note in notes {
         eprintln!("note: {note}");
     }
     eprintln!(

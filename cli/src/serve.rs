@@ -73,7 +73,6 @@ pub fn run(args: &ServeArgs) -> anyhow::Result<ExitCode> {
 }
 
 fn serve(config: Config, until_stdin_closes: bool) -> anyhow::Result<ExitCode> {
-    boxoffice_node::backup::restore::check_complete(&config.data_dir)?;
     boxoffice_node::process::scheduling::favour_throughput();
     boxoffice_node::process::files::raise_limit();
     let runtime = boxoffice_node::process::scheduling::http_runtime(

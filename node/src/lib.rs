@@ -31,7 +31,6 @@ mod tickets;
 pub use accounts::credentials::first_admin_token;
 pub use catalog::event_lists::local_time;
 pub use mail::open as open_mailer;
-pub use queue::beacon::check as check_beacon;
 pub use service::catalog::search_worker::local_day;
 pub use service::workers::Worker;
 pub use texts::Texts;

@@ -57,22 +57,37 @@ pub fn run(config: Config, stop: BoxFuture<'static, ()>) -> BoxFuture<'static, a
     Box::pin(start(config, stop))
 }
 
+/// Checks the settings, the files that they name, and the data directory. Returns warnings. Every
+/// start begins with this, so `config check` cannot refuse a node that would start.
+///
+/// # Errors
+/// When the node cannot start. The error says what to correct.
+pub fn check(config: &Config) -> anyhow::Result<Vec<String>> {
+    crate::backup::restore::check_complete(&config.data_dir)?;
+    check_data_format(&config.data_dir)?;
+    Keyring::new(&secret::read(&config.secret_file)?, &config.tickets)?;
+    Certificates::open(config)?;
+    payments::open(config, Default::default())?;
+    mail::open(config)?;
+    config.media.s3.as_ref().map(crate::media::open_bucket).transpose()?;
+
+    let exposed = crate::process::permissions::exposed(config).into_iter();
+    Ok(exposed
+        .map(|exposed| format!("{exposed}, so other users have access: run chmod go= on it"))
+        .chain(crate::queue::beacon::check(&config.beacon)?.map(String::from))
+        .chain(config.limits.warnings())
+        .collect())
+}
+
 async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<()> {
-    check_may_start(&config)?;
+    for warning in check(&config)? {
+        tracing::warn!("{warning}");
+    }
+    check_member(&config)?;
     let secret = secret::read(&config.secret_file)?;
     std::fs::create_dir_all(&config.data_dir).with_context(|| {
         format!("cannot create the data directory {}", config.data_dir.display())
     })?;
-    for exposed in crate::process::permissions::exposed(&config) {
-        tracing::warn!(%exposed, "other users have access: run chmod go= on it");
-    }
-    for warning in crate::queue::beacon::check(&config.beacon)?
-        .into_iter()
-        .map(String::from)
-        .chain(config.limits.warnings())
-    {
-        tracing::warn!("{warning}");
-    }
     let door = reserve(&config.http)
         .await
         .with_context(|| format!("cannot listen for HTTP on {}", config.http))?;
@@ -327,13 +342,8 @@ pub fn check_data_format(data_dir: &std::path::Path) -> anyhow::Result<()> {
         .with_context(context)
 }
 
-/// Checks that this node may start: this version can read its data directory, and it is a founder
-/// or `boxoffice cluster join` prepared the directory.
-///
-/// # Errors
-/// When it may not. The error says what to do.
-pub fn check_may_start(config: &Config) -> anyhow::Result<()> {
-    check_data_format(&config.data_dir)?;
+/// Checks that this node is a founder, or that `boxoffice cluster join` prepared its directory.
+fn check_member(config: &Config) -> anyhow::Result<()> {
     ensure!(
         config.is_founder() || is_prepared(&RealDisk, &config.data_dir),
         "node {} is not a member of the cluster, and {} was not prepared for joining it: ask an \

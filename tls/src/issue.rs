@@ -22,8 +22,9 @@ use crate::{TlsError, now_s};
 const BEGINS_BEFORE_S: u64 = 86_400;
 /// Default validity of a CA, in days.
 pub const CA_DAYS: u32 = 3_650;
-/// Default validity of a node's certificate, in days.
-pub const NODE_DAYS: u32 = 365;
+/// Default validity of a node's certificate, in days. It is longer than that of any CA, so the
+/// certificate ends with its CA.
+pub const NODE_DAYS: u32 = 36_500;
 
 /// A folder with a CA.
 #[derive(Clone, Debug)]

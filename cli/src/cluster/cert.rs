@@ -81,10 +81,11 @@ pub struct NodeArgs {
     /// A name or an address where clients reach the node, for HTTPS. Can be given several times.
     #[arg(long, value_name = "HOST")]
     host: Vec<String>,
-    /// How long it is valid, in days; at most as long as the CA.
+    /// How long it is valid, in days. By default, and at most, as long as the CA.
     #[arg(
         long,
         default_value_t = NODE_DAYS,
+        hide_default_value = true,
         value_parser = clap::value_parser!(u32).range(1..=36_500)
     )]
     days: u32,
@@ -101,10 +102,11 @@ pub struct RenewArgs {
     /// The node's number.
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..))]
     node: u64,
-    /// How long it is valid, in days; at most as long as the CA.
+    /// How long it is valid, in days. By default, and at most, as long as the CA.
     #[arg(
         long,
         default_value_t = NODE_DAYS,
+        hide_default_value = true,
         value_parser = clap::value_parser!(u32).range(1..=36_500)
     )]
     days: u32,

@@ -46,15 +46,6 @@ pub fn check_machine(path: &Path) -> Vec<Finding> {
             .into_iter()
             .map(|detail| Finding::new(Verdict::Warn, "networks", HERE, detail, advice)),
     );
-    if let Err(error) = boxoffice_node::start::check_data_format(&config.data_dir) {
-        findings.push(Finding::new(
-            Verdict::Fail,
-            "data format",
-            HERE,
-            format!("{error:#}"),
-            "see docs/formats.md",
-        ));
-    }
     findings.extend(disk(&config.data_dir));
     findings.push(folders(&config));
     findings.push(files());
@@ -63,11 +54,8 @@ pub fn check_machine(path: &Path) -> Vec<Finding> {
 }
 
 fn configuration(config: &Config, path: &Path) -> Finding {
-    match boxoffice_node::process::secret::read(&config.secret_file)
-        .and_then(|_| boxoffice_node::payments::open(config, Default::default()))
-        .and_then(|_| boxoffice_node::Texts::of(&config.site.language).map(|_| ()))
-    {
-        Ok(()) => Finding::new(
+    match boxoffice_node::start::check(config) {
+        Ok(_) => Finding::new(
             Verdict::Ok,
             "configuration",
             HERE,

@@ -76,7 +76,8 @@ impl Certificates {
 /// Checks the certificates of a configuration, and returns warnings.
 ///
 /// # Errors
-/// When a node would not start with them, or a peer or client would reject them.
+/// When they cannot be loaded, or a peer or client would reject them. A node starts in the second
+/// case.
 pub fn check(config: &Config) -> anyhow::Result<Vec<String>> {
     let certificates = Certificates::open(config)?;
     let now = now_s();

@@ -269,6 +269,7 @@ fn certificates_are_created_checked_and_renewed_by_commands() {
          box1.example.net -o json",
     );
     assert_eq!(made["names"], serde_json::json!(["node-1.arena", "box1.example.net"]));
+    assert_eq!(made["not_after"], ca["not_after"]);
     assert_eq!(made["addresses"], serde_json::json!(["10.0.0.1"]));
     for key in ["ca.key", "n1.key"] {
         assert_eq!(mode(&scratch.path().join("certs").join(key)), 0o600);
@@ -330,7 +331,9 @@ fn certificates_are_created_checked_and_renewed_by_commands() {
         .make_node(1, &["node-1.arena".to_owned()], past, Existing::Replace)
         .expect("a certificate");
     shell.configure("127.0.0.1:2", &peers(1));
-    assert!(shell.complaint("config check --config n1.toml").contains("expired 3 days ago"));
+    let checked = shell.run("config check --config n1.toml");
+    let notes = String::from_utf8_lossy(&checked.stderr);
+    assert!(checked.status.success() && notes.contains("expired 3 days ago"), "{notes}");
     fs::set_permissions(folder.node(1).own.key, fs::Permissions::from_mode(0o644))
         .expect("changed");
     assert!(shell.complaint("config check --config n1.toml").contains("chmod 600"));
