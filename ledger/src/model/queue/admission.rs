@@ -3,7 +3,8 @@
 //! whose turn has come really enter (`docs/queue.md`).
 //!
 //! Time is counted in steps, which happen once a second while the sale is on. So a pause of the
-//! sale or a failed leader takes nothing from anyone's session.
+//! sale or a failed leader takes nothing from anyone's session. They also rest while the
+//! queue is idle, so that it costs no writes.
 
 use super::{FIRST_LATE, QueueTerms, people_before, seconds};
 use crate::time::{Millis, Steady};
@@ -137,6 +138,17 @@ impl Admission {
         self.second = self.second.saturating_add(1);
         self.past.rotate_left(1);
         *self.current() = Second::default();
+    }
+
+    /// Whether nothing has happened in the remembered seconds, and a step would let nobody in.
+    pub(crate) fn is_idle(&self, terms: &QueueTerms, crowd: &AdmissionInputs) -> bool {
+        let [ended @ .., current] = &self.past;
+        let quiet = Second { below: crowd.below(self.threshold), ..Second::default() };
+        let is_anyone_waiting = self.threshold < FIRST_LATE.saturating_add(crowd.late);
+        self.second > seconds(terms.spread)
+            && current.entered == 0
+            && ended.iter().all(|second| *second == quiet)
+            && (!is_anyone_waiting || crowd.is_paused || self.next_people(terms, crowd) == 0)
     }
 
     /// How many people's turn comes now.

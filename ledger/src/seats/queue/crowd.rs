@@ -8,7 +8,7 @@ use core::cmp::Reverse;
 use super::{Queue, QueueEntry, QueueState};
 use crate::cow::CowSet;
 use crate::ids::{PersonId, UserId};
-use crate::model::queue::{AdmissionInputs, buyers_for};
+use crate::model::queue::{AdmissionInputs, SESSIONS_MAX, buyers_for};
 use crate::outcome::SeatOutcome;
 use crate::seats::event::EventSale;
 use crate::seats::payments::pay::{Decision, wrong};
@@ -75,6 +75,25 @@ impl EventSale {
         let ordinary = self.ordinary_free();
         let are_gone = ordinary == 0 && (self.totals.held == 0 || queue.waitlist_from.is_some());
         if are_gone { self.totals.available } else { ordinary }
+    }
+
+    /// Whether a step of the admission would only count a second that nobody needs. The leader
+    /// then proposes none, although the ledger would accept it.
+    pub fn is_admission_idle(&self) -> bool {
+        let Some(queue) = self.queue() else { return true };
+        let admission = &queue.admission;
+        let crowd = self.admission_inputs(queue, false);
+        let longest = queue.terms.session_seconds().saturating_mul(SESSIONS_MAX);
+        let mut recent = (0..queue.entries.len() as u32)
+            .rev()
+            .map_while(|at| queue.entries.get(&at))
+            .take_while(|entry| entry.second.saturating_add(longest) > admission.second);
+        // While people await their turn, each step would defer the waiting list again.
+        let is_waitlist_near = queue.waitlist_from.is_some_and(|from| from > admission.second)
+            && !admission.is_awaited(&crowd);
+        admission.is_idle(&queue.terms, &crowd)
+            && !is_waitlist_near
+            && recent.all(|entry| entry.until <= admission.second)
     }
 
     /// What decides the next step of the admission.

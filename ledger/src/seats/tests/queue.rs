@@ -200,3 +200,45 @@ fn damage_to_a_queue_in_memory_is_noticed() {
     wound(|queue| queue.entries.get_mut(&1).unwrap().has_held = true);
     wound(|queue| assert!(queue.entries.remove(&0).is_some()));
 }
+
+#[test]
+fn the_admission_rests_unless_somebody_is_waiting_or_inside() {
+    let event = EVENT;
+    let mut ledger = on_sale(terms(), 20, 20, queue_scenario()[..1].to_vec());
+    let mut at = Timestamp(200_000_000);
+    // Returns the number of steps from a command until the next rest.
+    let mut steps_after = |command: QueueCommand| {
+        let mut next = Some(command);
+        let mut steps = 0;
+        while let Some(command) = next.filter(|_| steps < 5_000) {
+            at = at.plus(Millis::from_secs(1));
+            let reply = ledger.apply(at, &SeatCommand::Queue(command), &mut Vec::new());
+            assert!(!matches!(reply.outcome, SeatOutcome::Rejected(_)), "{reply:?}");
+            let is_idle = ledger.event(event).unwrap().is_admission_idle();
+            next = (!is_idle).then_some(QueueCommand::Admit { event, is_slow: true });
+            steps += u32::from(!is_idle);
+        }
+        steps
+    };
+    let control = |number, action| QueueCommand::Control {
+        request: request(number),
+        event,
+        action,
+        reason: "test".into(),
+    };
+    assert_eq!(steps_after(QueueCommand::Close { event }), 2, "the spread, and a first turn");
+    assert_eq!(steps_after(control(301, QueueAction::Pause)), 0);
+
+    let people = (1..=1_000).map(PersonId).collect();
+    assert!(steps_after(QueueCommand::Join { event, people }) < 200, "nobody's turn can come");
+    assert!(steps_after(control(302, QueueAction::Resume)) < 5_000, "everybody's turn comes");
+    let enter = QueueCommand::Enter {
+        event,
+        person: PersonId(1_000),
+        number: 999,
+        user: USER,
+        proof: Identity::Account,
+        origin: None,
+    };
+    assert_eq!(steps_after(enter), 600, "the session");
+}

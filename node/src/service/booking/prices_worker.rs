@@ -31,7 +31,9 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         };
         let open: Vec<EventId> =
             replica.read().events().filter(is_open).map(EventSale::id).collect();
-        for event in open.into_iter().take_while(|_| leads(&service, group)) {
+        // Only the catalog knows when a sale ends.
+        let open = open.into_iter().filter(|event| !service.is_over(*event));
+        for event in open.take_while(|_| leads(&service, group)) {
             let _ = service.run_item(Worker::Prices, event, reprice(&service, event)).await;
         }
     }

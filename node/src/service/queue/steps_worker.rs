@@ -1,7 +1,7 @@
 //! Proposes the steps of queues that are due: the watch over the last minute of early joining, the
-//! close, the draw, and one step of the admission per second. Also tells waiting lists that the end
-//! of their sale was moved. Runs on the leader of each event group. The ledger checks that a step
-//! is due, so proposing it twice changes nothing.
+//! close, the draw, and one step of the admission per second, unless it is idle. Also tells waiting
+//! lists that the end of their sale was moved. Runs on the leader of each event group. The ledger
+//! checks that a step is due, so proposing it twice changes nothing.
 
 use std::sync::Arc;
 
@@ -78,7 +78,8 @@ fn due(service: &Service, ledger: &SeatLedger, now: Now, incarnation: u64) -> Ve
         let step = sale.queue_step(now)?;
         // The draw takes place with the beacon's value: see `draw_worker.rs`, or staff enter it.
         let waits = step == QueueStep::Draw && queue.terms().beacon.is_some();
-        (!waits).then_some((sale.id(), Due::Step(step)))
+        let is_idle = step == QueueStep::Admit && sale.is_admission_idle();
+        (!waits && !is_idle).then_some((sale.id(), Due::Step(step)))
     };
     let ends =
         ledger.events().filter_map(|sale| Some((sale.id(), Due::SalesEnd(sale.waitlist_end()?))));
