@@ -221,8 +221,9 @@ pub trait PaymentProvider: Send + Sync + 'static {
     async fn list(&self, since_s: u64, after: Option<&str>) -> Result<Payments, NoResponse>;
 
     /// What happened after `cursor`, which is empty at first. If the provider no longer has all
-    /// these events, the next pages describe every object that it created since `since_s` instead.
-    async fn events(&self, cursor: &str, since_s: u64) -> Result<Events, NoResponse>;
+    /// these events, the next pages describe every object that can have changed since then instead.
+    /// `since_s` is before the cluster's first payment. Times are seconds since the Unix epoch.
+    async fn events(&self, cursor: &str, since_s: u64, now_s: u64) -> Result<Events, NoResponse>;
 
     /// Verifies and parses a webhook message: its raw body and signature header, at `now_s` seconds
     /// since the Unix epoch. `None` if it does not concern this cluster.

@@ -55,7 +55,7 @@ impl PaymentProvider for NoProvider {
         Err(NoResponse)
     }
 
-    async fn events(&self, _cursor: &str, _since_s: u64) -> Result<Events, NoResponse> {
+    async fn events(&self, _cursor: &str, _: u64, _: u64) -> Result<Events, NoResponse> {
         Err(NoResponse)
     }
 

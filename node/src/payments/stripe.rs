@@ -378,8 +378,8 @@ impl PaymentProvider for StripeProvider {
         Ok(Payments { payments, next: page.next })
     }
 
-    async fn events(&self, cursor: &str, since_s: u64) -> Result<Events, NoResponse> {
-        events::after(&self.wire, &self.cluster, cursor, since_s).await
+    async fn events(&self, cursor: &str, since_s: u64, now_s: u64) -> Result<Events, NoResponse> {
+        events::after(&self.wire, &self.cluster, cursor, since_s, now_s).await
     }
 
     fn receive(

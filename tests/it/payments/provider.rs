@@ -129,10 +129,11 @@ impl Bench {
     }
 
     /// Reads the provider's events to their end. Returns what they are about, and moves the cursor.
-    async fn follow(&self, cursor: &mut String) -> Vec<Subject> {
+    async fn follow(&self, cursor: &mut String, in_days: u64) -> Vec<Subject> {
+        let now_s = jiff::Timestamp::now().as_second().unsigned_abs() + in_days * 86_400;
         let mut all = Vec::new();
         loop {
-            let page = self.stripe.events(cursor, 0).await.expect("a response");
+            let page = self.stripe.events(cursor, 0, now_s).await.expect("a response");
             all.extend(page.events.into_iter().map(|event| event.about));
             *cursor = page.next;
             if !page.has_more {
@@ -274,15 +275,15 @@ async fn payments_and_refunds_have_amounts_that_stripe_accepts() {
 async fn no_event_is_skipped_even_if_the_provider_has_deleted_it() {
     let bench = bench(Vec::new());
     let mut cursor = String::new();
-    assert_eq!(bench.follow(&mut cursor).await, []);
+    assert_eq!(bench.follow(&mut cursor, 0).await, []);
     // More than a page, before there is a cursor and after.
     for numbers in [0..105, 105..210] {
         for number in numbers {
             bench.decided(&charge(number, "pm_test_ok")).await;
         }
-        assert_eq!(bench.follow(&mut cursor).await, vec![Subject::Attempt(AUTHORIZED); 105]);
+        assert_eq!(bench.follow(&mut cursor, 0).await, vec![Subject::Attempt(AUTHORIZED); 105]);
     }
-    assert_eq!(bench.follow(&mut cursor).await, []);
+    assert_eq!(bench.follow(&mut cursor, 0).await, []);
     bench.captured(&charge(500, "pm_test_dispute")).await;
     bench.captured(&charge(0, "pm_test_ok")).await;
     assert_eq!(bench.refund(&charge(0, "pm_test_ok"), 1, 700).await, Ok(RefundState::Done));
@@ -291,10 +292,15 @@ async fn no_event_is_skipped_even_if_the_provider_has_deleted_it() {
         (bench.provider.client().get("/v1/events").await.body["data"] == json!([])).then_some(())
     };
     shop::eventually("the end of all events", TIMEOUT, has_expired).await;
-    let swept = bench.follow(&mut cursor).await;
-    assert!(matches!(&swept[211..], [Subject::Refund(refund), Subject::Dispute(dispute)]
-        if refund.amount == 700 && dispute.state == DisputeState::Open));
-    assert_eq!(bench.follow(&mut cursor).await, [], "only once");
+    // Payments are read after an outage, as far as they can have news, and not after quiet days.
+    let [mut early, mut late] = [cursor.clone(), cursor];
+    for (is_early, in_days, payments) in [(true, 20, 0), (true, 60, 0), (false, 40, 211)] {
+        let cursor = if is_early { &mut early } else { &mut late };
+        let swept = bench.follow(cursor, in_days).await;
+        assert!(matches!(&swept[payments..], [Subject::Refund(refund), Subject::Dispute(dispute)]
+            if refund.amount == 700 && dispute.state == DisputeState::Open));
+        assert_eq!(bench.follow(cursor, in_days).await, [], "only once");
+    }
 }
 
 #[tokio::test]

@@ -228,7 +228,7 @@ impl PaymentProvider for Provider {
         Ok(Payments::default())
     }
 
-    async fn events(&self, cursor: &str, _since_s: u64) -> Result<Events, NoResponse> {
+    async fn events(&self, cursor: &str, _: u64, _: u64) -> Result<Events, NoResponse> {
         let event = |(place, payment): (usize, &Payment)| ProviderEvent {
             id: place.to_string(),
             reference: place.to_string(),

@@ -77,7 +77,8 @@ pub async fn run(
         pacer: Arc::default(),
         standby: Standby::default(),
     })?;
-    let start = stripe.events("", 0).await.map_err(|_| {
+    // The time is always 0 here, so that no cursor is too old.
+    let start = stripe.events("", 0, 0).await.map_err(|_| {
         anyhow!("cannot read the events at {base_url}: check the network and the key")
     })?;
     let mut list = Checklist { stripe, total, results: Vec::new() };
@@ -224,7 +225,7 @@ impl Checklist {
         self.record("the key can read disputes", disputes.is_empty(), &disputes);
         let since = Instant::now();
         loop {
-            let events = self.stripe.events(cursor, 0).await?.events;
+            let events = self.stripe.events(cursor, 0, 0).await?.events;
             let ours: Vec<Subject> = events
                 .into_iter()
                 .filter(|event| event.reference == reference)

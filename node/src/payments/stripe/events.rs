@@ -1,8 +1,9 @@
 //! Stripe's events, from webhooks and from its list.
 //!
-//! A cursor is the id of the last handled event. Stripe keeps events for 30 days. If it no longer
-//! has that one, a sweep reads the lists of intents, refunds and disputes instead, with cursors of
-//! the form `list/last object/event at which the sweep began`.
+//! A cursor is `event@day`: the last handled event, and the day on which the list was last read to
+//! its end. Stripe keeps events for 30 days. If it no longer has that one, a sweep reads the lists
+//! of intents, refunds and disputes instead, as far back as something can have changed since that
+//! day. Its cursors are `list/last object/event@day/cursor after the sweep`.
 
 use serde_json::Value;
 
@@ -31,8 +32,14 @@ const TYPES: [&str; 12] = [
     "charge.dispute.closed",
 ];
 
-/// The lists of a sweep, in order.
-const SWEPT: [&str; 3] = [INTENTS, REFUNDS, DISPUTES];
+const DAY_S: u64 = 86_400;
+
+/// For how many days the list certainly keeps an event, whatever the clocks say.
+const KEPT_DAYS: u64 = 28;
+
+/// The lists of a sweep, in order, each with the days for which an object can have news after its
+/// creation. Intents that stay undecided for longer are open in the ledger, which asks for them.
+const SWEPT: [(&str, u64); 3] = [(INTENTS, 1), (REFUNDS, 60), (DISPUTES, 365)];
 
 /// See [`PaymentProvider::receive`](crate::payments::PaymentProvider::receive). Without secrets, no
 /// message is accepted.
@@ -55,52 +62,73 @@ pub async fn after(
     cluster: &str,
     cursor: &str,
     since_s: u64,
+    now_s: u64,
 ) -> Result<Events, NoResponse> {
-    if let [list, last, began] = cursor.split('/').collect::<Vec<_>>()[..] {
-        return sweep(wire, cluster, (list.parse().unwrap_or(0), last, began), since_s).await;
+    let today = now_s / DAY_S;
+    if let [list, last, from, then] = cursor.split('/').collect::<Vec<_>>()[..] {
+        let (_, day) = position(from, today, since_s);
+        return sweep(wire, cluster, (list.parse().unwrap_or(0), last), day, then).await;
     }
+    let (event_id, day) = position(cursor, today, since_s);
+    let is_recent = today.saturating_sub(day) <= KEPT_DAYS;
+    let start_sweep = |list: usize, then: String| {
+        Ok(Events { events: Vec::new(), next: format!("{list}//@{day}/{then}"), has_more: true })
+    };
     let types = TYPES.map(|kind| ("types[]", kind));
     let query: Vec<_> = types
         .into_iter()
-        .chain((!cursor.is_empty()).then_some(("ending_before", cursor)))
+        .chain((!event_id.is_empty()).then_some(("ending_before", event_id)))
         .collect();
-    let page = wire.list(EVENTS, &query, None).await?;
-
-    // Without a cursor, the page has the newest events, and any further ones are older.
-    let Some(page) = page.filter(|page| !cursor.is_empty() || page.next.is_none()) else {
-        let newest = wire.list(EVENTS, &types, None).await?.ok_or(NoResponse)?;
-        let began = newest.objects.first().map(reading::id).transpose()?.unwrap_or_default();
-        tracing::info!(
-            "no position in the payment provider's list of events, reading all payments instead"
-        );
-        return Ok(Events { events: Vec::new(), next: format!("0//{began}"), has_more: true });
+    let page = match wire.list(EVENTS, &query, None).await? {
+        // Without an event, the page has the newest ones, and any further ones are older.
+        Some(page) if !event_id.is_empty() || (is_recent && page.next.is_none()) => page,
+        // The shop was quiet, and every event that is left is new. Refunds and disputes are few,
+        // and nothing else would find them, so they are read in any case.
+        None if is_recent && !event_id.is_empty() => return start_sweep(1, format!("@{day}")),
+        _ => {
+            let newest = wire.list(EVENTS, &types, None).await?.ok_or(NoResponse)?;
+            let began = newest.objects.first().map(reading::id).transpose()?.unwrap_or_default();
+            tracing::info!(
+                days = today.saturating_sub(day),
+                "no position in the payment provider's list of events, reading its payments instead"
+            );
+            return start_sweep(0, format!("{began}@{today}"));
+        }
     };
-    let next = page.objects.first().map(reading::id).transpose()?.unwrap_or(cursor).to_owned();
+    let newest = page.objects.first().map(reading::id).transpose()?.unwrap_or(event_id);
+    let has_more = page.next.is_some();
+    let next = format!("{newest}@{}", if has_more { day } else { today });
     let events = page.objects.iter().rev().filter_map(|message| {
         event(reading::id(message).ok()?, &message["data"]["object"], cluster)
     });
-    Ok(Events { events: events.collect(), next, has_more: page.next.is_some() })
+    Ok(Events { events: events.collect(), next, has_more })
 }
 
-/// The next page of a sweep, with each object as an event.
+/// The event and the day of a cursor, in days since the Unix epoch. If the day is missing, or from
+/// a clock that was ahead, it is that of `since_s`.
+fn position(cursor: &str, today: u64, since_s: u64) -> (&str, u64) {
+    let (event_id, day) = cursor.split_once('@').unwrap_or((cursor, ""));
+    (event_id, day.parse().ok().filter(|day| *day <= today + 1).unwrap_or(since_s / DAY_S))
+}
+
+/// The next page of a sweep over what can have changed since `day`, with each object as an event.
 async fn sweep(
     wire: &Wire,
     cluster: &str,
-    (list, last, began): (usize, &str, &str),
-    since_s: u64,
+    (list, last): (usize, &str),
+    day: u64,
+    then: &str,
 ) -> Result<Events, NoResponse> {
-    let Some(path) = SWEPT.get(list) else {
-        return Ok(Events { events: Vec::new(), next: began.to_owned(), has_more: true });
+    let Some((path, days)) = SWEPT.get(list) else {
+        return Ok(Events { events: Vec::new(), next: then.to_owned(), has_more: true });
     };
+    let cursor = |list: usize, last: &str| format!("{list}/{last}/@{day}/{then}");
+    let since_s = day.saturating_sub(*days) * DAY_S;
     let last = Some(last).filter(|last| !last.is_empty());
     let Some(page) = wire.list(path, &[("created[gte]", &since_s.to_string())], last).await? else {
         // The last object is unknown, such as after a change of the account: read this list again.
         return last
-            .map(|_| Events {
-                events: Vec::new(),
-                next: format!("{list}//{began}"),
-                has_more: true,
-            })
+            .map(|_| Events { events: Vec::new(), next: cursor(list, ""), has_more: true })
             .ok_or(NoResponse);
     };
     let events = page
@@ -108,9 +136,7 @@ async fn sweep(
         .iter()
         .filter_map(|object| event(reading::id(object).ok()?, object, cluster))
         .collect();
-    let next = page
-        .next
-        .map_or_else(|| format!("{}//{began}", list + 1), |last| format!("{list}/{last}/{began}"));
+    let next = page.next.map_or_else(|| cursor(list + 1, ""), |last| cursor(list, &last));
     Ok(Events { events, next, has_more: true })
 }
 

@@ -113,10 +113,11 @@ impl Follower {
                 catalog.events().next().map(|event| event.id.made_at_ms()),
             )
         };
-        let since_s = (first_event_ms.unwrap_or(u64::MAX).min(service.clock().as_millis()) / 1000)
-            .saturating_sub(CLOCKS_S);
+        let now_s = service.clock().as_millis() / 1000;
+        let since_s =
+            first_event_ms.map_or(now_s, |ms| now_s.min(ms / 1000)).saturating_sub(CLOCKS_S);
         let cursor = self.ahead.clone().unwrap_or(cursor);
-        let page = service.payments.provider.events(&cursor, since_s).await?;
+        let page = service.payments.provider.events(&cursor, since_s, now_s).await?;
         self.handle(service, page.events).await;
         if !page.has_more {
             *service.payments.event_stats.caught_up_at.lock() = Some(Instant::now());

@@ -82,8 +82,8 @@ impl PaymentProvider for PlantedProvider {
         self.0.list(since_s, after).await
     }
 
-    async fn events(&self, cursor: &str, since_s: u64) -> Result<Events, NoResponse> {
-        let mut page = self.0.events(cursor, since_s).await?;
+    async fn events(&self, cursor: &str, since_s: u64, now_s: u64) -> Result<Events, NoResponse> {
+        let mut page = self.0.events(cursor, since_s, now_s).await?;
         page.events.retain(|_| !has("events-ignored"));
         Ok(page)
     }
