@@ -5,7 +5,7 @@
 //! has expired. The key after the newest is already valid, so a node that has not learned of a
 //! rotation accepts tokens from the nodes that have. One more key is for holders of the cluster's
 //! secret (the command line), who do not know the epoch. Its tokens end with the next rotation, by
-//! their time of issue.
+//! their time of issue. It is the only one that a restored copy shares with its original.
 //!
 //! The signature of a token is verified once. The result is cached until the token expires, so the
 //! hot path costs one hash and one look-up.
@@ -23,6 +23,7 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
+use boxoffice_cluster_config::ids::ClusterId;
 use boxoffice_ledger::catalog::KeyEpoch;
 use boxoffice_ledger::command::{Role, Scope, Scopes};
 use boxoffice_ledger::ids::{SessionId, UserId};
@@ -111,22 +112,27 @@ impl Tokens {
             secret: *secret,
             standing: SigningKey::cluster_key(secret)?,
             queues: SigningKey::queue_key(secret)?,
-            ring: RwLock::new(Arc::new(Ring::new(secret, &[KeyEpoch::default()])?)),
+            ring: RwLock::new(Arc::new(Ring::new(secret, None, &[KeyEpoch::default()])?)),
             validation,
             cache_key: blake3::derive_key("boxoffice 2026 token cache", secret),
             seen: (0..SHARDS).map(|_| Mutex::default()).collect(),
         })
     }
 
-    /// Switches to these signing keys. Returns whether they differ from the previous ones.
+    /// Switches to the signing keys of this cluster and these epochs. Returns whether they differ
+    /// from the previous ones.
     ///
     /// # Errors
     /// If the cryptographic library refuses a derived key.
-    pub fn use_keys(&self, epochs: &[KeyEpoch]) -> Result<bool, KeyError> {
-        if self.ring.read().epochs() == epochs {
+    pub fn use_keys(
+        &self,
+        cluster_id: Option<ClusterId>,
+        epochs: &[KeyEpoch],
+    ) -> Result<bool, KeyError> {
+        if self.ring.read().is_for(cluster_id, epochs) {
             return Ok(false);
         }
-        let ring = Ring::new(&self.secret, epochs)?;
+        let ring = Ring::new(&self.secret, cluster_id, epochs)?;
         *self.ring.write() = Arc::new(ring);
         Ok(true)
     }

@@ -85,7 +85,8 @@ impl AppState {
 
     /// Updates the signing keys to those that this node knows. Returns whether they changed.
     pub fn follow_keys(&self) -> bool {
-        self.tokens.use_keys(&self.backend.signing_epochs()).unwrap_or_else(|error| {
+        let (cluster_id, epochs) = self.backend.signing_epochs();
+        self.tokens.use_keys(cluster_id, &epochs).unwrap_or_else(|error| {
             tracing::error!(%error, "failed to derive the signing keys");
             false
         })

@@ -3,6 +3,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
+use boxoffice_cluster_config::ids::ClusterId;
 use boxoffice_ledger::catalog::KeyEpoch;
 use boxoffice_ledger::time::Timestamp;
 use jsonwebtoken::{DecodingKey, EncodingKey};
@@ -35,11 +36,15 @@ impl SigningKey {
         Self::of_seed(&blake3::derive_key("boxoffice 2026 queue record ed25519 seed", secret))
     }
 
-    /// The key of an epoch.
-    fn of_epoch(secret: &[u8; 32], number: u32) -> Result<Self, KeyError> {
-        let mut material = [0_u8; 36];
-        material[..32].copy_from_slice(secret);
-        material[32..].copy_from_slice(&number.to_le_bytes());
+    /// The key of an epoch. A restored copy has the same secret and epochs as its original, so the
+    /// cluster's id keeps their sessions apart.
+    fn of_epoch(
+        secret: &[u8; 32],
+        cluster_id: Option<ClusterId>,
+        number: u32,
+    ) -> Result<Self, KeyError> {
+        let cluster_id = cluster_id.map_or(0, ClusterId::to_wire);
+        let material = [&secret[..], &number.to_le_bytes(), &cluster_id.to_le_bytes()].concat();
         Self::of_seed(&blake3::derive_key(
             "boxoffice 2026 access token ed25519 seed of an epoch",
             &material,
@@ -70,6 +75,7 @@ impl SigningKey {
 
 /// The valid keys, and the next one.
 pub struct Ring {
+    cluster_id: Option<ClusterId>,
     epochs: Vec<KeyEpoch>,
     /// One per epoch.
     live: Vec<SigningKey>,
@@ -77,18 +83,26 @@ pub struct Ring {
 }
 
 impl Ring {
-    pub fn new(secret: &[u8; 32], epochs: &[KeyEpoch]) -> Result<Self, KeyError> {
+    pub fn new(
+        secret: &[u8; 32],
+        cluster_id: Option<ClusterId>,
+        epochs: &[KeyEpoch],
+    ) -> Result<Self, KeyError> {
         let epochs = if epochs.is_empty() { vec![KeyEpoch::default()] } else { epochs.to_vec() };
         let live = epochs
             .iter()
-            .map(|epoch| SigningKey::of_epoch(secret, epoch.number))
+            .map(|epoch| SigningKey::of_epoch(secret, cluster_id, epoch.number))
             .collect::<Result<_, _>>()?;
-        let next = SigningKey::of_epoch(secret, epochs[epochs.len() - 1].number.wrapping_add(1))?;
-        Ok(Self { epochs, live, next })
+        let next = SigningKey::of_epoch(
+            secret,
+            cluster_id,
+            epochs[epochs.len() - 1].number.wrapping_add(1),
+        )?;
+        Ok(Self { cluster_id, epochs, live, next })
     }
 
-    pub fn epochs(&self) -> &[KeyEpoch] {
-        &self.epochs
+    pub fn is_for(&self, cluster_id: Option<ClusterId>, epochs: &[KeyEpoch]) -> bool {
+        self.cluster_id == cluster_id && self.epochs == epochs
     }
 
     /// The time of the last rotation; zero if there was none.

@@ -145,7 +145,7 @@ fn a_rotated_key_is_valid_until_its_last_token_has_expired() {
     let until = NOW_US + 900_000_000;
     let epochs =
         [KeyEpoch { until: Some(Timestamp(until)), ..KeyEpoch::default() }, rotated(NOW_US)];
-    assert!(node.use_keys(&epochs).unwrap() && !node.use_keys(&epochs).unwrap());
+    assert!(node.use_keys(None, &epochs).unwrap() && !node.use_keys(None, &epochs).unwrap());
 
     let new = node.grant(&ada(), TTL, NOW_US + 1).unwrap();
     assert_eq!((node.check(&old, until - 1_000_000), node.check(&old, until)), (Some(ada()), None));
@@ -153,9 +153,27 @@ fn a_rotated_key_is_valid_until_its_last_token_has_expired() {
     assert_eq!(late.check(&new, NOW_US + 1), Some(ada()));
     // A node that starts after the old key has expired does not know it.
     let fresh = tokens();
-    fresh.use_keys(&epochs[1..]).unwrap();
+    fresh.use_keys(None, &epochs[1..]).unwrap();
     assert_eq!((fresh.check(&old, NOW_US), fresh.check(&new, NOW_US + 1)), (None, Some(ada())));
     assert_eq!(node.public_keys().len(), 5);
+}
+
+#[test]
+fn a_restored_copy_shares_the_tokens_of_operators_and_gates_but_not_of_sessions() {
+    let [original, other_node, copy] = [1, 1, 2].map(|id| {
+        let node = tokens();
+        node.use_keys(ClusterId::from_wire(id), &[KeyEpoch::default()]).unwrap();
+        node
+    });
+    let session = original.grant(&ada(), TTL, NOW_US).unwrap();
+    assert!(other_node.check(&session, NOW_US).is_some());
+    assert_eq!((copy.check(&session, NOW_US), tokens().check(&session, NOW_US)), (None, None));
+    for token in [
+        original.issue(caller(), TTL, NOW_US),
+        original.issue_for_scans(caller().user, TTL, NOW_US),
+    ] {
+        assert!(copy.check(&token.unwrap(), NOW_US).is_some());
+    }
 }
 
 /// The key of the first rotation, at this time.
@@ -171,7 +189,7 @@ fn tokens_of_the_command_line_end_with_a_rotation() {
         [NOW_US, NOW_US + 2000].map(|at| tokens().issue(caller(), TTL, at).unwrap());
     assert_eq!(node.check(&before, NOW_US), Some(ada()), "now it is cached");
     for node in [node, fresh] {
-        node.use_keys(&[rotated(NOW_US + 1000)]).unwrap();
+        node.use_keys(None, &[rotated(NOW_US + 1000)]).unwrap();
         assert_eq!(
             [&before, &after].map(|token| node.check(token, NOW_US + 2000)),
             [None, Some(ada())]
@@ -182,7 +200,7 @@ fn tokens_of_the_command_line_end_with_a_rotation() {
 #[test]
 fn a_rotation_by_clocks_that_were_ahead_does_not_lock_operators_out() {
     let node = tokens();
-    node.use_keys(&[rotated(NOW_US + 3600 * 1_000_000)]).unwrap();
+    node.use_keys(None, &[rotated(NOW_US + 3600 * 1_000_000)]).unwrap();
     assert_eq!(node.check(&node.issue(caller(), TTL, NOW_US).unwrap(), NOW_US), Some(ada()));
 }
 

@@ -198,7 +198,7 @@ async fn only_the_exact_text_about_this_queue_is_evidence() {
         .unwrap();
         let tokens = &server.app.api.state().tokens;
         tokens
-            .use_keys(&[KeyEpoch { number: 7 + u32::from(is_state), ..KeyEpoch::default() }])
+            .use_keys(None, &[KeyEpoch { number: 7 + u32::from(is_state), ..KeyEpoch::default() }])
             .unwrap();
         let keys: boxoffice_api::client::QueueKeys =
             serde_json::from_value(serde_json::json!({"keys": tokens.public_keys()})).unwrap();

@@ -6,6 +6,7 @@ use std::net::IpAddr;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
+use boxoffice_cluster_config::ids::ClusterId;
 use boxoffice_ledger::ids::{EventId, Request, SecretHash, UserId};
 use boxoffice_ledger::model::merkle::Hash;
 use boxoffice_ledger::model::origin::Origin;
@@ -98,10 +99,11 @@ impl Credentials {
     }
 
     /// The refresh token that replaces another one. It is always the same, so that a lost response
-    /// can be repeated.
-    pub fn next(&self, named: Named, token: &str) -> String {
+    /// can be repeated. A restored copy has another one: otherwise it would turn a used token into
+    /// the current one of its original.
+    pub fn next(&self, cluster_id: ClusterId, named: Named, token: &str) -> String {
         let mut hasher = blake3::Hasher::new_keyed(&self.follow);
-        hasher.update(b"next").update(token.as_bytes());
+        hasher.update(b"next").update(&cluster_id.to_wire().to_le_bytes()).update(token.as_bytes());
         self.text(Kind::Refresh, named, hasher.finalize().as_bytes())
     }
 
@@ -303,10 +305,12 @@ mod tests {
     fn derived_credentials_are_always_the_same() {
         let credentials = Credentials::new(&[1; 32]);
         let first = credentials.draw(Kind::Refresh, NAMED);
-        let second = credentials.next(NAMED, &first);
-        assert_eq!(credentials.next(NAMED, &first), second);
+        let [id, of_copy] = [1, 2].map(ClusterId::from_random);
+        let second = credentials.next(id, NAMED, &first);
+        assert_ne!(credentials.next(of_copy, NAMED, &first), second);
+        assert_eq!(credentials.next(id, NAMED, &first), second);
         assert_eq!(credentials.read(Kind::Refresh, &second), Some(NAMED));
-        assert_ne!(credentials.next(NAMED, &second), second);
+        assert_ne!(credentials.next(id, NAMED, &second), second);
         let request = Request { id: RequestId(5), fingerprint: 0 };
         assert_eq!(
             credentials.of_request(Kind::Key, NAMED, request),

@@ -21,6 +21,8 @@ struct House {
     mail: MailServer,
     receiver: Receiver,
     event: String,
+    /// The response to a log-in before the first backup.
+    session: Value,
 }
 
 impl House {
@@ -50,8 +52,11 @@ impl House {
             .post("/webhook", &json!({"url": receiver.url(), "types": ["ticket.void"]}))
             .await
             .expect(201);
+        let visitor = live.anonymous_client(1);
+        let email = people::register(&visitor, "eve").await.email;
+        let session = people::log_in(&visitor, &email, people::PASSWORD).await.expect(201);
         shipped(&live).await;
-        Self { live, backups, mail, receiver, event }
+        Self { live, backups, mail, receiver, event, session }
     }
 
     /// Returns when the money is captured, and the e-mail has arrived.
@@ -123,12 +128,27 @@ impl House {
         reply.status < 300
     }
 
+    /// A session goes on in a copy, but its tokens from there are worth nothing at the original.
+    async fn check_sessions_are_apart(&self, copy: &Cluster) {
+        let [there, here] = [copy, &self.live].map(|cluster| cluster.anonymous_client(1));
+        let refresh = json!({"refresh_token": self.session["refresh_token"]});
+        let mut renewed = Vec::new();
+        for (own, other) in [(&there, &here), (&here, &there)] {
+            let session = own.post("/session/refresh", &refresh).await;
+            assert_eq!(people::as_person(own, &session.body).get("/user").await.status, 200);
+            assert_eq!(people::as_person(other, &session.body).get("/user").await.status, 401);
+            renewed.push(session.body["refresh_token"].clone());
+        }
+        assert_ne!(renewed[0], renewed[1]);
+    }
+
     /// Gives a copy every reason to reach the outside: a lost payment, and a cancelled event with
     /// its refunds, e-mails and webhooks.
     async fn rehearse(&self, cut: &str, kept: &Sale, lost: &Sale) {
         let before = self.effects().await;
         let copy = self.restore(&["--until", cut]);
         assert!(self.admits(&copy, kept).await);
+        self.check_sessions_are_apart(&copy).await;
         let _ = shop::hold(&copy.client(1, Role::Customer), &self.event, &[7])
             .await
             .problem(503, "restoring");

@@ -1,5 +1,6 @@
 //! Accounts, sessions, passwords, API keys, and the cluster's signing keys.
 
+use boxoffice_cluster_config::ids::ClusterId;
 use boxoffice_ledger::audit::{AuditEntry, Trail};
 use boxoffice_ledger::catalog::KeyEpoch;
 use boxoffice_ledger::command::{Role, Scope, Scopes};
@@ -271,8 +272,9 @@ pub trait Identity: Send + Sync + 'static {
     /// the key is not valid.
     async fn key_holder(&self, cx: Context, text: &str) -> BackendResult<Option<(Caller, Scopes)>>;
 
-    /// The valid signing keys in ascending order. The last one signs. Cheap.
-    fn signing_epochs(&self) -> Vec<KeyEpoch>;
+    /// The cluster's id, once it has one, and its valid signing keys in ascending order. The last
+    /// one signs. Cheap.
+    fn signing_epochs(&self) -> (Option<ClusterId>, Vec<KeyEpoch>);
     /// Starts signing with a new key. The present one stays valid for `overlap`. Returns the new
     /// epoch.
     async fn rotate_signing_key(

@@ -1,6 +1,7 @@
 //! The fake's accounts, sessions and API keys. Their text decides whether passwords, tokens and
 //! keys are valid.
 
+use boxoffice_cluster_config::ids::ClusterId;
 use boxoffice_ledger::audit::Trail;
 use boxoffice_ledger::audit::{AuditAction, AuditEntry};
 use boxoffice_ledger::catalog::KeyEpoch;
@@ -247,9 +248,9 @@ impl Identity for Fake {
         Ok((text == KEY).then(|| (caller, Scopes::from_iter([Scope::Book]))))
     }
 
-    fn signing_epochs(&self) -> Vec<KeyEpoch> {
+    fn signing_epochs(&self) -> (Option<ClusterId>, Vec<KeyEpoch>) {
         let epochs = self.inner.lock().epochs.clone();
-        if epochs.is_empty() { vec![KeyEpoch::default()] } else { epochs }
+        (None, if epochs.is_empty() { vec![KeyEpoch::default()] } else { epochs })
     }
 
     async fn rotate_signing_key(

@@ -2,6 +2,7 @@
 
 use boxoffice_api::backend::Freshness;
 use boxoffice_api::backend::*;
+use boxoffice_cluster_config::ids::ClusterId;
 use boxoffice_ledger::audit::Trail;
 use boxoffice_ledger::catalog::KeyEpoch;
 use boxoffice_ledger::command::{Role, Scopes};
@@ -193,8 +194,8 @@ impl Identity for Service {
         self.key_holder(cx, text).await
     }
 
-    fn signing_epochs(&self) -> Vec<KeyEpoch> {
-        self.replicas.catalog.read().signing_epochs(self.clock())
+    fn signing_epochs(&self) -> (Option<ClusterId>, Vec<KeyEpoch>) {
+        (self.cluster_id(), self.replicas.catalog.read().signing_epochs(self.clock()))
     }
 
     async fn rotate_signing_key(

@@ -111,7 +111,8 @@ impl Service {
         let named = self.credentials.read(Kind::Refresh, token).ok_or(Failure::LoggedOut)?;
         let user = named.user;
         let session = SessionId(named.object);
-        let refresh_token = self.credentials.next(named, token);
+        let cluster_id = self.check_bootstrapped().map_err(Failure::NotReady)?;
+        let refresh_token = self.credentials.next(cluster_id, named, token);
         let old = self.credentials.hash(token);
         let new = self.credentials.hash(&refresh_token);
         let command =
