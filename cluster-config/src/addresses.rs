@@ -1,6 +1,6 @@
 //! Finds addresses in a configuration that are well-formed, but cannot work.
 
-use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, SocketAddrV4, SocketAddrV6};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, SocketAddrV4, SocketAddrV6};
 
 use toml::Value;
 
@@ -24,6 +24,35 @@ pub fn has_valid_host(address: &str) -> bool {
     match host.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')) {
         Some(inner) => inner.split('%').next().is_some_and(|ip| ip.parse::<Ipv6Addr>().is_ok()),
         None => !host.is_empty() && !host.contains([':', '[', ']']),
+    }
+}
+
+/// How a cluster whose nodes are on loopback gets nodes on other machines.
+pub const MOVE_ADVICE: &str =
+    "move to new machines with a backup: see \"Grow to three nodes\" in docs/one-server.md";
+
+/// Whether only processes on this machine can reach an address `host:port`.
+pub fn is_on_this_machine(address: &str) -> bool {
+    let host = address.rsplit_once(':').map_or(address, |(host, _)| host).trim_matches(['[', ']']);
+    host.trim_end_matches('.').eq_ignore_ascii_case("localhost")
+        || host.parse::<IpAddr>().is_ok_and(|address| address.to_canonical().is_loopback())
+}
+
+/// Checks that a new node at `peer` and a member at `known` can call each other.
+///
+/// # Errors
+/// When only one of them is on loopback. The text says what to do.
+pub fn check_reachable(peer: &str, member: u64, known: &str) -> Result<(), String> {
+    match (is_on_this_machine(peer), is_on_this_machine(known)) {
+        (false, true) => Err(format!(
+            "node {member} is at {known}, which a node at {peer} cannot reach, and a member's \
+             address cannot change; {MOVE_ADVICE}"
+        )),
+        (true, false) => Err(format!(
+            "node {member} at {known} cannot reach {peer}: give the address that the new node has \
+             in the members' network"
+        )),
+        _ => Ok(()),
     }
 }
 
@@ -155,6 +184,16 @@ mod tests {
             let found = Config::parse(&three.replace(from, to)).unwrap_err().0;
             assert!(found.len() == 1 && found[0].contains(remedy), "{remedy}: {found:?}");
         }
+    }
+
+    #[test]
+    fn loopback_and_other_machines_do_not_mix() {
+        for near in ["127.0.0.2:1", "LOCALHOST:1", "[::1]:1", "[::ffff:127.0.0.1]:1"] {
+            assert_eq!(check_reachable(near, 1, "127.0.0.1:2"), Ok(()));
+            assert!(check_reachable("box2:1", 1, near).unwrap_err().contains("with a backup"));
+            assert!(check_reachable(near, 1, "10.0.0.1:1").unwrap_err().contains("network"));
+        }
+        assert_eq!(check_reachable("box2:1", 1, "10.0.0.1:1"), Ok(()));
     }
 
     #[test]

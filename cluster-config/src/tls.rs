@@ -1,11 +1,11 @@
 //! The section `[tls]`: this node's certificates for connections to other nodes and to clients; and
 //! the DNS name in a node's certificate.
 
-use std::net::IpAddr;
 use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
+use crate::addresses::is_on_this_machine;
 use crate::file::Config;
 use crate::ids::{ClusterName, NodeId};
 
@@ -123,12 +123,6 @@ impl Config {
         }
         found
     }
-}
-
-/// Whether only processes on this machine can reach an address `host:port`.
-fn is_on_this_machine(address: &str) -> bool {
-    let host = address.rsplit_once(':').map_or(address, |(host, _)| host).trim_matches(['[', ']']);
-    host == "localhost" || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback())
 }
 
 #[cfg(test)]

@@ -4,7 +4,9 @@ use std::process::ExitCode;
 
 use boxoffice_api::backend::NodeView;
 use boxoffice_api::client::ClientError;
+use boxoffice_cluster_config::addresses::check_reachable;
 use boxoffice_cluster_config::groups::Shard;
+use boxoffice_ledger::model::members::MemberState;
 use clap::Args;
 use serde_json::json;
 
@@ -54,6 +56,11 @@ pub async fn run(args: &AddArgs) -> anyhow::Result<ExitCode> {
     }
     if args.dry_run {
         let members = client.members().await?;
+        members
+            .iter()
+            .filter(|member| !matches!(member.state.0, MemberState::Invited | MemberState::Removed))
+            .try_for_each(|member| check_reachable(&args.peer, member.node, &member.peer))
+            .map_err(anyhow::Error::msg)?;
         let next = members.iter().map(|member| member.node).max().unwrap_or(0) + 1;
         eprintln!(
             "dry run: would invite node {next} at {} and {}, with shard {}",

@@ -1,6 +1,7 @@
 //! What a configuration still lacks before real customers come. These are warnings, except for
 //! taking money without naming the seller.
 
+use boxoffice_cluster_config::addresses::{MOVE_ADVICE, is_on_this_machine};
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::payment::ProviderKind;
 
@@ -14,6 +15,7 @@ pub fn check(config: &Config) -> Vec<Finding> {
     let is_pretend = payment.provider == ProviderKind::Sandbox
         || (payment.provider == ProviderKind::Stripe && is_test_key);
     let has_backup_target = backup.enabled && (backup.dir.is_some() || backup.s3.is_some());
+    let is_on_loopback = config.members.iter().any(|member| is_on_this_machine(&member.peer));
     let gaps = [
         (config.public_url.is_none(), "links in e-mails lead to a single node", "set public_url"),
         (
@@ -43,7 +45,11 @@ pub fn check(config: &Config) -> Vec<Finding> {
         (
             config.members.len() < 3,
             "the cluster was founded with one node",
-            "add nodes, unless you have: see docs/members.md",
+            if is_on_loopback {
+                MOVE_ADVICE
+            } else {
+                "add nodes, unless you have: see docs/members.md"
+            },
         ),
         (
             config.tls.insecure_peers,
@@ -101,6 +107,9 @@ mod tests {
         assert_eq!(found(&complete.replace("pk_live_", "pk_test_")), ["payments move no money"]);
         assert_eq!(found(&format!("{complete}enabled = false")), ["no backup leaves the nodes"]);
         assert_eq!(found(include_str!("../../../cluster-config/examples/one-node.toml")).len(), 9);
+
+        let alone = Config::parse(include_str!("../../../cluster-config/examples/one-node.toml"));
+        assert!(check(&alone.unwrap()).iter().all(|found| !found.advice.contains("add nodes")));
 
         let fails = |text: &str| {
             check(&Config::parse(text).unwrap())

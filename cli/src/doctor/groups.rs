@@ -2,6 +2,7 @@
 //! survive the loss of one.
 
 use boxoffice_api::backend::{GroupHealth, MemberView, NodeView};
+use boxoffice_cluster_config::addresses::{MOVE_ADVICE, is_on_this_machine};
 
 use super::{Finding, Verdict};
 use crate::cluster::coverage::{self, HOLDERS_MIN, names};
@@ -32,11 +33,12 @@ pub fn check(members: &[MemberView], nodes: &[&NodeView]) -> Vec<Finding> {
     let holders = check_holders(
         &coverage::missing(nodes.iter().copied()),
         &coverage::short_of_holders(counts.all(), members),
+        members.iter().any(|member| !member.gone && is_on_this_machine(&member.peer)),
     );
     vec![Finding::new(verdict, "leaders", ALL, detail, LEADERS_ADVICE), holders]
 }
 
-fn check_holders(missing: &[u32], short: &[u32]) -> Finding {
+fn check_holders(missing: &[u32], short: &[u32], is_on_loopback: bool) -> Finding {
     if let Some(detail) = coverage::describe_missing(missing) {
         return Finding::new(
             Verdict::Fail,
@@ -52,13 +54,12 @@ fn check_holders(missing: &[u32], short: &[u32]) -> Finding {
             (Verdict::Warn, format!("fewer than {HOLDERS_MIN} active nodes hold {}", names(short)))
         }
     };
-    Finding::new(
-        verdict,
-        "holders",
-        ALL,
-        detail,
-        "one failure stops these groups; add nodes, see docs/members.md",
-    )
+    let advice = if is_on_loopback {
+        MOVE_ADVICE
+    } else {
+        "one failure stops these groups; add nodes, see docs/members.md"
+    };
+    Finding::new(verdict, "holders", ALL, detail, advice)
 }
 
 #[cfg(test)]

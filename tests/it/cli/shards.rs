@@ -179,7 +179,7 @@ fn changes_of_members_keep_three_holders(admin: &Caller) {
         "cluster",
         "add",
         "--peer",
-        "box7:7580",
+        "127.0.0.7:7580",
         "--http",
         "http://box7:7480",
         "--dry-run",

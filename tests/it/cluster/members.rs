@@ -213,7 +213,7 @@ async fn nobody_goes_who_is_needed(cluster: &Cluster, event: &str) {
     let invited = admin
         .post(
             "/cluster/member",
-            &serde_json::json!({"peer": "box9:1", "http": "http://box9:2", "ttl_s": 1}),
+            &serde_json::json!({"peer": "127.0.0.9:1", "http": "http://box9:2", "ttl_s": 1}),
         )
         .await
         .expect(201);
@@ -343,4 +343,12 @@ async fn the_last_copy_of_images_and_webhook_messages_survives_a_replacement() {
     for image in [image, unused] {
         assert_eq!(shown(&cluster, 2, &format!("/media/{image}")).await.0, 64);
     }
+}
+
+#[tokio::test]
+async fn a_cluster_on_loopback_refuses_a_node_on_another_machine() {
+    let remote = serde_json::json!({"peer": "box9:7580", "http": "http://box9:7480"});
+    let admin = crate::shared::cluster().client(1, Role::Admin);
+    let refusal = admin.post("/cluster/member", &remote).await.problem(409, "wrong_state");
+    assert!(refusal.to_string().contains("Grow to three nodes"), "{refusal}");
 }

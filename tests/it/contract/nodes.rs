@@ -15,7 +15,7 @@ impl Script<'_, '_> {
         self.call(&operator, "listMembers", &[], Value::Null).await;
         self.call(&operator, "getClusterStatus", &[], Value::Null).await;
         let new = json!({
-            "peer": "box2.example.net:7580",
+            "peer": "127.0.0.2:7580",
             "http": "http://box2.example.net:7480",
             "ttl_s": 600,
         });

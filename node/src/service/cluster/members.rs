@@ -10,6 +10,7 @@ use boxoffice_api::backend::{
     Written,
 };
 use boxoffice_api::wire::{self, Rfc3339};
+use boxoffice_cluster_config::addresses::check_reachable;
 use boxoffice_cluster_config::groups::{CATALOG, Shard};
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -78,6 +79,13 @@ impl Membership for Service {
     ) -> BackendResult<Written<Invited>> {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Admin)?;
+        self.fresh(Context { freshness: Freshness::Linearizable, ..cx }, CATALOG).await?;
+        let members = self.replicas.catalog.read().members().clone();
+        members
+            .present()
+            .try_for_each(|member| check_reachable(&peer, member.node, &member.peer))
+            .map_err(|why| wrong_state(self.groups.get(&CATALOG), why))?;
+
         let token = self.credentials.of_request(
             Kind::Join,
             Named { user: caller.user, object: 0 },
