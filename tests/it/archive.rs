@@ -165,6 +165,7 @@ async fn an_archived_event_reads_as_before_and_comes_back_for_late_changes() {
         (&staff, order.clone()),
     ];
     reads.extend(of_staff.map(|path| (&staff, path)));
+    reads.push((&staff, "/takings".into()));
     move_start(&staff, &event, 2).await;
     archive(&cluster, &event).await;
     assert_eq!(
@@ -175,6 +176,10 @@ async fn an_archived_event_reads_as_before_and_comes_back_for_late_changes() {
     );
     let in_memory = read_all(&cluster, 1, &reads).await;
     archive(&cluster, &event).await;
+    let loads = metric(&cluster, 1, "loads_total").await;
+    let other = staff.get("/takings?month=2001-01").await.expect(200);
+    assert!(other["lines"] == json!([]) && other["first_month"].is_string(), "{other}");
+    assert_eq!(metric(&cluster, 1, "loads_total").await, loads, "another month needs no file");
     for node in 1..=3 {
         let loads = metric(&cluster, node, "loads_total").await;
         assert_eq!(read_all(&cluster, node, &reads).await, in_memory, "node {node}");

@@ -232,6 +232,7 @@ async function exportTakings(page) {
   const lines = [];
   for (let index = 0; index < (await page.locator("[name=month] option").count()); index++) {
     await page.selectOption("[name=month]", { index });
+    await page.locator("tbody").or(page.getByText("Nothing was sold")).waitFor();
     await assertAccessible(page);
     if (!(await page.locator("tbody").isVisible())) continue;
     const [file] = await Promise.all([page.waitForEvent("download"), press(page, "Month as CSV")]);

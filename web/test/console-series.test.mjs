@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import "./english.mjs";
 import { blankForm } from "../src/console/editor/form.js";
-import { csvOf, linesOf, totalsOf } from "../src/console/month.js";
+import { csvOf, linesOf, monthsAcross, totalsOf } from "../src/console/month.js";
 import { applied, sharedChanges } from "../src/console/series/changes.js";
 import { nextWeek } from "../src/console/values.js";
 
@@ -57,11 +57,6 @@ test("a month has the money that moved in it, by payment and currency", () => {
     net: gross - refunded,
     tax: 0,
   });
-  const by_day = Object.entries({
-    "2031-02-28": takings(5000, 0),
-    "2031-03-01": takings(2000, 1005),
-  }).map(([key, takings]) => ({ key, takings }));
-  const by_seller = [{ day: "2031-03-01", payment: "cash", takings: takings(2000, 0) }];
   const date = {
     id: "evt",
     name: '=A1;+"B"',
@@ -69,9 +64,16 @@ test("a month has the money that moved in it, by payment and currency", () => {
     time_zone: "Europe/Berlin",
     status: "cancelled",
   };
-  const lines = ["EUR", "EUR", "JPY"].flatMap((currency) =>
-    linesOf(date, { by_day, by_seller, currency }, "2031-03"),
-  );
+  const month = {
+    lines: ["EUR", "EUR", "JPY"].flatMap((currency) => [
+      { event: date, currency, payment: "online", takings: takings(0, 1005) },
+      { event: date, currency, payment: "cash", takings: takings(2000, 0) },
+      { event: date, currency, payment: "terminal", takings: takings(0, 0) },
+    ]),
+  };
+  assert.deepEqual(linesOf(month, "another series"), []);
+  assert.deepEqual(monthsAcross(["2031-01", "2030-11"]), ["2031-01", "2030-12", "2030-11"]);
+  const lines = linesOf(month, "");
   const nets = totalsOf(lines).map(({ payment, figures }) => `${payment} ${figures[4]}`);
   assert.deepEqual(nets, [
     "online -2010",

@@ -26,6 +26,9 @@ pub enum ArchiveCommand {
         /// one.
         #[n(3)]
         fences: u64,
+        /// See [`Stub::months`](crate::seats::Stub::months). The ledger knows no time zones.
+        #[n(4)]
+        months: Option<Vec<u32>>,
     },
     /// A piece of the content of an event's newest file. The last piece brings the event back into
     /// memory. Any piece other than the next one is ignored.

@@ -149,8 +149,8 @@ impl SeatLedger {
         changes: &mut Vec<Change>,
     ) -> Result<(), Rejection> {
         match *command {
-            ArchiveCommand::Archive { event, file, digest, fences } => {
-                self.archive(event, file, digest, fences, changes)
+            ArchiveCommand::Archive { event, file, digest, fences, ref months } => {
+                self.archive(event, file, digest, fences, months.clone(), changes)
             }
             ArchiveCommand::Recall { event, file, offset, ref bytes } => {
                 self.recall(event, file, offset, bytes, changes)
@@ -168,6 +168,7 @@ impl SeatLedger {
         file: ArchiveFile,
         digest: Digest,
         fences: u64,
+        months: Option<Vec<u32>>,
         changes: &mut Vec<Change>,
     ) -> Result<(), Rejection> {
         if self.stubs.archived(event).is_some() {
@@ -191,7 +192,7 @@ impl SeatLedger {
             return Err(wrong("the event changed while its file was written: try again"));
         }
 
-        let stub = Stub::of(sale, file, self.stubs.get(event));
+        let stub = Stub::of(sale, file, months, self.stubs.get(event));
         self.stubs.put(stub);
         self.events.remove(&event);
         self.digest.remove(digest.0);
@@ -279,7 +280,12 @@ impl EventSale {
 }
 
 impl Stub {
-    fn of(sale: &EventSale, file: ArchiveFile, before: Option<&Self>) -> Self {
+    fn of(
+        sale: &EventSale,
+        file: ArchiveFile,
+        months: Option<Vec<u32>>,
+        before: Option<&Self>,
+    ) -> Self {
         let orders = sale.orders.sorted();
         let orders = orders
             .first()
@@ -302,6 +308,7 @@ impl Stub {
             has_queue: sale.queue().is_some(),
             orders,
             revenue: sale.revenue(),
+            months,
         }
     }
 

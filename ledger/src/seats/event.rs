@@ -1,5 +1,6 @@
 //! The sale of one event: its records, and queries on them.
 
+use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec;
@@ -69,6 +70,8 @@ pub struct EventSale {
     /// The sum of [`Order::net`] over all orders. It wraps, so that changes can be taken back
     /// exactly.
     pub(crate) revenue: i64,
+    /// The start of each day in UTC on which its orders have movements.
+    pub(crate) movement_days: BTreeSet<Timestamp>,
 }
 
 /// The fields of an event that change during its sale.
@@ -126,6 +129,7 @@ impl EventSale {
             holders: 0,
             holding: CowSet::new(),
             revenue: 0,
+            movement_days: BTreeSet::new(),
             head: Head {
                 terms_hash: hashes::terms(id, plan_hash, &terms),
                 state: SaleState::Published,
@@ -329,6 +333,7 @@ impl EventSale {
         self.revenue = 0;
         for (_, order) in self.orders.sorted() {
             self.revenue = self.revenue.wrapping_add(order.net());
+            self.movement_days.extend(order.movement_days());
             order
                 .tickets()
                 .filter(|(_, ticket)| ticket.epoch > 1)

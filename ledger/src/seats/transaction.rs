@@ -272,6 +272,7 @@ impl Transaction<'_> {
         let paid = self.sale.card_use(&order);
         self.sale.recount_card(Default::default(), paid);
         self.sale.revenue = self.sale.revenue.wrapping_add(order.net());
+        self.sale.movement_days.extend(order.movement_days());
         self.sale.orders.insert(order.id, order);
     }
 
@@ -287,6 +288,7 @@ impl Transaction<'_> {
         change(order);
         order.record_movements(self.now.at);
         self.sale.revenue = self.sale.revenue.wrapping_sub(net).wrapping_add(order.net());
+        self.sale.movement_days.extend(order.movement_days());
         self.digest.add(hashes::order(event, order));
         if before != (order.state, order.refunded) {
             self.changes.push(Change::Order {

@@ -128,6 +128,7 @@ fn write_file(ledger: &SeatLedger) -> File {
             file,
             digest: encoded.digest,
             fences: ledger.stubs().fences(),
+            months: Some(vec![203_105]),
         },
         pieces: (0..).zip(encoded.content.chunks(100)).map(piece).collect(),
         content: encoded.content,
@@ -220,7 +221,10 @@ fn an_event_with_anything_open_stays_in_memory() {
             unreachable!()
         };
         assert_refused(
-            &run(&mut ledger, &ArchiveCommand::Archive { event: event(), file, digest, fences: 0 }),
+            &run(
+                &mut ledger,
+                &ArchiveCommand::Archive { event: event(), file, digest, fences: 0, months: None },
+            ),
             words,
         );
     }

@@ -10,7 +10,7 @@ pub mod provider_reports;
 pub mod provider_reports_worker;
 pub mod reconcile;
 pub mod reconcile_worker;
-mod records;
+pub mod records;
 mod refund;
 
 use std::sync::Arc;

@@ -35,8 +35,8 @@ use minicbor::{Decode, Encode};
 use super::Service;
 use super::cluster::readiness::of_replica;
 pub use of_events::{
-    CurrentTerms, Figures, FoundOrder, Grants, KeptList, OrderBatch, PendingRefund, TicketEpoch,
-    TypedTicket,
+    CurrentTerms, Figures, FoundOrder, Grants, GroupTakings, KeptList, OrderBatch, PendingRefund,
+    TicketEpoch, TypedTicket,
 };
 pub use of_groups::{GroupMembers, JournalRange, RemoteHistory, blocking_messages};
 pub use of_users::{AccountState, AddressChange, AddressOwner, TokenState};

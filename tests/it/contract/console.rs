@@ -79,6 +79,7 @@ impl Script<'_, '_> {
         )
         .await;
         self.call(&steward, "listDoorTickets", &path, Value::Null).await;
+        self.call(&staff, "getTakings", &[], Value::Null).await;
         for read in
             ["listEventOrders", "listEventTickets", "getReport", "listWaitingBuyers", "getSale"]
         {

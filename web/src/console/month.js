@@ -1,11 +1,11 @@
-// The takings of a month, from the reports of events. Pure.
+// The takings of a month. Pure.
 
 import { decimalsOf, localOf } from "./values.js";
 
-/** @import { FullEvent, Schema } from "../types.js" */
+/** @import { Schema } from "../types.js" */
 /**
- * @typedef {{date?: FullEvent, currency: string, payment: string, figures: number[]}} Line with
- *   `FIGURES`; a total has no date
+ * @typedef {{date?: Schema<"MonthEvent">, currency: string, payment: string, figures: number[]}}
+ *   Line with `FIGURES`; a total has no date
  */
 
 /** The number of sold tickets, and then amounts in minor units. */
@@ -24,37 +24,30 @@ const added = (lines) =>
   FIGURES.map((_, at) => lines.reduce((sum, { figures }) => sum + figures[at], 0));
 
 /**
- * One line for each kind of payment that moved.
- * @param {FullEvent} date
- * @param {Schema<"SalesReport">} report
- * @param {string} month
+ * One line for each event and kind of payment that moved.
+ * @param {Schema<"MonthTakings">} takings
+ * @param {string} series empty for all events
  */
-export function linesOf(date, { by_day, by_seller, currency }, month) {
-  /**
-   * @param {string | null | undefined} day
-   * @param {string} payment
-   * @param {Schema<"Takings">} takings
-   */
-  const part = (day, payment, takings, sign = 1) => ({
-    day,
-    payment,
-    figures: FIGURES.map((name) => sign * takings[name]),
-  });
-  // What no seller took or handed back on a day was paid online.
-  const parts = [
-    ...by_day.map(({ key, takings }) => part(key, "online", takings)),
-    ...by_seller.flatMap(({ day, payment, takings }) => [
-      part(day, payment, takings),
-      part(day, "online", takings, -1),
-    ]),
-  ].filter(({ day }) => day?.startsWith(month));
-  const lines = PAYMENTS.map((payment) => ({
-    date,
-    currency,
-    payment,
-    figures: added(parts.filter((one) => one.payment === payment)),
-  }));
-  return lines.filter(({ figures }) => figures.some(Boolean));
+export const linesOf = ({ lines }, series) =>
+  lines
+    .map(({ event: date, currency, payment, takings }) => ({
+      date,
+      currency,
+      payment,
+      figures: FIGURES.map((name) => takings[name]),
+    }))
+    .filter(({ date, figures }) => (!series || date.series === series) && figures.some(Boolean));
+
+/**
+ * The months from the earliest to the latest of these, newest first.
+ * @param {string[]} months such as `2031-05`
+ */
+export function monthsAcross(months) {
+  const numbers = months.map((one) => Number(one.slice(0, 4)) * 12 + Number(one.slice(5)) - 1);
+  const last = Math.max(...numbers);
+  return Array.from({ length: last - Math.min(...numbers) + 1 }, (_, back) =>
+    new Date(Date.UTC(1970, last - back - 1970 * 12)).toISOString().slice(0, 7),
+  );
 }
 
 /**

@@ -6,42 +6,37 @@ import { api } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
 import { download, Failure } from "../shared/ui.js";
 import { html, useState } from "../vendor/preact.js";
-import { read, readAll, useLoad } from "./data.js";
-import { csvOf, FIGURES, linesOf, totalsOf } from "./month.js";
-import { Action, Head, Input, State, sum, Table } from "./parts.js";
-import { byStart, FailedDates, forEachDate } from "./series/dates.js";
+import { useRead } from "./data.js";
+import { csvOf, FIGURES, linesOf, monthsAcross, totalsOf } from "./month.js";
+import { Action, Head, Input, sum, Table } from "./parts.js";
 
-/** @import { FullEvent, Schema } from "../types.js" */
+/** @import { Schema } from "../types.js" */
 
 export function Takings() {
   const thisMonth = isoDay(api.now()).slice(0, 7);
   const [month, setMonth] = useState(thisMonth);
   const [series, setSeries] = useState("");
-  const [events, setEvents] = useState(/** @type {FullEvent[]} */ ([]));
-  // A refund or a dispute can come long after an event, so none is too old to ask.
-  const { data, error, isFresh, reload } = useLoad(`takings of ${series}`, async (isWanted) => {
-    const all = (await readAll("/user/event")).filter(({ sale }) => sale).sort(byStart);
-    setEvents(all);
-    const reports = /** @type {[FullEvent, Schema<"SalesReport">][]} */ ([]);
-    const chosen = all.filter((date) => !series || date.series === series);
-    const failed = await forEachDate(
-      chosen,
-      async (date) => reports.push([date, await read(`/event/${date.id}/report`)]),
-      isWanted,
-    );
-    return { reports, failed };
-  });
-  /** @type {[FullEvent, Schema<"SalesReport">][] | null} */
-  const reports = isFresh && !error && data?.failed.length === 0 ? data.reports : null;
-  const lines = reports?.flatMap(([date, report]) => linesOf(date, report, month)) ?? [];
-  const active =
-    reports?.flatMap(([, report]) => report.by_day.map(({ key }) => String(key).slice(0, 7))) ?? [];
-  const months = [...new Set([thisMonth, month, ...active])].sort().reverse();
-  const label = (/** @type {FullEvent} */ first) =>
-    t("c-series-from", { name: first.name, date: startText(first) });
-  const names = new Map(
-    events.toReversed().flatMap((date) => (date.series ? [[date.series, label(date)]] : [])),
-  );
+  /** @type {import("./data.js").Read<Schema<"MonthTakings">>} */
+  const { data, error, isFresh, reload } = useRead(`/takings?month=${month}`);
+  const takings = isFresh && !error ? data : undefined;
+  const lines = takings ? linesOf(takings, series) : [];
+  // The choices of earlier responses stay, so that the menus do not change while a month loads.
+  const [known] = useState(() => ({
+    months: new Set([thisMonth]),
+    /** @type {Map<string, Schema<"MonthEvent">>} the earliest date of each series */
+    series: new Map(),
+  }));
+  if (data?.first_month) known.months.add(data.first_month);
+  for (const { event } of data?.lines ?? []) {
+    const first = known.series.get(event.series ?? "");
+    if (event.series && (!first || event.starts_at < first.starts_at))
+      known.series.set(event.series, event);
+  }
+  const months = monthsAcross([...known.months]);
+  const names = [...known.series].map(([key, first]) => [
+    key,
+    t("c-series-from", { name: first.name, date: startText(first) }),
+  ]);
   const save = () =>
     download(
       new Blob([csvOf(lines, month)], { type: "text/csv" }),
@@ -78,11 +73,8 @@ export function Takings() {
       </div>
       <p class="soft">${t("c-takings-text")}</p>
       <${Failure} error=${error} retry=${reload} />
-      ${isFresh && html`
-        <${FailedDates} text=${t("c-takings-failed")} failed=${data?.failed} retry=${reload} />
-      `}
       <p role="status">
-        ${isFresh ? reports && lines.length === 0 && t("c-no-takings") : t("c-takings-loading")}
+        ${isFresh ? takings && lines.length === 0 && t("c-no-takings") : t("c-takings-loading")}
       </p>
       ${lines.length > 0 && html`
         <${Table}
@@ -108,8 +100,9 @@ function cellsOf({ date, currency, payment, figures: [tickets, ...amounts] }) {
     return [`${t("c-total")} ${currency}`, "", ...cells].map(
       (cell) => cell && html`<b>${cell}</b>`,
     );
+  const cancelled = html`<span class="state is-cancelled">${t("c-state-cancelled")}</span>`;
   const start = html`
-    ${startText(date)} ${date.status === "cancelled" && html`<${State} event=${date} />`}
+    ${startText(date)} ${date.status === "cancelled" && cancelled}
   `;
   return [html`<a class="row-link" href="/console/e/${date.id}">${date.name}</a>`, start, ...cells];
 }

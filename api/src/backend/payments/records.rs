@@ -4,6 +4,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
+use boxoffice_ledger::model::orders::{Takings, Tender};
 use boxoffice_ledger::model::tickets::TicketState;
 use boxoffice_ledger::seats::{EventSale, WaitlistView};
 use boxoffice_ledger::states::OrderState;
@@ -59,6 +60,24 @@ pub type People = HashMap<UserId, Person>;
 /// The takings of an event, with the days at its venue.
 pub type Report = boxoffice_ledger::seats::Report<Date>;
 
+/// The takings of all events in one month at their venues. A month is a number such as 203105.
+#[derive(Clone, Debug, Default)]
+pub struct MonthTakings {
+    /// No earlier month has takings; `None` = none has.
+    pub first_month: Option<u32>,
+    /// By the start of their event.
+    pub lines: Vec<MonthLine>,
+}
+
+/// What one event took with one kind of payment.
+#[derive(Clone, Debug)]
+pub struct MonthLine {
+    pub event: EventView,
+    /// `None` = online.
+    pub tender: Option<Tender>,
+    pub takings: Takings,
+}
+
 /// The routes check the role. Exports need a coordinator.
 #[async_trait]
 pub trait Records: Send + Sync + 'static {
@@ -87,6 +106,8 @@ pub trait Records: Send + Sync + 'static {
         caller: Caller,
         event: EventId,
     ) -> BackendResult<Read<(EventView, Report)>>;
+    /// Reads only the events with movements in the month, and fails if one cannot be read.
+    async fn takings(&self, cx: Context, month: u32) -> BackendResult<Read<MonthTakings>>;
     /// The waiting list, in its order.
     async fn waiting_buyers(
         &self,

@@ -231,7 +231,7 @@ pub struct EventOut<'a> {
 /// The public status of an event.
 #[derive(Clone, Copy, IntoStaticStr, VariantNames)]
 #[strum(serialize_all = "snake_case")]
-enum PublicStatus {
+pub enum PublicStatus {
     Draft,
     Published,
     Cancelled,
@@ -240,7 +240,7 @@ enum PublicStatus {
 }
 
 impl PublicStatus {
-    fn of(event: &Event) -> Self {
+    pub fn of(event: &Event) -> Self {
         match event.status {
             EventStatus::Draft => Self::Draft,
             EventStatus::Published if event.previous_start.is_some() || event.is_undated => {

@@ -1,23 +1,30 @@
-//! The takings of an event, for those who manage it.
+//! The takings of an event or of a month, for coordinators.
 
 use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
 
 use axum::extract::State;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::orders::Takings;
 use boxoffice_ledger::seats::Till;
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::records::{PersonOut, payment_name};
-use crate::backend::{Caller, TakingsOut};
-use crate::endpoint::extract::{Linearizable, Path};
+use crate::backend::{Caller, Context, TakingsOut};
+use crate::endpoint::extract::{Linearizable, Path, Query};
 use crate::endpoint::response::{JsonResponse, JsonResult};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
-use crate::http::json::Text;
+use crate::http::error::HttpProblem;
+use crate::http::json::{Named, Rfc3339, Text};
 use crate::route::catalog::event_terms::type_name;
+use crate::route::catalog::events::PublicStatus;
 use crate::state::App;
 use crate::wire::{CurrencyCode, decimals};
+use crate::zones;
+
+/// How long the takings of a month may take. They can need many files of the archive.
+const MONTH_TIME: Duration = Duration::from_secs(30);
 
 pub fn routes(routes: &mut Routes) {
     routes
@@ -29,6 +36,73 @@ pub fn routes(routes: &mut Routes) {
         )
         .response(200, "The report. Amounts are in minor units.")
         .read();
+    routes
+        .get("/takings", COORDINATOR, EVENTS, of_month)
+        .summary("getTakings", "Retrieve the takings of a month")
+        .description(
+            "Covers all events, also cancelled and archived ones. Money counts in the month in \
+             which it moved, by the clock at the venue. If an event cannot be read, the request \
+             fails.",
+        )
+        .response(200, "The takings. Amounts are in minor units.")
+        .read();
+}
+
+#[derive(Deserialize, JsonSchema)]
+struct MonthQuery {
+    /// The month, such as `2031-05`. Default: the current one, in UTC.
+    #[schemars(pattern("^[0-9]{4}-(0[1-9]|1[0-2])$"))]
+    month: Option<String>,
+}
+
+/// The month as a number, such as 203105.
+fn parse_month(text: &str) -> Option<u32> {
+    let month = text.replacen('-', "", 1).parse().ok()?;
+    (text.len() == 7 && (1..=12).contains(&(month % 100)) && month_text(month) == text)
+        .then_some(month)
+}
+
+fn month_text(month: u32) -> String {
+    format!("{:04}-{:02}", month / 100, month % 100)
+}
+
+async fn of_month(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    Query(MonthQuery { month }): Query<MonthQuery>,
+) -> JsonResult<MonthTakingsOut<'static>> {
+    let text =
+        month.unwrap_or_else(|| zones::local(app.now(), "UTC").strftime("%Y-%m").to_string());
+    let month = parse_month(&text).ok_or_else(|| {
+        HttpProblem::field("?month", "invalid", "must be a month, such as 2031-05")
+    })?;
+    let cx = Context { deadline: Instant::now() + MONTH_TIME, ..cx };
+    let read = app.backend.takings(cx, month).await?;
+    let lines = read.value.lines.iter().map(|line| {
+        let event = &line.event.event;
+        MonthLineOut {
+            event: MonthEventOut {
+                id: Text(event.id),
+                name: &event.name,
+                series: event.series.as_deref(),
+                status: Named(PublicStatus::of(event)),
+                starts_at: Rfc3339(event.starts_at),
+                date_unknown: event.is_undated,
+                time_zone: &line.event.venue.time_zone,
+            },
+            payment: payment_name(line.tender),
+            currency: Text(CurrencyCode(event.terms.currency)),
+            decimals: decimals(event.terms.currency),
+            takings: line.takings.into(),
+        }
+    });
+    let out = MonthTakingsOut {
+        object: "takings",
+        month: text,
+        first_month: read.value.first_month.map(month_text),
+        lines: lines.collect(),
+    };
+    Ok(JsonResponse::read(&read, out))
 }
 
 async fn show(
@@ -115,4 +189,39 @@ struct SellerLine<'a> {
     #[schemars(extend("enum" = ["cash", "terminal", "free"]))]
     payment: &'static str,
     takings: TakingsOut,
+}
+
+/// The takings of a month.
+#[derive(Serialize, JsonSchema)]
+struct MonthTakingsOut<'a> {
+    #[schemars(extend("const" = "takings"))]
+    object: &'static str,
+    month: String,
+    /// No earlier month has takings. Null if nothing was ever sold.
+    first_month: Option<String>,
+    /// One for each event and kind of payment, by the start of the event.
+    lines: Vec<MonthLineOut<'a>>,
+}
+
+#[derive(Serialize, JsonSchema)]
+struct MonthLineOut<'a> {
+    event: MonthEventOut<'a>,
+    #[schemars(extend("enum" = ["online", "cash", "terminal", "free"]))]
+    payment: &'static str,
+    currency: Text<CurrencyCode>,
+    /// Decimal places of the currency.
+    decimals: u32,
+    takings: TakingsOut,
+}
+
+/// The fields have the same meaning as those of an event.
+#[derive(Serialize, JsonSchema)]
+struct MonthEventOut<'a> {
+    id: Text<EventId>,
+    name: &'a str,
+    series: Option<&'a str>,
+    status: Named<PublicStatus>,
+    starts_at: Rfc3339,
+    date_unknown: bool,
+    time_zone: &'a str,
 }

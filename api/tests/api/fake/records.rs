@@ -45,6 +45,10 @@ impl Records for Fake {
         self.stub()
     }
 
+    async fn takings(&self, _: Context, _: u32) -> BackendResult<Read<MonthTakings>> {
+        self.stub()
+    }
+
     async fn waiting_buyers(
         &self,
         _: Context,

@@ -113,6 +113,14 @@ impl Order {
             .chain(self.adjustments.iter().copied())
     }
 
+    /// The start of the day in UTC of each movement. Cheap, because it computes no amounts.
+    pub(crate) fn movement_days(&self) -> impl Iterator<Item = Timestamp> {
+        const DAY_US: u64 = 86_400_000_000;
+        let sold_at = self.receipt.issued().map(|_| self.confirmed_at);
+        let times = sold_at.into_iter().chain(self.adjustments.iter().map(|movement| movement.at));
+        times.map(|at| Timestamp(at.0 - at.0 % DAY_US))
+    }
+
     /// Appends the movements that a change of the order has caused.
     pub(crate) fn record_movements(&mut self, at: Timestamp) {
         if self.refunds.is_empty()

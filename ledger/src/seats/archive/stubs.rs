@@ -56,6 +56,10 @@ pub struct Stub {
     /// See [`EventSale::revenue`](crate::seats::EventSale::revenue).
     #[n(10)]
     pub revenue: i64,
+    /// The months at the venue in which its orders have movements, such as 203105 for May 2031.
+    /// `None` = unknown.
+    #[n(11)]
+    pub months: Option<Vec<u32>>,
 }
 
 /// A file that a stub names. Every replica keeps it, and so do backups.

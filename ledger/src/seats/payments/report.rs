@@ -34,6 +34,28 @@ pub struct Till<Day> {
 }
 
 impl EventSale {
+    /// The start of each day in UTC on which its orders have movements, ascending. Reads no order.
+    pub fn movement_days(&self) -> impl Iterator<Item = Timestamp> {
+        self.movement_days.iter().copied()
+    }
+
+    /// The takings of a period, by the tender that a seller took or handed back. `None` = the money
+    /// went through the payment provider. Reads all orders.
+    pub fn takings_in(
+        &self,
+        is_in_period: impl Fn(Timestamp) -> bool,
+    ) -> BTreeMap<Option<Tender>, Takings> {
+        let mut sums = BTreeMap::<_, Takings>::new();
+        for order in self.orders() {
+            let tender = order.in_person.as_ref().map(|sale| sale.tender);
+            for movement in order.movements().filter(|movement| is_in_period(movement.at)) {
+                *sums.entry(movement.by.and(tender)).or_default() += movement.takings;
+            }
+        }
+        sums.retain(|_, sum| *sum != Takings::default());
+        sums
+    }
+
     /// Reads all orders. The ledger knows no time zones, so the caller says to which day a moment
     /// belongs.
     pub fn report<Day: Copy + Default + Ord>(

@@ -23,6 +23,7 @@ use crate::archive::files::{FILE_BYTES_MAX, Files, pack, unpack};
 use crate::backup::restore::format_time;
 use crate::process::blocking::blocking;
 use crate::queue::join_list::is_kept;
+use crate::service::payments::records::report::months_of;
 use crate::service::{Service, refused};
 
 /// Pieces of a recall that are proposed at once. Bookings of other events get their turn between
@@ -151,14 +152,18 @@ impl Service {
         self.check_finished(&sale).or_else(|rejection| refused(rejection, revision, false))?;
         let files = self.archive.files.files.clone();
         let at = at.max(self.clock());
+        let view = self.view_of_sale(event)?;
         let written = blocking(move || match sale.check_settled(at) {
-            Ok(()) => write_file(&sale, &codec, &files).map(Ok),
+            Ok(()) => {
+                write_file(&sale, &codec, &files).map(|file| Ok((file, months_of(&sale, &view))))
+            }
             Err(rejection) => Ok(Err(rejection)),
         });
         let written = written.await.map_err(|error| {
             Failure::NotReady(format!("{} cannot write the event's file: {error}.", self.node))
         })?;
-        let (file, digest) = written.or_else(|rejection| refused(rejection, revision, false))?;
+        let ((file, digest), months) =
+            written.or_else(|rejection| refused(rejection, revision, false))?;
         crash_point!("archive.after_file");
         let timeout = cx.deadline.saturating_duration_since(Instant::now());
         let copies = join_all(
@@ -171,7 +176,13 @@ impl Service {
             )));
         }
         crash_point!("archive.after_copies");
-        let command = SeatCommand::Archive(ArchiveCommand::Archive { event, file, digest, fences });
+        let command = SeatCommand::Archive(ArchiveCommand::Archive {
+            event,
+            file,
+            digest,
+            fences,
+            months: Some(months),
+        });
         let applied = self.propose::<SeatLedger>(cx, group, &command).await?;
         if let SeatOutcome::Rejected(rejection) = applied.outcome {
             return refused(rejection, applied.revision, false);

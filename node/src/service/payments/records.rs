@@ -3,14 +3,14 @@
 //! from the user groups.
 
 mod matcher;
-mod report;
+pub mod report;
 
 use std::cmp::Reverse;
 use std::sync::Arc;
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, EventView, Events, Failure, Found, Freshness, People, Person,
-    Read, RecordQuery, Records, Report, TicketView, WriteContext, Written,
+    BackendResult, Caller, Context, EventView, Events, Failure, Found, Freshness, MonthTakings,
+    People, Person, Read, RecordQuery, Records, Report, TicketView, WriteContext, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
@@ -95,6 +95,10 @@ impl Records for Service {
         let Read { value: sale, revision, age_ms } = self.frozen_sale(cx, event).await?;
         let value = self.scan_sale(cx, move || (view.clone(), report::of(&sale, &view))).await?;
         Ok(Read { value, revision, age_ms })
+    }
+
+    async fn takings(&self, cx: Context, month: u32) -> BackendResult<Read<MonthTakings>> {
+        self.takings_of_month(cx, month).await
     }
 
     async fn waiting_buyers(

@@ -9,7 +9,7 @@ use boxoffice_ledger::ids::{
     AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, TicketId, UserId,
 };
 use boxoffice_ledger::model::merkle::{TILE, Tree};
-use boxoffice_ledger::model::orders::{Order, order_of};
+use boxoffice_ledger::model::orders::{Order, Takings, Tender, order_of};
 use boxoffice_ledger::model::queue::{QueueTerms, pack};
 use boxoffice_ledger::model::ticket_types::TicketType;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
@@ -174,6 +174,16 @@ pub struct PendingRefund {
     /// The provider's id of the payment.
     #[n(3)]
     pub reference: String,
+}
+
+/// A group's part of the takings of a month.
+#[derive(Encode, Decode)]
+pub struct GroupTakings {
+    /// No earlier month has takings; `None` = none has.
+    #[n(0)]
+    pub first_month: Option<u32>,
+    #[n(1)]
+    pub lines: Vec<(EventId, Option<Tender>, Takings)>,
 }
 
 /// A join list that is still stored.
@@ -412,6 +422,10 @@ impl Local<'_> {
                 .collect()
         })
         .await
+    }
+
+    pub(super) async fn takings(self, month: u32) -> BackendResult<Read<GroupTakings>> {
+        self.service.takings_in_group(self.cx, self.group, month).await
     }
 
     pub(super) async fn orders_after(

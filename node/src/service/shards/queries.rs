@@ -23,8 +23,8 @@ use boxoffice_raft::peers::calls::Answer;
 use minicbor::bytes::ByteVec;
 
 use super::of_events::{
-    Activity, ArchiveCounts, CurrentTerms, Figures, FoundOrder, Grants, KeptList, MapState,
-    OrderBatch, PendingRefund, SaleFacts, TicketEpoch, TypedTicket, WaitlistEntry,
+    Activity, ArchiveCounts, CurrentTerms, Figures, FoundOrder, Grants, GroupTakings, KeptList,
+    MapState, OrderBatch, PendingRefund, SaleFacts, TicketEpoch, TypedTicket, WaitlistEntry,
 };
 use super::of_groups::{GroupMembers, JournalRange, SnapshotHead, WireEntry, WireEntryId};
 use super::of_users::{AccountState, AddressChange, AddressOwner, Contact, TokenState};
@@ -222,4 +222,6 @@ queries! {
     80 fn current_terms(event: EventId) -> Read<CurrentTerms>;
     /// The people on a waiting list after this one, by id.
     81 fn waiting_users(event: EventId, after: Option<UserId>, limit: usize) -> Read<Vec<UserId>>;
+    /// The takings of a month, such as 203105.
+    82 fn takings(month: u32) -> Read<GroupTakings>;
 }

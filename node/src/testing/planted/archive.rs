@@ -44,6 +44,7 @@ pub fn change(ledger: &SeatLedger, mut command: SeatCommand) -> Option<SeatComma
                 file,
                 digest: digest_of(ledger, event)?,
                 fences: stubs.fences(),
+                months: None,
             }));
         }
         SeatCommand::Audited(audited) if has("late-refund-not-found") => {

@@ -212,6 +212,7 @@ impl Past {
                     file,
                     digest: file.digest,
                     fences: ledger.stubs().fences(),
+                    months: ledger.stubs().archived(event)?.months.clone(),
                 }),
                 SeatCommand::Archive(ArchiveCommand::Recall {
                     event,

@@ -62,5 +62,4 @@ c-charged_back = Rückbuchungen
 c-payment-all = Alle Zahlungen
 c-takings-text = Verkäufe und Erstattungen zählen am Tag der Zahlung, nicht an dem der Vorstellung. Online ist, was über deinen Zahlungsanbieter lief, vor dessen Gebühren.
 c-takings-loading = Wird zusammengerechnet …
-c-takings-failed = Es gibt keine Summen, weil diese Termine nicht gelesen werden konnten.
 c-no-takings = In diesem Monat wurde nichts verkauft oder erstattet.

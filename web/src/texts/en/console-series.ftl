@@ -62,5 +62,4 @@ c-charged_back = Lost disputes
 c-payment-all = All payments
 c-takings-text = Sales and refunds count on the day on which they were made, not on that of the performance. Online is what went through your payment provider, before its fees.
 c-takings-loading = Adding up…
-c-takings-failed = No sums are shown, because these dates could not be read.
 c-no-takings = Nothing was sold or refunded in this month.
