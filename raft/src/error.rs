@@ -78,6 +78,8 @@ pub enum SnapshotError {
     NotRunning,
     #[error("no snapshot was completed in time")]
     Deadline,
+    #[error("a snapshot cannot be read or deleted: {0}")]
+    Disk(String),
 }
 
 /// Why a node cannot start.

@@ -399,6 +399,20 @@ impl GroupLog {
         }
     }
 
+    /// Makes all entries that any group has purged so far leave the disk: the writer starts a new
+    /// segment and moves the live entries there, and the older files are deleted.
+    pub fn rewrite_log(&self) {
+        let shared = Arc::downgrade(&self.handle.shared);
+        // After the barrier, the purges are durable. Until then, their entries would be moved too.
+        let done = Box::new(move |_| {
+            if let Some(shared) = shared.upgrade() {
+                let (active, _) = *shared.tail.lock();
+                shared.segments.condemn(active);
+            }
+        });
+        self.push(OpKind::Barrier { done });
+    }
+
     /// Records the last committed entry. It is written with the next append, or on its own after
     /// `LogOptions::held`.
     pub fn save_committed(&self, id: EntryId) {

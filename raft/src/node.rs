@@ -6,6 +6,7 @@ mod failover;
 mod handler;
 mod housekeeping;
 mod scrub;
+mod trim;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;

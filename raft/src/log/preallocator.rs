@@ -74,7 +74,8 @@ impl Preallocator {
 
     fn work(&mut self) -> Result<Next, LogError> {
         let options = &self.shared.options;
-        if self.shared.segments.recycle(options.segment_bytes)? {
+        let segments = &self.shared.segments;
+        if segments.remove_condemned_spare()? || segments.recycle(options.segment_bytes)? {
             self.shared.work.notify_one();
             return Ok(Next::After(Duration::ZERO));
         }

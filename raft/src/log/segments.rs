@@ -19,6 +19,8 @@ use crate::disk::{Disk, DiskFile};
 pub(super) const PIECE: usize = 1 << 20;
 /// Maximum number of spares. Further ones are deleted.
 const SPARES_MAX: usize = 2;
+/// The origin of a spare that was never used.
+const ZEROED: u64 = u64::MAX;
 
 /// How many segments there are.
 pub(super) struct Totals {
@@ -55,6 +57,8 @@ pub(super) struct Segment {
 struct Spare {
     path: PathBuf,
     segment: Segment,
+    /// The segment whose bytes it still has: the first if that is unknown, [`ZEROED`] if none.
+    origin: u64,
 }
 
 impl Segments {
@@ -80,7 +84,7 @@ impl Segments {
                 let segment = self.open(&path)?;
                 inner.spare_next = inner.spare_next.max(number + 1);
                 if segment.bytes == spare_bytes && inner.spares.len() < SPARES_MAX {
-                    inner.spares.push(Spare { path, segment });
+                    inner.spares.push(Spare { path, segment, origin: 1 });
                 } else {
                     self.disk
                         .remove(&path)
@@ -193,8 +197,22 @@ impl Segments {
 
     fn take_spare(&self, bytes_min: u64) -> Option<Spare> {
         let mut inner = self.inner.lock();
-        let at = inner.spares.iter().position(|spare| spare.segment.bytes >= bytes_min)?;
+        let fits =
+            |spare: &Spare| spare.segment.bytes >= bytes_min && spare.origin > inner.condemned;
+        let at = inner.spares.iter().position(fits)?;
         Some(inner.spares.remove(at))
+    }
+
+    /// Deletes one spare with the bytes of a condemned segment. False if there is none.
+    pub fn remove_condemned_spare(&self) -> Result<bool, LogError> {
+        let mut inner = self.inner.lock();
+        let at = inner.spares.iter().position(|spare| spare.origin <= inner.condemned);
+        let Some(spare) = at.map(|at| inner.spares.remove(at)) else { return Ok(false) };
+        drop(inner);
+        self.disk
+            .remove(&spare.path)
+            .map_err(|error| LogError::io("remove", &spare.path, error))?;
+        Ok(true)
     }
 
     fn add(&self, number: u64, segment: Segment) -> Segment {
@@ -240,7 +258,7 @@ impl Segments {
         let mut inner = self.inner.lock();
         inner.retired.pop_front();
         if keep {
-            inner.spares.push(Spare { path: spare_path, segment });
+            inner.spares.push(Spare { path: spare_path, segment, origin: number });
         }
         Ok(true)
     }
@@ -268,7 +286,7 @@ impl Segments {
         let path = making.path.with_extension("log");
         let segment = making.finish(&path)?;
         self.sync_names()?;
-        self.inner.lock().spares.push(Spare { path, segment });
+        self.inner.lock().spares.push(Spare { path, segment, origin: ZEROED });
         Ok(())
     }
 }

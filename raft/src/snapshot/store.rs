@@ -339,6 +339,14 @@ impl Store {
         paths
     }
 
+    /// Deletes the older snapshot if it ends before this purged entry, so that no log follows it.
+    pub fn remove_before(&self, purged: u64) -> io::Result<()> {
+        let mut kept = self.kept.lock();
+        let older = (kept.len() == KEPT && kept[0].last.index < purged).then(|| kept.remove(0));
+        drop(kept);
+        older.map_or(Ok(()), |older| self.disk.remove(&self.dir.join(older.name)))
+    }
+
     /// Whether the disk has room for the next snapshot, as far as its size is known.
     pub fn has_room(&self) -> bool {
         self.missing_bytes(self.next_bytes()).is_ok_and(|lacking| lacking <= self.spare_bytes())

@@ -155,3 +155,24 @@ fn moving_survives_a_power_cut_at_every_operation() {
     }
     panic!("the idle group was never moved twice");
 }
+
+#[test]
+fn a_rewrite_leaves_no_byte_of_a_purged_entry() {
+    let mut rig = TestLog::new();
+    churn(&mut rig, 5);
+    rig.append(2, entries(2, 1, 1..4, 300));
+    let has_old_bytes = |disk: &SimDisk| {
+        let names = disk.list(Path::new(DIR)).unwrap();
+        let mut files = names.iter().filter_map(|name| disk.content(&Path::new(DIR).join(name)));
+        files.any(|file| file.windows(8).any(|bytes| bytes == b"group 1 "))
+    };
+    rig.group(1).purge(rig.group(1).state().last.unwrap());
+    rig.settle_all();
+    assert!(has_old_bytes(&rig.disk));
+
+    rig.group(1).rewrite_log();
+    rig.settle_all();
+    assert!(!has_old_bytes(&rig.disk));
+    let rig = rig.reopen(options());
+    assert_eq!(read_all(&rig.group(2)), entries(2, 1, 1..4, 300), "the idle group loses nothing");
+}
