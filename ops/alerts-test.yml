@@ -270,14 +270,3 @@ tests:
     exp_alerts:
     - exp_labels: {severity: warn}
       exp_annotations: {summary: "archiving or recalling events has been failing for an hour"}
-
-- name: a shard is down, and the backups stop
-  interval: 15s
-  input_series:
-  - {series: 'boxoffice_backup_is_failing{job="boxoffice",instance="n1"}', values: '0 0 1 1 1'}
-  alert_rule_test:
-  - {alertname: BoxofficeBackupStopped, eval_time: 15s}
-  - alertname: BoxofficeBackupStopped
-    eval_time: 45s
-    exp_alerts:
-    - {exp_labels: {severity: page}, exp_annotations: {summary: "new sales have no backup"}}

@@ -216,24 +216,3 @@ groups:
       severity: warn
     annotations:
       summary: "there is no backup yet"
-  # The metric is missing until the first backup, so this rule is silent until then.
-  - alert: BoxofficeBackupOld
-    expr: min(boxoffice_backup_age_seconds) > 26 * 3600
-    labels:
-      severity: warn
-    annotations:
-      summary: "the last full backup is more than 26 hours old"
-  - alert: BoxofficeBackupStopped
-    expr: max(boxoffice_backup_is_failing) == 1 or max(boxoffice_group_has_leader{group="0"}) == 0
-    for: 15s
-    labels:
-      severity: page
-    annotations:
-      summary: "new sales have no backup"
-  - alert: BoxofficeBackupLag
-    expr: min(boxoffice_backup_lag_seconds) > 300
-    for: 1m
-    labels:
-      severity: warn
-    annotations:
-      summary: "the log has not been backed up for 5 minutes"

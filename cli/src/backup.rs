@@ -7,17 +7,18 @@ mod restore;
 mod schedule;
 mod verify;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use anyhow::{Context, bail, ensure};
+use boxoffice_cluster_config::backup::Backup;
 use boxoffice_cluster_config::ids::ClusterId;
 use boxoffice_ledger::ids::BackupId;
 use boxoffice_node::process::settings;
 use clap::{Args, Subcommand};
 
 use super::terminal::output::Output;
-use boxoffice_node::backup::location::Location;
+use boxoffice_node::backup::location::{Location, default_dir};
 use boxoffice_node::backup::reading::{self, Listed, Stored};
 use boxoffice_node::backup::target::Target;
 
@@ -83,16 +84,24 @@ struct ClusterBackups {
 }
 
 impl LocationArgs {
-    fn location(&self) -> anyhow::Result<Location> {
+    /// The location as settings that name a directory or a bucket.
+    fn settings(&self) -> anyhow::Result<Backup> {
         match (&self.from, &self.config.clone().or_else(crate::connection::default_config)) {
-            (Some(dir), _) => Location::at(dir, self.key_file.as_deref()),
+            (Some(dir), _) => Ok(Backup {
+                dir: Some(dir.clone()),
+                key_file: self.key_file.clone(),
+                ..Backup::default()
+            }),
             (None, Some(path)) => {
                 // With a file for all nodes, BOXOFFICE_NODE selects the data directory, which has
                 // the backups by default.
                 let mut config =
                     settings::read(path).or_else(|_| crate::serve::read_config_anywhere(path))?;
                 config.find_files_beside(path);
-                Location::of_config(&config.backup, &config.data_dir)
+                if config.backup.s3.is_none() {
+                    config.backup.dir.get_or_insert_with(|| default_dir(&config.data_dir));
+                }
+                Ok(config.backup)
             }
             (None, None) => bail!("no backup location: use --from or --config"),
         }
@@ -101,7 +110,7 @@ impl LocationArgs {
     /// The backups of each cluster, or of the chosen one. It is an error if there are none: an
     /// unmounted disk looks the same.
     async fn list(&self) -> anyhow::Result<Vec<ClusterBackups>> {
-        let location = self.location()?;
+        let location = Location::of_config(&self.settings()?, Path::new(""))?;
         let mut found = Vec::new();
         for cluster_id in location
             .clusters()

@@ -23,6 +23,10 @@ pub struct ServeArgs {
     /// The node's configuration file.
     #[arg(long, env = "BOXOFFICE_CONFIG", value_name = "FILE")]
     pub config: PathBuf,
+    /// Load the newest snapshots even if they break an invariant. Logs what is broken, and pauses
+    /// the affected sales. Damaged files are still refused.
+    #[arg(long, env = "BOXOFFICE_ACCEPT_BROKEN_INVARIANTS")]
+    pub accept_broken_invariants: bool,
     /// Stop when standard input is closed, so that the node does not outlive its parent process.
     #[arg(long, hide = true)]
     pub until_stdin_closes: bool,
@@ -59,7 +63,7 @@ pub fn run(args: &ServeArgs) -> anyhow::Result<ExitCode> {
     let sources = settings::sources(&args.config)?;
     let config = settings::for_this_machine(&sources)?;
     let _traces = crate::traces::start(&config)?;
-    let served = serve(config, args.until_stdin_closes);
+    let served = serve(config, args);
     match sources.variables().collect::<Vec<_>>() {
         variables if variables.is_empty() => served,
         variables => served.with_context(|| {
@@ -72,7 +76,7 @@ pub fn run(args: &ServeArgs) -> anyhow::Result<ExitCode> {
     }
 }
 
-fn serve(config: Config, until_stdin_closes: bool) -> anyhow::Result<ExitCode> {
+fn serve(config: Config, args: &ServeArgs) -> anyhow::Result<ExitCode> {
     boxoffice_node::process::scheduling::favour_throughput();
     boxoffice_node::process::files::raise_limit();
     let runtime = boxoffice_node::process::scheduling::http_runtime(
@@ -81,7 +85,8 @@ fn serve(config: Config, until_stdin_closes: bool) -> anyhow::Result<ExitCode> {
     ignore_hangups(&runtime)?;
     runtime.block_on(critical::task(boxoffice_node::start::run(
         config,
-        Box::pin(stop(until_stdin_closes)),
+        args.accept_broken_invariants,
+        Box::pin(stop(args.until_stdin_closes)),
     )))?;
     Ok(ExitCode::SUCCESS)
 }

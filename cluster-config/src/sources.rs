@@ -19,8 +19,16 @@ const PREFIX: &str = "BOXOFFICE_";
 /// Variables with the prefix that are not settings: those of the command line, and those of builds
 /// and tests. Any other unknown variable is a mistake, so that a typing error is not silently
 /// ignored.
-const OF_COMMANDS: [&str; 7] =
-    ["CONFIG", "CONTEXT", "CONTEXTS", "ENDPOINT", "JOIN_TOKEN", "LOG", "TOKEN"];
+const OF_COMMANDS: [&str; 8] = [
+    "ACCEPT_BROKEN_INVARIANTS",
+    "CONFIG",
+    "CONTEXT",
+    "CONTEXTS",
+    "ENDPOINT",
+    "JOIN_TOKEN",
+    "LOG",
+    "TOKEN",
+];
 const OF_TOOLS: [&str; 10] = [
     "BIN",
     "COMMIT",

@@ -32,7 +32,7 @@ use crate::cow::CowMap;
 use crate::digest::{Accumulator, Digest, RecordHasher, hash_record};
 use crate::ids::{Request, UserId};
 use crate::level::Level;
-use crate::machine::Machine;
+use crate::machine::{Machine, Violation};
 use crate::model::change::Change;
 use crate::outcome::{AccountOutcome, Rejection, Reply};
 use crate::requests::{Requests, Write};
@@ -479,7 +479,9 @@ impl Machine for AccountLedger {
         writer.finish(self.digest());
     }
 
-    fn read_snapshot(frames: &mut dyn Iterator<Item = Vec<u8>>) -> Result<Self, CodecError> {
+    fn load_snapshot(
+        frames: &mut dyn Iterator<Item = Vec<u8>>,
+    ) -> Result<(Self, Vec<Violation>), CodecError> {
         let (mut reader, header) = FrameReader::new(frames, MACHINE)?;
         let mut ledger = Self {
             now: header.now,
@@ -489,8 +491,8 @@ impl Machine for AccountLedger {
         while let Some((kind, bytes)) = reader.next_record()? {
             ledger.read_record(kind, bytes)?;
         }
-        reader.finish(ledger.digest())?;
-        Ok(ledger)
+        let violation = (reader.finish()? != ledger.digest()).then(Violation::of_digest);
+        Ok((ledger, violation.into_iter().collect()))
     }
 
     fn encode_command(command: &AccountCommand) -> Vec<u8> {

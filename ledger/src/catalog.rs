@@ -25,7 +25,7 @@ use crate::digest::{Accumulator, Digest, RecordHasher, hash_record};
 use crate::ids::{EventId, PerformerId, PlanHash, Request, Slot, VenueId};
 use crate::level::Level;
 use crate::limits::PAYMENT_URL_BYTES_MAX;
-use crate::machine::Machine;
+use crate::machine::{Machine, Violation};
 use crate::model::backup::BackupStatus;
 use crate::model::change::Change;
 use crate::model::members::Members;
@@ -459,7 +459,9 @@ impl Machine for CatalogLedger {
         writer.finish(self.digest());
     }
 
-    fn read_snapshot(frames: &mut dyn Iterator<Item = Vec<u8>>) -> Result<Self, CodecError> {
+    fn load_snapshot(
+        frames: &mut dyn Iterator<Item = Vec<u8>>,
+    ) -> Result<(Self, Vec<Violation>), CodecError> {
         let (mut reader, header) = FrameReader::new(frames, MACHINE)?;
         let mut ledger = Self {
             now: header.now,
@@ -469,8 +471,8 @@ impl Machine for CatalogLedger {
         while let Some((kind, bytes)) = reader.next_record()? {
             ledger.read_record(kind, bytes)?;
         }
-        reader.finish(ledger.digest())?;
-        Ok(ledger)
+        let violation = (reader.finish()? != ledger.digest()).then(Violation::of_digest);
+        Ok((ledger, violation.into_iter().collect()))
     }
 
     fn encode_command(command: &CatalogCommand) -> Vec<u8> {

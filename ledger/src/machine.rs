@@ -1,7 +1,8 @@
 //! The interface that the three ledgers share.
 
-use alloc::string::String;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
+use core::fmt;
 
 use crate::codec::CodecError;
 use crate::digest::Digest;
@@ -61,6 +62,11 @@ pub trait Machine: Clone + Default + Send + Sync + 'static {
     /// A description of the first broken invariant.
     fn check_invariants(&self) -> Result<(), String>;
 
+    /// Like [`Machine::check_invariants`], but goes on after the first broken event.
+    fn violations(&self) -> Vec<Violation> {
+        self.check_invariants().err().map(Violation::of_group).into_iter().collect()
+    }
+
     /// Writes the whole state as frames of about 256 KiB at most, in an order that depends on the
     /// state alone.
     fn write_snapshot(&self, sink: &mut dyn FnMut(&[u8]));
@@ -70,7 +76,20 @@ pub trait Machine: Clone + Default + Send + Sync + 'static {
     /// # Errors
     /// When a frame does not decode or is out of order, or when the digest of the rebuilt state
     /// differs from the one in the snapshot.
-    fn read_snapshot(frames: &mut dyn Iterator<Item = Vec<u8>>) -> Result<Self, CodecError>;
+    fn read_snapshot(frames: &mut dyn Iterator<Item = Vec<u8>>) -> Result<Self, CodecError> {
+        let (machine, violations) = Self::load_snapshot(frames)?;
+        violations.first().map_or(Ok(machine), |first| Err(CodecError::Broken(first.to_string())))
+    }
+
+    /// Rebuilds a machine from the records in a snapshot, and says where the result differs from
+    /// the state that was written. If the frames are intact, a rule has then left seats, counters
+    /// or indexes out of step with the records.
+    ///
+    /// # Errors
+    /// When a frame does not decode or is out of order.
+    fn load_snapshot(
+        frames: &mut dyn Iterator<Item = Vec<u8>>,
+    ) -> Result<(Self, Vec<Violation>), CodecError>;
 
     /// Encodes a command. Called once, before the command is proposed.
     fn encode_command(command: &Self::Command) -> Vec<u8>;
@@ -94,4 +113,36 @@ pub trait Machine: Clone + Default + Send + Sync + 'static {
 
     /// Creates the command that does nothing but advance the time.
     fn pulse() -> Self::Command;
+}
+
+/// A broken invariant. It names ids, and no personal data.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Violation {
+    /// `None` if it cannot be traced to one event.
+    pub event: Option<EventId>,
+    pub what: String,
+}
+
+impl Violation {
+    pub fn of_group(what: String) -> Self {
+        Self { event: None, what }
+    }
+
+    pub(crate) fn of_digest() -> Self {
+        Self::of_group("the digest of the snapshot does not match its records".into())
+    }
+
+    /// Whether the sale of an event in the same group may be wrong.
+    pub fn affects(&self, event: EventId) -> bool {
+        self.event.is_none_or(|broken| broken == event)
+    }
+}
+
+impl fmt::Display for Violation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.event {
+            Some(event) => write!(f, "event {event}: {}", self.what),
+            None => f.write_str(&self.what),
+        }
+    }
 }

@@ -184,16 +184,12 @@ impl<'a> FrameReader<'a> {
         }
     }
 
-    /// Checks the digest of the restored state.
+    /// The digest of the state that was written.
     ///
     /// # Errors
-    /// When it differs from the digest in the footer, or when there was no footer.
-    pub fn finish(self, digest: Digest) -> Result<(), CodecError> {
-        if self.footer == Some(digest) {
-            Ok(())
-        } else {
-            Err(CodecError::broken("the digest of the snapshot does not match"))
-        }
+    /// When there was no footer.
+    pub fn finish(self) -> Result<Digest, CodecError> {
+        self.footer.ok_or_else(|| CodecError::broken("a snapshot without a footer"))
     }
 
     fn next_raw(&mut self) -> Result<Option<(u8, &[u8])>, CodecError> {
@@ -252,7 +248,7 @@ mod tests {
         frames
     }
 
-    fn read(frames: Vec<Vec<u8>>, digest: u128) -> Result<u32, CodecError> {
+    fn read(frames: Vec<Vec<u8>>) -> Result<u32, CodecError> {
         let mut frames = frames.into_iter();
         let (mut reader, header) = FrameReader::new(&mut frames, "test")?;
         assert_eq!((header.now, header.request_limit), (Timestamp(7).into(), 9));
@@ -261,7 +257,7 @@ mod tests {
             assert_eq!(kind, KIND);
             numbers.push(read_record::<(u32, Vec<u8>)>(bytes)?.0);
         }
-        reader.finish(Digest(digest))?;
+        assert_eq!(reader.finish()?, Digest(5));
         assert!(numbers.iter().copied().eq(0..numbers.len() as u32));
         Ok(numbers.len() as u32)
     }
@@ -270,8 +266,8 @@ mod tests {
     fn records_are_written_in_frames_of_limited_size() {
         let frames = write(1000);
         assert!(frames.len() > 5 && frames.iter().all(|frame| frame.len() < 256 * 1024));
-        assert_eq!(read(frames, 5), Ok(1000));
-        assert_eq!(read(write(0), 5), Ok(0));
+        assert_eq!(read(frames), Ok(1000));
+        assert_eq!(read(write(0)), Ok(0));
     }
 
     #[test]
@@ -280,15 +276,14 @@ mod tests {
         for lost in 0..frames.len() {
             let mut rest = frames.clone();
             rest.remove(lost);
-            assert!(read(rest, 5).is_err(), "frame {lost} lost");
+            assert!(read(rest).is_err(), "frame {lost} lost");
             let mut doubled = frames.clone();
             doubled.insert(lost, frames[lost].clone());
-            assert!(read(doubled, 5).is_err(), "frame {lost} doubled");
+            assert!(read(doubled).is_err(), "frame {lost} doubled");
             let mut cut = frames.clone();
             cut[lost].pop();
-            assert!(read(cut, 5).is_err(), "frame {lost} cut");
+            assert!(read(cut).is_err(), "frame {lost} cut");
         }
-        assert!(read(frames, 6).is_err());
         let mut other = write(1).into_iter();
         assert!(FrameReader::new(&mut other, "another").is_err());
     }

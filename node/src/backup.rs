@@ -34,6 +34,7 @@ pub mod media;
 pub mod reading;
 pub mod replay;
 pub mod restore;
+pub mod retention;
 pub mod seal;
 pub mod status;
 pub mod target;

@@ -36,14 +36,20 @@ impl Kind {
                  group\" in docs/operations.md."
             }
 
-            Self::BrokenInvariant => "See docs/operations.md.",
+            Self::BrokenInvariant => {
+                "This is a bug in boxoffice: report it, and pause the sale that is named. Before \
+                 you restart a node, read \"A broken invariant\" in docs/backup.md."
+            }
 
             Self::DamagedFile => {
                 "Check the node's disk and memory. The node replaces the file by itself if it can; \
                  do not restart it before that. See \"Damaged files\" in docs/operations.md."
             }
 
-            Self::BackupFailing => "See docs/backup.md.",
+            Self::BackupFailing => {
+                "Repair the cause, such as the bucket's key or the mount, and run `boxoffice \
+                 backup create`. See \"Backups fail\" in docs/backup.md."
+            }
 
             Self::NotReady => {
                 "This node sells nothing. See BoxofficeNotReady in docs/operations.md."

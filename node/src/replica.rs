@@ -1,5 +1,7 @@
 //! Connects ledgers and Raft: a ledger as a replicated state machine that the whole node can read.
 
+pub mod accepted;
+
 use std::collections::BTreeMap;
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -21,6 +23,7 @@ use parking_lot::{RwLock, RwLockReadGuard};
 
 use crate::feed::Feed;
 use crate::standby::Standby;
+use accepted::Accepted;
 
 /// This node's replicas of the ledgers of its shard.
 pub struct Replicas {
@@ -29,21 +32,24 @@ pub struct Replicas {
     pub catalog: Replica<CatalogLedger>,
     pub events: BTreeMap<GroupId, Replica<SeatLedger>>,
     pub users: BTreeMap<GroupId, Replica<AccountLedger>>,
+    pub accepted: Accepted,
 }
 
 impl Replicas {
     pub fn new(counts: GroupCounts, shard: Shard) -> Self {
+        let accepted = Accepted::default();
         let events = counts
             .event_groups()
             .filter(|group| shard.holds(*group))
-            .map(|group| (group, Replica::new(group)))
+            .map(|group| (group, Replica::new(group, &accepted)))
             .collect();
         let users = counts
             .user_groups()
             .filter(|group| shard.holds(*group))
-            .map(|group| (group, Replica::new(group)))
+            .map(|group| (group, Replica::new(group, &accepted)))
             .collect();
-        Self { counts, shard, catalog: Replica::new(CATALOG), events, users }
+        let catalog = Replica::new(CATALOG, &accepted);
+        Self { counts, shard, catalog, events, users, accepted }
     }
 
     /// Follows the catalog. While that is empty, this node cannot know whether its cluster was
@@ -76,6 +82,7 @@ pub struct Replica<M> {
     group: GroupId,
     state: Arc<RwLock<M>>,
     reached: Arc<Reached>,
+    accepted: Accepted,
 }
 
 /// Log index of the last entry applied to the state, set while the state is locked, and of the last
@@ -94,14 +101,15 @@ impl<M> Clone for Replica<M> {
             group: self.group,
             state: Arc::clone(&self.state),
             reached: Arc::clone(&self.reached),
+            accepted: self.accepted.clone(),
         }
     }
 }
 
 impl<M: Machine> Replica<M> {
     /// Creates an empty ledger.
-    pub fn new(group: GroupId) -> Self {
-        Self { group, state: Arc::new(RwLock::new(M::default())), reached: Arc::default() }
+    pub fn new(group: GroupId, accepted: &Accepted) -> Self {
+        Self { group, state: Arc::default(), reached: Arc::default(), accepted: accepted.clone() }
     }
 
     pub fn group(&self) -> GroupId {
@@ -137,8 +145,16 @@ impl<M: Machine> Replica<M> {
         let group = self.group;
         let state = Arc::clone(&self.state);
         let reached = Arc::clone(&self.reached);
-        let applier =
-            Applier { group, state, reached, feed, changes: Vec::new(), is_restored: false };
+        let applier = Applier {
+            group,
+            state,
+            reached,
+            feed,
+            changes: Vec::new(),
+            is_restored: false,
+            accepted: self.accepted.clone(),
+            is_repaired: false,
+        };
         if self.index() > 0 || self.is_discarded() {
             applier.replace(M::default(), 0);
         }
@@ -163,6 +179,8 @@ struct Applier<M> {
     changes: Vec<Change>,
     /// No entry was applied since the state was restored.
     is_restored: bool,
+    accepted: Accepted,
+    is_repaired: bool,
 }
 
 impl<M: Machine> Applier<M> {
@@ -266,18 +284,24 @@ impl<M: Machine> StateMachine for Applier<M> {
     ) -> io::Result<()> {
         let mut broken = None;
         let mut whole = frames.map_while(|frame| frame.map_err(|error| broken = Some(error)).ok());
-        let built = M::read_snapshot(&mut whole);
+        let built = M::load_snapshot(&mut whole);
         if let Some(error) = broken {
             return Err(error);
         }
-        let built = built.map_err(|error| match error {
+        let (built, violations) = built.map_err(|error| match error {
             CodecError::Unknown(_) => io::Error::new(io::ErrorKind::Unsupported, error.to_string()),
             CodecError::Broken(_) => io::Error::new(io::ErrorKind::InvalidData, error.to_string()),
         })?;
+        self.is_repaired = !violations.is_empty();
+        self.accepted.check(self.group, &built, violations)?;
         self.feed.journal().handle_restore(self.group, built.digest().0);
         self.is_restored = true;
         self.replace(built, index);
         Ok(())
+    }
+
+    fn is_repaired(&self) -> bool {
+        self.is_repaired
     }
 }
 
@@ -318,7 +342,7 @@ mod tests {
         let journal = Journal::open(dir.path(), [group].into_iter(), 1 << 20).unwrap();
         let lists = Arc::new(JoinLists::new(dir.path()));
         let feed = Arc::new(Feed::new(Hub::new(), journal, lists, [group].into_iter()));
-        let replica = Replica::<CatalogLedger>::new(group);
+        let replica = Replica::<CatalogLedger>::new(group, &Default::default());
         let empty = replica.read().digest();
         let replay = || {
             let mut machine = replica.machine(Arc::clone(&feed));

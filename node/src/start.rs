@@ -48,13 +48,18 @@ use crate::tickets::keys::Keyring;
 use crate::{api_config, payments};
 
 /// Runs a node until `stop` completes, then hands over its leaderships and closes. Boxed, so that
-/// the node is compiled in this crate instead of where it is called.
+/// the node is compiled in this crate instead of where it is called. With `accepts_broken`,
+/// it loads snapshots that break an invariant.
 ///
 /// # Errors
 /// When the node cannot start. The error names the configuration, disk, log or address that is at
 /// fault.
-pub fn run(config: Config, stop: BoxFuture<'static, ()>) -> BoxFuture<'static, anyhow::Result<()>> {
-    Box::pin(start(config, stop))
+pub fn run(
+    config: Config,
+    accepts_broken: bool,
+    stop: BoxFuture<'static, ()>,
+) -> BoxFuture<'static, anyhow::Result<()>> {
+    Box::pin(start(config, accepts_broken, stop))
 }
 
 /// Checks the settings, the files that they name, and the data directory. Returns warnings. Every
@@ -79,7 +84,11 @@ pub fn check(config: &Config) -> anyhow::Result<Vec<String>> {
         .collect())
 }
 
-async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<()> {
+async fn start(
+    config: Config,
+    accepts_broken: bool,
+    stop: BoxFuture<'static, ()>,
+) -> anyhow::Result<()> {
     for warning in check(&config)? {
         tracing::warn!("{warning}");
     }
@@ -105,6 +114,9 @@ async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<(
     ));
 
     let replicas = Replicas::new(config.groups, shard);
+    if accepts_broken {
+        replicas.accepted.consent();
+    }
     let (provider, pacer) = payments::open(&config, replicas.standby())?;
     let machines = replicas.machines(&feed);
     let (machines, provider) = crate::testing::planted::plant(&replicas, machines, provider);
@@ -275,6 +287,7 @@ async fn serve(
         .await
         .context("cannot serve HTTP")?;
     service.finish_answers().await;
+    service.snapshot_broken_groups().await;
     service.raft.shutdown().await;
     tracing::info!("stopped");
     Ok(())

@@ -72,14 +72,19 @@ pub trait StateMachine: Send + 'static {
     /// written. `index` is its last entry.
     ///
     /// # Errors
-    /// Errors of the iterator, `InvalidData` if the frames are malformed, or `Unsupported` if only
-    /// a newer build supports them, which halts the group on this node. After an error, the machine
-    /// is discarded.
+    /// Errors of the iterator, `InvalidData` if the frames are malformed, or `Unsupported` if they
+    /// need a newer build or an operator's consent, which halts the group on this node. After an
+    /// error, the machine is discarded.
     fn restore(
         &mut self,
         index: u64,
         frames: &mut dyn Iterator<Item = io::Result<Vec<u8>>>,
     ) -> io::Result<()>;
+
+    /// Whether the last `restore` has knowingly changed the state, and with it the digest.
+    fn is_repaired(&self) -> bool {
+        false
+    }
 }
 
 /// An immutable state that can be written as a snapshot.

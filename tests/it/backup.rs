@@ -6,6 +6,7 @@ mod bucket;
 pub mod clusters;
 mod drill;
 mod shards;
+mod unattended;
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};

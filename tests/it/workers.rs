@@ -32,6 +32,7 @@ fn item_of(worker: Worker) -> &'static str {
         Worker::Backups => "the loop",
         Worker::FirstAdmin | Worker::Registry => "the loop",
         Worker::Images => "img_",
+        Worker::Invariants => "the check of g",
         Worker::Levels | Worker::Members | Worker::Outbox => "g",
         Worker::Mail => "notice",
         Worker::Payments => "pay_",

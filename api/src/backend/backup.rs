@@ -187,5 +187,11 @@ pub trait Restores: Send + Sync + 'static {
         cursor: Option<&str>,
     ) -> BackendResult<Read<Page<LostPayment>>>;
     /// Ends the standby. Refused unless the cluster started with the restore of this incarnation.
-    async fn activate(&self, write: WriteContext, incarnation: u64) -> BackendResult<Written<()>>;
+    /// Unless `is_forced`, it is also refused if the original cluster may still run.
+    async fn activate(
+        &self,
+        write: WriteContext,
+        incarnation: u64,
+        is_forced: bool,
+    ) -> BackendResult<Written<()>>;
 }

@@ -61,7 +61,9 @@ pub fn routes(routes: &mut Routes) {
         .summary("activateRestore", "Activate a restored cluster")
         .description(
             "Returns all lost payments, mails their buyers, and then opens sales. This cannot be \
-             undone. The original cluster must be stopped for good.",
+             undone. The original cluster must be stopped for good. Without `force`, the request \
+             is refused if that cluster has sold or backed up since the restore, or if this is \
+             not known.",
         )
         .request(json!({"incarnation": 1_790_000_000}))
         .response(204, "The standby is over. `GET /backup` shows when sales are open.")
@@ -87,6 +89,9 @@ struct ActivateBody {
     /// `recovery.incarnation` of `GET /backup`. It keeps a request that is meant for one restored
     /// cluster from activating another.
     incarnation: u64,
+    /// Skips the check that the original cluster has stopped.
+    #[serde(default)]
+    force: bool,
 }
 
 async fn activate(
@@ -94,7 +99,7 @@ async fn activate(
     write: WriteContext,
     Json(body): Json<ActivateBody>,
 ) -> HttpResult<NoContent> {
-    Ok(NoContent::written(&app.backend.activate(write, body.incarnation).await?))
+    Ok(NoContent::written(&app.backend.activate(write, body.incarnation, body.force).await?))
 }
 
 async fn create(State(app): State<App>, write: WriteContext) -> JsonResult<BackupView> {

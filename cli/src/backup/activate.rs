@@ -19,6 +19,10 @@ pub struct ActivateArgs {
     connection: Connection,
     #[command(flatten)]
     consent: Consent,
+    /// Activate even if the original cluster has sold or backed up since the restore, or if that is
+    /// not known. If it still runs, both sell the same seats.
+    #[arg(long)]
+    force: bool,
     /// How to print the lost payments.
     #[arg(short, long, value_enum, default_value_t = Output::Table)]
     output: Output,
@@ -27,7 +31,8 @@ pub struct ActivateArgs {
 /// Prints the lost payments. If the cluster is on standby, activates it after a confirmation.
 ///
 /// # Errors
-/// When the cluster was not restored, or it or its payment provider does not respond.
+/// When the cluster was not restored, it or its payment provider does not respond, or the original
+/// may still run.
 pub async fn run(args: ActivateArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
     let recovery = client.get("/backup?consistency=linearizable").await?["recovery"].take();
@@ -59,23 +64,6 @@ pub async fn run(args: ActivateArgs) -> anyhow::Result<ExitCode> {
         return Ok(ExitCode::SUCCESS);
     }
 
-    // An incarnation is the Unix time of its restore.
-    let ordered_s = |payment: &Value| {
-        Some(
-            payment["ordered_at"]
-                .as_str()?
-                .parse::<jiff::Timestamp>()
-                .ok()?
-                .as_second()
-                .unsigned_abs(),
-        )
-    };
-    if lost.iter().any(|payment| ordered_s(payment) > Some(incarnation)) {
-        eprintln!(
-            "warning: another cluster has sold tickets since this restore. If it still runs, do \
-             not activate this one"
-        );
-    }
     if args.consent.confirm(&format!(
         "activate the cluster as of {}, and {}",
         cell(&recovery["cut_at"]),
@@ -84,7 +72,7 @@ pub async fn run(args: ActivateArgs) -> anyhow::Result<ExitCode> {
         client
             .post(
                 "/restore/activate",
-                &json!({"incarnation": incarnation}),
+                &json!({"incarnation": incarnation, "force": args.force}),
                 &format!("activate-{incarnation}"),
             )
             .await?;

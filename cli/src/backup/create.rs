@@ -314,9 +314,10 @@ async fn offline(args: &CreateArgs, configs: &[Config]) -> anyhow::Result<Value>
         chain::make(&target, &about, target.next_id(new_id::now_ms()).await?, &cut, &reading)
             .await?;
 
-    // Replays the backup as a restore would, so that damage is found now.
+    // Replays the backup as a restore would, so that damage is found now. A broken invariant is
+    // only listed: the restore decides on it.
     let stored = Stored::open(&target, chain.backup).await?;
-    let state = Replayed::build(&target, &stored, u64::MAX, &mut print_progress).await?;
+    let state = Replayed::build(&target, &stored, u64::MAX, true, &mut print_progress).await?;
     warn_of_minorities(configs, config.groups, state.catalog.machine.members());
     let images: Vec<MediaHash> = state.images().into_iter().collect();
     let get = |image| async move { read_image(configs, image).await }.boxed();

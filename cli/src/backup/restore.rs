@@ -15,6 +15,7 @@ use super::{LocationArgs, Output, print_progress, select_backup};
 use crate::serve::secret_files;
 use crate::terminal::output::table;
 use boxoffice_node::backup::archive;
+use boxoffice_node::backup::location::remember_source;
 use boxoffice_node::backup::reading::Stored;
 use boxoffice_node::backup::replay::{Replayed, Summary};
 use boxoffice_node::backup::restore::{Plan, format_time};
@@ -48,6 +49,10 @@ pub struct RestoreArgs {
     /// until the files are found.
     #[arg(long)]
     without_archive: bool,
+    /// Restore even if the state breaks an invariant. Lists what is broken, and pauses the affected
+    /// sales. Damaged files are still refused.
+    #[arg(long)]
+    accept_broken_invariants: bool,
     /// Replay and check everything and print what would be restored, but write nothing.
     #[arg(long)]
     dry_run: bool,
@@ -73,7 +78,14 @@ pub async fn run(args: RestoreArgs) -> anyhow::Result<ExitCode> {
 
     let plan = Plan::new(&stored, configs, args.until)?;
     let begun = Instant::now();
-    let mut state = Replayed::build(&target, &stored, plan.cut_us, &mut print_progress).await?;
+    let mut state = Replayed::build(
+        &target,
+        &stored,
+        plan.cut_us,
+        args.accept_broken_invariants,
+        &mut print_progress,
+    )
+    .await?;
     plan.founders(state.catalog.machine.members())?;
     if !args.without_archive {
         let checked = archive::check(&target, &state.archive_files, &mut print_progress).await;
@@ -90,6 +102,8 @@ pub async fn run(args: RestoreArgs) -> anyhow::Result<ExitCode> {
     }
     if !args.dry_run {
         plan.execute(&target, &stored, &mut state, &mut print_progress).await?;
+        let source = args.place.settings()?;
+        plan.configs.iter().try_for_each(|config| remember_source(&config.data_dir, &source))?;
         print_progress(format!("restored in {:.1} s", begun.elapsed().as_secs_f64()));
     }
 

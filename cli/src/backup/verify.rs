@@ -71,7 +71,8 @@ pub async fn run(args: VerifyArgs) -> anyhow::Result<ExitCode> {
 }
 
 async fn check<'a>(target: &'a Target, stored: &'a Stored) -> anyhow::Result<Replayed<'a>> {
-    let state = Replayed::build(target, stored, stored.head.until_us, &mut print_progress).await?;
+    let state =
+        Replayed::build(target, stored, stored.head.until_us, false, &mut print_progress).await?;
     boxoffice_node::backup::archive::check(target, &state.archive_files, &mut print_progress)
         .await?;
     for image in state.images() {

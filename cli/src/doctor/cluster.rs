@@ -13,7 +13,6 @@ use serde_json::Value;
 use tokio::time::timeout;
 
 use super::{FILES_ADVICE, FILES_FAIL, FILES_WARN, Finding, Verdict};
-use crate::cluster::coverage;
 use crate::cluster::top::sample::Sample;
 use crate::connection::Target;
 
@@ -25,9 +24,6 @@ const SYNC_FAIL_S: f64 = 0.2;
 /// The largest offset of a node's clock from the cluster's time, in seconds.
 const SKEW_WARN_S: f64 = 0.5;
 const SKEW_FAIL_S: f64 = 10.0;
-/// The age of the last good backup, in hours.
-const BACKUP_WARN_H: f64 = 26.0;
-const BACKUP_FAIL_H: f64 = 24.0 * 7.0;
 /// How far the search index may lag behind the catalog, in seconds.
 const SEARCH_WARN_S: f64 = 5.0;
 const SEARCH_FAIL_S: f64 = 30.0;
@@ -79,7 +75,6 @@ pub async fn check_cluster(
     findings.extend(super::deliveries::check_deliveries(&samples));
     findings.extend(super::payments::check(&samples));
     findings.push(super::archive::check(&samples));
-    findings.extend(check_backups_go_on(&samples));
     let backup = timeout(TIMEOUT, first.get("/backup")).await.ok().and_then(Result::ok);
     findings.push(check_backup(backup.as_ref()));
     findings.extend(backup.as_ref().and_then(check_encryption));
@@ -309,23 +304,6 @@ fn check_versions(responses: &[&NodeResponses]) -> Finding {
     Finding::new(verdict, "version", "the cluster", detail, "upgrade the remaining nodes")
 }
 
-/// A backup has all groups, so one without a leader stops it. Only the catalog's leader knows of
-/// other failures.
-fn check_backups_go_on(samples: &[&Sample]) -> Option<Finding> {
-    let has_leader = |group| {
-        samples.iter().any(|sample| {
-            sample.value(&format!("group_has_leader{{group=\"{group}\"}}")) == Some(1.0)
-        })
-    };
-    let is_stopped =
-        !coverage::counts(&samples.first()?.node).all().all(|group| has_leader(group.0));
-    let is_failing = samples.iter().any(|sample| sample.value("backup_is_failing") == Some(1.0));
-    let advice = "see BoxofficeBackupStopped in docs/operations.md";
-    (is_stopped || is_failing).then(|| {
-        Finding::new(Verdict::Fail, "backup", "the cluster", "new sales have no backup", advice)
-    })
-}
-
 fn check_encryption(status: &Value) -> Option<Finding> {
     let detail = "backups are not encrypted, and contain personal data";
     let advice = "set backup.key_file, see docs/backup.md";
@@ -343,34 +321,21 @@ fn check_backup(status: Option<&Value>) -> Finding {
     if let Some(what) = crate::backup::waits_for(status) {
         return Finding::new(Verdict::Warn, "restore", ALL, what, advice);
     }
-    if let Some(failure) = status["failure"].as_str() {
-        return Finding::new(Verdict::Fail, "backup", ALL, failure, advice);
-    }
 
-    let Some(until) =
-        status["last"]["until"].as_str().and_then(|until| until.parse::<jiff::Timestamp>().ok())
-    else {
-        return Finding::new(Verdict::Fail, "backup", ALL, "no successful backup yet", advice);
+    // Backups that fail are in the nodes' lists of problems.
+    let until = status["last"]["until"].as_str();
+    let detail =
+        until.map_or("no full backup yet".into(), |until| format!("last full one at {until}"));
+    let (verdict, detail, advice) = if status["enabled"] == false {
+        (Verdict::Warn, format!("not scheduled, {detail}"), advice)
+    } else if status["on_local_disk"] == true {
+        let advice = "store backups elsewhere, or mount their disk: they would be lost with the \
+                      node, see docs/backup.md";
+        (Verdict::Warn, format!("{detail}, on a node's own disk"), advice)
+    } else {
+        (if until.is_some() { Verdict::Ok } else { Verdict::Warn }, detail, advice)
     };
-    let hours = jiff::Timestamp::now().duration_since(until).as_secs() as f64 / 3600.0;
-    if status["on_local_disk"] == true {
-        let detail = format!("{hours:.0} h old, on a node's own disk");
-        return Finding::new(
-            Verdict::above(hours, -1.0, BACKUP_FAIL_H),
-            "backup",
-            ALL,
-            detail,
-            "store backups elsewhere, or mount their disk: they would be lost with the node, see \
-             docs/backup.md",
-        );
-    }
-    Finding::new(
-        Verdict::above(hours, BACKUP_WARN_H, BACKUP_FAIL_H),
-        "backup",
-        ALL,
-        format!("{hours:.0} h old"),
-        advice,
-    )
+    Finding::new(verdict, "backup", ALL, detail, advice)
 }
 
 #[cfg(test)]
@@ -467,28 +432,22 @@ mod tests {
     }
 
     #[test]
-    fn a_good_backup_is_recent_and_not_on_a_nodes_own_disk() {
+    fn a_good_backup_is_scheduled_and_not_on_a_nodes_own_disk() {
         assert_eq!(
             [false, true]
                 .map(|is_so| check_encryption(&json!({"enabled": true, "encrypted": is_so}))
                     .is_some()),
             [true, false]
         );
-        assert_eq!(check_backup(Some(&json!({"last": null}))).verdict, Verdict::Fail);
 
-        let now = jiff::Timestamp::now().to_string();
-        assert_eq!(check_backup(Some(&json!({"last": {"until": now}}))).verdict, Verdict::Ok);
-        assert_eq!(
-            check_backup(Some(&json!({"last": {"until": now}, "on_local_disk": true}))).verdict,
-            Verdict::Warn
-        );
-        assert_eq!(
-            check_backup(Some(&json!({"last": {"until": now}, "failure": "not mounted"}))).verdict,
-            Verdict::Fail
-        );
-        assert_eq!(
-            check_backup(Some(&json!({"last": {"until": "2020-01-01T00:00:00Z"}}))).verdict,
-            Verdict::Fail
-        );
+        let last = json!({"until": "2020-01-01T00:00:00Z"});
+        for (status, verdict) in [
+            (json!({"last": last}), Verdict::Ok),
+            (json!({"last": null}), Verdict::Warn),
+            (json!({"last": last, "enabled": false}), Verdict::Warn),
+            (json!({"last": last, "on_local_disk": true}), Verdict::Warn),
+        ] {
+            assert_eq!(check_backup(Some(&status)).verdict, verdict, "{status}");
+        }
     }
 }

@@ -134,7 +134,7 @@ impl Cluster {
 
     /// Ends the standby after a restore.
     pub async fn activate(&self) -> anyhow::Result<()> {
-        self.retry_command(&["backup", "activate", "--yes"]).await.map(drop)
+        self.retry_command(&["backup", "activate", "--yes", "--force"]).await.map(drop)
     }
 
     /// The number of the next rescue, starting at 1.

@@ -8,6 +8,7 @@ use super::booking::lifecycle::{forget_before, not_found};
 use super::booking::seating_index::SeatingIndex;
 use super::dispatch::run;
 use super::event::EventSale;
+use super::invariants::check_event;
 use super::schedule::{AttemptDeadline, EndedHold, Schedule};
 use super::transaction::Transaction;
 use super::validate::{self, malformed};
@@ -17,7 +18,7 @@ use crate::command::{ArchiveCommand, SaleTerms, SeatCommand};
 use crate::digest::Digest;
 use crate::ids::{EventId, PlanHash, Slot};
 use crate::level::Level;
-use crate::machine::Machine;
+use crate::machine::{Machine, Violation};
 use crate::model::change::Change;
 use crate::model::promos::PromoAction;
 use crate::outcome::{Rejection, Reply, SeatOutcome};
@@ -97,14 +98,23 @@ impl Machine for SeatLedger {
     }
 
     fn check_invariants(&self) -> Result<(), alloc::string::String> {
-        self.check()
+        self.violations().first().map_or(Ok(()), |first| Err(alloc::format!("{first}")))
+    }
+
+    fn violations(&self) -> Vec<Violation> {
+        let of_events = self.events.values().filter_map(|sale| {
+            Some(Violation { event: Some(sale.id), what: check_event(sale, self).err()? })
+        });
+        of_events.chain(self.check_group().err().map(Violation::of_group)).collect()
     }
 
     fn write_snapshot(&self, sink: &mut dyn FnMut(&[u8])) {
         self.write(sink);
     }
 
-    fn read_snapshot(frames: &mut dyn Iterator<Item = Vec<u8>>) -> Result<Self, CodecError> {
+    fn load_snapshot(
+        frames: &mut dyn Iterator<Item = Vec<u8>>,
+    ) -> Result<(Self, Vec<Violation>), CodecError> {
         Self::read(frames)
     }
 

@@ -43,10 +43,8 @@ mod tickets;
 mod waitlist;
 
 impl SeatLedger {
-    pub(super) fn check(&self) -> Check {
-        for sale in self.events.values() {
-            check_event(sale, self).map_err(|what| format!("event {}: {what}", sale.id))?;
-        }
+    /// The invariants that belong to no single event.
+    pub(super) fn check_group(&self) -> Check {
         for stub in self.stubs.all() {
             must!(
                 stub.is_archived != self.events.contains_key(&stub.event),
@@ -150,12 +148,10 @@ impl SeatLedger {
 }
 
 impl EventSale {
-    /// Recomputes the event's share of the group's digest.
-    pub(super) fn recount_digest(&self) -> Accumulator {
+    /// The digest of what a snapshot leaves out, because it follows from holds and tickets.
+    pub(super) fn places_digest(&self) -> Accumulator {
         let event = self.id;
         let mut digest = Accumulator::default();
-        digest.add(self.head_hash());
-        digest.add(self.round.hash(event));
         (0_u32..)
             .zip(self.cells.iter())
             .for_each(|(seat, cell)| digest.add(hashes::cell(event, SeatIndex(seat), cell)));
@@ -166,6 +162,15 @@ impl EventSale {
             .sorted()
             .into_iter()
             .for_each(|(&user, &count)| digest.add(hashes::user(event, user, count)));
+        digest
+    }
+
+    /// Recomputes the event's share of the group's digest.
+    pub(super) fn recount_digest(&self) -> Accumulator {
+        let event = self.id;
+        let mut digest = self.places_digest();
+        digest.add(self.head_hash());
+        digest.add(self.round.hash(event));
         self.holds.sorted().into_iter().for_each(|(_, hold)| digest.add(hashes::hold(event, hold)));
         self.orders
             .sorted()

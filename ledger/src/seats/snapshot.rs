@@ -21,8 +21,9 @@ use super::event::EventSale;
 use super::records::{AreaCell, Cell, Hold};
 use crate::codec::{CodecError, read_record};
 use crate::command::SaleTerms;
+use crate::digest::Digest;
 use crate::ids::{EventId, PersonId, PlanHash, UserId};
-use crate::machine::Machine;
+use crate::machine::{Machine, Violation};
 use crate::model::orders::{Order, TicketPlace};
 use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::outbox::Cursor;
@@ -62,7 +63,7 @@ impl SeatLedger {
         self.restored_at.iter().for_each(|at| writer.record(RESTORE, at));
         self.blobs.write_snapshot(&mut writer);
         for sale in self.events.values() {
-            write_event(sale, &mut writer);
+            write_event(sale, Some(sale.places_digest().digest()), &mut writer);
         }
         self.stubs.write_snapshot(&mut writer);
         for Cursor { target, acknowledged, .. } in self.outbox.cursors() {
@@ -75,12 +76,15 @@ impl SeatLedger {
         writer.finish(self.digest());
     }
 
-    pub(super) fn read(frames: &mut dyn Iterator<Item = Vec<u8>>) -> Result<Self, CodecError> {
+    pub(super) fn read(
+        frames: &mut dyn Iterator<Item = Vec<u8>>,
+    ) -> Result<(Self, Vec<Violation>), CodecError> {
         let (mut reader, header) = FrameReader::new(frames, MACHINE)?;
         let mut ledger = Self { now: header.now, level: header.level, ..Self::default() };
         ledger.requests.set_limit(header.request_limit);
         let mut open: Option<EventSale> = None;
         let mut target = None;
+        let mut places = Vec::new();
         while let Some((kind, bytes)) = reader.next_record()? {
             match kind {
                 REMEMBERED => ledger.requests.read_record(bytes)?,
@@ -88,7 +92,9 @@ impl SeatLedger {
                 BLOB => ledger.blobs.read_record(bytes)?,
                 EVENT => {
                     ledger.close(open.take())?;
-                    open = Some(read_event(&ledger, read_record(bytes)?)?);
+                    let record: EventRecord = read_record(bytes)?;
+                    places.extend(record.places.map(|digest| (record.event, digest)));
+                    open = Some(read_event(&ledger, record)?);
                 }
                 stubs::STUB..=stubs::FENCES => ledger.stubs.read_record(kind, bytes)?,
                 TARGET => {
@@ -108,8 +114,17 @@ impl SeatLedger {
         }
         ledger.close(open.take())?;
         ledger.digest = ledger.recount_digest();
-        reader.finish(ledger.digest())?;
-        Ok(ledger)
+
+        places.retain(|(event, written)| {
+            ledger.events.get(event).is_some_and(|sale| sale.places_digest().digest() != *written)
+        });
+        let what = "the states of its seats did not match its holds and tickets";
+        let of_event = |(event, _)| Violation { event: Some(event), what: what.into() };
+        let mut violations: Vec<Violation> = places.into_iter().map(of_event).collect();
+        if reader.finish()? != ledger.digest() && violations.is_empty() {
+            violations.push(Violation::of_digest());
+        }
+        Ok((ledger, violations))
     }
 
     /// Stores an event whose records have been read.
@@ -175,6 +190,10 @@ struct EventRecord {
     /// The end of the sale, if the event has had a waiting list.
     #[n(7)]
     sales_end: Option<Timestamp>,
+    /// [`EventSale::places_digest`]. It tells which event is at fault if the group's digest does
+    /// not match. Archive files have none.
+    #[n(8)]
+    places: Option<Digest>,
 }
 
 /// Seats that staff took off sale.
@@ -186,7 +205,7 @@ struct OffSale {
     killed: Vec<SeatIndex>,
 }
 
-fn write_event(sale: &EventSale, writer: &mut FrameWriter<'_>) {
+fn write_event(sale: &EventSale, places: Option<Digest>, writer: &mut FrameWriter<'_>) {
     let event = EventRecord {
         event: sale.id,
         plan: sale.plan_hash,
@@ -196,6 +215,7 @@ fn write_event(sale: &EventSale, writer: &mut FrameWriter<'_>) {
         areas: sale.areas.iter().map(|area| (area.capacity, area.blocked)).collect(),
         round: sale.round,
         sales_end: sale.waitlist.sales_end,
+        places,
     };
     writer.record(EVENT, &event);
     let mut off = OffSale::default();
@@ -256,10 +276,11 @@ fn read_off_sale(sale: &mut EventSale, off: &OffSale) -> Result<(), CodecError> 
     take(&off.killed, SeatState::Killed)
 }
 
+/// The last claim of a seat wins. The digest or the invariants reveal an earlier one, as they do
+/// an area that is oversold.
 fn take_seat(sale: &mut EventSale, seat: SeatIndex, cell: Cell) -> Result<(), CodecError> {
     match sale.cells.set(seat.0 as usize, cell) {
-        Some(Cell::FREE) => Ok(()),
-        Some(_) => Err(CodecError::broken("a seat in two states")),
+        Some(_) => Ok(()),
         None => Err(CodecError::broken("a seat that is not in the plan")),
     }
 }
@@ -274,10 +295,7 @@ fn take_places(
         .areas
         .get_mut(usize::from(area.0))
         .ok_or_else(|| CodecError::broken("an area that is not in the plan"))?;
-    cell.available = cell
-        .available
-        .checked_sub(count)
-        .ok_or_else(|| CodecError::broken("more places than an area has"))?;
+    cell.available = cell.available.saturating_sub(count);
     let taken = cell.of(state);
     *taken = taken.saturating_add(count);
     Ok(())

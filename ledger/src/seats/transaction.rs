@@ -235,7 +235,7 @@ impl Transaction<'_> {
         if let Some(reservation) = hold.reservation() {
             self.move_items(items.as_slice(), from, SeatState::Blocked, Cell::RESERVED.owner());
             self.change_reservation(reservation, |reservation| reservation.hold = None);
-        } else {
+        } else if !crate::testing::planted::keeps_seats_of_ended_holds() {
             self.free_items(items.as_slice(), from, allocation);
         }
         self.set_seats(blocked, Cell::new(SeatState::Blocked, 0));

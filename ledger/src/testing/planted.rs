@@ -1,9 +1,10 @@
-//! The switch of the one planted bug that no wrapper around a ledger can cause.
-//! `node/src/testing/planted` sets it.
+//! The switches of the planted bugs that no wrapper around a ledger can cause.
+//! `node/src/testing/planted` sets them.
 
 use core::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
 static CREATES_ARCHIVED_EVENTS: AtomicBool = AtomicBool::new(false);
+static KEEPS_SEATS: AtomicBool = AtomicBool::new(false);
 
 /// From now on, `CreateEvent` takes an archived event for a new one, in all ledgers of this
 /// process.
@@ -13,4 +14,13 @@ pub fn create_archived_events() {
 
 pub(crate) fn creates_archived_events() -> bool {
     cfg!(debug_assertions) && CREATES_ARCHIVED_EVENTS.load(Relaxed)
+}
+
+/// From now on, the seats of a hold that ends stay held, in all ledgers of this process.
+pub fn keep_seats_of_ended_holds() {
+    KEEPS_SEATS.store(true, Relaxed);
+}
+
+pub(crate) fn keeps_seats_of_ended_holds() -> bool {
+    cfg!(debug_assertions) && KEEPS_SEATS.load(Relaxed)
 }

@@ -156,7 +156,7 @@ pub async fn make(
     cut: &Cut,
     reading: &Reading,
 ) -> anyhow::Result<Chain> {
-    begin(target, about, backup, cut, reading).await?.complete(target, cut).await
+    begin(target, about, backup, cut, reading).await?.complete(target, cut, true).await
 }
 
 /// A full backup that does not exist yet, because its manifest is missing.
@@ -165,13 +165,24 @@ pub struct PendingBackup {
     manifest: Manifest,
 }
 
+/// The context of an error after which the manifest may still arrive.
+#[derive(Debug, thiserror::Error)]
+#[error("cannot complete the backup")]
+pub struct MaybeComplete;
+
 impl PendingBackup {
-    /// Adds the log up to this cut, and then the manifest.
-    pub async fn complete(mut self, target: &Target, cut: &Cut) -> anyhow::Result<Chain> {
+    /// Adds the log up to this cut, and then the manifest. `is_sound`: all invariants hold.
+    pub async fn complete(
+        mut self,
+        target: &Target,
+        cut: &Cut,
+        is_sound: bool,
+    ) -> anyhow::Result<Chain> {
+        self.manifest.is_suspect = !is_sound;
         self.chain.add(target, cut).await?;
         let place = name::manifest(self.chain.backup);
         let (bytes, _) = seal::object(&place, target.key(), [self.manifest.encode_to_vec()])?;
-        target.put(&place, bytes).await?;
+        target.put(&place, bytes).await.context(MaybeComplete)?;
         Ok(self.chain)
     }
 }
@@ -233,6 +244,7 @@ pub async fn begin(
         first_round: first.hash.to_vec(),
         cluster_id: about.cluster_id.to_wire(),
         secret: about.secret.clone(),
+        is_suspect: false,
     };
     Ok(PendingBackup { chain, manifest })
 }

@@ -43,6 +43,9 @@ pub struct Manifest {
     /// Fingerprint of the cluster's secret, 32 bytes.
     #[prost(bytes = "vec", tag = "12")]
     pub secret: Vec<u8>,
+    /// Whether an invariant was broken when the backup was made, or could not be checked.
+    #[prost(bool, tag = "13")]
+    pub is_suspect: bool,
 }
 
 /// A group's snapshot.

@@ -16,6 +16,9 @@ use super::seal::Key;
 use super::target::Target;
 use crate::process::secret;
 
+/// The file in a restored data directory that says where the backup was.
+const SOURCE: &str = "restored-from.json";
+
 /// The backups of any number of clusters.
 pub struct Location {
     root: Root,
@@ -158,6 +161,23 @@ pub fn open_own(config: &Backup, data_dir: &Path, cluster_id: ClusterId) -> anyh
 /// The directory of backups if none is configured.
 pub fn default_dir(data_dir: &Path) -> PathBuf {
     data_dir.join("backups")
+}
+
+/// Notes where a restore has read its backup, so that the node can look there for newer ones.
+///
+/// # Errors
+/// When the file cannot be written.
+pub fn remember_source(data_dir: &Path, source: &Backup) -> anyhow::Result<()> {
+    let absolute = |path: &Option<PathBuf>| path.as_ref().map(std::path::absolute).transpose();
+    let dir = absolute(&source.dir)?;
+    let source = Backup { dir, key_file: absolute(&source.key_file)?, ..source.clone() };
+    std::fs::write(data_dir.join(SOURCE), serde_json::to_vec(&source)?)
+        .with_context(|| format!("cannot write to {}", data_dir.display()))
+}
+
+/// What [`remember_source`] has noted, if it can be read.
+pub fn recall_source(data_dir: &Path) -> Option<Backup> {
+    serde_json::from_slice(&std::fs::read(data_dir.join(SOURCE)).ok()?).ok()
 }
 
 fn read_key(path: Option<&Path>) -> anyhow::Result<Option<Key>> {

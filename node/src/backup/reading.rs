@@ -136,6 +136,14 @@ impl Stored {
         GroupCounts { events: self.manifest.event_groups, users: self.manifest.user_groups }
     }
 
+    /// The time up to which it is complete, in microseconds since the Unix epoch.
+    ///
+    /// # Errors
+    /// When its head is damaged.
+    pub fn until_us(&self) -> anyhow::Result<u64> {
+        self.head_damage.clone().map_or(Ok(self.head.until_us), |why| Err(anyhow::Error::msg(why)))
+    }
+
     /// The earliest time that can be restored: that of the latest snapshot.
     pub fn begins_us(&self) -> u64 {
         self.manifest.bases.iter().map(|base| base.at_us).max().unwrap_or_default()
@@ -252,12 +260,7 @@ pub async fn list(target: &Target) -> anyhow::Result<Vec<Listed>> {
     let mut found = Vec::new();
     for backup in target.backups().await? {
         if target.has(&name::manifest(backup)).await? {
-            let whole = |stored: Stored| {
-                stored
-                    .head_damage
-                    .clone()
-                    .map_or(Ok(stored), |damage| Err(anyhow::Error::msg(damage)))
-            };
+            let whole = |stored: Stored| stored.until_us().map(|_| stored);
             found.push(Listed {
                 backup,
                 stored: Stored::open(target, backup).await.and_then(whole),

@@ -15,11 +15,13 @@ use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::codec::CodecError;
+use boxoffice_ledger::command::{SaleAction, SeatCommand};
 use boxoffice_ledger::ids::{EventId, MediaHash, PersonId};
-use boxoffice_ledger::machine::Machine;
+use boxoffice_ledger::machine::{Machine, Violation};
 use boxoffice_ledger::model::change::Change;
 use boxoffice_ledger::model::merkle::Tree;
 use boxoffice_ledger::seats::{ListedFile, SeatLedger};
+use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_raft::state_machine::{Frozen, Stamp};
 use boxoffice_raft::storage::history::batch_of;
@@ -29,7 +31,9 @@ use super::lists::Queue;
 use super::reading::{Stored, StoredRound, read_round};
 use super::seal::ObjectReader;
 use super::target::Target;
+use crate::new_id;
 use crate::queue::join_list::is_kept;
+use crate::replica::accepted::ADVICE;
 use crate::replica::now_of;
 
 /// A group's ledger during the replay.
@@ -39,6 +43,7 @@ pub struct Group<M> {
     at: Progress,
     /// People who joined queues after the snapshot.
     joined: BTreeMap<EventId, Vec<PersonId>>,
+    violations: Vec<Violation>,
 }
 
 /// The progress of a group.
@@ -85,18 +90,18 @@ impl<M: Machine> Group<M> {
         frames: &mut dyn Iterator<Item = io::Result<Vec<u8>>>,
     ) -> anyhow::Result<()> {
         let mut broken = None;
-        let built = M::read_snapshot(
+        let built = M::load_snapshot(
             &mut frames.map_while(|frame| frame.map_err(|error| broken = Some(error)).ok()),
         );
         if let Some(error) = broken {
             return Err(error.into());
         }
-        self.machine =
+        (self.machine, self.violations) =
             built.map_err(|error| anyhow::anyhow!("cannot decode the state: {error}"))?;
         ensure!(frames.next().is_none(), "unexpected frames after the state");
         let digest = self.machine.digest().0;
         ensure!(
-            digest.to_le_bytes()[..] == base.digest,
+            digest.to_le_bytes()[..] == base.digest || !self.violations.is_empty(),
             "the digest of the state does not match the backup"
         );
         self.at.index = base.index;
@@ -156,7 +161,7 @@ impl<M: Machine> Group<M> {
     }
 
     /// Compares the state with the one that the cluster had after this round.
-    fn compare(&self, group: GroupId, round: &Round) -> anyhow::Result<()> {
+    fn compare(&mut self, group: GroupId, round: &Round) -> anyhow::Result<()> {
         let Some(part) = round.parts.iter().find(|part| part.group == group.0 && !self.at.is_over)
         else {
             return Ok(());
@@ -169,9 +174,34 @@ impl<M: Machine> Group<M> {
         );
         let same =
             part.digest.is_empty() || self.machine.digest().0.to_le_bytes()[..] == part.digest;
-        ensure!(same, "the digest after entry {} differs from the cluster's", part.last);
+        // After the first violation, all digests differ.
+        if !same && self.violations.is_empty() {
+            let what = format!("the digest after entry {} differs from the cluster's", part.last);
+            self.violations.push(Violation::of_group(what));
+        }
         Ok(())
     }
+
+    /// Derives seats, counters and indexes from the records again, as a node does when it starts.
+    fn reload(&mut self) -> anyhow::Result<()> {
+        let mut frames = Vec::new();
+        self.machine.write_snapshot(&mut |frame| frames.push(frame.to_vec()));
+        (self.machine, _) = M::load_snapshot(&mut frames.into_iter())
+            .map_err(|error| anyhow::anyhow!("cannot decode the state: {error}"))?;
+        Ok(())
+    }
+}
+
+/// The commands that pause the open sales which these violations affect.
+pub fn pause_commands(seats: &SeatLedger, found: &[Violation]) -> Vec<(EventId, SeatCommand)> {
+    let open = seats.events().filter(|sale| sale.state() == SaleState::OnSale);
+    let affected =
+        open.map(|sale| sale.id()).filter(|event| found.iter().any(|one| one.affects(*event)));
+    let pause = |event| {
+        let request = new_id::request(b"pause", new_id::entropy(), &[]);
+        (event, SeatCommand::SetSale { request, event, action: SaleAction::Pause })
+    };
+    affected.map(pause).collect()
 }
 
 /// A ledger that is written as a snapshot.
@@ -195,9 +225,17 @@ struct Source<'a> {
     stored: &'a Stored,
     rounds: Vec<StoredRound>,
     until_us: u64,
+    accepts_broken: bool,
 }
 
 impl Source<'_> {
+    fn check_accepted(&self, group: GroupId, found: &[Violation]) -> anyhow::Result<()> {
+        match found.first().filter(|_| !self.accepts_broken) {
+            Some(first) => bail!("group {group} breaks an invariant ({first}); {ADVICE}"),
+            None => Ok(()),
+        }
+    }
+
     async fn replay<M: Machine>(&self, group: GroupId) -> anyhow::Result<Group<M>> {
         let backup = self.stored.backup;
         let mut replay = Group::<M>::default();
@@ -219,6 +257,7 @@ impl Source<'_> {
             if replay.at.is_over {
                 break;
             }
+            self.check_accepted(group, &replay.violations)?;
             let (round, frames) = read_round(self.target, backup, stored.number, &stored.bytes)?;
             let mut entries = frames
                 .into_iter()
@@ -239,13 +278,26 @@ impl Source<'_> {
         group: GroupId,
         report: &mut dyn FnMut(String),
     ) -> anyhow::Result<Group<M>> {
-        let replay = self.replay::<M>(group).await?;
-        replay
-            .machine
-            .check_invariants()
-            .map_err(|broken| anyhow::anyhow!("group {group}: {broken}"))?;
+        let mut replay = self.replay::<M>(group).await?;
+        replay.violations.extend(replay.machine.violations());
+        self.check_accepted(group, &replay.violations)?;
+        for violation in &replay.violations {
+            report(format!("group {group}: broken invariant: {violation}"));
+        }
+        if !replay.violations.is_empty() {
+            replay.reload()?;
+        }
         report(format!("group {group}: checked at entry {}", replay.at.index));
         Ok(replay)
+    }
+
+    /// Repeats [`Self::check`], or only its replay if that gives the same state.
+    async fn replay_again<M: Machine>(&self, group: GroupId) -> anyhow::Result<Group<M>> {
+        if self.accepts_broken {
+            self.check(group, &mut |_| ()).await
+        } else {
+            self.replay(group).await
+        }
     }
 }
 
@@ -269,15 +321,16 @@ pub struct Replayed<'a> {
 
 impl<'a> Replayed<'a> {
     /// Replays exactly the entries that were stamped up to `until_us`, and checks the invariants.
-    /// Reports its progress to `report`.
+    /// Reports its progress to `report`, and with `accepts_broken` also what is broken.
     ///
     /// # Errors
     /// When a part of the backup up to that time is damaged, missing or unknown, or an invariant is
-    /// broken.
+    /// broken and that is not accepted.
     pub async fn build(
         target: &'a Target,
         stored: &'a Stored,
         until_us: u64,
+        accepts_broken: bool,
         report: &mut dyn FnMut(String),
     ) -> anyhow::Result<Self> {
         let source = Source {
@@ -285,6 +338,7 @@ impl<'a> Replayed<'a> {
             stored,
             rounds: stored.rounds(target, until_us, report).await?,
             until_us,
+            accepts_broken,
         };
         let catalog = source.check::<CatalogLedger>(CATALOG, report).await?;
         let mut groups = BTreeMap::from([(CATALOG, catalog.summary())]);
@@ -293,6 +347,9 @@ impl<'a> Replayed<'a> {
         for group in stored.counts().event_groups() {
             let mut seats = source.check::<SeatLedger>(group, report).await?;
             groups.insert(group, seats.summary());
+            for (event, _) in pause_commands(&seats.machine, &seats.violations) {
+                report(format!("{event} will be paused until an operator resumes it"));
+            }
             archive_files.extend(seats.machine.stubs().files());
             for (event, queue) in
                 seats.machine.events().filter_map(|sale| Some((sale.id(), sale.queue()?)))
@@ -323,14 +380,17 @@ impl<'a> Replayed<'a> {
         let (replayed, frozen) = match self.source.stored.counts().kind(group) {
             Some(GroupKind::Catalog) => return Ok(self.catalog.freeze()),
             Some(GroupKind::Events) => {
-                let mut seats = self.source.replay::<SeatLedger>(group).await?;
+                let mut seats = self.source.replay_again::<SeatLedger>(group).await?;
                 let replayed = seats.summary();
                 seats.machine.mark_restored(restored_at);
+                for (_, command) in pause_commands(&seats.machine, &seats.violations) {
+                    seats.execute(&command);
+                }
                 (replayed, seats.freeze())
             }
             Some(GroupKind::Users) => self
                 .source
-                .replay::<AccountLedger>(group)
+                .replay_again::<AccountLedger>(group)
                 .await
                 .map(|users| (users.summary(), users.freeze()))?,
             None => bail!("there is no group {group} in this cluster"),

@@ -1,8 +1,19 @@
 //! Status of backups on this node, for its API and its metrics. The status of the whole cluster is
 //! in the catalog.
 
+use std::time::{Duration, Instant};
+
 use boxoffice_ledger::ids::BackupId;
 use parking_lot::Mutex;
+
+/// Failures are a problem after this many rounds in a row, which take five minutes by default.
+const FAILED_ROUNDS: u32 = 10;
+/// Fewer rounds are enough if the backup lacks this much time, in microseconds.
+const FAILED_ROUNDS_MIN: u32 = 3;
+const LACKS_US: u64 = 600_000_000;
+/// A round that takes longer hangs, and so does a full backup.
+const ROUND_TIME: Duration = Duration::from_secs(30 * 60);
+const FULL_TIME: Duration = Duration::from_secs(12 * 60 * 60);
 
 #[derive(Default)]
 pub struct SharedStatus {
@@ -32,6 +43,12 @@ pub struct StatusSnapshot {
     /// Why this node could not write to the configured directory, whether it makes the backups or
     /// not.
     pub dir_failure: Option<String>,
+    /// Since when it could not.
+    pub dir_failed_at: Option<Instant>,
+    /// When the round began that is running.
+    pub round_began: Option<Instant>,
+    /// The number of rounds that have failed in a row, and why the last one did.
+    pub failed_rounds: Option<(u32, String)>,
     /// Whether the configured directory is on this node's data disk or system disk.
     pub is_dir_on_local_disk: bool,
 }
@@ -42,6 +59,24 @@ impl StatusSnapshot {
     /// happened since then.
     pub fn lacks_from_us(&self) -> Option<u64> {
         self.chain.map(|_| self.until_us).or(self.since_us)
+    }
+
+    pub fn end_round(&mut self, failure: Option<String>) {
+        let before = self.failed_rounds.take().map_or(0, |(count, _)| count);
+        self.failed_rounds = failure.map(|why| (before.saturating_add(1), why));
+        self.round_began = None;
+    }
+
+    /// Why backups fail, if that is more than a hiccup. Time alone is no reason: the server may
+    /// have been off, or its clock set forward. `last_us` is the end of the last full backup.
+    pub fn lasting_failure(&self, last_us: u64, now_us: u64) -> Option<String> {
+        let time_max = if self.running.is_some() { FULL_TIME } else { ROUND_TIME };
+        if self.round_began.is_some_and(|began| began.elapsed() > time_max) {
+            return Some("the location of the backups has stopped responding".into());
+        }
+        let (count, why) = self.failed_rounds.as_ref()?;
+        let is_behind = now_us.saturating_sub(self.until_us.max(last_us)) > LACKS_US;
+        (*count >= if is_behind { FAILED_ROUNDS_MIN } else { FAILED_ROUNDS }).then(|| why.clone())
     }
 }
 
@@ -78,6 +113,19 @@ mod tests {
     use boxoffice_ledger::ids::Slot;
 
     use super::*;
+
+    #[test]
+    fn neither_a_hiccup_nor_a_jump_of_the_clock_is_a_lasting_failure() {
+        let year_us = 365 * 24 * 3_600_000_000;
+        let mut status = StatusSnapshot::default();
+        for round in 0..=10 {
+            let lasts = [0, year_us].map(|now_us| status.lasting_failure(0, now_us).is_some());
+            assert_eq!(lasts, [round >= 10, round >= 3], "after {round} failures");
+            status.end_round(Some("403 Forbidden".into()));
+        }
+        status.end_round(None);
+        assert_eq!(status.lasting_failure(0, year_us), None);
+    }
 
     /// After a change of leader, nothing else would show for a day that the target is unreachable.
     #[test]

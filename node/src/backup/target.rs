@@ -3,6 +3,7 @@
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
@@ -38,6 +39,8 @@ pub struct Target {
     /// The folder, if it is on the same disk as the node's data, and how many bytes must stay free
     /// there.
     leaves_free: Option<(PathBuf, u64)>,
+    /// Whether the bucket has responded to a conditional write with 501, as Backblaze B2 does.
+    lacks_conditions: AtomicBool,
 }
 
 impl Target {
@@ -48,7 +51,8 @@ impl Target {
         says: String,
         folder: Option<PathBuf>,
     ) -> Self {
-        Self { objects, cluster_id, key, says, folder, leaves_free: None }
+        let lacks_conditions = AtomicBool::new(false);
+        Self { objects, cluster_id, key, says, folder, leaves_free: None, lacks_conditions }
     }
 
     /// Refuses writes that would take the space which a node with this data directory needs.
@@ -133,15 +137,26 @@ impl Target {
             .with_context(|| format!("cannot write {name}"))
     }
 
-    /// Writes an object unless it exists. Returns whether it did.
+    /// Writes an object unless it exists. Returns whether it did. That is atomic, except in a
+    /// bucket without conditional writes.
     pub async fn create(&self, name: &str, bytes: Bytes) -> anyhow::Result<bool> {
         self.check_writable().await?;
-        let options = PutOptions { mode: PutMode::Create, ..PutOptions::default() };
-        match self.objects.put_opts(&Place::from(name), bytes.into(), options).await {
-            Ok(_) => Ok(true),
-            Err(object_store::Error::AlreadyExists { .. }) => Ok(false),
-            Err(error) => Err(error).with_context(|| format!("cannot write {name}")),
+        if !self.lacks_conditions.load(Relaxed) {
+            let options = PutOptions { mode: PutMode::Create, ..PutOptions::default() };
+            match self.objects.put_opts(&Place::from(name), bytes.clone().into(), options).await {
+                Ok(_) => return Ok(true),
+                Err(object_store::Error::AlreadyExists { .. }) => return Ok(false),
+                // `object_store` has the status only in the text of its error.
+                Err(error) if error.to_string().contains("status code: 501 ") => {
+                    self.lacks_conditions.store(true, Relaxed);
+                }
+                Err(error) => return Err(error).with_context(|| format!("cannot write {name}")),
+            }
         }
+        if self.has(name).await? {
+            return Ok(false);
+        }
+        self.put(name, bytes).await.map(|()| true)
     }
 
     /// Writes a large object in pieces. `fill` runs on its own thread with low priority.
@@ -316,7 +331,51 @@ impl Throttle {
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
+    use std::io::{BufRead, Write};
+
     use super::*;
+
+    /// A bucket for empty objects that responds to conditional writes with this status.
+    fn bucket_refusing(status: &'static str) -> Target {
+        let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+        let endpoint = format!("http://{}", listener.local_addr().unwrap());
+        std::thread::spawn(move || {
+            let mut objects = BTreeSet::new();
+            for mut stream in listener.incoming().flatten() {
+                let lines = io::BufReader::new(&stream).lines().map_while(Result::ok);
+                let head: Vec<String> = lines.take_while(|line| !line.is_empty()).collect();
+                let (method, object) = head[0].split_once(' ').unwrap();
+                let status = match method {
+                    _ if head.iter().any(|line| line.starts_with("if-none-match")) => status,
+                    "PUT" if objects.insert(object.to_owned()) => "200 OK",
+                    "HEAD" if objects.contains(object) => "200 OK",
+                    _ => "404 Not Found",
+                };
+                let headers = "etag: 1\r\ncontent-length: 0\r\nconnection: close";
+                write!(stream, "HTTP/1.1 {status}\r\n{headers}\r\n\r\n").unwrap();
+            }
+        });
+        boxoffice_tls::install();
+        let bucket = object_store::aws::AmazonS3Builder::new()
+            .with_bucket_name("backups")
+            .with_endpoint(endpoint)
+            .with_allow_http(true)
+            .with_skip_signature(true)
+            .with_retry(object_store::RetryConfig { max_retries: 0, ..Default::default() });
+        Target { objects: Arc::new(bucket.build().unwrap()), ..Target::in_memory(None) }
+    }
+
+    #[tokio::test]
+    async fn only_a_bucket_without_conditional_writes_is_asked_before_a_write() {
+        let without = bucket_refusing("501 Not Implemented");
+        assert!(without.create("a/round", Bytes::new()).await.unwrap());
+        assert!(!without.create("a/round", Bytes::new()).await.unwrap());
+
+        let failing = bucket_refusing("500 Internal Server Error");
+        assert!(failing.create("a/round", Bytes::new()).await.is_err());
+        assert!(!failing.has("a/round").await.unwrap());
+    }
 
     /// Otherwise backups fill the disk of one leader after the other, until nothing can be booked.
     #[tokio::test]

@@ -99,15 +99,20 @@ impl Shop {
         let journal = Journal::open(&dir.join("changes"), COUNTS.all(), 1 << 20).unwrap();
         let lists = Arc::new(JoinLists::new(dir));
         let feed = Arc::new(Feed::new(hub, journal, lists, COUNTS.all()));
-        let catalog = Replica::new(GroupId(0));
+        let catalog = Replica::new(GroupId(0), &Default::default());
         let machines: Machines = {
             let catalog = catalog.clone();
             Arc::new(move |group: GroupId| match group.0 {
                 0 => catalog.machine(Arc::clone(&feed)),
-                1 => Replica::<boxoffice_ledger::seats::SeatLedger>::new(group)
-                    .machine(Arc::clone(&feed)),
-                _ => Replica::<boxoffice_ledger::accounts::AccountLedger>::new(group)
-                    .machine(Arc::clone(&feed)),
+                1 => {
+                    Replica::<boxoffice_ledger::seats::SeatLedger>::new(group, &Default::default())
+                        .machine(Arc::clone(&feed))
+                }
+                _ => Replica::<boxoffice_ledger::accounts::AccountLedger>::new(
+                    group,
+                    &Default::default(),
+                )
+                .machine(Arc::clone(&feed)),
             })
         };
         let options = RaftOptions {
@@ -196,7 +201,7 @@ fn reading() -> Reading {
 /// The catalog at a time, after all groups were replayed and checked.
 async fn replayed(target: &Target, backup: BackupId, until_us: u64) -> anyhow::Result<Summary> {
     let stored = Stored::open(target, backup).await?;
-    Ok(Replayed::build(target, &stored, until_us, &mut |_| ()).await?.catalog.summary())
+    Ok(Replayed::build(target, &stored, until_us, false, &mut |_| ()).await?.catalog.summary())
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -340,7 +345,7 @@ async fn a_full_backup_has_what_happened_while_it_was_made() {
         chain::begin(&target, &about(), id(1), &shop.cut().await, &reading()).await.unwrap();
     assert!(list(&target).await.unwrap().is_empty(), "it is not complete yet");
     let later = shop.add(60).await;
-    begun.complete(&target, &shop.cut().await).await.unwrap();
+    begun.complete(&target, &shop.cut().await, true).await.unwrap();
     assert_eq!(replayed(&target, id(1), u64::MAX).await.unwrap().digest, later.last().unwrap().1);
     shop.node.shutdown().await;
 }

@@ -1,15 +1,22 @@
-//! When backups are made, and what a cluster does after a restore. The format is in
-//! [`crate::backup`].
+//! When backups are made and invariants are checked, and what a cluster does after a restore. The
+//! format is in [`crate::backup`].
 
 mod after_restore;
 pub mod after_restore_worker;
+pub mod checks_worker;
+mod invariants;
 mod jobs;
 pub mod jobs_worker;
+mod original;
 
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 
 use boxoffice_cluster_config::backup::Backup;
+use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_ledger::machine::Violation;
+use parking_lot::Mutex;
 
 use crate::backup::location::Location;
 use crate::backup::status::SharedStatus;
@@ -22,6 +29,8 @@ pub struct State {
     /// Fingerprint of the cluster's secret.
     secret: [u8; 32],
     selling: after_restore::Selling,
+    /// The result of the last check of each group.
+    broken: Mutex<BTreeMap<GroupId, Vec<Violation>>>,
 }
 
 impl State {
@@ -32,6 +41,7 @@ impl State {
             status: Arc::default(),
             secret: fingerprint(secret),
             selling: Default::default(),
+            broken: Mutex::default(),
         }
     }
 

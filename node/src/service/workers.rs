@@ -43,6 +43,7 @@ pub enum Worker {
     FirstAdmin,
     GuestErasures,
     Images,
+    Invariants,
     JoinLists,
     Joins,
     Levels,
@@ -74,6 +75,7 @@ pub fn start(service: &Arc<Service>) {
     all.start(Worker::Images, media::fetch_worker::run);
     all.start(Worker::Replicas, cluster::replicas_worker::run);
     all.start(Worker::Backups, backup::jobs_worker::run);
+    all.start(Worker::Invariants, backup::checks_worker::run);
     all.start(Worker::Draws, queue::draw_worker::run);
     all.start(Worker::FirstAdmin, accounts::admin_worker::run);
     for group in service.followable_groups().filter(|group| service.has_group(*group)) {

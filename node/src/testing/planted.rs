@@ -6,6 +6,7 @@
 //! | bug | what is wrong |
 //! |---|---|
 //! | `archived-created-again` | a late command to create an archived event puts it on sale again |
+//! | `seats-stay-held` | a hold that ends does not free its seats |
 //! | `votes-without-archive` | a new node becomes a voter before it has the archive files |
 //! | `backup-log-before-files` | a backup copies archive files after the log that lists them |
 //! | `backup-newest-file-only` | a backup copies only the newest archive file of each event |
@@ -47,6 +48,9 @@ pub fn plant(
     }
     if boxoffice_raft::testing::planted::has("archived-created-again") {
         boxoffice_ledger::testing::planted::create_archived_events();
+    }
+    if boxoffice_raft::testing::planted::has("seats-stay-held") {
+        boxoffice_ledger::testing::planted::keep_seats_of_ended_holds();
     }
     (machine::wrap(replicas, machines), Arc::new(PlantedProvider(provider)))
 }

@@ -303,7 +303,7 @@ impl RaftStateMachine<Config> for Adapter {
         })?;
         let digest = machine.digest();
         let expected = <[u8; 16]>::try_from(snapshot.head.digest.as_ref()).map(u128::from_le_bytes);
-        if expected.ok() != Some(digest) {
+        if expected.ok() != Some(digest) && !machine.is_repaired() {
             return Err(self.halt(
                 snapshot.last.index,
                 "the digest of the restored state does not match that of the snapshot",

@@ -16,7 +16,7 @@ const PURGE_POLL: Duration = Duration::from_millis(20);
 impl RaftNode {
     /// Takes a snapshot of every group, and removes the entries that were applied before this call
     /// from the disk, along with older snapshots. Entries that the backup or a follower needs stay.
-    /// A group that fails is logged and keeps its entries.
+    /// So do those of a group that has halted, or whose snapshot fails.
     ///
     /// The log is rewritten in the background. A crash ends that, and loses nothing.
     pub async fn trim(&self) {
@@ -34,7 +34,7 @@ impl RaftNode {
 }
 
 async fn trim(group: &Group, end: u64) -> Result<(), SnapshotError> {
-    if end == 0 {
+    if end == 0 || group.is_halted() {
         return Ok(());
     }
     let core = &group.core;

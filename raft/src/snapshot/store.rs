@@ -340,7 +340,14 @@ impl Store {
     }
 
     /// Deletes the older snapshot if it ends before this purged entry, so that no log follows it.
+    /// Also deletes the damaged ones that a start has moved aside.
     pub fn remove_before(&self, purged: u64) -> io::Result<()> {
+        let prefix = format!("{}-", self.group);
+        for name in self.disk.list(&self.dir)? {
+            if name.starts_with(&prefix) && name.ends_with(".damaged") {
+                self.disk.remove(&self.dir.join(name))?;
+            }
+        }
         let mut kept = self.kept.lock();
         let older = (kept.len() == KEPT && kept[0].last.index < purged).then(|| kept.remove(0));
         drop(kept);

@@ -181,8 +181,17 @@ impl House {
                 && said.contains("refund 1 payment of 25.00"),
             "{said}"
         );
+        shipped(&self.live).await;
+        assert_refused(&copy, "it has backed up since the restore");
         assert_eq!(self.effects().await, before);
     }
+}
+
+#[track_caller]
+fn assert_refused(copy: &Cluster, why: &str) {
+    let output = copy.command(&["backup", "activate", "--yes"]);
+    let said = String::from_utf8_lossy(&output.stderr);
+    assert!(!output.status.success() && said.contains(why) && said.contains("--force"), "{said}");
 }
 
 #[tokio::test]
@@ -247,14 +256,22 @@ async fn every_buyer_ends_with_a_valid_ticket_or_with_her_money_and_an_e_mail() 
 
 #[tokio::test]
 #[ignore = "campaign"]
-async fn operators_learn_that_a_lost_payment_was_not_refunded() {
+async fn a_late_sale_needs_force_and_operators_learn_that_it_was_not_refunded() {
     let house = House::open().await;
     let cut = shipped(&house.live).await;
     house.live.provider().set_faults(&json!({"refund_fails_later": 1.0})).await;
-    house.sell(&house.live, "ada", 0).await;
     house.live.kill(1);
     let copy = house.restore(&["--until", &cut]);
-    activated(&copy, &[1]).await;
+    let away = house.backups.path().with_extension("away");
+    std::fs::rename(house.backups.path(), &away).expect("it was there");
+    assert_refused(&copy, "its backups cannot be read");
+    std::fs::rename(&away, house.backups.path()).expect("it was there");
+
+    house.live.spawn(1).and_then(|()| house.live.wait_ready()).expect("it starts again");
+    house.sell(&house.live, "ada", 0).await;
+    house.live.kill(1);
+    assert_refused(&copy, "it has sold tickets since the restore");
+    copy.json(&["backup", "activate", "--yes", "--force", "-o", "json"]).expect("it is activated");
     let is_told = async || {
         String::from_utf8_lossy(&copy.command(&["doctor"]).stdout)
             .contains("could not be refunded")

@@ -44,6 +44,7 @@ const HOMES: [(&str, &[&str]); 20] = [
             "import/",
             "node/src/payments",
             "node/src/queue/beacon.rs",
+            "node/src/backup/location.rs",
         ],
     ),
     ("blst", &["api/src/beacon.rs", "tests/"]),

@@ -89,7 +89,7 @@ impl Restores for Fake {
         self.stub()
     }
 
-    async fn activate(&self, _: WriteContext, _: u64) -> BackendResult<Written<()>> {
+    async fn activate(&self, _: WriteContext, _: u64, _: bool) -> BackendResult<Written<()>> {
         self.stub()
     }
 }

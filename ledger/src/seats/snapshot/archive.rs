@@ -60,7 +60,7 @@ impl ArchiveCodec {
                 level: self.0.level,
             },
         );
-        write_event(&kept, &mut writer);
+        write_event(&kept, None, &mut writer);
         writer.finish(file_digest);
         check_event(
             &self.decode(&content, file_digest).map_err(|error| format!("{error}"))?,
@@ -106,10 +106,10 @@ impl SeatLedger {
                 _ => read_part(open.as_mut(), kind, bytes)?,
             }
         }
-        reader.finish(digest)?;
+        let written = reader.finish()?;
         let sale =
             finish_event(open.ok_or_else(|| CodecError::broken("a file without an event"))?)?;
-        if sale.recount_digest().digest() == digest {
+        if written == digest && sale.recount_digest().digest() == digest {
             Ok(sale)
         } else {
             Err(CodecError::broken("the digest of the event does not match"))

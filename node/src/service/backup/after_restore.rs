@@ -16,7 +16,7 @@ use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{AccountCommand, CatalogCommand};
 use boxoffice_ledger::model::backup::{BackupCommand, LostOrder, Recovery};
 use boxoffice_ledger::model::orders::OpenAttempt;
-use boxoffice_ledger::outcome::CatalogOutcome;
+use boxoffice_ledger::outcome::{CatalogOutcome, Rejection};
 use boxoffice_ledger::states::AttemptState;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
@@ -36,7 +36,7 @@ const CONCURRENCY: usize = 32;
 /// How long a group may take for its open payments.
 const GROUP_TIME: Duration = Duration::from_secs(300);
 /// How far the provider's clock may be behind ours, in seconds.
-const CLOCKS_S: u64 = 300;
+pub(super) const CLOCKS_S: u64 = 300;
 
 /// Whether this node may sell. Once true, this never changes: after its recovery a cluster stays
 /// open.
@@ -110,7 +110,24 @@ impl Restores for Service {
         &self,
         WriteContext { cx, caller, .. }: WriteContext,
         incarnation: u64,
+        is_forced: bool,
     ) -> BackendResult<Written<()>> {
+        let Read { value: recovery, revision, .. } = self
+            .read(linearizable(cx), &self.replicas.catalog, |catalog| {
+                let status = catalog.backup_status();
+                status.recovery.filter(|one| status.is_standby() && one.incarnation == incarnation)
+            })
+            .await?;
+        if let Some(recovery) = recovery.filter(|_| !is_forced)
+            && let Err(sign) = self.check_original_stopped(&recovery, cx.deadline).await
+        {
+            let detail = format!(
+                "the original cluster may still run, and both would sell the same seats: {sign:#}. \
+                 Stop it for good and restore again, or use --force if you know that it is stopped"
+            );
+            return refused(Rejection::WrongState { detail }, revision, false);
+        }
+
         let command = CatalogCommand::Audited(audited(
             cx,
             caller,

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use boxoffice_api::backend::{
     BackendResult, BackupStatus, BackupView, Backups, Context, Failure, Metric, Read, RecoveryView,
@@ -21,9 +22,13 @@ use crate::backup::chain::{ClusterInfo, Cut, GroupHistory, Source};
 use crate::backup::location::default_dir;
 use crate::backup::status::Running;
 use crate::backup::target::fresh_id;
+use crate::problems::{Kind, Problem};
 use crate::service::catalog::events::check_role;
 use crate::service::shards::RemoteHistory;
 use crate::service::{Service, audited, context_of_system, linearizable, refused};
+
+/// After this long without a leader of the catalog, backups count as stopped.
+const LEADERLESS_MS: u64 = 5 * 60 * 1000;
 
 impl super::State {
     fn target(&self) -> String {
@@ -188,6 +193,28 @@ impl Service {
         Ok(Cut { until_us, read_us: self.clock().0, groups })
     }
 
+    /// Only the catalog's leader knows of failed rounds. Every node checks the directory.
+    pub(in crate::service) fn failing_backups(&self) -> Option<Problem> {
+        let config = &self.backup.config;
+        let status = self.replicas.catalog.read().backup_status().clone();
+        if !config.enabled || status.is_standby() {
+            return None;
+        }
+        let now = self.backup.status.now();
+        let hiccup = Duration::from_secs(config.ship_interval_s.into()) * 5;
+        let last_us = status.last.map_or(0, |last| last.until.0);
+        let of_rounds = now.lasting_failure(last_us, self.clock().0);
+        let is_lasting = now.dir_failed_at.is_some_and(|since| since.elapsed() > hiccup);
+        let of_dir = now.dir_failure.filter(|_| is_lasting);
+        // A halted catalog has a stand-in.
+        let age_ms = if self.is_halted(CATALOG) { 0 } else { self.groups.get(&CATALOG)?.age_ms() };
+        let of_catalog = (LEADERLESS_MS..u64::MAX)
+            .contains(&age_ms)
+            .then(|| "this node cannot reach a leader of the catalog, which makes them".to_owned());
+        let cause = of_rounds.or(of_dir).or(of_catalog)?;
+        Some(Kind::BackupFailing.because(format!("backups fail: {cause}")))
+    }
+
     /// The metrics of backups.
     pub fn of_backups(&self) -> Vec<Metric> {
         let now = self.backup.status.now();
@@ -207,11 +234,6 @@ impl Service {
                 "backup_failures",
                 "Full backups and rounds that failed on this node",
                 now.failures,
-            ),
-            Metric::gauge(
-                "backup_is_failing",
-                "1 if this node makes the backups, and its last round failed",
-                f64::from(u8::from(now.failure.is_some())),
             ),
             Metric::gauge(
                 "backup_exists",

@@ -26,10 +26,11 @@ use futures::FutureExt;
 use tokio::sync::Notify;
 
 use crate::backup::archive::StoredFiles;
-use crate::backup::chain::{Chain, Cut, Reading};
+use crate::backup::chain::{Chain, Cut, MaybeComplete, Reading};
 use crate::backup::format::name;
 use crate::backup::reading;
 use crate::backup::restore::format_time;
+use crate::backup::retention::{Abandoned, forget_old};
 use crate::backup::target::Target;
 use crate::backup::{self, chain, disk, lists, location, media};
 use crate::service::shards::KeptList;
@@ -49,6 +50,8 @@ const LIST_PAUSE: Duration = Duration::from_secs(5);
 
 /// How long another shard may take to send an archive file.
 const FILE_TIME: Duration = Duration::from_secs(60);
+/// How long it may take to check the invariants of a group.
+const CHECK_TIME: Duration = Duration::from_secs(600);
 
 /// State of the worker while this node leads.
 #[derive(Default)]
@@ -63,6 +66,7 @@ struct LeaderState {
     archive_files: ArchiveFiles,
     /// The full backup that is being made.
     making: Option<BackupId>,
+    abandoned: Abandoned,
     next: Option<Instant>,
 }
 
@@ -108,6 +112,7 @@ async fn watch_dir(service: &Service) {
             );
         }
         jobs.status.change(|now| {
+            now.dir_failed_at = failure.as_ref().and(now.dir_failed_at.or(Some(Instant::now())));
             now.dir_failure = failure;
             now.is_dir_on_local_disk = is_own;
         });
@@ -121,6 +126,8 @@ fn makes_backups(service: &Service) -> bool {
 
 /// Makes and extends backups whenever that is this node's duty.
 async fn lead(service: Arc<Service>) {
+    // A panic may have ended a round.
+    reset_status(&service);
     let mut duty = LeaderState::default();
     loop {
         tokio::time::sleep(POLL_INTERVAL).await;
@@ -144,7 +151,11 @@ async fn lead(service: Arc<Service>) {
             continue;
         }
         let begun = Instant::now();
+        service.backup.status.change(|now| now.round_began = Some(begun));
         let done = duty.round(&service, asked).await;
+        let failure = done.as_ref().err().map(|error| format!("{error:#}"));
+        let failure = failure.or_else(|| overdue(&service));
+        service.backup.status.change(|now| now.end_round(failure));
         duty.next = Some(match &done {
             Ok(()) => begun + ship_after,
             Err(error) => {
@@ -158,6 +169,14 @@ async fn lead(service: Arc<Service>) {
             duty.chain = None;
         }
     }
+}
+
+/// Why no full backup has succeeded for two intervals, although the log is being added to one.
+fn overdue(service: &Service) -> Option<String> {
+    let status = service.replicas.catalog.read().backup_status().clone();
+    let every_us = u64::from(service.backup.config.interval_hours) * 3_600_000_000;
+    let due_us = status.last.map_or(0, |last| last.started_at.0.saturating_add(2 * every_us));
+    status.failed.filter(|failed| failed.ended_at.0 >= due_us).map(|failed| failed.failure)
 }
 
 /// Time between two rounds: half of what is configured, so that the configured time holds even if a
@@ -180,7 +199,7 @@ fn warn_of_local_disk(service: &Service) {
 }
 
 /// Keeps the log entries that the backup does not have yet. Every node does this.
-fn keep_log(service: &Service) {
+pub(super) fn keep_log(service: &Service) {
     if service.backup.config.enabled {
         backup::keep_log(service.groups.values(), service.replicas.catalog.read().backup_status());
     } else {
@@ -195,6 +214,7 @@ fn reset_status(service: &Service) {
         now.chain = None;
         now.running = None;
         now.failure = None;
+        now.end_round(None);
     });
 }
 
@@ -332,6 +352,7 @@ impl LeaderState {
         let previous =
             self.chain.take().filter(|chain| !is_ahead(chain.until_us(), service.clock().0));
         // Delete what an interrupted attempt has left.
+        self.abandoned.forget(backup);
         target.remove(backup).await?;
 
         // Keep the whole log until the backup is complete, so that it has the entries after each
@@ -359,18 +380,23 @@ impl LeaderState {
             let begun = (
                 chain::begin(target, &about, backup, &cut, &reading).await?,
                 StoredFiles::intact(target).await?,
+                is_sound(service).await,
             );
             copied.notify_one();
             anyhow::Ok(begun)
         };
-        let ((begun, intact), ()) = tokio::try_join!(
+        let ((begun, intact, is_sound), ()) = tokio::try_join!(
             begin,
             extend(service, target, previous, &mut self.archive_files, &copied).map(Ok)
         )?;
         self.archive_files.stored = intact;
         let missing = add_lists(service, target, backup).await?;
         let made = begun
-            .complete(target, &cut_with_files(service, target, &mut self.archive_files).await?)
+            .complete(
+                target,
+                &cut_with_files(service, target, &mut self.archive_files).await?,
+                is_sound,
+            )
             .await?;
         add_images(service, target, &mut self.images).await?;
         self.chain = Some(made);
@@ -416,7 +442,7 @@ impl LeaderState {
 
         // The next round reads from the target how far the backup is, and which images it has. It
         // may be another disk by then.
-        self.target = None;
+        let target = self.target.take();
         self.chain = None;
         self.has_checked = self.is_broken;
         (self.images, self.archive_files) = Default::default();
@@ -426,7 +452,8 @@ impl LeaderState {
             now.failures += 1;
             now.failure = Some(format!("{error:#}"));
         });
-        if let Some(backup) = self.making.take().or(asked) {
+        let making = self.making.take();
+        if let Some(backup) = making.or(asked) {
             let started_at = Timestamp(backup.made_at_ms() * 1000).min(service.clock());
             let failure = clip(&format!("{error:#}"));
             let node = service.node.0;
@@ -438,7 +465,25 @@ impl LeaderState {
             )
             .await;
         }
+
+        // The next leader makes a requested backup under the same id.
+        if let Some(backup) = making.filter(|_| asked.is_none() || leads_catalog(service)) {
+            self.abandoned.add(backup, error.is::<MaybeComplete>());
+        }
+        if let Some(target) = target {
+            self.abandoned.remove_files(&target).await;
+        }
     }
+}
+
+/// Whether the invariants of all groups are known to hold.
+async fn is_sound(service: &Service) -> bool {
+    let mut is_sound = true;
+    for group in service.counts.all() {
+        let cx = Context { deadline: Instant::now() + CHECK_TIME, ..context() };
+        is_sound &= service.ask(cx, group).is_sound().await.is_ok_and(|read| read.value);
+    }
+    is_sound
 }
 
 /// Extends the previous backup for as long as the next one is not complete, so that no more than
@@ -625,22 +670,6 @@ async fn add_images(
     let missing = media::add(target, images, known, &get).await?;
     if missing > 0 {
         tracing::warn!(missing, "images of events missing on this node and in the backup");
-    }
-    Ok(())
-}
-
-/// Deletes this cluster's oldest backups beyond the configured number, and incomplete ones older
-/// than the newest.
-async fn forget_old(target: &Target, newest: BackupId, keep: usize) -> anyhow::Result<()> {
-    let mut whole = 0;
-    for backup in target.backups().await?.into_iter().rev() {
-        let is_whole = target.has(&name::manifest(backup)).await?;
-        whole += usize::from(is_whole);
-        let is_over = if is_whole { whole > keep } else { backup < newest };
-        if is_over {
-            target.remove(backup).await?;
-            tracing::info!(%backup, "removed an old backup");
-        }
     }
     Ok(())
 }

@@ -41,6 +41,9 @@ impl Booking for Service {
     ) -> BackendResult<Written<HoldInfo>> {
         let WriteContext { cx, caller, request } = write;
         self.check_open()?;
+        if self.replicas.accepted.is_pausing(self.event_group(event), event) {
+            return Err(Failure::Restoring);
+        }
         if input.is_in_person {
             return Box::pin(self.hold_in_person(write, event, input)).await;
         }

@@ -35,7 +35,8 @@ impl Service {
         problems.extend(self.halted_groups());
         problems.extend(self.cluster.damage.lock().problems(now));
 
-        // Invariants and backups.
+        problems.extend(self.broken_invariants());
+        problems.extend(self.failing_backups());
 
         problems.extend(self.payment_problems());
         problems.extend(self.machine_problems());

@@ -151,6 +151,10 @@ impl Local<'_> {
         Ok(Read { value: (), revision: Revision { index, ..revision }, age_ms })
     }
 
+    pub(super) async fn is_sound(self) -> BackendResult<Read<bool>> {
+        self.done(self.service.check_invariants(self.group).await)
+    }
+
     pub(super) async fn request_is_new(self, request: Request) -> BackendResult<Read<bool>> {
         let is_new = |requests: &Requests| requests.check(request) == Lookup::New;
         match self.service.counts.kind(self.group) {

@@ -123,6 +123,8 @@ queries! {
     16 fn images() -> Read<Vec<MediaHash>>;
     /// See [`Pacer::reserve`](crate::payments::pacer::Pacer::reserve).
     17 fn reserve_provider_call(endpoint: String, ahead: Duration) -> Read<Option<Duration>>;
+    /// Checks all invariants of a replica. Returns whether they are known to hold.
+    90 fn is_sound() -> Read<bool>;
 
     20 fn token_state(user: UserId, version: u32, session: Option<SessionId>) -> Read<TokenState>;
     21 fn account(user: UserId) -> Read<AccountState>;

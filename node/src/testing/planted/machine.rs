@@ -196,6 +196,10 @@ impl StateMachine for PlantedMachine {
     ) -> io::Result<()> {
         self.machine.restore(index, frames)
     }
+
+    fn is_repaired(&self) -> bool {
+        self.machine.is_repaired()
+    }
 }
 
 struct PlantedSnapshot(Box<dyn Frozen>);

@@ -1,0 +1,92 @@
+//! Finds broken invariants while the node runs, and pauses the sales that they affect once an
+//! operator has loaded such a state.
+
+use boxoffice_api::backend::{BackendResult, Failure};
+use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_ledger::accounts::AccountLedger;
+use boxoffice_ledger::catalog::CatalogLedger;
+use boxoffice_ledger::machine::{Machine, Violation};
+use boxoffice_ledger::seats::SeatLedger;
+
+use crate::backup::replay::pause_commands;
+use crate::backup::target::run_in_background;
+use crate::problems::{Kind, Problem};
+use crate::replica::Replica;
+use crate::service::workers::write;
+use crate::service::{Service, context_of_system, linearizable};
+
+impl Service {
+    /// Checks a copy of this node's ledger of a group, on a thread with low priority. Returns
+    /// whether it is known to be sound.
+    pub(in crate::service) async fn check_invariants(&self, group: GroupId) -> bool {
+        if !self.has_group(group) || self.is_halted(group) {
+            return false;
+        }
+        let found = match (self.replicas.events.get(&group), self.replicas.users.get(&group)) {
+            (Some(seats), _) => violations(seats).await,
+            (_, Some(accounts)) => violations(accounts).await,
+            _ => violations(&self.replicas.catalog).await,
+        };
+        let Some(found) = found else { return false };
+        for violation in &found {
+            tracing::error!(%group, %violation, "invariant broken");
+        }
+        let is_sound = found.is_empty();
+        self.backup.broken.lock().insert(group, found);
+        is_sound
+    }
+
+    /// What the last check of each group has found.
+    pub(in crate::service) fn broken_invariants(&self) -> Vec<Problem> {
+        let broken = self.backup.broken.lock();
+        let all = broken.iter().flat_map(|(group, all)| all.iter().map(move |one| (group, one)));
+        all.map(|(group, one)| Kind::BrokenInvariant.because(format!("group {group}: {one}")))
+            .collect()
+    }
+
+    /// Call it before the node stops. The next binary may have other rules, and must not replay
+    /// the entries of a broken group under them.
+    pub async fn snapshot_broken_groups(&self) {
+        for (group, handle) in &self.groups {
+            let is_broken = self.backup.broken.lock().get(group).is_some_and(|all| !all.is_empty());
+            if is_broken && let Err(error) = handle.snapshot_now().await {
+                tracing::warn!(%group, %error, "failed to take a snapshot of a broken group");
+            }
+        }
+    }
+
+    /// Pauses sales through the log, so that all replicas agree. Then takes a snapshot, so that
+    /// the next start needs no consent, and pauses nothing again.
+    pub(super) async fn pause_affected_sales(
+        &self,
+        group: GroupId,
+        found: &[Violation],
+    ) -> BackendResult<()> {
+        let catch_up = || self.ask(linearizable(context_of_system()), group).position();
+        // A new snapshot needs a new entry.
+        if let Some(seats) = self.replicas.events.get(&group) {
+            write::<SeatLedger>(self, group, &SeatLedger::pulse()).await?;
+            catch_up().await?;
+            let commands = pause_commands(&seats.read(), found);
+            for (event, command) in commands {
+                write::<SeatLedger>(self, group, &command).await?;
+                tracing::warn!(%event, "sale paused until an operator resumes it");
+            }
+        } else if self.replicas.users.contains_key(&group) {
+            write::<AccountLedger>(self, group, &AccountLedger::pulse()).await?;
+        } else {
+            write::<CatalogLedger>(self, group, &CatalogLedger::pulse()).await?;
+        }
+        catch_up().await?;
+        self.group(group)?.snapshot_now().await.map_err(|_| Failure::Unknown)?;
+        self.replicas.accepted.mark_paused(group);
+        Ok(())
+    }
+}
+
+/// `None` if no thread can be started.
+async fn violations<M: Machine>(replica: &Replica<M>) -> Option<Vec<Violation>> {
+    let ledger = replica.read().clone();
+    let checked = run_in_background(move || ledger.violations()).ok()?.await;
+    Some(checked.unwrap_or_else(|_| vec![Violation::of_group("its check panicked".into())]))
+}

@@ -1,0 +1,172 @@
+//! What happens around backups while nobody watches: broken invariants and failures are reported,
+//! and erased data leaves the disks.
+
+use boxoffice_cluster_config::groups::GroupCounts;
+use boxoffice_tests::people::{self, PASSWORD};
+use boxoffice_tests::{faketime, requirements};
+
+use super::*;
+
+const ACCEPT: &str = "--accept-broken-invariants";
+
+fn backups_in(dir: &Path) -> Backup {
+    Backup { dir: Some(dir.to_owned()), ship_interval_s: 1, keep: 1, ..Backup::default() }
+}
+
+/// Returns the id of the new backup.
+fn create(cluster: &Cluster) -> Value {
+    cluster.json(&["backup", "create", "-o", "json"]).expect("a backup is made")["id"].take()
+}
+
+/// The problems of node 1, as JSON text.
+async fn problems(cluster: &Cluster) -> String {
+    cluster.client(1, Role::Operator).get("/status").await.expect(200)["problems"].to_string()
+}
+
+async fn await_problem(cluster: &Cluster, words: &str) {
+    let has_words = async || problems(cluster).await.contains(words).then_some(());
+    shop::eventually(words, TIMEOUT, has_words).await;
+}
+
+/// Holds and releases seat 0, which the bug `seats-stay-held` does not free.
+async fn lose_a_seat(buyer: &Client, event: &str) {
+    let hold = shop::id(&shop::hold(buyer, event, &[0]).await.expect(201));
+    let release = buyer.request("DELETE", &format!("/event/{event}/hold/{hold}"));
+    assert!(buyer.send(release).await.expect("a response").status < 300);
+}
+
+fn start_mended(cluster: &Cluster, is_accepted: bool) {
+    let mut command = Command::new(binary::boxoffice());
+    command.env("BOXOFFICE_ACCEPT_BROKEN_INVARIANTS", is_accepted.to_string());
+    cluster.start_node_with(1, command).and_then(|()| cluster.wait_ready()).expect("it starts");
+}
+
+/// Checks that a sale is paused and has kept its order, and resumes it.
+async fn resume(cluster: &Cluster, event: &str) {
+    let admin = cluster.client(1, Role::Admin);
+    assert!(shop::hold(&cluster.client(1, Role::Customer), event, &[0]).await.status > 400);
+    let path = format!("/event/{event}/resume");
+    let resumed = async || (admin.post(&path, &json!({})).await.status == 200).then_some(());
+    shop::eventually("the sale to be paused and resumed", TIMEOUT, resumed).await;
+    assert_eq!(shop::seat_states(&admin, event, 3).await, [0, 2, 0]);
+}
+
+#[tokio::test]
+#[ignore = "campaign"]
+async fn a_seat_that_a_bug_did_not_free_costs_no_backup_and_pauses_one_sale() {
+    let dir = tempfile::tempdir().expect("a folder");
+    let from = dir.path().display().to_string();
+    let groups = GroupCounts { events: 1, users: 1 };
+    let options = Options { nodes: 1, groups, ..Options::default() };
+    let backup = Backup { enabled: false, ..backups_in(dir.path()) };
+    let cluster = Cluster::start(Options { backup, planted: "seats-stay-held", ..options })
+        .expect("it starts");
+    let staff = cluster.client(1, Role::Coordinator);
+    let broken = shop::put_on_sale(&staff, &Terms::free(3)).await;
+    let sound = shop::put_on_sale(&staff, &Terms::free(3)).await;
+    let good = create(&cluster);
+    let buyer = cluster.client(1, Role::Customer);
+    lose_a_seat(&buyer, &broken).await;
+    shop::buy(&buyer, &broken, 1).await;
+    create(&cluster);
+    await_problem(&cluster, &format!("event {broken}")).await;
+    let newest = create(&cluster);
+    let listed = json_of(&["list", "--from", &from]);
+    let kept = listed["data"].as_array().expect("a list");
+    assert!(kept.len() == 2 && kept.iter().any(|one| one["id"] == good), "{listed}");
+
+    cluster.stop(1).expect("it stops");
+    cluster.spawn(1).expect("it starts");
+    let is_refused = async || cluster.log(1).contains(ACCEPT).then_some(());
+    shop::eventually("the group to halt", TIMEOUT, is_refused).await;
+    cluster.kill(1);
+    start_mended(&cluster, true);
+    resume(&cluster, &broken).await;
+    shop::buy(&buyer, &sound, 0).await;
+    cluster.stop(1).expect("it stops");
+    start_mended(&cluster, false);
+    shop::buy(&buyer, &broken, 0).await;
+
+    cluster.kill(1);
+    std::fs::remove_dir_all(cluster.data_dir(1)).expect("it was there");
+    let config = configs(&cluster);
+    let restore = ["restore", "--from", &from, "--into", &config, ACCEPT];
+    let (_, refusal) = refusal_of(&restore[..5]);
+    assert!(refusal.contains(ACCEPT) && refusal.contains(&broken), "{refusal}");
+    let folder = dir.path().join(kept[0]["cluster_id"].as_str().expect("an id"));
+    let snapshot = folder.join(newest.as_str().expect("an id")).join("g1/snapshot");
+    flip(&snapshot);
+    assert!(refusal_of(&restore).1.contains("its hash does not match"));
+    flip(&snapshot);
+    assert_eq!(json_of(&restore)["backup"], newest);
+    start_mended(&cluster, false);
+    activated(&cluster, &[1]).await;
+    resume(&cluster, &broken).await;
+    shop::buy(&buyer, &sound, 0).await;
+    cluster.json(&["check", "ledger", "-o", "json"]).expect("the ledgers are sound");
+}
+
+#[tokio::test]
+#[ignore = "campaign"]
+async fn invariants_are_checked_daily_without_backups() {
+    if faketime::library().is_none() {
+        return requirements::skip("faketime", "apt-get install faketime");
+    }
+    let clocks = vec!["+0".into()];
+    let options = Options { nodes: 1, clocks, planted: "seats-stay-held", ..Options::default() };
+    let cluster = Cluster::start(options).expect("it starts");
+    let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(3)).await;
+    lose_a_seat(&cluster.client(1, Role::Customer), &event).await;
+    cluster.set_clock(1, "+25h");
+    let is_found = async || cluster.log(1).contains("invariant broken").then_some(());
+    shop::eventually("the daily check", TIMEOUT, is_found).await;
+}
+
+fn is_on_disk(path: &Path, text: &str) -> bool {
+    match std::fs::read_dir(path) {
+        Ok(entries) => entries.flatten().any(|entry| is_on_disk(&entry.path(), text)),
+        Err(_) => String::from_utf8_lossy(&std::fs::read(path).unwrap_or_default()).contains(text),
+    }
+}
+
+#[tokio::test]
+#[ignore = "campaign"]
+async fn an_erased_address_leaves_every_node_after_a_full_backup() {
+    let dir = tempfile::tempdir().expect("a folder");
+    let cluster = Cluster::start(Options { backup: backups_in(dir.path()), ..Options::default() })
+        .expect("it starts");
+    let visitor = cluster.anonymous_client(1);
+    let email = people::register(&visitor, "ada").await.email;
+    let session = people::log_in(&visitor, &email, PASSWORD).await.expect(201);
+    // Now the address is in snapshots too.
+    create(&cluster);
+    let ada = people::as_person(&visitor, &session);
+    let erase = ada.request("DELETE", "/user").json(&json!({"password": PASSWORD}));
+    assert!(ada.send(erase).await.expect("a response").status < 300);
+    let has_it = |node| is_on_disk(&cluster.data_dir(node), &email);
+    assert!((1..=3).all(has_it));
+
+    create(&cluster);
+    let is_gone = async || (!(1..=3).any(has_it)).then_some(());
+    shop::eventually("the address to be gone", TIMEOUT, is_gone).await;
+    cluster.kill(2);
+    cluster.spawn(2).and_then(|()| cluster.wait_ready()).expect("it starts from the trimmed log");
+    shipped(&cluster).await;
+    json_of(&["verify", "--from", &dir.path().display().to_string()]);
+}
+
+#[tokio::test]
+#[ignore = "campaign"]
+async fn backups_that_fail_are_a_problem_until_they_work_again() {
+    let place = tempfile::tempdir().expect("a folder");
+    let [dir, away] = ["backups", "away"].map(|name| place.path().join(name));
+    std::fs::create_dir(&dir).expect("it is new");
+    let options = Options { nodes: 1, backup: backups_in(&dir), ..Options::default() };
+    let cluster = Cluster::start(options).expect("it starts");
+    shipped(&cluster).await;
+    std::fs::rename(&dir, &away).expect("it was there");
+    await_problem(&cluster, "backup_failing").await;
+    std::fs::rename(&away, &dir).expect("it was there");
+    let is_over = async || (!problems(&cluster).await.contains("backup_failing")).then_some(());
+    shop::eventually("the problem to end", TIMEOUT, is_over).await;
+}
