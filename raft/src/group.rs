@@ -30,6 +30,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout_at};
 use tracing::{Span, debug_span};
 
+use crate::blocking::blocking;
 use crate::entries::{EntriesError, LogEntry, READ_BYTES_MAX, decode};
 use crate::error::{ProposeError, ReadError, SnapshotError};
 use crate::storage::history::History;
@@ -269,11 +270,10 @@ impl Group {
         self.is_halted() && is_whole && halts::is_shared(core)
     }
 
-    /// The last committed entry, if the group is frozen and has halted on this node too. The log
-    /// then has every entry that was ever acknowledged.
+    /// The last committed entry, if the group has halted here and for all nodes.
     pub fn halted_end(&self) -> Option<u64> {
         let state = halts::state_of(&self.core);
-        (state.is_halted && self.is_frozen()).then_some(state.committed)
+        (state.is_halted && halts::is_shared(&self.core)).then_some(state.committed)
     }
 
     /// Subscribes to changes of leadership, so that workers of the leader can start and stop.
@@ -331,6 +331,11 @@ impl Group {
     pub async fn snapshot_now(&self) -> Result<u64, SnapshotError> {
         let core = &self.core;
         let wanted = core.progress.applied();
+        if core.snapshots.newest().is_some_and(|newest| newest.last.index >= wanted) {
+            // That of a quiet group may be old. If it is damaged, it is marked and replaced.
+            let store = core.snapshots.clone();
+            let _ = blocking(core.context.inline, move || store.verify_newest()).await;
+        }
         let deadline = Instant::now() + SNAPSHOT_MAX;
         loop {
             if let Some(newest) = core.snapshots.newest()

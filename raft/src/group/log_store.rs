@@ -111,7 +111,12 @@ impl RaftLogReader<Config> for LogStore {
         start: u64,
         end: u64,
     ) -> Result<Vec<RaftEntry>, io::Error> {
-        decode(self.log.read(start..end, self.read_bytes_max).map_err(to_io)?)
+        match self.log.read(start..end, self.read_bytes_max) {
+            // An error would stop the core and discard its state, which the repair needs. Without
+            // entries, openraft sends heartbeats until a snapshot has replaced them.
+            Err(LogError::Damaged { .. } | LogError::Io { .. }) => Ok(Vec::new()),
+            read => decode(read.map_err(to_io)?),
+        }
     }
 }
 

@@ -317,9 +317,18 @@ async fn purge_unreadable(core: &GroupCore, raft: &Raft) {
         return;
     }
     let store = core.snapshots.clone();
-    if blocking(core.context.inline, move || store.verify_newest()).await.is_ok() {
-        // If the core has stopped, the next round tries again.
-        let _ = raft.trigger().purge_log(index).await;
+    if blocking(core.context.inline, move || store.verify_newest()).await.is_err()
+        || raft.trigger().purge_log(index).await.is_err()
+    {
+        return;
+    }
+
+    // openraft purges no entry while it tries to send it.
+    let receiver = raft.metrics();
+    for (follower, matched) in receiver.borrow_watched().replication.iter().flatten() {
+        if matched.as_ref().is_none_or(|matched| matched.index < index) {
+            core.pause_replication(*follower, Instant::now() + CUT_OFF);
+        }
     }
 }
 

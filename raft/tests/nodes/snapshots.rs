@@ -3,11 +3,14 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use boxoffice_raft::disk::Disk;
+use boxoffice_raft::disk::{Disk, SimDisk};
 use boxoffice_raft::options::Tuning;
 use tokio::time::Instant;
 
 use super::cluster::{Cluster, DATA_DIR, SOON, Writers, eventually, quick, retry, sum};
+
+/// A number that can be found in the bytes of the log.
+const MARKER: u64 = 918_273_645;
 
 /// Frequent snapshots and a short log.
 fn forgetful() -> Tuning {
@@ -18,6 +21,16 @@ fn forgetful() -> Tuning {
         chunk_bytes: 4096,
         ..quick()
     }
+}
+
+/// The first segment of a log, and the offset of [`MARKER`] in it.
+fn find_marker(disk: &SimDisk) -> (PathBuf, u64) {
+    let segment = Path::new(DATA_DIR).join("log/0000000000000001.log");
+    let mut bytes = vec![0; 1 << 20];
+    disk.open(&segment).unwrap().read_at(0, &mut bytes).unwrap();
+    let marker = MARKER.to_string();
+    let offset = bytes.windows(marker.len()).position(|text| text == marker.as_bytes());
+    (segment, offset.expect("the entry is in the first segment") as u64)
 }
 
 fn files(cluster: &Cluster, node: u64) -> Vec<PathBuf> {
@@ -263,11 +276,10 @@ async fn a_leader_replaces_a_damaged_snapshot_that_a_follower_needs() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_scrub_replaces_damaged_files_so_that_all_nodes_still_start() {
     let mut cluster = Cluster::new(2, Tuning { is_backed_up: true, ..quick() }).await;
-    let marker = 918_273_645;
     for group in 0..2 {
         cluster.add(1, group, 5).await.expect("healthy");
     }
-    cluster.add(1, 0, marker).await.expect("healthy");
+    cluster.add(1, 0, MARKER).await.expect("healthy");
     cluster.converge(0).await;
     cluster.converge(1).await;
 
@@ -277,14 +289,11 @@ async fn a_scrub_replaces_damaged_files_so_that_all_nodes_still_start() {
         raft.scrub(&mut |_| {});
         assert_eq!(raft.take_damaged_files(), [] as [PathBuf; 0]);
 
-        let segment = Path::new(DATA_DIR).join("log/0000000000000001.log");
-        let mut bytes = vec![0; 1 << 20];
-        disk.open(&segment).unwrap().read_at(0, &mut bytes).unwrap();
-        let entry = bytes.windows(9).position(|text| text == marker.to_string().as_bytes());
+        let (segment, offset) = find_marker(disk);
         let damaged = [
             (Path::new(DATA_DIR).join("identity"), 6),
             (files(&cluster, node).remove(0), 60),
-            (segment.clone(), entry.expect("the entry is in the first segment") as u64),
+            (segment.clone(), offset),
         ];
         assert!(damaged.iter().all(|(path, offset)| disk.flip(path, *offset, 1)));
         raft.scrub(&mut |_| {});
@@ -297,8 +306,29 @@ async fn a_scrub_replaces_damaged_files_so_that_all_nodes_still_start() {
 
     (1..=3).for_each(|node| cluster.kill(node));
     (1..=3).for_each(|node| cluster.start(node));
-    for (group, expected) in [(0, marker + 6), (1, 6)] {
+    for (group, expected) in [(0, MARKER + 6), (1, 6)] {
         assert_eq!(sum(&cluster.add(1, group, 1).await.expect("healthy")), expected);
     }
     assert!(cluster.nodes.values().all(|node| node.take_damaged_files().is_empty()));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_leader_sends_a_snapshot_in_place_of_a_damaged_entry() {
+    let mut cluster = Cluster::new(1, quick()).await;
+    cluster.add(1, 0, 1).await.expect("healthy");
+    cluster.kill(3);
+    cluster.add(1, 0, MARKER).await.expect("two are a majority");
+    // After a restart, old entries are only on the disk.
+    (1..=2).for_each(|node| cluster.kill(node));
+    (1..=2).for_each(|node| cluster.start(node));
+    cluster.add(1, 0, 2).await.expect("two are a majority");
+    cluster.converge(0).await;
+    for node in 1..=2 {
+        let (segment, offset) = find_marker(&cluster.disks[&node]);
+        assert!(cluster.disks[&node].flip(&segment, offset, 1));
+    }
+
+    cluster.start(3);
+    eventually("node 3 to catch up", || cluster.state(3, 0).sum == MARKER + 3).await;
+    assert!((1..=2).all(|node| cluster.group(node, 0).status().reopened == 0));
 }

@@ -604,6 +604,11 @@ impl Local<'_> {
     /// If no node has the whole list, nobody can use it any more.
     pub(super) async fn queues(self) -> BackendResult<Read<Vec<KeptList>>> {
         let service = self.service;
+        let group = service.group(self.group)?;
+        if group.is_halted() && !group.is_frozen() {
+            // Its state is not loaded. A backup without its lists must not replace older ones.
+            return Err(Failure::NoQuorum(1000));
+        }
         let events = self
             .seats_for_backup(|ledger| {
                 ledger
