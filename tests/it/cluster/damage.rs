@@ -9,6 +9,17 @@ use boxoffice_tests::faketime;
 use boxoffice_tests::http::TIMEOUT;
 use boxoffice_tests::shop::{self, Terms};
 
+/// Waits until a node reports problems of a kind, or none.
+pub async fn wait_for_problems(cluster: &Cluster, node: u64, kind: &str, has_any: bool) {
+    let none = format!("boxoffice_problems{{kind=\"{kind}\"}} 0");
+    let client = cluster.anonymous_client(node);
+    shop::eventually(&format!("{kind} on node {node}: {has_any}"), TIMEOUT, async || {
+        let metrics = client.try_get("/metrics").await.ok().filter(|got| got.status == 200)?;
+        (metrics.text.contains(&none) != has_any).then_some(())
+    })
+    .await;
+}
+
 #[tokio::test]
 #[ignore = "campaign"]
 async fn a_single_server_replaces_a_damaged_log_within_a_day() {
@@ -20,6 +31,7 @@ async fn a_single_server_replaces_a_damaged_log_within_a_day() {
     let terms = Terms::free(2);
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &terms).await;
     shop::buy(&cluster.client(1, Role::Customer), &event, 1).await;
+    wait_for_problems(&cluster, 1, "damaged_file", false).await;
 
     let segment = cluster.data_dir(1).join("log/0000000000000001.log");
     let bytes = std::fs::read(&segment).expect("the first segment is there");
@@ -30,6 +42,7 @@ async fn a_single_server_replaces_a_damaged_log_within_a_day() {
     cluster.set_clock(1, "+1d");
     let is_gone = async || (!segment.exists()).then_some(());
     shop::eventually("the segment to be replaced", TIMEOUT, is_gone).await;
+    wait_for_problems(&cluster, 1, "damaged_file", true).await;
 
     cluster.kill(1);
     cluster.spawn(1).expect("the node starts");

@@ -7,6 +7,7 @@ use boxoffice_tests::http::{TIMEOUT, new_key};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::json;
 
+use super::damage::wait_for_problems;
 use crate::backup::{configs, json_of, other, shipped};
 
 async fn wait_for_status(cluster: &Cluster, node: u64, path: &str, status: u16) {
@@ -22,6 +23,7 @@ async fn assert_only_one_is_closed(cluster: &Cluster, halted: &str, open: &str, 
         for path in ["/readyz", "/readyz/reads", &format!("/event/{open}")] {
             wait_for_status(cluster, node, path, 200).await;
         }
+        wait_for_problems(cluster, node, "group_halted", true).await;
         let buyer = cluster.client(node, Role::Customer);
         assert_eq!(shop::try_hold(&buyer, halted, &[1]).await.unwrap().status, 503);
         shop::buy(&buyer, open, seat).await;
@@ -91,4 +93,5 @@ async fn other_groups_sell_and_backups_go_on_until_a_fixed_version_resumes() {
     cluster.wait_ready().expect("all nodes are ready");
     assert_eq!(shop::seat_states(&buyer, &halted, 14).await, expected);
     shop::buy(&buyer, &halted, 1).await;
+    wait_for_problems(&cluster, 3, "group_halted", false).await;
 }
