@@ -618,13 +618,13 @@ fn damage_in_memory_is_noticed() {
 
 #[test]
 fn a_snapshot_with_seats_out_of_step_loads_only_on_request_and_names_the_event() {
-    let forgotten_seats: fn(&mut EventSale) = |sale| drop(sale.holds.remove(&hold_id(2)));
+    let miscounted: fn(&mut EventSale) = |sale| assert!(sale.users.remove(&USER).is_some());
     let sold_twice: fn(&mut EventSale) = |sale| {
         let mut twin = sale.orders.get(&order_id(1)).unwrap().clone();
         twin.id = order_id(9);
         sale.orders.insert(twin.id, twin);
     };
-    for (hurt, is_mended) in [(forgotten_seats, true), (sold_twice, false)] {
+    for (hurt, is_mended) in [(miscounted, true), (sold_twice, false)] {
         let mut ledger = ledger_after_steps(BEFORE_MONEY);
         hurt(Arc::make_mut(ledger.events.get_mut(&EVENT).unwrap()));
         ledger.digest = ledger.recount_digest();
