@@ -51,6 +51,14 @@ fn has_panicked(log: &str, worker: Worker) -> bool {
     })
 }
 
+pub fn restart(cluster: &Cluster) {
+    let stopped = cluster.stop(1);
+    stopped
+        .and_then(|()| cluster.spawn(1))
+        .and_then(|()| cluster.wait_ready())
+        .expect("it restarts");
+}
+
 /// Sends a request that crashes the node at this point, and starts the node again.
 async fn interrupt(cluster: &Cluster, point: &str, client: &Client, call: [&str; 2], body: Value) {
     cluster.arm(point).expect("it is armed");
@@ -72,9 +80,10 @@ async fn interrupt_account(cluster: &Cluster) {
     let has_moved = async || (ada.get("/user").await.body["email"] == *email).then_some(());
     eventually("the new address", TIMEOUT, has_moved).await;
 
+    let (bob, person) = people::with_role(cluster, 1, "customer").await;
     let password = json!({"password": PASSWORD});
-    interrupt(cluster, "erasure.after_close", &ada, ["DELETE", "/user"], password).await;
-    let again = json!({"email": email, "name": "Ada", "password": PASSWORD});
+    interrupt(cluster, "erasure.after_close", &bob, ["DELETE", "/user"], password).await;
+    let again = json!({"email": person.email, "name": "Bob", "password": PASSWORD});
     let is_free = async || (visitor.post("/user", &again).await.status == 201).then_some(());
     eventually("the erasure", TIMEOUT, is_free).await;
 }
@@ -116,6 +125,8 @@ async fn every_worker_survives_a_panic_in_each_of_its_items_and_completes_them()
     cluster.email_with(&email, "Your tickets").await.expect("the tickets");
     eventually("the webhook", TIMEOUT, async || receiver.accepted().pop()).await;
     crate::archive::move_start(&staff, &past, 2).await;
+    let is_erased = async || cluster.log(1).contains("erased guests").then_some(());
+    eventually("the guest's erasure", TIMEOUT, is_erased).await;
     interrupt_account(&cluster).await;
 
     let archived = async || {
@@ -166,13 +177,12 @@ async fn every_worker_survives_a_panic_in_each_of_its_items_and_completes_them()
 async fn an_e_mail_that_always_panics_delays_no_other_and_is_reported_once() {
     let monitor = Receiver::start(200).await.expect("a monitor");
     let options = Options { nodes: 1, planted: "first-notice-panics", ..Options::default() };
-    let cluster = Cluster::prepare(options).expect("the configuration is written");
+    let cluster = Cluster::start(options).expect("the node starts");
     let operator = new_email("ops");
     let alerts = Alerts { email: Some(operator.clone()), ping_url: Some(monitor.url().into()) };
     write_config(&cluster.config(1), &Config { alerts, ..config_of(&cluster, 1) });
-    cluster.spawn(1).and_then(|()| cluster.bootstrap()).expect("the node starts");
-    cluster.wait_ready().expect("it is ready");
-    eventually("a ping", TIMEOUT, async || monitor.accepted().pop()).await;
+    restart(&cluster);
+    eventually("a ping", TIMEOUT, async || monitor.requests().pop()).await;
 
     let admin = cluster.client(1, Role::Admin);
     let event = shop::put_on_sale(&admin, &Terms::free(4)).await;
@@ -191,8 +201,7 @@ async fn an_e_mail_that_always_panics_delays_no_other_and_is_reported_once() {
     assert!(!doctor.status.success() && said.contains("has been failing for"), "{said}");
     assert!(admin.get("/metrics").await.text.contains("problems{kind=\"work_stuck\"} 1"));
 
-    cluster.stop(1).and_then(|()| cluster.spawn(1)).expect("it starts again");
-    cluster.wait_ready().expect("it is ready");
+    restart(&cluster);
     eventually("the problem", TIMEOUT, problem).await;
     let pings = monitor.requests().len();
     // The third try comes after three rounds of the alerts.

@@ -104,7 +104,7 @@ async fn serve(mut stream: TcpStream, inbox: Arc<Inbox>) -> Option<()> {
             read(&mut stream, &mut bytes).await?;
         };
         let head = String::from_utf8_lossy(&bytes[..head_end]).into_owned();
-        let end = head_end + header(&head, "content-length").parse::<usize>().ok()?;
+        let end = head_end + header(&head, "content-length").parse::<usize>().unwrap_or(0);
         while bytes.len() < end {
             read(&mut stream, &mut bytes).await?;
         }

@@ -302,8 +302,7 @@ async fn a_refund_from_the_dashboard_that_fails_just_before_ours_voids_no_ticket
     write_config(&shop.cluster.config(1), &config);
     let (asked, gate) = <(Arc<Notify>, Arc<Notify>)>::default();
     tokio::spawn(relay(listener, provider, Arc::clone(&asked), Arc::clone(&gate)));
-    shop.cluster.stop(1).and_then(|()| shop.cluster.spawn(1)).expect("it starts again");
-    shop.cluster.wait_ready().expect("it is ready");
+    crate::workers::restart(&shop.cluster);
 
     let goodwill = json!({"amount": PRICE});
     let _ = shop.coordinator.post(&format!("/order/{order}/refund"), &goodwill).await.expect(201);
