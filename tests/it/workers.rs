@@ -129,11 +129,9 @@ async fn every_worker_survives_a_panic_in_each_of_its_items_and_completes_them()
     eventually("the guest's erasure", TIMEOUT, is_erased).await;
     interrupt_account(&cluster).await;
 
-    let archived = async || {
-        let found = staff.get(&format!("/event/{past}/archive")).await;
-        found.body["file"].as_str().map(str::to_owned)
-    };
-    let file = eventually("the archiving", TIMEOUT, archived).await;
+    let is_archived = async || cluster.log(1).contains("event archived").then_some(());
+    eventually("the archiving", TIMEOUT, is_archived).await;
+    let file = crate::archive::archive(&cluster, &past).await;
     let cut = shipped(&cluster).await;
     std::fs::remove_file(crate::archive::path_of(&cluster, 1, &file)).expect("it is there");
     shop::buy(&cluster.client(1, Role::Customer), &coming, 0).await;
