@@ -7,13 +7,9 @@ use strum::{IntoStaticStr, VariantArray};
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Kind {
     GroupHalted,
-
     BrokenInvariant,
-
     DamagedFile,
-
     BackupFailing,
-
     NotReady,
     NodeDown,
     ReplicasDiffer,
@@ -35,22 +31,18 @@ impl Kind {
                  Otherwise report the bug, and install a version that fixes it. See \"A halted \
                  group\" in docs/operations.md."
             }
-
             Self::BrokenInvariant => {
                 "This is a bug in boxoffice: report it, and pause the sale that is named. Before \
                  you restart a node, read \"A broken invariant\" in docs/backup.md."
             }
-
             Self::DamagedFile => {
                 "Check the node's disk and memory. The node replaces the file by itself if it can; \
                  do not restart it before that. See \"Damaged files\" in docs/operations.md."
             }
-
             Self::BackupFailing => {
                 "Repair the cause, such as the bucket's key or the mount, and run `boxoffice \
                  backup create`. See \"Backups fail\" in docs/backup.md."
             }
-
             Self::NotReady => {
                 "This node sells nothing. See BoxofficeNotReady in docs/operations.md."
             }

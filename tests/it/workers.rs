@@ -29,7 +29,7 @@ fn item_of(worker: Worker) -> &'static str {
         Worker::Joins | Worker::Prices | Worker::Provisioning | Worker::QueueSteps => "evt_",
         Worker::ProviderReports | Worker::Search | Worker::Summaries => "evt_",
         Worker::ArchiveFiles => "arc_",
-        Worker::Backups => "the loop",
+        Worker::Backups => "the round",
         Worker::FirstAdmin | Worker::Registry => "the loop",
         Worker::Images => "img_",
         Worker::Invariants => "the check of g",

@@ -12,8 +12,17 @@ import { startDev } from "./dev.mjs";
 const ADMIN = { email: "admin@example.com", password: "plum violin harbour" };
 const dev = await startDev(ADMIN);
 after(dev.stop);
-const { asStaff, buy, call, confirmEmail, createPerson, eventually, newEmail, PASSWORD } =
-  await import("./cluster.mjs");
+const {
+  asStaff,
+  buy,
+  call,
+  confirmEmail,
+  createEvent,
+  createPerson,
+  eventually,
+  newEmail,
+  PASSWORD,
+} = await import("./cluster.mjs");
 const { logIn } = await import("./devices.mjs");
 const { assertAccessible, DESKTOP, heading, PHONE, press, scan, scenario } =
   await import("./harness.mjs");
@@ -531,6 +540,22 @@ scenario(
   useSecondFactor,
   { skip: spawnSync("oathtool", ["--version"]).error && "install oathtool" },
 );
+
+scenario("a banner tells admins of a failed refund", async (device) => {
+  const event = await createEvent();
+  const ada = await createPerson();
+  const holds = `/event/${event.id}/hold`;
+  const hold = await call("POST", holds, { ...ada, body: { seats: [0] } });
+  const body = { payment_method: "pm_test_refund_fails" };
+  const order = await call("POST", `${holds}/${hold.id}/pay`, { ...ada, body });
+  const refund = () => asStaff("POST", `/order/${order.id}/refund`, { amount: 100 });
+  await eventually("the refund", () => refund().catch(() => null));
+  await eventually("the problem", async () => (await asStaff("GET", "/status")).problems.length);
+  const page = await open(device, "/console/venues");
+  await page.getByText("One problem needs your attention").click();
+  await see(page, "Pay these buyers in another way.");
+  await assertAccessible(page);
+});
 
 scenario(
   "with two of three nodes stopped, Cluster opens on the third and says so",

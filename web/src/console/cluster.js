@@ -8,6 +8,7 @@ import { t } from "../shared/texts.js";
 import { Failure } from "../shared/ui.js";
 import { html, useEffect, useRef, useState } from "../vendor/preact.js";
 import { Fields, Head, Section, Table } from "./parts.js";
+import { Problems } from "./problems.js";
 import { Invalid } from "./values.js";
 
 /**
@@ -123,6 +124,7 @@ function Health({ status: { verdict, nodes, groups, backup, node: asked } }) {
         </h2>
         <p class="lead">${t("c-nodes-down", { down, all: nodes.length, node: asked })}</p>
       </div>
+      <${Problems} nodes=${nodes} isOpen />
       ${lost.length > 0 && html`
         <p class="notice error">${t("c-groups-lost", { groups: lost.join(", ") })}</p>
       `}

@@ -11,7 +11,7 @@ import { Editor } from "./editor.js";
 import { OneEvent } from "./event.js";
 import { Events } from "./events.js";
 import { Head, Section } from "./parts.js";
-import { Problems } from "./problems.js";
+import { ProblemsBanner } from "./problems.js";
 import { Takings } from "./takings.js";
 import { Team } from "./team.js";
 import { Venues } from "./venues.js";
@@ -87,7 +87,7 @@ export default function Console({ params }) {
           ${user && html`<a href="/account">${t("nav-account")}</a>`}
         </div>
       </header>
-      ${allowed.includes("cluster") && html`<${Problems} isOpen=${page === "cluster"} />`}
+      ${allowed.includes("cluster") && page !== "cluster" && html`<${ProblemsBanner} />`}
       <main id="main" tabindex="-1" key=${user?.id}>${content()}</main>
     </div>
   `;

@@ -1,35 +1,47 @@
-// A banner with the current problems of all nodes, on every page of the console.
+// The current problems of all nodes, as a banner on every page of the console.
 
 import { api, useInterval } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
 import { html, useEffect, useState } from "../vendor/preact.js";
 
+/** @typedef {import("./cluster.js").Status["nodes"]} Nodes */
+
 const REFRESH_MS = 30_000;
 
-/** @param {{isOpen: boolean}} props */
-export function Problems({ isOpen }) {
-  const [nodes, setNodes] = useState(/** @type {import("./cluster.js").Status["nodes"]} */ ([]));
+export function ProblemsBanner() {
+  const [nodes, setNodes] = useState(/** @type {Nodes} */ ([]));
   // The page below reports a node that does not respond.
-  const ask = () =>
-    void api.get("/cluster/status", { attempts: 1 }).then((found) => setNodes(found.nodes), () => {});
-  useEffect(ask, []);
+  const ask = async () => {
+    const status = await api.get("/cluster/status", { attempts: 1 }).catch(() => null);
+    if (status) setNodes(status.nodes);
+  };
+  useEffect(() => void ask(), []);
   useInterval(ask, REFRESH_MS);
+  return html`<${Problems} nodes=${nodes} isOpen=${false} />`;
+}
+
+/** @param {{nodes: Nodes, isOpen: boolean}} props */
+export function Problems({ nodes, isOpen }) {
   const all = nodes.flatMap(({ node, problems }) => problems.map((one) => ({ node, ...one })));
   const kinds = [...new Set(all.map(({ kind }) => kind))];
   const describe = (/** @type {string} */ kind) => {
     const same = all.filter((one) => one.kind === kind);
     const causes = [...new Set(same.map(({ cause }) => cause))].map((cause) => {
-      const names = same.filter((one) => one.cause === cause).map(({ node }) => t("c-node", { node }));
-      return html`<p>${nodes.length > 1 && `${names.join(", ")}: `}<span lang="en">${cause}</span></p>`;
+      const where = same.filter((one) => one.cause === cause);
+      const names = where.map(({ node }) => t("c-node", { node })).join(", ");
+      return html`<p>${nodes.length > 1 && `${names}: `}<span lang="en">${cause}</span></p>`;
     });
     return html`
       <li><code>${kind}</code>${causes}<p class="strong" lang="en">${same[0].remedy}</p></li>
     `;
   };
-  return kinds.length > 0 && html`
+  return (
+    kinds.length > 0 &&
+    html`
     <details class="problems" open=${isOpen}>
       <summary><span role="alert">${t("c-problems", { count: kinds.length })}</span></summary>
       <ul>${kinds.map(describe)}</ul>
     </details>
-  `;
+  `
+  );
 }

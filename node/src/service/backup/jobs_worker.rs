@@ -34,7 +34,7 @@ use crate::backup::retention::{Abandoned, forget_old};
 use crate::backup::target::Target;
 use crate::backup::{self, chain, disk, lists, location, media};
 use crate::service::shards::KeptList;
-use crate::service::workers::{context, leads_catalog, write};
+use crate::service::workers::{Worker, context, leads_catalog, write};
 use crate::service::{Service, blocking_messages, linearizable};
 
 /// How often to check whether something is due.
@@ -126,8 +126,6 @@ fn makes_backups(service: &Service) -> bool {
 
 /// Makes and extends backups whenever that is this node's duty.
 async fn lead(service: Arc<Service>) {
-    // A panic may have ended a round.
-    reset_status(&service);
     let mut duty = LeaderState::default();
     loop {
         tokio::time::sleep(POLL_INTERVAL).await;
@@ -152,7 +150,10 @@ async fn lead(service: Arc<Service>) {
         }
         let begun = Instant::now();
         service.backup.status.change(|now| now.round_began = Some(begun));
-        let done = duty.round(&service, asked).await;
+        // Failed rounds have their own pause and their own problem.
+        let round = duty.round(&service, asked).map(Ok);
+        let done = service.run_item(Worker::Backups, "the round", round).await;
+        let done = done.unwrap_or_else(|retry| Err(anyhow::Error::msg(retry.why)));
         let failure = done.as_ref().err().map(|error| format!("{error:#}"));
         let failure = failure.or_else(|| overdue(&service));
         service.backup.status.change(|now| now.end_round(failure));

@@ -34,16 +34,14 @@ impl Service {
         let mut problems = self.items.problems(now);
         problems.extend(self.halted_groups());
         problems.extend(self.cluster.damage.lock().problems(now));
-
         problems.extend(self.broken_invariants());
         problems.extend(self.failing_backups());
-
         problems.extend(self.payment_problems());
         problems.extend(self.machine_problems());
         let mut past = self.cluster.past_failures.lock();
         past.retain(|_, (_, at)| now.since(*at).max(at.since(now)) < PAST_FOR);
         problems.extend(past.values().map(|(problem, _)| problem.clone()));
-        problems.sort_by_key(|problem: &Problem| problem.kind);
+        problems.sort_by_key(|problem| problem.kind);
         problems
     }
 
