@@ -15,3 +15,4 @@ mod tls;
 mod traces;
 mod upgrade;
 mod wrong_clock;
+mod years;

@@ -55,6 +55,14 @@ impl Moto {
         Some(moto)
     }
 
+    /// Refuses every request because of its access key, or accepts them again.
+    pub async fn refuse_keys(&self, is_refusing: bool) {
+        let free_requests = if is_refusing { "0" } else { "inf" };
+        let request = Client::at(&self.url).request("POST", "/moto-api/reset-auth");
+        let request = request.header("content-type", "text/plain").body(free_requests);
+        assert!(request.send().await.expect("a response").status().is_success());
+    }
+
     pub async fn create_bucket(&self, name: &str) -> Bucket {
         let created = Client::at(&self.url)
             .request("PUT", &format!("/{name}"))
