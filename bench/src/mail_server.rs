@@ -109,7 +109,9 @@ async fn serve(stream: TcpStream, state: Arc<Mutex<State>>) -> io::Result<()> {
                 to = line.split(['<', '>']).nth(1).unwrap_or_default().to_owned();
                 match state.lock().behaviour.quota {
                     _ if to.starts_with(NOBODY) => "550 no such mailbox\r\n",
-                    Some(0) if to.len().is_multiple_of(2) => "550 exceeded hour limit\r\n",
+                    Some(0) if to.len().is_multiple_of(2) || to.starts_with("postmaster@") => {
+                        "550 exceeded hour limit\r\n"
+                    }
                     _ => "250 ok\r\n",
                 }
             }

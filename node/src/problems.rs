@@ -62,8 +62,8 @@ impl Kind {
                  reason."
             }
             Self::RefundFailed => {
-                "Pay these buyers in another way. The console shows their orders, and `boxoffice \
-                 check payments` the payments without one."
+                "Refund again, or pay these buyers in another way. The console lists their orders. \
+                 `boxoffice check payments` lists payments that have no order."
             }
             Self::EmailFailing => {
                 "Check the mail server, its quota and the section [mail]. The e-mails are retried; \

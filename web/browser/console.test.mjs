@@ -553,7 +553,7 @@ scenario("a banner tells admins of a failed refund", async (device) => {
   await eventually("the problem", async () => (await asStaff("GET", "/status")).problems.length);
   const page = await open(device, "/console/venues");
   await page.getByText("One problem needs your attention").click();
-  await see(page, "Pay these buyers in another way.");
+  await see(page, "pay these buyers in another way.");
   await assertAccessible(page);
 });
 

@@ -323,9 +323,10 @@ fn check_backup(status: Option<&Value>) -> Finding {
     }
 
     // Backups that fail are in the nodes' lists of problems.
-    let until = status["last"]["until"].as_str();
-    let detail =
-        until.map_or("no full backup yet".into(), |until| format!("last full one at {until}"));
+    let Some(until) = status["last"]["until"].as_str() else {
+        return Finding::new(Verdict::Fail, "backup", ALL, "no successful backup yet", advice);
+    };
+    let detail = format!("last full one at {until}");
     let (verdict, detail, advice) = if status["enabled"] == false {
         (Verdict::Warn, format!("not scheduled, {detail}"), advice)
     } else if status["on_local_disk"] == true {
@@ -333,7 +334,7 @@ fn check_backup(status: Option<&Value>) -> Finding {
                       node, see docs/backup.md";
         (Verdict::Warn, format!("{detail}, on a node's own disk"), advice)
     } else {
-        (if until.is_some() { Verdict::Ok } else { Verdict::Warn }, detail, advice)
+        (Verdict::Ok, detail, advice)
     };
     Finding::new(verdict, "backup", ALL, detail, advice)
 }
@@ -443,7 +444,7 @@ mod tests {
         let last = json!({"until": "2020-01-01T00:00:00Z"});
         for (status, verdict) in [
             (json!({"last": last}), Verdict::Ok),
-            (json!({"last": null}), Verdict::Warn),
+            (json!({"last": null}), Verdict::Fail),
             (json!({"last": last, "enabled": false}), Verdict::Warn),
             (json!({"last": last, "on_local_disk": true}), Verdict::Warn),
         ] {

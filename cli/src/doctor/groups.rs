@@ -35,7 +35,19 @@ pub fn check(members: &[MemberView], nodes: &[&NodeView]) -> Vec<Finding> {
         &coverage::short_of_holders(counts.all(), members),
         members.iter().any(|member| !member.gone && is_on_this_machine(&member.peer)),
     );
-    vec![Finding::new(verdict, "leaders", ALL, detail, LEADERS_ADVICE), holders]
+    let mut findings = vec![Finding::new(verdict, "leaders", ALL, detail, LEADERS_ADVICE), holders];
+    // The nodes report this only after minutes, and a backup needs every shard.
+    if !coverage::missing(nodes.iter().copied()).is_empty() {
+        let advice = "see \"With shards\" in docs/backup.md";
+        findings.push(Finding::new(
+            Verdict::Fail,
+            "backup",
+            ALL,
+            "new sales have no backup",
+            advice,
+        ));
+    }
+    findings
 }
 
 fn check_holders(missing: &[u32], short: &[u32], is_on_loopback: bool) -> Finding {
@@ -90,7 +102,11 @@ mod tests {
         );
         assert_eq!(
             found(&members, &[&first]),
-            ["fail no leader for g2 g4", "fail no holder of g2 g4 responds"]
+            [
+                "fail no leader for g2 g4",
+                "fail no holder of g2 g4 responds",
+                "fail new sales have no backup"
+            ]
         );
         assert_eq!(found(&members, &[]), ["fail no node reports its groups"]);
 

@@ -25,7 +25,8 @@ impl Damage {
     }
 
     pub fn problems(&self, now: Timestamp) -> impl Iterator<Item = Problem> {
-        self.0.iter().map(move |(file, seen)| {
+        let recent = self.0.iter().filter(move |(_, seen)| seen.0.abs_diff(now.0) < REPORTED_US);
+        recent.map(move |(file, seen)| {
             let is_replaced = seen.0.abs_diff(now.0) >= REPLACED_AFTER_US;
             let state = if is_replaced { "was damaged, and is replaced" } else { "is damaged" };
             Kind::DamagedFile.because(format!("{file} {state}"))

@@ -124,11 +124,21 @@ impl SmtpMailer {
         let accepted =
             connection.command(commands::Mail::new(Some(from.clone()), parameters)).await;
         accepted.map_err(|error| unavailable("the mail server refuses the sender", &error))?;
-        connection
-            .command(commands::Rcpt::new(to, Vec::new()))
-            .await
-            .map(drop)
-            .map_err(|error| refused(Step::Recipient, &error))
+        match name_recipient(connection, to).await {
+            // Every server must accept its postmaster (RFC 5321, 4.5.1). The same refusal for that
+            // address is about us.
+            Err(SendError::Refused(why, Refusal::Unexplained)) => {
+                let postmaster =
+                    Address::new("postmaster", from.domain()).unwrap_or_else(|_| from.clone());
+                let second = name_recipient(connection, postmaster).await;
+                let is_ours = second.is_err_and(|second| second.to_string() == why);
+                Err(SendError::Refused(
+                    why,
+                    if is_ours { Refusal::Ours } else { Refusal::Unexplained },
+                ))
+            }
+            named => named,
+        }
     }
 
     /// Starts an e-mail to the sender, because many servers check the sender and the greeting only
@@ -200,6 +210,14 @@ impl Mailer for SmtpMailer {
     async fn probe(&self) -> Result<String, SendError> {
         in_time(TIMEOUT, self.try_transaction()).await
     }
+}
+
+async fn name_recipient(
+    connection: &mut AsyncSmtpConnection,
+    to: Address,
+) -> Result<(), SendError> {
+    let accepted = connection.command(commands::Rcpt::new(to, Vec::new())).await;
+    accepted.map(drop).map_err(|error| refused(Step::Recipient, &error))
 }
 
 async fn in_time<T>(

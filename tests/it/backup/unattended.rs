@@ -142,9 +142,14 @@ async fn an_erased_address_leaves_every_node_after_a_full_backup() {
     create(&cluster);
     let ada = people::as_person(&visitor, &session);
     let erase = ada.request("DELETE", "/user").json(&json!({"password": PASSWORD}));
-    assert!(ada.send(erase).await.expect("a response").status < 300);
     let has_it = |node| is_on_disk(&cluster.data_dir(node), &email);
-    assert!((1..=3).all(has_it));
+    let is_everywhere = async || (1..=3).all(has_it).then_some(());
+    shop::eventually("the address on every node", TIMEOUT, is_everywhere).await;
+    let erased = ada.send(erase).await.expect("a response");
+    assert!(matches!(erased.status, 204 | 401), "401 follows a 504: {}", erased.text);
+    let is_resumed = |node| cluster.log(node).contains("completed an interrupted erasure");
+    let is_done = async || (erased.status == 204 || (1..=3).any(is_resumed)).then_some(());
+    shop::eventually("the erasure", TIMEOUT, is_done).await;
 
     create(&cluster);
     let is_gone = async || (!(1..=3).any(has_it)).then_some(());

@@ -112,7 +112,7 @@ fn the_doctor_checks_machine_nodes_and_cluster() {
         "{report:#}"
     );
 
-    for check in ["configuration", "ready", "leaders", "version", "certificate"] {
+    for check in ["configuration", "ready", "leaders", "version", "problems"] {
         assert!(
             findings.iter().any(|found| found["check"] == check && found["verdict"] == "ok"),
             "{check}: {report:#}"

@@ -267,8 +267,7 @@ impl Club {
     /// No alert can be mailed meanwhile, so the operator learns of it from the missing pings.
     async fn exhaust_the_mail_quota(&mut self) -> Sale {
         self.mail.set(Behaviour { quota: Some(0), ..Behaviour::default() });
-        // Fewer refusals without a status code could be mistyped addresses.
-        let [first, second, sale] = [self.sell().await, self.sell().await, self.sell().await];
+        let sale = self.sell().await;
         self.minutes_until("the problem", async |club| !club.problems().await.is_empty()).await;
         let pings = self.pings.requests().len();
         self.pass(SignedDuration::from_mins(20));
@@ -278,9 +277,6 @@ impl Club {
 
         self.mail.set(Behaviour::default());
         self.await_mail(CONTACT, "email_failing").await;
-        for other in [first, second] {
-            self.await_mail(&other.buyer, "Your tickets").await;
-        }
         sale
     }
 

@@ -8,6 +8,10 @@ import { html, useEffect, useState } from "../vendor/preact.js";
 
 const REFRESH_MS = 30_000;
 
+/** Nodes put commands between backticks. */
+const withCode = (/** @type {string} */ text) =>
+  text.split("`").map((part, at) => (at % 2 ? html`<code>${part}</code>` : part));
+
 export function ProblemsBanner() {
   const [nodes, setNodes] = useState(/** @type {Nodes} */ ([]));
   // The page below reports a node that does not respond.
@@ -17,7 +21,12 @@ export function ProblemsBanner() {
   };
   useEffect(() => void ask(), []);
   useInterval(ask, REFRESH_MS);
-  return html`<${Problems} nodes=${nodes} isOpen=${false} />`;
+  return (
+    nodes.some(({ problems }) => problems.length > 0) &&
+    html`
+    <aside><${Problems} nodes=${nodes} isOpen=${false} /></aside>
+  `
+  );
 }
 
 /** @param {{nodes: Nodes, isOpen: boolean}} props */
@@ -32,7 +41,7 @@ export function Problems({ nodes, isOpen }) {
       return html`<p>${nodes.length > 1 && `${names}: `}<span lang="en">${cause}</span></p>`;
     });
     return html`
-      <li><code>${kind}</code>${causes}<p class="strong" lang="en">${same[0].remedy}</p></li>
+      <li><code>${kind}</code>${causes}<p class="strong" lang="en">${withCode(same[0].remedy)}</p></li>
     `;
   };
   return (

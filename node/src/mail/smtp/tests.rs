@@ -106,6 +106,15 @@ async fn our_own_errors_are_not_blamed_on_the_recipient_and_the_probe_finds_them
 }
 
 #[tokio::test]
+async fn a_refusal_without_a_status_is_ours_if_the_postmaster_gets_it_too() {
+    for (refused, expected) in [("RCPT", Refusal::Ours), ("RCPT TO:<ada", Refusal::Unexplained)] {
+        let (mailer, _) = mailer("", refused, "550 exceeded hour limit\r\n").await;
+        let sent = mailer.send(email("ada@example.org")).await;
+        assert!(matches!(sent, Err(SendError::Refused(_, found)) if found == expected), "{sent:?}");
+    }
+}
+
+#[tokio::test]
 async fn the_password_is_not_sent_if_the_server_lacks_the_required_tls() {
     let (mailer, inbox) = mailer("?tls=required", "nothing", "").await;
     assert!(matches!(mailer.send(email("ada@example.org")).await, Err(SendError::Unavailable(_))));
