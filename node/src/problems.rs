@@ -27,9 +27,9 @@ impl Kind {
     pub fn remedy(self) -> &'static str {
         match self {
             Self::GroupHalted => {
-                "If `boxoffice doctor` shows it on one node only, restart or replace that node. \
-                 Otherwise report the bug, and install a version that fixes it. See \"A halted \
-                 group\" in docs/operations.md."
+                "If it has halted for all nodes, report the bug, and install a version that fixes \
+                 it; delete nothing. If it has halted only on this node, restart the node. See \"A \
+                 halted group\" in docs/operations.md."
             }
             Self::BrokenInvariant => {
                 "This is a bug in boxoffice: report it, and pause the sale that is named. Before \

@@ -49,6 +49,9 @@ fn check_emails(samples: &[&Sample]) -> Finding {
     });
     let detail = match highest(samples, "emails_unsent").values().sum::<f64>() {
         0.0 => "none is waiting".to_owned(),
+        count if ages.values().all(|age_s| *age_s == 0.0) => {
+            format!("{count} unsent, new or to recipients that are refused")
+        }
         count => format!(
             "{count} unsent, the oldest for {:.0} s",
             ages.values().copied().fold(0.0, f64::max)

@@ -3,6 +3,7 @@
 
 use boxoffice_api::backend::{GroupHealth, MemberView, NodeView};
 use boxoffice_cluster_config::addresses::{MOVE_ADVICE, is_on_this_machine};
+use boxoffice_node::problems::Kind;
 
 use super::{Finding, Verdict};
 use crate::cluster::coverage::{self, HOLDERS_MIN, names};
@@ -35,7 +36,10 @@ pub fn check(members: &[MemberView], nodes: &[&NodeView]) -> Vec<Finding> {
         &coverage::short_of_holders(counts.all(), members),
         members.iter().any(|member| !member.gone && is_on_this_machine(&member.peer)),
     );
-    let mut findings = vec![Finding::new(verdict, "leaders", ALL, detail, LEADERS_ADVICE), holders];
+    let mut problems = nodes.iter().flat_map(|node| &node.problems);
+    let has_halt = problems.any(|problem| problem.kind == Kind::GroupHalted.into_str());
+    let advice = if has_halt { "see the problem group_halted" } else { LEADERS_ADVICE };
+    let mut findings = vec![Finding::new(verdict, "leaders", ALL, detail, advice), holders];
     // The nodes report this only after minutes, and a backup needs every shard.
     if !coverage::missing(nodes.iter().copied()).is_empty() {
         let advice = "see \"With shards\" in docs/backup.md";

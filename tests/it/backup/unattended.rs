@@ -175,3 +175,27 @@ async fn backups_that_fail_are_a_problem_until_they_work_again() {
     let is_over = async || (!problems(&cluster).await.contains("backup_failing")).then_some(());
     shop::eventually("the problem to end", TIMEOUT, is_over).await;
 }
+
+#[tokio::test]
+#[ignore = "campaign"]
+async fn a_snapshot_that_cannot_be_loaded_is_a_problem_and_evicts_no_good_backup() {
+    let dir = tempfile::tempdir().expect("a folder");
+    let backup = backups_in(dir.path());
+    let mut cluster =
+        Cluster::start(Options { nodes: 1, backup, ..Options::default() }).expect("it starts");
+    create(&cluster);
+    cluster.plant("snapshot-leaves-out");
+    crate::workers::restart(&cluster);
+    shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(1)).await;
+    create(&cluster);
+    await_problem(&cluster, "broken_invariant").await;
+    let listed = json_of(&["list", "--from", &dir.path().display().to_string()]);
+    assert!(listed.to_string().matches("bck_").count() > 1, "{listed}");
+
+    // A single server that has lost a snapshot says so, instead of waiting for peers.
+    cluster.kill(1);
+    std::fs::remove_dir_all(cluster.data_dir(1).join("snapshots")).expect("they are there");
+    cluster.spawn(1).expect("it runs");
+    shop::eventually("the exit", TIMEOUT, async || cluster.has_died(1).then_some(())).await;
+    assert!(cluster.log(1).contains("restore a backup"));
+}

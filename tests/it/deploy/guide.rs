@@ -133,7 +133,7 @@ async fn the_production_guide_leads_to_a_sold_ticket() {
     // Its verdict on the disk depends on this machine.
     let report = shop::eventually("the first backup", TIMEOUT, async || {
         let report = output(&mut shell(folder, &format!("{doctor} || true")));
-        report.contains("h old").then_some(report)
+        report.contains("last full one").then_some(report)
     })
     .await;
     for check in ["first sale", "payment keys", "mail server", "permissions", "certificates"] {

@@ -7,6 +7,7 @@ use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::machine::{Machine, Violation};
 use boxoffice_ledger::seats::SeatLedger;
+use boxoffice_raft::storage::history::Base;
 
 use crate::backup::replay::pause_commands;
 use crate::backup::target::run_in_background;
@@ -16,16 +17,17 @@ use crate::service::workers::write;
 use crate::service::{Service, context_of_system, linearizable};
 
 impl Service {
-    /// Checks a copy of this node's ledger of a group, on a thread with low priority. Returns
-    /// whether it is known to be sound.
+    /// Checks a copy of this node's ledger of a group, and that its newest snapshot loads, on a
+    /// thread with low priority. Returns whether it is known to be sound.
     pub(in crate::service) async fn check_invariants(&self, group: GroupId) -> bool {
         if !self.has_group(group) || self.is_halted(group) {
             return false;
         }
+        let snapshot = self.groups.get(&group).and_then(|group| group.history().base());
         let found = match (self.replicas.events.get(&group), self.replicas.users.get(&group)) {
-            (Some(seats), _) => violations(seats).await,
-            (_, Some(accounts)) => violations(accounts).await,
-            _ => violations(&self.replicas.catalog).await,
+            (Some(seats), _) => violations(seats, snapshot).await,
+            (_, Some(accounts)) => violations(accounts, snapshot).await,
+            _ => violations(&self.replicas.catalog, snapshot).await,
         };
         let Some(found) = found else { return false };
         for violation in &found {
@@ -85,8 +87,29 @@ impl Service {
 }
 
 /// `None` if no thread can be started.
-async fn violations<M: Machine>(replica: &Replica<M>) -> Option<Vec<Violation>> {
+async fn violations<M: Machine>(
+    replica: &Replica<M>,
+    snapshot: Option<Base>,
+) -> Option<Vec<Violation>> {
     let ledger = replica.read().clone();
-    let checked = run_in_background(move || ledger.violations()).ok()?.await;
+    let check = move || {
+        let found = ledger.violations();
+        drop(ledger);
+        if found.is_empty() {
+            Vec::from_iter(snapshot.as_ref().and_then(why_unloadable::<M>))
+        } else {
+            found
+        }
+    };
+    let checked = run_in_background(check).ok()?.await;
     Some(checked.unwrap_or_else(|_| vec![Violation::of_group("its check panicked".into())]))
+}
+
+/// A file that cannot be read is no bug of a rule, and is reported as damaged instead.
+fn why_unloadable<M: Machine>(snapshot: &Base) -> Option<Violation> {
+    let mut is_damaged = false;
+    let mut frames =
+        snapshot.frames().ok()?.map_while(|frame| frame.map_err(|_| is_damaged = true).ok());
+    let error = M::read_snapshot(&mut frames).err()?;
+    (!is_damaged).then(|| Violation::of_group(format!("its snapshot cannot be loaded: {error}")))
 }

@@ -60,10 +60,10 @@ pub async fn run(service: Arc<Service>) {
                 tracing::warn!(%error, "failed to record an alert, a restart repeats it");
             }
         }
+        // A node that restarts every minute never has a problem for long enough.
+        let is_well = problems.is_empty() && service.ready().is_ok();
         let is_due = now < pinged_at || now >= pinged_at.plus(PING_EVERY);
-        if let Some(url) =
-            service.alerts.ping_url.as_ref().filter(|_| is_due && problems.is_empty())
-        {
+        if let Some(url) = service.alerts.ping_url.as_ref().filter(|_| is_due && is_well) {
             // The monitor reports missing calls, so their failure is no problem of its own.
             let work = async {
                 alerts::ping(url).await.map_err(|error| Failed::fault(error).reported_as(None))

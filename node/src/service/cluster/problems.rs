@@ -48,7 +48,9 @@ impl Service {
     /// Lists a failure that is over, for a day.
     pub fn note_failure(&self, mut problem: Problem) {
         let mut past = self.cluster.past_failures.lock();
-        problem.count += past.get(&problem.kind).map_or(0, |(earlier, _)| earlier.count);
+        if let Some((earlier, _)) = past.get(&problem.kind) {
+            problem.count = earlier.count + usize::from(earlier.cause != problem.cause);
+        }
         past.insert(problem.kind, (problem, self.clock()));
     }
 

@@ -227,10 +227,8 @@ impl Items {
         let problems = stuck.into_iter().map(|((kind, worker), mut items)| {
             items.sort_by_key(|(_, item)| item.first_at);
             let named: Vec<String> = items.iter().take(NAMED_MAX).map(describe).collect();
-            Problem {
-                count: items.len(),
-                ..kind.because(format!("{worker}: {}", named.join(", ")))
-            }
+            let place = if kind == Kind::WorkStuck { format!("{worker}: ") } else { String::new() };
+            Problem { count: items.len(), ..kind.because(place + &named.join(", ")) }
         });
         problems.collect()
     }
