@@ -106,7 +106,7 @@ mod tests {
         assert_eq!(found(complete), ["nothing is missing"]);
         assert_eq!(found(&complete.replace("pk_live_", "pk_test_")), ["payments move no money"]);
         assert_eq!(found(&format!("{complete}enabled = false")), ["no backup leaves the nodes"]);
-        assert_eq!(found(include_str!("../../../cluster-config/examples/one-node.toml")).len(), 9);
+        assert_eq!(found(include_str!("../../../cluster-config/examples/one-node.toml")).len(), 10);
 
         let alone = Config::parse(include_str!("../../../cluster-config/examples/one-node.toml"));
         assert!(check(&alone.unwrap()).iter().all(|found| !found.advice.contains("add nodes")));

@@ -59,9 +59,10 @@ async fn a_replica_that_differs_from_a_majority_stops() {
         .await;
     let status = |node: u64, group| cluster.group(node, group).status();
     assert!(status(3, 0).halted.is_some_and(|why| why.contains("differs from that of a majority")));
+    assert!(status(3, 0).digest_mismatches > 0);
 
+    // They may never see the difference, because node 3 rebuilds its state when it halts.
     for node in [1, 2] {
-        eventually("the others to see it too", || status(node, 0).digest_mismatches > 0).await;
         assert_eq!((status(node, 0).halted, status(node, 1).digest_mismatches), (None, 0));
     }
     eventually("a healthy node to lead", || {

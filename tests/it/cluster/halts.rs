@@ -25,7 +25,7 @@ async fn assert_only_one_is_closed(cluster: &Cluster, halted: &str, open: &str, 
         }
         wait_for_problems(cluster, node, "group_halted", true).await;
         let buyer = cluster.client(node, Role::Customer);
-        assert_eq!(shop::try_hold(&buyer, halted, &[1]).await.unwrap().status, 503);
+        assert_eq!(shop::try_hold(&buyer, halted, &[1]).await.expect("a response").status, 503);
         shop::buy(&buyer, open, seat).await;
     }
 }
