@@ -53,7 +53,7 @@ spec:
               if [ -s "$invitation" ]; then
                 BOXOFFICE_NODE=$(grep -o '"node": *[0-9]*' "$invitation" | tr -dc 0-9)
                 BOXOFFICE_JOIN_TOKEN=$(grep -o '"token": *"[^"]*' "$invitation" | cut -d '"' -f 4) \
-                  boxoffice cluster join --key "join-$BOXOFFICE_NODE"
+                  boxoffice cluster join --idempotency-key "join-$BOXOFFICE_NODE"
               fi
               exec boxoffice serve
           env:

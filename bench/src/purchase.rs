@@ -260,7 +260,7 @@ async fn mail_codes(
         "active_max": 100,
         "rate_max": 100,
     });
-    staff.post(&format!("{queue}/create"), &terms, &setup::new_key()).await?;
+    staff.post(queue, &terms, &setup::new_key()).await?;
     let ask = |buyer| async move {
         Browser::new(sale, buyer)
             .post(&format!("{queue}/pass"), &json!({"email": sale.email(buyer)}))

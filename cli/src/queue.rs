@@ -261,7 +261,7 @@ async fn create(args: CreateArgs) -> anyhow::Result<()> {
     let key = args.attempt.key();
     let made = definite_result(
         &key,
-        connection.client()?.post_for_bytes(&format!("{}/create", path(&event)), &body, &key).await,
+        connection.client()?.post_for_bytes(&path(&event), &body, &key).await,
     )?;
     print_signed(output, &made)?;
     eprintln!("next: boxoffice queue show {event}");

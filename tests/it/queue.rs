@@ -84,7 +84,7 @@ async fn organisers_are_told_what_is_wrong_with_their_times() {
     let event = shop::put_on_sale(&staff, &shop::Terms::free(1)).await;
     let terms = json!({"closes_at": "2099-01-01T00:00:00Z", "active_max": 1, "rate_max": 1});
     let problem = staff
-        .post(&format!("/event/{event}/queue/create"), &terms)
+        .post(&format!("/event/{event}/queue"), &terms)
         .await
         .problem(422, "validation_failed");
     assert!(
@@ -97,7 +97,7 @@ async fn organisers_are_told_what_is_wrong_with_their_times() {
     let terms =
         json!({"closes_at": at_second(3600), "active_max": 1, "rate_max": 1, "beacon": "lottery"});
     let problem = staff
-        .post(&format!("/event/{event}/queue/create"), &terms)
+        .post(&format!("/event/{event}/queue"), &terms)
         .await
         .problem(422, "validation_failed");
     assert_eq!(problem["errors"][0]["pointer"], "/beacon", "{problem}");

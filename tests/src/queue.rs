@@ -71,7 +71,7 @@ impl Queue {
         if terms["identities"].is_null() {
             terms["identities"] = json!(["mail", "partner"]);
         }
-        let _ = staff.post(&format!("/event/{event}/queue/create"), &terms).await.expect(201);
+        let _ = staff.post(&format!("/event/{event}/queue"), &terms).await.expect(201);
         let status = staff.get(&format!("/event/{event}/queue/status")).await.expect(200);
         Self { event, partner_key: status["partner_key"].as_str().expect("a key").to_owned() }
     }
@@ -137,7 +137,7 @@ impl Fan {
     /// # Panics
     /// When the response is not a place.
     pub async fn join(&self) -> Value {
-        self.post("queue", &self.pass, Value::Null).await.expect(200)
+        self.post("queue/join", &self.pass, Value::Null).await.expect(200)
     }
 
     /// Enters from the queue.

@@ -62,7 +62,7 @@ test("a month has the money that moved in it, by payment and currency", () => {
     name: '=A1;+"B"',
     starts_at: "2031-05-01T17:30:00Z",
     time_zone: "Europe/Berlin",
-    status: "cancelled",
+    state: "cancelled",
   };
   const month = {
     lines: ["EUR", "EUR", "JPY"].flatMap((currency) => [

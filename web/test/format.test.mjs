@@ -99,7 +99,7 @@ test("the state of a sale is described in a few words", () => {
     note({ state: "scheduled" }, { on_sale_at: "1970-01-02T10:00:00Z" }).text,
     "Opens Fri 2 Jan, 10:00",
   );
-  assert.equal(note({ available: 50 }, { status: "cancelled" }).text, "Cancelled");
+  assert.equal(note({ available: 50 }, { state: "cancelled" }).text, "Cancelled");
   const closed = (doors_close_at) =>
     note({ state: "closed" }, { starts_at: "1969-12-31T20:00:00Z", entry: { doors_close_at } })
       .text;

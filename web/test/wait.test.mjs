@@ -310,7 +310,7 @@ test("a person joins by mailed code, finds the place again, and enters as a gues
   const mail = (body) =>
     body.code ? [200, { object: "queue_pass", pass: "ada" }] : [202, { object: "queue_code" }];
   const first = await visit(
-    serverOf(state, { "POST /event/evt_1/queue/pass": mail, "POST /event/evt_1/queue": place(5) }),
+    serverOf(state, { "POST /event/evt_1/queue/pass": mail, "POST /event/evt_1/queue/join": place(5) }),
   );
   assert.deepEqual(
     [first.shown("title"), first.shown("go"), first.shown("name")],
@@ -325,7 +325,7 @@ test("a person joins by mailed code, finds the place again, and enters as a gues
   );
   assert.deepEqual(first.sent.slice(-2), [
     ["POST /event/evt_1/queue/pass", { email: "ada@example.com", code: "abcde fghjk" }],
-    ["POST /event/evt_1/queue", "ada"],
+    ["POST /event/evt_1/queue/join", "ada"],
   ]);
   first.close();
 
@@ -366,7 +366,7 @@ test("a link contains a proof, which the person confirms", async () => {
   );
   const answers = {
     "POST /event/evt_1/queue/pass": [200, { object: "queue_pass", pass: "fan" }],
-    "POST /event/evt_1/queue": joining,
+    "POST /event/evt_1/queue/join": joining,
   };
   const stored = new Map([
     ["boxoffice.queue.evt_1", JSON.stringify({ pass: "ada", place: { ...place(1)[1], life: 0 } })],
@@ -397,7 +397,7 @@ test("a link contains a proof, which the person confirms", async () => {
 test("a person refused during an outage joins after it, and sees the later close", async () => {
   const state = { state: "joining", distinct: 0 };
   const outage = refused(503, "no_quorum");
-  const answers = { "POST /event/evt_1/queue": inTurn(outage, outage, outage, place(5)) };
+  const answers = { "POST /event/evt_1/queue/join": inTurn(outage, outage, outage, place(5)) };
   const stored = new Map([["boxoffice.queue.evt_1", JSON.stringify({ pass: "ada" })]]);
   const seen = await visit(serverOf(state, answers), stored);
   assert.match(seen.shown("text"), /^At 18 Dec, 19:50, a draw/);
@@ -452,11 +452,11 @@ test("after a restore, everyone finds their place again, until that succeeds", a
   const restored = { state: "joining", distinct: 0, incarnation: 2, kept: 7 };
   const joining = inTurn(refused(409, "wrong_state"), place(8, { incarnation: 2 }));
   const seen = await visit(
-    serverOf(restored, { "POST /event/evt_1/queue": joining }),
+    serverOf(restored, { "POST /event/evt_1/queue/join": joining }),
     new Map([[KEY, keptAt(6, 0)]]),
   );
   const progress = () => [
-    seen.sent.filter(([name]) => name === "POST /event/evt_1/queue").length,
+    seen.sent.filter(([name]) => name === "POST /event/evt_1/queue/join").length,
     JSON.parse(seen.stored.get(KEY)).place.number,
     seen.shown("error"),
   ];
@@ -469,7 +469,7 @@ test("after a restore, everyone finds their place again, until that succeeds", a
 });
 
 test("a pass that a restored cluster refuses takes its place with it", async () => {
-  const answers = { "POST /event/evt_1/queue": refused(422, "validation_failed") };
+  const answers = { "POST /event/evt_1/queue/join": refused(422, "validation_failed") };
   const seen = await visit(serverOf({ incarnation: 1 }, answers), new Map([[KEY, keptAt(6, 0)]]));
   assert.deepEqual([seen.shown("title"), seen.shown("go")], ["Join the queue", "Send me a code"]);
   seen.close();
@@ -478,7 +478,7 @@ test("a pass that a restored cluster refuses takes its place with it", async () 
 test("each tab reads the terms again after a restore", async () => {
   const state = { state: "joining", distinct: 0 };
   const seen = await visit(
-    serverOf(state, { "POST /event/evt_1/queue": place(6) }),
+    serverOf(state, { "POST /event/evt_1/queue/join": place(6) }),
     new Map([[KEY, keptAt(6, 0)]]),
   );
   // Another tab has already found the place again.
@@ -495,7 +495,7 @@ test("each tab reads the terms again after a restore", async () => {
 test("a person who has entered continues on another device", async () => {
   const answers = {
     "POST /event/evt_1/queue/pass": [200, { object: "queue_pass", pass: "ada" }],
-    "POST /event/evt_1/queue": place(5, { position: "0000000000000000" }),
+    "POST /event/evt_1/queue/join": place(5, { position: "0000000000000000" }),
   };
   const seen = await visit(
     serverOf({ threshold: "0000000000000002" }, answers),
@@ -539,7 +539,7 @@ test("an account joins without a code, unless it is logged out", async () => {
   const known = () => new Map([["boxoffice.user", "{}"]]);
   const answers = {
     "POST /event/evt_1/queue/pass": [200, { object: "queue_pass", pass: "ada" }],
-    "POST /event/evt_1/queue": place(5),
+    "POST /event/evt_1/queue/join": place(5),
   };
   const state = { state: "joining", distinct: 0 };
   const logIn = (role) => ({
@@ -578,7 +578,7 @@ test("a turn that is over leads to the end of the queue", async () => {
   ]);
   const answers = {
     "POST /event/evt_1/queue/enter": refused(409, "not_in_queue", { reason: "not_in_queue" }),
-    "POST /event/evt_1/queue": place(20, { position: "8000000000000020" }),
+    "POST /event/evt_1/queue/join": place(20, { position: "8000000000000020" }),
   };
   const seen = await visit(serverOf({ threshold: "0000000000000002" }, answers), stored);
   assert.equal(seen.shown("title"), "It is your turn");

@@ -50,7 +50,7 @@ pub struct Event {
     pub id: String,
     pub name: String,
     pub category: String,
-    pub status: String,
+    pub state: String,
     pub starts_at: String,
     pub time_zone: String,
     pub venue: String,

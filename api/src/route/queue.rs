@@ -47,7 +47,7 @@ pub fn routes(routes: &mut Routes) {
         .json::<QueueOut>()
         .etag();
     routes
-        .post("/event/{id}/queue", PUBLIC, NO_SCOPE, join)
+        .post("/event/{id}/queue/join", PUBLIC, NO_SCOPE, join)
         .no_idempotency_key()
         .summary("joinQueue", "Join a queue")
         .description(

@@ -1,5 +1,5 @@
-//! Responds to the requests of people who wait, `GET` and `POST /event/{id}/queue`, without the
-//! router and the middleware. They are nearly all requests of a large on-sale.
+//! Responds to the requests of people who wait, `GET .../queue` and `POST .../queue/join`, without
+//! the router and the middleware. They are nearly all requests of a large on-sale.
 //!
 //! It takes only the usual ones: a poll of a cached state, and a join with a valid pass. Both have
 //! the same limits per address, headers, metrics and logs as other requests. The session cookie is
@@ -33,8 +33,8 @@ pub fn respond(
 ) -> Option<impl Future<Output = Response<Body>> + use<>> {
     let uri = request.uri();
     let headers = request.headers();
-    let event: EventId =
-        uri.path().strip_suffix("/queue")?.strip_prefix("/event/")?.parse().ok()?;
+    let suffix = if request.method() == Method::POST { "/queue/join" } else { "/queue" };
+    let event: EventId = uri.path().strip_suffix(suffix)?.strip_prefix("/event/")?.parse().ok()?;
     let is_unusual = |name| name == header::AUTHORIZATION || name == MIN_REVISION;
     if uri.query().is_some()
         || !request.body().is_end_stream()
@@ -63,7 +63,7 @@ pub fn respond(
                     Ok(queue::joined(person, &place).into_response())
                 };
                 let outcome = exchange.catch_panic(joining).await;
-                exchange.end(&app, &format_args!("/event/{event}/queue"), outcome)
+                exchange.end(&app, &format_args!("/event/{event}/queue/join"), outcome)
             }))
         }
         _ => None,

@@ -180,7 +180,7 @@ async fn bad_events_are_refused_at_the_edge() {
         ("hold_ttl_s", json!(119), "/hold_ttl_s"),
         ("hold_ttl_s", json!(1801), "/hold_ttl_s"),
         ("on_sale_at", json!("soon"), "/on_sale_at"),
-        ("status", json!("published"), "/status"),
+        ("state", json!("published"), "/state"),
         ("capacity", json!(5), "/capacity"),
     ];
     for (field, value, pointer) in rows {

@@ -173,7 +173,7 @@ async fn a_postponed_event_shows_its_previous_start() {
     let path = format!("/event/{}/postpone", event_id());
     let done = app.staff("POST", &path, r#"{"starts_at":"2030-04-17T18:46:40+02:00"}"#).await;
     assert_eq!(
-        (done.status.as_u16(), &done.json["status"]),
+        (done.status.as_u16(), &done.json["state"]),
         (200, &json!("postponed")),
         "{}",
         done.text

@@ -156,7 +156,7 @@ async fn a_person_joins_enters_and_holds() {
     let passes = &app.api.state().passes;
     let header = |pass| format!("boxoffice-pass: {}", passes.issue(event_id(), pass));
     let ada = passes.person(event_id(), Subject::Email("ada@example.org"));
-    let joined = app.send("POST", &path(""), &[&header(Pass::Email(ada))], "").await;
+    let joined = app.send("POST", &path("/join"), &[&header(Pass::Email(ada))], "").await;
     assert_eq!(
         (joined.status.as_u16(), &joined.json["number"], &joined.json["position"]),
         (200, &json!(7), &json!("0000000000000005"))
@@ -164,7 +164,7 @@ async fn a_person_joins_enters_and_holds() {
     for bad in
         ["boxoffice-pass: x".to_owned(), header(Pass::Session(boxoffice_ledger::ids::UserId(1)))]
     {
-        let refused = app.send("POST", &path(""), &[&bad], "").await;
+        let refused = app.send("POST", &path("/join"), &[&bad], "").await;
         assert_eq!(
             (refused.status.as_u16(), &refused.json["errors"][0]["pointer"]),
             (422, &json!("Boxoffice-Pass")),
@@ -217,7 +217,7 @@ async fn staff_create_and_control_a_queue() {
         "rate_max": 1_000,
         "identities": ["partner", "mail", "mail"],
     });
-    let made = app.staff("POST", &path("/create"), &body.to_string()).await;
+    let made = app.staff("POST", &path(""), &body.to_string()).await;
     assert_eq!(
         (made.status.as_u16(), &made.json["identities"]),
         (201, &json!(["mail", "partner"])),
@@ -237,7 +237,7 @@ async fn staff_create_and_control_a_queue() {
     ] {
         let mut body = body.clone();
         change.as_object().unwrap().iter().for_each(|(name, value)| body[name] = value.clone());
-        let reply = app.staff("POST", &path("/create"), &body.to_string()).await;
+        let reply = app.staff("POST", &path(""), &body.to_string()).await;
         assert_eq!(
             (reply.status.as_u16(), &reply.json["errors"][0]["pointer"]),
             (422, &json!(pointer)),
@@ -433,11 +433,11 @@ async fn the_fast_path_responds_like_the_routes() {
         passes.issue(event_id(), Pass::Partner(passes.person(event_id(), Subject::Partner("ada"))));
     let headers =
         [&format!("boxoffice-pass: {pass}"), "x-request-id: same", "origin: https://shop.example"];
-    for method in ["GET", "POST"] {
-        let mut routed = app.send(method, &path("?"), &headers, "").await;
+    for (method, path) in [("GET", path("")), ("POST", path("/join"))] {
+        let mut routed = app.send(method, &format!("{path}?"), &headers, "").await;
         // The fast path leaves this header to hyper.
         routed.headers.remove("content-length");
-        let fast = app.send(method, &path(""), &headers, "").await;
+        let fast = app.send(method, &path, &headers, "").await;
         assert_eq!(
             (fast.status.as_u16(), &fast.headers, &fast.text),
             (200, &routed.headers, &routed.text),
@@ -455,11 +455,11 @@ async fn the_fast_path_keeps_the_limit_of_an_address() {
     let pass =
         passes.issue(event_id(), Pass::Partner(passes.person(event_id(), Subject::Partner("ada"))));
     assert_eq!(app.get(&path("")).await.status, 200);
-    for method in ["GET", "POST"] {
-        let refused = app.send(method, &path(""), &[&format!("boxoffice-pass: {pass}")], "").await;
+    for (method, path) in [("GET", path("")), ("POST", path("/join"))] {
+        let refused = app.send(method, &path, &[&format!("boxoffice-pass: {pass}")], "").await;
         assert_eq!(
             (refused.code(), &refused.json["instance"]),
-            ("rate_limited", &json!(path(""))),
+            ("rate_limited", &json!(path)),
             "{method}"
         );
     }

@@ -126,7 +126,7 @@ async fn writes_need_a_key_unless_they_are_harmless_to_repeat() {
         "/scan",
         "/event/{id}/scan/offline",
         "/event/{id}/price/preview",
-        "/event/{id}/queue",
+        "/event/{id}/queue/join",
         "/event/{id}/queue/pass",
         "/event/{id}/queue/enter",
         "/event/{id}/wait/plain",

@@ -82,7 +82,7 @@ async fn drafts_are_visible_to_their_owner_only() {
     let path = format!("/event/{}", event_id());
     assert_eq!(app.get(&path).await.status, StatusCode::NOT_FOUND);
     let own = app.staff("GET", &path, "").await;
-    assert_eq!(own.json["status"], "draft");
+    assert_eq!(own.json["state"], "draft");
     assert_eq!(own.header("cache-control"), "private, no-store");
 }
 

@@ -169,7 +169,7 @@ async fn join_in_turn(crowd: Rc<Crowd>, turns: Rc<Turns>) {
         // Writing to memory cannot fail.
         let _ = write!(
             request,
-            "POST /event/{event}/queue HTTP/1.1\r\nHost: boxoffice\r\n\
+            "POST /event/{event}/queue/join HTTP/1.1\r\nHost: boxoffice\r\n\
              Boxoffice-Pass: {pass}\r\nContent-Length: 0\r\n\r\n"
         );
         let begun = crowd.elapsed();

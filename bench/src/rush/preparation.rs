@@ -113,9 +113,8 @@ pub async fn open_queue(
     sale: &Sale,
     rate: f64,
 ) -> anyhow::Result<Hash> {
-    let queue = staff
-        .post(&format!("/event/{event}/queue/create"), &sale.terms(rate), &setup::new_key())
-        .await?;
+    let queue =
+        staff.post(&format!("/event/{event}/queue"), &sale.terms(rate), &setup::new_key()).await?;
     queue["commitment"]
         .as_str()
         .and_then(|text| text.parse::<Hash>().ok())

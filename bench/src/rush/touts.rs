@@ -134,7 +134,7 @@ async fn join_again(buyer: &mut Buyer, used: u64) -> Option<(u64, u64)> {
             .map(|position| (number, position))),
         _ => Err(summarize("join again", &reply)),
     };
-    repeat(buyer, Kind::Join, "", read).await
+    repeat(buyer, Kind::Join, "/join", read).await
 }
 
 /// Enters with a place that the tout got by joining again.

@@ -186,7 +186,7 @@ async fn pay(args: PayArgs) -> anyhow::Result<()> {
         match paid["next_action"]["url"].as_str() {
             Some(url) => eprintln!("next: the buyer confirms the payment at {url}"),
             None => eprintln!(
-                "next: the payment is pending; repeat the command with --key {key} to \
+                "next: the payment is pending; repeat the command with --idempotency-key {key} to \
                  see its result"
             ),
         }

@@ -185,7 +185,7 @@ impl<'a> Catalog<'a> {
                 "rate_max": 10,
                 "spread_s": 5,
             });
-            post(format!("/event/{}/queue/create", event.id), "queue", terms).await?;
+            post(format!("/event/{}/queue", event.id), "queue", terms).await?;
         }
         if show.postponed {
             post(

@@ -12,16 +12,15 @@ use boxoffice_node::new_id;
 /// The idempotency key of a write.
 #[derive(Args, Clone, Debug)]
 pub struct Attempt {
-    /// Idempotency key: a command that is repeated with the same key takes effect only once.
-    /// Default: a new key.
+    /// A command that is repeated with the same key takes effect only once. Default: a new key.
     #[arg(long, value_name = "KEY")]
-    key: Option<String>,
+    idempotency_key: Option<String>,
 }
 
 impl Attempt {
     /// The given key, or a new random one.
     pub fn key(&self) -> String {
-        self.key.clone().unwrap_or_else(|| format!("cli-{:032x}", new_id::entropy()))
+        self.idempotency_key.clone().unwrap_or_else(|| format!("cli-{:032x}", new_id::entropy()))
     }
 }
 
@@ -31,7 +30,7 @@ impl Attempt {
 /// The error of the write.
 pub fn definite_result<T>(key: &str, written: Result<T, ClientError>) -> anyhow::Result<T> {
     if matches!(written, Err(ClientError::Unknown)) {
-        eprintln!("hint: to retry safely, repeat the command with --key {key}");
+        eprintln!("hint: to retry safely, repeat the command with --idempotency-key {key}");
     }
     Ok(written?)
 }

@@ -34,7 +34,7 @@ pub fn check(ops: &[Op]) -> Verdict {
         let early = stories
             .get(event)
             .is_none_or(|story| story.public_from.is_none_or(|from| op.to < from));
-        if early || op.got["status"] == "draft" {
+        if early || op.got["state"] == "draft" {
             let detail = format!("{} shows {event} before any client asked to publish it", op.f);
             verdict.anomalies.push(Anomaly::new("draft_shown", detail, vec![op.index]));
         }
@@ -115,7 +115,7 @@ fn writes_by_event(ops: &[Op]) -> BTreeMap<&str, EventWrites<'_>> {
 /// An acknowledged change that is not in the catalog.
 fn lost_change(story: &EventWrites, catalog: &Value) -> Option<String> {
     let name = catalog["name"].as_str().unwrap_or_default();
-    let status = catalog["status"].as_str().unwrap_or_default();
+    let status = catalog["state"].as_str().unwrap_or_default();
     if !story.words.contains(&name) {
         return Some(format!("its name is {name}, expected {:?}", story.words));
     }
@@ -135,7 +135,7 @@ pub fn matches_history(ops: &[Op], seen: &Value) -> bool {
 /// The difference between the catalog and what nodes find, if there is one.
 fn disagreement(seen: &Value) -> Option<String> {
     let name = &seen["catalog"]["name"];
-    let status = seen["catalog"]["status"].as_str().unwrap_or_default();
+    let status = seen["catalog"]["state"].as_str().unwrap_or_default();
     let views = seen["views"].as_array().map(Vec::as_slice).unwrap_or_default();
     if views.is_empty() || !name.is_string() {
         return Some("no node was asked".into());
@@ -152,8 +152,8 @@ fn disagreement(seen: &Value) -> Option<String> {
         // Searches may omit an event that is over, or show it with its status.
         let is_right = match status {
             "draft" => hit.is_null(),
-            "cancelled" => hit.is_null() || found["status"] == "cancelled",
-            _ if word == name => hit == name && found["status"] == status,
+            "cancelled" => hit.is_null() || found["state"] == "cancelled",
+            _ if word == name => hit == name && found["state"] == status,
             _ => hit.is_null() || hit == name,
         };
         if !is_right {
@@ -211,21 +211,21 @@ mod tests {
                 f,
                 json!({"event": "e", "word": name}),
                 Kind::Ok,
-                json!({"name": name, "status": status}),
+                json!({"name": name, "state": status}),
             )
         }
 
         fn ends(self, name: &str, status: &str, found: Value) -> Vec<String> {
             let views = json!([{"node": 1, "word": name, "found": found}]);
             let got =
-                json!({"event": "e", "catalog": {"name": name, "status": status}, "views": views});
+                json!({"event": "e", "catalog": {"name": name, "state": status}, "views": views});
             let ops = self.op("final", json!({"event": "e"}), Kind::Ok, got).0;
             check(&ops).anomalies.into_iter().map(|anomaly| anomaly.name).collect()
         }
     }
 
     fn hit(name: &str, status: &str) -> Value {
-        json!({"name": name, "status": status})
+        json!({"name": name, "state": status})
     }
 
     #[test]

@@ -315,7 +315,7 @@ impl Queues {
         };
         let pass = reply.body["pass"].as_str()?.to_owned();
         let asked = json!({"event": fan.event, "person": reply.body["person"], "by": client.me.id});
-        let path = if f == "enter" { format!("{}/enter", queue.path) } else { queue.path.clone() };
+        let path = format!("{}/{f}", queue.path);
         Some(write(f, asked, path, Value::Null, Some(pass)))
     }
 
@@ -488,10 +488,9 @@ impl Queue {
             "session_s": SESSION_S,
             "spread_s": 0,
         });
-        let create = format!("{path}/create");
         let key = format!("queue {event}");
         let created =
-            setup::post_until_definite(&shared.cluster, &shared.http, by, &create, &key, &terms)
+            setup::post_until_definite(&shared.cluster, &shared.http, by, &path, &key, &terms)
                 .await?;
         let status = read(shared, &format!("{path}/status"), by).await?;
         let key = status.body["partner_key"]

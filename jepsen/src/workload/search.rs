@@ -197,7 +197,7 @@ impl Catalog {
         };
         let _ = buyer
             .read_from_any(lookup, |reply| {
-                Some(json!({"name": reply.body["name"], "status": reply.body["status"]}))
+                Some(json!({"name": reply.body["name"], "state": reply.body["state"]}))
             })
             .await;
     }
@@ -238,7 +238,7 @@ impl Catalog {
         let path = format!("/event/{event}?consistency=linearizable");
         loop {
             let catalog = read(shared, &path, Some(&self.coordinator)).await?.body;
-            let catalog = json!({"name": catalog["name"], "status": catalog["status"]});
+            let catalog = json!({"name": catalog["name"], "state": catalog["state"]});
             let mut views = Vec::new();
             for node in shared.cluster.nodes() {
                 for word in words {
@@ -331,10 +331,10 @@ fn value(write: &Write, reply: &Reply) -> Result<Value, (String, Value)> {
     }
 }
 
-/// The name and the status of an event in a list; nulls when it is missing.
+/// The name and the state of an event in a list; nulls when it is missing.
 fn found(list: &Value, event: &str) -> Option<Value> {
     let hit = list["data"].as_array()?.iter().find(|hit| hit["id"] == event);
-    Some(json!({"name": hit.map(|hit| &hit["name"]), "status": hit.map(|hit| &hit["status"])}))
+    Some(json!({"name": hit.map(|hit| &hit["name"]), "state": hit.map(|hit| &hit["state"])}))
 }
 
 /// A random word that is not similar to any other event's name.

@@ -315,7 +315,7 @@ async fn a_queue_pass_of_an_account_is_useless_without_a_session_of_it() {
     let queue = format!("/event/{event}/queue");
     let terms =
         json!({"closes_at": crate::tickets::scan::at_second(3600), "active_max": 1, "rate_max": 1});
-    let _ = staff.post(&format!("{queue}/create"), &terms).await.expect(201);
+    let _ = staff.post(&queue, &terms).await.expect(201);
     let pass = owner.post(&format!("{queue}/pass"), &json!({})).await.expect(200);
     let enter = async |client: &Client| {
         let request = client

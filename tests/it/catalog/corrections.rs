@@ -157,7 +157,7 @@ async fn imported_events_are_drafts_with_their_own_capacities_and_conflicts_are_
     assert_eq!(
         change(&staff, &draft, json!({"venue": abroad, "starts_local": "2041-05-01T20:00"}))
             .await
-            .expect(200)["status"],
+            .expect(200)["state"],
         "draft"
     );
 }
@@ -191,7 +191,7 @@ async fn a_draft_is_listed_takes_every_field_and_can_be_deleted() {
         .await
         .expect(200);
     let listed = shop::managed_events(&staff, |event| event["id"] == draft.as_str()).await;
-    assert_eq!([&listed[0]["status"], &listed[0]["venue"]["name"]], ["draft", "Test Hall"]);
+    assert_eq!([&listed[0]["state"], &listed[0]["venue"]["name"]], ["draft", "Test Hall"]);
 
     let path = format!("/event/{draft}");
     assert_eq!(staff.delete(&path).await.status, 204);
@@ -302,7 +302,7 @@ async fn deadlines_follow_a_postponement_with_or_without_a_date() {
     assert_eq!(refund(&orders[0]).await, 409);
 
     let undated = postpone(json!({})).await;
-    assert_eq!((&undated["status"], &undated["date_unknown"]), (&json!("postponed"), &json!(true)));
+    assert_eq!((&undated["state"], &undated["date_unknown"]), (&json!("postponed"), &json!(true)));
     assert_eq!(refund(&orders[0]).await, 201);
     assert_eq!(postpone(json!({"starts_at": in_hours(6)})).await["date_unknown"], Value::Null);
     assert_eq!(refund(&orders[1]).await, 409);

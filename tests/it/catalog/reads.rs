@@ -509,7 +509,7 @@ async fn a_postponed_event_keeps_its_tickets_and_shows_its_previous_start() {
     let path = format!("/event/{event}/postpone");
     let moved = owner.post(&path, &json!({"starts_at": "2031-12-24T18:00:00Z"})).await;
     let revision = moved.header("boxoffice-revision").expect("a revision").to_owned();
-    assert_eq!(moved.expect(200)["status"], "postponed");
+    assert_eq!(moved.expect(200)["state"], "postponed");
 
     let reader = buyer(3);
     let shown = reader

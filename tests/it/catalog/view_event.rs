@@ -69,7 +69,7 @@ async fn a_draft_is_shown_to_its_owner_only() {
         Terms { name: "The Secret Draft".into(), more: json!({"draft": true}), ..Terms::free(2) };
     let draft = owner.post("/event", &shop::event_body(&venue, &terms)).await.expect(201);
     let path = format!("/event/{}", shop::id(&draft));
-    assert_eq!(owner.get(&path).await.expect(200)["status"], "draft");
+    assert_eq!(owner.get(&path).await.expect(200)["state"], "draft");
 
     let _ = buyer(1).get(&path).await.problem(404, "not_found");
     let _ = cluster().client(2, Role::Coordinator).get(&path).await.expect(200);
@@ -79,7 +79,7 @@ async fn a_draft_is_shown_to_its_owner_only() {
     let publish = owner.post(&format!("{path}/publish"), &json!({})).await;
     assert!(matches!(publish.status, 200 | 202), "{}", publish.text);
     assert_eq!(
-        buyer(1).get(&format!("{path}?consistency=linearizable")).await.expect(200)["status"],
+        buyer(1).get(&format!("{path}?consistency=linearizable")).await.expect(200)["state"],
         "published"
     );
 }

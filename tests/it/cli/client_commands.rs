@@ -105,10 +105,10 @@ fn an_event_is_created_and_sold_from_the_command_line() {
         "what is somebody else's is not found"
     );
     same("hold-get", &table(&buyer.ok(&["hold", "get", &event, &hold])));
-    let paid = buyer.json(&["hold", "pay", &event, &hold, "--key", "one"]);
+    let paid = buyer.json(&["hold", "pay", &event, &hold, "--idempotency-key", "one"]);
     assert_eq!(paid["object"], "order");
     assert_eq!(
-        buyer.json(&["hold", "pay", &event, &hold, "--key", "one"])["id"],
+        buyer.json(&["hold", "pay", &event, &hold, "--idempotency-key", "one"])["id"],
         paid["id"],
         "the same attempt"
     );

@@ -187,7 +187,7 @@ async fn one_network_does_not_freeze_the_admission_and_staff_void_its_places() {
 async fn terms_that_contradict_each_other_are_refused() {
     let staff = staff();
     let event = shop::put_on_sale(&staff, &Terms::free(1)).await;
-    let path = format!("/event/{event}/queue/create");
+    let path = format!("/event/{event}/queue");
     let create = async |identities: Value, opened_before: i64| {
         let closes_at = at_second(600);
         let before = at_second(opened_before);

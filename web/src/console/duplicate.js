@@ -23,7 +23,7 @@ import { DAY, localOf, nextWeek, shifted } from "./values.js";
 
 const QUIET = { isQuiet: true };
 const startOf = (/** @type {FullEvent} */ date) =>
-  date.status === "cancelled" || date.date_unknown ? "" : localOf(date.starts_at, date.time_zone);
+  date.state === "cancelled" || date.date_unknown ? "" : localOf(date.starts_at, date.time_zone);
 
 /** @param {Props} props */
 export const Duplicate = (props) => html`
@@ -55,7 +55,7 @@ async function addDates({ id, draft }, { dates, publish, isSeries }) {
           { copy_of: id, series, starts_local: start, draft: !publish },
           QUIET,
         );
-      else if (publish && known.status === "draft" && known.id !== id)
+      else if (publish && known.state === "draft" && known.id !== id)
         await write("POST", `/event/${known.id}/publish`, {}, QUIET);
     } catch (error) {
       errors[`dates/${at}`] = Object.values(fieldErrors(error))[0] ?? reasonOf(error);

@@ -103,7 +103,7 @@ function useDefaults({ form, set }) {
   const lists = [useList("/user/event?when=upcoming"), useList("/user/event?when=past")];
   const events = lists
     .flatMap((list) => list.data?.data ?? [])
-    .filter(({ status }) => status !== "draft");
+    .filter(({ state }) => state !== "draft");
   events.sort((a, b) => Date.parse(b.starts_at) - Date.parse(a.starts_at));
   const lastAt = (/** @type {string} */ id) => events.find(({ venue }) => venue.id === id);
   const currency =

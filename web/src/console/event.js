@@ -56,7 +56,7 @@ export function OneEvent({ id, tab = "", item }) {
   /** @type {Read<FullEvent>} */
   const found = useRead(`/event/${id}?expand=venue,performers`, REFRESH_MS);
   const { data: event, isFresh } = found;
-  const isDraft = event?.status === "draft";
+  const isDraft = event?.state === "draft";
   const mayManage = session.hasRole("coordinator");
   /**
    * Everyone can read a published event, but only coordinators can read its sale.

@@ -84,13 +84,13 @@ export function csvOf(lines, month) {
       date.id,
       text(date.name),
       start,
-      date.status,
+      date.state,
       payment,
       currency,
       tickets,
       ...sums,
     ];
   });
-  const head = ["month", "event", "name", "start", "status", "payment", "currency", ...FIGURES];
+  const head = ["month", "event", "name", "start", "state", "payment", "currency", ...FIGURES];
   return `\ufeff${[head, ...rows].join("\r\n")}\r\n`;
 }

@@ -122,7 +122,7 @@ export const Figures = ({ items }) => html`
  * @param {Omit<Schema<"Event">, "venue" | "performers">} event
  */
 export function stateOf(event) {
-  if (event.status === "draft" || event.status === "cancelled") return event.status;
+  if (event.state === "draft" || event.state === "cancelled") return event.state;
   if (isOver(event, api.now())) return "over";
   const state = saleState(event, api.now()) ?? "published";
   return state === "on_sale" && event.sale?.available === 0 && event.sale.held === 0

@@ -102,7 +102,7 @@ function cellsOf({ date, currency, payment, figures: [tickets, ...amounts] }) {
     );
   const cancelled = html`<span class="state is-cancelled">${t("c-state-cancelled")}</span>`;
   const start = html`
-    ${startText(date)} ${date.status === "cancelled" && cancelled}
+    ${startText(date)} ${date.state === "cancelled" && cancelled}
   `;
   return [html`<a class="row-link" href="/console/e/${date.id}">${date.name}</a>`, start, ...cells];
 }

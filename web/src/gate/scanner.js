@@ -403,7 +403,7 @@ export class Scanner {
       // Cancelling voids all tickets. Only the event says that this was the reason.
       if (terms.issued === 0)
         terms.isCancelled =
-          (await api.get(`/event/${access.event}`).catch(() => null))?.status === "cancelled";
+          (await api.get(`/event/${access.event}`).catch(() => null))?.state === "cancelled";
       if (api !== this.api) return;
       this.terms = terms;
       this.readAt.terms = at;

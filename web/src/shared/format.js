@@ -137,24 +137,24 @@ export const isDistant = (at) => new Date(at).getUTCFullYear() > 8000;
 
 /**
  * Whether an event waits for a new date. Its `starts_at` is then the old one.
- * @param {{date_unknown?: boolean, status?: string}} event
+ * @param {{date_unknown?: boolean, state?: string}} event
  */
-export const isUndated = ({ date_unknown, status }) =>
-  Boolean(date_unknown) && status !== "cancelled";
+export const isUndated = ({ date_unknown, state }) =>
+  Boolean(date_unknown) && state !== "cancelled";
 
 /**
  * The start of an event.
- * @param {Pick<Schema<"Event">, "starts_at" | "time_zone" | "date_unknown" | "status">} event
+ * @param {Pick<Schema<"Event">, "starts_at" | "time_zone" | "date_unknown" | "state">} event
  */
 export const startText = (event, format = shortDate) =>
   isUndated(event) ? t("date-unknown") : format(event.starts_at, event.time_zone);
 
 /**
  * `, rescheduled`, to follow the start of an event that has a new one.
- * @param {Pick<Schema<"Event">, "date_unknown" | "status">} event
+ * @param {Pick<Schema<"Event">, "date_unknown" | "state">} event
  */
 export const movedText = (event) =>
-  event.status === "postponed" && !isUndated(event) ? `, ${t("rescheduled")}` : "";
+  event.state === "postponed" && !isUndated(event) ? `, ${t("rescheduled")}` : "";
 
 /**
  * The time left until a deadline: `7:12`, or `1:07:12`.
@@ -228,14 +228,14 @@ export const isOver = (event, now) =>
  * @param {Pick<
  *   Schema<"Event">,
  *   | "sale" | "on_sale_at" | "sales_end_at" | "time_zone"
- *   | "status" | "entry" | "starts_at" | "ends_at"
+ *   | "state" | "entry" | "starts_at" | "ends_at"
  * >} event
  * @param {number} now milliseconds since the epoch, by the server's clock
  * @returns {{text: string, isUrgent?: boolean} | null}
  */
 export function saleNote(event, now) {
   const { sale, on_sale_at: opens } = event;
-  const state = event.status === "cancelled" ? "cancelled" : saleState(event, now);
+  const state = event.state === "cancelled" ? "cancelled" : saleState(event, now);
   if (state === "scheduled" && opens)
     return { text: t("sale-opens", { date: shortDate(opens, event.time_zone, now) }) };
   if (state === "closed" && isOver(event, now)) return { text: t("sale-over") };

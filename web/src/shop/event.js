@@ -76,7 +76,7 @@ export default function Event({ params }) {
               ${t("moved-open", { date: longDate(event.starts_at, event.time_zone) })}
             </p>
           `}
-          ${event.status === "postponed" &&
+          ${event.state === "postponed" &&
             !isUndated(event) &&
             event.previous_start &&
             !isOver(event, api.now()) && html`
@@ -195,7 +195,7 @@ function Facts({ event }) {
     until && !isDistant(until)
       ? t("transfer-until", { date: shortDate(until, zone) })
       : t("transfer-free");
-  const isComing = event.status !== "cancelled" && !isOver(event, api.now());
+  const isComing = event.state !== "cancelled" && !isOver(event, api.now());
   const calendar =
     isComing &&
     hasDate &&

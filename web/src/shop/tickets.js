@@ -187,7 +187,7 @@ function EventTickets({ group: { event, summary, tickets, isPast }, isNext }) {
         ${summary && html`
           <p class="soft">${venueText({ name: summary.venue, city: summary.city })}</p>
         `}
-        ${event.status === "cancelled" && html`<p class="signal">${t("event-cancelled")}</p>`}
+        ${event.state === "cancelled" && html`<p class="signal">${t("event-cancelled")}</p>`}
         <${Announcement} text=${event.announcement} />
       </div>
       <ul>${tickets.map(line)}</ul>

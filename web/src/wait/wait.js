@@ -251,7 +251,7 @@ async function start() {
       keep({ pass, email });
     }
     try {
-      placed(await send("POST", path, undefined, own.pass));
+      placed(await send("POST", `${path}/join`, undefined, own.pass));
     } catch (error) {
       if (/** @type {Refusal} */ (error).status === 422)
         keep({ pass: undefined, place: undefined });

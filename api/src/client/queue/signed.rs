@@ -47,7 +47,7 @@ pub enum SignatureError {
 }
 
 impl QueueKeys {
-    /// Reads a saved response of `GET .../queue`, `GET .../queue/draw` or `POST .../queue/create`
+    /// Reads a saved response of `GET .../queue`, `GET .../queue/draw` or `POST .../queue`
     /// for this event.
     pub fn read_saved(&self, event: &str, text: &[u8]) -> Result<Saved, SignatureError> {
         match self.read("queue", event, text) {

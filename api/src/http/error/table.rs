@@ -130,8 +130,8 @@ static TABLE: &[Entry] = &[
         "Log in and open the link that was mailed to the address. POST /user/email with the same \
          address mails another one."),
     entry(Code::AdmissionRequired, "admission_required", 403, "Enter from the queue first", false,
-        "Buyers of this event enter from a queue. Join it with POST /event/{id}/queue. When it is \
-         your turn, POST /event/{id}/queue/enter returns a pass: send it as Boxoffice-Pass \
+        "Buyers of this event enter from a queue. Join it with POST /event/{id}/queue/join. When \
+         it is your turn, POST /event/{id}/queue/enter returns a pass: send it as Boxoffice-Pass \
          with each hold."),
     entry(Code::CrossSite, "cross_site", 403, "Cross-site request refused", false,
         "A session cookie is only accepted for changes that come from this site's own pages. \

@@ -104,7 +104,7 @@ fn transitions(routes: &mut Routes) {
              with a start.",
         )
         .request(json!({"starts_at": "2031-09-01T19:30:00+02:00"}))
-        .response(200, "The event, with the status `postponed`.")
+        .response(200, "The event, with the state `postponed`.")
         .written()
         .etag()
         .problems(&[VersionMismatch, FieldFrozen, WrongState]);

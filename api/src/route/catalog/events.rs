@@ -162,7 +162,7 @@ pub struct EventOut<'a> {
     /// they match. Left out if there are none.
     #[serde(skip_serializing_if = "Option::is_none")]
     more_dates: Option<usize>,
-    status: Named<PublicStatus>,
+    state: Named<PublicStatus>,
     starts_at: Rfc3339,
     time_zone: &'a str,
     /// The start in the local time of the event's city, with the offset from UTC.
@@ -325,7 +325,7 @@ impl<'a> EventOut<'a> {
             category: &event.category,
             series: event.series.as_deref(),
             more_dates: None,
-            status: Named(PublicStatus::of(event)),
+            state: Named(PublicStatus::of(event)),
             starts_at: Rfc3339(event.starts_at),
             time_zone: &view.venue.time_zone,
             starts_local: LocalTime::new(event.starts_at, &view.venue.time_zone),

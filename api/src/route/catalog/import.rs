@@ -312,7 +312,7 @@ struct ImportEventOut<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     source: Option<&'a str>,
     #[schemars(extend("enum" = ["created", "existing", "refused"]))]
-    status: &'static str,
+    state: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
     id: Option<Text<EventId>>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -368,12 +368,12 @@ fn event<'a>(
         code: problem.code,
         detail: &problem.detail,
     };
-    let (status, id, errors) = match outcome {
+    let (state, id, errors) = match outcome {
         ImportOutcome::Created(id) => ("created", Some(Text(*id)), Vec::new()),
         ImportOutcome::Existing(id) => ("existing", Some(Text(*id)), Vec::new()),
         ImportOutcome::Refused(problems) => {
             ("refused", None, problems.iter().map(problem).collect())
         }
     };
-    ImportEventOut { key, source: source.map(String::as_str), status, id, errors }
+    ImportEventOut { key, source: source.map(String::as_str), state, id, errors }
 }

@@ -33,7 +33,7 @@ const SPREAD_S: u64 = 30;
 
 pub fn routes(routes: &mut Routes) {
     routes
-        .post("/event/{id}/queue/create", COORDINATOR, EVENTS, create)
+        .post("/event/{id}/queue", COORDINATOR, EVENTS, create)
         .summary("createQueue", "Create a queue")
         .description(
             "From then on, only people who entered from the queue can hold seats. Existing \
@@ -353,7 +353,7 @@ async fn status(
     ))
 }
 
-/// Body of `POST /event/{id}/queue/create`.
+/// Body of `POST /event/{id}/queue`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct QueueBody {

@@ -36,7 +36,7 @@ async fn each_event_has_its_own_outcome() {
         .as_array()
         .unwrap()
         .iter()
-        .map(|line| line["status"].as_str().unwrap())
+        .map(|line| line["state"].as_str().unwrap())
         .collect();
     assert_eq!(statuses, ["refused", "created", "existing", "refused"]);
     assert_eq!(

@@ -253,7 +253,7 @@ async fn after_a_sale_is_cancelled() {
     let again = shop.coordinator.post(&path, &reason).await;
     assert!(matches!(again.status, 200 | 202), "{}", again.text);
     assert_eq!(
-        shop.coordinator.get(&format!("/event/{}", shop.event)).await.expect(200)["status"],
+        shop.coordinator.get(&format!("/event/{}", shop.event)).await.expect(200)["state"],
         "cancelled"
     );
 }

@@ -64,7 +64,7 @@ export function Queue({ event }) {
 /** @param {{event: FullEvent}} props */
 function Creation({ event }) {
   const send = (/** @type {unknown} */ _, /** @type {FormData} */ data) =>
-    write("POST", `/event/${event.id}/queue/create`, termsOf(data, event.time_zone));
+    write("POST", `/event/${event.id}/queue`, termsOf(data, event.time_zone));
   const end = useRef(proposedEnd(event, api.now())).current;
   const fields = [
     term("closes_at", { type: "datetime-local", defaultValue: end, wide: true }),

@@ -37,7 +37,7 @@ const seatsText = ({ seats, areas }) =>
 
 /** @param {FullEvent} date */
 const dateText = (date) => html`
-  ${startText(date)} ${date.status === "cancelled" && html`<${State} event=${date} />`}
+  ${startText(date)} ${date.state === "cancelled" && html`<${State} event=${date} />`}
 `;
 
 /**
@@ -117,7 +117,7 @@ export function Reservations({ event, own, show }) {
     one.note,
   ]);
   const head = [t("field-name"), t("c-date"), t("c-tab-seats"), t("c-reservation-note")];
-  const mustCall = event.status === "cancelled" && own.length > 0;
+  const mustCall = event.state === "cancelled" && own.length > 0;
   return html`
     <details class="fold reservations" open=${mustCall}>
       <summary>
@@ -196,7 +196,7 @@ export function Collect({ event, reservation, held, close }) {
   `;
   const choice = html`
     ${places.map(tick)}
-    ${event.status !== "cancelled" && html`
+    ${event.state !== "cancelled" && html`
       <${Action} look="button" run=${sell}>${t("c-sell-reserved", { count: chosen.length })}<//>
     `}
     <${Action} run=${release}>${t("c-release-reserved", { count: chosen.length })}<//>

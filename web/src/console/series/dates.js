@@ -77,7 +77,7 @@ function Dates({ event, tab = "" }) {
   const { data: dates = [], error, reload } = useDates(event.series);
   const [failed, setFailed] = useState(/** @type {FailedDate[]} */ ([]));
   // An open draft may have unsaved changes, so only its editor publishes it.
-  const drafts = dates.filter(({ id, status }) => status === "draft" && id !== event.id);
+  const drafts = dates.filter(({ id, state }) => state === "draft" && id !== event.id);
   const publish = () =>
     forEachDate(drafts, ({ id }) =>
       write("POST", `/event/${id}/publish`, {}, { isQuiet: true }),

@@ -142,7 +142,7 @@ async function changeDate(id, { changes, reason = t("c-later-reason") }, mustRep
   /** @type {FullEvent} */
   const event = await read(`${path}?expand=venue,performers`);
   const own = formOf(event, await read(`/layout/${event.layout}/compact`));
-  const isDraft = event.status === "draft";
+  const isDraft = event.state === "draft";
   for (const level of isDraft ? [] : (await read(`${path}/price`)).levels) {
     ({ price: own.prices[level.level], policy: own.pricing[level.level] } = levelForm(level));
   }

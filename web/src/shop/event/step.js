@@ -27,7 +27,7 @@ const hasEntered = (event, now) =>
 export function NextStep({ event, children: prices }) {
   const now = useNow();
   const { id, sale } = event;
-  const state = event.status === "cancelled" ? "cancelled" : (saleState(event, now) ?? "published");
+  const state = event.state === "cancelled" ? "cancelled" : (saleState(event, now) ?? "published");
   const mustQueue = sale?.queue && !hasEntered(id, now);
   const queue = html`
     <a class="button wide" href="/event/${id}/wait">${t("join-queue")}</a>
