@@ -243,12 +243,135 @@ pub enum Rejection {
         #[n(0)]
         reason: Obstacle,
     },
-    /// The state of the order, attempt, ticket or seat does not allow this.
+    /// A wrong state that buyers or sellers can meet, so pages must be able to explain it.
+    #[n(32)]
+    StateRefused {
+        #[n(0)]
+        reason: StateReason,
+        #[n(1)]
+        detail: String,
+    },
+    /// Any other state that does not allow this. Only organisers, operators and workers meet it.
     #[n(22)]
     WrongState {
         #[n(0)]
         detail: String,
     },
+}
+
+/// The `reason` of the API's problem `wrong_state`. Each has a text in `web/src/texts`.
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames,
+)]
+#[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
+pub enum StateReason {
+    /// The caller holds the tickets, but another account bought them.
+    #[n(0)]
+    NotBuyer,
+    /// The hold or the order belongs to the box office.
+    #[n(1)]
+    InPerson,
+    /// The hold was made online, or with a promo code.
+    #[n(2)]
+    NotInPerson,
+    /// The event's refund policy does not allow it, or no longer.
+    #[n(3)]
+    Policy,
+    /// Another ticket of the order is only sold together with this one.
+    #[n(4)]
+    Accompanies,
+    #[n(5)]
+    Disputed,
+    #[n(6)]
+    Used,
+    #[n(7)]
+    NotUsed,
+    /// The ticket is void, or the order has no valid one.
+    #[n(8)]
+    Void,
+    /// The ticket belongs to somebody else now.
+    #[n(9)]
+    Transferred,
+    #[n(10)]
+    Offered,
+    #[n(11)]
+    NotOffered,
+    #[n(12)]
+    AlreadyOwned,
+    /// The event's tickets cannot be transferred, or no longer.
+    #[n(13)]
+    TransfersClosed,
+    #[n(14)]
+    EventCancelled,
+    #[n(15)]
+    DoorsOpen,
+    #[n(16)]
+    DoorsClosed,
+    /// The ticket was last scanned at another gate.
+    #[n(17)]
+    OtherGate,
+    /// The ticket's code was replaced too often.
+    #[n(18)]
+    TooManyCodes,
+    #[n(19)]
+    AmountTooHigh,
+    /// The payment provider cannot charge or refund this amount.
+    #[n(20)]
+    AmountUnpayable,
+    #[n(21)]
+    TooManyRefunds,
+    #[n(22)]
+    NothingOwed,
+    #[n(23)]
+    NoEmail,
+    #[n(24)]
+    PaymentStarted,
+    #[n(25)]
+    TooManyPayments,
+    #[n(26)]
+    EmailUnconfirmed,
+    /// The hold has a discount code.
+    #[n(27)]
+    Discounted,
+    /// The number of ticket types is not that of the hold's tickets.
+    #[n(28)]
+    TypeCount,
+    #[n(29)]
+    TypeNotOnSale,
+    #[n(30)]
+    Reserved,
+    /// A colleague is selling the reservation, or has taken seats from it.
+    #[n(31)]
+    ReservationChanged,
+    #[n(32)]
+    TooManyReservations,
+    #[n(33)]
+    SeatsHeld,
+    #[n(34)]
+    SeatsOnSale,
+    #[n(35)]
+    WaitlistFull,
+    #[n(36)]
+    QueueFull,
+    /// The person has already joined or entered with another account.
+    #[n(37)]
+    OtherAccount,
+    #[n(38)]
+    EmailChanging,
+    #[n(39)]
+    TooManyEmailChanges,
+    #[n(40)]
+    TooManyKeys,
+    /// The second factor of this account cannot be set up or removed in this way.
+    #[n(41)]
+    SecondFactor,
+}
+
+impl StateReason {
+    pub fn refusal(self, detail: &str) -> Rejection {
+        Rejection::StateRefused { reason: self, detail: detail.into() }
+    }
 }
 
 /// Why an account is still needed, and cannot be erased now.

@@ -44,7 +44,7 @@ pub use booking::reservations::Reservation;
 pub use booking::waitlist::WaitlistView;
 pub use event::{EventSale, OrderView};
 pub use payments::refund_progress::{Incidents, RefundProgress};
-pub use payments::refund_quote::{RefundReason, RefundRefusal, RefundRequest};
+pub use payments::refund_quote::RefundRequest;
 pub use payments::report::{Report, Till};
 pub use queue::crowd::Inside;
 pub use queue::{Closing, Draw, Incarnation, Queue, QueueEntry, QueueState, QueueStep};

@@ -63,7 +63,8 @@ async fn only_people_who_entered_can_hold_seats() {
     );
     let _ =
         buyer(1).get(&format!("{}/entry?consistency=linearizable", queue.path())).await.expect(200);
-    let _ = there.with(buyer(1)).enter().await.problem(409, "wrong_state");
+    let refused = there.with(buyer(1)).enter().await.problem(409, "wrong_state");
+    assert_eq!(refused["reason"], "other_account");
     let _ = shop::hold(&fan.client, &queue.event, &[1]).await.problem(403, "admission_required");
     let other = queue.person(buyer(2), "ben").await;
     let _ = other.hold(&session, &[1]).await.problem(403, "admission_required");

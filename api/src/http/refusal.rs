@@ -5,7 +5,7 @@ use boxoffice_ledger::model::promos::PromoReason;
 use boxoffice_ledger::model::queue::QueueReason;
 use boxoffice_ledger::model::ticket_types::TypeReason;
 use boxoffice_ledger::model::tickets::{LastScan, ScanReason};
-use boxoffice_ledger::outcome::{Obstacle, Rejection};
+use boxoffice_ledger::outcome::{Obstacle, Rejection, StateReason};
 use boxoffice_ledger::states::{HoldState, SaleState};
 use serde_json::{Value, json};
 
@@ -211,6 +211,7 @@ fn from_rejection(rejection: Rejection, price_list: Option<&PriceList>) -> HttpP
         Rejection::TicketRefused { reason, used } => ticket_refused(reason, used),
         Rejection::PromoRefused { reason } => promo_refused(reason),
         Rejection::ErasureRefused { reason } => erasure_refused(reason),
+        Rejection::StateRefused { reason, detail } => state_refused(reason, detail),
         Rejection::WrongState { detail } => HttpProblem::new(Code::WrongState, detail),
         Rejection::QueueRefused { reason } => queue_refused(reason),
         choice => from_choice(choice, price_list),
@@ -276,6 +277,11 @@ fn from_choice(rejection: Rejection, price_list: Option<&PriceList>) -> HttpProb
         }
         other => HttpProblem::new(Code::WrongState, format!("{other:?}")),
     }
+}
+
+/// 409 `wrong_state` with a `reason`.
+pub fn state_refused(reason: StateReason, detail: String) -> HttpProblem {
+    HttpProblem::new(Code::WrongState, detail).with("reason", reason.into_str().into())
 }
 
 fn erasure_refused(reason: Obstacle) -> HttpProblem {

@@ -16,7 +16,7 @@ use boxoffice_ledger::model::promos::PromoReason;
 use boxoffice_ledger::model::queue::QueueReason;
 use boxoffice_ledger::model::ticket_types::TypeReason;
 use boxoffice_ledger::model::tickets::ScanReason;
-use boxoffice_ledger::outcome::Obstacle;
+use boxoffice_ledger::outcome::{Obstacle, StateReason};
 use boxoffice_ledger::states::{HoldState, SaleState};
 
 /// The responses for these problems, by status. Routes with the same problems share them.
@@ -140,6 +140,9 @@ fn more(schemas: &mut Schemas, code: Code) -> Vec<(&'static str, bool, Value)> {
         }
         Code::NotYourTurn | Code::NotInQueue => {
             vec![("reason", true, schemas::response::<Named<QueueReason>>(schemas))]
+        }
+        Code::WrongState => {
+            vec![("reason", false, schemas::response::<Named<StateReason>>(schemas))]
         }
         Code::ErasureRefused => {
             vec![("reason", true, schemas::response::<Named<Obstacle>>(schemas))]

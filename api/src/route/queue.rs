@@ -12,6 +12,7 @@ use axum::http::{HeaderMap, header};
 use boxoffice_ledger::ids::{EventId, PersonId};
 use boxoffice_ledger::model::merkle::Hash;
 use boxoffice_ledger::model::pricing::PriceRange;
+use boxoffice_ledger::outcome::StateReason;
 use boxoffice_ledger::seats::QueueState;
 use boxoffice_ledger::time::Timestamp;
 use schemars::JsonSchema;
@@ -29,6 +30,7 @@ use crate::http::error::Code::{
 };
 use crate::http::error::{Code, HttpProblem};
 use crate::http::json::{Named, Rfc3339, Text};
+use crate::http::refusal::state_refused;
 use crate::state::App;
 use crate::wire::decimals;
 use crate::wire::{CurrencyCode, Position};
@@ -130,7 +132,7 @@ async fn enter(
     if session.user != caller.user {
         let detail = "You have entered with another account, which holds seats. Use that one, or \
                       release its seats.";
-        return Err(HttpProblem::new(Code::WrongState, detail));
+        return Err(state_refused(StateReason::OtherAccount, detail.into()));
     }
     let pass = app.passes.issue(event, Pass::Session(caller.user));
     Ok(JsonResponse::new(QueueSessionOut::new(pass, session.until)))

@@ -7,7 +7,7 @@ use boxoffice_ledger::model::queue::QueueReason;
 use boxoffice_ledger::model::ticket_types::TypeReason;
 use boxoffice_ledger::model::tickets::ScanReason;
 use boxoffice_ledger::money::Currency;
-use boxoffice_ledger::outcome::{Obstacle, Rejection};
+use boxoffice_ledger::outcome::{Obstacle, Rejection, StateReason};
 use boxoffice_ledger::states::{HoldState, SaleState, SeatState};
 use boxoffice_ledger::time::Timestamp;
 use serde_json::json;
@@ -55,7 +55,7 @@ fn row(rejection: Rejection) -> (Rejection, u16, &'static str) {
         Rejection::QueueRefused { reason: QueueReason::NotInQueue } => (409, "not_in_queue"),
         Rejection::QueueRefused { .. } => (409, "not_your_turn"),
         Rejection::ErasureRefused { .. } => (409, "erasure_refused"),
-        Rejection::WrongState { .. } => (409, "wrong_state"),
+        Rejection::WrongState { .. } | Rejection::StateRefused { .. } => (409, "wrong_state"),
     };
     (rejection, status, code)
 }
@@ -101,6 +101,7 @@ fn rejections() -> Vec<Rejection> {
         Rejection::QueueRefused { reason: QueueReason::NotYourTurn },
         Rejection::QueueRefused { reason: QueueReason::NotInQueue },
         Rejection::ErasureRefused { reason: Obstacle::Tickets },
+        StateReason::Used.refusal("x"),
         Rejection::WrongState { detail: "x".into() },
     ]
 }

@@ -8,7 +8,7 @@ use crate::audit::AuditAction;
 use crate::command::{AccessCommand, Role, Totp};
 use crate::ids::{SessionId, UserId, text};
 use crate::model::change::Change;
-use crate::outcome::{AccountOutcome, Rejection, Reply};
+use crate::outcome::{AccountOutcome, Rejection, Reply, StateReason};
 
 type Outcome = Result<AccountOutcome, Rejection>;
 
@@ -111,7 +111,8 @@ impl AccountLedger {
         let done = self.change(user, changes, |account| {
             account.session(session, at).ok_or_else(|| not_found("session"))?;
             if !account.role.is_staff() || account.totp.replace(totp).is_some() {
-                return Err(wrong("only staff without a second factor can set one up"));
+                return Err(StateReason::SecondFactor
+                    .refusal("only staff without a second factor can set one up"));
             }
             Ok(account.end_access(Some(session), at))
         })?;
@@ -127,7 +128,7 @@ impl AccountLedger {
 
     fn remove_totp(&mut self, user: UserId, actor: UserId, changes: &mut Vec<Change>) -> Outcome {
         if user == actor {
-            return Err(wrong(
+            return Err(StateReason::SecondFactor.refusal(
                 "you cannot remove your own second factor: ask another admin, or use `boxoffice \
                  token --role admin`",
             ));

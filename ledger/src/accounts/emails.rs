@@ -31,7 +31,7 @@ use crate::command::EmailCommand;
 use crate::ids::SecretHash;
 use crate::ids::{UserId, text};
 use crate::model::change::Change;
-use crate::outcome::{AccountOutcome, Rejection, Reply};
+use crate::outcome::{AccountOutcome, Rejection, Reply, StateReason};
 use crate::time::{Millis, Timestamp};
 
 /// How long the link that confirms a new address is valid.
@@ -124,9 +124,8 @@ impl AccountLedger {
         let asked_at = self.now.at;
         let done = self.change(user, changes, |account| {
             if account.is_changing_email() {
-                return Err(Rejection::WrongState {
-                    detail: "a change of the e-mail address is already in progress".into(),
-                });
+                return Err(StateReason::EmailChanging
+                    .refusal("a change of the e-mail address is already in progress"));
             }
             if *account.email == *email {
                 return Err(check::malformed("/email", "must differ from the current address"));
@@ -137,7 +136,7 @@ impl AccountLedger {
                     "the e-mail address can change only {FORMER_ADDRESSES_MAX} times a week: try \
                      again later"
                 );
-                return Err(Rejection::WrongState { detail });
+                return Err(StateReason::TooManyEmailChanges.refusal(&detail));
             }
             account.email_change =
                 Some(EmailChange { token, asked_at, email: email.into(), step: EmailStep::Asked });
@@ -278,7 +277,5 @@ fn reserving(account: &Account, change: u32) -> Result<&EmailChange, Rejection> 
 }
 
 fn stale() -> Rejection {
-    Rejection::WrongState {
-        detail: "the change of the e-mail address is no longer at this step".into(),
-    }
+    StateReason::EmailChanging.refusal("the change of the e-mail address is no longer at this step")
 }

@@ -11,7 +11,7 @@ use crate::command::KeyCommand;
 use crate::ids::SecretHash;
 use crate::ids::{UserId, text};
 use crate::model::change::Change;
-use crate::outcome::{AccountOutcome, Rejection, Reply};
+use crate::outcome::{AccountOutcome, Rejection, Reply, StateReason};
 use crate::time::Timestamp;
 
 /// The most API keys of one account.
@@ -94,9 +94,8 @@ fn add(account: &mut Account, new: Key, at: Timestamp) -> Result<AccountOutcome,
         return Err(Rejection::WrongState { detail: "a key with this id exists".into() });
     }
     if account.keys.len() >= KEYS_MAX {
-        return Err(Rejection::WrongState {
-            detail: format!("an account has at most {KEYS_MAX} keys: revoke one first"),
-        });
+        return Err(StateReason::TooManyKeys
+            .refusal(&format!("an account has at most {KEYS_MAX} keys: revoke one first")));
     }
     let key = new.id;
     account.keys.push(new);

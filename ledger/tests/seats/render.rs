@@ -267,7 +267,7 @@ fn rejection(sale: &EventSale, why: &Rejection) -> String {
         Rejection::TypeRefused { reason, name } => format!("{name} {reason:?}"),
         Rejection::PromoRefused { reason } => format!("code {reason:?}"),
         Rejection::QueueRefused { reason } => format!("{reason:?}"),
-        Rejection::WrongState { detail } => detail.clone(),
+        Rejection::WrongState { detail } | Rejection::StateRefused { detail, .. } => detail.clone(),
         Rejection::HoldEnded { state } => format!("hold ended: {state:?}"),
         other => format!("{other:?}"),
     }

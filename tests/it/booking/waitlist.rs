@@ -25,7 +25,8 @@ async fn a_refunded_ticket_is_offered_to_the_first_person_on_the_list() {
     let (ada, email) = account(2, "ada").await;
     let (ben, bens_email) = account(3, "ben").await;
     let wanted = json!({"quantity": 1, "max_price": 3000});
-    let _ = ada.post(&path, &wanted).await.problem(409, "wrong_state");
+    let refused = ada.post(&path, &wanted).await.problem(409, "wrong_state");
+    assert_eq!(refused["reason"], "seats_on_sale");
     let order = shop::buy(&buyer(1), &event, 0).await;
     let (tout, touts_email) = account(1, "tout").await;
     let _ = tout.post(&path, &wanted).await.expect(200);

@@ -242,7 +242,8 @@ async fn joining_the_waiting_list_early_gives_no_advantage() {
 
     let (alias, _) = people::confirmed(cluster(), &visitor, "alias").await;
     people::confirm(cluster(), &alias, &email.replace('@', "+2@")).await;
-    let _ = alias.post(&path, &any).await.problem(409, "wrong_state");
+    let refused = alias.post(&path, &any).await.problem(409, "wrong_state");
+    assert_eq!(refused["reason"], "other_account");
 }
 
 #[tokio::test]

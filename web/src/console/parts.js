@@ -253,7 +253,8 @@ const sentence = (text = "") =>
  */
 export function reasonOf(error) {
   if (!(error instanceof ApiError)) return messageOf(error);
-  if (hasText(`c-error-${error.code}`)) return t(`c-error-${error.code}`);
+  const known = [`c-error-${error.code}-${error.problem.reason}`, `c-error-${error.code}`].find(hasText);
+  if (known) return t(known);
   return error.status === 409 && error.problem.detail
     ? sentence(error.problem.detail)
     : error.message;

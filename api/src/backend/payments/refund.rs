@@ -1,7 +1,7 @@
 //! Refunds.
 
 use boxoffice_ledger::ids::{OrderId, TicketId};
-use boxoffice_ledger::seats::RefundReason;
+use boxoffice_ledger::outcome::StateReason;
 use boxoffice_macros::async_trait;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -21,7 +21,7 @@ pub struct OrderOptions {
     pub refund: Option<MoneyOut>,
     /// Why a refund would be refused.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub refund_refusal: Option<Named<RefundReason>>,
+    pub refund_refusal: Option<Named<StateReason>>,
     /// Whether the caller holds the named tickets, and can offer them to others.
     pub transferable: bool,
 }

@@ -194,7 +194,8 @@ static TABLE: &[Entry] = &[
         "ticket_type names the type, and reason the condition that the choice breaks. The hold \
          is unchanged."),
     entry(Code::WrongState, "wrong_state", 409, "Not possible in this state", false,
-        "detail gives the reason."),
+        "detail explains it to people. Refusals that buyers and sellers meet also have a reason \
+         for programs, such as used or waitlist_full."),
     entry(Code::TicketRefused, "ticket_refused", 409, "Ticket refused", false,
         "reason says why: bad_code, wrong_event, unknown_ticket, void, transferred, outside_doors, \
          already_used, no_reentry, not_inside, gate_removed, future_time."),

@@ -14,7 +14,7 @@ use crate::model::orders::TicketPlace;
 use crate::model::plan::{AreaIndex, LevelIndex, SeatIndex};
 use crate::model::promos::AllocationIndex;
 use crate::money::Money;
-use crate::outcome::{Rejection, SeatOutcome};
+use crate::outcome::{Rejection, SeatOutcome, StateReason};
 use crate::seats::records::{Cell, Extras, Hold, Item, Items, UserCount};
 use crate::seats::transaction::Transaction;
 use crate::states::{HoldState, SaleState, SeatState};
@@ -129,9 +129,9 @@ impl Transaction<'_> {
         let total = hold.total();
         if !bounds.allow(total) {
             let total = Money { amount: total, currency: self.sale.terms.currency };
-            return Err(Rejection::WrongState {
-                detail: format!("a total of {total} cannot be paid: choose more seats, or others"),
-            });
+            return Err(StateReason::AmountUnpayable.refusal(&format!(
+                "a total of {total} cannot be paid: choose more seats, or others"
+            )));
         }
         if expect_total.is_some_and(|expected| expected < total) {
             return Err(Rejection::PriceChanged { total, currency: self.sale.terms.currency });

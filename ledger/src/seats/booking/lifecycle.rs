@@ -2,7 +2,7 @@
 
 use crate::ids::{HoldId, UserId};
 use crate::model::orders::Actor;
-use crate::outcome::{Rejection, SeatOutcome};
+use crate::outcome::{Rejection, SeatOutcome, StateReason};
 use crate::seats::transaction::Transaction;
 use crate::states::HoldState;
 use crate::time::{Millis, Steady};
@@ -34,7 +34,7 @@ impl Transaction<'_> {
         // could keep seats from others at no cost.
         if hold.origin.is_some() && hold.order.is_none() && !hold.extends_unpaid {
             let detail = "pay first or confirm your e-mail address: then the hold can be extended";
-            return Err(Rejection::WrongState { detail: detail.into() });
+            return Err(StateReason::EmailUnconfirmed.refusal(detail));
         }
 
         let extended_at = hold.extended_at;

@@ -21,10 +21,9 @@ use crate::ids::{HoldId, UserId};
 use crate::limits::RESERVATIONS_MAX;
 use crate::model::orders::{Actor, TicketPlace};
 use crate::model::plan::{AreaIndex, SeatIndex};
-use crate::outcome::{Rejection, SeatOutcome};
+use crate::outcome::{Rejection, SeatOutcome, StateReason};
 use crate::seats::event::EventSale;
 use crate::seats::hashes;
-use crate::seats::payments::pay::wrong;
 use crate::seats::records::{Cell, Extras, Hold};
 use crate::seats::transaction::Transaction;
 use crate::states::{HoldState, SeatState};
@@ -129,10 +128,12 @@ impl Transaction<'_> {
         let extras =
             hold.extras.as_deref().filter(|extras| extras.is_in_person && hold.promo.is_none());
         let extras = extras.ok_or_else(|| {
-            wrong("hold the seats with in_person and without a code: then they can be reserved")
+            StateReason::NotInPerson.refusal(
+                "hold the seats with in_person and without a code: then they can be reserved",
+            )
         })?;
         if extras.reservation.is_some() || self.sale.reservations.contains(&id) {
-            return Err(wrong("the seats are already reserved"));
+            return Err(StateReason::Reserved.refusal("the seats are already reserved"));
         }
 
         // Otherwise a seller could put the organiser's blocked seats on sale, by releasing the
@@ -146,7 +147,7 @@ impl Transaction<'_> {
             });
         }
         if self.sale.reservations.len() >= RESERVATIONS_MAX {
-            return Err(wrong(&format!(
+            return Err(StateReason::TooManyReservations.refusal(&format!(
                 "the event has {RESERVATIONS_MAX} reservations: sell or release one first"
             )));
         }
@@ -177,9 +178,8 @@ impl Transaction<'_> {
         let mut rest =
             self.sale.reservations.get(&id).ok_or_else(|| not_found("reservation"))?.clone();
         if rest.hold.is_some() {
-            return Err(wrong(
-                "a seller is selling the reservation: wait until their hold has ended",
-            ));
+            return Err(StateReason::ReservationChanged
+                .refusal("a seller is selling the reservation: wait until their hold has ended"));
         }
 
         let standing = areas
@@ -193,7 +193,9 @@ impl Transaction<'_> {
         if has_all {
             Ok(rest)
         } else {
-            Err(wrong("the reservation does not have all of these seats and places: read it again"))
+            Err(StateReason::ReservationChanged.refusal(
+                "the reservation does not have all of these seats and places: read it again",
+            ))
         }
     }
 

@@ -10,8 +10,7 @@ use crate::ids::{HoldId, UserId};
 use crate::model::orders::Actor;
 use crate::model::ticket_types::{TicketQuote, TicketType, TypeNumber, TypeReason};
 use crate::money::Money;
-use crate::outcome::{Rejection, SeatOutcome};
-use crate::seats::payments::pay::wrong;
+use crate::outcome::{Rejection, SeatOutcome, StateReason};
 use crate::seats::records::{Extras, Hold};
 use crate::seats::transaction::Transaction;
 
@@ -27,7 +26,7 @@ impl Transaction<'_> {
     ) -> Result<SeatOutcome, Rejection> {
         let hold = self.active_hold(id, Actor::User(user))?;
         if hold.order.is_some() {
-            return Err(wrong(
+            return Err(StateReason::PaymentStarted.refusal(
                 "a payment has been started, so the total is fixed: release the hold and \
                  choose again",
             ));
@@ -36,7 +35,8 @@ impl Transaction<'_> {
         let terms = &*self.sale.terms;
         let quotes = quote(hold, terms, types, bounds.total_step)?;
         if hold.discount() > 0 && quotes.iter().any(|quote| quote.price < quote.full_price) {
-            return Err(wrong("reduced tickets cannot be combined with a discount code"));
+            return Err(StateReason::Discounted
+                .refusal("reduced tickets cannot be combined with a discount code"));
         }
         if !hold.is_in_person() {
             check_conditions(terms, &quotes)?;
@@ -46,7 +46,7 @@ impl Transaction<'_> {
                 .saturating_sub(hold.discount());
             if !bounds.allow(total) {
                 let total = Money { amount: total, currency: terms.currency };
-                return Err(wrong(&format!(
+                return Err(StateReason::AmountUnpayable.refusal(&format!(
                     "a total of {total} cannot be paid: choose other types, or more seats"
                 )));
             }
@@ -67,7 +67,7 @@ fn quote(
     step: u64,
 ) -> Result<Vec<TicketQuote>, Rejection> {
     if types.len() != hold.items.count() as usize {
-        return Err(wrong(&format!(
+        return Err(StateReason::TypeCount.refusal(&format!(
             "the hold has {} tickets: give one type for each",
             hold.items.count()
         )));
@@ -79,7 +79,9 @@ fn quote(
             Some(number) => {
                 let chosen = terms.ticket_type(number).filter(|chosen| chosen.is_active);
                 chosen
-                    .ok_or_else(|| wrong("this ticket type is not on sale"))?
+                    .ok_or_else(|| {
+                        StateReason::TypeNotOnSale.refusal("this ticket type is not on sale")
+                    })?
                     .price
                     .of(known.full_price, step)
             }

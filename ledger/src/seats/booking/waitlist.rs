@@ -23,9 +23,9 @@ use crate::digest::{Accumulator, RecordHasher};
 use crate::ids::{EventId, HoldId, PersonId, UserId};
 use crate::model::orders::Actor;
 use crate::model::plan::LevelIndex;
-use crate::outcome::{HoldInfo, SeatOutcome};
+use crate::outcome::{HoldInfo, SeatOutcome, StateReason};
 use crate::seats::event::EventSale;
-use crate::seats::payments::pay::{Decision, wrong};
+use crate::seats::payments::pay::Decision;
 use crate::seats::transaction::Transaction;
 use crate::time::{Now, Steady, Timestamp};
 use lines::Lines;
@@ -255,10 +255,12 @@ impl Transaction<'_> {
         self.check_on_sale(bounds.sales_end)?;
         let known = self.sale.waitlist.buyers.get(&new.user).copied();
         if known.is_some_and(|known| known.offer.is_some()) {
-            return Err(wrong("seats are held for you: buy or release them first"));
+            return Err(
+                StateReason::SeatsHeld.refusal("seats are held for you: buy or release them first")
+            );
         }
         if known.is_none() && self.sale.waitlist.buyers.len() >= BUYERS_MAX {
-            return Err(wrong("the waiting list is full"));
+            return Err(StateReason::WaitlistFull.refusal("the waiting list is full"));
         }
 
         let has = self.sale.user_count(new.user);
@@ -266,7 +268,8 @@ impl Transaction<'_> {
             .and_then(|mailbox| self.sale.waitlist.accounts.get(&mailbox))
             .is_some_and(|user| *user != new.user)
         {
-            return Err(wrong("you are on the waiting list with another account"));
+            return Err(StateReason::OtherAccount
+                .refusal("you are on the waiting list with another account"));
         }
 
         // An account with a queue session must stay with the person who entered.
@@ -287,7 +290,7 @@ impl Transaction<'_> {
             .highest_affordable_price(new.max_price)
             .is_some_and(|price| self.seats_for(new.quantity, price).is_ok())
         {
-            return Err(wrong("seats that fit are on sale"));
+            return Err(StateReason::SeatsOnSale.refusal("seats that fit are on sale"));
         }
         unlinked.into_iter().for_each(|person| self.set_person(new.user, person));
         let since = known

@@ -21,7 +21,7 @@ use crate::model::orders::{
 };
 use crate::model::promos::Shares;
 use crate::model::ticket_types::TicketQuote;
-use crate::outcome::{Rejection, SeatOutcome};
+use crate::outcome::{Rejection, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::records::Hold;
 use crate::seats::transaction::Transaction;
@@ -54,7 +54,8 @@ impl Transaction<'_> {
     ) -> Result<SeatOutcome, Rejection> {
         let hold = self.active_hold(id, Actor::User(user))?.clone();
         if hold.is_in_person() {
-            return Err(wrong("the hold was made at the box office: pay it with in_person"));
+            return Err(StateReason::InPerson
+                .refusal("the hold was made at the box office: pay it with in_person"));
         }
 
         let order = match hold.order {
@@ -99,7 +100,7 @@ impl Transaction<'_> {
     ) -> Result<SeatOutcome, Rejection> {
         let hold = self.active_hold(id, Actor::User(sale.seller))?.clone();
         if hold.order.is_some() {
-            return Err(wrong(
+            return Err(StateReason::PaymentStarted.refusal(
                 "an online payment has been started for the hold: release it, and hold the \
                  seats again",
             ));
@@ -328,7 +329,9 @@ impl Transaction<'_> {
     fn check_can_retry(&self, id: OrderId, attempt: AttemptId) -> Result<OrderId, Rejection> {
         let order = self.sale.orders.get(&id).ok_or_else(|| not_found("order"))?;
         if order.state != OrderState::AwaitingPayment || !order.has_attempts_left() {
-            return Err(wrong("the order accepts no further attempts"));
+            return Err(
+                StateReason::TooManyPayments.refusal("the order accepts no further attempts")
+            );
         }
         if order.attempt(attempt).is_some() {
             return Err(wrong("an attempt with this id exists"));

@@ -14,7 +14,7 @@ use crate::ids::{AttemptId, OrderId, RefundId, TicketId, UserId};
 use crate::model::change::{Change, TicketChange};
 use crate::model::orders::Actor;
 use crate::model::orders::{Move, Order, Refund, TicketPlace, push_exact};
-use crate::outcome::{Rejection, SeatOutcome};
+use crate::outcome::{Rejection, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::records::Cell;
 use crate::seats::transaction::Transaction;
@@ -29,8 +29,7 @@ pub(crate) const fn refund_of_cancellation(order: OrderId) -> RefundId {
 impl Transaction<'_> {
     /// Opens a refund: all of it or nothing.
     pub(crate) fn refund(&mut self, wanted: &RefundRequest<'_>) -> Result<SeatOutcome, Rejection> {
-        let (ordinals, amount) =
-            self.sale.quote_refund(wanted, self.now).map_err(|refusal| refusal.1)?;
+        let (ordinals, amount) = self.sale.quote_refund(wanted, self.now)?;
         let order = self.sale.orders.get(&wanted.order).ok_or_else(|| not_found("order"))?;
         let made_up = if ordinals.is_empty() { amount } else { wanted.owed(order) };
         let mut refund = Refund {
@@ -178,7 +177,8 @@ impl Transaction<'_> {
             return Err(wrong("a refund with this id exists"));
         }
         if order.owed() == 0 {
-            return Err(wrong("the order has no failed refund that is still owed"));
+            return Err(StateReason::NothingOwed
+                .refusal("the order has no failed refund that is still owed"));
         }
 
         let record = Refund {

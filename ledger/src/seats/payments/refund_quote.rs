@@ -4,14 +4,12 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use strum::{IntoStaticStr, VariantNames};
-
 use super::pay::wrong;
 use crate::command::RefundWho;
 use crate::ids::{OrderId, RefundId, TicketId, UserId};
 use crate::model::orders::{Actor, Order, REFUNDS_MAX, order_of};
 use crate::money::Money;
-use crate::outcome::Rejection;
+use crate::outcome::{Rejection, StateReason};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::booking::typed_prices::{TypedPrice, unaccompanied};
 use crate::seats::event::EventSale;
@@ -41,39 +39,6 @@ impl RefundRequest<'_> {
     }
 }
 
-/// Why a refund is refused, for pages that explain it in their own language.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames)]
-#[strum(serialize_all = "snake_case", const_into_str)]
-pub enum RefundReason {
-    /// The user holds the tickets, but another account bought them.
-    NotBuyer,
-    /// They were bought at the box office.
-    InPerson,
-    /// The event's refund policy does not allow it, or no longer.
-    Policy,
-    /// Another ticket of the order is only sold together with this one.
-    Accompanies,
-    Disputed,
-    Used,
-    /// A ticket belongs to somebody else now, or is offered to them.
-    Transferred,
-    /// Such as a ticket that is void.
-    Other,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct RefundRefusal(pub RefundReason, pub Rejection);
-
-impl From<Rejection> for RefundRefusal {
-    fn from(rejection: Rejection) -> Self {
-        Self(RefundReason::Other, rejection)
-    }
-}
-
-fn refuse<T>(reason: RefundReason, detail: &str) -> Result<T, RefundRefusal> {
-    Err(RefundRefusal(reason, wrong(detail)))
-}
-
 impl EventSale {
     /// The ordinals of the tickets that a refund would void, and its amount in minor units.
     ///
@@ -83,23 +48,22 @@ impl EventSale {
         &self,
         wanted: &RefundRequest<'_>,
         now: Now,
-    ) -> Result<(Vec<u16>, u64), RefundRefusal> {
+    ) -> Result<(Vec<u16>, u64), Rejection> {
         let missing = || not_found(if wanted.tickets.is_empty() { "order" } else { "ticket" });
         let order = self.orders.get(&wanted.order).ok_or_else(missing)?;
         match wanted.actor {
             Actor::User(user) if user == order.user => (),
             Actor::User(user) if self.is_holder(user, order, wanted.tickets) => {
-                return refuse(
-                    RefundReason::NotBuyer,
+                return Err(StateReason::NotBuyer.refusal(
                     "another account bought the ticket, and a refund would go there: ask \
                      the organiser",
-                );
+                ));
             }
-            Actor::User(_) => return Err(missing().into()),
+            Actor::User(_) => return Err(missing()),
             _ => (),
         }
         if order.refund(wanted.refund).is_some() {
-            return Err(wrong("a refund with this id exists").into());
+            return Err(wrong("a refund with this id exists"));
         }
 
         let ordinals = ordinals(order, wanted)?;
@@ -110,16 +74,15 @@ impl EventSale {
         if amount > 0 && order.is_disputed() && wanted.actor != Actor::System {
             let detail = "the payment is disputed, and the buyer's bank has withdrawn the money: \
                           refund it only if the dispute is won";
-            return refuse(RefundReason::Disputed, detail);
+            return Err(StateReason::Disputed.refusal(detail));
         }
 
         let amounts = order.refunds.iter().filter(|refund| refund.tickets.is_empty()).count();
         if ordinals.is_empty() && amounts >= REFUNDS_MAX && amount < order.refundable() {
-            return Err(wrong(
+            return Err(StateReason::TooManyRefunds.refusal(
                 "the order has the maximum number of partial refunds: refund the whole \
                  remaining amount",
-            )
-            .into());
+            ));
         }
         Ok((ordinals, amount))
     }
@@ -136,40 +99,36 @@ impl EventSale {
         ordinals: &[u16],
         wanted: &RefundRequest<'_>,
         now: Now,
-    ) -> Result<(), RefundRefusal> {
+    ) -> Result<(), Rejection> {
         for ticket in ordinals.iter().map(|&ordinal| TicketId::of_order(order.id, ordinal)) {
             if self.book.entries.contains(&ticket) {
-                return refuse(RefundReason::Used, "a ticket was used");
+                return Err(StateReason::Used.refusal("a ticket was used"));
             }
-            if self.holder_of(order, ticket) != order.user
-                || self.live_offer(ticket, now.at).is_some()
-            {
-                return refuse(RefundReason::Transferred, "a ticket was transferred or is offered");
+            if self.holder_of(order, ticket) != order.user {
+                return Err(StateReason::Transferred.refusal("a ticket was transferred"));
+            }
+            if self.live_offer(ticket, now.at).is_some() {
+                return Err(StateReason::Offered.refusal("a ticket is offered to someone"));
             }
         }
 
         let policy = &self.terms.refunds;
         if order.in_person.is_some() {
-            return refuse(
-                RefundReason::InPerson,
+            return Err(StateReason::InPerson.refusal(
                 "the tickets were bought at the box office, and only the box office can \
                  refund them",
-            );
+            ));
         }
         if policy.who != RefundWho::Buyer {
-            return refuse(
-                RefundReason::Policy,
-                "the event's refund policy does not let buyers refund tickets",
-            );
+            return Err(StateReason::Policy
+                .refusal("the event's refund policy does not let buyers refund tickets"));
         }
         if wanted.amount.is_some() {
-            return Err(wrong("only staff can choose the amount").into());
+            return Err(StateReason::Policy.refusal("only staff can choose the amount"));
         }
         if [policy.until, wanted.until].into_iter().flatten().any(|until| until <= now.clock) {
-            return refuse(
-                RefundReason::Policy,
-                "the period in which buyers can refund tickets has ended",
-            );
+            return Err(StateReason::Policy
+                .refusal("the period in which buyers can refund tickets has ended"));
         }
 
         let kept = (0..)
@@ -181,13 +140,10 @@ impl EventSale {
             full_price: self.price(ticket.level),
         });
         let Some(alone) = unaccompanied(&self.terms, tickets) else { return Ok(()) };
-        refuse(
-            RefundReason::Accompanies,
-            &format!(
-                "the ticket of the type \"{}\" needs a regular ticket: refund it first",
-                alone.name
-            ),
-        )
+        Err(StateReason::Accompanies.refusal(&format!(
+            "the ticket of the type \"{}\" needs a regular ticket: refund it first",
+            alone.name
+        )))
     }
 
     fn refund_amount(
@@ -205,13 +161,14 @@ impl EventSale {
         match (wanted.amount, wanted.actor) {
             (Some(amount), _) if !amount.is_multiple_of(step) => {
                 let step = Money { amount: step, currency: self.terms.currency };
-                Err(wrong(&format!("the payment provider refunds only multiples of {step}")))
+                Err(StateReason::AmountUnpayable
+                    .refusal(&format!("the payment provider refunds only multiples of {step}")))
             }
-            (Some(amount), _) if amount > order.refundable() => {
-                Err(wrong("the amount is more than what is left to refund"))
-            }
+            (Some(amount), _) if amount > order.refundable() => Err(StateReason::AmountTooHigh
+                .refusal("the amount is more than what is left to refund")),
             (Some(amount), _) if !ordinals.is_empty() && amount > value => {
-                Err(wrong("the amount is more than the price of the tickets"))
+                Err(StateReason::AmountTooHigh
+                    .refusal("the amount is more than the price of the tickets"))
             }
             (Some(amount), _) => Ok(amount),
             (None, actor) => {
@@ -241,13 +198,13 @@ fn ordinals(order: &Order, wanted: &RefundRequest<'_>) -> Result<Vec<u16>, Rejec
     for &ordinal in &ordinals {
         let ticket = order.tickets.get(usize::from(ordinal)).ok_or_else(|| not_found("ticket"))?;
         if ticket.void {
-            return Err(wrong("a ticket is already void"));
+            return Err(StateReason::Void.refusal("a ticket is already void"));
         }
     }
     if !order.is_confirmed()
         || (ordinals.is_empty() && wanted.amount.is_none() && wanted.owed(order) == 0)
     {
-        return Err(wrong("the order has no tickets to refund"));
+        return Err(StateReason::Void.refusal("the order has no tickets to refund"));
     }
     Ok(ordinals)
 }

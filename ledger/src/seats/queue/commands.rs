@@ -14,7 +14,7 @@ use crate::model::origin::Origin;
 use crate::model::queue::{
     Commitment, Identity, QueueAction, QueueReason, QueueSession, QueueTerms, SESSIONS_MAX,
 };
-use crate::outcome::{Rejection, SeatOutcome};
+use crate::outcome::{Rejection, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::booking::waitlist::{NO_PLACE, Waiting};
 use crate::seats::payments::pay::{Decision, wrong};
@@ -152,7 +152,7 @@ impl Transaction<'_> {
         let first = queue.list.count();
         let early = queue.closing.is_none();
         if first.saturating_add(people.len() as u64) > QUEUE_PEOPLE_MAX {
-            return Err(wrong("the queue is full"));
+            return Err(StateReason::QueueFull.refusal("the queue is full"));
         }
         self.change_queue(|queue| queue.list.extend(people));
         self.changes.push(Change::Joined { event: self.sale.id, first, people: people.to_vec() });

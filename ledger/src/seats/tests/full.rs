@@ -110,7 +110,7 @@ fn an_order_always_takes_another_refund_and_another_dispute() {
     }
     assert!(matches!(
         refund(&mut ledger, 900, 1, vec![]),
-        SeatOutcome::Rejected(Rejection::WrongState { .. })
+        SeatOutcome::Rejected(Rejection::StateRefused { .. })
     ));
 
     let ticket = TicketId::of_order(order, 0);

@@ -4,6 +4,7 @@ use super::*;
 use crate::command::QueueCommand;
 use crate::ids::PersonId;
 use crate::model::origin::Origin;
+use crate::outcome::StateReason;
 use crate::seats::booking::waitlist::BUYERS_MAX;
 
 fn buyer(number: u128) -> UserId {
@@ -85,7 +86,8 @@ fn a_full_list_takes_nobody_else_until_somebody_leaves() {
         assert_eq!(run(join(number, None)), SeatOutcome::Done);
     }
 
-    let full = SeatOutcome::Rejected(Rejection::WrongState {
+    let full = SeatOutcome::Rejected(Rejection::StateRefused {
+        reason: StateReason::WaitlistFull,
         detail: "the waiting list is full".to_string(),
     });
     assert_eq!(run(join(90, Some(0))), full);

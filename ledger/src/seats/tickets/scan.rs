@@ -16,7 +16,7 @@ use crate::model::change::TicketChange;
 use crate::model::tickets::{
     Claim, Direction, Doors, GATE_USERS_MAX, Reentry, Scan, ScanReason, Scanned, TicketOutcome,
 };
-use crate::outcome::{Rejection, SeatOutcome};
+use crate::outcome::{Rejection, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::payments::pay::{Decision, wrong};
 use crate::seats::transaction::Transaction;
@@ -184,10 +184,12 @@ impl Transaction<'_> {
         let user = self
             .sale
             .holder_of(self.sale.issued(ticket).ok_or_else(|| not_found("ticket"))?.0, ticket);
-        let entry =
-            *book.entries.get(&ticket).ok_or_else(|| wrong("the ticket has not been used"))?;
+        let entry = *book
+            .entries
+            .get(&ticket)
+            .ok_or_else(|| StateReason::NotUsed.refusal("the ticket has not been used"))?;
         if gate.is_some() && named != Some(entry.gate) {
-            return Err(wrong(
+            return Err(StateReason::OtherGate.refusal(
                 "the ticket was last scanned at another gate: undo the scan there, or in \
                  the console",
             ));

@@ -15,10 +15,10 @@ use crate::ids::{OrderId, TicketId, UserId};
 use crate::model::change::TicketChange;
 use crate::model::orders::{Order, order_of};
 use crate::model::tickets::{OFFER_TTL, TicketAction, TicketOffer, TicketOutcome, TicketRecord};
-use crate::outcome::{Rejection, SeatOutcome};
+use crate::outcome::{Rejection, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::event::EventSale;
-use crate::seats::payments::pay::{Decision, wrong};
+use crate::seats::payments::pay::Decision;
 use crate::seats::transaction::Transaction;
 use crate::states::SaleState;
 use crate::time::Now;
@@ -29,19 +29,22 @@ impl EventSale {
     pub fn check_transferable(&self, ticket: TicketId, now: Now) -> Result<(), Rejection> {
         let terms = self.terms.entry;
         if !terms.transfer {
-            return Err(wrong("tickets of this event cannot be transferred"));
+            return Err(
+                StateReason::TransfersClosed.refusal("tickets of this event cannot be transferred")
+            );
         }
         if terms.transfer_until.is_some_and(|until| now.clock >= until) {
-            return Err(wrong("it is too late to transfer tickets of this event"));
+            return Err(StateReason::TransfersClosed
+                .refusal("it is too late to transfer tickets of this event"));
         }
         if self.head.state == SaleState::Cancelled {
-            return Err(wrong("the event is cancelled"));
+            return Err(StateReason::EventCancelled.refusal("the event is cancelled"));
         }
         if self.book.entries.contains(&ticket) {
-            return Err(wrong("the ticket was used"));
+            return Err(StateReason::Used.refusal("the ticket was used"));
         }
         if self.orders.get(&order_of(ticket).0).is_some_and(Order::has_undecided_dispute) {
-            return Err(wrong(
+            return Err(StateReason::Disputed.refusal(
                 "the payment for the ticket is disputed: it cannot be transferred until the \
                  bank decides",
             ));
@@ -87,7 +90,8 @@ impl Transaction<'_> {
         self.check_owner(ticket, user)?;
         self.sale.check_transferable(ticket, self.now)?;
         if self.sale.live_offer(ticket, self.now.at).is_some() {
-            return Err(wrong("the ticket is already offered: withdraw that offer first"));
+            return Err(StateReason::Offered
+                .refusal("the ticket is already offered: withdraw that offer first"));
         }
         let until = self.now.at.plus(OFFER_TTL);
         self.move_ticket(ticket, user, Some(TicketOffer { to: to.into(), until, is_silent }))
@@ -96,7 +100,7 @@ impl Transaction<'_> {
     fn withdraw(&mut self, ticket: TicketId, user: UserId) -> Result<SeatOutcome, Rejection> {
         self.check_owner(ticket, user)?;
         if self.sale.live_offer(ticket, self.now.at).is_none() {
-            return Err(wrong("the ticket is not offered to anyone"));
+            return Err(StateReason::NotOffered.refusal("the ticket is not offered to anyone"));
         }
         self.move_ticket(ticket, user, None)
     }
@@ -105,12 +109,12 @@ impl Transaction<'_> {
     fn reissue(&mut self, ticket: TicketId, user: UserId) -> Result<SeatOutcome, Rejection> {
         self.check_owner(ticket, user)?;
         if self.sale.live_offer(ticket, self.now.at).is_some() {
-            return Err(wrong(
+            return Err(StateReason::Offered.refusal(
                 "the ticket is offered to someone: withdraw the offer to get a new code",
             ));
         }
         if self.sale.book.entries.contains(&ticket) {
-            return Err(wrong("the ticket was used"));
+            return Err(StateReason::Used.refusal("the ticket was used"));
         }
         self.move_ticket(ticket, user, None)
     }
@@ -141,7 +145,9 @@ impl Transaction<'_> {
     ) -> Result<SeatOutcome, Rejection> {
         self.check_owner(ticket, user)?;
         if user == to {
-            return Err(wrong("the ticket already belongs to this account"));
+            return Err(
+                StateReason::AlreadyOwned.refusal("the ticket already belongs to this account")
+            );
         }
         self.move_ticket(ticket, to, None)
     }
@@ -152,7 +158,7 @@ impl Transaction<'_> {
         if self.sale.holder_of(order, ticket) != user {
             return Err(not_found("ticket"));
         }
-        if issued.void { Err(wrong("the ticket is void")) } else { Ok(()) }
+        if issued.void { Err(StateReason::Void.refusal("the ticket is void")) } else { Ok(()) }
     }
 
     /// Raises a ticket's epoch, sets its owner and offer, and delivers the new records to the

@@ -318,7 +318,7 @@ impl Service {
         match self.ticket_write(cx, event, request, action).await.map_err(Failure::first) {
             Ok(applied) => Ok(!applied.replayed),
             Err(Failure::Rejected(
-                Rejection::NotFound { .. } | Rejection::WrongState { .. },
+                Rejection::NotFound { .. } | Rejection::StateRefused { .. },
                 _,
             )) => Ok(false),
             Err(failure) => Err(failure),

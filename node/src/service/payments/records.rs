@@ -19,7 +19,7 @@ use boxoffice_ledger::command::{AccountCommand, CatalogCommand, Role};
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
 use boxoffice_ledger::model::orders::{Order, order_of};
 use boxoffice_ledger::model::tickets::TicketState;
-use boxoffice_ledger::outcome::{CatalogOutcome, Rejection};
+use boxoffice_ledger::outcome::{CatalogOutcome, StateReason};
 use boxoffice_ledger::seats::{EventSale, WaitlistView};
 use boxoffice_ledger::states::OrderState;
 use boxoffice_macros::async_trait;
@@ -160,14 +160,16 @@ impl Records for Service {
             self.find_order(cx, order, None).await?.ok_or(Failure::NotFound("order"))?.value;
         let user = found.order.user;
         let (revision, _) = self.barrier(cx, CATALOG).await?;
-        let wrong = |detail: &str| {
-            Failure::Rejected(Rejection::WrongState { detail: detail.into() }, revision)
-        };
+        let wrong =
+            |reason: StateReason, detail| Failure::Rejected(reason.refusal(detail), revision);
         if self.account_now(cx, user).await?.is_none_or(|account| account.email.is_empty()) {
-            return Err(wrong("the buyer has no e-mail address: print the tickets instead"));
+            return Err(wrong(
+                StateReason::NoEmail,
+                "the buyer has no e-mail address: print the tickets instead",
+            ));
         }
         if !found.order.has_valid_ticket() {
-            return Err(wrong("the order has no valid ticket"));
+            return Err(wrong(StateReason::Void, "the order has no valid ticket"));
         }
         if self.replicas.catalog.read().first_reply(write.request).is_none() {
             self.write_account(cx, user, &AccountCommand::MailTickets { user, order: Some(order) })

@@ -17,7 +17,7 @@ use boxoffice_ledger::limits::REPORTS_MAX;
 use boxoffice_ledger::model::orders::{Actor, DisputeState, OpenRefund, RefundReport};
 use boxoffice_ledger::model::tickets::TicketState;
 use boxoffice_ledger::money::{Currency, Money};
-use boxoffice_ledger::outcome::SeatOutcome;
+use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::seats::{EventSale, RefundRequest, SeatLedger};
 use boxoffice_ledger::states::RefundState;
 use boxoffice_ledger::time::Timestamp;
@@ -67,7 +67,10 @@ impl Refunds for Service {
             };
             OrderOptions {
                 refund: quote.as_ref().ok().map(|(_, amount)| money(*amount, currency)),
-                refund_refusal: quote.err().map(|refusal| Named(refusal.0)),
+                refund_refusal: match quote {
+                    Err(Rejection::StateRefused { reason, .. }) => Some(Named(reason)),
+                    _ => None,
+                },
                 transferable: sale.is_holder(caller.user, &known, tickets)
                     && tickets.iter().all(is_free),
             }

@@ -12,7 +12,7 @@ use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::command::{Delivery, OrderRecord};
 use boxoffice_ledger::ids::{OrderId, TicketId, UserId};
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
-use boxoffice_ledger::outcome::Rejection;
+use boxoffice_ledger::outcome::StateReason;
 use boxoffice_macros::async_trait;
 use bytes::Bytes;
 
@@ -124,17 +124,16 @@ impl Tickets for Service {
     ) -> BackendResult<Read<Bytes>> {
         let Read { value: view, revision, age_ms } = self.ticket(cx, caller, id).await?;
         let (Some(event), Some(code)) = (view.event, view.code) else {
-            let detail = match view.state {
-                TicketState::Offered => {
-                    "the ticket is offered to someone else: withdraw the offer to get a new code"
+            let refusal = match view.state {
+                TicketState::Offered => StateReason::Offered.refusal(
+                    "the ticket is offered to someone else: withdraw the offer to get a new code",
+                ),
+                TicketState::Transferred => {
+                    StateReason::Transferred.refusal("the ticket now belongs to someone else")
                 }
-                TicketState::Transferred => "the ticket now belongs to someone else",
-                _ => "the ticket is void",
+                _ => StateReason::Void.refusal("the ticket is void"),
             };
-            return Err(Failure::Rejected(
-                Rejection::WrongState { detail: detail.into() },
-                revision,
-            ));
+            return Err(Failure::Rejected(refusal, revision));
         };
         let plan = self.layout(cx, event.event.plan).await?;
         let seller = self.mail.seller();

@@ -15,7 +15,7 @@ use boxoffice_ledger::ids::{EventId, Request, RequestId, TicketId, UserId};
 use boxoffice_ledger::model::tickets::{
     Claim, Direction, Doors, Reentry, Scan, ScanReason, Scanned, TicketAction, TicketOutcome,
 };
-use boxoffice_ledger::outcome::Rejection;
+use boxoffice_ledger::outcome::StateReason;
 use boxoffice_ledger::seats::Gate;
 use boxoffice_ledger::time::{Millis, Timestamp};
 use boxoffice_macros::async_trait;
@@ -316,7 +316,7 @@ impl Service {
             return Ok(());
         }
         Err(Failure::Rejected(
-            Rejection::WrongState { detail: "the doors have closed".into() },
+            StateReason::DoorsClosed.refusal("the doors have closed"),
             self.fresh(cx, CATALOG).await?.0,
         ))
     }

@@ -12,7 +12,7 @@ use boxoffice_ledger::model::orders::order_of;
 use boxoffice_ledger::model::tickets::{
     OFFER_TTL, TicketAction, TicketOutcome, TicketRecord, TicketState,
 };
-use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
+use boxoffice_ledger::outcome::{Rejection, SeatOutcome, StateReason};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_macros::async_trait;
 
@@ -177,9 +177,8 @@ impl Service {
         let found = self.ask_event(linearizable(cx), event).ticket(event, ticket).await?;
         let version = cx.grant.and_then(|grant| grant.version).unwrap_or(0);
         let own = found.value.map(|found| found.ticket).filter(|record| record.user == caller.user);
-        if let Some(detail) = own.and_then(|record| self.reissue_error(&record, version)) {
-            let refusal =
-                Failure::Rejected(Rejection::WrongState { detail: detail.into() }, found.revision);
+        if let Some(rejection) = own.and_then(|record| self.reissue_error(&record, version)) {
+            let refusal = Failure::Rejected(rejection, found.revision);
             self.refuse_if_new(cx, self.event_group(event), request, refusal).await?;
         }
         Ok(self
@@ -189,7 +188,7 @@ impl Service {
     }
 
     /// Why a ticket cannot get a new code, for an account with this version; `None` if it can.
-    fn reissue_error(&self, ticket: &TicketRecord, version: u32) -> Option<&'static str> {
+    fn reissue_error(&self, ticket: &TicketRecord, version: u32) -> Option<Rejection> {
         let (entry, doors) = self
             .replicas
             .catalog
@@ -201,10 +200,15 @@ impl Service {
         // transfers.
         let is_final = !entry.transfer || entry.transfer_until.is_some_and(|until| now >= until);
         if is_final && now >= doors.open {
-            return Some("the doors are open, so the code can no longer be replaced");
+            return Some(
+                StateReason::DoorsOpen
+                    .refusal("the doors are open, so the code can no longer be replaced"),
+            );
         }
-        (ticket.epoch > CODES_MAX.saturating_add(version))
-            .then_some("the code was replaced too often: log out everywhere, then try again")
+        (ticket.epoch > CODES_MAX.saturating_add(version)).then(|| {
+            StateReason::TooManyCodes
+                .refusal("the code was replaced too often: log out everywhere, then try again")
+        })
     }
 
     /// Refuses an offer from before its owner ended all access to their account, because an

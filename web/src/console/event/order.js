@@ -196,7 +196,7 @@ function Tickets({ event, order, tickets }) {
       ${rows.length > 0 && html`
         <${Table} label=${t("nav-tickets")} main=${0} head=${head} right=${[5]} rows=${rows} />
       `}
-      ${reason && reason !== "other" && html`
+      ${reason && reason !== "void" && html`
         <p class="hint">${t(reason === "disputed" ? "c-refund-disputed" : "c-refund-own")}</p>
       `}
       <${Failure} error=${options.error} retry=${options.reload} />

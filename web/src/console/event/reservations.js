@@ -175,7 +175,7 @@ export function Collect({ event, reservation, held, close }) {
       ...more,
     };
     return write("POST", `${path}/${route}`, body).catch(
-      explain("c-reservation-changed", ["not_found", "wrong_state"]),
+      explain("c-error-wrong_state-reservation_changed", ["not_found"]),
     );
   };
   const sell = async () => held(await send("hold", { reservation: id }));

@@ -18,17 +18,6 @@ import { hasText } from "../texts.js";
 const ALIVE = ["active", "paying"];
 
 /**
- * The reasons for `wrong_state` when joining a waiting list have no codes: words of the server's
- * detail, and the text for fans.
- */
-const WAITLIST_REFUSALS = [
-  ["another account", "wait-other-account"],
-  ["are on sale", "wait-on-sale"],
-  ["is full", "wait-full"],
-  ["held for you", "wait-has-offer"],
-];
-
-/**
  * The place in a store of an event's hold, as `{hold, intent, name}`.
  * @param {string} event
  */
@@ -293,10 +282,7 @@ export class Checkout {
       // The place in the queue belongs to another account.
       if (refusal?.problem.errors?.[0]?.code === "other_person" && pass)
         return this.joinWaitlist(wanted, "");
-      const known =
-        refusal?.code === "wrong_state" &&
-        WAITLIST_REFUSALS.find(([words]) => refusal.problem.detail?.includes(words));
-      this.tell(known ? { id: known[1] } : { error });
+      this.tell({ error });
     }
   }
 

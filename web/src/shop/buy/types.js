@@ -19,7 +19,7 @@ function refusalOf(error, types) {
   const type = types.find(({ name }) => name === error.problem.ticket_type);
   if (type)
     return t(`types-${error.problem.reason}`, { name: type.name, most: type.per_order_max ?? 0 });
-  return ["wrong_state", "validation_failed"].includes(error.code) ? t("types-refused") : error;
+  return error.code === "validation_failed" ? t("error-wrong_state-type_not_on_sale") : error;
 }
 
 /**

@@ -31,12 +31,12 @@ function useOptions({ id, order, event, state, price }, wallet) {
     data &&
     event.refunds.who === "buyer" &&
     price.amount > 0 &&
-    !["used", "transferred", "other"].includes(reason);
+    ["policy", "not_buyer", "accompanies", "disputed", "in_person"].includes(reason);
   const terms =
     hasTerms &&
     (reason === "policy"
       ? refundText(event.refunds, event.time_zone, api.now())
-      : t(`no-refund-${reason}`));
+      : t(`error-wrong_state-${reason}`));
   return { refund, transferable, terms };
 }
 

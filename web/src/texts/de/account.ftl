@@ -66,6 +66,9 @@ error-erasure_refused-refund = Eine Erstattung an dich ist noch offen. Versuche 
 error-erasure_refused-events = Du organisierst eine kommende Veranstaltung. Sage sie ab, oder versuche es danach noch einmal.
 error-erasure_refused-hand_over = Tickets, die du als Gast gekauft hast, sind noch nicht alle in deinem Konto. Öffne den Link in ihrer E-Mail noch einmal.
 error-erasure_refused-changing = Eine Bestellung oder ein Ticket von dir ändert sich gerade. Versuche es gleich noch einmal.
+error-wrong_state-email_changing = Deine E-Mail-Adresse wird gerade geändert. Lade die Seite gleich neu.
+error-wrong_state-too_many_email_changes = Du hast deine E-Mail-Adresse zu oft geändert. Versuche es in einer Woche noch einmal.
+error-wrong_state-second_factor = Diesen zweiten Faktor kannst du nicht selbst ändern. Wende dich an einen Admin.
 
 ## Mailed links
 

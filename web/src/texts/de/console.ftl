@@ -69,6 +69,17 @@ c-error-version_mismatch = Jemand hat das inzwischen geändert. Lade die Seite n
 c-error-payload_too_large = Das ist zu groß. Wähle eine kleinere Datei.
 c-error-seat_unavailable = Einige dieser Plätze sind nicht mehr frei. Wähle andere.
 c-error-hold_expired = Die Zeit ist um. Gib die Plätze frei und wähle sie noch einmal.
+c-error-wrong_state-void = Diese Tickets sind schon erstattet. Lade die Seite neu.
+c-error-wrong_state-amount_too_high = Das ist mehr, als noch erstattet werden kann. Gib einen kleineren Betrag ein.
+c-error-wrong_state-amount_unpayable = Der Zahlungsanbieter nimmt diesen Betrag nicht an. Gib einen runderen ein.
+c-error-wrong_state-too_many_refunds = Diese Bestellung hat zu viele Teilerstattungen. Erstatte den ganzen Rest.
+c-error-wrong_state-nothing_owed = Für diese Bestellung ist nichts mehr offen. Lade die Seite neu.
+c-error-wrong_state-no_email = Zu dieser Bestellung gibt es keine E-Mail-Adresse. Drucke die Tickets stattdessen.
+c-error-wrong_state-type_not_on_sale = Diese Ticketart gibt es nicht mehr. Wähle eine andere.
+c-error-wrong_state-reserved = Diese Plätze sind schon auf einen Namen reserviert.
+c-error-wrong_state-too_many_reservations = Dieser Termin hat zu viele Reservierungen. Verkaufe zuerst eine oder gib sie frei.
+c-error-wrong_state-not_used = Dieses Ticket hat keinen Scan, der sich zurücknehmen lässt.
+c-error-wrong_state-doors_closed = Der Einlass für diesen Termin ist beendet.
 
 ## Events
 

@@ -66,6 +66,9 @@ error-erasure_refused-refund = A refund to you is not complete. Try again when y
 error-erasure_refused-events = You organise a coming event. Cancel it, or try again after the event.
 error-erasure_refused-hand_over = Tickets that you bought as a guest are not all in your account yet. Open the link in their e-mail again.
 error-erasure_refused-changing = An order or a ticket of yours is changing. Try again in a moment.
+error-wrong_state-email_changing = Your e-mail address is being changed. Reload the page in a moment.
+error-wrong_state-too_many_email_changes = You have changed your e-mail address too often. Try again in a week.
+error-wrong_state-second_factor = You cannot change this second factor yourself. Ask an admin.
 
 ## Mailed links
 

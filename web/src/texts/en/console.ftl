@@ -69,6 +69,17 @@ c-error-version_mismatch = Someone changed this in the meantime. Reload the page
 c-error-payload_too_large = This is too large. Choose a smaller file.
 c-error-seat_unavailable = Some of these places are no longer free. Choose others.
 c-error-hold_expired = The time is up. Release the seats, and choose them again.
+c-error-wrong_state-void = These tickets are already refunded. Reload the page.
+c-error-wrong_state-amount_too_high = This is more than what is left to refund. Enter a lower amount.
+c-error-wrong_state-amount_unpayable = The payment provider does not accept this amount. Enter a rounder one.
+c-error-wrong_state-too_many_refunds = This order has too many partial refunds. Refund all that is left.
+c-error-wrong_state-nothing_owed = Nothing is owed for this order any more. Reload the page.
+c-error-wrong_state-no_email = This buyer has no e-mail address. Print the tickets instead.
+c-error-wrong_state-type_not_on_sale = This ticket type is no longer on sale. Choose another.
+c-error-wrong_state-reserved = These seats are already reserved under a name.
+c-error-wrong_state-too_many_reservations = This date has too many reservations. Sell or release one first.
+c-error-wrong_state-not_used = This ticket has no scan to undo.
+c-error-wrong_state-doors_closed = The doors of this date have closed.
 
 ## Events
 
