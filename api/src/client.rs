@@ -406,6 +406,14 @@ async fn receive(response: reqwest::Response) -> Result<Received, ClientError> {
     })
 }
 
+/// An object without the fields that are `None`, because the API refuses `null` for them.
+pub fn without_nulls(mut object: Value) -> Value {
+    if let Value::Object(fields) = &mut object {
+        fields.retain(|_, value| !value.is_null());
+    }
+    object
+}
+
 fn id_of(response: &Value) -> Result<String, ClientError> {
     text_of(response, "id")
 }

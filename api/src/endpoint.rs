@@ -9,6 +9,8 @@ pub mod response;
 pub mod schemas;
 mod signature;
 
+use std::sync::LazyLock;
+
 use axum::extract::Request;
 use axum::handler::Handler;
 use axum::response::Response;
@@ -65,6 +67,8 @@ pub struct Route {
     /// Largest body, in bytes.
     pub body_max: usize,
     pub body_kind: BodyKind,
+    /// The schema of a body that the handler takes as `Json`, without references.
+    pub body_schema: Option<LazyLock<serde_json::Value>>,
     /// Names of the accepted query parameters. `None` if the query is not checked.
     pub query: Option<Vec<&'static str>>,
     pub operation: Operation,
@@ -234,6 +238,7 @@ impl Routes {
             class,
             body_max,
             body_kind,
+            body_schema: None,
             query,
             operation,
             handler,

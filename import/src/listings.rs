@@ -174,7 +174,7 @@ impl Listing {
         let ListingVenue { name, city, country, time_zone, capacity } = &self.place;
         let performers: Vec<Value> =
             self.artists.iter().map(|name| json!({"name": name})).collect();
-        json!({
+        let mut event = json!({
             "key": self.key,
             "name": self.name,
             "description": self.description,
@@ -192,7 +192,11 @@ impl Listing {
             "currency": self.currency,
             "price": self.price,
             "per_user_limit": per_user_limit,
-        })
+        });
+        if let Value::Object(fields) = &mut event {
+            fields.retain(|_, value| !value.is_null());
+        }
+        event
     }
 }
 

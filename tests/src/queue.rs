@@ -1,5 +1,6 @@
 //! The way of a person through the queue of an event: a pass, a place, a session, seats.
 
+use boxoffice_api::client::without_nulls;
 use boxoffice_ledger::model::merkle::{Hash, sha256};
 use serde_json::{Value, json};
 
@@ -56,7 +57,7 @@ impl Queue {
         Self::with_terms(
             staff,
             event,
-            json!({"closes_at": closes_at(), "active_max": 50, "beacon": beacon}),
+            without_nulls(json!({"closes_at": closes_at(), "active_max": 50, "beacon": beacon})),
         )
         .await
     }

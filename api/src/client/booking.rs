@@ -6,7 +6,7 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use super::types::{Event, Hold, List, Order, Paid, SeatMap, Session, Ticket, User, WaitlistEntry};
-use super::{Client, ClientError};
+use super::{Client, ClientError, without_nulls};
 use crate::backend::{Digest, NodeView};
 
 /// How long a node may take to return its status.
@@ -43,7 +43,7 @@ impl Client {
         typed(
             self.post(
                 "/session",
-                &json!({"email": email, "password": password, "code": code}),
+                &without_nulls(json!({"email": email, "password": password, "code": code})),
                 "log in",
             )
             .await?,

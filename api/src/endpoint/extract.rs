@@ -15,6 +15,7 @@ mod query;
 
 use std::convert::Infallible;
 use std::net::IpAddr;
+use std::sync::LazyLock;
 
 use axum::extract::{FromRequestParts, OptionalFromRequestParts};
 use axum::http::request::Parts;
@@ -191,6 +192,7 @@ pub struct Json<T>(pub T);
 
 impl<T: DeserializeOwned + JsonSchema> Describe for Json<T> {
     fn describe(route: &mut Route) {
+        route.body_schema = Some(LazyLock::new(schemas::inlined::<T>));
         route.operation.body = Some(JsonBody {
             schema: schemas::request::<T>,
             parses: |body| json::parse::<T>(body).is_ok(),

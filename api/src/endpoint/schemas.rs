@@ -4,6 +4,8 @@ use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, SchemaGenerator};
 use serde_json::{Map, Value, json};
 
+use crate::http::json::CLEARABLE;
+
 const PLACE: &str = "#/components/schemas/";
 
 /// Creates a schema while the document is generated.
@@ -42,12 +44,17 @@ pub fn response<T: JsonSchema>(schemas: &mut Schemas) -> Value {
     tidy(schemas.responses.subschema_for::<T>().to_value())
 }
 
-/// The schemas of a struct's fields by name, without references and without `null`.
-pub fn fields<T: JsonSchema>() -> Value {
+/// The schema of a type in requests, without references.
+pub fn inlined<T: JsonSchema>() -> Value {
     let generator = SchemaSettings::draft2020_12()
         .with(|settings| settings.inline_subschemas = true)
         .into_generator();
-    let mut fields = tidy(generator.into_root_schema_for::<T>().to_value())["properties"].take();
+    generator.into_root_schema_for::<T>().to_value()
+}
+
+/// The schemas of a struct's fields by name, without references and without `null`.
+pub fn fields<T: JsonSchema>() -> Value {
+    let mut fields = tidy(inlined::<T>())["properties"].take();
     fields.as_object_mut().into_iter().flat_map(Map::values_mut).for_each(never_null);
     fields
 }
@@ -72,16 +79,11 @@ impl Schemas {
     /// All schemas by name.
     pub fn finish(self) -> Map<String, Value> {
         let Self { mut requests, mut responses, mut more } = self;
-        more.extend(
-            requests
-                .take_definitions(true)
-                .into_iter()
-                .map(|(name, schema)| (short(&name), tidy(schema))),
-        );
+        for (name, schema) in requests.take_definitions(true) {
+            more.insert(short(&name), without_absent_nulls(tidy(schema)));
+        }
         for (name, schema) in responses.take_definitions(true) {
-            let mut schema = tidy(schema);
-            without_absent_nulls(&mut schema);
-            more.insert(short(&name), schema);
+            more.insert(short(&name), without_absent_nulls(tidy(schema)));
         }
         more
     }
@@ -117,18 +119,22 @@ fn tidy(mut schema: Value) -> Value {
     schema
 }
 
-/// Removes `null` from optional members: they are absent when they have no value.
-fn without_absent_nulls(schema: &mut Value) {
-    each(schema, &|object| {
+/// Removes `null` from optional members: they are absent when they have no value. It stays in
+/// those that it clears.
+fn without_absent_nulls(mut schema: Value) -> Value {
+    each(&mut schema, &|object| {
         let required = object.get("required").cloned().unwrap_or_default();
         let is_required = |name: &str| {
             required.as_array().is_some_and(|names| names.iter().any(|known| known == name))
         };
         let Some(Value::Object(members)) = object.get_mut("properties") else { return };
-        for (_, member) in members.iter_mut().filter(|(name, _)| !is_required(name)) {
-            never_null(member);
+        for (name, member) in members {
+            if !is_required(name) && member[CLEARABLE] != true {
+                never_null(member);
+            }
         }
     });
+    schema
 }
 
 fn never_null(member: &mut Value) {
@@ -144,7 +150,11 @@ fn never_null(member: &mut Value) {
     if let Some(Value::Array(choices)) = member.get_mut("anyOf") {
         choices.retain(|choice| choice["type"] != "null");
         if let [only] = choices.as_slice() {
-            *member = only.clone();
+            let mut only = only.clone();
+            if let Some(text) = member.get("description") {
+                only["description"] = text.clone();
+            }
+            *member = only;
         }
     }
 }

@@ -1,6 +1,7 @@
 //! The JSON that several resources share, and the parser of request bodies. The types of one
 //! resource are in its file in `route/`. The ledger's own types are never serialized.
 
+mod blanks;
 mod price;
 mod request;
 mod total;
@@ -16,6 +17,7 @@ use strum::VariantNames;
 use crate::layout::PriceList;
 
 pub use crate::wire::{LINE, MoneyOut, Named, Rfc3339, Text, money};
+pub use blanks::*;
 pub use price::*;
 pub use request::*;
 pub use total::*;

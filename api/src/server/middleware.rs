@@ -28,7 +28,7 @@ use crate::endpoint::response::HttpResult;
 use crate::endpoint::{Access, BodyKind, Class, Key, Route, Verb};
 use crate::http::compression::Coding;
 use crate::http::error::{Code, HttpProblem};
-use crate::http::{headers, idempotency};
+use crate::http::{headers, idempotency, json};
 use crate::state::{App, AppState};
 
 /// Longest path and query, in bytes.
@@ -157,6 +157,10 @@ async fn check_and_run(
     let _share = if route.class == Class::Login { app.limits.log_in_share(from)? } else { None };
     if !is_read && matches!(route.access, Access::Role(_)) {
         authenticate::end_unproved_session(app, &who, cx).await?;
+    }
+
+    if let Some(schema) = &route.body_schema {
+        json::check_blanks(&body, schema)?;
     }
 
     let caller = who.caller();

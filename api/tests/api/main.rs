@@ -7,6 +7,7 @@
 
 mod accounts;
 mod backup;
+mod blanks;
 mod booking;
 mod catalog;
 mod changes;

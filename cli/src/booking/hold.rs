@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use boxoffice_api::client::ClientError;
+use boxoffice_api::client::{ClientError, without_nulls};
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 
@@ -132,13 +132,9 @@ fn path(args: &OneArgs) -> String {
 async fn create(args: CreateArgs) -> anyhow::Result<()> {
     let mut body = match args.best {
         Some(quantity) => {
-            json!({
-                "best": {
-                    "quantity": quantity,
-                    "section": args.section,
-                    "max_price": args.max_price,
-                },
-            })
+            let best =
+                json!({"quantity": quantity, "section": args.section, "max_price": args.max_price});
+            json!({"best": without_nulls(best)})
         }
         None => {
             json!({"seats": args.seat.iter().map(|seat| label_or_index(seat)).collect::<Vec<_>>()})

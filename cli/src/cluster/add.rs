@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use boxoffice_api::backend::NodeView;
-use boxoffice_api::client::ClientError;
+use boxoffice_api::client::{ClientError, without_nulls};
 use boxoffice_cluster_config::addresses::check_reachable;
 use boxoffice_cluster_config::groups::Shard;
 use boxoffice_ledger::model::members::MemberState;
@@ -71,12 +71,12 @@ pub async fn run(args: &AddArgs) -> anyhow::Result<ExitCode> {
 
     let cluster = status.cluster;
     let key = args.attempt.key();
-    let body = json!({
+    let body = without_nulls(json!({
         "peer": args.peer,
         "http": args.http,
         "shard": args.shard,
         "ttl_s": args.hours * 3600,
-    });
+    }));
     let invited = definite_result(&key, client.post("/cluster/member", &body, &key).await)?;
     let number = invited["node"]
         .as_u64()

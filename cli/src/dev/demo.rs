@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use anyhow::Context;
-use boxoffice_api::client::{Client, VenuePlan};
+use boxoffice_api::client::{Client, VenuePlan, without_nulls};
 use futures::{StreamExt, TryStreamExt, stream};
 use jiff::{Timestamp, ToSpan};
 use serde_json::{Value, json};
@@ -170,7 +170,7 @@ impl<'a> Catalog<'a> {
         let post = async |path: String, what: &str, body: Value| {
             self.client.post(&path, &body, &key(what, &date)).await
         };
-        let id = id_of(&post("/event".into(), "event", body).await?)?;
+        let id = id_of(&post("/event".into(), "event", without_nulls(body)).await?)?;
         let event = DemoEvent {
             id,
             name: show.name.clone(),

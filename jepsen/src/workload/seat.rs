@@ -204,13 +204,11 @@ impl Hall {
             };
         let mut asked = json!({"event": event, "seats": seats, "by": person.id});
         let round = self.rounds.lock().unwrap_or_else(PoisonError::into_inner).get(&event).cloned();
-        let hold = write(
-            "hold",
-            asked.clone(),
-            Method::POST,
-            path.clone(),
-            json!({"seats": seats, "sale_round": round}),
-        );
+        let mut body = json!({"seats": seats});
+        if let Some(round) = round {
+            body["sale_round"] = round;
+        }
+        let hold = write("hold", asked.clone(), Method::POST, path.clone(), body);
         let held = match buyer.write(hold.clone(), |reply| value(&hold, reply)).await {
             Outcome::Reply(reply) if reply.status < 300 => reply.body,
             Outcome::Reply(reply) => {

@@ -3,6 +3,7 @@
 
 use std::sync::OnceLock;
 
+use boxoffice_api::client::without_nulls;
 use boxoffice_cluster_config::file::Limits;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::{Cluster, Options};
@@ -198,7 +199,7 @@ async fn terms_that_contradict_each_other_are_refused() {
             "identities": identities,
             "opened_before": before,
         });
-        staff.post(&path, &terms).await
+        staff.post(&path, &without_nulls(terms)).await
     };
     for (identities, before) in [
         (Value::Null, -60),

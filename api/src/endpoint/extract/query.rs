@@ -254,7 +254,7 @@ impl FromRequestParts<App> for Expand {
 /// Checks the names of a query's parameters.
 ///
 /// # Errors
-/// 422 for an unknown or repeated parameter, or one with control characters.
+/// 422 for an unknown, repeated or empty parameter, or one with control characters.
 pub fn check_query(uri: &Uri, known: &[&str]) -> Result<(), HttpProblem> {
     let mut seen = Vec::new();
     for (name, value) in pairs(uri.query()) {
@@ -274,6 +274,9 @@ pub fn check_query(uri: &Uri, known: &[&str]) -> Result<(), HttpProblem> {
                 "duplicate",
                 "must occur only once",
             ));
+        }
+        if value.is_empty() {
+            return Err(HttpProblem::field(format!("?{name}"), "empty", "must not be empty"));
         }
         if value.contains(char::is_control) {
             return Err(HttpProblem::field(

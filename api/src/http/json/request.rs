@@ -203,7 +203,7 @@ pub struct PlacesBody {
 }
 
 /// For a field that `null` clears. With `#[serde(default)]`, a missing field is `None`, and `null`
-/// is `Some(None)`.
+/// is `Some(None)`. Its schema must be [`super::clearable`].
 pub fn nullable<'de, D: Deserializer<'de>, T: Deserialize<'de>>(
     deserializer: D,
 ) -> Result<Option<Option<T>>, D::Error> {

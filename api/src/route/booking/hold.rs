@@ -378,7 +378,7 @@ struct HoldBody {
 #[serde(deny_unknown_fields)]
 struct TypesBody {
     /// The name of a type for each of the hold's `tickets`, or null for the full price.
-    #[schemars(length(max = HOLD_ITEMS_MAX))]
+    #[schemars(length(min = 1, max = HOLD_ITEMS_MAX))]
     ticket_types: Vec<Option<String>>,
 }
 

@@ -17,7 +17,7 @@ use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::http::check::Check;
 use crate::http::error::Code::WrongState;
-use crate::http::json::{ListOut, MoneyOut, Rfc3339, TotalBody, money, nullable};
+use crate::http::json::{ListOut, MoneyOut, Rfc3339, TotalBody, clearable, money, nullable};
 use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {
@@ -272,22 +272,22 @@ struct PromoBody {
 struct PromoPatchBody {
     active: Option<bool>,
     #[serde(default, deserialize_with = "nullable")]
-    #[schemars(with = "Option<u32>", range(min = 1))]
+    #[schemars(transform = clearable, range(min = 1))]
     uses_max: Option<Option<u32>>,
     #[serde(default, deserialize_with = "nullable")]
-    #[schemars(with = "Option<u32>", range(min = 1))]
+    #[schemars(transform = clearable, range(min = 1))]
     tickets_max: Option<Option<u32>>,
     #[serde(default, deserialize_with = "nullable")]
-    #[schemars(with = "Option<u32>", range(min = 1))]
+    #[schemars(transform = clearable, range(min = 1))]
     per_user_max: Option<Option<u32>>,
     #[serde(default, deserialize_with = "nullable")]
-    #[schemars(with = "Option<TotalBody>")]
+    #[schemars(transform = clearable)]
     budget: Option<Option<TotalBody>>,
     #[serde(default, deserialize_with = "nullable")]
-    #[schemars(with = "Option<Rfc3339>")]
+    #[schemars(transform = clearable, with = "Option<Rfc3339>")]
     from: Option<Option<String>>,
     #[serde(default, deserialize_with = "nullable")]
-    #[schemars(with = "Option<Rfc3339>")]
+    #[schemars(transform = clearable, with = "Option<Rfc3339>")]
     until: Option<Option<String>>,
 }
 

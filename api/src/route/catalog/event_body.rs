@@ -30,7 +30,7 @@ use crate::backend::{EventInput, PerformerRef, WriteContext};
 use crate::config::HOLD_TTL_S_MIN;
 use crate::endpoint::response::HttpResult;
 use crate::http::check::{Check, SERIES, email};
-use crate::http::json::{LINE, Named, Text, nullable};
+use crate::http::json::{LINE, Named, Text, clearable, nullable};
 use crate::route::booking::price_policy::{PricePolicyBody, policies};
 use crate::state::App;
 use terms::{
@@ -54,14 +54,14 @@ pub struct EventBody {
     /// Plain text for the event's page and tickets. A new text is mailed to ticket holders: GET
     /// /event/{id}/recipients counts them.
     #[serde(default, deserialize_with = "nullable")]
-    #[schemars(with = "Option<String>", length(max = ANNOUNCEMENT_CHARS_MAX))]
+    #[schemars(transform = clearable, length(max = ANNOUNCEMENT_CHARS_MAX))]
     announcement: Option<Option<String>>,
     #[schemars(length(max = LABEL_CHARS_MAX))]
     category: Option<String>,
     /// A key of your choice that all dates of one production share. It is not shown. A copy
     /// inherits it.
     #[serde(default, deserialize_with = "nullable")]
-    #[schemars(with = "Option<String>", pattern(SERIES))]
+    #[schemars(transform = clearable, pattern(SERIES))]
     series: Option<Option<String>>,
     /// The id of a venue, or a venue as in POST /venue. That is created unless you or the operators
     /// have one with its name in its city.
@@ -82,7 +82,7 @@ pub struct EventBody {
     /// When the event ends. By default, the doors stay open until then, and tickets of an event
     /// that is longer than a day admit daily.
     #[serde(default, deserialize_with = "nullable")]
-    #[schemars(with = "Option<String>", extend("format" = "date-time"))]
+    #[schemars(transform = clearable, extend("format" = "date-time"))]
     ends_at: Option<Option<String>>,
     /// ISO 4217. The payment provider must support it, unless the event is free.
     #[schemars(extend("pattern" = "^[A-Z]{3}$"))]
@@ -97,7 +97,7 @@ pub struct EventBody {
     /// The rate of the tax that the prices include, in parts per million: 190000 is 19 %. 0 = no
     /// tax. Earlier orders keep theirs.
     #[serde(default, deserialize_with = "nullable")]
-    #[schemars(with = "Option<u32>", range(max = TaxRate::PPM_MAX))]
+    #[schemars(transform = clearable, range(max = TaxRate::PPM_MAX))]
     tax_ppm: Option<Option<u32>>,
     /// Most tickets per buyer; 0 = no limit. By default, 8.
     #[schemars(range(max = PER_USER_MAX))]
@@ -109,18 +109,18 @@ pub struct EventBody {
     /// How long seats are held for a buyer on the waiting list. By default, a twelfth of what is
     /// left of the sale: 30 minutes to 24 hours.
     #[serde(default, deserialize_with = "nullable")]
-    #[schemars(with = "Option<u64>", range(min = HOLD_TTL_S_MIN, max = OFFER_TTL_S_MAX))]
+    #[schemars(transform = clearable, range(min = HOLD_TTL_S_MIN, max = OFFER_TTL_S_MAX))]
     offer_ttl_s: Option<Option<u64>>,
     orphan_rule: Option<bool>,
     /// Whether the sale opens by itself. Otherwise, POST /event/{id}/open opens it.
     open_sale: Option<bool>,
     /// When the sale opens; by default, when the event is published.
     #[serde(default, deserialize_with = "nullable")]
-    #[schemars(with = "Option<String>", extend("format" = "date-time"))]
+    #[schemars(transform = clearable, extend("format" = "date-time"))]
     on_sale_at: Option<Option<String>>,
     /// When the online sale ends; by default, at the start of the event.
     #[serde(default, deserialize_with = "nullable")]
-    #[schemars(with = "Option<String>", extend("format" = "date-time"))]
+    #[schemars(transform = clearable, extend("format" = "date-time"))]
     sales_end_at: Option<Option<String>>,
     entry: Option<EntryBody>,
     refunds: Option<RefundPolicyBody>,
@@ -129,13 +129,13 @@ pub struct EventBody {
     #[schemars(with = "Option<Vec<Text<MediaHash>>>", length(max = IMAGES_MAX))]
     images: Option<Vec<String>>,
     #[serde(default, deserialize_with = "nullable")]
-    #[schemars(with = "Option<OrganiserJson>")]
+    #[schemars(transform = clearable)]
     organiser: Option<Option<OrganiserJson>>,
     /// The colours of its page, poster and tickets. If it was never set, they follow from the name.
     palette: Option<Named<Palette>>,
     /// The minimum age in years, which is shown to buyers; 0 = no limit.
     #[serde(default, deserialize_with = "nullable")]
-    #[schemars(with = "Option<u8>", range(max = MIN_AGE_MAX))]
+    #[schemars(transform = clearable, range(max = MIN_AGE_MAX))]
     min_age: Option<Option<u8>>,
 }
 

@@ -13,15 +13,18 @@ use crate::backend::{
     Caller, Context, DeliveryView, Replay, Replayed, WebhookInput, WebhookPatch, WebhookView,
     WriteContext,
 };
-use crate::changes::{KINDS, Kind};
+use crate::changes::KINDS;
 use crate::endpoint::extract::{Json, Linearizable, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::http::check::Check;
 use crate::http::error::Code::{ChangesGone, NotFound, VersionMismatch, WrongState};
 use crate::http::error::HttpProblem;
-use crate::http::json::{ListOut, Named, Rfc3339, Text};
+use crate::http::json::{ListOut, Rfc3339, Text};
 use crate::state::App;
+
+/// Selects every type of change, also those of later versions.
+const ALL_TYPES: &str = "*";
 
 pub fn routes(routes: &mut Routes) {
     routes
@@ -122,12 +125,21 @@ fn url(check: &mut Check, text: &str) -> String {
     check.line("/url", text, URL_BYTES_MAX)
 }
 
+fn type_schema() -> serde_json::Value {
+    let names = [&KINDS[..], &[ALL_TYPES]].concat();
+    json!({"type": "string", "enum": names})
+}
+
+/// The ledger stores all types as an empty list.
 fn types(check: &mut Check, names: Vec<String>) -> Vec<String> {
+    if names == [ALL_TYPES] {
+        return Vec::new();
+    }
     if names.len() > TYPES_MAX {
         check.add_problem(
             "/types",
             "out_of_range",
-            format!("must contain at most {TYPES_MAX} types; an empty list selects all types"),
+            format!("must contain at most {TYPES_MAX} types, or only {ALL_TYPES} for all"),
         );
     }
     for (place, name) in names.iter().enumerate() {
@@ -243,7 +255,8 @@ async fn deliveries(
 struct WebhookBody {
     #[schemars(url, length(min = 1, max = URL_BYTES_MAX))]
     url: String,
-    #[schemars(with = "Option<Vec<Named<Kind>>>", length(max = TYPES_MAX))]
+    /// The types of changes to send, or `["*"]` for all, as in a new webhook without this field.
+    #[schemars(length(min = 1, max = TYPES_MAX), extend("items" = type_schema()))]
     types: Option<Vec<String>>,
     #[schemars(with = "Option<Text<EventId>>")]
     event: Option<String>,
@@ -255,7 +268,8 @@ struct WebhookBody {
 struct WebhookPatchBody {
     #[schemars(url, length(min = 1, max = URL_BYTES_MAX))]
     url: Option<String>,
-    #[schemars(with = "Option<Vec<Named<Kind>>>", length(max = TYPES_MAX))]
+    /// The types of changes to send, or `["*"]` for all, as in a new webhook without this field.
+    #[schemars(length(min = 1, max = TYPES_MAX), extend("items" = type_schema()))]
     types: Option<Vec<String>>,
     active: Option<bool>,
 }
@@ -277,7 +291,7 @@ struct WebhookOut<'a> {
     object: &'static str,
     id: Text<WebhookId>,
     url: &'a str,
-    types: &'a [String],
+    types: Vec<String>,
     event: Option<Text<EventId>>,
     active: bool,
     created_at: Rfc3339,
@@ -302,7 +316,7 @@ impl<'a> WebhookOut<'a> {
             object: "webhook",
             id: Text(hook.id),
             url: &hook.url,
-            types: &hook.types,
+            types: if hook.types.is_empty() { vec![ALL_TYPES.into()] } else { hook.types.clone() },
             event: hook.event.map(Text),
             active: hook.active,
             created_at: Rfc3339(hook.created_at),

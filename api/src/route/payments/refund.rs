@@ -213,7 +213,7 @@ async fn refund(
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct RefundBody {
-    #[schemars(with = "Option<Vec<Text<TicketId>>>", length(max = REFUND_TICKETS_MAX))]
+    #[schemars(with = "Option<Vec<Text<TicketId>>>", length(min = 1, max = REFUND_TICKETS_MAX))]
     tickets: Option<Vec<String>>,
     #[schemars(range(min = 1))]
     amount: Option<u64>,

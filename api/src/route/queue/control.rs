@@ -361,7 +361,7 @@ struct QueueBody {
     #[schemars(with = "Rfc3339")]
     closes_at: String,
     /// The accepted proofs of identity. The default is `account` and `mail`.
-    #[schemars(with = "Option<Vec<Named<Identity>>>")]
+    #[schemars(with = "Option<Vec<Named<Identity>>>", length(min = 1))]
     identities: Option<Vec<String>>,
     /// Accounts that were opened or changed their e-mail address later cannot join. It needs
     /// `identities` without `mail` and `work`.

@@ -14,7 +14,7 @@ use serde::Deserialize;
 
 use super::EventBody;
 use crate::http::check::Check;
-use crate::http::json::{LINE, Named, nullable};
+use crate::http::json::{LINE, Named, clearable, nullable};
 
 /// Default limit of tickets per user.
 pub const PER_USER: u32 = 8;
@@ -35,7 +35,7 @@ const HOURS_BEFORE_MAX: u64 = 8784;
 pub struct EntryBody {
     /// `out_then_in` admits again after an exit scan. `daily` also admits again on each day, from
     /// 5:00 at the venue.
-    #[schemars(extend("enum" = ["none", "out_then_in", "daily", "times", null]))]
+    #[schemars(extend("enum" = ["none", "out_then_in", "daily", "times"]))]
     reentry: Option<String>,
     /// With `times`: how often a ticket admits in total.
     #[schemars(range(min = 1))]
@@ -46,13 +46,13 @@ pub struct EntryBody {
     /// How many seconds after the start the doors close; by default, at `ends_at`, but not within
     /// 12 hours.
     #[serde(default, deserialize_with = "nullable")]
-    #[schemars(with = "Option<u64>", range(max = DOORS_MAX.0 / 1000))]
+    #[schemars(transform = clearable, range(max = DOORS_MAX.0 / 1000))]
     doors_after_s: Option<Option<u64>>,
     /// Whether tickets can be transferred.
     transfer: Option<bool>,
     /// Tickets can no longer be transferred from this time on.
     #[serde(default, deserialize_with = "nullable")]
-    #[schemars(with = "Option<String>", extend("format" = "date-time"))]
+    #[schemars(transform = clearable, extend("format" = "date-time"))]
     transfer_until: Option<Option<String>>,
 }
 
@@ -65,11 +65,11 @@ pub struct RefundPolicyBody {
     who: Option<String>,
     /// A fixed deadline for buyers. Without any deadline, it is the start.
     #[serde(default, deserialize_with = "nullable")]
-    #[schemars(with = "Option<String>", extend("format" = "date-time"))]
+    #[schemars(transform = clearable, extend("format" = "date-time"))]
     until: Option<Option<String>>,
     /// A deadline that moves with the start.
     #[serde(default, deserialize_with = "nullable")]
-    #[schemars(with = "Option<u64>", range(max = HOURS_BEFORE_MAX))]
+    #[schemars(transform = clearable, range(max = HOURS_BEFORE_MAX))]
     until_hours_before: Option<Option<u64>>,
     #[schemars(range(max = BPS))]
     keep_bps: Option<u32>,
