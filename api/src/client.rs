@@ -54,7 +54,7 @@ pub struct Client {
 /// An error of a call.
 #[derive(Debug, thiserror::Error)]
 pub enum ClientError {
-    /// The cluster refused the call. Nothing happened.
+    /// The cluster refused the call, so it had no effect.
     #[error("{detail} ({code}, HTTP {status}, request {request_id})")]
     Refused {
         status: u16,
@@ -67,7 +67,7 @@ pub enum ClientError {
         /// The whole problem object.
         problem: Value,
     },
-    /// No endpoint could serve the call. Nothing happened.
+    /// No endpoint could serve the call, so it had no effect.
     #[error("no endpoint is available: {0}")]
     Unavailable(String),
     /// The call may or may not have happened.
@@ -314,6 +314,13 @@ impl Client {
             last = match request.send().await {
                 Ok(response) => match receive(response).await {
                     Err(error) if error.is_worth_another_try() => error,
+                    // Access is checked before the key is looked up, so this says nothing about the
+                    // earlier try.
+                    Err(ClientError::Refused { status: 401 | 403, .. })
+                        if unknown && key.is_some() =>
+                    {
+                        break;
+                    }
                     settled => return settled,
                 },
                 Err(error) if error.is_connect() => ClientError::Unavailable(error.to_string()),

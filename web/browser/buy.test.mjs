@@ -204,7 +204,7 @@ scenario("no failure of a payment loses the hold or the card's details", async (
   await page.route("**/pay", (route) =>
     route.fulfill({ status: 503, headers: { "Retry-After": "0" }, json: { code: "no_quorum" } }),
   );
-  await fails("nothing was booked or changed. Try again");
+  await fails("Part of our system is down. Try again");
   await page.unroute("**/pay");
   // The payment arrives, and the network fails before its response does.
   const sent = [];

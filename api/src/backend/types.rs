@@ -142,7 +142,7 @@ pub struct Written<T> {
     pub replayed: bool,
 }
 
-/// An error of a call. All but [`Failure::Unknown`] are definite: nothing happened.
+/// An error of a call. All but [`Failure::Unknown`] are definite: this call had no effect.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Failure {
     /// The ledger refused the command, at this revision.

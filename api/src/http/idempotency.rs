@@ -1,15 +1,20 @@
 //! Identifies writes: one id for each caller, path and Idempotency-Key, and one fingerprint for
 //! each content.
 
+use std::borrow::Cow;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use axum::http::{HeaderMap, HeaderName, Method};
 use boxoffice_ledger::ids::{Request, RequestId};
+use serde_json::Value;
 
 use super::error::{Code, HttpProblem};
+use super::text;
 
 /// Header with the client's key of a write.
 const KEY: HeaderName = HeaderName::from_static("idempotency-key");
+/// Larger bodies are files of seating plans. Parsing them here would block other requests.
+const CANONICAL_BYTES_MAX: usize = 2 * 1024 * 1024;
 
 /// Derives request ids. All nodes of a cluster derive the same id for the same request.
 pub struct Requests {
@@ -39,7 +44,7 @@ impl Requests {
         key: Option<&str>,
         body: &[u8],
     ) -> Request {
-        let path = target.split('?').next().unwrap_or(target);
+        let (path, query) = target.split_once('?').unwrap_or((target, ""));
         let id = match key {
             Some(key) => {
                 self.hash(&[scope, method.as_str().as_bytes(), path.as_bytes(), key.as_bytes()])
@@ -47,7 +52,12 @@ impl Requests {
             None => self
                 .hash(&[&self.process, &self.drawn.fetch_add(1, Ordering::Relaxed).to_le_bytes()]),
         };
-        let print = self.hash(&[method.as_str().as_bytes(), target.as_bytes(), body]);
+        let print = self.hash(&[
+            method.as_str().as_bytes(),
+            path.as_bytes(),
+            canonical_query(query).as_bytes(),
+            &canonical_body(body),
+        ]);
         #[allow(clippy::cast_possible_truncation)] // The fingerprint has half of the hash's bits.
         Request { id: RequestId(id), fingerprint: print as u64 }
     }
@@ -64,6 +74,29 @@ impl Requests {
         id.copy_from_slice(&hasher.finalize().as_bytes()[..16]);
         u128::from_le_bytes(id)
     }
+}
+
+fn canonical_query(query: &str) -> String {
+    let mut pairs: Vec<_> = form_urlencoded::parse(query.as_bytes()).collect();
+    pairs.sort();
+    form_urlencoded::Serializer::new(String::new()).extend_pairs(pairs).finish()
+}
+
+/// JSON with sorted fields, normalised strings and no white space, because a client may serialise
+/// a retry anew. Other bodies stay as they are.
+fn canonical_body(body: &[u8]) -> Cow<'_, [u8]> {
+    if body.is_empty() {
+        return Cow::Borrowed(b"{}");
+    }
+    if body.len() > CANONICAL_BYTES_MAX {
+        return body.into();
+    }
+    let canonical =
+        serde_json::from_slice(&text::normalize_json(body)).and_then(|mut value: Value| {
+            value.sort_all_objects();
+            serde_json::to_vec(&value)
+        });
+    canonical.map_or(body.into(), Cow::Owned)
 }
 
 /// 400 for a write without an Idempotency-Key.
@@ -111,7 +144,7 @@ mod tests {
         assert_ne!(derive(&one, b"u1", "/event/f/hold", Some("k"), b"{}").id, first.id);
         assert_ne!(derive(&one, b"u1", "/event/e/hold", Some("l"), b"{}").id, first.id);
 
-        let other_body = derive(&one, b"u1", "/event/e/hold", Some("k"), b"{ }");
+        let other_body = derive(&one, b"u1", "/event/e/hold", Some("k"), br#"{"a":1}"#);
         assert_eq!(other_body.id, first.id);
         assert_ne!(other_body.fingerprint, first.fingerprint);
         // The query is part of the content, not of the id.
@@ -127,6 +160,21 @@ mod tests {
             derive(&one, b"u1", "/a", Some("bc"), b"").id,
             derive(&one, b"u1", "/ab", Some("c"), b"").id
         );
+    }
+
+    #[test]
+    fn the_spelling_of_a_request_does_not_count() {
+        let node = Requests::new(&[7; 32], [1; 16]);
+        let derive = |target, body: &str| {
+            node.derive(b"u1", &Method::POST, target, Some("k"), body.as_bytes())
+        };
+        let first = derive("/x?a=1&b=2", r#"{"a":[1,2],"b":{"c":"\u00e4","d":1}}"#);
+        assert_eq!(
+            derive("/x?b=2&a=%31", r#"{"b": {"d": 1, "c": "a\u0308"}, "a": [1, 2]}"#),
+            first
+        );
+        assert_ne!(derive("/x", r#"{"a":[1,2]}"#), derive("/x", r#"{"a":[2,1]}"#));
+        assert_eq!(derive("/x", ""), derive("/x", "{ }"));
     }
 
     #[test]

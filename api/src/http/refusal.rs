@@ -18,6 +18,10 @@ use crate::layout::PriceList;
 /// How many seats and areas the `detail` of a problem names. Its other members list all of them.
 const NAMED_MAX: usize = 3;
 
+/// A node that refuses an attempt does not know what an earlier one did. So no text here may say
+/// that nothing happened, or advise a new key, unless the ledger has the outcome for this key.
+const RETRY_SHORTLY: &str = "Try again shortly. Keep the Idempotency-Key of a write.";
+
 impl From<Failure> for HttpProblem {
     fn from(failure: Failure) -> Self {
         from_failure(failure, None)
@@ -83,18 +87,17 @@ pub fn from_failure(failure: Failure, price_list: Option<&PriceList>) -> HttpPro
         Failure::Invalid(problems) => HttpProblem::invalid(&problems),
         Failure::NoProvider => HttpProblem::new(
             Code::PaymentsUnavailable,
-            "Nothing happened. Without a payment provider, only free tickets are available.",
+            "Without a payment provider, only free tickets are available.",
         ),
         Failure::ProviderError => HttpProblem::new(
             Code::PaymentsUnavailable,
             "The payment provider failed, or refused our account. Nothing was charged. Try again \
              later, with a new Idempotency-Key.",
         ),
-        Failure::Restoring => HttpProblem::new(
-            Code::Restoring,
-            "Nothing happened. The restored cluster is not open yet.",
-        )
-        .after_ms(5_000),
+        Failure::Restoring => {
+            HttpProblem::new(Code::Restoring, "The restored cluster is not open yet.")
+                .after_ms(5_000)
+        }
         Failure::Upgrading(version) => HttpProblem::new(
             Code::Upgrading,
             format!("Available when all nodes run version {version} or newer."),
@@ -102,22 +105,15 @@ pub fn from_failure(failure: Failure, price_list: Option<&PriceList>) -> HttpPro
         .after_ms(10_000),
         Failure::NotReady(why) => HttpProblem::new(Code::NotReady, why).after_ms(1_000),
         Failure::ArchiveUnreadable { is_lost } => {
-            let detail =
-                "Nothing happened. The records of this past event cannot be read at the moment.";
+            let detail = "The records of this past event cannot be read at the moment.";
             HttpProblem::new(Code::ArchiveUnavailable, detail).after_ms(if is_lost {
                 60_000
             } else {
                 2_000
             })
         }
-        Failure::NoQuorum(ms) => {
-            HttpProblem::new(Code::NoQuorum, "Nothing happened. Please try again shortly.")
-                .after_ms(ms)
-        }
-        Failure::Overloaded(ms) => {
-            HttpProblem::new(Code::Overloaded, "Nothing happened. Please try again shortly.")
-                .after_ms(ms)
-        }
+        Failure::NoQuorum(ms) => HttpProblem::new(Code::NoQuorum, RETRY_SHORTLY).after_ms(ms),
+        Failure::Overloaded(ms) => HttpProblem::new(Code::Overloaded, RETRY_SHORTLY).after_ms(ms),
         Failure::BadSignature(why) => HttpProblem::new(Code::BadSignature, why),
         Failure::Misrouted => HttpProblem::new(
             Code::Internal,
@@ -156,11 +152,12 @@ fn from_rejection(rejection: Rejection, price_list: Option<&PriceList>) -> HttpP
         }
         Rejection::RequestReused => HttpProblem::new(
             Code::IdempotencyKeyReused,
-            "This key was used for a different request. Use a new key.",
+            "An earlier request with this key had other content, and may have taken effect. Repeat \
+             that request unchanged to get its outcome.",
         ),
         Rejection::RequestsFull => HttpProblem::new(
             Code::Overloaded,
-            "Nothing happened. There were too many requests of this kind in the last ten minutes.",
+            "There were too many requests of this kind in the last ten minutes.",
         )
         .after_ms(10_000),
         Rejection::NotFound { what } => HttpProblem::not_found(&what),

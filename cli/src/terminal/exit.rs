@@ -14,7 +14,7 @@ Exit codes:
   3    not found
   4    conflict, such as a seat that is taken or a hold that has expired
   5    not permitted
-  6    unavailable or no quorum: the command was not executed
+  6    unavailable or no quorum: this attempt was not executed
   7    outcome unknown: the command may have been executed, retry with the same key
   8    a check found a violation
   9    a check found no violation, but could not check everything

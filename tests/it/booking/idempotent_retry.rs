@@ -37,6 +37,33 @@ async fn the_same_key_returns_the_first_outcome_on_any_node() {
 }
 
 #[tokio::test]
+async fn a_refund_with_reordered_fields_is_a_retry() {
+    let staff = coordinator();
+    let event = shop::put_on_sale(&staff, &Terms::free(3).priced(5000)).await;
+    let path = format!("/order/{}/refund", shop::id(&shop::buy(&buyer(1), &event, 0).await));
+    let key = new_key();
+    let refund = async |body: &'static str| {
+        let request = staff
+            .request("POST", &path)
+            .header("Idempotency-Key", &key)
+            .header("Content-Type", "application/json");
+        staff.send(request.body(body)).await.expect("a response")
+    };
+    for body in
+        [r#"{"tickets":[]}"#, r#"{"amount":null}"#, r#"{"amount":{"amount":500,"currency":"USD"}}"#]
+    {
+        let _ = refund(body).await.problem(422, "validation_failed");
+    }
+
+    let first = refund(r#"{"amount":{"amount":500,"currency":"EUR"},"reason":"x"}"#).await;
+    let again = refund(r#"{"reason": "x", "amount": {"currency": "EUR", "amount": 500}}"#).await;
+    assert_eq!(again.header("idempotent-replayed"), Some("true"));
+    assert_eq!(again.expect(201)["id"], first.expect(201)["id"]);
+    let other = refund(r#"{"amount":600}"#).await.problem(422, "idempotency_key_reused");
+    assert!(other["detail"].to_string().contains("may have taken effect"), "{other}");
+}
+
+#[tokio::test]
 async fn refusals_and_empty_responses_say_that_they_are_replays() {
     let event = shop::put_on_sale(&coordinator(), &Terms::free(3)).await;
     let somebody = buyer(1);

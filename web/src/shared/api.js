@@ -242,14 +242,14 @@ export class Api {
         await this.sleep(pause);
         continue;
       }
-      // "Nothing happened" is only about this attempt. An earlier one may still take effect.
+      // These refusals are only about this attempt. An earlier one may still take effect.
       const isHidden = wasUnknown && isTemporary && !isUnknown;
       const isRead = method === "GET" || path === "/session/refresh";
       let message;
       if (status === 0)
         message = t(isUnknown && !wasOffline ? "error-interrupted" : "error-network");
       else if (isHidden) message = t("error-outcome_unknown");
-      // The text for a refused write says that nothing was booked. A read cannot know that.
+      // The text for a refused write speaks of bookings, which a read does not make.
       else if (isRead && ["no_quorum", "overloaded"].includes(code))
         message = t("error-unavailable");
       else message = explain(status, problem);
@@ -257,7 +257,7 @@ export class Api {
         status,
         code,
         problem,
-        unknown: isUnknown || isHidden,
+        unknown: isUnknown || isHidden || (wasUnknown && stale),
         isTemporary,
       });
     }

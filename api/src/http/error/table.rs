@@ -97,8 +97,7 @@ const fn entry(
 #[rustfmt::skip]
 static TABLE: &[Entry] = &[
     entry(Code::MalformedRequest, "malformed_request", 400, "Malformed request", false,
-        "The path, the query, a header or the JSON body is malformed. detail says which and where. \
-         Nothing happened."),
+        "The path, the query, a header or the JSON body is malformed. detail says which and where."),
     entry(Code::IdempotencyKeyRequired, "idempotency_key_required", 400,
         "Idempotency-Key header missing", false,
         "Send an Idempotency-Key header of 1 to 255 printable ASCII characters. Use a new key for \
@@ -141,7 +140,7 @@ static TABLE: &[Entry] = &[
     entry(Code::MethodNotAllowed, "method_not_allowed", 405, "Method not allowed", false,
         "The Allow header lists the methods of this path."),
     entry(Code::RequestTimeout, "request_timeout", 408, "Request timed out", true,
-        "The body did not arrive in time. Nothing happened."),
+        "The body did not arrive in time."),
     entry(Code::SeatUnavailable, "seat_unavailable", 409, "Seats already taken", false,
         "No seat was held. conflicts lists the seats that are taken, and alternatives lists free \
          ones, as of revision."),
@@ -233,12 +232,11 @@ static TABLE: &[Entry] = &[
         "Unsupported media type", false,
         "Send Content-Type: application/json, without compression."),
     entry(Code::ValidationFailed, "validation_failed", 422, "Invalid field", false,
-        "errors lists each invalid field by JSON pointer and says what is valid. \
-         Nothing happened."),
+        "errors lists each invalid field by JSON pointer and says what is valid."),
     entry(Code::IdempotencyKeyReused, "idempotency_key_reused", 422,
         "Idempotency-Key already used for another request", false,
-        "This key was used for a different request. Use a new key for each \
-         new request."),
+        "The first request with this key may have taken effect. Repeat it unchanged to get its \
+         outcome. With another key, the action can take effect a second time."),
     entry(Code::PromoRefused, "promo_refused", 422, "Promo code refused", false,
         "reason says why. No seat was held. Try again with fewer tickets, without the code, or \
          with another one."),
@@ -252,20 +250,20 @@ static TABLE: &[Entry] = &[
         "Too many payments from your address or network were declined. The seats stay held: pay \
          again after Retry-After."),
     entry(Code::RateLimited, "rate_limited", 429, "Too many requests", true,
-        "Nothing happened. Try again after the time in Retry-After. RateLimit-Policy \
+        "Try again after the time in Retry-After. RateLimit-Policy \
          has the limit."),
     entry(Code::Internal, "internal", 500, "Internal error", false,
         "Please report it with the request_id. If it was a write, check the current state before \
          you repeat it."),
     entry(Code::NoQuorum, "no_quorum", 503, "No quorum", true,
-        "Nothing happened. The node cannot reach a majority of the cluster. Reads still work. Try \
+        "The node cannot reach a majority of the cluster. Reads still work. Try \
          again after the time in Retry-After, or at another node."),
     entry(Code::Overloaded, "overloaded", 503, "Overloaded", true,
-        "Nothing happened. Try again after the time in Retry-After, or at another node."),
+        "Try again after the time in Retry-After, or at another node."),
     entry(Code::NotReady, "not_ready", 503, "Node not ready", true,
         "The node is starting, catching up or draining. Use another node."),
     entry(Code::ArchiveUnavailable, "archive_unavailable", 503, "Archive unavailable", true,
-        "Nothing happened. The file of an archived event cannot be read. Try again later. \
+        "The file of an archived event cannot be read. Try again later. \
          Operators run `boxoffice archive repair`."),
     entry(Code::PaymentsUnavailable, "payments_unavailable", 503, "Payments unavailable", false,
         "The payment provider failed, or the cluster has none. The card is not the reason, and the \
@@ -273,9 +271,9 @@ static TABLE: &[Entry] = &[
          with `boxoffice doctor`."),
     entry(Code::Restoring, "restoring", 503, "Sales paused after a restore", true,
         "The cluster was restored from a backup. Reads work. Sales resume once an operator has \
-         activated it, and recent payments are checked. Nothing happened."),
+         activated it, and recent payments are checked."),
     entry(Code::Upgrading, "upgrading", 503, "Cluster upgrade in progress", true,
-        "Nothing happened. Some nodes still run a version that does not support this. Try again \
+        "Some nodes still run a version that does not support this. Try again \
          when all nodes run the new version."),
     entry(Code::OutcomeUnknown, "outcome_unknown", 504, "Outcome unknown", true,
         "The request may or may not have taken effect. Repeat it with the same Idempotency-Key: it \
