@@ -231,10 +231,9 @@ impl Service {
     /// Waits until this node's replica of a group is as fresh as the context requires. Returns its
     /// revision and its age in milliseconds.
     pub async fn fresh(&self, cx: Context, group: GroupId) -> BackendResult<(Revision, u64)> {
-        if cx.freshness == Freshness::Linearizable {
-            return self.barrier(cx, group).await;
+        if !cx.freshness.is_linearizable() {
+            self.check_running(group)?;
         }
-        self.check_running(group)?;
         let handle = self.group(group)?;
         for revision in cx.freshness.at_least() {
             if revision.incarnation != handle.incarnation()
@@ -249,6 +248,9 @@ impl Service {
             Box::pin(handle.wait_applied(revision.index, deadline.into()))
                 .await
                 .map_err(read_failure)?;
+        }
+        if cx.freshness.is_linearizable() {
+            return self.barrier(cx, group).await;
         }
 
         let revision =
@@ -308,7 +310,7 @@ impl Service {
         select: impl Fn(&M) -> Option<T>,
     ) -> BackendResult<Option<Read<T>>> {
         let found = self.read(cx, replica, &select).await?;
-        if found.value.is_some() || cx.freshness == Freshness::Linearizable {
+        if found.value.is_some() || cx.freshness.is_linearizable() {
             return Ok(some(found));
         }
         let reached = self.barrier(cx, replica.group()).await?;

@@ -74,14 +74,33 @@ pub enum Freshness {
     AtLeastBoth(Revision, Revision),
     /// Not older than any write that was acknowledged before the read started. Needs a quorum.
     Linearizable,
+    /// Linearizable, and at least both revisions, which may be the same. A quorum alone would not
+    /// notice a revision that a restore has lost.
+    LinearizableAtLeast(Revision, Revision),
 }
 
 impl Freshness {
+    pub fn is_linearizable(self) -> bool {
+        matches!(self, Self::Linearizable | Self::LinearizableAtLeast(..))
+    }
+
+    /// Adds the demand for a linearizable read, and keeps the required revisions.
+    pub fn and_linearizable(self) -> Self {
+        match self {
+            Self::Local => Self::Linearizable,
+            Self::AtLeast(one) => Self::LinearizableAtLeast(one, one),
+            Self::AtLeastBoth(one, other) => Self::LinearizableAtLeast(one, other),
+            Self::Linearizable | Self::LinearizableAtLeast(..) => self,
+        }
+    }
+
     /// The required revisions.
     pub fn at_least(self) -> impl Iterator<Item = Revision> {
         let (one, other) = match self {
             Self::AtLeast(revision) => (Some(revision), None),
-            Self::AtLeastBoth(one, other) => (Some(one), Some(other)),
+            Self::AtLeastBoth(one, other) | Self::LinearizableAtLeast(one, other) => {
+                (Some(one), Some(other))
+            }
             Self::Local | Self::Linearizable => (None, None),
         };
         one.into_iter().chain(other)

@@ -53,8 +53,8 @@ impl Checked {
         extension(parts)
     }
 
-    fn context(&self, default: Freshness) -> Context {
-        Context { freshness: self.freshness.unwrap_or(default), ..self.cx }
+    fn context(&self) -> Context {
+        Context { freshness: self.freshness.unwrap_or(Freshness::Local), ..self.cx }
     }
 }
 
@@ -71,11 +71,11 @@ impl FromRequestParts<App> for Context {
     type Rejection = HttpProblem;
 
     async fn from_request_parts(parts: &mut Parts, _: &App) -> Result<Self, HttpProblem> {
-        Ok(Checked::of(parts)?.context(Freshness::Local))
+        Ok(Checked::of(parts)?.context())
     }
 }
 
-/// A context whose reads are linearizable, unless the client requested another freshness.
+/// A context whose reads are linearizable, unless the client sent `?consistency=local`.
 pub struct Linearizable(pub Context);
 
 impl Describe for Linearizable {}
@@ -84,7 +84,11 @@ impl FromRequestParts<App> for Linearizable {
     type Rejection = HttpProblem;
 
     async fn from_request_parts(parts: &mut Parts, _: &App) -> Result<Self, HttpProblem> {
-        Ok(Self(Checked::of(parts)?.context(Freshness::Linearizable)))
+        let mut cx = Checked::of(parts)?.context();
+        if !query::has_consistency(&parts.uri) {
+            cx.freshness = cx.freshness.and_linearizable();
+        }
+        Ok(Self(cx))
     }
 }
 
@@ -127,7 +131,7 @@ impl FromRequestParts<App> for WriteContext {
         let checked = Checked::of(parts)?;
         let caller = checked.caller.ok_or_else(HttpProblem::unauthenticated)?;
         let request = checked.request.ok_or_else(idempotency::key_required)?;
-        Ok(Self { cx: checked.context(Freshness::Local), caller, request })
+        Ok(Self { cx: checked.context(), caller, request })
     }
 }
 
@@ -163,7 +167,7 @@ impl FromRequestParts<App> for AnonymousWrite {
         let checked = Checked::of(parts)?;
         let key = idempotency::key_of(&parts.headers)?.map(str::to_owned);
         Ok(Self {
-            cx: checked.context(Freshness::Local),
+            cx: checked.context(),
             app: app.clone(),
             uri: parts.uri.clone(),
             key,

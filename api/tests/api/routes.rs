@@ -495,6 +495,10 @@ async fn readers_choose_the_freshness() {
     assert_eq!(seen(), Some(Freshness::AtLeast(revision)));
     app.send("GET", &path, &["boxoffice-min-revision: 3:99:1"], "").await;
     assert_eq!(seen(), Some(Freshness::AtLeast(Revision { incarnation: 1, ..revision })));
+    for path in [&format!("{path}?consistency=linearizable&"), "/user/ticket?"] {
+        app.user("GET", &format!("{path}min_index=3:99"), "").await;
+        assert_eq!(seen(), Some(Freshness::LinearizableAtLeast(revision, revision)), "{path}");
+    }
     app.user("GET", "/user/ticket?consistency=local", "").await;
     assert_eq!(seen(), Some(Freshness::Local));
 }

@@ -97,3 +97,17 @@ async fn an_unchanged_event_is_not_sent_again() {
         .expect("a response");
     assert_eq!(again.status, 304);
 }
+
+#[tokio::test]
+async fn a_read_can_be_linearizable_and_have_a_minimum_revision() {
+    let event = shop::put_on_sale(&coordinator(), &Terms::free(2)).await;
+    let path = format!("/event/{event}?consistency=linearizable");
+    for client in (1..=3).map(buyer) {
+        let read = async |revision| {
+            let request = client.request("GET", &path).header("Boxoffice-Min-Revision", revision);
+            client.send(request).await.expect("a response")
+        };
+        assert_eq!(read("0:1").await.header("boxoffice-age-ms"), Some("0"));
+        let _ = read("0:1:7").await.problem(410, "revision_gone");
+    }
+}

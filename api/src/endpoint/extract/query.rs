@@ -290,8 +290,8 @@ pub fn check_query(uri: &Uri, known: &[&str]) -> Result<(), HttpProblem> {
     Ok(())
 }
 
-/// The freshness that the client requested with `Boxoffice-Min-Revision` or `?min_index=`, or with
-/// `?consistency=`.
+/// The freshness that the client requested with `Boxoffice-Min-Revision`, `?min_index=` and
+/// `?consistency=`. All of them hold.
 ///
 /// # Errors
 /// 422 if it is not valid.
@@ -304,24 +304,35 @@ pub fn requested_freshness(
     let header =
         headers.get(MIN_REVISION).map(|value| Cow::from(value.to_str().unwrap_or_default()));
     let pointer = if header.is_some() { "Boxoffice-Min-Revision" } else { "?min_index" };
-    if let Some(text) = header.or(min_index) {
-        let freshness = match text.split_once(',') {
-            None => Revision::parse(&text).map(Freshness::AtLeast),
-            Some((one, other)) => Revision::parse(one)
-                .zip(Revision::parse(other))
-                .map(|(one, other)| Freshness::AtLeastBoth(one, other)),
-        };
-        let detail = "must be a Boxoffice-Revision such as 3:81263, or two separated by a comma";
-        return freshness.ok_or_else(|| HttpProblem::field(pointer, "invalid", detail)).map(Some);
-    }
+    let revisions: Option<Vec<Revision>> = header
+        .iter()
+        .chain(&min_index)
+        .flat_map(|text| text.split(','))
+        .map(Revision::parse)
+        .collect();
+    let freshness = match revisions.as_deref() {
+        Some([]) if consistency.is_none() => return Ok(None),
+        Some([]) => Freshness::Local,
+        Some(&[one]) => Freshness::AtLeast(one),
+        Some(&[one, other]) => Freshness::AtLeastBoth(one, other),
+        _ => {
+            let detail =
+                "must be a Boxoffice-Revision such as 3:81263, or two separated by a comma";
+            return Err(HttpProblem::field(pointer, "invalid", detail));
+        }
+    };
     match consistency.as_deref() {
-        None => Ok(None),
-        Some("local") => Ok(Some(Freshness::Local)),
-        Some("linearizable") => Ok(Some(Freshness::Linearizable)),
+        None | Some("local") => Ok(Some(freshness)),
+        Some("linearizable") => Ok(Some(freshness.and_linearizable())),
         Some(_) => {
             Err(HttpProblem::field("?consistency", "invalid", "must be local or linearizable"))
         }
     }
+}
+
+/// Whether the client chose the consistency, so that the route's default does not apply.
+pub fn has_consistency(uri: &Uri) -> bool {
+    pairs(uri.query()).any(|(name, _)| name == "consistency")
 }
 
 #[cfg(test)]

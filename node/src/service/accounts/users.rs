@@ -129,7 +129,7 @@ impl Service {
     ) -> BackendResult<Option<Read<T>>> {
         let select = |AccountState { account, now }| select(account?, now);
         let found = some(self.ask_user(cx, user).account(user).await?.map(select));
-        if found.is_some() || cx.freshness == Freshness::Linearizable {
+        if found.is_some() || cx.freshness.is_linearizable() {
             return Ok(found);
         }
         Ok(some(self.ask_user(linearizable(cx), user).account(user).await?.map(select)))

@@ -61,7 +61,7 @@ impl Service {
         }
 
         let group = self.event_group(id);
-        let may_be_old = cx.freshness != Freshness::Linearizable
+        let may_be_old = !cx.freshness.is_linearizable()
             && cx.freshness.at_least().all(|revision| revision.group != group.0);
         let deadline =
             if may_be_old { cx.deadline.min(Instant::now() + HOLDER_TIME) } else { cx.deadline };

@@ -70,6 +70,9 @@ impl Reads for Service {
         cx: Context,
         events: &[EventId],
     ) -> BackendResult<Vec<EventAvailability>> {
+        if cx.freshness != Freshness::Local {
+            self.fresh(cx, CATALOG).await?;
+        }
         let listed: Vec<(EventId, Currency)> = {
             let catalog = self.replicas.catalog.read();
             let listed = events

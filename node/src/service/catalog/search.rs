@@ -4,8 +4,8 @@ use std::time::Instant;
 
 use boxoffice_api::backend::{
     Availability, BackendResult, Bound, Context, Facet, FacetCounts, FacetValue, Failure,
-    FoundEvent, Freshness, Read, Revision, SaleStage, Search, SearchQuery, SearchResults,
-    Suggestion, SuggestionKind,
+    FoundEvent, Read, Revision, SaleStage, Search, SearchQuery, SearchResults, Suggestion,
+    SuggestionKind,
 };
 use boxoffice_api::wire::Named;
 use boxoffice_cluster_config::groups::CATALOG;
@@ -85,10 +85,10 @@ impl Service {
     /// revision that it reflects at least, and its age in milliseconds.
     async fn fresh_index(&self, cx: Context) -> BackendResult<(Revision, u64)> {
         let (revision, age_ms) = self.fresh(cx, CATALOG).await?;
-        let asked = match cx.freshness {
-            Freshness::Linearizable => Some(revision.index),
-            Freshness::AtLeast(asked) if asked.group == CATALOG.0 => Some(asked.index),
-            _ => None,
+        let asked = if cx.freshness.is_linearizable() {
+            Some(revision.index)
+        } else {
+            cx.freshness.at_least().filter(|one| one.group == CATALOG.0).map(|one| one.index).max()
         };
         if let Some(index) = asked {
             // The entry may not concern searches. Then the indexer was not notified of it.

@@ -74,9 +74,9 @@ fn from_wire((incarnation, group, index): WireRevision) -> Revision {
     Revision { incarnation, group, index }
 }
 
-/// The milliseconds that are left, the revisions that are needed (`None` = linearizable), and the
-/// tag of the request.
-type WireContext = (u64, Option<Vec<WireRevision>>, [u64; 2]);
+/// The milliseconds that are left, the revisions that are needed, whether reads are linearizable,
+/// and the tag of the request.
+type WireContext = (u64, Vec<WireRevision>, bool, [u64; 2]);
 
 /// The failures that queries have.
 #[derive(Encode, Decode)]
@@ -153,9 +153,9 @@ impl Ask<'_> {
     ) -> BackendResult<R> {
         let Self { service, cx, group, node } = self;
         let left_ms = cx.deadline.saturating_duration_since(Instant::now()).as_millis() as u64;
-        let revisions = (cx.freshness != Freshness::Linearizable)
-            .then(|| cx.freshness.at_least().map(to_wire).collect());
-        let context: WireContext = (left_ms, revisions, cx.request.halves());
+        let revisions = cx.freshness.at_least().map(to_wire).collect();
+        let context: WireContext =
+            (left_ms, revisions, cx.freshness.is_linearizable(), cx.request.halves());
         let request = [encode(&(number, context)), encode(&arguments)].concat();
         let lost = || if once { Failure::Unknown } else { Failure::NoQuorum(1000) };
         let Answer { first, more } = match service
@@ -184,19 +184,19 @@ pub struct Query<'a> {
 /// Decodes the start of a query.
 pub fn open(request: &[u8]) -> Option<Query<'_>> {
     let mut decoder = minicbor::Decoder::new(request);
-    let (number, (left_ms, revisions, [high, low])): (u16, WireContext) = decoder.decode().ok()?;
-    let freshness = match revisions.as_deref() {
-        None => Freshness::Linearizable,
-        Some([]) => Freshness::Local,
-        Some([one]) => Freshness::AtLeast(from_wire(*one)),
-        Some([one, other, ..]) => Freshness::AtLeastBoth(from_wire(*one), from_wire(*other)),
+    let (number, (left_ms, revisions, is_linearizable, [high, low])): (u16, WireContext) =
+        decoder.decode().ok()?;
+    let freshness = match revisions.as_slice() {
+        [] => Freshness::Local,
+        [one] => Freshness::AtLeast(from_wire(*one)),
+        [one, other, ..] => Freshness::AtLeastBoth(from_wire(*one), from_wire(*other)),
     };
     let left = Duration::from_millis(left_ms);
     let deadline =
         Instant::now().checked_add(left.saturating_sub(RESPONSE_MARGIN).max(left / 2))?;
     let cx = Context {
         deadline,
-        freshness,
+        freshness: if is_linearizable { freshness.and_linearizable() } else { freshness },
         from: None,
         request: RequestTag::from_halves(high, low),
         grant: None,
