@@ -7,6 +7,7 @@ use boxoffice_ledger::ids::{
     EventId, HoldId, MediaHash, OrderId, PerformerId, PersonId, TicketId, UserId, VenueId,
 };
 use boxoffice_ledger::model::change::ChangeId;
+use boxoffice_ledger::money::Currency;
 
 use crate::auth::Tokens;
 use crate::auth::api_key;
@@ -27,7 +28,7 @@ const NOW_US: u64 = 1_790_000_000_000_000;
 fn policy(body: &[u8]) -> bool {
     let Ok(body) = json::parse::<PricePolicyBody>(body) else { return false };
     let mut check = Check::default();
-    let _ = body.policy(&mut check, "/policy", Some(1000));
+    let _ = body.policy(&mut check, "/policy", Some(1000), Currency::NONE);
     check.done().is_ok()
 }
 

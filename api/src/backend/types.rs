@@ -263,6 +263,17 @@ pub struct Problem {
     pub detail: String,
 }
 
+impl Problem {
+    /// The problem with the amount at `pointer`, if it names another currency than the event has.
+    pub fn of_currency(pointer: &str, given: Option<Currency>, of_event: Currency) -> Option<Self> {
+        given.filter(|given| ![*given, Currency::NONE].contains(&of_event)).map(|_| Self {
+            pointer: format!("{pointer}/currency"),
+            code: "mixed_currency",
+            detail: format!("must be {}, the event's currency", of_event.code()),
+        })
+    }
+}
+
 /// The result of a call.
 pub type BackendResult<T> = Result<T, Failure>;
 

@@ -2,6 +2,7 @@
 //! again.
 
 use boxoffice_ledger::model::pricing::{Inputs, Policy, PriceCause, PriceChange, Trail};
+use boxoffice_ledger::money::Currency;
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -167,7 +168,7 @@ impl Client {
 
 fn policy(body: &PricePolicyBody) -> Result<Policy, ClientError> {
     let mut check = Check::default();
-    let policy = body.policy(&mut check, "", None);
+    let policy = body.policy(&mut check, "", None, Currency::NONE);
     match check.found() {
         Ok(()) => Ok(policy),
         Err(problems) => {

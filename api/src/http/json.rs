@@ -1,10 +1,10 @@
 //! The JSON that several resources share, and the parser of request bodies. The types of one
 //! resource are in its file in `route/`. The ledger's own types are never serialized.
 
+mod amount;
 mod blanks;
 mod price;
 mod request;
-mod total;
 
 use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex};
 use boxoffice_ledger::money::Currency;
@@ -17,10 +17,10 @@ use strum::VariantNames;
 use crate::layout::PriceList;
 
 pub use crate::wire::{LINE, MoneyOut, Named, Rfc3339, Text, money};
+pub use amount::*;
 pub use blanks::*;
 pub use price::*;
 pub use request::*;
-pub use total::*;
 
 /// An amount with its currency, as a JSON value.
 pub fn money_value(amount: u64, currency: Currency) -> Value {

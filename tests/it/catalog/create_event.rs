@@ -138,3 +138,33 @@ async fn an_event_has_details_for_its_page() {
         "Quay 1"
     );
 }
+
+#[tokio::test]
+async fn money_can_be_sent_as_it_was_read() {
+    let staff = coordinator();
+    let event = shop::put_on_sale(&staff, &Terms::free(2).priced(500)).await;
+    let price = staff.get(&format!("/event/{event}")).await.expect(200)["prices"][0].take();
+    let copy = async |money: &Value| {
+        let body = json!({
+            "copy_of": event,
+            "starts_at": "2031-06-01T19:30:00Z",
+            "prices": [money],
+            "pricing": [{"type": "tiers", "tiers": [{"price": money}]}],
+            "refunds": {"keep_fixed": money},
+            "ticket_types": [{"name": "Child", "amount": money}],
+            "draft": true,
+        });
+        staff.post("/event", &body).await
+    };
+    let made = copy(&price).await.expect(201);
+    for read in [&made["prices"][0], &made["refunds"]["keep_fixed"], &made["ticket_types"][0]] {
+        assert_eq!(read["amount"], 500);
+    }
+
+    let dollars = copy(&json!({"amount": 500, "currency": "USD"})).await;
+    assert_eq!(dollars.text.matches("mixed_currency").count(), 4, "{}", dollars.text);
+    for field in ["decimals", "level"] {
+        let wrong = json!({"amount": 500, "currency": "EUR", field: 1});
+        let _ = copy(&wrong).await.problem(422, "validation_failed");
+    }
+}

@@ -2,6 +2,7 @@
 
 use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId, TicketId};
 use boxoffice_ledger::model::orders::{DisputeState, Takings};
+use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::states::{AttemptState, RefundState};
 use schemars::JsonSchema;
@@ -80,6 +81,8 @@ pub struct RefundInput {
     pub tickets: Vec<TicketId>,
     /// The amount to refund, in minor units. For staff only.
     pub amount: Option<u64>,
+    /// The currency of `amount`, if the caller named it.
+    pub currency: Option<Currency>,
     pub reason: String,
     /// Whether the seats are taken off sale instead of being put back on sale. For staff only.
     pub block: bool,

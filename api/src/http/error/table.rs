@@ -97,7 +97,7 @@ const fn entry(
 #[rustfmt::skip]
 static TABLE: &[Entry] = &[
     entry(Code::MalformedRequest, "malformed_request", 400, "Malformed request", false,
-        "The path, the query, a header or the JSON body is malformed. detail says which and where."),
+        "The path, the query, a header or the JSON body is malformed. detail says where."),
     entry(Code::IdempotencyKeyRequired, "idempotency_key_required", 400,
         "Idempotency-Key header missing", false,
         "Send an Idempotency-Key header of 1 to 255 printable ASCII characters. Use a new key for \

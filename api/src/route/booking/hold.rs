@@ -33,7 +33,7 @@ use crate::http::error::Code::{
 };
 use crate::http::error::HttpProblem;
 use crate::http::json::{
-    AreaRef, MoneyOut, Named, PlacesBody, Rfc3339, SeatRef, Text, TotalBody, money,
+    AmountBody, AreaRef, MoneyOut, Named, PlacesBody, Rfc3339, SeatRef, Text, money,
 };
 use crate::http::refusal::{from_failure, promo_refused};
 use crate::layout::PriceList;
@@ -322,7 +322,9 @@ fn choice(
                 .section
                 .as_ref()
                 .and_then(|section| resolve_section(&mut check, layout, section)),
-            max_price: best.max_price,
+            max_price: best
+                .max_price
+                .map(|price| price.checked(&mut check, "/best/max_price", price_list.currency)),
             split: best.split,
             accessible: best.accessible,
         },
@@ -331,17 +333,11 @@ fn choice(
             areas: resolve_areas(&mut check, layout, body.areas.as_deref().unwrap_or_default()),
         },
     };
-    if let Some(currency) = body.expect_total.as_ref().and_then(|total| total.currency.as_deref())
-        && currency != price_list.currency.code()
-    {
-        check.add_problem(
-            "/expect_total/currency",
-            "mixed_currency",
-            format!("must be {}, the event's currency", price_list.currency.code()),
-        );
-    }
+    let total = body
+        .expect_total
+        .map(|total| total.checked(&mut check, "/expect_total", price_list.currency));
     check.done()?;
-    Ok((choice, body.expect_total.as_ref().map(|total| total.amount)))
+    Ok((choice, total))
 }
 
 /// Body of `POST /event/{id}/hold`.
@@ -355,7 +351,7 @@ struct HoldBody {
     /// Request the best available seats instead of specific ones.
     best: Option<BestBody>,
     /// The total that the buyer saw. The request is refused if the total is higher now.
-    expect_total: Option<TotalBody>,
+    expect_total: Option<AmountBody>,
     /// A promo code.
     promo: Option<String>,
     /// The `sale_round` that the buyer saw with the event or its seats. Holds that name it are
@@ -392,7 +388,7 @@ struct BestBody {
     /// Only seats in this section.
     section: Option<AreaRef>,
     /// Highest price of a seat, in minor units.
-    max_price: Option<u64>,
+    max_price: Option<AmountBody>,
     /// Whether the party may be split.
     #[serde(default)]
     split: bool,
@@ -538,7 +534,7 @@ mod tests {
             body.seats.unwrap(),
             [SeatRef::Index(SeatIndex(3)), SeatRef::Label("A-1-2".into())]
         );
-        assert_eq!(body.expect_total, Some(TotalBody { amount: 5, currency: Some("EUR".into()) }));
+        assert_eq!(body.expect_total.unwrap().amount, 5);
         assert!(parse::<HoldBody>(b"").unwrap().seats.is_none());
     }
 

@@ -23,7 +23,7 @@ use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::http::check::Check;
 use crate::http::error::Code::{FieldFrozen, InvalidSaleTransition};
 use crate::http::error::HttpProblem;
-use crate::http::json::{AreaRef, MoneyOut, PricePolicyOut, Rfc3339, Text, money};
+use crate::http::json::{AmountBody, AreaRef, MoneyOut, PricePolicyOut, Rfc3339, Text, money};
 use crate::state::App;
 use crate::wire::CurrencyCode;
 use crate::wire::decimals;
@@ -78,25 +78,28 @@ async fn change(
     Path(event): Path<EventId>,
     Json(body): Json<PricePatchBody>,
 ) -> JsonResult<PricesOut<'static>> {
+    let prices = app
+        .backend
+        .prices(Context { freshness: Freshness::Linearizable, ..write.cx }, event)
+        .await?
+        .value;
     let mut check = Check::default();
-    check.range("/price", body.price.unwrap_or(0), 0, PRICE_MAX);
-    let policy =
-        body.policy.as_ref().map(|policy| policy.policy(&mut check, "/policy", body.price));
+    let price = body.price.map(|price| price.checked(&mut check, "/price", prices.currency));
+    check.range("/price", price.unwrap_or(0), 0, PRICE_MAX);
+    let policy = body
+        .policy
+        .as_ref()
+        .map(|policy| policy.policy(&mut check, "/policy", price, prices.currency));
     if policy.is_none() && body.price.is_none() {
         check.add_problem("/price", "missing", "one of price and policy is required");
     }
 
     let reason = check.line("/reason", &body.reason, REASON_CHARS_MAX);
     check.done()?;
-    let prices = app
-        .backend
-        .prices(Context { freshness: Freshness::Linearizable, ..write.cx }, event)
-        .await?
-        .value;
     let level = level(&body.level, prices.levels.iter().map(|(name, _)| name))?;
     let current = prices.levels.get(usize::from(level.0)).map(|(_, view)| view.policy.clone());
     let policy = policy.or(current).unwrap_or_default();
-    if let Some(InvalidField { detail, .. }) = policy.invalid_field(body.price) {
+    if let Some(InvalidField { detail, .. }) = policy.invalid_field(price) {
         return Err(HttpProblem::field(
             "/price",
             "conflict",
@@ -106,7 +109,7 @@ async fn change(
 
     let done = app
         .backend
-        .set_price_policy(write, event, PolicyChange { level, policy, price: body.price, reason })
+        .set_price_policy(write, event, PolicyChange { level, policy, price, reason })
         .await?;
     Ok(JsonResponse::written(&done, PricesOut::new(&done.value).at(done.revision)))
 }
@@ -118,12 +121,15 @@ async fn preview(
     Path(event): Path<EventId>,
     Json(body): Json<PricePreviewBody>,
 ) -> JsonResult<PricePreviewOut> {
-    let mut check = Check::default();
-    let policy = body.policy.as_ref().map(|policy| policy.policy(&mut check, "/policy", None));
-    let sales = sales(&mut check, &body);
-    check.done()?;
     let found = app.backend.event(cx, Some(caller), event).await?;
     let terms = &found.value.event.terms;
+    let mut check = Check::default();
+    let policy = body
+        .policy
+        .as_ref()
+        .map(|policy| policy.policy(&mut check, "/policy", None, terms.currency));
+    let sales = sales(&mut check, &body);
+    check.done()?;
     let layout = app.price_lists.layout(&*app.backend, cx, found.value.event.plan).await?;
     let level = level(&body.level, layout.plan().levels.iter().map(|level| &level.name))?;
     let at = usize::from(level.0);
@@ -184,7 +190,12 @@ fn level<'a>(asked: &AreaRef, names: impl Iterator<Item = &'a String>) -> HttpRe
 
 /// The policies in a request, one per price level. Levels past the end of the list are fixed. The
 /// result is empty if all levels are.
-pub fn policies(check: &mut Check, bodies: &[PricePolicyBody], prices: &[u64]) -> Vec<Policy> {
+pub fn policies(
+    check: &mut Check,
+    bodies: &[PricePolicyBody],
+    prices: &[u64],
+    currency: Currency,
+) -> Vec<Policy> {
     if bodies.len() > prices.len() {
         let detail = format!(
             "must contain at most one policy for each of the plan's {} levels",
@@ -196,7 +207,7 @@ pub fn policies(check: &mut Check, bodies: &[PricePolicyBody], prices: &[u64]) -
     let listed = bodies.iter().zip(prices).enumerate();
     let mut policies: Vec<Policy> = listed
         .map(|(level, (body, &price))| {
-            body.policy(check, &format!("/pricing/{level}"), Some(price))
+            body.policy(check, &format!("/pricing/{level}"), Some(price), currency)
         })
         .collect();
     if policies.iter().all(|policy| *policy == Policy::Fixed) {
@@ -217,13 +228,10 @@ pub struct PricePolicyBody {
     tiers: Option<Vec<TierBody>>,
     #[schemars(length(min = 1, max = CURVE_POINTS_MAX))]
     curve: Option<Vec<CurvePointBody>>,
-    #[schemars(range(min = 1, max = PRICE_MAX))]
-    pub floor: Option<u64>,
-    #[schemars(range(min = 1, max = PRICE_MAX))]
-    pub ceiling: Option<u64>,
+    floor: Option<AmountBody>,
+    ceiling: Option<AmountBody>,
     /// Largest price change in one step, in minor units; by default, a twentieth of the ceiling.
-    #[schemars(range(min = 1, max = PRICE_MAX))]
-    pub step_max: Option<u64>,
+    step_max: Option<AmountBody>,
     /// Shortest time between two steps, in seconds; by default, five minutes.
     #[schemars(range(min = 1, max = 604_800))]
     pub interval_s: Option<u64>,
@@ -242,8 +250,7 @@ pub struct PricePolicyBody {
 struct TierBody {
     #[schemars(range(min = 1))]
     places: Option<u32>,
-    #[schemars(range(max = PRICE_MAX))]
-    price: u64,
+    price: AmountBody,
 }
 
 /// The share of places that should be sold by a certain time.
@@ -262,8 +269,7 @@ struct CurvePointBody {
 struct PricePatchBody {
     level: AreaRef,
     /// The price from now on, in minor units.
-    #[schemars(range(max = PRICE_MAX))]
-    price: Option<u64>,
+    price: Option<AmountBody>,
     /// By default, the current one.
     policy: Option<PricePolicyBody>,
     #[schemars(length(min = 1, max = REASON_CHARS_MAX))]
@@ -294,13 +300,27 @@ struct SalePointBody {
 impl PricePolicyBody {
     /// Converts the policy and checks it. `pointer` is its position in the body. If `price` is
     /// given, the policy must also be able to start at that price.
-    pub fn policy(&self, check: &mut Check, pointer: &str, price: Option<u64>) -> Policy {
+    pub fn policy(
+        &self,
+        check: &mut Check,
+        pointer: &str,
+        price: Option<u64>,
+        currency: Currency,
+    ) -> Policy {
         let policy = match self.kind.as_str() {
             "fixed" => Policy::Fixed,
             "tiers" => {
-                Policy::Tiers(self.tiers.iter().flatten().map(|tier| self.tier(tier)).collect())
+                let tiers = self.tiers.iter().flatten().enumerate().map(|(at, tier)| Tier {
+                    places: tier.places.unwrap_or(0),
+                    price: tier.price.checked(
+                        check,
+                        &format!("{pointer}/tiers/{at}/price"),
+                        currency,
+                    ),
+                });
+                Policy::Tiers(tiers.collect())
             }
-            "demand" => Policy::Demand(self.demand(check, pointer)),
+            "demand" => Policy::Demand(self.demand(check, pointer, currency)),
             _ => {
                 check.add_problem(
                     format!("{pointer}/type"),
@@ -330,20 +350,22 @@ impl PricePolicyBody {
         policy
     }
 
-    fn tier(&self, tier: &TierBody) -> Tier {
-        Tier { places: tier.places.unwrap_or(0), price: tier.price }
-    }
-
     fn has_demand(&self) -> bool {
-        let amounts = self.floor.or(self.ceiling).or(self.step_max).or(self.interval_s);
+        let amounts = self.floor.or(self.ceiling).or(self.step_max);
         self.curve.is_some()
             || amounts.is_some()
+            || self.interval_s.is_some()
             || self.gain_bps.is_some()
             || self.band_bps.is_some()
     }
 
-    fn demand(&self, check: &mut Check, pointer: &str) -> Demand {
-        let ceiling = self.ceiling.unwrap_or(0);
+    fn demand(&self, check: &mut Check, pointer: &str, currency: Currency) -> Demand {
+        let mut amount = |name: &str, given: Option<AmountBody>| {
+            Some(given?.checked(check, &format!("{pointer}/{name}"), currency))
+        };
+        let floor = amount("floor", self.floor).unwrap_or(0);
+        let ceiling = amount("ceiling", self.ceiling).unwrap_or(0);
+        let step_max = amount("step_max", self.step_max);
         let points = self.curve.iter().flatten().take(CURVE_POINTS_MAX + 1).enumerate();
         let curve = points.map(|(place, point)| CurvePoint {
             at: check.timestamp(&format!("{pointer}/curve/{place}/at"), &point.at),
@@ -351,9 +373,9 @@ impl PricePolicyBody {
         });
         Demand {
             curve: curve.collect(),
-            floor: self.floor.unwrap_or(0),
+            floor,
             ceiling,
-            step_max: self.step_max.unwrap_or((ceiling / 20).max(1)),
+            step_max: step_max.unwrap_or((ceiling / 20).max(1)),
             interval: Millis::from_secs(self.interval_s.unwrap_or(INTERVAL_S)),
             gain_bps: self.gain_bps.unwrap_or(GAIN),
             band_bps: self.band_bps.unwrap_or(BAND),

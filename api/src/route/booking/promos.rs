@@ -6,7 +6,6 @@ use boxoffice_ledger::limits::PRICE_MAX;
 use boxoffice_ledger::model::promos::{
     ALLOCATION_CHARS_MAX, BPS_MAX, Discount, PromoAction, PromoTerms, normalize,
 };
-use boxoffice_ledger::money::Currency;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -17,7 +16,7 @@ use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::http::check::Check;
 use crate::http::error::Code::WrongState;
-use crate::http::json::{ListOut, MoneyOut, Rfc3339, TotalBody, clearable, money, nullable};
+use crate::http::json::{AmountBody, ListOut, MoneyOut, Rfc3339, clearable, money, nullable};
 use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {
@@ -85,10 +84,10 @@ async fn create(
     let (code, terms) = terms(&body)?;
     let price_list = app.price_lists.of_event(&*app.backend, write.cx, event).await?;
     let mut check = Check::default();
-    let amounts = [("/amount", &body.amount), ("/budget", &body.budget)]
-        .map(|(pointer, amount)| currency(&mut check, price_list.currency, pointer, amount));
+    let amounts = [("/amount", body.amount), ("/budget", body.budget)]
+        .map(|(pointer, amount)| Some(amount?.checked(&mut check, pointer, price_list.currency)));
     check.done()?;
-    let currency = amounts.contains(&true).then_some(price_list.currency);
+    let currency = amounts.iter().any(Option::is_some).then_some(price_list.currency);
     let action = PromoAction::Create { code, terms, currency };
     let done = app.backend.put_promo(write, event, action).await?;
     let code: String = form_urlencoded::byte_serialize(done.value.code.as_bytes()).collect();
@@ -149,7 +148,9 @@ async fn change(
         until: time("/until", &body.until).unwrap_or(known.terms.until),
         ..known.terms.clone()
     };
-    currency(&mut check, known.currency, "/budget", &body.budget.flatten());
+    if let Some(budget) = body.budget.flatten() {
+        budget.checked(&mut check, "/budget", known.currency);
+    }
     check.done()?;
     let action = PromoAction::Change {
         code,
@@ -222,24 +223,6 @@ fn terms(body: &PromoBody) -> HttpResult<(String, PromoTerms)> {
     Ok((code, terms))
 }
 
-/// Whether there is an amount; its currency must be the event's.
-fn currency(
-    check: &mut Check,
-    of_event: Currency,
-    pointer: &str,
-    amount: &Option<TotalBody>,
-) -> bool {
-    let given = amount.as_ref().and_then(|amount| amount.currency.as_deref());
-    if given.is_some_and(|given| given != of_event.code()) {
-        check.add_problem(
-            format!("{pointer}/currency"),
-            "mixed_currency",
-            format!("must be {}, the event's currency", of_event.code()),
-        );
-    }
-    amount.is_some()
-}
-
 /// Body of `POST /event/{id}/promo`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -248,7 +231,7 @@ struct PromoBody {
     code: String,
     #[schemars(range(min = 1, max = 10_000))]
     percent_bps: Option<u32>,
-    amount: Option<TotalBody>,
+    amount: Option<AmountBody>,
     #[schemars(length(max = ALLOCATION_CHARS_MAX))]
     allocation: Option<String>,
     /// Most orders with the code.
@@ -259,7 +242,7 @@ struct PromoBody {
     tickets_max: Option<u32>,
     #[schemars(range(min = 1))]
     per_user_max: Option<u32>,
-    budget: Option<TotalBody>,
+    budget: Option<AmountBody>,
     #[schemars(with = "Option<Rfc3339>")]
     from: Option<String>,
     #[schemars(with = "Option<Rfc3339>")]
@@ -282,7 +265,7 @@ struct PromoPatchBody {
     per_user_max: Option<Option<u32>>,
     #[serde(default, deserialize_with = "nullable")]
     #[schemars(transform = clearable)]
-    budget: Option<Option<TotalBody>>,
+    budget: Option<Option<AmountBody>>,
     #[serde(default, deserialize_with = "nullable")]
     #[schemars(transform = clearable, with = "Option<Rfc3339>")]
     from: Option<Option<String>>,

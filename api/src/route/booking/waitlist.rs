@@ -21,7 +21,7 @@ use crate::http::error::Code::{
     SaleNotOpen, WrongState,
 };
 use crate::http::error::HttpProblem;
-use crate::http::json::{self, ListOut, Text};
+use crate::http::json::{self, AmountBody, ListOut, Text};
 use crate::layout::PriceList;
 use crate::route::queue::pass::PassHeader;
 use crate::state::App;
@@ -92,6 +92,8 @@ async fn join(
 ) -> JsonResult<WaitlistEntryOut<'static>> {
     let mut check = Check::default();
     check.range("/quantity", quantity.into(), 1, app.config.seats_per_hold_max as u64);
+    let names = app.price_lists.of_event(&*app.backend, write.cx, event).await?;
+    let max_price = max_price.map(|price| price.checked(&mut check, "/max_price", names.currency));
     check.done()?;
     let WriteContext { cx, caller, .. } = write;
     let person =
@@ -109,8 +111,7 @@ async fn join(
         .backend
         .join_waitlist(WriteContext { cx: buyer_context(&app, cx), ..write }, event, input)
         .await?;
-    let names = app.price_lists.of_event(&*app.backend, write.cx, event).await.ok();
-    Ok(JsonResponse::written(&done, WaitlistEntryOut::new(event, &done.value, names.as_deref())))
+    Ok(JsonResponse::written(&done, WaitlistEntryOut::new(event, &done.value, Some(&names))))
 }
 
 /// The `opened_before` that a caller without a pass must meet. The list must take nobody whom the
@@ -190,7 +191,7 @@ struct WaitlistBody {
     #[schemars(range(min = 1))]
     quantity: u32,
     /// Highest price of a seat, in minor units.
-    max_price: Option<u64>,
+    max_price: Option<AmountBody>,
 }
 
 /// An entry in the waiting list of an event.

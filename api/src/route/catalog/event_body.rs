@@ -30,7 +30,7 @@ use crate::backend::{EventInput, PerformerRef, WriteContext};
 use crate::config::HOLD_TTL_S_MIN;
 use crate::endpoint::response::HttpResult;
 use crate::http::check::{Check, SERIES, email};
-use crate::http::json::{LINE, Named, Text, clearable, nullable};
+use crate::http::json::{AmountBody, LINE, Named, Text, clearable, nullable};
 use crate::route::booking::price_policy::{PricePolicyBody, policies};
 use crate::state::App;
 use terms::{
@@ -144,11 +144,11 @@ pub struct EventBody {
 #[serde(untagged)]
 enum PricesBody {
     /// For all levels.
-    Single(u64),
+    Single(AmountBody),
     /// By level index.
-    ByIndex(Vec<u64>),
+    ByIndex(#[schemars(length(min = 1))] Vec<AmountBody>),
     /// By level name.
-    ByName(BTreeMap<String, u64>),
+    ByName(BTreeMap<String, AmountBody>),
     /// Anything else, such as 25.5. It is reported together with the other invalid values.
     #[schemars(skip)]
     Invalid(IgnoredAny),
@@ -390,7 +390,7 @@ impl EventBody {
         let Some(plan) = plan else { return };
         let has_other_levels = terms.prices.len() != plan.levels.len();
         match (&self.prices, terms.prices.first()) {
-            (Some(body), _) => terms.prices = body.by_level(check, plan),
+            (Some(body), _) => terms.prices = body.by_level(check, plan, terms.currency),
             (None, Some(&price))
                 if has_other_levels && terms.prices.iter().all(|other| *other == price) =>
             {
@@ -407,7 +407,7 @@ impl EventBody {
             return;
         }
         if let Some(bodies) = &self.pricing {
-            terms.pricing = policies(check, bodies, &terms.prices);
+            terms.pricing = policies(check, bodies, &terms.prices, terms.currency);
         } else if let Some(InvalidField { pointer, detail }) =
             invalid_policies_field(&terms.pricing, &terms.prices)
         {
@@ -417,7 +417,7 @@ impl EventBody {
 }
 
 impl PricesBody {
-    fn by_level(&self, check: &mut Check, plan: &Plan) -> Vec<u64> {
+    fn by_level(&self, check: &mut Check, plan: &Plan, currency: Currency) -> Vec<u64> {
         let levels = &plan.levels;
         let prices = match self {
             Self::Invalid(_) => {
@@ -426,8 +426,10 @@ impl PricesBody {
                 check.add_problem("/prices", "wrong_type", detail);
                 vec![0; levels.len()]
             }
-            Self::Single(price) => vec![*price; levels.len()],
-            Self::ByIndex(prices) if prices.len() == 1 => prices.repeat(levels.len()),
+            Self::Single(price) => vec![price.checked(check, "/prices", currency); levels.len()],
+            Self::ByIndex(prices) if prices.len() == 1 && prices[0].level.is_none() => {
+                vec![prices[0].checked(check, "/prices/0", currency); levels.len()]
+            }
             Self::ByIndex(prices) => {
                 if prices.len() != levels.len() {
                     let detail = format!(
@@ -436,14 +438,30 @@ impl PricesBody {
                     );
                     check.add_problem("/prices", "wrong_length", detail);
                 }
-                prices.clone()
+                let checked = prices.iter().enumerate().map(|(at, price)| {
+                    let pointer = format!("/prices/{at}");
+                    if price.level.is_some_and(|level| usize::from(level) != at) {
+                        check.add_problem(
+                            &pointer,
+                            "invalid",
+                            "must be in the order of the levels",
+                        );
+                    }
+                    price.checked(check, &pointer, currency)
+                });
+                checked.collect()
             }
             Self::ByName(prices) => {
-                for name in
-                    prices.keys().filter(|name| !levels.iter().any(|level| level.name == **name))
-                {
+                for (name, price) in prices {
                     let pointer = format!("/prices/{}", name.replace('~', "~0").replace('/', "~1"));
-                    check.add_problem(pointer, "no_such_level", "the plan has no such price level");
+                    price.checked(check, &pointer, currency);
+                    if !levels.iter().any(|level| level.name == *name) {
+                        check.add_problem(
+                            pointer,
+                            "no_such_level",
+                            "the plan has no such price level",
+                        );
+                    }
                 }
                 for level in levels.iter().filter(|level| !prices.contains_key(&level.name)) {
                     check.add_problem(
@@ -452,7 +470,10 @@ impl PricesBody {
                         format!("has no price for the level {:?}", level.name),
                     );
                 }
-                levels.iter().map(|level| prices.get(&level.name).copied().unwrap_or(0)).collect()
+                levels
+                    .iter()
+                    .map(|level| prices.get(&level.name).map_or(0, |price| price.amount))
+                    .collect()
             }
         };
         if prices.iter().any(|&price| price > PRICE_MAX) {

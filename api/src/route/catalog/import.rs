@@ -9,6 +9,7 @@ use boxoffice_ledger::limits::{
     DESCRIPTION_CHARS_MAX, EVENT_DURATION_MAX, LABEL_CHARS_MAX, NAME_CHARS_MAX, PERFORMERS_MAX,
     PRICE_MAX,
 };
+use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::time::{Millis, Timestamp};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -23,7 +24,7 @@ use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{BodyKind, COORDINATOR, EVENTS, Routes};
 use crate::http::check::Check;
 use crate::http::error::HttpProblem;
-use crate::http::json::Text;
+use crate::http::json::{AmountBody, Text};
 use crate::state::App;
 use file::{FileQuery, SkippedEntryOut, Upload};
 
@@ -133,7 +134,8 @@ fn item(body: ImportEventBody, repeated: bool, now: Timestamp) -> Result<ImportI
     }
 
     let currency = check.currency("/currency", &body.currency);
-    check.range("/price", body.price, 0, PRICE_MAX);
+    let price = body.price.checked(&mut check, "/price", currency.unwrap_or(Currency::NONE));
+    check.range("/price", price, 0, PRICE_MAX);
     check.range(
         "/per_user_limit",
         u64::from(body.per_user_limit.unwrap_or(0)),
@@ -184,7 +186,7 @@ fn item(body: ImportEventBody, repeated: bool, now: Timestamp) -> Result<ImportI
         duration,
         // An invalid currency was refused above.
         currency: currency.ok_or_else(Vec::new)?,
-        price: body.price,
+        price,
         per_user_limit: body.per_user_limit.unwrap_or(PER_USER),
     })
 }
@@ -266,7 +268,7 @@ struct ImportEventBody {
     /// ISO 4217 code.
     currency: String,
     /// Price of every place, in minor units.
-    price: u64,
+    price: AmountBody,
     /// Most tickets per user; 0 = no limit.
     per_user_limit: Option<u32>,
 }

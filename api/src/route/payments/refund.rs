@@ -15,7 +15,7 @@ use crate::endpoint::response::{JsonResponse, JsonResult};
 use crate::endpoint::{BOOK, COORDINATOR, EVENTS, GUEST, Routes, TICKETS};
 use crate::http::check::Check;
 use crate::http::error::Code::{PaymentInProgress, PaymentsUnavailable, WrongState};
-use crate::http::json::{LINE, Text};
+use crate::http::json::{AmountBody, LINE, Text};
 use crate::state::{App, AppState};
 
 /// Most tickets in one refund.
@@ -126,7 +126,9 @@ async fn refund_order(
     let mut check = Check::default();
     let named = body.tickets.unwrap_or_default();
     let tickets = tickets_of(order, &mut check, "/tickets", &named);
-    if body.amount == Some(0) {
+    let amount = body.amount.map(|given| given.amount);
+    let currency = body.amount.and_then(|given| given.currency);
+    if amount == Some(0) {
         check.add_problem("/amount", "out_of_range", "must be at least 1 minor unit");
     }
 
@@ -149,7 +151,7 @@ async fn refund_order(
         &app,
         write,
         order,
-        RefundInput { tickets, amount: body.amount, reason, block, paid_elsewhere, staff: false },
+        RefundInput { tickets, amount, currency, reason, block, paid_elsewhere, staff: false },
     )
     .await
 }
@@ -215,8 +217,7 @@ async fn refund(
 struct RefundBody {
     #[schemars(with = "Option<Vec<Text<TicketId>>>", length(min = 1, max = REFUND_TICKETS_MAX))]
     tickets: Option<Vec<String>>,
-    #[schemars(range(min = 1))]
-    amount: Option<u64>,
+    amount: Option<AmountBody>,
     #[schemars(length(max = REASON_CHARS_MAX))]
     reason: Option<String>,
     block: Option<bool>,

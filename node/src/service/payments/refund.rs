@@ -7,7 +7,7 @@
 //! overlap.
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, Failure, Freshness, OrderOptions, Read, RefundInput,
+    BackendResult, Caller, Context, Failure, Freshness, OrderOptions, Problem, Read, RefundInput,
     RefundView, Refunds, WriteContext, Written,
 };
 use boxoffice_api::wire::{Named, money};
@@ -94,6 +94,9 @@ impl Refunds for Service {
         let WriteContext { cx, caller, request } = write;
         let (FoundOrder { event, currency, order: known }, actor) =
             self.order_to_refund(cx, caller, order, &input).await?;
+        if let Some(problem) = Problem::of_currency("/amount", input.currency, currency) {
+            return Err(Failure::Invalid(vec![problem]));
+        }
         let refund = refund_of(request, event);
         let command = SeatCommand::Payment(if input.paid_elsewhere {
             PaymentCommand::PaidElsewhere {

@@ -8,13 +8,14 @@ use boxoffice_ledger::model::ticket_types::{
     GATE_NOTE_CHARS_MAX, TYPE_NAME_CHARS_MAX, TYPES_MAX, TicketType, TypePrice,
 };
 use boxoffice_ledger::model::tickets::{DOORS_MAX, EntryTerms, Reentry};
+use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::time::{Millis, Timestamp};
 use schemars::JsonSchema;
 use serde::Deserialize;
 
 use super::EventBody;
 use crate::http::check::Check;
-use crate::http::json::{LINE, Named, clearable, nullable};
+use crate::http::json::{AmountBody, LINE, Named, clearable, nullable};
 
 /// Default limit of tickets per user.
 pub const PER_USER: u32 = 8;
@@ -73,8 +74,7 @@ pub struct RefundPolicyBody {
     until_hours_before: Option<Option<u64>>,
     #[schemars(range(max = BPS))]
     keep_bps: Option<u32>,
-    #[schemars(range(max = PRICE_MAX))]
-    keep_fixed: Option<u64>,
+    keep_fixed: Option<AmountBody>,
 }
 
 /// A ticket type. It needs `percent_bps` or `amount`.
@@ -89,8 +89,7 @@ pub struct TicketTypeBody {
     percent_bps: Option<u32>,
     /// A fixed price in minor units. It must not exceed the highest price of the event. A seat that
     /// costs less keeps its price.
-    #[schemars(range(max = PRICE_MAX))]
-    amount: Option<u64>,
+    amount: Option<AmountBody>,
     /// Most tickets of this type in one order.
     #[schemars(range(min = 1, max = HOLD_ITEMS_MAX))]
     per_order_max: Option<u32>,
@@ -158,7 +157,7 @@ pub fn apply(body: &EventBody, check: &mut Check, event: &mut Event, hold_ttl_mi
     }
     if let Some(bodies) = &body.ticket_types {
         let kept = if event.status == EventStatus::Draft { &[][..] } else { &terms.ticket_types };
-        terms.ticket_types = ticket_types(check, bodies, kept);
+        terms.ticket_types = ticket_types(check, bodies, kept, terms.currency);
     }
     if let Some(refunds) = &body.refunds {
         refunds.check_deadline(check, event);
@@ -198,11 +197,12 @@ fn ticket_types(
     check: &mut Check,
     bodies: &[TicketTypeBody],
     kept: &[TicketType],
+    currency: Currency,
 ) -> Vec<TicketType> {
     let mut types: Vec<TicketType> =
         kept.iter().map(|old| TicketType { is_active: false, ..old.clone() }).collect();
     for (at, body) in bodies.iter().enumerate().take(TYPES_MAX + 1) {
-        let new = body.ticket_type(check, &format!("/ticket_types/{at}"));
+        let new = body.ticket_type(check, &format!("/ticket_types/{at}"), currency);
         if bodies[..at].iter().any(|other| other.name.trim() == new.name) {
             check.add_problem(
                 format!("/ticket_types/{at}/name"),
@@ -226,10 +226,11 @@ fn ticket_types(
 }
 
 impl TicketTypeBody {
-    fn ticket_type(&self, check: &mut Check, pointer: &str) -> TicketType {
+    fn ticket_type(&self, check: &mut Check, pointer: &str, currency: Currency) -> TicketType {
         let field = |name| format!("{pointer}/{name}");
         check.range(&field("percent_bps"), self.percent_bps.unwrap_or(0).into(), 0, BPS.into());
-        check.range(&field("amount"), self.amount.unwrap_or(0), 0, PRICE_MAX);
+        let amount = self.amount.map(|amount| amount.checked(check, &field("amount"), currency));
+        check.range(&field("amount"), amount.unwrap_or(0), 0, PRICE_MAX);
         check.range(
             &field("per_order_max"),
             self.per_order_max.unwrap_or(1).into(),
@@ -245,8 +246,7 @@ impl TicketTypeBody {
         }
         TicketType {
             name: check.line(&field("name"), &self.name, TYPE_NAME_CHARS_MAX),
-            price: self
-                .amount
+            price: amount
                 .map_or(TypePrice::Percent(self.percent_bps.unwrap_or(BPS)), TypePrice::Fixed),
             per_order_max: self.per_order_max,
             is_accompanied: self.accompanied.unwrap_or(false),
@@ -312,9 +312,11 @@ impl RefundPolicyBody {
                 hours.map(|hours| Millis::from_mins(hours.min(HOURS_BEFORE_MAX) * 60));
         }
         check.range("/refunds/keep_bps", self.keep_bps.unwrap_or(0).into(), 0, BPS.into());
-        check.range("/refunds/keep_fixed", self.keep_fixed.unwrap_or(0), 0, PRICE_MAX);
         policy.keep_bps = self.keep_bps.unwrap_or(policy.keep_bps);
-        policy.keep_fixed = self.keep_fixed.unwrap_or(policy.keep_fixed);
+        if let Some(fee) = self.keep_fixed {
+            policy.keep_fixed = fee.checked(check, "/refunds/keep_fixed", event.terms.currency);
+            check.range("/refunds/keep_fixed", policy.keep_fixed, 0, PRICE_MAX);
+        }
     }
 }
 
