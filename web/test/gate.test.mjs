@@ -206,6 +206,8 @@ test("a venue's day begins at 5:00, also when clocks change; doors only bind ent
     [reason(DOORS.doors_close_at), reason(DOORS.doors_close_at, "out")],
     ["outside_doors", undefined],
   );
+  terms.entry = { reentry: "daily" };
+  assert.equal(reason("2031-03-30T05:00:00+02:00"), "outside_doors", "without a date");
 });
 
 test("offline, nobody enters without a stored scan and a checked signature", async () => {

@@ -60,8 +60,7 @@ pub fn print_object(output: Output, value: &Value) {
     }
 }
 
-/// An event that is postponed without a date has its old start, and deadlines around the year 9000.
-/// People must see neither.
+/// An event that is postponed without a date has its old start, which would mislead people.
 fn without_unknown_dates(value: &Value) -> Value {
     let mut shown = value.clone();
     replace_unknown_dates(&mut shown, "", false);
@@ -78,8 +77,7 @@ fn replace_unknown_dates(value: &mut Value, name: &str, is_undated: bool) {
             items.iter_mut().for_each(|item| replace_unknown_dates(item, name, is_undated))
         }
         Value::String(text) => {
-            let is_unknown = matches!(name, "starts_at" | "starts_local" | "ends_at")
-                || matches!(text.get(..5), Some("8998-" | "8999-" | "9000-"));
+            let is_unknown = matches!(name, "starts_at" | "starts_local" | "ends_at");
             if is_undated && is_unknown {
                 *text = "to be announced".to_owned();
             }

@@ -255,6 +255,12 @@ impl Event {
         }
     }
 
+    /// A deadline as people may see it: `None` if it counts from a start that is not known yet.
+    pub fn known_time(&self, deadline: Timestamp) -> Option<Timestamp> {
+        // Such deadlines lie a little before or after `NO_DATE`.
+        (!self.is_undated || deadline.0 < NO_DATE.0 / 2).then_some(deadline)
+    }
+
     pub fn sales_end(&self) -> Timestamp {
         self.sales_end.filter(|_| !self.is_undated).unwrap_or(self.expected_start())
     }

@@ -303,6 +303,10 @@ async fn deadlines_follow_a_postponement_with_or_without_a_date() {
 
     let undated = postpone(json!({})).await;
     assert_eq!((&undated["state"], &undated["date_unknown"]), (&json!("postponed"), &json!(true)));
+    for time in ["/sales_end_at", "/refunds/until", "/entry/doors_open_at", "/entry/doors_close_at"]
+    {
+        assert_eq!(undated.pointer(time), None);
+    }
     assert_eq!(refund(&orders[0]).await, 201);
     assert_eq!(postpone(json!({"starts_at": in_hours(6)})).await["date_unknown"], Value::Null);
     assert_eq!(refund(&orders[1]).await, 409);

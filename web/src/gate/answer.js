@@ -1,6 +1,6 @@
 // The answer to a scan, on the whole screen.
 
-import { isDistant, isoDay, shortDate, timeOf } from "../shared/format.js";
+import { isoDay, shortDate, timeOf } from "../shared/format.js";
 import { hasText, t } from "../shared/texts.js";
 import { html } from "../vendor/preact.js";
 
@@ -50,7 +50,7 @@ export function whenText({ terms, api }, at) {
 export function doorsText(scanner) {
   if (scanner.terms?.isCancelled) return t("gate-cancelled");
   const opens = scanner.terms?.entry.doors_open_at;
-  if (opens && isDistant(opens)) return t("gate-doors-undated");
+  if (scanner.terms && !opens) return t("gate-doors-undated");
   if (opens && Date.parse(opens) > scanner.api.now())
     return t("gate-doors-open", { time: whenText(scanner, opens) });
   return scanner.hasClosed() ? t("gate-doors-closed") : null;

@@ -41,7 +41,8 @@ export function decide(terms, listed, used, attempt) {
   const { isInside = false, entries = 0 } = used ?? {};
   if (direction === "out")
     return isInside ? { isInside: false, entries, at, gate } : { reason: "not_inside", used };
-  if (at < Date.parse(terms.entry.doors_open_at) || at >= Date.parse(terms.entry.doors_close_at))
+  const { doors_open_at: opens, doors_close_at: closes } = terms.entry;
+if (!opens || !closes || at < Date.parse(opens) || at >= Date.parse(closes))
     return { reason: "outside_doors" };
   const reason = used && whyUsedUp(terms, used, at);
   return reason ? { reason, used } : { isInside: true, entries: entries + 1, at, gate };

@@ -129,13 +129,6 @@ export const shortDate = dateAndTime("short");
 export const longDate = dateAndTime("long");
 
 /**
- * Whether a time follows the start of an event that has no date. The API puts those
- * in the distant future.
- * @param {string} at
- */
-export const isDistant = (at) => new Date(at).getUTCFullYear() > 8000;
-
-/**
  * Whether an event waits for a new date. Its `starts_at` is then the old one.
  * @param {{date_unknown?: boolean, state?: string}} event
  */
@@ -220,7 +213,7 @@ export function saleState(event, now) {
  */
 export const isOver = (event, now) =>
   [event.entry.doors_close_at, event.ends_at ?? event.starts_at].every(
-    (end) => Date.parse(end) < now,
+    (end) => end && Date.parse(end) < now,
   );
 
 /**
@@ -270,7 +263,7 @@ export function refundText(
   const kept = listOf(fees.filter((fee) => fee !== false));
   const relative = t("refunds-before", { hours: hours ?? 0 });
   return t(kept ? "refunds-part" : "refunds-full", {
-    until: until && !isDistant(until) ? shortDate(until, zone, now) : relative,
+    until: until ? shortDate(until, zone, now) : relative,
     kept,
   });
 }

@@ -2,7 +2,6 @@
 
 import { ApiError } from "../shared/api.js";
 import {
-  isDistant,
   isOver,
   isUndated,
   listOf,
@@ -192,7 +191,7 @@ function Facts({ event }) {
   const until = entry.transfer_until;
   const hasDate = !isUndated(event);
   const transfers =
-    until && !isDistant(until)
+    until
       ? t("transfer-until", { date: shortDate(until, zone) })
       : t("transfer-free");
   const isComing = event.state !== "cancelled" && !isOver(event, api.now());
@@ -208,7 +207,7 @@ function Facts({ event }) {
           <a class="performer" href="/search?q=${encodeURIComponent(name)}">${name}</a>
         `,
       ),
-    doors: hasDate && time(entry.doors_open_at),
+    doors: entry.doors_open_at && time(entry.doors_open_at),
     starts: html`${startText(event)} ${calendar}`,
     ends: hasDate && event.ends_at && t("about-time", { time: time(event.ends_at) }),
     reentry: isComing && reentryText(entry),

@@ -8,15 +8,17 @@ use serde::Serialize;
 
 use crate::http::json::{MoneyOut, Named, Rfc3339, money};
 
-/// The rules for entry to an event.
+/// The rules for entry to an event. Without a date, the doors have no times, and are closed.
 #[derive(Serialize, JsonSchema)]
 pub struct EntryTermsOut {
     #[schemars(extend("enum" = ["none", "out_then_in", "daily", "times"]))]
     reentry: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
     times: Option<u32>,
-    doors_open_at: Rfc3339,
-    doors_close_at: Rfc3339,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    doors_open_at: Option<Rfc3339>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    doors_close_at: Option<Rfc3339>,
     /// Absent if the doors close when the event ends.
     #[serde(skip_serializing_if = "Option::is_none")]
     doors_after_s: Option<u64>,
@@ -38,8 +40,8 @@ impl EntryTermsOut {
         Self {
             reentry,
             times,
-            doors_open_at: Rfc3339(open),
-            doors_close_at: Rfc3339(close),
+            doors_open_at: event.known_time(open).map(Rfc3339),
+            doors_close_at: event.known_time(close).map(Rfc3339),
             doors_after_s: terms.doors_after.map(|after| after.0 / 1000),
             transfer: terms.transfer,
             transfer_until: terms.transfer_until.map(Rfc3339),
@@ -66,7 +68,7 @@ impl RefundPolicyOut {
         let follows_start = refunds.who == RefundWho::Buyer && refunds.until.is_none();
         Self {
             who: Named(refunds.who),
-            until: event.refunds_until(refunds).map(Rfc3339),
+            until: event.refunds_until(refunds).and_then(|at| event.known_time(at)).map(Rfc3339),
             until_hours_before: refunds
                 .before_start
                 .map(|before| before.0 / 3_600_000)

@@ -175,8 +175,8 @@ pub struct EventOut<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     previous_start: Option<Rfc3339>,
     /// Whether the event is postponed to a date that is not known yet. `starts_at` is then the old
-    /// start, and the doors, the end of the sale and other times that follow the start are in the
-    /// distant future.
+    /// start, and the doors, the end of the sale and other times that follow the start are left
+    /// out.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     date_unknown: bool,
     venue: Ref<VenueId, VenueOut<'a>>,
@@ -207,7 +207,8 @@ pub struct EventOut<'a> {
     refunds: RefundPolicyOut,
     #[serde(skip_serializing_if = "Option::is_none")]
     on_sale_at: Option<Rfc3339>,
-    sales_end_at: Rfc3339,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    sales_end_at: Option<Rfc3339>,
     entry: EntryTermsOut,
     /// Images, the main one first. If there are none, show the poster.
     images: Vec<ImageOut>,
@@ -365,7 +366,7 @@ impl<'a> EventOut<'a> {
             orphan_rule: event.terms.orphan_rule,
             refunds: RefundPolicyOut::new(event),
             on_sale_at: event.terms.opens_at.map(Rfc3339),
-            sales_end_at: Rfc3339(event.sales_end()),
+            sales_end_at: event.known_time(event.sales_end()).map(Rfc3339),
             entry: EntryTermsOut::new(event),
             images: event
                 .images

@@ -455,7 +455,7 @@ export function formOf(event, layout) {
   };
   const minutes = (/** @type {number | undefined} */ seconds) =>
     seconds === undefined ? "" : String(Math.round(seconds / 60));
-  const before = event.date_unknown
+  const before = !entry.doors_open_at
     ? 3600
     : (Date.parse(event.starts_at) - Date.parse(entry.doors_open_at)) / 1000;
   return {

@@ -39,7 +39,7 @@ export function Door({ event }) {
       </div>
     `,
   ]);
-  const doors = event.date_unknown
+  const doors = !entry.doors_open_at || !entry.doors_close_at
     ? ""
     : t("c-doors-times", {
         open: shortDate(entry.doors_open_at, zone),

@@ -39,7 +39,7 @@ export async function printTickets(event, order) {
   const { data } = await write("POST", `/order/${order.id}/print`, undefined, { isQuiet: true });
   if (data.length === 0) throw new Error(t("c-nothing-to-print"));
   const { time_zone: zone } = event;
-  const when = event.date_unknown
+  const when = !event.entry.doors_open_at
     ? t("c-no-date")
     : `${longDate(event.starts_at, zone)}. ` +
       `${t("c-doors")} ${timeOf(event.entry.doors_open_at, zone)}`;

@@ -1,6 +1,6 @@
 // The tickets of one event on the whole screen, side by side, for the door.
 
-import { isUndated, reentryText, startText, timeOf, venueText } from "../../shared/format.js";
+import { reentryText, startText, timeOf, venueText } from "../../shared/format.js";
 import { colorsOf, Poster } from "../../shared/poster.js";
 import { Announcement } from "../../shared/prose.js";
 import { sellerText, useTitle } from "../../shared/shop.js";
@@ -112,7 +112,7 @@ function Pass({ ticket, isShown }) {
       <p>
         ${admits && ticket.state !== "issued" && html`<b>${stateOf(ticket)}</b>`}
         <b>
-          ${isUndated(event)
+          ${!event.entry.doors_open_at
             ? date
             : t("date-and-doors", {
                 date,
