@@ -24,7 +24,10 @@ const ABOUT: &str = "Events, seats, holds, orders and tickets of a boxoffice clu
                      * Responses carry `Boxoffice-Revision`. Send it as `Boxoffice-Min-Revision` \
                      to read your own writes from any node.\n\
                      * Amounts are in minor units, and times are RFC 3339. Responses may get new \
-                     fields. Requests with unknown fields are refused.\n\
+                     fields, error codes and values of enums: `x-extensible-enum` lists the known \
+                     ones.\n\
+                     * Requests with unknown fields are refused. So is `null`, except in fields \
+                     that it clears (`x-clearable`).\n\
                      * If a path does not support a method, the response is 405, and `Allow` lists \
                      the supported methods.";
 

@@ -7,6 +7,7 @@ mod changes;
 mod console;
 mod document;
 mod generate;
+mod generated_client;
 mod images;
 mod nodes;
 mod offers;

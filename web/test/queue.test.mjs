@@ -65,7 +65,7 @@ test("early joining ends some minutes before the sale opens", () => {
 test("each state is explained", () => {
   const closes_at = "2026-12-18T19:50:00Z";
   const terms = { beacon: BEACON };
-  const titles = schemas.Queue.properties.state.enum.map((state) =>
+  const titles = schemas.Queue.properties.state["x-extensible-enum"].map((state) =>
     stage({ closes_at, state }, terms),
   );
   assert.ok(titles.length > 5 && titles.every(([title, text]) => title.includes(" ") && text));

@@ -95,7 +95,7 @@ test("every problem that a fan can meet has a text", () => {
 });
 
 test("every reason against deleting an account has a text", () => {
-  const reasons = schemas["problem.erasure_refused"].properties.reason.enum;
+  const reasons = schemas["problem.erasure_refused"].properties.reason["x-extensible-enum"];
   assert.deepEqual(
     reasons.filter((reason) => !english.includes(`error-erasure_refused-${reason}`)),
     [],
@@ -105,14 +105,14 @@ test("every reason against deleting an account has a text", () => {
 test("every reason for a wrong state has a text", () => {
   // Only other programs meet the first three. The waiting page and the gate have their own words.
   const others = ["not_in_person", "type_count", "too_many_keys", "queue_full", "other_gate"];
-  const reasons = schemas["problem.wrong_state"].properties.reason.enum;
+  const reasons = schemas["problem.wrong_state"].properties.reason["x-extensible-enum"];
   const hasText = (reason) => english.some((id) => id.endsWith(`error-wrong_state-${reason}`));
   assert.deepEqual(reasons.filter((reason) => !others.includes(reason) && !hasText(reason)), []);
 });
 
 test("every state of a ticket has a text", () => {
   assert.deepEqual(
-    schemas.Ticket.properties.state.enum.filter((state) => !english.includes(`ticket-${state}`)),
+    schemas.Ticket.properties.state["x-extensible-enum"].filter((state) => !english.includes(`ticket-${state}`)),
     [],
   );
 });

@@ -41,7 +41,7 @@ pub fn request<T: JsonSchema>(schemas: &mut Schemas) -> Value {
 
 /// The schema of a response that is serialized from a `T`.
 pub fn response<T: JsonSchema>(schemas: &mut Schemas) -> Value {
-    tidy(schemas.responses.subschema_for::<T>().to_value())
+    open(tidy(schemas.responses.subschema_for::<T>().to_value()))
 }
 
 /// The schema of a type in requests, without references.
@@ -60,10 +60,10 @@ pub fn fields<T: JsonSchema>() -> Value {
 }
 
 impl Schemas {
-    /// Stores a schema under a name, and returns a reference to it.
+    /// Stores the schema of a response under a name, and returns a reference to it.
     pub fn put(&mut self, name: &str, make: impl FnOnce(&mut Self) -> Value) -> Value {
         if !self.more.contains_key(name) {
-            let schema = make(self);
+            let schema = open(make(self));
             self.more.insert(name.to_owned(), schema);
         }
         json!({"$ref": format!("{PLACE}{name}")})
@@ -83,7 +83,7 @@ impl Schemas {
             more.insert(short(&name), without_absent_nulls(tidy(schema)));
         }
         for (name, schema) in responses.take_definitions(true) {
-            more.insert(short(&name), without_absent_nulls(tidy(schema)));
+            more.insert(short(&name), open(without_absent_nulls(tidy(schema))));
         }
         more
     }
@@ -115,6 +115,18 @@ fn tidy(mut schema: Value) -> Value {
         };
         object.remove("format");
         object.entry("maximum").or_insert(most.into());
+    });
+    schema
+}
+
+/// Lets a response get new fields and new values of enums. Generated clients fail on a value that
+/// `enum` lacks, but take `x-extensible-enum` as a comment.
+fn open(mut schema: Value) -> Value {
+    each(&mut schema, &|object| {
+        object.retain(|keyword, value| keyword != "additionalProperties" || *value != false);
+        if let Some(known) = object.remove("enum") {
+            object.insert("x-extensible-enum".into(), known);
+        }
     });
     schema
 }

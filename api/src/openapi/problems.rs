@@ -48,7 +48,8 @@ fn response(schemas: &mut Schemas, status: u16, codes: &[Code]) -> Value {
         .map(|code| format!("* `{}`: {}.", code.entry().name, code.entry().title))
         .collect();
     let mut choices: Vec<Value> = codes.iter().map(|&code| schema(schemas, code)).collect();
-    let schema = if choices.len() == 1 { choices.remove(0) } else { json!({"anyOf": choices}) };
+    choices.push(schemas.put("Problem", |_| any_problem(&[])));
+    let schema = json!({"anyOf": choices});
     let mut headers = Map::new();
     let mut put = |name: &str, always| headers.insert(name.to_owned(), header(name, always));
     put("X-Request-Id", true);
@@ -79,17 +80,24 @@ fn schema(schemas: &mut Schemas, code: Code) -> Value {
 }
 
 fn whole(schemas: &mut Schemas, code: Code) -> Value {
-    let entry = code.entry();
+    let mut schema = any_problem(&more(schemas, code));
+    schema["description"] = code.entry().help.into();
+    schema["properties"]["code"] = json!({"type": "string", "const": code.entry().name});
+    schema
+}
+
+/// The schema of a problem with any code, and with these members from [`more`].
+fn any_problem(more: &[(&str, bool, Value)]) -> Value {
     let text = json!({"type": "string"});
     let mut members = json!({
-        "type": {"const": format!("/problem/{}", entry.name)},
-        "title": {"const": entry.title},
-        "status": {"const": entry.status},
+        "type": text,
+        "title": text,
+        "status": {"type": "integer"},
         "detail": text,
         "instance": text,
-        "code": {"const": entry.name},
+        "code": text,
         "request_id": text,
-        "retryable": {"const": entry.retryable},
+        "retryable": {"type": "boolean"},
         "revision": {
             "type": "string",
             "description": "The state in which the request was refused.",
@@ -97,14 +105,13 @@ fn whole(schemas: &mut Schemas, code: Code) -> Value {
     });
     let mut required =
         vec!["type", "title", "status", "detail", "instance", "code", "request_id", "retryable"];
-    for (name, always, schema) in more(schemas, code) {
-        members[name] = schema;
+    for (name, always, schema) in more {
+        members[name] = schema.clone();
         required.extend(always.then_some(name));
     }
     json!({
         "type": "object",
-        "title": entry.title,
-        "description": entry.help,
+        "description": "Any problem. Handle an unknown `code` by `status` and `retryable`.",
         "properties": members,
         "required": required,
     })

@@ -50,6 +50,23 @@ fn every_reference_resolves() {
     }
 }
 
+#[test]
+fn no_response_has_a_closed_enum() {
+    let document = document();
+    let paths = document["paths"].as_object().unwrap().values();
+    let operations = paths.flat_map(|methods| methods.as_object().unwrap().values());
+    let mut parts: Vec<&Value> = operations.map(|operation| &operation["responses"]).collect();
+    let mut seen = BTreeSet::new();
+    while let Some(part) = parts.pop() {
+        let text = part.to_string();
+        assert!(!text.contains(r#""enum":"#) && !text.contains(r#""oneOf":"#), "{text}");
+        let mut references = BTreeSet::new();
+        collect(part, &mut references);
+        references.retain(|target| seen.insert(target.clone()));
+        parts.extend(references.iter().filter_map(|target| document.pointer(&target[1..])));
+    }
+}
+
 fn collect(value: &Value, references: &mut BTreeSet<String>) {
     match value {
         Value::Object(object) => {

@@ -268,7 +268,7 @@ pub fn resolve<'a>(document: &'a Value, value: &'a Value) -> &'a Value {
     }
 }
 
-/// Disallows additional properties in every object schema with listed properties.
+/// Disallows what only later versions may send: other properties, values of enums and error codes.
 fn close(schema: &mut Value) {
     match schema {
         Value::Object(object) => {
@@ -276,6 +276,12 @@ fn close(schema: &mut Value) {
                 && !object.contains_key("additionalProperties")
             {
                 object.insert("additionalProperties".into(), json!(false));
+            }
+            if let Some(known) = object.remove("x-extensible-enum") {
+                object.insert("enum".into(), known);
+            }
+            if let Some(Value::Array(choices)) = object.get_mut("anyOf") {
+                choices.retain(|choice| choice["$ref"] != "#/components/schemas/Problem");
             }
             object.values_mut().for_each(close);
         }

@@ -37,6 +37,7 @@ export function kind(document, schema) {
   if (whole.const !== undefined) return JSON.stringify(whole.const);
   if (whole.enum)
     return `one of ${whole.enum.filter((/** @type {any} */ one) => one !== null).join(", ")}`;
+  if (whole["x-extensible-enum"]) return `${whole["x-extensible-enum"].join(", ")}, or a new value`;
   const choices = whole.anyOf ?? whole.oneOf;
   if (choices)
     return name ?? choices.map((/** @type {any} */ one) => kind(document, one)).join(" or ");
@@ -80,7 +81,8 @@ export function sample(document, schema, depth = 0) {
   const whole = resolve(document, schema);
   if (whole.const !== undefined) return whole.const;
   if (whole.default !== undefined) return whole.default;
-  if (whole.enum) return whole.enum[0];
+  const known = whole.enum ?? whole["x-extensible-enum"];
+if (known) return known[0];
   if (whole.anyOf) return sample(document, whole.anyOf[0], depth);
   const type = [whole.type].flat().find((one) => one !== "null");
   if (type === "object" || whole.properties) return sampleObject(document, whole, depth);
