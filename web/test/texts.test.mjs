@@ -107,12 +107,17 @@ test("every reason for a wrong state has a text", () => {
   const others = ["not_in_person", "type_count", "too_many_keys", "queue_full", "other_gate"];
   const reasons = schemas["problem.wrong_state"].properties.reason["x-extensible-enum"];
   const hasText = (reason) => english.some((id) => id.endsWith(`error-wrong_state-${reason}`));
-  assert.deepEqual(reasons.filter((reason) => !others.includes(reason) && !hasText(reason)), []);
+  assert.deepEqual(
+    reasons.filter((reason) => !others.includes(reason) && !hasText(reason)),
+    [],
+  );
 });
 
 test("every state of a ticket has a text", () => {
   assert.deepEqual(
-    schemas.Ticket.properties.state["x-extensible-enum"].filter((state) => !english.includes(`ticket-${state}`)),
+    schemas.Ticket.properties.state["x-extensible-enum"].filter(
+      (state) => !english.includes(`ticket-${state}`),
+    ),
     [],
   );
 });

@@ -310,7 +310,10 @@ test("a person joins by mailed code, finds the place again, and enters as a gues
   const mail = (body) =>
     body.code ? [200, { object: "queue_pass", pass: "ada" }] : [202, { object: "queue_code" }];
   const first = await visit(
-    serverOf(state, { "POST /event/evt_1/queue/pass": mail, "POST /event/evt_1/queue/join": place(5) }),
+    serverOf(state, {
+      "POST /event/evt_1/queue/pass": mail,
+      "POST /event/evt_1/queue/join": place(5),
+    }),
   );
   assert.deepEqual(
     [first.shown("title"), first.shown("go"), first.shown("name")],

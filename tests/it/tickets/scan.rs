@@ -257,8 +257,8 @@ async fn a_ticket_is_given_to_another_account_and_the_old_code_dies() {
         (&shown["state"], &shown["code"], &shown["offer"]["to"]),
         (&"offered".into(), &Value::Null, &nobody["to"])
     );
-    let refused = ada.get(&format!("/user/ticket/{ticket}.pdf")).await.problem(409, "wrong_state");
-    assert_eq!(refused["reason"], "offered");
+    let problem = ada.get(&format!("/user/ticket/{ticket}.pdf")).await.problem(409, "wrong_state");
+    assert_eq!(problem["reason"], "offered");
     let back = ada.delete(&path).await;
     assert_eq!(back.status, 204, "{}", back.text);
     let second = code(&ada, &ticket).await;
@@ -505,8 +505,8 @@ async fn a_copied_code_no_longer_admits_once_it_is_replaced() {
     let _ = guest.post(&path, &json!({})).await.expect(204);
     refused(scan(&staff, &event, "North", "n2", &copied).await, "transferred");
     let _ = scan(&staff, &event, "North", "n3", &code(&guest, &ticket).await).await.expect(200);
-    let refused = guest.post(&path, &json!({})).await.problem(409, "wrong_state");
-    assert_eq!(refused["reason"], "too_many_codes");
+    let problem = guest.post(&path, &json!({})).await.problem(409, "wrong_state");
+    assert_eq!(problem["reason"], "too_many_codes");
 }
 
 #[tokio::test]
@@ -515,6 +515,6 @@ async fn without_transfers_codes_are_final_once_the_doors_open() {
     let more = json!({"starts_at": at_second(SOON), "entry": {"transfer": false}});
     let event = shop::put_on_sale(&coordinator(), &Terms { more, ..Terms::free(1) }).await;
     let path = format!("/user/ticket/{}/reissue", bought(&owner, &event, 0).await);
-    let refused = owner.post(&path, &json!({})).await.problem(409, "wrong_state");
-    assert_eq!(refused["reason"], "doors_open");
+    let problem = owner.post(&path, &json!({})).await.problem(409, "wrong_state");
+    assert_eq!(problem["reason"], "doors_open");
 }

@@ -253,7 +253,9 @@ const sentence = (text = "") =>
  */
 export function reasonOf(error) {
   if (!(error instanceof ApiError)) return messageOf(error);
-  const known = [`c-error-${error.code}-${error.problem.reason}`, `c-error-${error.code}`].find(hasText);
+  const known = [`c-error-${error.code}-${error.problem.reason}`, `c-error-${error.code}`].find(
+    hasText,
+  );
   if (known) return t(known);
   return error.status === 409 && error.problem.detail
     ? sentence(error.problem.detail)

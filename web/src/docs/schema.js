@@ -82,7 +82,7 @@ export function sample(document, schema, depth = 0) {
   if (whole.const !== undefined) return whole.const;
   if (whole.default !== undefined) return whole.default;
   const known = whole.enum ?? whole["x-extensible-enum"];
-if (known) return known[0];
+  if (known) return known[0];
   if (whole.anyOf) return sample(document, whole.anyOf[0], depth);
   const type = [whole.type].flat().find((one) => one !== "null");
   if (type === "object" || whole.properties) return sampleObject(document, whole, depth);

@@ -42,7 +42,7 @@ export function decide(terms, listed, used, attempt) {
   if (direction === "out")
     return isInside ? { isInside: false, entries, at, gate } : { reason: "not_inside", used };
   const { doors_open_at: opens, doors_close_at: closes } = terms.entry;
-if (!opens || !closes || at < Date.parse(opens) || at >= Date.parse(closes))
+  if (!opens || !closes || at < Date.parse(opens) || at >= Date.parse(closes))
     return { reason: "outside_doors" };
   const reason = used && whyUsedUp(terms, used, at);
   return reason ? { reason, used } : { isInside: true, entries: entries + 1, at, gate };

@@ -190,10 +190,9 @@ function Facts({ event }) {
   const time = (/** @type {string} */ at) => (sameDay(at) ? timeOf(at, zone) : shortDate(at, zone));
   const until = entry.transfer_until;
   const hasDate = !isUndated(event);
-  const transfers =
-    until
-      ? t("transfer-until", { date: shortDate(until, zone) })
-      : t("transfer-free");
+  const transfers = until
+    ? t("transfer-until", { date: shortDate(until, zone) })
+    : t("transfer-free");
   const isComing = event.state !== "cancelled" && !isOver(event, api.now());
   const calendar =
     isComing &&

@@ -80,7 +80,7 @@ export function Codes({ event, status: { currency } }) {
     if (!gives.percent_bps && !gives.amount && !body.allocation)
       throw new Invalid("percent_bps", t("c-code-gives-nothing"));
     const filled = Object.entries(body).filter(([, value]) => value !== null);
-return write("POST", `/event/${id}/promo`, Object.fromEntries(filled));
+    return write("POST", `/event/${id}/promo`, Object.fromEntries(filled));
   };
   const fields = [
     {

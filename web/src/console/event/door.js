@@ -39,12 +39,13 @@ export function Door({ event }) {
       </div>
     `,
   ]);
-  const doors = !entry.doors_open_at || !entry.doors_close_at
-    ? ""
-    : t("c-doors-times", {
-        open: shortDate(entry.doors_open_at, zone),
-        close: shortDate(entry.doors_close_at, zone),
-      });
+  const doors =
+    !entry.doors_open_at || !entry.doors_close_at
+      ? ""
+      : t("c-doors-times", {
+          open: shortDate(entry.doors_open_at, zone),
+          close: shortDate(entry.doors_close_at, zone),
+        });
   const figures = [
     [t("c-admitted"), t("c-of", { part: count(report.admitted), whole: count(report.issued) })],
     [t("c-inside"), count(report.inside)],

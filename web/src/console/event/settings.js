@@ -20,7 +20,10 @@ import { Prices } from "./prices.js";
 /** @import { FullEvent, Schema } from "../../types.js" */
 /** @import { EventForm } from "../editor/form.js" */
 
-/** What staff can do with a sale, by its state. */
+/**
+ * What staff can do with a sale, by its state.
+ * @type {Record<string, string[]>}
+ */
 const MOVES = {
   published: ["open"],
   scheduled: ["open"],
