@@ -102,6 +102,7 @@ pub fn run(args: DevArgs) -> anyhow::Result<ExitCode> {
         let coordinator = &coordinator;
         let operator = &operator;
         let claim = claim.as_deref();
+        let stop = crate::serve::stop_signal()?;
         Ready { urls: &urls, cluster: &cluster, events: &events, coordinator, operator, claim }
             .print(begun.elapsed(), args.verbose);
         let live = async {
@@ -116,6 +117,7 @@ pub fn run(args: DevArgs) -> anyhow::Result<ExitCode> {
         };
         tokio::select! {
             outcome = cluster::watch(&cluster) => outcome,
+            () = stop => Ok(()),
             () = live => Ok(()),
         }
     });

@@ -106,6 +106,23 @@ pub fn ignore_hangups(runtime: &Runtime) -> anyhow::Result<()> {
     Ok(())
 }
 
+/// Completes on Ctrl-C or SIGTERM. It listens from this call on, not from its first poll, so call
+/// it before you tell anybody that the process is ready.
+///
+/// # Errors
+/// When the system refuses the handlers.
+pub fn stop_signal() -> anyhow::Result<impl Future<Output = ()>> {
+    let listen = |kind| signal(kind).context("cannot listen for signals");
+    let mut interrupt = listen(SignalKind::interrupt())?;
+    let mut terminate = listen(SignalKind::terminate())?;
+    Ok(async move {
+        tokio::select! {
+            _ = interrupt.recv() => {}
+            _ = terminate.recv() => {}
+        }
+    })
+}
+
 /// Completes on Ctrl-C, on SIGTERM and, with `until_stdin_closes`, when standard input is closed. A
 /// later Ctrl-C exits the process at once.
 pub async fn stop(until_stdin_closes: bool) {

@@ -9,7 +9,6 @@ use boxoffice_cluster_config::site::Site;
 use boxoffice_cluster_config::tls::Tls;
 use boxoffice_node::process::stderr;
 use boxoffice_raft::disk::RealDisk;
-use tokio::signal::unix::{SignalKind, signal};
 
 use super::DevArgs;
 use crate::launcher::settings::{FEW_GROUPS, relaxed_raft};
@@ -79,18 +78,13 @@ fn language() -> anyhow::Result<String> {
     Ok(language)
 }
 
-/// Waits for Ctrl-C or SIGTERM. Reports a node that exits, and continues with the others.
+/// Reports a node that exits, and continues with the others.
 ///
 /// # Errors
 /// When all nodes have exited.
 pub async fn watch(cluster: &LocalCluster) -> anyhow::Result<()> {
-    let mut terminate = signal(SignalKind::terminate()).context("cannot listen for signals")?;
     while (1..=cluster.size()).any(|node| cluster.pid(node).is_some()) {
-        tokio::select! {
-            _ = tokio::signal::ctrl_c() => return Ok(()),
-            _ = terminate.recv() => return Ok(()),
-            () = tokio::time::sleep(Duration::from_secs(1)) => {}
-        }
+        tokio::time::sleep(Duration::from_secs(1)).await;
         if let Some(status) = cluster.provider.process.reap() {
             stderr::print(&format!(
                 "the sandbox provider exited ({status}); payments stay pending. See provider.log."
