@@ -4,6 +4,7 @@
 pub mod address_limits;
 mod allocation;
 mod best_available;
+mod blocks;
 mod copy;
 mod corrections;
 pub mod free_seats;

@@ -40,6 +40,8 @@ pub struct EventSale {
     pub(crate) head: Head,
     pub(crate) round: SaleRound,
     pub(crate) cells: Cells,
+    /// The seats that the organiser has blocked, also while the box office has given them out.
+    pub(crate) blocked: CowSet<SeatIndex>,
     pub(crate) areas: Vec<AreaCell>,
     pub(crate) holds: CowMap<HoldId, Hold>,
     pub(crate) orders: CowMap<OrderId, Order>,
@@ -106,6 +108,7 @@ impl EventSale {
             plan_hash,
             round: SaleRound::default(),
             cells: Cells::free(seating.seat_count() as usize),
+            blocked: CowSet::new(),
             areas: areas
                 .map(|available| AreaCell { capacity: available, available, ..AreaCell::default() })
                 .collect(),

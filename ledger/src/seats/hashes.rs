@@ -31,6 +31,7 @@ const OUTBOX: u32 = 110;
 const CURSOR: u32 = 111;
 const DELIVERY: u32 = 113;
 const RESERVATION: u32 = 114;
+const BLOCKED: u32 = 115;
 const RESTORE: u32 = 199;
 
 pub(crate) fn restore(at: Timestamp) -> u128 {
@@ -48,6 +49,10 @@ pub(crate) fn terms(event: EventId, plan: PlanHash, terms: &SaleTerms) -> u128 {
 
 pub(crate) fn reservation(event: EventId, reservation: &Reservation) -> u128 {
     RecordHasher::new(RESERVATION).u128(event.0).record(reservation).finish()
+}
+
+pub(crate) fn blocked(event: EventId, seat: SeatIndex) -> u128 {
+    RecordHasher::new(BLOCKED).u128(event.0).u32(seat.0).finish()
 }
 
 pub(crate) fn head(head: &Head) -> u128 {

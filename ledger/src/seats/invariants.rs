@@ -178,6 +178,7 @@ impl EventSale {
             .for_each(|(_, order)| digest.add(hashes::order(event, order)));
         self.reservations()
             .for_each(|reservation| digest.add(hashes::reservation(event, reservation)));
+        self.blocked.iter().for_each(|seat| digest.add(hashes::blocked(event, seat)));
         self.book.add_hashes(event, &mut digest);
         self.promos.add_hashes(event, &mut digest);
         self.prices.add_hashes(event, &mut digest);
@@ -399,10 +400,14 @@ fn claim_places(areas: &mut [AreaCell], area: AreaIndex, state: SeatState, count
 
 fn check_seats(sale: &EventSale, expected: &[Cell]) -> Check {
     for (number, (cell, expected)) in sale.cells.iter().zip(expected).enumerate() {
-        let off_sale = matches!(cell.state, SeatState::Blocked | SeatState::Killed)
-            && promos::may_be_off_sale(sale, number as u32, cell);
+        let is_off_sale = cell == Cell::RESERVED || cell == Cell::new(SeatState::Killed, 0);
+        let expected = match *expected {
+            Cell::FREE if is_off_sale => cell,
+            Cell::FREE => sale.free_cell(SeatIndex(number as u32)),
+            owned => owned,
+        };
         must!(
-            cell == *expected || (off_sale && *expected == Cell::FREE),
+            cell == expected,
             "seat {number} is {cell:?}, but its owner expects {expected:?}"
         );
     }

@@ -166,10 +166,6 @@ pub(crate) struct Extras {
     /// Whether it was made at the box office.
     #[n(1)]
     pub(crate) is_in_person: bool,
-    /// The seats that were blocked before the box office held them, ascending. They are blocked
-    /// again unless they are sold.
-    #[n(2)]
-    pub(crate) blocked: Vec<SeatIndex>,
     /// The reservation to which its seats and places return unless they are sold.
     #[n(3)]
     pub(crate) reservation: Option<HoldId>,
@@ -268,6 +264,8 @@ pub(crate) struct Cell {
 
 impl Cell {
     pub(crate) const FREE: Self = Self { owner: [0; 2], state: SeatState::Available };
+    /// Blocked by the organiser, and not given out.
+    pub(crate) const BLOCKED: Self = Self::new(SeatState::Blocked, 0);
     /// Blocked for one of the reservations, which list their seats.
     pub(crate) const RESERVED: Self = Self::new(SeatState::Blocked, u128::MAX);
 

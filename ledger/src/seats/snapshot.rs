@@ -196,7 +196,7 @@ struct EventRecord {
     places: Option<Digest>,
 }
 
-/// Seats that staff took off sale.
+/// Seats that staff took off sale. A later hold, order or reservation may claim a blocked one.
 #[derive(Default, Encode, Decode, CborLen)]
 struct OffSale {
     #[n(0)]
@@ -221,7 +221,7 @@ fn write_event(sale: &EventSale, places: Option<Digest>, writer: &mut FrameWrite
     let mut off = OffSale::default();
     for (seat, cell) in (0_u32..).map(SeatIndex).zip(sale.cells.iter()) {
         match cell.state {
-            SeatState::Blocked if cell.owner() == 0 => off.blocked.push(seat),
+            _ if sale.blocked.contains(seat) => off.blocked.push(seat),
             SeatState::Killed => off.killed.push(seat),
             _ => continue,
         }
@@ -269,6 +269,7 @@ fn read_event(ledger: &SeatLedger, record: EventRecord) -> Result<EventSale, Cod
 }
 
 fn read_off_sale(sale: &mut EventSale, off: &OffSale) -> Result<(), CodecError> {
+    off.blocked.iter().for_each(|&seat| _ = sale.blocked.insert(seat));
     let mut take = |seats: &[SeatIndex], state| {
         seats.iter().try_for_each(|seat| take_seat(sale, *seat, Cell::new(state, 0)))
     };

@@ -231,14 +231,12 @@ impl Transaction<'_> {
             if hold.state == HoldState::Paying { SeatState::Pinned } else { SeatState::Held };
         let promo = hold.promo.clone();
         let allocation = hold.allocation();
-        let blocked = hold.extras.as_ref().map(|extras| extras.blocked.clone()).unwrap_or_default();
         if let Some(reservation) = hold.reservation() {
             self.move_items(items.as_slice(), from, SeatState::Blocked, Cell::RESERVED.owner());
             self.change_reservation(reservation, |reservation| reservation.hold = None);
         } else if !crate::testing::planted::keeps_seats_of_ended_holds() {
             self.free_items(items.as_slice(), from, allocation);
         }
-        self.set_seats(blocked, Cell::new(SeatState::Blocked, 0));
         self.count_hold(user, promo.as_ref(), false);
         self.update_demand(id, false);
         let count = items.count();

@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used)]
 
 mod archive;
+mod blocks_random;
 mod books_random;
 mod hostile;
 mod house;

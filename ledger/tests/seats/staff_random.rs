@@ -1,11 +1,11 @@
-//! Random corrections, ticket types, sales at the box office and undone scans. `random.rs` mixes
-//! them with the commands of buyers.
+//! Random corrections, ticket types, sales and reservations at the box office, and undone scans.
+//! `random.rs` mixes them with the commands of buyers.
 
 use boxoffice_ledger::command::{
-    Choice, HoldBounds, PaymentCommand, QueueCommand, RefundPolicy, RefundWho, SaleTerms,
+    Choice, HoldBounds, PaymentCommand, QueueCommand, RefundPolicy, RefundWho, ReservationAction, SaleTerms,
     SeatCommand,
 };
-use boxoffice_ledger::ids::{Request, RequestId, TicketId};
+use boxoffice_ledger::ids::{Request, RequestId, TicketId, UserId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::orders::{InPerson, Tender};
 use boxoffice_ledger::model::plan::{AreaIndex, LevelIndex, SeatIndex};
@@ -127,7 +127,8 @@ fn build(
                 bounds,
             }
         }
-        7..=9 => {
+        7 => SeatCommand::Reservation { request, event, id: hold, action: reservation(user, b, text) },
+        8 | 9 => {
             let sale = InPerson {
                 seller: user,
                 tender: [Tender::Cash, Tender::Terminal, Tender::Free][a as usize % 3],
@@ -177,6 +178,13 @@ fn build(
                 action: PromoAction::Change { code: "FIVE".into(), active: None, terms },
             }
         }
+    }
+}
+
+fn reservation(seller: UserId, seat: u64, name: String) -> ReservationAction {
+    match seat % 4 {
+        0 => ReservationAction::Release { seats: vec![SeatIndex(seat as u32)], areas: vec![] },
+        _ => ReservationAction::Create { seller, name, note: String::new() },
     }
 }
 

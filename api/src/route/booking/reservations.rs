@@ -29,8 +29,8 @@ pub fn routes(routes: &mut Routes) {
         .post("/event/{id}/hold/{hold}/reserve", SELLER, EVENTS, create)
         .summary("createReservation", "Reserve the seats of a hold under a name")
         .description(
-            "For a hold with `in_person`, without blocked seats or a code. Prices and ticket types \
-             are set when it is sold.",
+            "For a hold with `in_person`, without a code. Prices and ticket types are set when it \
+             is sold. Blocked seats are blocked again when they are released.",
         )
         .request(json!({"name": "Ada Lovelace", "note": "020 7946 0123"}))
         .response(204, "The hold has ended. The reservation has its id, and does not expire.")

@@ -209,12 +209,12 @@ impl Transaction<'_> {
         self.move_places(area, from, SeatState::Blocked, count);
     }
 
-    /// Frees seats. They go on sale, or back to the allocation that they belong to now.
+    /// Frees seats. They go on sale, unless they are blocked or belong to an allocation now.
     pub(crate) fn free_seats(&mut self, seats: Vec<SeatIndex>) {
         let (on_sale, kept): (Vec<_>, Vec<_>) =
-            seats.into_iter().partition(|&seat| self.sale.promos.free_cell(seat) == Cell::FREE);
+            seats.into_iter().partition(|&seat| self.sale.free_cell(seat) == Cell::FREE);
         self.set_seats(on_sale, Cell::FREE);
-        self.move_seats(kept, SeatState::Blocked, |sale, seat| sale.promos.free_cell(seat));
+        self.move_seats(kept, SeatState::Blocked, |sale, seat| sale.free_cell(seat));
     }
 
     /// Frees everything that a hold lists.

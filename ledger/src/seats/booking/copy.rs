@@ -7,6 +7,7 @@ use crate::command::{BlockAction, SaleTerms};
 use crate::model::plan::SeatIndex;
 use crate::outcome::Rejection;
 use crate::seats::event::EventSale;
+use crate::seats::records::Cell;
 use crate::seats::transaction::Transaction;
 use crate::states::SeatState;
 
@@ -29,13 +30,8 @@ impl EventSale {
 
         for seat in 0..self.plan().seat_count() {
             let action = match self.seat_state(SeatIndex(seat)) {
-                _ if self.is_reserved(SeatIndex(seat)) => continue,
                 Some(SeatState::Killed) => BlockAction::Kill,
-                state
-                    if state == Some(SeatState::Blocked) || self.promos.members.contains(&seat) =>
-                {
-                    BlockAction::Block
-                }
+                _ if self.free_cell(SeatIndex(seat)) != Cell::FREE => BlockAction::Block,
                 _ => continue,
             };
             match terms.blocked.last_mut() {

@@ -101,10 +101,8 @@ impl Transaction<'_> {
 
         let promo = usable.map(|usable| self.promo_effect(usable, &items, &bounds)).transpose()?;
         let extras = bounds.is_in_person.then(|| {
-            let blocked = seats.iter().copied().filter(|&seat| self.is_blocked(seat)).collect();
             Arc::new(Extras {
                 is_in_person: true,
-                blocked,
                 reservation: bounds.reservation,
                 ..Extras::default()
             })
@@ -180,12 +178,6 @@ impl Transaction<'_> {
         }
     }
 
-    /// Whether staff took a seat off sale, and did not set it aside for an allocation or a
-    /// reservation.
-    fn is_blocked(&self, seat: SeatIndex) -> bool {
-        self.sale.cells.get(seat.0 as usize) == Some(Cell::new(SeatState::Blocked, 0))
-    }
-
     /// Checks a buyer's own choice: all of it must be free, and no rule broken. Returns the seats
     /// in ascending order.
     fn check_chosen(
@@ -203,8 +195,8 @@ impl Transaction<'_> {
         let state = |seat: SeatIndex| self.sale.seat_state(seat).unwrap_or(SeatState::Killed);
         let free = |area: AreaIndex| self.free_places_of(area, of);
         let taken = |&seat: &SeatIndex| {
-            self.sale.cells.get(seat.0 as usize) != Some(free_cell)
-                && !(is_in_person && self.is_blocked(seat))
+            let cell = self.sale.cells.get(seat.0 as usize);
+            cell != Some(free_cell) && !(is_in_person && cell == Some(Cell::BLOCKED))
         };
         let short = |&(area, count): &(AreaIndex, u32)| free(area) < count;
         if seats.iter().any(taken) || areas.iter().any(short) {

@@ -131,14 +131,6 @@ impl PromoBook {
             .map(|place| AllocationIndex(place as u16))
     }
 
-    /// The record of a seat when it is free.
-    pub(crate) fn free_cell(&self, seat: SeatIndex) -> Cell {
-        if self.members.is_empty() {
-            return Cell::FREE;
-        }
-        self.members.get(&seat.0).map_or(Cell::FREE, |&allocation| kept_for(allocation))
-    }
-
     /// Adds every record to a digest.
     pub(crate) fn add_hashes(&self, event: EventId, digest: &mut Accumulator) {
         self.codes.iter().for_each(|promo| digest.add(hash_promo(event, promo)));

@@ -2,7 +2,7 @@
 //! price and no deadline.
 //!
 //! ```text
-//!  a hold of the box office -- Create --> reserved -- Release --> on sale
+//!  a hold of the box office -- Create --> reserved -- Release --> on sale, or blocked as before
 //!  reserved <--> a hold with `HoldBounds::reservation` --> sold
 //! ```
 
@@ -134,17 +134,6 @@ impl Transaction<'_> {
         })?;
         if extras.reservation.is_some() || self.sale.reservations.contains(&id) {
             return Err(StateReason::Reserved.refusal("the seats are already reserved"));
-        }
-
-        // Otherwise a seller could put the organiser's blocked seats on sale, by releasing the
-        // reservation.
-        if !extras.blocked.is_empty() {
-            let conflicts = extras.blocked.iter().map(|&seat| (seat, SeatState::Blocked)).collect();
-            return Err(Rejection::SeatsUnavailable {
-                conflicts,
-                areas: Vec::new(),
-                alternatives: Vec::new(),
-            });
         }
         if self.sale.reservations.len() >= RESERVATIONS_MAX {
             return Err(StateReason::TooManyReservations.refusal(&format!(

@@ -1,18 +1,12 @@
-//! Changes of the sale's state, and seats that staff take off sale. Both can revoke holds. Refunds
-//! are in `refund`.
+//! Changes of the sale's state. Refunds are in `refund`.
 
 use alloc::vec::Vec;
 
-use super::hold::ascending;
-use crate::command::{BlockAction, SaleAction, SaleTerms};
-use crate::ids::HoldId;
+use crate::command::{SaleAction, SaleTerms};
 use crate::model::orders::failure;
-use crate::model::plan::SeatIndex;
 use crate::outcome::{Rejection, SeatOutcome};
-use crate::seats::event::EventSale;
-use crate::seats::records::Cell;
 use crate::seats::transaction::Transaction;
-use crate::states::{HoldState, SaleState, SeatState};
+use crate::states::{HoldState, SaleState};
 
 impl Transaction<'_> {
     /// Changes the sale's state. Cancelling revokes every hold, fails the payments in progress, and
@@ -60,70 +54,5 @@ impl Transaction<'_> {
             );
         }
         Ok(SeatOutcome::Sale(next))
-    }
-
-    /// Takes seats off sale or puts them back, all or none. Revokes the holds of these seats.
-    pub(crate) fn block(
-        &mut self,
-        seats: &[SeatIndex],
-        action: BlockAction,
-    ) -> Result<SeatOutcome, Rejection> {
-        use SeatState::{Available, Blocked, Held, Killed};
-        if seats.iter().any(|&seat| self.sale.is_reserved(seat)) {
-            return Err(Rejection::WrongState {
-                detail: "a seat is reserved under a name: release it at the box office first"
-                    .into(),
-            });
-        }
-
-        let to = |sale: &EventSale, seat: SeatIndex| match action {
-            BlockAction::Block => Cell::new(Blocked, 0),
-            BlockAction::Unblock => sale.promos.free_cell(seat),
-            BlockAction::Kill => Cell::new(Killed, 0),
-        };
-        let mut seats = ascending(seats);
-        let state = |seat: SeatIndex| self.sale.seat_state(seat).unwrap_or(Killed);
-        let fits = |seat: SeatIndex| {
-            let from = state(seat);
-            self.sale.cells.get(seat.0 as usize) == Some(to(self.sale, seat))
-                || match action {
-                    BlockAction::Block => matches!(from, Available | Held | Blocked),
-                    BlockAction::Unblock => from == Blocked,
-                    BlockAction::Kill => matches!(from, Available | Held | Blocked),
-                }
-        };
-        let conflicts: Vec<_> = seats
-            .iter()
-            .copied()
-            .filter(|&seat| !fits(seat))
-            .map(|seat| (seat, state(seat)))
-            .collect();
-        if !conflicts.is_empty() {
-            return Err(Rejection::SeatsUnavailable {
-                conflicts,
-                areas: Vec::new(),
-                alternatives: Vec::new(),
-            });
-        }
-
-        let mut revoked: Vec<HoldId> = {
-            let held = seats
-                .iter()
-                .filter_map(|seat| self.sale.cells.get(seat.0 as usize))
-                .filter(|cell| cell.state == Held);
-            held.map(|cell| HoldId(cell.owner())).collect()
-        };
-        revoked.sort_unstable();
-        revoked.dedup();
-        for &hold in &revoked {
-            self.end_hold(hold, HoldState::Revoked);
-        }
-        seats.retain(|&seat| self.sale.cells.get(seat.0 as usize) != Some(to(self.sale, seat)));
-        match action {
-            BlockAction::Block => self.set_seats(seats, Cell::new(Blocked, 0)),
-            BlockAction::Unblock => self.release_wave(|tx| tx.free_seats(seats)),
-            BlockAction::Kill => self.set_seats(seats, Cell::new(Killed, 0)),
-        }
-        Ok(SeatOutcome::Blocked { revoked })
     }
 }

@@ -7,7 +7,6 @@ use alloc::format;
 use super::Check;
 use crate::model::orders::Order;
 use crate::model::promos::Applied;
-use crate::seats::booking::promos::kept_for;
 use crate::seats::event::EventSale;
 use crate::seats::records::{Cell, Hold};
 
@@ -101,13 +100,6 @@ fn check_allocations(sale: &EventSale) -> Check {
         );
     }
     Ok(())
-}
-
-/// Whether a seat without a hold or ticket may have this record.
-pub(super) fn may_be_off_sale(sale: &EventSale, seat: u32, cell: Cell) -> bool {
-    cell.owner() == 0
-        || cell == Cell::RESERVED
-        || sale.promos.members.get(&seat).is_some_and(|&allocation| cell == kept_for(allocation))
 }
 
 /// A hold's promo code exists and opens the hold's allocation.

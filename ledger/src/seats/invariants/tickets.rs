@@ -32,14 +32,6 @@ pub(super) fn check_hold(sale: &EventSale, hold: &Hold) -> Check {
             "a ticket has the price {quote:?}"
         );
     }
-
-    let blocked = hold.extras.iter().flat_map(|extras| &extras.blocked);
-    must!(
-        blocked
-            .into_iter()
-            .all(|seat| hold.is_in_person() && hold.items.seats().any(|own| own == *seat)),
-        "it has a blocked seat"
-    );
     Ok(())
 }
 

@@ -16,7 +16,6 @@ use crate::model::orders::Actor;
 use crate::model::orders::{Move, Order, Refund, TicketPlace, push_exact};
 use crate::outcome::{Rejection, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
-use crate::seats::records::Cell;
 use crate::seats::transaction::Transaction;
 use crate::states::{AttemptState, OrderState, RefundState, SaleState, SeatState};
 
@@ -95,10 +94,9 @@ impl Transaction<'_> {
             }
         }
         if block {
-            self.set_seats(seats, Cell::new(SeatState::Blocked, 0));
-        } else {
-            self.free_seats(seats);
+            self.mark_blocked(&seats, true);
         }
+        self.free_seats(seats);
 
         let count = ordinals.len() as u32;
         if count > 0 {

@@ -81,6 +81,6 @@ pub(super) fn keep(sale: &mut EventSale) {
         members.filter(|seat| sale.cells.get(seat.0 as usize) == Some(Cell::FREE)).collect()
     };
     for seat in free {
-        sale.cells.set(seat.0 as usize, sale.promos.free_cell(seat));
+        sale.cells.set(seat.0 as usize, sale.free_cell(seat));
     }
 }

@@ -58,7 +58,6 @@ export function Reserve({ path, done }) {
   const send = (/** @type {Record<string, string>} */ values) =>
     write("POST", `${path}/reserve`, values).then(
       () => done(values.name),
-      explain("c-reserve-blocked", ["seat_unavailable"]),
     );
   return html`
     <${Ask} label=${t("c-reserve-for")} submit=${t("c-reserve")} fields=${fields} send=${send}>

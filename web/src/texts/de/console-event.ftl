@@ -212,7 +212,6 @@ c-take-free = Kostenlos ausgeben
 c-reserve-for = Auf einen Namen reservieren
 c-reserve = Reservieren
 c-reserve-text = Die Plätze bleiben reserviert, bis du sie verkaufst oder freigibst. Preise und Ticketarten werden erst beim Verkauf festgelegt.
-c-reserve-blocked = Gesperrte Plätze lassen sich nicht reservieren. Wähle andere oder lass sie erst entsperren.
 c-reserved-for = Reserviert für { $name }
 c-reservations = Reservierungen
 c-reservations-count = { $count } für diesen Termin

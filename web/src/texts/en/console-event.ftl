@@ -211,7 +211,6 @@ c-take-free = Give away for free
 c-reserve-for = Reserve under a name
 c-reserve = Reserve
 c-reserve-text = The seats stay reserved until you sell or release them. Prices and ticket types are set at the sale.
-c-reserve-blocked = Blocked seats cannot be reserved. Choose others, or have them unblocked first.
 c-reserved-for = Reserved for { $name }
 c-reservations = Reservations
 c-reservations-count = { $count } for this date

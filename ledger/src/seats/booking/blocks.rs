@@ -1,0 +1,99 @@
+//! Seats that the organiser keeps off public sale. A block lasts until the organiser lifts it: the
+//! box office may hold, reserve and sell the seat, and it is blocked again when it comes back.
+
+use alloc::vec::Vec;
+
+use super::hold::ascending;
+use super::promos::kept_for;
+use crate::command::BlockAction;
+use crate::ids::HoldId;
+use crate::model::plan::SeatIndex;
+use crate::outcome::{Rejection, SeatOutcome};
+use crate::seats::event::EventSale;
+use crate::seats::hashes;
+use crate::seats::payments::pay::wrong;
+use crate::seats::records::Cell;
+use crate::seats::transaction::Transaction;
+use crate::states::{HoldState, SeatState};
+
+impl EventSale {
+    /// The record of a seat that nobody has: blocked, kept for its allocation, or on sale.
+    pub(crate) fn free_cell(&self, seat: SeatIndex) -> Cell {
+        if self.blocked.contains(seat) {
+            return Cell::BLOCKED;
+        }
+        self.promos.members.get(&seat.0).map_or(Cell::FREE, |&allocation| kept_for(allocation))
+    }
+}
+
+impl Transaction<'_> {
+    /// Blocks, unblocks or kills seats, all or none. Blocking and killing revoke their holds. An
+    /// unblocked seat that the box office has given out goes on sale when it comes back.
+    pub(crate) fn block(
+        &mut self,
+        seats: &[SeatIndex],
+        action: BlockAction,
+    ) -> Result<SeatOutcome, Rejection> {
+        let mut seats = ascending(seats);
+        self.check_block(&seats, action)?;
+
+        let to = match action {
+            BlockAction::Block => Cell::BLOCKED,
+            BlockAction::Kill => Cell::new(SeatState::Killed, 0),
+            BlockAction::Unblock => {
+                self.mark_blocked(&seats, false);
+                seats.retain(|seat| self.sale.cells.get(seat.0 as usize) == Some(Cell::BLOCKED));
+                self.release_wave(|tx| tx.free_seats(seats));
+                return Ok(SeatOutcome::Blocked { revoked: Vec::new() });
+            }
+        };
+        let cells = seats.iter().filter_map(|seat| self.sale.cells.get(seat.0 as usize));
+        let held = cells.filter(|cell| cell.state == SeatState::Held);
+        let mut revoked: Vec<HoldId> = held.map(|cell| HoldId(cell.owner())).collect();
+        revoked.sort_unstable();
+        revoked.dedup();
+        for &hold in &revoked {
+            self.end_hold(hold, HoldState::Revoked);
+        }
+
+        self.mark_blocked(&seats, action == BlockAction::Block);
+        seats.retain(|seat| self.sale.cells.get(seat.0 as usize) != Some(to));
+        self.set_seats(seats, to);
+        Ok(SeatOutcome::Blocked { revoked })
+    }
+
+    fn check_block(&self, seats: &[SeatIndex], action: BlockAction) -> Result<(), Rejection> {
+        use SeatState::{Available, Blocked, Held, Killed};
+        let mut conflicts = Vec::new();
+        for &seat in seats {
+            match (action, self.sale.seat_state(seat).unwrap_or(Killed)) {
+                (BlockAction::Unblock, _) if self.sale.blocked.contains(seat) => {}
+                _ if self.sale.is_reserved(seat) => {
+                    return Err(wrong(
+                        "a seat is reserved under a name: release it at the box office first",
+                    ));
+                }
+                (_, Available | Blocked)
+                | (BlockAction::Block, Held)
+                | (BlockAction::Kill, Held | Killed) => {}
+                (_, state) => conflicts.push((seat, state)),
+            }
+        }
+        if conflicts.is_empty() {
+            return Ok(());
+        }
+        Err(Rejection::SeatsUnavailable { conflicts, areas: Vec::new(), alternatives: Vec::new() })
+    }
+
+    /// Records whether seats are blocked. Their states stay as they are.
+    pub(crate) fn mark_blocked(&mut self, seats: &[SeatIndex], is_blocked: bool) {
+        for &seat in seats {
+            let hash = hashes::blocked(self.sale.id, seat);
+            if is_blocked && self.sale.blocked.insert(seat) {
+                self.digest.add(hash);
+            } else if !is_blocked && self.sale.blocked.remove(seat) {
+                self.digest.remove(hash);
+            }
+        }
+    }
+}
