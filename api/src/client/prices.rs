@@ -195,6 +195,7 @@ fn read_change(change: Change) -> Result<(u16, PriceChange), ClientError> {
                 since: inputs.since.0,
                 held: inputs.held,
                 smoothed_held_before: inputs.smoothed_held_before,
+                carry: inputs.carry,
             })
         }
         "tier_exhausted" => PriceCause::TierExhausted { tier: tier?, taken: taken? },
@@ -241,6 +242,7 @@ mod tests {
             interval: Millis::from_secs(60),
             gain_bps: 5_000,
             band_bps: 2_000,
+            unit: 50,
         });
         let euro = Currency::parse("EUR").unwrap();
         let causes = [
@@ -251,6 +253,7 @@ mod tests {
                 since,
                 held: 2,
                 smoothed_held_before: 0,
+                carry: -7,
             }),
             PriceCause::TierExhausted { tier: 1, taken: 5 },
             PriceCause::TierReopened { tier: 0, taken: 4 },

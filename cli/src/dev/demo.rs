@@ -259,9 +259,9 @@ fn pricing(show: &Show, prices: &[u64], now: Timestamp, start: Timestamp) -> Vec
         json!({
             "type": "demand",
             "curve": curve,
-            "floor": price * 3 / 4,
-            "ceiling": price * 3 / 2,
-            "step_max": price / 50,
+            "floor": (price * 3 / 4).next_multiple_of(100),
+            "ceiling": (price * 3 / 2).next_multiple_of(100),
+            "step_max": (price / 50).max(100),
             "interval_s": 20,
             "gain_bps": 2000,
         })

@@ -118,6 +118,7 @@ mod tests {
             since: Timestamp(7),
             held: 2,
             smoothed_held_before: 1500,
+            carry: 0,
         };
         let policy =
             Policy::Tiers(vec![Tier { places: 4, price: 80 }, Tier { places: 0, price: 90 }]);

@@ -9,6 +9,7 @@
 //!  demand   p' = clamp(p + clamp(p * gain * clamp(s - s*(t), band), step), floor, ceiling)
 //!           s   share of the places that are sold or count as sold
 //!           s*  share that should be sold by now: a curve, linear between its points
+//!           p'  is rounded to the policy's unit, and the rest is carried to the next step
 //! ```
 //! Only a correction by staff moves a price out of its bounds, and a price never depends on the
 //! buyer.
@@ -114,6 +115,9 @@ pub struct Demand {
     /// The largest deviation that counts, in basis points.
     #[n(6)]
     pub band_bps: u32,
+    /// Every step ends at a multiple of this, in minor units; 1 to `step_max`.
+    #[n(7)]
+    pub unit: u64,
 }
 
 /// The inputs of a price step, besides the time and the previous price.
@@ -136,6 +140,9 @@ pub struct Inputs {
     /// The smoothed number of held places at the previous step, in thousandths.
     #[n(5)]
     pub smoothed_held_before: u64,
+    /// The [`PriceStep::carry`] of the previous step.
+    #[n(6)]
+    pub carry: i64,
 }
 
 /// The result of a price step.
@@ -143,6 +150,9 @@ pub struct Inputs {
 pub struct PriceStep {
     /// The new price, in minor units.
     pub price: u64,
+    /// The change that rounding has held back, in minor units: less than a unit, up or down. The
+    /// next step adds it, so that small changes add up.
+    pub carry: i64,
     /// The smoothed number of held places, in thousandths: three quarters of the previous value
     /// plus a quarter of the current number.
     pub smooth: u64,
@@ -189,12 +199,22 @@ impl Demand {
         let gain = i128::from(self.gain_bps.min(GAIN_MAX));
         let price = i128::from(price.min(PRICE_MAX));
         let most = i128::from(self.step_max.min(PRICE_MAX));
-        let change =
-            (price * deviation * gain / (i128::from(PPM) * i128::from(BPS))).clamp(-most, most);
+        let change = price * deviation * gain / (i128::from(PPM) * i128::from(BPS));
+        let change = (change + i128::from(inputs.carry)).clamp(-most, most);
         let floor = i128::from(self.floor.min(PRICE_MAX));
         let ceiling = i128::from(self.ceiling.min(PRICE_MAX)).max(floor);
+        let exact = (price + change).clamp(floor, ceiling);
+
+        // Rounding towards the old price keeps the step within its size and the bounds.
+        let unit = i128::from(self.unit.max(1));
+        let rounded = if exact >= price {
+            (exact / unit * unit).max(price)
+        } else {
+            ((exact + unit - 1) / unit * unit).min(price)
+        };
         PriceStep {
-            price: (price + change).clamp(floor, ceiling) as u64,
+            price: rounded as u64,
+            carry: (exact - rounded) as i64,
             smooth: inputs.smooth(),
             share,
             target,
@@ -351,6 +371,9 @@ fn invalid_demand_field(demand: &Demand, price: Option<u64>) -> Option<InvalidFi
     }
     if demand.step_max == 0 || demand.step_max > PRICE_MAX {
         return found("/step_max", format!("1 to {PRICE_MAX} minor units"));
+    }
+    if demand.unit == 0 || demand.unit > demand.step_max.min(demand.ceiling - demand.floor).max(1) {
+        return found("/unit", "at least 1, and at most step_max and the ceiling minus the floor");
     }
     if demand.interval < shortest || demand.interval > longest {
         return found("/interval_s", "from 1 second to 7 days");

@@ -406,10 +406,7 @@ fn check_seats(sale: &EventSale, expected: &[Cell]) -> Check {
             Cell::FREE => sale.free_cell(SeatIndex(number as u32)),
             owned => owned,
         };
-        must!(
-            cell == expected,
-            "seat {number} is {cell:?}, but its owner expects {expected:?}"
-        );
+        must!(cell == expected, "seat {number} is {cell:?}, but its owner expects {expected:?}");
     }
     Ok(())
 }

@@ -30,6 +30,7 @@ pub fn demand() -> Demand {
         interval: Millis::from_secs(10),
         gain_bps: 10_000,
         band_bps: 2000,
+        unit: 1,
     }
 }
 
@@ -57,6 +58,7 @@ pub fn policy(text: &str) -> Policy {
                     "step" => demand.step_max = value.parse().unwrap(),
                     "every" => demand.interval = Millis::from_secs(value.parse().unwrap()),
                     "gain" => demand.gain_bps = value.parse().unwrap(),
+                    "unit" => demand.unit = value.parse().unwrap(),
                     "band" => demand.band_bps = value.parse().unwrap(),
                     _ => demand.curve = part.split(',').map(point).collect(),
                 }

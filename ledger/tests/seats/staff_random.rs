@@ -2,8 +2,8 @@
 //! `random.rs` mixes them with the commands of buyers.
 
 use boxoffice_ledger::command::{
-    Choice, HoldBounds, PaymentCommand, QueueCommand, RefundPolicy, RefundWho, ReservationAction, SaleTerms,
-    SeatCommand,
+    Choice, HoldBounds, PaymentCommand, QueueCommand, RefundPolicy, RefundWho, ReservationAction,
+    SaleTerms, SeatCommand,
 };
 use boxoffice_ledger::ids::{Request, RequestId, TicketId, UserId};
 use boxoffice_ledger::machine::Machine;
@@ -127,7 +127,12 @@ fn build(
                 bounds,
             }
         }
-        7 => SeatCommand::Reservation { request, event, id: hold, action: reservation(user, b, text) },
+        7 => SeatCommand::Reservation {
+            request,
+            event,
+            id: hold,
+            action: reservation(user, b, text),
+        },
         8 | 9 => {
             let sale = InPerson {
                 seller: user,

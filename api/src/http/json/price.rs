@@ -28,6 +28,8 @@ pub struct PricePolicyOut {
     #[serde(skip_serializing_if = "Option::is_none")]
     step_max: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    unit: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     interval_s: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     gain_bps: Option<u32>,
@@ -71,6 +73,7 @@ impl PricePolicyOut {
                     floor: Some(demand.floor),
                     ceiling: Some(demand.ceiling),
                     step_max: Some(demand.step_max),
+                    unit: Some(demand.unit),
                     interval_s: Some(demand.interval.0 / 1000),
                     gain_bps: Some(demand.gain_bps),
                     band_bps: Some(demand.band_bps),
@@ -128,6 +131,8 @@ pub struct PriceInputsOut {
     pub held: u32,
     /// The smoothed number of held places at the previous step, in thousandths.
     pub smoothed_held_before: u64,
+    /// The change that rounding held back at the previous step, in minor units.
+    pub carry: i64,
     /// The resulting share, in parts per million.
     pub share_ppm: u64,
 }
@@ -159,6 +164,7 @@ impl PriceChangeOut {
                     since: Rfc3339(inputs.since),
                     held: inputs.held,
                     smoothed_held_before: inputs.smoothed_held_before,
+                    carry: inputs.carry,
                     share_ppm: inputs.share(),
                 });
             }

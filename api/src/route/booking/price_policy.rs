@@ -230,8 +230,12 @@ pub struct PricePolicyBody {
     curve: Option<Vec<CurvePointBody>>,
     floor: Option<AmountBody>,
     ceiling: Option<AmountBody>,
-    /// Largest price change in one step, in minor units; by default, a twentieth of the ceiling.
+    /// Largest price change in one step, in minor units; by default, a twentieth of the ceiling,
+    /// and at least the unit.
     step_max: Option<AmountBody>,
+    /// Every step ends at a multiple of this, in minor units. By default 100, such as a whole euro;
+    /// or 50, 10 or 1 if the ceiling is below 1,000, or the bounds or `step_max` leave no room.
+    unit: Option<AmountBody>,
     /// Shortest time between two steps, in seconds; by default, five minutes.
     #[schemars(range(min = 1, max = 604_800))]
     pub interval_s: Option<u64>,
@@ -351,7 +355,7 @@ impl PricePolicyBody {
     }
 
     fn has_demand(&self) -> bool {
-        let amounts = self.floor.or(self.ceiling).or(self.step_max);
+        let amounts = self.floor.or(self.ceiling).or(self.step_max).or(self.unit);
         self.curve.is_some()
             || amounts.is_some()
             || self.interval_s.is_some()
@@ -366,6 +370,10 @@ impl PricePolicyBody {
         let floor = amount("floor", self.floor).unwrap_or(0);
         let ceiling = amount("ceiling", self.ceiling).unwrap_or(0);
         let step_max = amount("step_max", self.step_max);
+        let span = ceiling.saturating_sub(floor);
+        let room = span.min(ceiling / 10).min(step_max.unwrap_or(span));
+        let usual = [100, 50, 10].into_iter().find(|unit| *unit <= room);
+        let unit = amount("unit", self.unit).or(usual).unwrap_or(1);
         let points = self.curve.iter().flatten().take(CURVE_POINTS_MAX + 1).enumerate();
         let curve = points.map(|(place, point)| CurvePoint {
             at: check.timestamp(&format!("{pointer}/curve/{place}/at"), &point.at),
@@ -375,7 +383,8 @@ impl PricePolicyBody {
             curve: curve.collect(),
             floor,
             ceiling,
-            step_max: step_max.unwrap_or((ceiling / 20).max(1)),
+            step_max: step_max.unwrap_or((ceiling / 20).max(unit).max(1)),
+            unit,
             interval: Millis::from_secs(self.interval_s.unwrap_or(INTERVAL_S)),
             gain_bps: self.gain_bps.unwrap_or(GAIN),
             band_bps: self.band_bps.unwrap_or(BAND),

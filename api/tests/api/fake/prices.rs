@@ -22,6 +22,7 @@ fn demand() -> Policy {
         interval: Millis::from_secs(60),
         gain_bps: 5_000,
         band_bps: 2_000,
+        unit: 1,
     })
 }
 
@@ -34,6 +35,7 @@ fn changed() -> PriceChange {
         since: Timestamp(1_790_000_000_000_000),
         held: 2,
         smoothed_held_before: 0,
+        carry: 0,
     };
     PriceChange {
         version: 1,

@@ -56,6 +56,7 @@ pub fn simulate(
         capacity,
         price,
         smooth: 0,
+        carry: 0,
         stepped: *first,
         last: *first,
         out: Simulation {
@@ -93,6 +94,7 @@ struct Run<'a> {
     capacity: u32,
     price: u64,
     smooth: u64,
+    carry: i64,
     stepped: SalePoint,
     last: SalePoint,
     out: Simulation,
@@ -120,9 +122,11 @@ impl Run<'_> {
             since: self.stepped.at,
             held: now.held,
             smoothed_held_before: self.smooth,
+            carry: self.carry,
         };
         let step = demand.step(self.price, now.at, &inputs);
         self.smooth = step.smooth;
+        self.carry = step.carry;
         self.stepped = now;
         self.set(step.price);
     }

@@ -27,6 +27,7 @@ fn demand() -> Demand {
         interval: Millis::from_secs(10),
         gain_bps: 10_000,
         band_bps: 2000,
+        unit: 1,
     }
 }
 
@@ -38,6 +39,7 @@ fn inputs(sold: u32, held: u32) -> Inputs {
         since: seconds(0),
         held,
         smoothed_held_before: 0,
+        carry: 0,
     }
 }
 
@@ -129,6 +131,7 @@ fn faults_have_a_pointer() {
     assert_eq!(of(|demand| demand.floor = 5001), "/floor");
     assert_eq!(of(|demand| demand.ceiling = 3999), "/ceiling");
     assert_eq!(of(|demand| demand.ceiling = u64::MAX), "/ceiling");
+    assert_eq!(of(|demand| demand.unit = 501), "/unit");
     assert_eq!(of(|demand| demand.step_max = 0), "/step_max");
     assert_eq!(of(|demand| demand.interval = Millis(999)), "/interval_s");
     assert_eq!(of(|demand| demand.interval = Millis(u64::MAX)), "/interval_s");
@@ -250,8 +253,8 @@ fn any_demand() -> impl Strategy<Value = Demand> {
             .prop_map(|(at, sold_bps)| CurvePoint { at: Timestamp(at), sold_bps }),
         0..5,
     );
-    (curve, any::<(u64, u64, u64, u64)>(), any::<(u32, u32)>()).prop_map(
-        |(curve, (floor, ceiling, step_max, interval), (gain, band))| Demand {
+    (curve, any::<(u64, u64, u64, u64)>(), any::<(u32, u32, u64)>()).prop_map(
+        |(curve, (floor, ceiling, step_max, interval), (gain, band, unit))| Demand {
             curve,
             floor,
             ceiling,
@@ -259,19 +262,21 @@ fn any_demand() -> impl Strategy<Value = Demand> {
             interval: Millis(interval),
             gain_bps: gain,
             band_bps: band,
+            unit,
         },
     )
 }
 
 fn any_inputs() -> impl Strategy<Value = Inputs> {
-    any::<(u32, u32, u32, u64, u32, u64)>().prop_map(
-        |(capacity, sold, sold_before, since, held, smoothed_held_before)| Inputs {
+    any::<(u32, u32, u32, u64, u32, u64, i64)>().prop_map(
+        |(capacity, sold, sold_before, since, held, smoothed_held_before, carry)| Inputs {
             capacity,
             sold,
             sold_before,
             since: Timestamp(since),
             held,
             smoothed_held_before,
+            carry,
         },
     )
 }
@@ -310,11 +315,14 @@ proptest! {
         after in 0_u64..2000,
         step_max in 1_u64..2000,
         gain_bps in 1_u32..=GAIN_MAX,
+        unit in 1_u64..300,
     ) {
-        let demand = Demand { step_max, gain_bps, ..demand() };
+        let demand = Demand { step_max, gain_bps, unit, ..demand() };
         let step = demand.step(price, seconds(after), &inputs);
         prop_assert!((4000..=9000).contains(&step.price));
         prop_assert!(step.price.abs_diff(price) <= step_max);
+        prop_assert!(step.price == price || step.price.is_multiple_of(unit));
+        prop_assert!(step.carry.unsigned_abs() < unit);
         // More sales never lower the price, and equal inputs give equal prices.
         let more = Inputs { sold: inputs.sold.saturating_add(1), ..inputs };
         prop_assert!(demand.step(price, seconds(after), &more).price >= step.price);

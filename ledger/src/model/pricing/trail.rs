@@ -142,6 +142,9 @@ impl Trail {
                         change.version, demand.step_max
                     ));
                 }
+                if inputs.carry.unsigned_abs() >= demand.unit {
+                    return Err(format!("version {} carries a unit or more", change.version));
+                }
                 demand.step(change.from, change.at, inputs).price
             }
             (

@@ -66,6 +66,9 @@ pub(crate) struct LevelPrice {
     /// Version, price and policy before the oldest change that is kept.
     #[n(7)]
     pub(crate) root: Trail,
+    /// The change that rounding held back at the last step, in minor units.
+    #[n(8)]
+    pub(crate) carry: i64,
     #[cbor(skip)]
     pub(crate) changes: CowQueue<PriceChange>,
 }
@@ -340,6 +343,7 @@ impl EventSale {
             since: before.map_or(Timestamp(0), |level| level.stepped_at),
             held: uses.weighted,
             smoothed_held_before: before.map_or(0, |level| level.smooth),
+            carry: before.map_or(0, |level| level.carry),
         }
     }
 

@@ -58,6 +58,7 @@ impl Transaction<'_> {
                     level.stepped_at = at;
                     level.sold_then = inputs.sold;
                     level.smooth = step.smooth;
+                    level.carry = step.carry;
                 });
                 Ok(SeatOutcome::Done)
             }
@@ -158,6 +159,7 @@ impl Transaction<'_> {
             level.tier = tier;
             level.stepped_at = at;
             level.sold_then = sold;
+            level.carry = 0;
             if !keeps_bounds {
                 level.bounds = PriceRange { min: floor, max: ceiling };
             }

@@ -16,6 +16,7 @@ fn demand() -> Demand {
         interval: Millis::from_secs(1),
         gain_bps: 30_000,
         band_bps: 2500,
+        unit: 1,
     }
 }
 
