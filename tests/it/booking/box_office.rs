@@ -15,7 +15,7 @@ use crate::shared::{buyer, cluster, coordinator};
 async fn evening(staff: &Client) -> String {
     let types = json!([
         {"name": "Child", "percent_bps": 5000, "gate_note": "Under 14"},
-        {"name": "Companion", "amount": 0, "per_order_max": 1, "accompanied": true},
+        {"name": "Companion", "amount": 0, "accompanied": true},
     ]);
     let more = json!({
         "starts_at": shop::in_an_hour(),

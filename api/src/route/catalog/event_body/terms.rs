@@ -90,7 +90,8 @@ pub struct TicketTypeBody {
     /// A fixed price in minor units. It must not exceed the highest price of the event. A seat that
     /// costs less keeps its price.
     amount: Option<AmountBody>,
-    /// Most tickets of this type in one order.
+    /// Most tickets of this type in one order. By default 1 for a free type that is `accompanied`,
+    /// and otherwise no limit.
     #[schemars(range(min = 1, max = HOLD_ITEMS_MAX))]
     per_order_max: Option<u32>,
     /// Whether it is only sold together with a ticket that does not have this condition, as for a
@@ -244,12 +245,14 @@ impl TicketTypeBody {
                 "exactly one of percent_bps and amount is required",
             );
         }
+        let is_accompanied = self.accompanied.unwrap_or(false);
+        let price = amount.map_or(TypePrice::Percent(self.percent_bps.unwrap_or(BPS)), TypePrice::Fixed);
+        let is_free = matches!(price, TypePrice::Percent(0) | TypePrice::Fixed(0));
         TicketType {
             name: check.line(&field("name"), &self.name, TYPE_NAME_CHARS_MAX),
-            price: amount
-                .map_or(TypePrice::Percent(self.percent_bps.unwrap_or(BPS)), TypePrice::Fixed),
-            per_order_max: self.per_order_max,
-            is_accompanied: self.accompanied.unwrap_or(false),
+            price,
+            per_order_max: self.per_order_max.or((is_free && is_accompanied).then_some(1)),
+            is_accompanied,
             gate_note: check.optional_line(
                 &field("gate_note"),
                 self.gate_note.as_deref().unwrap_or_default(),
