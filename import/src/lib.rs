@@ -21,6 +21,7 @@ mod json;
 mod layout;
 pub mod listings;
 mod order;
+mod overlaps;
 mod pretix;
 mod problem;
 mod renumber;
@@ -177,6 +178,7 @@ fn read_as(format: Format, value: &Value, fix: Fix) -> Result<Imported, ImportEr
     if problems.total() > 0 {
         Err(ImportError::Invalid(problems))
     } else {
+        overlaps::warn(&plan, &mut warnings);
         Ok(Imported { plan, warnings })
     }
 }

@@ -67,6 +67,29 @@ fn assert_sound(plan: &Plan) {
 }
 
 #[test]
+fn sections_that_lie_on_each_other_are_named() {
+    let zone = |name: &str, x: u32| {
+        let seats = [0, 25, 50, 75].map(|x| {
+            json!({
+                "seat_guid": format!("{name}{x}"),
+                "seat_number": x.to_string(),
+                "category": "All",
+                "position": {"x": x, "y": 0},
+            })
+        });
+        let row = json!({"row_number": "1", "seats": seats});
+        json!({"name": name, "position": {"x": x, "y": 0}, "rows": [row]})
+    };
+    for (x, count) in [(50, 1), (100, 0)] {
+        let zones = [zone("Stalls", 0), zone("Circle", x)];
+        let plan = json!({"name": "Hall", "categories": [{"name": "All"}], "zones": zones});
+        let warnings = read(&plan, Fix::None).unwrap().warnings.listed;
+        let text = r#""Circle" lie on other seats of "Stalls" (2 in all)"#;
+        assert_eq!(warnings.iter().filter(|one| one.detail.contains(text)).count(), count);
+    }
+}
+
+#[test]
 fn the_blocks_of_the_stadium_become_sections_and_the_changes_are_reported() {
     let imported = read_plan(PRETIX_STADIUM, Fix::None).unwrap();
     let plan = &imported.plan;

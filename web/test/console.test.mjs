@@ -46,6 +46,21 @@ test("times are those of the venue, also when the clocks change", () => {
   assert.equal(localOf("2031-05-01T04:00:00Z", "America/New_York"), "2031-05-01T00:00");
 });
 
+test("rows are read as they were written, or refused", () => {
+  const read = {
+    "C-A": "C B A",
+    "3-1": "3 2 1",
+    "G-H, J-K": "G H J K",
+    "aa–cc; 08 to 10": "AA BB CC 08 09 10",
+  };
+  for (const [row, names] of Object.entries(read)) {
+    const [{ rows }] = layoutOf([{ ...blankLine(), row }], {}).layout.sections;
+    assert.equal(rows.map(({ name }) => name).join(" "), names);
+  }
+  for (const row of ["A-3", "A-", "A-C-E", "A-C E-F", "A B C", "A1-A5", "Y-BB", "A-C, B"])
+    assert.ok(layoutOf([{ ...blankLine(), row }], {}).errors["plan/lines/0/row"], row);
+});
+
 test("a line describes many rows, with aisles", () => {
   assert.deepEqual(
     [rowNames("a-c"), rowNames("9 - 11"), rowNames("Box 1")],

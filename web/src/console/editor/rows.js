@@ -56,19 +56,40 @@ const USUAL = {
 export const blankLine = () => ({ ...USUAL, section: t("c-stalls"), level: t("c-standard") });
 
 /**
- * `A-C` is A, B and C, and `1-3` is 1, 2 and 3. Any other text is the name of one row.
+ * The rows of a list such as `C-A, 1-3, Box 1`, in that order. Empty if a part looks like a range
+ * or a list that cannot be read.
  * @param {string} text
  */
 export function rowNames(text) {
-  const [, from, to] = /^([a-z])\s*[-–]\s*([a-z])$/i.exec(text.trim()) ?? [];
-  const letters =
-    from && numbersIn(`${from.toUpperCase().charCodeAt(0)}-${to.toUpperCase().charCodeAt(0)}`);
-  if (letters) return letters.map((code) => String.fromCharCode(code));
-  return (
-    (/^\d+\s*[-–]\s*\d+$/.test(text.trim()) && numbersIn(text)?.map(String)) ||
-    [text.trim()].filter(Boolean)
-  );
+  const parts = text.split(/[,;]/).map((part) => part.trim());
+  const rows = parts.filter(Boolean).map(rowRange);
+  return rows.some((names) => names.length === 0) ? [] : rows.flat();
 }
+
+/**
+ * One name, or a range: `9-11`, `01-12`, `A-K` or `AA-DD`, in either direction.
+ * @param {string} text
+ */
+function rowRange(text) {
+  const ends = text.toUpperCase().split(/\s*(?:[-‐-―−…]|\.{2,})\s*|\s+(?:TO|BIS)\s+/);
+  if (ends.length === 1) return /^\w\d?([\s/+&]+\w\d?)+$/.test(text) ? [] : [text];
+  const [from, to] = ends;
+  const range = ends.join("-");
+  if (/^\d{1,4}-\d{1,4}$/.test(range)) {
+    const width = Math.min(from.length, to.length);
+    return count(Number(from), Number(to)).map((number) => String(number).padStart(width, "0"));
+  }
+  if (!/^([A-Z])\1*-([A-Z])\2*$/.test(range) || from.length !== to.length) return [];
+  const codes = count(from.charCodeAt(0), to.charCodeAt(0));
+  return codes.map((code) => String.fromCharCode(code).repeat(from.length));
+}
+
+/**
+ * @param {number} from
+ * @param {number} to included, and may be the smaller one
+ */
+const count = (from, to) =>
+  Array.from({ length: Math.abs(to - from) + 1 }, (_, at) => from + at * Math.sign(to - from));
 
 /**
  * The line that probably follows another.
@@ -143,7 +164,7 @@ function addLine(parts, line, refuse) {
     return void parts.set(name, { ...part, area: { capacity, level: line.level.trim() } });
   }
   const seats = seatsOf(line, refuse);
-  if (names.length === 0) return refuse("row", t("c-invalid-missing"));
+  if (names.length === 0) return refuse("row", t(line.row.trim() ? "c-invalid-rows" : "c-invalid-missing"));
   if (names.length > ROWS_MAX) return refuse("row", t("c-invalid-many-rows", { most: ROWS_MAX }));
   if (seats.length === 0) return;
   const isLeft = (/** @type {RowSeat} */ { number }) =>
