@@ -99,8 +99,6 @@ pub struct AccountLedger {
     guests: BTreeSet<(Steady, UserId)>,
     /// Guests who bought something, by e-mail address; ascending.
     buyers: CowMap<Arc<str>, Arc<[UserId]>>,
-    /// Guests who handed their tickets over, after the account that got them.
-    heirs: BTreeSet<(UserId, UserId)>,
     /// Accounts with an erasure in progress.
     erasing: BTreeSet<UserId>,
     erased: CowMap<UserId, ()>,

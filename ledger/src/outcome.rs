@@ -381,9 +381,9 @@ impl StateReason {
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Obstacle {
-    /// It has the role `admin`.
+    /// It has a role of the staff.
     #[n(0)]
-    Admin,
+    Staff,
     /// A change of its address is in progress, or can be undone.
     #[n(1)]
     EmailChange,
@@ -399,9 +399,6 @@ pub enum Obstacle {
     /// It organises a coming event.
     #[n(5)]
     Events,
-    /// A guest has not finished handing tickets over to it.
-    #[n(6)]
-    HandOver,
     /// One of its orders or tickets is changing.
     #[n(7)]
     Changing,

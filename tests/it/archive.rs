@@ -219,14 +219,6 @@ async fn an_archived_event_reads_as_before_and_comes_back_for_late_changes() {
         cluster.email_with(&ada.email, "Your refund").await.expect("an e-mail").contains("7.00")
     );
 
-    let hand_over = json!({"token": people::link(&cluster, &ada.email, "guest").await});
-    let _ = buyer.post("/user/guest/hand-over", &hand_over).await.expect(200);
-    archive(&cluster, &event).await;
-    eventually("the guest's ticket", TIMEOUT, async || {
-        (shop::tickets(&buyer).await.0.len() == 2).then_some(())
-    })
-    .await;
-
     lose_dispute(&cluster, &staff, &of_guest).await;
     archive(&cluster, &event).await;
     assert_eq!(

@@ -283,8 +283,8 @@ pub fn state_refused(reason: StateReason, detail: String) -> HttpProblem {
 
 fn erasure_refused(reason: Obstacle) -> HttpProblem {
     let detail = match reason {
-        Obstacle::Admin => {
-            "An admin's account cannot be erased. Ask another admin to change your role first."
+        Obstacle::Staff => {
+            "A staff account cannot be erased. Ask an admin to take away your role first."
         }
         Obstacle::EmailChange => {
             "The change of your e-mail address can still be undone. Try again a week after it."
@@ -296,10 +296,6 @@ fn erasure_refused(reason: Obstacle) -> HttpProblem {
         Obstacle::Hold => "Seats are held for you. Release them, or wait until the hold has ended.",
         Obstacle::Refund => "A refund to you is not complete. Try again when you have the money.",
         Obstacle::Events => "You organise a coming event. Cancel it, or try again after the event.",
-        Obstacle::HandOver => {
-            "Tickets that you bought as a guest are not all in your account yet. Open the link in \
-             their e-mail again."
-        }
         Obstacle::Changing => "An order or a ticket of yours is changing. Try again in a moment.",
     };
     HttpProblem::new(Code::ErasureRefused, detail).with("reason", reason.into_str().into())

@@ -122,7 +122,6 @@ async fn writes_need_a_key_unless_they_are_harmless_to_repeat() {
         "/user/guest/open",
         "/user/guest/erase",
         "/user/{id}/erase",
-        "/user/guest/hand-over",
         "/scan",
         "/event/{id}/scan/offline",
         "/event/{id}/price/preview",

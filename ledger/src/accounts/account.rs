@@ -59,10 +59,6 @@ pub struct Account {
     /// their name before that are no longer valid.
     #[n(14)]
     pub access_ended_at: Timestamp,
-    /// For a guest: the account that received the tickets. The guest's account can do nothing
-    /// afterwards.
-    #[n(15)]
-    pub heir: Option<UserId>,
     /// When the account got its present e-mail address.
     #[n(17)]
     pub address_since: Timestamp,

@@ -48,8 +48,8 @@ pub enum Erasure {
 impl Account {
     fn check_erasable(&self, at: Timestamp) -> Result<(), Rejection> {
         let reason = match () {
-            // So the last admin cannot leave by mistake.
-            () if self.role == Role::Admin => Obstacle::Admin,
+            // So the last admin cannot leave by mistake, and nobody leaves unnoticed.
+            () if self.role.is_staff() => Obstacle::Staff,
             // A thief who has changed the address must not destroy what the owner can still
             // recover.
             () if self.is_changing_email() || self.undoable_changes(at).next().is_some() => {

@@ -1,6 +1,6 @@
 //! Guests: buyers with an e-mail address and no password. They access their tickets with their
-//! session and with links that are mailed to the address. With such a link, the guest becomes a
-//! customer, or the tickets move to the account that has the address.
+//! session and with links that are mailed to the address. With such a link, the guest can become a
+//! customer.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -46,7 +46,7 @@ impl Account {
     /// Whether this is a guest whose tickets are reached by e-mail. Guests of the box office may
     /// have no address.
     fn is_mailed_guest(&self) -> bool {
-        self.role == Role::Guest && self.heir.is_none() && !self.email.is_empty()
+        self.role == Role::Guest && !self.email.is_empty()
     }
 }
 
@@ -75,9 +75,6 @@ impl AccountLedger {
                 self.run_once(request.changes(user.slot()), check::password_hash(hash), |ledger| {
                     ledger.claim_guest(user, *token, hash, changes)
                 })
-            }
-            GuestCommand::HandOver { token, heir } => {
-                super::reply_of(self.hand_over(user, *token, *heir, changes))
             }
         }
     }
@@ -141,9 +138,7 @@ impl AccountLedger {
         changes: &mut Vec<Change>,
     ) -> Result<AccountOutcome, Rejection> {
         let at = self.now.at;
-        let known = self
-            .user(user)
-            .filter(|account| account.heir.is_none() && account.is_guest_link(token, at));
+        let known = self.user(user).filter(|account| account.is_guest_link(token, at));
         let email: Arc<str> = Arc::clone(&known.ok_or_else(|| not_found("link"))?.email);
         if self.emails.contains(&*email) || self.pointers.contains(&*email) {
             return Err(Rejection::EmailTaken);
@@ -166,30 +161,6 @@ impl AccountLedger {
             "a guest's account was claimed",
         );
         Ok(done)
-    }
-
-    fn hand_over(
-        &mut self,
-        user: UserId,
-        token: SecretHash,
-        heir: UserId,
-        changes: &mut Vec<Change>,
-    ) -> Result<AccountOutcome, Rejection> {
-        let at = self.now.at;
-        self.change_guest(user, changes, |account| {
-            if !account.is_guest_link(token, at)
-                || account.heir.is_some_and(|known| known != heir)
-                || account.id == heir
-            {
-                return Err(not_found("link"));
-            }
-            if account.heir.is_none() {
-                account.heir = Some(heir);
-                account.sessions.clear();
-                account.version = account.version.saturating_add(1);
-            }
-            Ok(AccountOutcome::Done)
-        })
     }
 
     pub(super) fn is_guest(&self, user: UserId) -> bool {
@@ -245,22 +216,11 @@ impl AccountLedger {
             .filter_map(|user| self.user(*user))
     }
 
-    /// The guests who handed their tickets over to an account, and all guests with an address.
-    pub fn guests_of(&self, heir: UserId, email: Option<&str>) -> BTreeSet<UserId> {
-        let mut found: BTreeSet<UserId> = self
-            .heirs
-            .range((heir, UserId(0))..=(heir, UserId(u128::MAX)))
-            .map(|pair| pair.1)
-            .collect();
-        if let Some(email) = email {
-            let idle = self
-                .guests
-                .iter()
-                .filter_map(|(_, user)| self.user(*user))
-                .filter(|guest| *guest.email == *email);
-            found.extend(idle.chain(self.guests_at(email)).map(|guest| guest.id));
-        }
-        found
+    /// All guests with an address, also those who bought nothing; none for an empty address.
+    pub fn all_guests_at(&self, email: &str) -> Vec<&Account> {
+        let idle = self.guests.iter().filter_map(|(_, user)| self.user(*user));
+        let idle = idle.filter(|guest| guest.is_mailed_guest() && *guest.email == *email);
+        self.guests_at(email).chain(idle).collect()
     }
 
     /// The guests with orders or tickets, each with the events of these. Reads all accounts.
@@ -272,8 +232,7 @@ impl AccountLedger {
         with_events.filter(|(_, events)| !events.is_empty())
     }
 
-    /// Whether this is a guest with an address, and with orders or tickets that were not moved to
-    /// another account.
+    /// Whether this is a guest with an address, and with orders or tickets.
     fn is_buyer(&self, user: UserId) -> bool {
         self.user(user).is_some_and(Account::is_mailed_guest) && self.holdings.contains(&user)
     }
@@ -308,14 +267,6 @@ impl AccountLedger {
         if !idle.collect::<BTreeSet<_>>().eq(&self.guests) {
             return Err(String::from("an index of the guests does not match the accounts"));
         }
-        if guests
-            .clone()
-            .filter_map(|(user, account)| Some((account.heir?, **user)))
-            .collect::<BTreeSet<_>>()
-            != self.heirs
-        {
-            return Err(String::from("the index of hand-overs does not match the accounts"));
-        }
 
         let buyers = guests.clone().filter(|(user, _)| self.is_buyer(**user)).count();
         let listed = self.buyers.sorted().into_iter().map(|(_, users)| users.len()).sum::<usize>();
@@ -331,10 +282,8 @@ impl AccountLedger {
             ));
         }
 
-        let odd = |account: &Account| {
-            account.role != Role::Guest
-                && (account.heir.is_some() || account.password_hash.is_empty())
-        };
+        let odd =
+            |account: &Account| account.role != Role::Guest && account.password_hash.is_empty();
         let keyed = |account: &Account| account.role == Role::Guest && !account.keys.is_empty();
         match accounts.iter().find(|(_, account)| odd(account) || keyed(account)) {
             Some((user, _)) => {

@@ -422,7 +422,7 @@ impl AccountLedger {
         }
     }
 
-    /// Who gets an announcement: one ticket holder for each e-mail address, which several guests
+    /// Who gets news of an event: one ticket holder for each e-mail address, which several guests
     /// may share. Scans all purchases.
     pub fn recipients_of(&self, event: EventId) -> BTreeSet<UserId> {
         let mut users = self.holders_of(event);
@@ -444,13 +444,12 @@ impl AccountLedger {
         topics: Topics,
         waiting: &[UserId],
     ) {
-        let holders =
-            if topics.has_details { self.holders_of(event) } else { self.recipients_of(event) };
         let is_waiting = !waiting.is_empty();
         let users = if is_waiting {
+            let holders = self.holders_of(event);
             waiting.iter().copied().filter(|user| !holders.contains(user)).collect()
         } else {
-            holders
+            self.recipients_of(event)
         };
         for user in users {
             let news = NoticeKind::Changed { known_start, starts_at, is_waiting, topics };

@@ -53,7 +53,6 @@ impl Account {
             email_change: None,
             email_confirmed: false,
             access_ended_at: Timestamp(0),
-            heir: None,
             address_since: now.at,
             former_addresses: Vec::new(),
             erasure: None,
@@ -147,7 +146,6 @@ impl AccountLedger {
         }
 
         let user = account.id;
-        self.heirs.extend(account.heir.map(|heir| (heir, user)));
         self.accounts.insert(user, Arc::new(account));
         self.index_guest(user);
     }
@@ -158,9 +156,6 @@ impl AccountLedger {
         self.digest.remove(hash_account(&old));
         if old.has_first_address() {
             self.emails.remove(&*old.email);
-        }
-        if let Some(heir) = old.heir {
-            self.heirs.remove(&(heir, user));
         }
         self.index_buyer(&old.email, user, false);
         self.guests.remove(&(old.opened, user));

@@ -260,16 +260,6 @@ pub enum GuestCommand {
         #[n(2)]
         hash: String,
     },
-    /// Move the tickets into an existing account with the same e-mail address, using the mailed
-    /// link. The guest account can do nothing afterwards.
-    #[n(5)]
-    HandOver {
-        /// Hash of the token in the link.
-        #[n(0)]
-        token: SecretHash,
-        #[n(1)]
-        heir: UserId,
-    },
 }
 
 /// Commands for sessions. Each session is identified by its id, so a repeat changes nothing.

@@ -265,16 +265,6 @@ pub enum TicketAction {
         #[n(1)]
         user: UserId,
     },
-    /// Move a guest's ticket to the account with the guest's e-mail address.
-    #[n(4)]
-    HandOver {
-        #[n(0)]
-        ticket: TicketId,
-        #[n(1)]
-        user: UserId,
-        #[n(2)]
-        to: UserId,
-    },
     /// Accept an offered ticket.
     #[n(5)]
     Claim {

@@ -36,8 +36,8 @@ use crate::time::Timestamp;
 use stubs::{Stub, Stubs};
 
 /// The event that a command brings back if it is archived: staff and the payment provider do,
-/// buyers and gates do not. A guest's tickets must move to their account, however old they are. The
-/// queue and the promo codes of a past event matter only to staff, whose commands are audited.
+/// buyers and gates do not. The queue and the promo codes of a past event matter only to staff,
+/// whose commands are audited.
 #[deny(clippy::wildcard_enum_match_arm)]
 pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
     use PromoAction::{Allocate, Change, Create};
@@ -58,7 +58,6 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
             | PaymentCommand::Dispute { .. } => true,
         },
         SeatCommand::Ticket { action, .. } => match action {
-            TicketAction::HandOver { .. } => true,
             TicketAction::Scan(_)
             | TicketAction::SetGate { .. }
             | TicketAction::AddScanner { .. }

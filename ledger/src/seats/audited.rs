@@ -181,7 +181,6 @@ fn ticket_details(event: EventId, action: &TicketAction) -> Option<Details> {
         TicketAction::Scan(_)
         | TicketAction::Offer { .. }
         | TicketAction::Withdraw { .. }
-        | TicketAction::HandOver { .. }
         | TicketAction::Claim { .. }
         | TicketAction::Reissue { .. }
         | TicketAction::Decline { .. }

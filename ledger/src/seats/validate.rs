@@ -270,9 +270,7 @@ fn check_ticket(event: EventId, action: &TicketAction) -> Result<(), Rejection> 
             }
             return Ok(());
         }
-        TicketAction::Withdraw { ticket, .. }
-        | TicketAction::Reissue { ticket, .. }
-        | TicketAction::HandOver { ticket, .. } => ticket,
+        TicketAction::Withdraw { ticket, .. } | TicketAction::Reissue { ticket, .. } => ticket,
     };
     if event.slot() == ticket.slot() {
         Ok(())

@@ -6,8 +6,7 @@
 //! `void o1/0 ... [user=1] [block]`, `block|unblock|kill A1 ...`, `open|pause|resume|close|cancel`,
 //! `ack 1=3`, `pulse`, `scan in|out o1/0 epoch=1 gate=North [nonce=n1] [doors=0s-100s]
 //! [offline=5s]`, `offer o1/0 user=1 to=b@x`, `withdraw o1/0 user=1`, `claim o1/0 user=2
-//! email=b@x`, `handover o1/0 user=1
-//! to=2`, and those of `money.rs`, `promo.rs`, `price.rs`, `queue.rs` and `staff.rs`.
+//! email=b@x`, and those of `money.rs`, `promo.rs`, `price.rs`, `queue.rs` and `staff.rs`.
 //!
 //! In `scan`, `bad` instead of a ticket is an invalid code, and `elsewhere` makes it a code of
 //! another event. Without `nonce` the scan is a new one. `hand` is a scan without a code, and
@@ -401,7 +400,7 @@ impl Script {
                 action: TicketAction::Scan(scan(words, self.next_key)),
             },
             "gate" => SeatCommand::Ticket { request, event, action: set_gate(words) },
-            "offer" | "withdraw" | "claim" | "handover" => {
+            "offer" | "withdraw" | "claim" => {
                 SeatCommand::Ticket { request, event, action: give(words) }
             }
             "reserve" | "unreserve" => SeatCommand::Reservation {
@@ -579,9 +578,6 @@ fn give(words: &Words<'_>) -> TicketAction {
     match words.plain[0] {
         "offer" => TicketAction::Offer { ticket, user, to: email("to"), is_silent: false },
         "withdraw" => TicketAction::Withdraw { ticket, user },
-        "handover" => {
-            TicketAction::HandOver { ticket, user, to: user_id(words.number("to").unwrap()) }
-        }
         _ => TicketAction::Claim { ticket, user, email: email("email") },
     }
 }

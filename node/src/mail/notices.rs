@@ -86,9 +86,6 @@ pub fn render(
         NoticeKind::ChargedBack(order) => with_receipt("charged-back", order)?,
         NoticeKind::Received(ticket) => with_ticket("received", ticket),
         NoticeKind::NewCode(ticket) => with_ticket("new-code", ticket),
-        // The guest moved the ticket to their own account, which gets an e-mail at the same
-        // address.
-        NoticeKind::Given(_) if account.heir.is_some() => return None,
         NoticeKind::Given(ticket) => with_ticket("given", ticket),
         NoticeKind::OfferDeclined(ticket) => with_ticket("offer-declined", ticket),
         NoticeKind::Lost(ticket) => {

@@ -6,6 +6,7 @@ use boxoffice_tests::people::{self, PASSWORD, as_person, log_in, new_email, regi
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
 
+use crate::catalog::corrections::change;
 use crate::shared::{cluster, coordinator};
 
 fn at(node: u64) -> Client {
@@ -101,10 +102,10 @@ async fn a_guest_buys_and_becomes_an_account() {
 }
 
 #[tokio::test]
-async fn a_guest_whose_email_has_an_account_hands_the_tickets_over() {
+async fn a_guest_whose_email_has_an_account_keeps_their_order() {
     let event = shop::put_on_sale(
         &coordinator(),
-        &Terms { more: json!({"entry": {"transfer": false}}), ..Terms::free(6) },
+        &Terms { more: json!({"refunds": {"who": "buyer"}}), ..Terms::free(6) },
     )
     .await;
     let ada = register(&at(1), "ada").await;
@@ -124,45 +125,21 @@ async fn a_guest_whose_email_has_an_account_hands_the_tickets_over() {
 
     let claim = json!({"token": token, "password": "another horse battery"});
     let _ = at(1).post("/user/guest/claim", &claim).await.problem(409, "email_taken");
-    // Only the account with the same e-mail address can take over the tickets.
-    let stranger = register(&at(1), "eve").await;
-    let eve = as_person(&at(1), &log_in(&at(1), &stranger.email, PASSWORD).await.expect(201));
-    let _ = eve
-        .post("/user/guest/hand-over", &json!({"token": token}))
-        .await
-        .problem(410, "link_expired");
-    let hand_over = owner.request("POST", "/user/guest/hand-over").json(&json!({"token": token}));
-    let done = owner.send_once(hand_over).await.expect("a response");
 
-    // If the outcome is unknown, a retry cannot report how many tickets the first request handed
-    // over.
-    assert!(done.is_undecided() || done.expect(200)["tickets"] == 2);
-    let _ = owner.post("/user/guest/hand-over", &json!({"token": token})).await.expect(200);
-    let again = owner.post("/user/guest/hand-over", &json!({"token": token})).await.expect(200);
-    assert_eq!(again["tickets"], 0);
-
-    let mut expected: Vec<String> = order["tickets"]
-        .as_array()
-        .expect("tickets")
-        .iter()
-        .filter_map(Value::as_str)
-        .map(Into::into)
-        .collect();
-    expected.sort_unstable();
-    shop::eventually("both tickets in the account", TIMEOUT, async || {
-        let mut found: Vec<String> = shop::tickets(&owner).await.0.iter().map(shop::id).collect();
-        found.sort_unstable();
-        (found == expected).then_some(())
+    // A second purchase makes a second guest. News of the event has the links of both.
+    shop::buy(&guest(&ada.email).await.0, &event, 2).await;
+    shop::eventually("both orders' e-mails", TIMEOUT, async || {
+        let emails = cluster().emails_to(&ada.email);
+        (emails.iter().filter(|email| email.contains("/#/guest/")).count() > 1).then_some(())
     })
     .await;
-    assert_eq!(
-        owner.get(&format!("/user/ticket/{}", expected[0])).await.expect(200)["state"],
-        "issued"
-    );
-    session_ends(&gus, &event).await;
-    assert_eq!(gus.post(&format!("/event/{event}/hold"), &json!({"seats": [3]})).await.status, 401);
-    let _ =
-        at(1).post("/user/guest/open", &json!({"token": token})).await.problem(410, "link_expired");
+    change(&coordinator(), &event, json!({"starts_at": "2039-05-02T19:30:00Z"})).await;
+    let news = cluster().email_with(&ada.email, "has a new date").await.expect("an e-mail");
+    assert!(news.contains("Your other orders") && news.contains(&token), "{news}");
+
+    let opened = at(1).post("/user/guest/open", &json!({"token": token})).await.expect(201);
+    let refund = format!("/order/{}/refund", shop::id(&order));
+    let _ = as_person(&at(1), &opened).post(&refund, &json!({})).await.expect(201);
 }
 
 #[tokio::test]

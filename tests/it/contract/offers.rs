@@ -74,17 +74,13 @@ impl Script<'_, '_> {
         self.call(&visitor, "getSeats", &path, Value::Null).await;
     }
 
-    /// Guests: one becomes an account, one hands its tickets over to an existing account, and two
-    /// are erased.
+    /// Guests: one becomes an account, and two are erased.
     pub async fn guests(&mut self, venue: &str) {
         let visitor = self.visitor.clone();
         let event = self.on_sale(venue, Terms::free(SEATS)).await;
         let link = self.guest(&event, &new_email("gus")).await;
         self.call(&visitor, "openGuestLink", &[], json!({"token": link})).await;
         self.call(&visitor, "claimGuest", &[], json!({"token": link, "password": PASSWORD})).await;
-        let (email, owner) = self.account("owner").await;
-        let link = self.guest(&event, &email).await;
-        self.call(&owner, "handOverGuest", &[], json!({"token": link})).await;
 
         // A guest without tickets gets a link by logging out everywhere.
         let cluster = self.cluster;

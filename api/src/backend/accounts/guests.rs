@@ -27,10 +27,6 @@ pub trait Guests: Send + Sync + 'static {
         token: &str,
         password: String,
     ) -> BackendResult<Written<()>>;
-    /// Moves a guest's tickets to the caller, given the token of a mailed link. Both must have the
-    /// same e-mail address. Can be repeated. Returns the number of moved tickets.
-    async fn hand_over_guest(&self, cx: Context, caller: Caller, token: &str)
-    -> BackendResult<u32>;
     /// Erases the guest of a mailed link, and the other guests with their address who are no longer
     /// needed.
     async fn erase_guest_by_link(&self, cx: Context, token: &str) -> BackendResult<Written<()>>;

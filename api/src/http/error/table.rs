@@ -199,7 +199,7 @@ static TABLE: &[Entry] = &[
         "reason says why: bad_code, wrong_event, unknown_ticket, void, transferred, outside_doors, \
          already_used, no_reentry, not_inside, gate_removed, future_time."),
     entry(Code::ErasureRefused, "erasure_refused", 409, "Account still needed", false,
-        "reason says why: admin, email_change, tickets, hold, refund, events, hand_over, changing. \
+        "reason says why: staff, email_change, tickets, hold, refund, events, changing. \
          detail says what to do."),
     entry(Code::FieldFrozen, "field_frozen", 409, "Field can no longer be changed", false,
         "pointer names the field. An event's plan, terms and venue are fixed once its seats \

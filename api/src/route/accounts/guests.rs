@@ -14,8 +14,8 @@ use super::sessions::{SessionOut, session_response, visitor};
 use super::users::{check_new_password, email_field};
 use crate::backend::{Caller, Context};
 use crate::endpoint::extract::{AnonymousWrite, ClientAddress, Json, Path};
-use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
-use crate::endpoint::{ADMIN, NO_SCOPE, PUBLIC, Routes, USER};
+use crate::endpoint::response::{HttpResult, JsonResult, NoContent};
+use crate::endpoint::{ADMIN, NO_SCOPE, PUBLIC, Routes};
 use crate::http::check::Check;
 use crate::http::error::Code::{
     EmailTaken, ErasureRefused, LinkExpired, NotFound, VersionMismatch, WrongState,
@@ -53,23 +53,13 @@ pub fn routes(routes: &mut Routes) {
         .login_limits()
         .summary("claimGuest", "Turn a guest into an account")
         .description(
-            "Fails with `email_taken` if the e-mail address already has an account. In this case, \
-             move the tickets to that account.",
+            "Fails with `email_taken` if the e-mail address already has an account. The link then \
+             keeps working.",
         )
         .request(json!({"token": "from-the-link", "password": "correct horse battery"}))
         .response(204, "The account is created, and its guest sessions are ended.")
         .header("Boxoffice-Revision", true)
         .problems(&[LinkExpired, EmailTaken]);
-    routes
-        .post("/user/guest/hand-over", USER, NO_SCOPE, hand_over)
-        .no_idempotency_key()
-        .summary("handOverGuest", "Move a guest's tickets to the caller's account")
-        .description(
-            "The caller must have the guest's e-mail address. The request can be repeated.",
-        )
-        .request(json!({"token": "from-the-link"}))
-        .response(200, "The number of moved tickets.")
-        .problems(&[LinkExpired, NotFound, WrongState]);
     routes
         .post("/user/guest/erase", PUBLIC, NO_SCOPE, erase_by_link)
         .no_idempotency_key()
@@ -134,16 +124,6 @@ async fn claim(
     Ok(NoContent::written(&done))
 }
 
-async fn hand_over(
-    State(app): State<App>,
-    cx: Context,
-    caller: Caller,
-    Json(body): Json<GuestTokenBody>,
-) -> JsonResult<HandOverOut> {
-    let tickets = app.backend.hand_over_guest(cx, caller, &body.token).await?;
-    Ok(JsonResponse::new(HandOverOut::new(tickets)))
-}
-
 async fn erase_by_link(
     State(app): State<App>,
     cx: Context,
@@ -192,23 +172,9 @@ struct GuestClaimBody {
     password: String,
 }
 
-/// Body of `POST /user/guest/hand-over` and `POST /user/guest/erase`.
+/// Body of `POST /user/guest/erase`.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct GuestTokenBody {
     token: String,
-}
-
-/// The result of moving a guest's tickets to an account.
-#[derive(Serialize, JsonSchema)]
-struct HandOverOut {
-    #[schemars(extend("const" = "guest_hand_over"))]
-    object: &'static str,
-    tickets: u32,
-}
-
-impl HandOverOut {
-    fn new(tickets: u32) -> Self {
-        Self { object: "guest_hand_over", tickets }
-    }
 }

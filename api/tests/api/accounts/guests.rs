@@ -35,12 +35,8 @@ async fn an_email_is_enough_to_book() {
         .await;
     assert_eq!(held.status, 201, "{}", held.text);
 
-    for (method, path) in [
-        ("POST", "/key"),
-        ("GET", "/user/transfer"),
-        ("POST", "/user/password"),
-        ("POST", "/user/guest/hand-over"),
-    ] {
+    for (method, path) in [("POST", "/key"), ("GET", "/user/transfer"), ("POST", "/user/password")]
+    {
         let reply = app.send(method, path, &[&token, "idempotency-key: k"], "{}").await;
         assert_eq!((reply.status.as_u16(), reply.code()), (403, "forbidden"), "{path}");
     }

@@ -48,8 +48,4 @@ impl Guests for Fake {
     async fn erase_guest(&self, _: Context, _: Caller, _: UserId) -> BackendResult<Written<()>> {
         self.stub()
     }
-
-    async fn hand_over_guest(&self, _: Context, _: Caller, _: &str) -> BackendResult<u32> {
-        self.stub()
-    }
 }

@@ -66,7 +66,9 @@ fn run(bench: &mut Bench, line: &Line<'_>) -> String {
         }
         "name" => ledger.user(user).unwrap().name.clone(),
         "erasing" => list(ledger.pending_erasures().collect()),
-        "guests-of" => list(ledger.guests_of(user, line.text("email")).into_iter().collect()),
+        "all-guests" => list(
+            ledger.all_guests_at(line.text("email").unwrap()).iter().map(|one| one.id).collect(),
+        ),
         "buying-guests" => list(ledger.buying_guests().map(|(user, _)| user).collect()),
         "pointers" => ledger
             .pointers_to(user)
@@ -92,12 +94,11 @@ fn the_table_of_erasures() {
 }
 
 /// These lines cover all commands.
-const ERASURES: [&str; 23] = [
+const ERASURES: [&str; 22] = [
     "register user=1 email=a@b",
     "register user=2 email=a@b",
     "guest user=3 email=a@b",
     "guest-ask user=3 token=x",
-    "hand-over user=3 token=x heir=1",
     "rename user=1 name=Ada",
     "open user=1 session=5 token=a",
     "order user=1 id=5",

@@ -29,9 +29,6 @@ pub fn parse(line: &Line<'_>, step: u64) -> Option<AccountCommand> {
         "guest-claim" => {
             GuestCommand::Claim { request, token, hash: line.repeated("hash", "$new") }
         }
-        "hand-over" => {
-            GuestCommand::HandOver { token, heir: UserId(line.number("heir", 0).into()) }
-        }
         _ => return None,
     };
     Some(AccountCommand::Guest { user, command })
@@ -68,7 +65,7 @@ fn too_many_idle_guests_are_deleted_after_a_day() {
 }
 
 /// These lines cover all commands.
-const GUESTS: [&str; 17] = [
+const GUESTS: [&str; 16] = [
     "guest user=1 email=g@b",
     "guest user=2 email=g@b name=Other",
     "guest user=3 email=h@b",
@@ -82,7 +79,6 @@ const GUESTS: [&str; 17] = [
     "guest-ask user=3 token=y",
     "guest-claim user=1 token=x",
     "guest-claim user=3 token=y",
-    "hand-over user=3 token=y heir=4",
     "set-role user=2 role=gate actor=4",
     "ask-reset user=2 token=z",
     "key user=2 key=50 token=k",

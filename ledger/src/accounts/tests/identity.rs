@@ -177,7 +177,6 @@ fn show(ledger: &AccountLedger, line: &Line<'_>, at: Timestamp) -> Option<String
             .map(|entry| format!("{:?}", entry.action))
             .collect::<Vec<_>>()
             .join(" "),
-        "heir" => ledger.user(user)?.heir.map_or("none".into(), |heir| heir.0.to_string()),
         "known" => {
             if ledger.user(user).is_some() {
                 "yes".into()

@@ -137,6 +137,11 @@ fn a_buyer_on_a_waiting_list_is_notified_of_each_hold_once() {
 #[test]
 fn ticket_holders_are_notified_of_a_new_start_once_and_sent_notices_are_removed() {
     let mut ledger = AccountLedger::default();
+    let guests = ["guest user=1 email=a@b", "guest user=2 email=b@b", "guest user=3 email=a@b"];
+    for command in tables::commands(&guests, super::identity::parse) {
+        ledger.apply(Timestamp(1), &command, &mut vec![]);
+    }
+    deliver(&mut ledger, vec![ticket(3, 13, 1, false)]);
     deliver(
         &mut ledger,
         vec![ticket(ADA, 10, 1, false), ticket(ADA, 11, 1, false), ticket(BOB, 12, 1, true)],

@@ -73,7 +73,6 @@ impl Transaction<'_> {
             TicketAction::Withdraw { ticket, user } => self.withdraw(*ticket, *user),
             TicketAction::Reissue { ticket, user } => self.reissue(*ticket, *user),
             TicketAction::Claim { ticket, user, email } => self.claim(*ticket, *user, email),
-            TicketAction::HandOver { ticket, user, to } => self.hand_over(*ticket, *user, *to),
             TicketAction::Decline { ticket, email } => self.decline(*ticket, email),
             TicketAction::EraseReasons { order } => Ok(self.erase_reasons(*order)),
         };
@@ -132,24 +131,6 @@ impl Transaction<'_> {
         }
         self.sale.check_transferable(ticket, self.now)?;
         self.move_ticket(ticket, user, None)
-    }
-
-    /// Moves a guest's ticket to the account that has the guest's e-mail address. It is the same
-    /// person, so the event's transfer policy does not apply, and the ticket may have been used.
-    /// Their identity was checked before.
-    fn hand_over(
-        &mut self,
-        ticket: TicketId,
-        user: UserId,
-        to: UserId,
-    ) -> Result<SeatOutcome, Rejection> {
-        self.check_owner(ticket, user)?;
-        if user == to {
-            return Err(
-                StateReason::AlreadyOwned.refusal("the ticket already belongs to this account")
-            );
-        }
-        self.move_ticket(ticket, to, None)
     }
 
     /// Checks that a ticket belongs to this user and is not void.

@@ -280,13 +280,6 @@ fn of_ticket(event: boxoffice_ledger::ids::EventId, action: &TicketAction) -> Pa
             about.push(("ticket", ticket.to_string()))
         }
         TicketAction::EraseReasons { order } => about.push(("order", order.to_string())),
-        TicketAction::HandOver { ticket, user, to } => {
-            about.extend([
-                ("ticket", ticket.to_string()),
-                ("user", user.to_string()),
-                ("to", to.to_string()),
-            ]);
-        }
     }
     about
 }

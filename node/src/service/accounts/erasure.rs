@@ -57,9 +57,7 @@ impl Service {
         if let Some(obstacle) = self.find_obstacle(cx, guest).await? {
             return self.refuse_erasure(cx, guest.id, obstacle).await;
         }
-        let email = Some(guest.email.to_string()).filter(|email| !email.is_empty());
-        let mut others =
-            self.ask_user(linearizable(cx), guest.id).guests_of(guest.id, email).await?.value;
+        let mut others = self.all_guests_at(cx, &guest.email).await?;
         others.retain(|other| other.id != guest.id);
         self.erase_unneeded_guests(cx, &others).await.map_err(|_| Failure::Unknown)?;
         Ok(Written { value: (), revision: self.erase(cx, guest, admin).await?, replayed: false })
@@ -73,7 +71,11 @@ impl Service {
         user: UserId,
     ) -> BackendResult<Revision> {
         if let Some(account) = self.decide_erasure(cx, user).await? {
-            self.erase_unneeded_guests(cx, &self.guests_of(cx, &account).await?).await?;
+            // Only a confirmed address proves that its guests are the same person.
+            if account.role != Role::Guest && account.email_confirmed {
+                let guests = self.all_guests_at(cx, &account.email).await?;
+                self.erase_unneeded_guests(cx, &guests).await?;
+            }
             self.remove_traces(cx, &account).await?;
         }
         Ok(self.erasure_step(cx, user, ErasureCommand::Finish).await?.revision)
@@ -164,8 +166,8 @@ impl Service {
         refused(Rejection::ErasureRefused { reason: obstacle }, revision, false)
     }
 
-    /// Reads the groups in the direction in which tickets move: from guests to event groups to the
-    /// account. So none can be missed.
+    /// Reads the groups in the direction in which tickets move: from event groups to the account.
+    /// So none can be missed.
     async fn find_obstacle(
         &self,
         cx: Context,
@@ -173,14 +175,6 @@ impl Service {
     ) -> BackendResult<Option<Obstacle>> {
         let user = account.id;
         self.barrier(cx, CATALOG).await?;
-        for guest in
-            self.guests_of(cx, account).await?.iter().filter(|guest| guest.heir == Some(user))
-        {
-            if self.has_coming_tickets(cx, guest.id).await? {
-                return Ok(Some(Obstacle::HandOver));
-            }
-        }
-
         let activity = try_join_all(
             self.counts
                 .event_groups()
@@ -253,18 +247,9 @@ impl Service {
         Ok(found)
     }
 
-    /// The guests that are known to be the owner of an account: they handed their tickets over to
-    /// it, or have its confirmed address.
-    async fn guests_of(&self, cx: Context, account: &Account) -> BackendResult<Vec<Account>> {
-        if account.role == Role::Guest {
-            return Ok(Vec::new());
-        }
-        let email = account.email_confirmed.then(|| account.email.to_string());
-        let asked = self
-            .counts
-            .user_groups()
-            .map(|group| self.ask(linearizable(cx), group).guests_of(account.id, email.clone()));
-        Ok(try_join_all(asked).await?.into_iter().flat_map(|read| read.value).collect())
+    async fn all_guests_at(&self, cx: Context, email: &str) -> BackendResult<Vec<Account>> {
+        let group = self.user_slot_group(new_id::slot_of_email(email));
+        Ok(self.ask(linearizable(cx), group).all_guests_at(email.into()).await?.value)
     }
 
     /// Ends the offers to an account's address. The senders' groups come first: otherwise they

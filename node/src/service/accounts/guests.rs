@@ -1,6 +1,4 @@
-//! Guests: their accounts, the links that are mailed to them, and what these links do. The user
-//! group decides about accounts, the event groups about tickets. Opening the link again continues a
-//! hand-over that was interrupted.
+//! Guests: their accounts, the links that are mailed to them, and what these links do.
 
 use boxoffice_api::backend::{
     BackendResult, Caller, Context, Failure, Guests, OpenedSession, Visitor, Written,
@@ -8,8 +6,7 @@ use boxoffice_api::backend::{
 };
 use boxoffice_ledger::accounts::Account;
 use boxoffice_ledger::command::{AccountCommand, GuestCommand, Role, SessionCommand};
-use boxoffice_ledger::ids::{EventId, OrderId, Request, SessionId, TicketId, UserId};
-use boxoffice_ledger::model::tickets::TicketAction;
+use boxoffice_ledger::ids::{EventId, OrderId, Request, SessionId, UserId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 use boxoffice_ledger::time::Millis;
 use boxoffice_macros::async_trait;
@@ -19,7 +16,6 @@ use crate::accounts::credentials::{Kind, Named};
 use crate::mail::{Email, notices};
 use crate::new_id;
 use crate::service::shards::AccountState;
-use crate::service::tickets::my_tickets::Undelivered;
 use crate::service::{Service, linearizable, refused};
 use crate::texts::args;
 
@@ -32,9 +28,6 @@ const GUESTS_MAX: usize = 10;
 
 /// A link that expires within this time is extended when it is mailed again.
 const RENEW_BEFORE: Millis = Millis::from_mins(90 * 24 * 60);
-
-/// Maximum number of tickets that one hand-over moves; more than any guest buys.
-const TICKETS_MAX: usize = 1000;
 
 #[async_trait]
 impl Guests for Service {
@@ -57,9 +50,6 @@ impl Guests for Service {
 
     async fn open_guest_link(&self, cx: Context, token: &str) -> BackendResult<OpenedSession> {
         let account = self.guest_of_link(cx, token).await?;
-        if account.heir.is_some() {
-            return Err(Failure::LinkExpired);
-        }
         let session = SessionId::new(new_id::now_ms(), account.id.slot(), new_id::entropy());
         // A stranger may have created this guest, so the session does not record where the owner of
         // the address is.
@@ -86,34 +76,6 @@ impl Guests for Service {
         }
         let command = GuestCommand::Claim { request, token: self.credentials.hash(token), hash };
         done_by_link(self.write_account(cx, user, &AccountCommand::Guest { user, command }).await?)
-    }
-
-    async fn hand_over_guest(
-        &self,
-        cx: Context,
-        caller: Caller,
-        token: &str,
-    ) -> BackendResult<u32> {
-        let guest = self.guest_of_link(cx, token).await?;
-        let own = self.account_now(cx, caller.user).await?.ok_or(Failure::NotFound("user"))?;
-        if own.email != guest.email || own.role == Role::Guest {
-            return Err(Failure::LinkExpired);
-        }
-
-        let command = GuestCommand::HandOver { token: self.credentials.hash(token), heir: own.id };
-        done_by_link(
-            self.write_account(cx, guest.id, &AccountCommand::Guest { user: guest.id, command })
-                .await?,
-        )?;
-
-        // An erasure of the account that begins from here on sees the hand-over. No tickets must
-        // move to one that began before.
-        self.check_access_remains(cx).await?;
-        let mut moved = 0;
-        for (event, ticket) in self.tickets_of_guest(cx, guest.id).await? {
-            moved += u32::from(self.hand_over(cx, event, ticket, guest.id, own.id).await?);
-        }
-        Ok(moved)
     }
 
     async fn erase_guest_by_link(&self, cx: Context, token: &str) -> BackendResult<Written<()>> {
@@ -203,6 +165,34 @@ impl Service {
         Ok(format!("{}/#/guest/{token}", self.mail.base_url()))
     }
 
+    /// The paragraph with the links of the other guests who have an account's address and tickets
+    /// for an event; empty if there are none. News of the event is mailed only once to an address.
+    pub async fn other_guest_links(
+        &self,
+        cx: Context,
+        account: &Account,
+        event: EventId,
+    ) -> BackendResult<String> {
+        let guests: Vec<Account> = {
+            let accounts = self.account_ledger(self.user_group(account.id))?.read();
+            let others = accounts.guests_at(&account.email).filter(|guest| guest.id != account.id);
+            let holders = others.filter(|guest| {
+                let mut tickets = accounts.tickets_of(guest.id, None);
+                tickets.any(|ticket| ticket.event == event && !ticket.void && !ticket.moved)
+            });
+            holders.take(GUESTS_MAX).cloned().collect()
+        };
+        if guests.is_empty() {
+            return Ok(String::new());
+        }
+
+        let mut text = format!("\n{}\n", self.mail.texts().get("other-guest-links"));
+        for guest in &guests {
+            text += &format!("\n{}\n", self.guest_link(cx, guest).await?);
+        }
+        Ok(text)
+    }
+
     /// The text about the newest orders of a guest, for an e-mail, and their ids.
     fn newest_orders(&self, guest: &Account) -> BackendResult<(String, Vec<OrderId>)> {
         let group = self.user_group(guest.id);
@@ -280,48 +270,6 @@ impl Service {
                 refused(rejection, applied.revision, applied.replayed)
             }
             _ => Err(Failure::Unknown),
-        }
-    }
-
-    /// Valid tickets of a guest, from the guest's group and from the outboxes of the event groups.
-    async fn tickets_of_guest(
-        &self,
-        cx: Context,
-        guest: UserId,
-    ) -> BackendResult<Vec<(EventId, TicketId)>> {
-        let cx = linearizable(cx);
-        let Undelivered { tickets: pending, complete } = self.undelivered(cx, guest).await;
-        if !complete {
-            return Err(Failure::NoQuorum(1000));
-        }
-        let delivered = self.ask_user(cx, guest).tickets_of(guest, TICKETS_MAX).await?.value;
-        let valid =
-            delivered.into_iter().chain(pending).filter(|record| !record.void && !record.moved);
-        let mut found: Vec<_> = valid.map(|record| (record.event, record.id)).collect();
-        found.sort_unstable();
-        found.dedup();
-        Ok(found)
-    }
-
-    /// Moves one ticket. Returns false for one that is void or was moved before.
-    async fn hand_over(
-        &self,
-        cx: Context,
-        event: EventId,
-        ticket: TicketId,
-        user: UserId,
-        to: UserId,
-    ) -> BackendResult<bool> {
-        let request =
-            new_id::request(b"boxoffice 2026 guest hand-over", ticket.0, &to.0.to_le_bytes());
-        let action = TicketAction::HandOver { ticket, user, to };
-        match self.ticket_write(cx, event, request, action).await.map_err(Failure::first) {
-            Ok(applied) => Ok(!applied.replayed),
-            Err(Failure::Rejected(
-                Rejection::NotFound { .. } | Rejection::StateRefused { .. },
-                _,
-            )) => Ok(false),
-            Err(failure) => Err(failure),
         }
     }
 }

@@ -153,7 +153,7 @@ impl Service {
             _ => {
                 let tickets = self.tickets_link(cx, account).await?;
                 let sold = self.refunded_order(cx, event.event.id, notice).await?;
-                let email = notices::render(
+                let mut email = notices::render(
                     texts,
                     notice,
                     &accounts.read(),
@@ -161,6 +161,9 @@ impl Service {
                     &tickets,
                     sold.as_ref(),
                 );
+                if let (NoticeKind::Changed { .. }, Some(email)) = (&notice.news, &mut email) {
+                    email.text += &self.other_guest_links(cx, account, event.event.id).await?;
+                }
                 let tickets = match notice.news {
                     NoticeKind::Ordered(order) => {
                         self.mailed_orders(cx, notice.user, &[order]).await?

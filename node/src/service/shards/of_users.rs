@@ -188,19 +188,8 @@ impl Local<'_> {
         self.accounts(|ledger| ledger.guests_at(&email).take(limit).cloned().collect()).await
     }
 
-    pub(super) async fn guests_of(
-        self,
-        heir: UserId,
-        email: Option<String>,
-    ) -> BackendResult<Read<Vec<Account>>> {
-        self.accounts(|ledger| {
-            ledger
-                .guests_of(heir, email.as_deref())
-                .into_iter()
-                .filter_map(|guest| ledger.user(guest).cloned())
-                .collect()
-        })
-        .await
+    pub(super) async fn all_guests_at(self, email: String) -> BackendResult<Read<Vec<Account>>> {
+        self.accounts(|ledger| ledger.all_guests_at(&email).into_iter().cloned().collect()).await
     }
 
     pub(super) async fn pointers_to(self, user: UserId) -> BackendResult<Read<Vec<AddressChange>>> {

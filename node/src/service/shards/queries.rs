@@ -138,8 +138,8 @@ queries! {
     26 fn staff() -> Read<Vec<Account>>;
     /// The newest guests who have bought with an address.
     27 fn guests_at(email: String, limit: usize) -> Read<Vec<Account>>;
-    /// The guests who handed their tickets over to an account, and all guests with an address.
-    28 fn guests_of(heir: UserId, email: Option<String>) -> Read<Vec<Account>>;
+    /// All guests with an address, also those who bought nothing.
+    28 fn all_guests_at(email: String) -> Read<Vec<Account>>;
     /// The addresses that point to an account, each with the number of its change.
     29 fn pointers_to(user: UserId) -> Read<Vec<AddressChange>>;
     /// The newest tickets of an account.

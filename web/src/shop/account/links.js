@@ -59,7 +59,7 @@ const LINKS = {
       // This only asks for the address. With `refresh`, the device's own session survives, in case
       // the claim is refused.
       const { email } = (await api.post("/user/guest/open", { token, refresh: true })).user;
-      await api.post("/user/guest/claim", { token, password }).finally(() => session.restore());
+      await api.post("/user/guest/claim", { token, password }).catch((error) => Promise.reject(error.code === "email_taken" ? new Error(t("keep-taken")) : error)).finally(() => session.restore());
       // The link is used up. If this fails, the next page offers the login.
       await session.logIn(email, password).catch(() => {});
     },
@@ -68,13 +68,6 @@ const LINKS = {
     fields: [],
     token: "guest",
     send: (_, token) => endsSessions("/user/guest/erase", { token }),
-  },
-  join: {
-    fields: [],
-    token: "guest",
-    needsAccount: true,
-    next: "/tickets",
-    send: (_, token) => api.post("/user/guest/hand-over", { token }),
   },
   claim: {
     fields: [NameField, EmailField, NewPasswordField],
@@ -146,18 +139,13 @@ export function LinkPage({ kind }) {
     document.getElementById("main")?.focus();
   };
   return page(
-    t(`${kind}-text`, { email: session.user?.email ?? "" }),
+    t(`${kind}-text`),
     html`
       <${Form} submit=${t(`${kind}-submit`)} send=${submit}>
         ${fields.map((field) => html`<${field} />`)}
       <//>
       ${kind === "guest" && html`
         <p><a class="link" href="/account#keep">${t("keep-title")}</a></p>
-      `}
-      ${(kind === "guest" || kind === "keep") && html`
-        <p><a class="link" href="/account#join">${t("join-title")}</a></p>
-      `}
-      ${kind === "guest" && html`
         <p><a class="link" href="/account#forget">${t("forget-title")}</a></p>
       `}
     `,

@@ -123,9 +123,10 @@ tickets-link =
 guest-link =
     { tickets-link }
 
-    Wer diesen Link hat, kann deine Tickets benutzen. Gib ihn deshalb nicht weiter. Du kannst damit auch ein Konto erstellen, die Tickets in dein Konto übernehmen oder deine Daten löschen lassen.
+    Wer diesen Link hat, kann deine Tickets benutzen. Gib ihn deshalb nicht weiter. Du kannst damit auch ein Konto erstellen oder deine Daten löschen lassen.
 
     Wenn du keine Tickets bestellt hast, hat sich jemand bei der Adresse vertippt. Ignoriere dann diese E-Mail.
+other-guest-links = Deine weiteren Bestellungen für diese Veranstaltung haben eigene Links. Gib sie nicht weiter:
 guest-tickets =
     { $reason }
 

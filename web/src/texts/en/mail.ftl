@@ -109,9 +109,10 @@ tickets-link =
 guest-link =
     { tickets-link }
 
-    Anyone with this link can use your tickets, so do not share it. You can also use it to create an account, to add the tickets to an existing one, or to have your data deleted.
+    Anyone with this link can use your tickets, so do not share it. You can also use it to create an account, or to have your data deleted.
 
     If you did not order any tickets, someone mistyped their e-mail address. Ignore this e-mail.
+other-guest-links = Your other orders for this event have their own links. Do not share them:
 guest-tickets =
     { $reason }
 
