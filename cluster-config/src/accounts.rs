@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 pub struct Accounts {
     /// A guest is erased this many days after the doors of their last event have closed.
     pub erase_guests_after_days: u16,
-    /// Whether coordinators, operators and admins have their rights only with a second factor.
+    /// Whether sellers and all higher roles have their rights only with a second factor.
     pub require_second_factor: bool,
 }
 

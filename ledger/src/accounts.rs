@@ -17,6 +17,7 @@ mod passwords;
 mod purchase;
 mod sessions;
 mod store;
+mod till_names;
 mod wrong_passwords;
 
 use alloc::collections::BTreeSet;
@@ -69,6 +70,7 @@ const AUDIT_ENTRY: u8 = 22;
 const GUESSES: u8 = 24;
 const NOTICES: u8 = 25;
 const NOTICE: u8 = 26;
+const TILL_NAME: u8 = 27;
 const CLOCK: u32 = 15;
 
 /// The account that has, had or is about to get an e-mail address, unless the account still has its
@@ -102,6 +104,7 @@ pub struct AccountLedger {
     /// Accounts with an erasure in progress.
     erasing: BTreeSet<UserId>,
     erased: CowMap<UserId, ()>,
+    till_names: CowMap<UserId, String>,
     identity: ClusterIdentity,
     audit: Trails,
     /// The network address that the current command came from; empty between commands.
@@ -249,6 +252,7 @@ impl AccountLedger {
         name: &str,
         changes: &mut Vec<Change>,
     ) -> Result<AccountOutcome, Rejection> {
+        self.keep_till_name(user);
         self.change(user, changes, |account| {
             account.name = name.into();
             Ok(AccountOutcome::Done)
@@ -463,6 +467,7 @@ impl Machine for AccountLedger {
             .for_each(|(_, account)| writer.record(ACCOUNT, &**account));
         self.write_purchases(&mut writer);
         self.erased.sorted().into_iter().for_each(|(user, ())| writer.record(ERASED, user));
+        self.till_names.sorted().iter().for_each(|name| writer.record(TILL_NAME, name));
         for (email, pointer) in self.pointers.sorted() {
             writer.record(POINTER, &(&**email, *pointer));
         }

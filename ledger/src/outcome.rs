@@ -297,8 +297,6 @@ pub enum StateReason {
     Offered,
     #[n(11)]
     NotOffered,
-    #[n(12)]
-    AlreadyOwned,
     /// The event's tickets cannot be transferred, or no longer.
     #[n(13)]
     TransfersClosed,

@@ -3,7 +3,7 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use super::{Account, AccountLedger, not_found, reply_of};
+use super::{Account, AccountLedger, NoticeKind, not_found, reply_of};
 use crate::audit::AuditAction;
 use crate::command::{AccessCommand, Role, Totp};
 use crate::ids::{SessionId, UserId, text};
@@ -57,6 +57,7 @@ impl AccountLedger {
             ));
         }
 
+        self.keep_till_name(user);
         let done = self.change(user, changes, |account| {
             account.role = role;
             account.version = account.version.saturating_add(1);
@@ -85,6 +86,9 @@ impl AccountLedger {
             AccessCommand::EnrolTotp { totp, session } => {
                 reply_of(self.enrol_totp(user, totp, session, changes))
             }
+            AccessCommand::UseTotp { step } => reply_of(self.change(user, changes, |account| {
+                account.use_totp_step(Some(step)).map(|()| AccountOutcome::Done)
+            })),
             AccessCommand::RemoveTotp { request, actor } => {
                 self.run_once(request.changes(user.slot()), Ok(()), |ledger| {
                     ledger.remove_totp(user, actor, changes)
@@ -110,9 +114,14 @@ impl AccountLedger {
         let at = self.now.at;
         let done = self.change(user, changes, |account| {
             account.session(session, at).ok_or_else(|| not_found("session"))?;
-            if !account.role.is_staff() || account.totp.replace(totp).is_some() {
-                return Err(StateReason::SecondFactor
-                    .refusal("only staff without a second factor can set one up"));
+            match account.totp.replace(totp) {
+                None if !account.role.is_staff() => {
+                    return Err(StateReason::SecondFactor.refusal("only staff can set up a second factor"));
+                }
+                Some(old) if old.seed == totp.seed => {
+                    return Err(StateReason::SecondFactor.refusal("this key is already set up"));
+                }
+                _ => {}
             }
             Ok(account.end_access(Some(session), at))
         })?;
@@ -123,14 +132,15 @@ impl AccountLedger {
             text(user),
             "enrolled",
         );
+        self.queue_access_notice(user, NoticeKind::SecondFactorSet);
         Ok(done)
     }
 
     fn remove_totp(&mut self, user: UserId, actor: UserId, changes: &mut Vec<Change>) -> Outcome {
         if user == actor {
             return Err(StateReason::SecondFactor.refusal(
-                "you cannot remove your own second factor: ask another admin, or use `boxoffice \
-                 token --role admin`",
+                "you cannot remove your own second factor: replace it on your account page, ask \
+                 another admin, or use `boxoffice token --role admin`",
             ));
         }
 
@@ -147,6 +157,7 @@ impl AccountLedger {
             text(user),
             "removed",
         );
+        self.queue_access_notice(user, NoticeKind::SecondFactorRemoved);
         Ok(done)
     }
 

@@ -163,6 +163,11 @@ pub enum NoticeKind {
     /// The user's ticket has a new code, because they asked for one or its offer ended.
     #[n(31)]
     NewCode(#[n(0)] TicketId),
+    /// The user's account has its first second factor, or another one.
+    #[n(32)]
+    SecondFactorSet,
+    #[n(33)]
+    SecondFactorRemoved,
 }
 
 /// The access to an account that ended with a new password, or when the user logged out everywhere.

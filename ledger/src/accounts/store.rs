@@ -11,7 +11,8 @@ use super::notices::offer_key;
 use super::{
     ACCOUNT, AUDIT_ENTRY, AUDIT_ROOT, Account, AccountLedger, CLUSTER, ClusterIdentity, ERASED,
     EmailStep, FORMER_ADDRESSES_MAX, GUESSES, KEYS_MAX, NOTICE, NOTICES, POINTER, PURCHASE,
-    Pointer, RESETS_MAX, SESSIONS_MAX, hash_account, hash_identity, hash_pointer, not_found,
+    Pointer, RESETS_MAX, SESSIONS_MAX, TILL_NAME, hash_account, hash_identity, hash_pointer,
+    hash_record, not_found,
 };
 use crate::audit::{AuditAction, Trail};
 use crate::codec::{self, CodecError};
@@ -201,6 +202,7 @@ impl AccountLedger {
             }
             PURCHASE => self.read_purchase(bytes)?,
             ERASED => self.mark_erased(codec::read_record(bytes)?),
+            TILL_NAME => self.store_till_name(codec::read_record(bytes)?),
             GUESSES => self.guesses.restore(codec::read_record(bytes)?),
             NOTICES => {
                 self.notices.begin_at(codec::read_record(bytes)?);
@@ -252,6 +254,7 @@ impl AccountLedger {
         self.check_guests()?;
         self.check_erasures()?;
         self.erased.sorted().into_iter().for_each(|(user, ())| digest.add(hash_erased(*user)));
+        self.till_names.sorted().iter().for_each(|name| digest.add(hash_record(TILL_NAME, name)));
         if self.tickets().filter_map(|ticket| offer_key(&ticket)).collect::<BTreeSet<_>>()
             != self.offers
         {

@@ -8,7 +8,7 @@ use crate::ids::{Request, SessionId, UserId};
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 #[cbor(flat)]
 pub enum AccessCommand {
-    /// Give a member of the staff their second factor. Refused if they have one.
+    /// Give a member of the staff a second factor, or replace theirs.
     #[n(0)]
     EnrolTotp {
         #[n(0)]
@@ -16,6 +16,12 @@ pub enum AccessCommand {
         /// The session that has entered a code. It stays open.
         #[n(1)]
         session: SessionId,
+    },
+    /// Use up the time step of a code outside a log-in. Ends no access.
+    #[n(3)]
+    UseTotp {
+        #[n(0)]
+        step: u64,
     },
     #[n(1)]
     RemoveTotp {

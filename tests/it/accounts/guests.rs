@@ -133,7 +133,7 @@ async fn a_guest_whose_email_has_an_account_keeps_their_order() {
         (emails.iter().filter(|email| email.contains("/#/guest/")).count() > 1).then_some(())
     })
     .await;
-    change(&coordinator(), &event, json!({"starts_at": "2039-05-02T19:30:00Z"})).await;
+    let _ = change(&coordinator(), &event, json!({"starts_at": "2039-05-02T19:30:00Z"})).await;
     let news = cluster().email_with(&ada.email, "has a new date").await.expect("an e-mail");
     assert!(news.contains("Your other orders") && news.contains(&token), "{news}");
 

@@ -54,6 +54,25 @@ async fn the_factor_is_required_survives_a_reset_and_is_removed_by_an_admin() {
         "required"
     );
 
+    cluster.email_with(&olga.email, "second factor was removed").await.expect("an e-mail");
+
+    // A seller needs a factor too, and moves it to a new phone.
+    let (seller, sam) = people::with_role(&cluster, 1, "seller").await;
+    assert_eq!(seller.get("/user/event").await.status, 403);
+    let (seller, old) = people::enrol(&seller).await;
+    cluster.email_with(&sam.email, "new second factor").await.expect("an e-mail");
+    let mut body = json!({"password": PASSWORD});
+    let _ = seller.post("/user/totp", &body).await.problem(401, "second_factor_required");
+    body["code"] = totp_code(&old, 1).into();
+    let new = seller.post("/user/totp", &body).await.expect(200);
+    let _ = seller.post("/user/totp", &body).await.problem(401, "wrong_code");
+    let _ =
+        seller.post("/user/totp/confirm", &json!({"code": totp_code(&new, 0)})).await.expect(200);
+    for (key, status) in [(&old, 401), (&new, 201)] {
+        let body = json!({"email": sam.email, "password": PASSWORD, "code": totp_code(key, 1)});
+        assert_eq!(visitor.post("/session", &body).await.status, status);
+    }
+
     let (guesser, _) = people::organiser(&cluster, 1).await;
     for guess in 0..=10 {
         let reply = guesser

@@ -272,3 +272,19 @@ async fn a_steward_without_an_account_admits_by_name_and_undoes_a_scan() {
         .await
         .problem(404, "not_found");
 }
+
+#[tokio::test]
+async fn the_till_keeps_the_name_of_a_seller() {
+    let staff = coordinator();
+    let event = evening(&staff).await;
+    let (seller, _) = people::with_role(cluster(), 1, "seller").await;
+    let name = seller.get("/user").await.expect(200)["name"].as_str().expect("a name").to_owned();
+    sell(&seller, &event, &[0], json!({"in_person": "cash"})).await;
+    let rename = seller.request("PATCH", "/user").json(&json!({"name": "Nobody"}));
+    let _ = seller.send(rename).await.expect("a response").expect(200);
+    shop::eventually("both names", TIMEOUT, async || {
+        let report = staff.get(&format!("/event/{event}/report")).await.expect(200);
+        (report["by_seller"][0]["seller"]["name"] == format!("Nobody ({name})")).then_some(())
+    })
+    .await;
+}

@@ -113,17 +113,25 @@ const Setting = ({ name, children }) => html`
 
 /** @param {{state: Schema<"Account">["second_factor"]}} props */
 function SecondFactor({ state }) {
-  if (state === "enabled")
+  const [isReplacing, setReplacing] = useState(false);
+  if (state === "enabled" && !isReplacing)
     return html`
       <${Setting} name="factor">
         <p class="notice good">${t("factor-on")}</p>
         <p>${t("factor-lost")}</p>
+        <button type="button" class="button outline" onClick=${() => setReplacing(true)}>
+          ${t("factor-replace")}
+        </button>
       <//>
     `;
   return html`
     <${Setting} name="factor">
       ${state === "required" && html`<p class="notice">${t("factor-required")}</p>`}
-      <${Lazy} load=${() => import("./account/second-factor.js")} name="Enrolment" />
+      <${Lazy}
+        load=${() => import("./account/second-factor.js")}
+        name="Enrolment"
+        done=${() => setReplacing(false)}
+      />
     <//>
   `;
 }

@@ -40,12 +40,14 @@ pub trait Team: SecondFactors + Send + Sync + 'static {
 /// One-time codes for the staff.
 #[async_trait]
 pub trait SecondFactors {
-    /// The key that the caller's session can enrol. Changes nothing.
+    /// The key that the caller's session can enrol. An account that has a factor needs its `code`,
+    /// which is used up.
     async fn begin_totp(
         &self,
         cx: Context,
         caller: Caller,
         password: String,
+        code: Option<String>,
     ) -> BackendResult<TotpKey>;
     /// Enrols that key, given its present code, and ends all other access to the account.
     async fn confirm_totp(&self, cx: Context, caller: Caller, code: &str)

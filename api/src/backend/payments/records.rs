@@ -100,6 +100,9 @@ pub trait Records: Send + Sync + 'static {
     /// The names and addresses of accounts. The caller must have checked the right to see them. The
     /// name is `?` if no replica of the account responds.
     async fn people(&self, cx: Context, users: Vec<UserId>) -> BackendResult<People>;
+    /// The same for the till. Each name includes the one under which the account began to sell,
+    /// even if it was renamed or erased since.
+    async fn sellers(&self, cx: Context, users: Vec<UserId>) -> BackendResult<People>;
     async fn report(
         &self,
         cx: Context,

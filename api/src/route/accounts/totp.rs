@@ -14,7 +14,9 @@ use crate::endpoint::authenticate::{DEVICE_COOKIE, cookie};
 use crate::endpoint::extract::{Json, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{ADMIN, NO_SCOPE, Routes, USER};
-use crate::http::error::Code::{BadCredentials, NotFound, WrongCode, WrongState};
+use crate::http::error::Code::{
+    BadCredentials, NotFound, SecondFactorRequired, WrongCode, WrongState,
+};
 use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {
@@ -24,15 +26,15 @@ pub fn routes(routes: &mut Routes) {
         .login_limits()
         .summary("beginTotp", "Get a key for an authenticator app")
         .description(
-            "Only for staff without a second factor. Nothing changes until the same session \
-             confirms the key.",
+            "Only for staff. Nothing changes until the same session confirms the key, so a factor \
+             that is being replaced works until then.",
         )
         .request(json!({"password": "correct horse battery"}))
         .response(
             200,
             "The key, for codes of six digits that change every 30 seconds (RFC 6238, SHA-1).",
         )
-        .problems(&[BadCredentials]);
+        .problems(&[BadCredentials, SecondFactorRequired, WrongCode]);
     routes
         .post("/user/totp/confirm", USER, NO_SCOPE, confirm)
         .no_idempotency_key()
@@ -66,7 +68,7 @@ async fn begin(
 ) -> JsonResult<TotpOut> {
     Ok(JsonResponse::new(TotpOut {
         object: "totp",
-        key: app.backend.begin_totp(cx, caller, body.password).await?,
+        key: app.backend.begin_totp(cx, caller, body.password, body.code).await?,
     }))
 }
 
@@ -101,6 +103,8 @@ async fn remove(
 #[serde(deny_unknown_fields)]
 struct TotpBody {
     password: String,
+    /// An unused code of the present factor. Required if the account has one.
+    code: Option<String>,
 }
 
 /// Body of `POST /user/totp/confirm`.

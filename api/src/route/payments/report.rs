@@ -116,7 +116,7 @@ async fn show(
     let terms = &view.event.terms;
     let layout = app.price_lists.layout(&*app.backend, cx, view.event.plan).await?;
     let people =
-        app.backend.people(cx, report.by_seller.keys().map(|till| till.seller).collect()).await?;
+        app.backend.sellers(cx, report.by_seller.keys().map(|till| till.seller).collect()).await?;
     let by_seller =
         report.by_seller.iter().map(|(&Till { day, seller, tender }, &takings)| SellerLine {
             day: day.to_string(),

@@ -32,6 +32,10 @@ impl Records for Fake {
         self.stub()
     }
 
+    async fn sellers(&self, _: Context, _: Vec<UserId>) -> BackendResult<People> {
+        self.stub()
+    }
+
     async fn people(&self, _: Context, _: Vec<UserId>) -> BackendResult<People> {
         self.stub()
     }

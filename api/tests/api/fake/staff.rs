@@ -41,7 +41,13 @@ impl Team for Fake {
 
 #[async_trait]
 impl SecondFactors for Fake {
-    async fn begin_totp(&self, _: Context, _: Caller, _: String) -> BackendResult<TotpKey> {
+    async fn begin_totp(
+        &self,
+        _: Context,
+        _: Caller,
+        _: String,
+        _: Option<String>,
+    ) -> BackendResult<TotpKey> {
         self.stub()
     }
 

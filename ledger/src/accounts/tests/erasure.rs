@@ -65,6 +65,7 @@ fn run(bench: &mut Bench, line: &Line<'_>) -> String {
                 .to_string()
         }
         "name" => ledger.user(user).unwrap().name.clone(),
+        "till-name" => restore(ledger).till_name(user).unwrap_or("none").into(),
         "erasing" => list(ledger.pending_erasures().collect()),
         "all-guests" => list(
             ledger.all_guests_at(line.text("email").unwrap()).iter().map(|one| one.id).collect(),

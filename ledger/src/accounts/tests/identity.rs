@@ -98,12 +98,16 @@ pub(super) fn parse(line: &Line<'_>, step: u64) -> AccountCommand {
         },
         "claim" => AccountCommand::Cluster(ClusterCommand::Claim { user }),
         "enrol" => {
-            let totp = Totp { seed: 1, used_step: line.number("step", 0) };
+            let totp = Totp { seed: line.number("seed", 1), used_step: line.number("step", 0) };
             AccountCommand::Access {
                 user,
                 command: AccessCommand::EnrolTotp { totp, session: SessionId(id("session")) },
             }
         }
+        "use-totp" => AccountCommand::Access {
+            user,
+            command: AccessCommand::UseTotp { step: line.number("step", 0) },
+        },
         "remove-totp" => AccountCommand::Access {
             user,
             command: AccessCommand::RemoveTotp { request, actor: UserId(9) },
@@ -117,7 +121,12 @@ pub(super) fn parse(line: &Line<'_>, step: u64) -> AccountCommand {
             AccountCommand::Access { user, command }
         }
         "set-role" => {
-            let role = if line.text("role") == Some("admin") { Role::Admin } else { Role::Gate };
+            let role = match line.text("role") {
+                Some("admin") => Role::Admin,
+                Some("seller") => Role::Seller,
+                Some("customer") => Role::Customer,
+                _ => Role::Gate,
+            };
             AccountCommand::SetRole {
                 request,
                 user,

@@ -10,6 +10,7 @@ use boxoffice_api::backend::{
 use boxoffice_ledger::accounts::Account;
 use boxoffice_ledger::command::{AccessCommand, AccountCommand, Totp};
 use boxoffice_ledger::ids::{SessionId, UserId};
+use boxoffice_ledger::outcome::AccountOutcome;
 use boxoffice_macros::async_trait;
 
 use crate::service::Service;
@@ -21,9 +22,21 @@ impl SecondFactors for Service {
         cx: Context,
         caller: Caller,
         password: String,
+        code: Option<String>,
     ) -> BackendResult<TotpKey> {
         let account = self.own_account(cx, caller, password).await?;
         let generator = self.generator(&account, self.enrolment(cx, &account)?.1)?;
+        if let Some(old) = account.totp {
+            let code = code.ok_or(Failure::SecondFactorRequired)?;
+            let step = self.check_code(cx, &account, old.seed, &code).await?;
+            let command = AccountCommand::Access {
+                user: account.id,
+                command: AccessCommand::UseTotp { step },
+            };
+            if self.write_account(cx, account.id, &command).await?.outcome != AccountOutcome::Done {
+                return Err(Failure::WrongCode);
+            }
+        }
         Ok(TotpKey {
             secret: generator.secret().to_base32(),
             uri: generator.to_url().map_err(|_| Failure::Unknown)?,
@@ -82,14 +95,13 @@ impl Service {
     }
 
     /// The caller's session, and the seed of the key that it is offered. No other session is ever
-    /// shown that key.
+    /// shown that key, and it differs from the one that it replaces.
     fn enrolment(&self, cx: Context, account: &Account) -> BackendResult<(SessionId, u64)> {
         match cx.grant.and_then(|grant| grant.session) {
-            _ if account.totp.is_some() => Err(Failure::Forbidden(
-                "this account has a second factor: only an admin can remove it",
-            )),
-            Some(session) if account.role.is_staff() => {
-                Ok((session, self.credentials.short_hash(&session.0.to_le_bytes())))
+            Some(session) if account.role.is_staff() || account.totp.is_some() => {
+                let old = account.totp.map_or(0, |totp| totp.seed);
+                let source = [&session.0.to_le_bytes()[..], &old.to_le_bytes()].concat();
+                Ok((session, self.credentials.short_hash(&source)))
             }
             _ => Err(Failure::Forbidden(
                 "only staff who have logged in with their password can set up a second factor",

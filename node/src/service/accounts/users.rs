@@ -28,7 +28,7 @@ impl Service {
     pub(super) fn account_view(&self, account: &Account) -> backend::Account {
         let second_factor = match account.totp {
             Some(_) => SecondFactor::Enabled,
-            None if self.accounts.requires_second_factor && account.role >= Role::Coordinator => {
+            None if self.accounts.requires_second_factor && account.role >= Role::Seller => {
                 SecondFactor::Required
             }
             None => SecondFactor::None,

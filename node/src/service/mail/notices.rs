@@ -350,6 +350,10 @@ impl Service {
                     &args!(email, link = self.undo_link(account.id, *link)),
                 )
             }
+            NoticeKind::SecondFactorSet => texts.email(to, "factor-set", &FluentArgs::new()),
+            NoticeKind::SecondFactorRemoved => {
+                texts.email(to, "factor-removed", &FluentArgs::new())
+            }
             NoticeKind::WebhookDisabled(webhook) => {
                 texts.email(to, "webhook-disabled", &args!(webhook = webhook.to_string()))
             }

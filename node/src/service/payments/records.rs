@@ -76,6 +76,22 @@ impl Records for Service {
         self.tickets_of_event(cx, event, query).await
     }
 
+    async fn sellers(&self, cx: Context, mut users: Vec<UserId>) -> BackendResult<People> {
+        users.sort_unstable();
+        users.dedup();
+        let mut people = self.people(cx, users.clone()).await?;
+        let cx = Context { freshness: Freshness::Local, ..with_half_the_time(cx) };
+        let kept =
+            join_all(users.iter().map(|&user| self.ask_user(cx, user).till_name(user))).await;
+        for (user, kept) in users.into_iter().zip(kept) {
+            let Some(kept) = kept.ok().and_then(|read| read.value) else { continue };
+            let name = &mut people.entry(user).or_default().name;
+            *name =
+                if name.is_empty() || *name == kept { kept } else { format!("{name} ({kept})") };
+        }
+        Ok(people)
+    }
+
     async fn people(&self, cx: Context, users: Vec<UserId>) -> BackendResult<People> {
         let groups = by_group(users, |user| self.user_group(*user));
         Ok(join_all(groups.iter().map(|(group, users)| self.people_in(cx, *group, users)))

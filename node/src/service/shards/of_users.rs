@@ -167,6 +167,10 @@ impl Local<'_> {
         Ok(position.map(|()| people))
     }
 
+    pub(super) async fn till_name(self, user: UserId) -> BackendResult<Read<Option<String>>> {
+        self.accounts(|ledger| ledger.till_name(user).map(String::from)).await
+    }
+
     /// Roles have no index, so this scans a frozen copy, and the group goes on applying entries.
     pub(super) async fn staff(self) -> BackendResult<Read<Vec<Account>>> {
         let Read { value: frozen, revision, age_ms } = self.accounts(AccountLedger::clone).await?;

@@ -153,6 +153,8 @@ queries! {
     36 fn reply_exists(request: Request) -> Read<bool>;
     /// Whether an account has lost the right to manage events at some point after this time.
     37 fn demoted_since(user: UserId, at: Timestamp) -> Read<bool>;
+    /// The name that the till keeps of an account.
+    38 fn till_name(user: UserId) -> Read<Option<String>>;
     /// The number of people in the group who get an announcement of an event.
     39 fn count_recipients(event: EventId) -> Read<u64>;
 

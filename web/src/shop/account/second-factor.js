@@ -1,5 +1,5 @@
 // Setting up a second factor: the password, then the key for an authenticator app,
-// then its first code.
+// then its first code. Replacing one also takes a code from the old phone.
 
 import { QrCode } from "../../shared/qr.js";
 import { api, session } from "../../shared/shop.js";
@@ -12,18 +12,24 @@ import { CodeField, CurrentPasswordField } from "./fields.js";
 
 export const assets = ["shop/account/account.css", "account.ftl"];
 
-export function Enrolment() {
+/** @param {{done?: () => void}} props */
+export function Enrolment({ done }) {
+  const replaces = session.user?.second_factor === "enabled";
   const [key, setKey] = useState(/** @type {{secret: string, uri: string} | null} */ (null));
-  const begin = async (/** @type {Values} */ { current }) =>
-    setKey(await api.post("/user/totp", { password: current }));
+  const begin = async (/** @type {Values} */ { current, code }) =>
+    setKey(await api.post("/user/totp", { password: current, code }));
   const confirm = async (/** @type {Values} */ { code }) => {
     await session.confirmSecondFactor(code);
     announce(t("factor-on"));
+    done?.();
     document.getElementById("main")?.focus({ preventScroll: true });
   };
   if (!key)
     return html`
-      <${Form} outline submit=${t("factor-begin")} send=${begin}><${CurrentPasswordField} /><//>
+      <${Form} outline submit=${t(replaces ? "factor-next" : "factor-begin")} send=${begin}>
+        ${replaces && html`<p>${t("factor-old")}</p><${CodeField} />`}
+        <${CurrentPasswordField} />
+      <//>
     `;
   return html`
     <${Form} key="confirm" submit=${t("factor-confirm")} send=${confirm}>

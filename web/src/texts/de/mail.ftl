@@ -360,6 +360,16 @@ account-erased =
 
     Du kannst mit dieser Adresse jederzeit ein neues Konto erstellen.
     .subject = Dein Konto ist gelöscht
+factor-set =
+    Für dein Konto wurde eine neue Authenticator-App eingerichtet. Ab jetzt gelten nur ihre Codes. Deine anderen Geräte wurden abgemeldet, und deine API-Schlüssel gelten nicht mehr.
+
+    Wenn du das nicht warst, kennt jemand dein Passwort. Bitte sofort einen Admin, dein Konto zu sperren.
+    .subject = Dein Konto hat einen neuen zweiten Faktor
+factor-removed =
+    Ein Admin hat den zweiten Faktor deines Kontos entfernt. Melde dich mit deinem Passwort an, und richte einen neuen ein.
+
+    Wenn du nicht darum gebeten hast, ändere sofort dein Passwort, und sage es einem Admin.
+    .subject = Dein zweiter Faktor wurde entfernt
 access-ended =
     { $why }.
 

@@ -78,7 +78,6 @@ error-wrong_state-void = Dieses Ticket wurde erstattet oder storniert.
 error-wrong_state-transferred = Dieses Ticket gehört jetzt jemand anderem.
 error-wrong_state-offered = Du hast dieses Ticket jemandem angeboten. Zieh das Angebot zuerst zurück.
 error-wrong_state-not_offered = Dieses Angebot ist nicht mehr offen. Lade die Seite neu.
-error-wrong_state-already_owned = Dieses Ticket gehört dir schon.
 error-wrong_state-transfers_closed = Tickets für diese Veranstaltung lassen sich nicht mehr weitergeben.
 error-wrong_state-event_cancelled = Diese Veranstaltung ist abgesagt.
 error-wrong_state-doors_open = Der Einlass läuft, daher lässt sich der Code nicht mehr ersetzen.

@@ -346,6 +346,16 @@ account-erased =
 
     You can register again with this address at any time.
     .subject = Your account is erased
+factor-set =
+    A new authenticator app was set up for your account. Only its codes work from now on. Your other devices were logged out, and your API keys have ended.
+
+    If it was not you, someone else knows your password. Ask an admin to suspend your account now.
+    .subject = Your account has a new second factor
+factor-removed =
+    An admin removed the second factor of your account. Log in with your password, and set up a new one.
+
+    If you did not ask for this, change your password now, and tell an admin.
+    .subject = Your second factor was removed
 access-ended =
     { $why }.
 

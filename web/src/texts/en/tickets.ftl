@@ -78,7 +78,6 @@ error-wrong_state-void = This ticket was refunded or cancelled.
 error-wrong_state-transferred = This ticket now belongs to someone else.
 error-wrong_state-offered = You have offered this ticket to someone. Withdraw the offer first.
 error-wrong_state-not_offered = This offer is no longer open. Reload the page.
-error-wrong_state-already_owned = This ticket is already yours.
 error-wrong_state-transfers_closed = Tickets for this event can no longer be transferred.
 error-wrong_state-event_cancelled = This event is cancelled.
 error-wrong_state-doors_open = The doors are open, so the code can no longer be replaced.
