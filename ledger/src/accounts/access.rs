@@ -116,7 +116,9 @@ impl AccountLedger {
             account.session(session, at).ok_or_else(|| not_found("session"))?;
             match account.totp.replace(totp) {
                 None if !account.role.is_staff() => {
-                    return Err(StateReason::SecondFactor.refusal("only staff can set up a second factor"));
+                    return Err(
+                        StateReason::SecondFactor.refusal("only staff can set up a second factor")
+                    );
                 }
                 Some(old) if old.seed == totp.seed => {
                     return Err(StateReason::SecondFactor.refusal("this key is already set up"));

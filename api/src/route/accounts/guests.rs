@@ -7,7 +7,7 @@ use axum::http::{HeaderMap, StatusCode};
 use boxoffice_ledger::ids::UserId;
 use boxoffice_ledger::limits::PERSON_NAME_CHARS_MAX;
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use serde_json::json;
 
 use super::sessions::{SessionOut, session_response, visitor};

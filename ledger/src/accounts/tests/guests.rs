@@ -94,7 +94,7 @@ proptest! {
     #[test]
     fn random_guests_keep_the_invariants_and_replay_to_the_same_digest(
         steps in proptest::collection::vec(
-            (0_usize..17, 0_u64..60, 0_u64..600_000_000_000),
+            (0..GUESTS.len(), 0_u64..60, 0_u64..600_000_000_000),
             1..120,
         ),
         cut in 0_usize..120,

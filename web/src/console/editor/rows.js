@@ -164,7 +164,8 @@ function addLine(parts, line, refuse) {
     return void parts.set(name, { ...part, area: { capacity, level: line.level.trim() } });
   }
   const seats = seatsOf(line, refuse);
-  if (names.length === 0) return refuse("row", t(line.row.trim() ? "c-invalid-rows" : "c-invalid-missing"));
+  if (names.length === 0)
+    return refuse("row", t(line.row.trim() ? "c-invalid-rows" : "c-invalid-missing"));
   if (names.length > ROWS_MAX) return refuse("row", t("c-invalid-many-rows", { most: ROWS_MAX }));
   if (seats.length === 0) return;
   const isLeft = (/** @type {RowSeat} */ { number }) =>

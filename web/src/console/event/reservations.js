@@ -56,9 +56,7 @@ export function Reserve({ path, done }) {
     },
   ];
   const send = (/** @type {Record<string, string>} */ values) =>
-    write("POST", `${path}/reserve`, values).then(
-      () => done(values.name),
-    );
+    write("POST", `${path}/reserve`, values).then(() => done(values.name));
   return html`
     <${Ask} label=${t("c-reserve-for")} submit=${t("c-reserve")} fields=${fields} send=${send}>
       <p>${t("c-reserve-text")}</p>

@@ -59,7 +59,12 @@ const LINKS = {
       // This only asks for the address. With `refresh`, the device's own session survives, in case
       // the claim is refused.
       const { email } = (await api.post("/user/guest/open", { token, refresh: true })).user;
-      await api.post("/user/guest/claim", { token, password }).catch((error) => Promise.reject(error.code === "email_taken" ? new Error(t("keep-taken")) : error)).finally(() => session.restore());
+      await api
+        .post("/user/guest/claim", { token, password })
+        .catch((error) =>
+          Promise.reject(error.code === "email_taken" ? new Error(t("keep-taken")) : error),
+        )
+        .finally(() => session.restore());
       // The link is used up. If this fails, the next page offers the login.
       await session.logIn(email, password).catch(() => {});
     },

@@ -246,7 +246,8 @@ impl TicketTypeBody {
             );
         }
         let is_accompanied = self.accompanied.unwrap_or(false);
-        let price = amount.map_or(TypePrice::Percent(self.percent_bps.unwrap_or(BPS)), TypePrice::Fixed);
+        let price =
+            amount.map_or(TypePrice::Percent(self.percent_bps.unwrap_or(BPS)), TypePrice::Fixed);
         let is_free = matches!(price, TypePrice::Percent(0) | TypePrice::Fixed(0));
         TicketType {
             name: check.line(&field("name"), &self.name, TYPE_NAME_CHARS_MAX),
