@@ -9,7 +9,7 @@ use boxoffice_ledger::states::{HoldState, OrderState, RefundState, SeatState};
 use strum::VariantNames;
 
 /// Every type of change.
-pub const KINDS: [&str; 43] = [
+pub const KINDS: [&str; 45] = [
     "event.created",
     "event.published",
     "event.updated",
@@ -33,8 +33,10 @@ pub const KINDS: [&str; 43] = [
     "order.confirmed",
     "order.partially_refunded",
     "order.refunded",
+    "order.refund_owed",
+    "order.refund_written_off",
     "order.failed",
-    "order.cancelled",
+    "order.capture_failed",
     "order.charged_back",
     "refund.requested",
     "refund.done",
@@ -129,8 +131,10 @@ fn order_kind(state: OrderState) -> &'static str {
         OrderState::Confirmed => "order.confirmed",
         OrderState::PartiallyRefunded => "order.partially_refunded",
         OrderState::Refunded => "order.refunded",
+        OrderState::RefundOwed => "order.refund_owed",
+        OrderState::RefundWrittenOff => "order.refund_written_off",
         OrderState::Failed => "order.failed",
-        OrderState::Cancelled => "order.cancelled",
+        OrderState::CaptureFailed => "order.capture_failed",
         OrderState::ChargedBack => "order.charged_back",
     }
 }

@@ -144,7 +144,7 @@ fn common_problems(route: &Route) -> Vec<Code> {
     if route.path.contains('{') {
         codes.push(NotFound);
     }
-    if ["/event/{id}", "/order/{id}", "/user", "/scan", "/check/payment/ledger"]
+    if ["/event/{id}", "/order/{id}", "/ticket/{id}", "/user", "/scan", "/check/payment/ledger"]
         .iter()
         .any(|about| route.path.starts_with(about))
     {

@@ -25,7 +25,11 @@ pub struct Site {
     /// The seller's tax id, such as a VAT number.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tax_id: Option<String>,
-    /// The e-mail address at which buyers reach the seller.
+    /// A sentence for receipts and tickets, such as the reason for an exemption from tax.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub tax_note: Option<String>,
+    /// The e-mail address at which buyers reach the seller. It is told of disputes and failed
+    /// refunds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub contact_email: Option<String>,
     /// The address of an image that replaces the name in the header of the shop.
@@ -52,6 +56,7 @@ impl Default for Site {
             seller_name: None,
             seller_address: None,
             tax_id: None,
+            tax_note: None,
             contact_email: None,
             logo_url: None,
             legal_notice_url: None,
@@ -77,6 +82,7 @@ impl Site {
             ("seller_name", self.seller_name.as_ref(), FACT_CHARS_MAX),
             ("seller_address", self.seller_address.as_ref(), FACT_CHARS_MAX),
             ("tax_id", self.tax_id.as_ref(), FACT_CHARS_MAX),
+            ("tax_note", self.tax_note.as_ref(), FACT_CHARS_MAX),
         ];
         for (name, line, most) in lines {
             if let Some(line) = line.filter(|line| {

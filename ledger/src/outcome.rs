@@ -53,9 +53,9 @@ pub struct HoldInfo {
     /// `None` = no tax.
     #[n(12)]
     pub tax: Option<TaxRate>,
-    /// If the event has ticket types: the price of each.
+    /// If the event has ticket types: the name and the price of each.
     #[n(13)]
-    pub type_prices: Option<Vec<TypePrice>>,
+    pub type_prices: Option<Vec<(String, TypePrice)>>,
 }
 
 /// Why a command was refused, in order of precedence: the first reason that applies is reported.

@@ -122,10 +122,16 @@ pub enum OrderState {
     Failed = 4,
     /// It was confirmed, but the reserved money could not be captured. Its tickets are void.
     #[n(5)]
-    Cancelled = 5,
+    CaptureFailed = 5,
     /// The buyer's bank reversed the payment. Its tickets are void. Final.
     #[n(6)]
     ChargedBack = 6,
+    /// Staff owe the buyer money: a refund failed, or waits at the box office.
+    #[n(7)]
+    RefundOwed = 7,
+    /// The buyer never claimed what they were owed, and staff closed the debt.
+    #[n(8)]
+    RefundWrittenOff = 8,
 }
 
 /// State of a payment attempt. The allowed transitions are in `orders.rs`.

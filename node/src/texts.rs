@@ -138,6 +138,7 @@ impl Texts {
         let facts = [
             ("seller", &seller),
             ("seller-tax-id", &site.tax_id),
+            ("seller-tax-note", &site.tax_note),
             ("seller-contact", &site.contact_email),
         ];
         facts

@@ -7,17 +7,14 @@ use std::time::Instant;
 
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_ledger::command::{Event, Performer, Role, Venue};
-use boxoffice_ledger::ids::{
-    EventId, HoldId, OrderId, PerformerId, Request, TicketId, UserId, VenueId,
-};
-use boxoffice_ledger::model::orders::{Confirmation, Receipt, TaxRate, Tender};
+use boxoffice_ledger::ids::{EventId, PerformerId, Request, UserId, VenueId};
+use boxoffice_ledger::model::orders::{Confirmation, Order};
 use boxoffice_ledger::model::tickets::{ScanReason, TicketRecord, TicketState};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::{HoldInfo, Rejection};
-use boxoffice_ledger::states::OrderState;
 use boxoffice_ledger::time::Timestamp;
 
-use super::{AttemptView, DisputeView, HoldView, Progress, RefundView, SaleView};
+use super::{HoldView, SaleView};
 use crate::wire::TextForm;
 
 /// The account that a request acts for.
@@ -356,41 +353,12 @@ pub struct Page<T> {
     pub next: Option<String>,
 }
 
-/// An order as its buyer sees it.
+/// An order with its event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OrderView {
-    pub order: OrderId,
     pub event: EventId,
-    /// The hold that became the order.
-    pub hold: HoldId,
-    pub state: OrderState,
-    /// Its last payment attempt; `None` for a free order.
-    pub payment: Option<Progress>,
-    /// The amount to pay, in minor units.
-    pub total: u64,
-    pub promo: Option<String>,
-    /// What the promo code took off, in minor units.
-    pub discount: u64,
     pub currency: Currency,
-    /// The receipt number, once the order is confirmed.
-    pub receipt: Option<Receipt>,
-    /// The tickets, once the order is confirmed.
-    pub tickets: Vec<TicketId>,
-    /// The amount that was refunded or will be, in minor units.
-    pub refunded: u64,
-    /// The amount of lost disputes, in minor units.
-    pub charged_back: u64,
-    /// What the buyer lacks because refunds failed, in minor units.
-    pub owed: u64,
-    /// Refunds, oldest first.
-    pub refunds: Vec<RefundView>,
-    /// Disputes, oldest first. For staff only.
-    pub disputes: Vec<DisputeView>,
-    /// Payment attempts, oldest first. For staff only.
-    pub attempts: Vec<AttemptView>,
-    pub tax: TaxRate,
-    /// How it was paid, if it was sold at the box office.
-    pub in_person: Option<Tender>,
+    pub order: Order,
 }
 
 /// A ticket with its event.

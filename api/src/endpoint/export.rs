@@ -1,21 +1,31 @@
-//! Exports as CSV for spreadsheets: RFC 4180, in UTF-8 with a byte order mark. They are streamed,
-//! so that no node holds a whole file.
+//! Exports as CSV for spreadsheets: RFC 4180, in UTF-8 with a byte order mark. Orders and tickets
+//! are streamed, so that no node holds a whole file.
 
 use std::borrow::Cow;
 use std::io;
 use std::time::{Duration, Instant};
 
 use axum::body::Body;
+use axum::extract::FromRequestParts;
+use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderValue, header};
 use axum::response::Response;
 use boxoffice_ledger::ids::UserId;
+use boxoffice_ledger::model::orders::TaxRate;
 use boxoffice_ledger::money::{Decimal, Money};
 use boxoffice_ledger::time::Timestamp;
 use bytes::Bytes;
-use futures::{StreamExt, stream};
+use futures::{Stream, StreamExt, stream};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use serde_json::{Value, json};
 
+use super::extract::Query;
 use super::response::with_media_type;
+use super::schemas::Schemas;
+use super::{Describe, Route};
 use crate::backend::{Context, EventView, Found, Freshness, People};
+use crate::http::error::HttpProblem;
 use crate::state::App;
 
 /// Rows per piece of the response. Writing them occupies a thread that serves requests, for about a
@@ -34,6 +44,50 @@ const PIECE_TIME: Duration = Duration::from_secs(10);
 const FORMULA: [char; 10] =
     ['=', '+', '-', '@', '\t', '\r', '\u{ff1d}', '\u{ff0b}', '\u{ff0d}', '\u{ff20}'];
 
+/// The dialect of CSV that a request asks for; `None` if it asks for JSON.
+pub struct Export(pub Option<Dialect>);
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Dialect {
+    Comma,
+    /// With decimal commas.
+    Semicolon,
+}
+
+#[derive(Deserialize, JsonSchema)]
+struct ExportQuery {
+    /// For CSV. With `semicolon`, numbers have decimal commas, as spreadsheets with German settings
+    /// expect. Default: `comma`.
+    #[schemars(extend("enum" = ["comma", "semicolon"]))]
+    separator: Option<String>,
+}
+
+impl Describe for Export {
+    fn describe(route: &mut Route) {
+        Query::<ExportQuery>::describe(route);
+    }
+}
+
+impl FromRequestParts<App> for Export {
+    type Rejection = HttpProblem;
+
+    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, HttpProblem> {
+        let Query(query) = Query::<ExportQuery>::from_request_parts(parts, app).await?;
+        let dialect = match query.separator.as_deref() {
+            None | Some("comma") => Dialect::Comma,
+            Some("semicolon") => Dialect::Semicolon,
+            Some(_) => {
+                return Err(HttpProblem::field(
+                    "?separator",
+                    "invalid",
+                    "must be comma or semicolon",
+                ));
+            }
+        };
+        Ok(Self(is_wanted(&parts.headers).then_some(dialect)))
+    }
+}
+
 /// The columns of an export of records with the id `I`.
 pub struct Table<I> {
     /// For the name of the file.
@@ -48,29 +102,52 @@ pub struct Table<I> {
 pub type Row = Vec<String>;
 
 /// Formats amounts and times for the cells of an event's export.
-pub struct Cells(EventView);
+pub struct Cells<'a> {
+    pub view: &'a EventView,
+    pub dialect: Dialect,
+}
 
-impl Cells {
+impl Cells<'_> {
     /// Such as `25.00` or `-25.00`.
     pub fn amount(&self, amount: impl Into<i128>) -> String {
         let amount: i128 = amount.into();
         let digits = Decimal(Money {
             amount: amount.unsigned_abs() as u64,
-            currency: self.0.event.terms.currency,
+            currency: self.view.event.terms.currency,
         });
-        format!("{}{digits}", if amount < 0 { "-" } else { "" })
+        self.number(format!("{}{digits}", if amount < 0 { "-" } else { "" }))
+    }
+
+    /// Such as `8.875%`.
+    pub fn rate(&self, rate: TaxRate) -> String {
+        self.number(rate.to_string())
+    }
+
+    fn number(&self, text: String) -> String {
+        if self.dialect == Dialect::Semicolon { text.replace('.', ",") } else { text }
     }
 
     /// The time at the venue, such as `2031-05-01 19:30:00`.
     pub fn time(&self, at: Timestamp) -> String {
-        crate::zones::local(at, self.0.event.past_zone_at(at).unwrap_or(&self.0.venue.time_zone))
-            .strftime("%Y-%m-%d %H:%M:%S")
-            .to_string()
+        crate::zones::local(
+            at,
+            self.view.event.past_zone_at(at).unwrap_or(&self.view.venue.time_zone),
+        )
+        .strftime("%Y-%m-%d %H:%M:%S")
+        .to_string()
     }
 }
 
+/// Describes a file in the OpenAPI document.
+pub fn schema(_: &mut Schemas) -> Value {
+    json!({
+        "type": "string",
+        "description": "Amounts are decimals, and times are those at the venue.",
+    })
+}
+
 /// Whether the client asks for CSV.
-pub fn is_wanted(headers: &HeaderMap) -> bool {
+fn is_wanted(headers: &HeaderMap) -> bool {
     let accepted =
         headers.get(header::ACCEPT).and_then(|value| value.to_str().ok()).unwrap_or_default();
     accepted
@@ -84,13 +161,11 @@ pub fn is_wanted(headers: &HeaderMap) -> bool {
 pub fn response<I: Copy + Send + Sync + 'static>(
     app: App,
     cx: Context,
+    dialect: Dialect,
     found: Found<I>,
     table: &'static Table<I>,
 ) -> Response {
-    let file = format!("attachment; filename=\"{}-{}.csv\"", table.name, found.event.event.id);
-    let header = line(table.header.iter().copied());
-    let first =
-        stream::iter([Ok(Bytes::from_static("\u{feff}".as_bytes())), header.map(Bytes::from)]);
+    let name = format!("{}-{}", table.name, found.event.event.id);
     let rows = stream::try_unfold((app, found, 0), move |(app, found, from)| async move {
         let Some(ids) = found.ids.get(from..).and_then(|rest| rest.chunks(ROWS).next()) else {
             return Ok(None);
@@ -106,10 +181,34 @@ pub fn response<I: Copy + Send + Sync + 'static>(
             io::Error::other(format!("failed to load names for an export: {failure:?}"))
         })?;
         let begun = Instant::now();
-        let bytes = piece(&found, ids, &people, table)?;
+        let cells = Cells { view: &found.event, dialect };
+        let bytes =
+            write(dialect, ids.iter().filter_map(|&id| (table.row)(&found, id, &people, &cells)))?;
         tokio::time::sleep(begun.elapsed().saturating_mul(PAUSE_FACTOR).min(PAUSE_MAX)).await;
         Ok::<_, io::Error>(Some((bytes, (app, found, from + ROWS))))
     });
+    file(&name, dialect, table.header, rows)
+}
+
+/// A file of a few rows.
+pub fn whole(
+    name: &str,
+    dialect: Dialect,
+    columns: &[&str],
+    rows: impl Iterator<Item = Row>,
+) -> Response {
+    file(name, dialect, columns, stream::iter([write(dialect, rows)]))
+}
+
+fn file(
+    name: &str,
+    dialect: Dialect,
+    columns: &[&str],
+    rows: impl Stream<Item = io::Result<Bytes>> + Send + 'static,
+) -> Response {
+    let file = format!("attachment; filename=\"{name}.csv\"");
+    let columns = write(dialect, [columns.iter().map(ToString::to_string).collect()]);
+    let first = stream::iter([Ok(Bytes::from_static("\u{feff}".as_bytes())), columns]);
     let mut response =
         with_media_type("text/csv; charset=utf-8", Body::from_stream(first.chain(rows)));
     response.headers_mut().extend(
@@ -118,46 +217,37 @@ pub fn response<I: Copy + Send + Sync + 'static>(
     response
 }
 
-fn piece<I: Copy>(
-    found: &Found<I>,
-    ids: &[I],
-    people: &People,
-    table: &Table<I>,
-) -> io::Result<Bytes> {
-    let cells = Cells(found.event.clone());
-    let mut writer = writer();
-    for row in ids.iter().filter_map(|&id| (table.row)(found, id, people, &cells)) {
-        writer.write_record(row.iter().map(|cell| escape_formula(cell).into_owned()))?;
+fn write(dialect: Dialect, rows: impl IntoIterator<Item = Row>) -> io::Result<Bytes> {
+    let (separator, other) = match dialect {
+        Dialect::Comma => (b',', ";"),
+        Dialect::Semicolon => (b';', ","),
+    };
+    let mut writer = csv::WriterBuilder::new()
+        .delimiter(separator)
+        .terminator(csv::Terminator::CRLF)
+        .from_writer(Vec::new());
+    for row in rows {
+        writer.write_record(row.iter().map(|cell| escape_formula(cell, other).into_owned()))?;
     }
     writer.into_inner().map(Bytes::from).map_err(|error| error.into_error())
 }
 
-fn line<'a>(cells: impl Iterator<Item = &'a str>) -> io::Result<Vec<u8>> {
-    let mut writer = writer();
-    writer.write_record(cells)?;
-    writer.into_inner().map_err(|error| error.into_error())
-}
-
-fn writer() -> csv::Writer<Vec<u8>> {
-    csv::WriterBuilder::new().terminator(csv::Terminator::CRLF).from_writer(Vec::new())
-}
-
 /// Puts an apostrophe before text that a spreadsheet would run as a formula: buyers choose their
-/// names. Spreadsheets in many countries split cells at semicolons, so each part between them
-/// counts as a cell.
-fn escape_formula(cell: &str) -> Cow<'_, str> {
+/// names. A spreadsheet may split cells at either separator, so each part between them counts as a
+/// cell. `other` is the one that the file does not use.
+fn escape_formula<'a>(cell: &'a str, other: &str) -> Cow<'a, str> {
     let is_formula = |part: &str| part.trim_start_matches([' ', '"']).starts_with(FORMULA);
-    let is_number = cell
-        .strip_prefix('-')
-        .is_some_and(|rest| rest.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.'));
-    if is_number || !cell.split(';').any(is_formula) {
+    let is_number = cell.strip_prefix('-').is_some_and(|rest| {
+        rest.bytes().all(|byte| byte.is_ascii_digit() || b".,".contains(&byte))
+    });
+    if is_number || !cell.split(other).any(is_formula) {
         return cell.into();
     }
     let parts: Vec<String> = cell
-        .split(';')
+        .split(other)
         .map(|part| if is_formula(part) { format!("'{part}") } else { part.to_owned() })
         .collect();
-    parts.join(";").into()
+    parts.join(other).into()
 }
 
 #[cfg(test)]
@@ -179,7 +269,9 @@ mod tests {
             ("ada@example.org", "ada@example.org"),
             ("25.00", "25.00"),
         ] {
-            assert_eq!(escape_formula(cell), expected);
+            assert_eq!(escape_formula(cell, ";"), expected);
         }
+        let row = ["-25,00", "Ada,=1", "a;b"].map(String::from).to_vec();
+        assert_eq!(write(Dialect::Semicolon, [row]).unwrap(), "-25,00;Ada,'=1;\"a;b\"\r\n");
     }
 }

@@ -78,7 +78,7 @@ fn owner_in_path(pattern: &str, path: &str) -> Option<Owner> {
         ) => None,
         ("/event/", _) => id.parse::<EventId>().ok().map(Owner::Event),
         ("/order/", _) => id.parse::<OrderId>().ok().map(|order| Owner::EventSlot(order.slot())),
-        ("/user/ticket/" | "/user/transfer/", _) => {
+        ("/ticket/" | "/user/ticket/" | "/user/transfer/", _) => {
             id.parse::<TicketId>().ok().map(|ticket| Owner::EventSlot(ticket.slot()))
         }
         _ if rest.starts_with("group}") => extract::number(&id).map(Owner::Group),

@@ -37,6 +37,7 @@ use boxoffice_api::wire::{Named, Rfc3339, Text};
 use boxoffice_ledger::command::*;
 use boxoffice_ledger::ids::*;
 use boxoffice_ledger::model::change::Change;
+use boxoffice_ledger::model::orders::Attempt;
 use boxoffice_ledger::model::plan::*;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
 use boxoffice_ledger::money::Currency;
@@ -383,18 +384,12 @@ impl Fake {
 }
 
 /// A captured payment attempt.
-fn captured() -> AttemptView {
-    let started_at = Rfc3339(Timestamp(1_000_000));
-    let decided_at = Some(Rfc3339(Timestamp(1_750_000)));
-    AttemptView {
-        id: Text(AttemptId(7)),
-        state: Named(AttemptState::Captured),
-        started_at,
-        decided_at,
-        pinned_ms: Some(750),
-        decline_code: None,
-        error_code: None,
-        provider_id: Some("pi_1".into()),
+fn captured() -> Attempt {
+    Attempt {
+        started_at: Timestamp(1_000_000),
+        decided_at: Timestamp(1_750_000),
+        reference: "pi_1".into(),
+        ..Attempt::new(AttemptId(7), AttemptState::Captured, Default::default())
     }
 }
 

@@ -52,15 +52,6 @@ async fn orders_and_tickets_can_be_refunded() {
     assert_eq!((one.status.as_u16(), &one.json["tickets"]), (201, &json!([ticket.to_string()])));
     let free = app.as_role(Role::Coordinator, "POST", &path, r#"{"amount":300}"#).await;
     assert_eq!(free.json["amount"]["amount"], 300);
-    let all = app
-        .as_role(
-            Role::Coordinator,
-            "POST",
-            &format!("/order/{}/cancel", order()),
-            r#"{"reason":"storm"}"#,
-        )
-        .await;
-    assert_eq!((all.status.as_u16(), &all.json["reason"]), (201, &json!("storm")));
 }
 
 #[tokio::test]
@@ -77,6 +68,7 @@ async fn invalid_refunds_are_refused_with_a_pointer() {
         (json!({"tickets": many}), "/tickets", "too_many"),
         (json!({"amount": 0}), "/amount", "out_of_range"),
         (json!({"amount": -1}), "/amount", "wrong_type"),
+        (json!({"amount": 1, "write_off": true}), "/write_off", "conflict"),
         (json!({"price": 1}), "/price", "unknown_field"),
     ] {
         let reply = app.user("POST", &path, &body.to_string()).await;

@@ -317,7 +317,7 @@ async fn orders_and_tickets_are_shown_to_their_owner() {
 
     let orders = app.user("GET", "/user/order", "").await;
     let order = orders.json["data"][0]["id"].as_str().unwrap();
-    assert_eq!(orders.json["data"][0]["ticket_count"], 2);
+    assert_eq!(orders.json["data"][0]["tickets"].as_array().unwrap().len(), 2);
     let staff = app.staff("GET", &format!("/order/{order}"), "").await;
     let attempt = &staff.json["attempts"][0];
     assert_eq!(

@@ -94,7 +94,7 @@ pub async fn tickets(staff: &Client, event: EventId) -> anyhow::Result<Vec<Ticke
     let read = |item: &Value| {
         let id: TicketId = item["id"].as_str().context("no id")?.parse()?;
         let seat = item["seat"]["index"].as_u64().context("no seat")?;
-        let owner: UserId = item["owner"].as_str().context("no owner")?.parse()?;
+        let owner: UserId = item["holder"]["id"].as_str().context("no holder")?.parse()?;
         if item["state"] != "void" {
             // The low 16 bits are the ticket's number in its order.
             tickets.push(Ticket {

@@ -125,8 +125,8 @@ fn a_mistake_names_the_setting_its_source_and_the_remedy() {
             "[site]\ntitle = 'x'",
             "",
             "site.title: no such setting: write one of name, seller_name, seller_address, tax_id, \
-             contact_email, logo_url, legal_notice_url, terms_url, privacy_url, language \
-             (from node.toml)",
+             tax_note, contact_email, logo_url, legal_notice_url, terms_url, privacy_url, \
+             language (from node.toml)",
         ),
         ("", "SITE_NAME=x", "write BOXOFFICE_SITE__NAME (from BOXOFFICE_SITE_NAME)"),
         (

@@ -170,15 +170,16 @@ impl Case<'_> {
         let state = text(&self.order["state"]);
         let payment = text(&self.order["payment"]);
         let expected = match (state, payment) {
-            ("confirmed" | "partially_refunded" | "refunded" | "charged_back", "captured") => {
-                Amounts {
-                    reserved: 0,
-                    captured: cents(&self.order["total"]),
-                    refunded: cents(&self.order["refunded"]).saturating_sub(self.postponed()),
-                    charged_back: cents(&self.order["charged_back"]),
-                }
-            }
-            ("refunded", "voided") | ("cancelled", "capture_failed") => Amounts::default(),
+            (
+                "confirmed" | "partially_refunded" | "refunded" | "refund_owed" | "charged_back",
+                "captured",
+            ) => Amounts {
+                reserved: 0,
+                captured: cents(&self.order["total"]),
+                refunded: cents(&self.order["refunded"]).saturating_sub(self.postponed()),
+                charged_back: cents(&self.order["charged_back"]),
+            },
+            ("refunded", "voided") | ("capture_failed", "capture_failed") => Amounts::default(),
             // Money that was captured for a failed order must have been refunded.
             ("failed" | "awaiting_payment", "failed") => {
                 Amounts { captured: found.refunded, refunded: found.refunded, ..Amounts::default() }

@@ -232,7 +232,7 @@ impl Hall {
                     json!({"payment_method": "pm_test_ok"}),
                 );
                 let Some(order) = execute(buyer, pay).await else { return };
-                let path = format!("/order/{}/cancel", order["id"].as_str().unwrap_or_default());
+                let path = format!("/order/{}/refund", order["id"].as_str().unwrap_or_default());
                 let _ = execute(
                     buyer,
                     write(

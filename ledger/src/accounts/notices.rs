@@ -59,6 +59,9 @@ pub enum NoticeKind {
         /// In minor units.
         #[n(1)]
         amount: u64,
+        /// The tax that the amount includes.
+        #[n(2)]
+        tax: u64,
     },
     /// The payment provider refused a refund.
     #[n(2)]
@@ -75,7 +78,7 @@ pub enum NoticeKind {
     /// The user's bank reversed the payment of an order. Its tickets are void.
     #[n(40)]
     ChargedBack(#[n(0)] OrderId),
-    /// An order for an event of the user needs their attention.
+    /// An order needs the attention of staff. The notice belongs to no account.
     #[n(41)]
     Incident(#[n(0)] Incident),
     /// The user received a ticket from another user.
@@ -237,8 +240,8 @@ impl AccountLedger {
                 };
                 return self.queue_once(*user, *event, news);
             }
-            Delivery::Incident { user, event, incident } => {
-                return self.queue_once(*user, *event, NoticeKind::Incident(*incident));
+            Delivery::Incident { event, incident } => {
+                return self.queue_once(record.user(), *event, NoticeKind::Incident(*incident));
             }
             Delivery::WaitlistEnded { user, event } => {
                 return self.queue_once(*user, *event, NoticeKind::WaitlistEnded);
@@ -497,8 +500,12 @@ fn of_order(old: Option<&OrderRecord>, new: &OrderRecord) -> Option<NoticeKind> 
     let before = old.map_or(OrderState::AwaitingPayment, |old| old.state);
     let refunded_before = old.map_or(0, |old| old.refunded);
     let refunded = new.refunded.saturating_sub(refunded_before);
+    // As in the takings, the tax is rounded once per order.
+    let tax_left = |refunded| new.tax.included_in(new.total.saturating_sub(refunded));
+    let tax = tax_left(refunded_before).saturating_sub(tax_left(new.refunded));
+    let refund = NoticeKind::Refunded { order: new.id, amount: refunded, tax };
     match new.state {
-        OrderState::Cancelled if before != OrderState::Cancelled => {
+        OrderState::CaptureFailed if before != OrderState::CaptureFailed => {
             Some(NoticeKind::PaymentFailed(new.id))
         }
         OrderState::ChargedBack if before != OrderState::ChargedBack => {
@@ -507,10 +514,13 @@ fn of_order(old: Option<&OrderRecord>, new: &OrderRecord) -> Option<NoticeKind> 
         _ if new.refunded < refunded_before => {
             Some(NoticeKind::RefundFailed { order: new.id, amount: refunded_before - new.refunded })
         }
-        OrderState::PartiallyRefunded | OrderState::Refunded
+        OrderState::RefundOwed => Some(refund),
+        // Staff have closed the debt.
+        _ if before == OrderState::RefundOwed && refunded == 0 => None,
+        OrderState::PartiallyRefunded | OrderState::Refunded | OrderState::RefundWrittenOff
             if refunded > 0 || before != new.state =>
         {
-            Some(NoticeKind::Refunded { order: new.id, amount: refunded })
+            Some(refund)
         }
         _ if old.is_none() => Some(NoticeKind::Ordered(new.id)),
         _ => None,

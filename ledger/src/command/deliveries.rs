@@ -67,15 +67,12 @@ pub enum Delivery {
         #[n(3)]
         is_revoked: bool,
     },
-    /// An order needs its organiser's attention. The receiver stores only the e-mail about it.
+    /// An order needs the attention of staff. The receiver stores only the e-mail about it.
     #[n(3)]
     Incident {
-        /// The organiser.
         #[n(0)]
-        user: UserId,
-        #[n(1)]
         event: EventId,
-        #[n(2)]
+        #[n(1)]
         incident: Incident,
     },
     /// The event of a waiting list was cancelled. The receiver stores only the e-mail about it.
@@ -119,9 +116,9 @@ impl Delivery {
         match self {
             Self::Ticket(ticket) => ticket.user,
             Self::Order(order) => order.user,
-            Self::SeatsHeld { user, .. }
-            | Self::Incident { user, .. }
-            | Self::WaitlistEnded { user, .. } => *user,
+            Self::SeatsHeld { user, .. } | Self::WaitlistEnded { user, .. } => *user,
+            // It belongs to no account.
+            Self::Incident { .. } => UserId(0),
         }
     }
 

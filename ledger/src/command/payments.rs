@@ -216,9 +216,6 @@ pub enum PaymentCommand {
         /// At most [`REPORTS_MAX`](crate::limits::REPORTS_MAX), failed ones first.
         #[n(2)]
         refunds: Vec<RefundReport>,
-        /// The account that is told of a failure.
-        #[n(3)]
-        organiser: UserId,
     },
     /// The provider refused to create a refund. The tickets stay void, and staff can try again.
     #[n(6)]
@@ -236,14 +233,10 @@ pub enum PaymentCommand {
         /// The provider's code, at most 64 bytes.
         #[n(4)]
         code: String,
-        /// The account that is told.
-        #[n(5)]
-        organiser: UserId,
     },
-    /// Staff paid what failed refunds owed in another way, such as by bank transfer. Recorded as a
-    /// refund of zero.
+    /// Staff close what an order owes, without the provider. Recorded as a refund of zero.
     #[n(1)]
-    PaidElsewhere {
+    CloseDebt {
         #[n(0)]
         request: Request,
         #[n(1)]
@@ -254,9 +247,13 @@ pub enum PaymentCommand {
         refund: RefundId,
         #[n(4)]
         staff: UserId,
-        /// How it was paid, at most 255 characters.
+        /// How it was paid, or why not; at most 255 characters.
         #[n(5)]
         reason: String,
+        /// Whether they paid in another way, such as by bank transfer. If not, the debt is written
+        /// off, and the house keeps the money.
+        #[n(6)]
+        is_paid: bool,
     },
     /// Sell a hold at the box office, without the provider.
     #[n(9)]
@@ -304,9 +301,6 @@ pub enum PaymentCommand {
         /// The disputed amount, in minor units.
         #[n(4)]
         amount: u64,
-        /// The account that is told.
-        #[n(5)]
-        organiser: UserId,
     },
 }
 
@@ -320,7 +314,7 @@ impl PaymentCommand {
             | Self::Refund { event, .. }
             | Self::RefundsReported { event, .. }
             | Self::RefundRefused { event, .. }
-            | Self::PaidElsewhere { event, .. }
+            | Self::CloseDebt { event, .. }
             | Self::RefundNext { event, .. }
             | Self::SellInPerson { event, .. }
             | Self::Dispute { event, .. } => *event,
@@ -332,7 +326,7 @@ impl PaymentCommand {
     pub fn request(&self) -> Option<Request> {
         match self {
             Self::Refund { request, .. }
-            | Self::PaidElsewhere { request, .. }
+            | Self::CloseDebt { request, .. }
             | Self::SellInPerson { request, .. } => Some(*request),
             Self::Note { .. }
             | Self::Queue { .. }

@@ -3,9 +3,10 @@
 //!
 //! ```text
 //! order    AwaitingPayment -> Confirmed -> PartiallyRefunded -> Refunded
-//!                          -> Failed       (all of them) -> Cancelled, when the reserved money
-//!                                                           cannot be captured
-//!                                          (all of them) -> ChargedBack, when a dispute is lost
+//!                          -> Failed
+//!          once confirmed  -> RefundOwed [-> RefundWrittenOff], until the buyer has the money
+//!                          -> CaptureFailed, when the reserved money cannot be captured
+//!                          -> ChargedBack, when a dispute is lost
 //! attempt  Created -> [Unknown ->] [RequiresAction ->] Authorized -> Captured
 //!          Created | Unknown -> Queued, which continues like Created
 //!          live states -> Failed                       Authorized -> Voided | CaptureFailed
@@ -161,6 +162,17 @@ pub struct Confirmation {
     pub total: u64,
     #[n(5)]
     pub currency: Currency,
+    #[n(6)]
+    pub buyer: UserId,
+    #[n(7)]
+    pub at: Timestamp,
+    #[n(8)]
+    pub tax: TaxRate,
+    #[cbor(n(9), with = "crate::codec::shared", has_nil)]
+    pub promo: Option<Arc<Applied>>,
+    /// `None` = online.
+    #[n(10)]
+    pub tender: Option<Tender>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
@@ -373,13 +385,15 @@ impl Order {
         self.attempts.last().filter(|last| last.state == AttemptState::Captured)
     }
 
-    /// Whether it was confirmed and has not been cancelled since.
+    /// Whether it was confirmed, and its capture has not failed.
     pub fn is_confirmed(&self) -> bool {
         matches!(
             self.state,
             OrderState::Confirmed
                 | OrderState::PartiallyRefunded
                 | OrderState::Refunded
+                | OrderState::RefundOwed
+                | OrderState::RefundWrittenOff
                 | OrderState::ChargedBack
         )
     }
@@ -411,6 +425,11 @@ impl Order {
             tickets: self.tickets.len() as u32,
             total: self.total,
             currency,
+            buyer: self.user,
+            at: self.confirmed_at,
+            tax: self.tax,
+            promo: self.promo.clone(),
+            tender: self.in_person.as_ref().map(|sale| sale.tender),
         }
     }
 }

@@ -53,7 +53,7 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
             | PaymentCommand::CaptureFailed { .. }
             | PaymentCommand::RefundsReported { .. }
             | PaymentCommand::RefundRefused { .. }
-            | PaymentCommand::PaidElsewhere { .. }
+            | PaymentCommand::CloseDebt { .. }
             | PaymentCommand::SellInPerson { .. }
             | PaymentCommand::Dispute { .. } => true,
         },
@@ -268,7 +268,7 @@ impl EventSale {
             () if order.refunds.iter().any(|refund| refund.state == RefundState::Requested) => {
                 "has a refund in progress"
             }
-            () if order.owed() > 0 => "has a failed refund that is still owed",
+            () if order.owed() > 0 => "has a refund that is still owed: pay it, or write it off",
             () if order.has_undecided_dispute() => "has an undecided dispute",
             () if self.head.state == SaleState::Cancelled && order.has_valid_ticket() => {
                 "must still be refunded"

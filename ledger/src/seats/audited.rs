@@ -145,10 +145,13 @@ fn payment_details(command: &PaymentCommand, outcome: &SeatOutcome) -> Option<De
             text(*order),
             describe_refund(outcome, tickets.len(), reason),
         ),
-        PaymentCommand::PaidElsewhere { order, reason, .. } => (
+        PaymentCommand::CloseDebt { order, reason, is_paid, .. } => (
             AuditAction::OrderRefunded,
             text(*order),
-            format!("failed refunds paid in another way: {reason}"),
+            format!(
+                "debt {}: {reason}",
+                if *is_paid { "paid in another way" } else { "written off" }
+            ),
         ),
         PaymentCommand::SellInPerson { order, sale, .. } => {
             (AuditAction::SoldInPerson, text(*order), describe_sale(outcome, sale.tender))

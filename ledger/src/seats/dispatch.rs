@@ -114,21 +114,21 @@ fn run_payment(tx: &mut Transaction<'_>, command: &PaymentCommand) -> Decision {
             until: *until,
             step: *step,
         })),
-        PaymentCommand::RefundsReported { order, refunds, organiser, .. } => {
-            tx.record_refunds(*order, refunds, *organiser)
+        PaymentCommand::RefundsReported { order, refunds, .. } => {
+            tx.record_refunds(*order, refunds)
         }
-        PaymentCommand::RefundRefused { order, refund, amount, code, organiser, .. } => {
-            tx.record_refusal(*order, *refund, *amount, code, *organiser)
+        PaymentCommand::RefundRefused { order, refund, amount, code, .. } => {
+            tx.record_refusal(*order, *refund, *amount, code)
         }
-        PaymentCommand::PaidElsewhere { order, refund, staff, reason, .. } => {
-            new(tx.paid_elsewhere(*order, *refund, *staff, reason))
+        PaymentCommand::CloseDebt { order, refund, staff, reason, is_paid, .. } => {
+            new(tx.close_debt(*order, *refund, *staff, reason, *is_paid))
         }
         PaymentCommand::SellInPerson { hold, order, buyer, sale, .. } => {
             new(tx.sell_in_person(*hold, *order, *buyer, *sale))
         }
         PaymentCommand::RefundNext { limit, step, .. } => new(tx.refund_next(*limit, *step)),
-        PaymentCommand::Dispute { order, dispute, state, amount, organiser, .. } => {
-            tx.record_dispute(*order, dispute, *state, *amount, *organiser)
+        PaymentCommand::Dispute { order, dispute, state, amount, .. } => {
+            tx.record_dispute(*order, dispute, *state, *amount)
         }
     }
 }

@@ -349,7 +349,7 @@ fn check_hold(sale: &EventSale, hold: &Hold, ledger: &SeatLedger) -> Check {
     let fits = match hold.state {
         HoldState::Active => order.state == OrderState::AwaitingPayment && !live,
         HoldState::Paying => order.state == OrderState::AwaitingPayment && live,
-        HoldState::Converted => order.is_confirmed() || order.state == OrderState::Cancelled,
+        HoldState::Converted => order.is_confirmed() || order.state == OrderState::CaptureFailed,
         HoldState::Released | HoldState::Expired | HoldState::Revoked => {
             order.state == OrderState::Failed
         }

@@ -248,8 +248,9 @@ impl Hold {
             expires_at: now.moment(self.expires_at),
             order: self.order,
             tickets: (!terms.ticket_types.is_empty()).then(|| self.quotes().collect()),
-            type_prices: (!terms.ticket_types.is_empty())
-                .then(|| terms.ticket_types.iter().map(|one| one.price).collect()),
+            type_prices: (!terms.ticket_types.is_empty()).then(|| {
+                terms.ticket_types.iter().map(|one| (one.name.clone(), one.price)).collect()
+            }),
         }
     }
 }

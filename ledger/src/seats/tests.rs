@@ -209,7 +209,6 @@ fn money() -> Vec<PaymentCommand> {
         until: None,
         step: 0,
     };
-    let organiser = USER;
     let action = Some("https://pay.example/1".to_string());
     let refund = Some(RefundId::new(5, SLOT, 201));
     let report = RefundReport {
@@ -223,14 +222,13 @@ fn money() -> Vec<PaymentCommand> {
     vec![
         given(201, vec![TicketId::of_order(order, 0)], Some(2000), Actor::Staff(USER)),
         given(202, vec![], Some(1), Actor::System),
-        PaymentCommand::RefundsReported { event, order, refunds: vec![report], organiser },
+        PaymentCommand::RefundsReported { event, order, refunds: vec![report] },
         PaymentCommand::RefundRefused {
             event,
             order,
             refund: RefundId::new(5, SLOT, 202),
             amount: 1,
             code: code.clone(),
-            organiser,
         },
         PaymentCommand::Dispute {
             event,
@@ -238,7 +236,6 @@ fn money() -> Vec<PaymentCommand> {
             dispute: "dp_1".to_string(),
             state: DisputeState::Inquiry,
             amount: 2500,
-            organiser,
         },
         PaymentCommand::Note {
             event,
@@ -248,13 +245,14 @@ fn money() -> Vec<PaymentCommand> {
             action,
             bank_time_ms: 600_000,
         },
-        PaymentCommand::PaidElsewhere {
+        PaymentCommand::CloseDebt {
             request: request(203),
             event,
             order,
             refund: RefundId(203),
             staff: USER,
             reason,
+            is_paid: true,
         },
         PaymentCommand::Voided { event, order, attempt },
         PaymentCommand::CaptureFailed { event, order: order_id(2), attempt: attempt_id(9), code },
@@ -370,6 +368,11 @@ fn outcomes() -> Vec<SeatOutcome> {
         tickets: 2,
         total: 5000,
         currency,
+        buyer: USER,
+        at: info.expires_at,
+        tax: Default::default(),
+        promo: None,
+        tender: None,
     };
     vec![
         SeatOutcome::Done,

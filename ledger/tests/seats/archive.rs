@@ -95,7 +95,6 @@ fn settle(ledger: &mut SeatLedger) {
                 event: event(),
                 order: open.order,
                 refunds,
-                organiser: user_id(9),
             }),
         );
     }

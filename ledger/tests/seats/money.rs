@@ -23,7 +23,6 @@ pub fn command(kind: &str, names: &[&str], words: &Words<'_>, request: Request) 
     let order = || order_id(names[0]);
     let attempt = || attempt_id(names[1]);
     let code = || words.get("code").map_or_else(|| "no".into(), repeated);
-    let organiser = user_id(9);
     match kind {
         "note" => PaymentCommand::Note {
             event,
@@ -60,26 +59,20 @@ pub fn command(kind: &str, names: &[&str], words: &Words<'_>, request: Request) 
         },
         "reported" => {
             let refunds = names[1..].iter().map(|text| report(names[0], text)).collect();
-            PaymentCommand::RefundsReported { event, order: order(), refunds, organiser }
+            PaymentCommand::RefundsReported { event, order: order(), refunds }
         }
         "norefund" => {
             let refund = refund_of(names[0], names[1]);
             let amount = words.number("amount").unwrap_or(0);
-            PaymentCommand::RefundRefused {
-                event,
-                order: order(),
-                refund,
-                amount,
-                code: code(),
-                organiser,
-            }
+            PaymentCommand::RefundRefused { event, order: order(), refund, amount, code: code() }
         }
-        "elsewhere" => PaymentCommand::PaidElsewhere {
+        "elsewhere" => PaymentCommand::CloseDebt {
             request,
             event,
             order: order(),
             refund: refund_id(names[1]),
-            staff: organiser,
+            staff: user_id(9),
+            is_paid: !words.has("unpaid"),
             reason: code(),
         },
         "refundnext" => PaymentCommand::RefundNext {
@@ -97,7 +90,6 @@ pub fn command(kind: &str, names: &[&str], words: &Words<'_>, request: Request) 
                 dispute: repeated(names[1]),
                 state,
                 amount,
-                organiser,
             }
         }
         other => panic!("no such command: {other}"),

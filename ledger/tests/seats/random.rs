@@ -234,7 +234,6 @@ fn money(
 ) -> PaymentCommand {
     let event = event();
     let refund = refund_id(&format!("r{}", seat % 5));
-    let organiser = user_id(9);
     match kind {
         24 => PaymentCommand::Note {
             event,
@@ -244,12 +243,13 @@ fn money(
             action: flag.then(|| "url".into()),
             bank_time_ms: 600_000,
         },
-        25 if flag => PaymentCommand::PaidElsewhere {
+        25 if flag => PaymentCommand::CloseDebt {
             request,
             event,
             order,
             refund,
-            staff: organiser,
+            staff: user_id(9),
+            is_paid: seat.is_multiple_of(2),
             reason: String::new(),
         },
         25 => PaymentCommand::Voided { event, order, attempt },
@@ -282,16 +282,11 @@ fn money(
                 state,
                 code: String::new(),
             };
-            PaymentCommand::RefundsReported { event, order, refunds: vec![report], organiser }
+            PaymentCommand::RefundsReported { event, order, refunds: vec![report] }
         }
-        31 => PaymentCommand::RefundRefused {
-            event,
-            order,
-            refund,
-            amount: 5000,
-            code: "no".into(),
-            organiser,
-        },
+        31 => {
+            PaymentCommand::RefundRefused { event, order, refund, amount: 5000, code: "no".into() }
+        }
         32 if flag => PaymentCommand::RefundNext { event, limit: seat % 4, step: 0 },
         _ => {
             let state =
@@ -302,7 +297,6 @@ fn money(
                 dispute: format!("d{small}"),
                 state,
                 amount: small,
-                organiser,
             }
         }
     }

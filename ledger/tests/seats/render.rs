@@ -406,8 +406,8 @@ pub fn delivery(record: &Delivery) -> String {
             order.receipt.serial,
             order.tickets
         ),
-        Delivery::Incident { user, incident, .. } => {
-            format!("tell {}: {:?} {}", user_name(*user), incident.kind, incident.amount)
+        Delivery::Incident { incident, .. } => {
+            format!("tell staff: {:?} {}", incident.kind, incident.amount)
         }
         Delivery::WaitlistEnded { user, .. } => {
             format!("waiting list ended for {}", user_name(*user))

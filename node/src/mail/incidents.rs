@@ -1,4 +1,4 @@
-//! E-mails to an organiser about a failed refund or a dispute.
+//! E-mails to the house about a failed refund or a dispute.
 
 use boxoffice_api::backend::EventView;
 use boxoffice_ledger::command::{Incident, IncidentKind};

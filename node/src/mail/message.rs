@@ -196,6 +196,7 @@ mod tests {
     fn both_forms_name_the_seller() {
         let site = Site {
             seller_name: Some("Arena Ltd".into()),
+            tax_note: Some("Exempt from VAT.".into()),
             legal_notice_url: Some("https://x/legal".into()),
             ..Site::default()
         };
@@ -209,6 +210,7 @@ mod tests {
             assert!(html.contains(&format!("<html lang=\"{language}\">")));
             for form in [sender.text(&email), html] {
                 assert!(form.contains(seller) && form.contains("https://x/legal"), "{form}");
+                assert!(form.contains("Exempt from VAT."), "{form}");
             }
         }
     }

@@ -7,7 +7,7 @@ use boxoffice_ledger::accounts::{Account, AccountLedger, Notice, NoticeKind};
 use boxoffice_ledger::command::{EventStatus, OrderRecord, Role};
 use boxoffice_ledger::ids::{OrderId, TicketId};
 use boxoffice_ledger::model::backup::LostOrder;
-use boxoffice_ledger::model::orders::{Actor, Order};
+use boxoffice_ledger::model::orders::{Actor, Order, TaxRate};
 use boxoffice_ledger::model::plan::Plan;
 use boxoffice_ledger::model::tickets::{Reentry, TicketRecord};
 use boxoffice_ledger::money::Money;
@@ -52,7 +52,7 @@ pub fn render(
     let message = organiser_message(texts, event, &notice.news);
     let (id, args, lines) = match notice.news {
         NoticeKind::Ordered(order) => with_receipt("ordered", order)?,
-        NoticeKind::Refunded { order, amount } => {
+        NoticeKind::Refunded { order, amount, tax } => {
             // A payout at the box office comes after the e-mail about the cancellation.
             let is_cancelled =
                 is_cancelled && !(amount > 0 && sold.is_some_and(|sold| sold.in_person.is_some()));
@@ -63,6 +63,7 @@ pub fn render(
                 &order,
                 &ledger.tickets_in(notice.user, order.id),
                 amount,
+                tax,
                 sold,
             );
             let receipt =
@@ -252,6 +253,7 @@ fn refunded(
     order: &OrderRecord,
     tickets: &[TicketRecord],
     amount: u64,
+    tax: u64,
     sold: Option<&Order>,
 ) -> String {
     let money = |amount| texts.money(Money { amount, currency: order.currency });
@@ -261,6 +263,12 @@ fn refunded(
     let unpaid = sold.and_then(|sold| {
         sold.refunds.iter().find(|refund| refund.by == Actor::System && refund.amount > 0)
     });
+    let paid = if tax > 0 {
+        let percent = percent(texts, order.tax);
+        texts.format("amount-with-tax", &args!(amount = money(amount), tax = money(tax), percent))
+    } else {
+        money(amount)
+    };
     let back = match (amount, unpaid) {
         (0, _) if order.total == 0 => texts.get("back-free"),
         (0, Some(refund)) if is_in_person => {
@@ -269,11 +277,11 @@ fn refunded(
         (0, Some(refund)) if &*refund.code == "charge_disputed" => texts.get("back-disputed"),
         (0, _) => texts.get("back-nothing"),
         _ if is_in_person && owed > 0 => {
-            texts.format("back-partly", &args!(amount = money(amount), owed = money(owed)))
+            texts.format("back-partly", &args!(amount = paid, owed = money(owed)))
         }
         _ => texts.format(
             if is_in_person { "back-in-person" } else { "back-online" },
-            &args!(amount = money(amount)),
+            &args!(amount = paid),
         ),
     };
     let void = tickets.iter().filter(|ticket| ticket.void).count();
@@ -322,7 +330,7 @@ pub fn ordered(
     lines.push(String::new());
     lines.extend(ledger.tickets_in(user, id).iter().map(line));
     lines.push(if tax.ppm().is_some() && total > 0 {
-        let percent = texts.decimal(tax.to_string().trim_end_matches('%'));
+        let percent = percent(texts, tax);
         texts.format(
             "total-with-tax",
             &args!(total = money(total), tax = money(tax.included_in(total)), percent),
@@ -341,6 +349,10 @@ pub fn ordered(
         lines.join("\n"),
         texts.format("receipt", &args!(receipt = receipt.to_string(), day, order = id.to_string()))
     )
+}
+
+fn percent(texts: &Texts, rate: TaxRate) -> String {
+    texts.decimal(rate.to_string().trim_end_matches('%'))
 }
 
 /// Who offers a ticket. Anybody can register with any address, so only a proved one is named.

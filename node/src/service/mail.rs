@@ -30,6 +30,7 @@ pub struct State {
     texts: Texts,
     /// The lines about the seller on tickets.
     seller: Arc<[String]>,
+    contact_email: Option<String>,
     links: Mutex<Links>,
     link_added: Notify,
     /// The notices that only their recipients keep from being sent, by group and number.
@@ -56,6 +57,7 @@ impl State {
             base_url: config.public_url_base(),
             texts,
             seller,
+            contact_email: config.site.contact_email.clone(),
             links,
             link_added,
             bouncing,

@@ -45,7 +45,7 @@ async fn every_action_of_staff_on_a_sale_is_recorded() {
     let block = json!({"seats": [4, 5], "action": "block", "reason": "camera"});
     let _ = staff.post(&format!("/event/{event}/block"), &block).await.expect(200);
     let _ = staff
-        .post(&format!("/order/{order}/cancel"), &json!({"reason": "a mistake"}))
+        .post(&format!("/order/{order}/refund"), &json!({"reason": "a mistake"}))
         .await
         .expect(201);
     let _ = staff

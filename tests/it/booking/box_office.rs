@@ -81,7 +81,9 @@ async fn types_are_chosen_after_the_hold_and_keep_their_price() {
     let two_companions = choose(json!(["Companion", "Companion"])).await;
     assert_eq!(two_companions.problem(409, "ticket_type_refused")["reason"], "too_many");
     assert_eq!(fan.get(&path).await.expect(200)["tickets"][0]["type_prices"][0]["amount"], 1000);
-    assert_eq!(choose(json!([null, "Child"])).await.expect(200)["total"]["amount"], 3000);
+    let chosen = choose(json!([null, "Child"])).await.expect(200);
+    assert_eq!(chosen["total"]["amount"], 3000);
+    assert_eq!(chosen["tickets"][1]["ticket_type"], "Child");
 
     let changed =
         change(&staff, &event, json!({"ticket_types": [{"name": "Child", "percent_bps": 9000}]}))
@@ -226,6 +228,65 @@ async fn orders_are_sold_found_refunded_and_add_up_to_the_cent() {
         (export(&staff, &format!("/event/{event}/order")).await[2][14] == "-20.00").then_some(())
     };
     shop::eventually("a negative amount in the export", TIMEOUT, is_negative).await;
+    cluster().email_with("help@example.net", &id(&online)).await.expect("the house is told");
+}
+
+#[tokio::test]
+async fn orders_and_tickets_have_one_form_and_only_staff_see_names() {
+    let staff = coordinator();
+    let fan = buyer(1);
+    let event = evening(&staff).await;
+    let hold = id(&shop::hold(&fan, &event, &[0]).await.expect(201));
+    let paid = shop::pay(&fan, &event, &hold).await.expect(200);
+    let own = fan.get(&format!("/order/{}", id(&paid))).await.expect(200);
+    for field in ["buyer", "confirmed_at", "tax", "tickets"] {
+        assert_eq!(paid.get(field), Some(&own[field]), "{field}");
+    }
+    assert_eq!(own["buyer"].get("email"), None);
+
+    let cash = sell(&staff, &event, &[1], json!({"in_person": "cash", "name": "Ada"})).await;
+    for (kind, id, person) in
+        [("order", &cash["id"], "buyer"), ("ticket", &cash["tickets"][0], "holder")]
+    {
+        let path = format!("/{kind}/{}", id.as_str().expect("an id"));
+        let one = staff.get(&path).await.expect(200);
+        let list = staff.get(&format!("/event/{event}/{kind}?q=Ada")).await.expect(200);
+        assert_eq!(one, list["data"][0]);
+        assert_eq!((&one[person]["name"], one.get("code")), (&json!("Ada"), None));
+        assert!(matches!(fan.get(&path).await.status, 403 | 404));
+    }
+}
+
+#[tokio::test]
+async fn the_books_show_each_tax_rate_and_cash_that_nobody_collects() {
+    let staff = coordinator();
+    let terms = Terms { more: json!({"tax_ppm": 70_000}), ..Terms::free(2).priced(10_700) };
+    let event = shop::put_on_sale(&staff, &terms).await;
+    let email = people::new_email("taxed");
+    let first = sell(&staff, &event, &[0], json!({"in_person": "cash", "email": email})).await;
+    let _ = change(&staff, &event, json!({"tax_ppm": 190_000})).await.expect(200);
+    let second = sell(&staff, &event, &[1], json!({"in_person": "cash"})).await;
+    for (order, line) in [(&first, ";107,00;7,00;7%;100,00"), (&second, ";107,00;17,08;19%;89,92")]
+    {
+        let sold = export(&staff, &format!("/event/{event}/order?q={}", id(order))).await;
+        let month = &sold[0][2][..7];
+        let rows = export(&staff, &format!("/takings?month={month}&separator=semicolon")).await;
+        let is_line = |row: &Vec<String>| row[0].contains(&event) && row.join(",").ends_with(line);
+        assert!(rows.iter().any(is_line), "{rows:?}");
+    }
+    let _ = staff.post(&format!("/order/{}/refund", id(&first)), &json!({})).await.expect(201);
+    cluster().email_with(&email, "including 7.00 EUR tax").await.expect("the refund's e-mail");
+
+    let _ = staff.post(&format!("/event/{event}/cancel"), &json!({})).await.expect(200);
+    let orders = format!("/event/{event}/order");
+    let is_owed = async || (export(&staff, &orders).await[0][3] == "refund_owed").then_some(());
+    shop::eventually("the debt", TIMEOUT, is_owed).await;
+    let path = format!("/order/{}/refund", id(&second));
+    let body = json!({"write_off": true});
+    let _ = cluster().client(1, Role::Seller).post(&path, &body).await.problem(403, "forbidden");
+    let _ = staff.post(&path, &body).await.expect(201);
+    let row = export(&staff, &orders).await.remove(0);
+    assert_eq!([&row[3], &row[14], &row[18]], ["refund_written_off", "107.00", "0.00"]);
 }
 
 #[tokio::test]

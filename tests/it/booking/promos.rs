@@ -159,7 +159,7 @@ async fn only_its_code_can_hold_an_allocation() {
     assert_eq!((&order["state"], &order["total"]["amount"]), (&json!("confirmed"), &json!(0)));
 
     let cancel = json!({"reason": "a mistake"});
-    let _ = staff.post(&format!("/order/{}/cancel", shop::id(&order)), &cancel).await.expect(201);
+    let _ = staff.post(&format!("/order/{}/refund", shop::id(&order)), &cancel).await.expect(201);
     assert_eq!(
         shop::seat_states(&other, &event, 10).await,
         [0, 0, 0, 0, 3, 3, 3, 0, 0, 0],

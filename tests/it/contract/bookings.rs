@@ -195,7 +195,7 @@ impl Script<'_, '_> {
         self.call(&buyer, "getOrder", &order, Value::Null).await;
         self.call(
             &staff,
-            "cancelOrder",
+            "refundOrder",
             &[("id", &id(&orders[1]))],
             json!({"reason": "Bought by a bot.", "block": true}),
         )

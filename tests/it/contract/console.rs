@@ -79,6 +79,8 @@ impl Script<'_, '_> {
         )
         .await;
         self.call(&steward, "listDoorTickets", &path, Value::Null).await;
+        let of_ticket = [("id", ticket.as_str().expect("an id"))];
+        self.call(&staff, "getEventTicket", &of_ticket, Value::Null).await;
         self.call(&staff, "getTakings", &[], Value::Null).await;
         for read in
             ["listEventOrders", "listEventTickets", "getReport", "listWaitingBuyers", "getSale"]

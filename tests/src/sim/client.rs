@@ -320,9 +320,8 @@ pub async fn read_order(
         .await
     {
         Some(Ok(read)) => {
-            if let Some(lost) = acknowledged
-                .iter()
-                .find(|id| read.value.refunds.iter().all(|refund| refund.id.0 != **id))
+            if let Some(lost) =
+                acknowledged.iter().find(|id| read.value.order.refund(**id).is_none())
             {
                 world.trace.violation(
                     "lost_refund",

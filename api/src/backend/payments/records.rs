@@ -4,17 +4,20 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
-use boxoffice_ledger::model::orders::{Takings, Tender};
+use boxoffice_ledger::model::orders::{Takings, TaxRate, Tender};
 use boxoffice_ledger::model::tickets::TicketState;
 use boxoffice_ledger::seats::{EventSale, WaitlistView};
 use boxoffice_ledger::states::OrderState;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 use jiff::civil::Date;
+use schemars::JsonSchema;
+use serde::Serialize;
 
 use crate::backend::{
     BackendResult, Caller, Context, EventView, Read, TicketView, WriteContext, Written,
 };
+use crate::wire::Text;
 
 /// Selects orders or tickets, which are ordered by the id `I` and have the state `S`.
 #[derive(Clone, Debug)]
@@ -57,6 +60,29 @@ pub struct Person {
 /// Accounts by id. Those that were erased or never existed are missing.
 pub type People = HashMap<UserId, Person>;
 
+/// A buyer, a seller, or the holder of a ticket.
+#[derive(Serialize, JsonSchema)]
+pub struct PersonOut {
+    id: Text<UserId>,
+    /// Only for staff. Empty if it is unknown or was erased.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    name: Option<String>,
+    /// Only for staff. Empty if it is unknown or was erased.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    email: Option<String>,
+}
+
+impl PersonOut {
+    pub fn new(user: UserId, people: &People) -> Self {
+        let Person { name, email } = people.get(&user).cloned().unwrap_or_default();
+        Self { id: Text(user), name: Some(name), email: Some(email) }
+    }
+
+    pub fn unnamed(user: UserId) -> Self {
+        Self { id: Text(user), name: None, email: None }
+    }
+}
+
 /// The takings of an event, with the days at its venue.
 pub type Report = boxoffice_ledger::seats::Report<Date>;
 
@@ -69,12 +95,13 @@ pub struct MonthTakings {
     pub lines: Vec<MonthLine>,
 }
 
-/// What one event took with one kind of payment.
+/// What one event took with one kind of payment, at one tax rate.
 #[derive(Clone, Debug)]
 pub struct MonthLine {
     pub event: EventView,
     /// `None` = online.
     pub tender: Option<Tender>,
+    pub tax: TaxRate,
     pub takings: Takings,
 }
 
@@ -96,6 +123,13 @@ pub trait Records: Send + Sync + 'static {
         caller: Caller,
         event: EventId,
         query: RecordQuery<TicketId, TicketState>,
+    ) -> BackendResult<Read<Found<TicketId>>>;
+    /// The sale that has a ticket's order. It reads no other order.
+    async fn find_ticket(
+        &self,
+        cx: Context,
+        caller: Caller,
+        ticket: TicketId,
     ) -> BackendResult<Read<Found<TicketId>>>;
     /// The names and addresses of accounts. The caller must have checked the right to see them. The
     /// name is `?` if no replica of the account responds.

@@ -1,7 +1,7 @@
 //! Payments, refunds and disputes, as values for the [`Backend`](crate::backend::Backend) trait.
 
 use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId, TicketId};
-use boxoffice_ledger::model::orders::{DisputeState, Takings};
+use boxoffice_ledger::model::orders::{Attempt, Dispute, DisputeState, Order, Refund, Takings};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::states::{AttemptState, RefundState};
@@ -9,7 +9,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::backend::SaleStage;
-use crate::wire::{CurrencyCode, MoneyOut, Named, Rfc3339, Text, object};
+use crate::wire::{CurrencyCode, MoneyOut, Named, Rfc3339, Text, money, object};
 
 /// The state of a payment, and the buyer's next step. These are fields of the hold or order that is
 /// paid.
@@ -34,6 +34,16 @@ pub struct NextAction {
 }
 
 impl Progress {
+    /// The state of an order's payment; `None` for free orders, and before the first attempt.
+    pub fn of(order: &Order) -> Option<Self> {
+        let last = order.attempts.last()?;
+        let (decline_code, error_code) = codes(last);
+        Some(Self {
+            error_code,
+            ..Self::new(last.state, last.action.as_deref().map(ToOwned::to_owned), decline_code)
+        })
+    }
+
     pub fn new(state: AttemptState, url: Option<String>, decline_code: Option<String>) -> Self {
         Self {
             payment: Named(state),
@@ -65,6 +75,34 @@ pub struct AttemptView {
     pub provider_id: Option<String>,
 }
 
+impl AttemptView {
+    pub fn new(attempt: &Attempt) -> Self {
+        let decided_at = Some(attempt.decided_at).filter(|at| at.0 != 0);
+        let (decline_code, error_code) = codes(attempt);
+        Self {
+            id: Text(attempt.id),
+            state: Named(attempt.state),
+            started_at: Rfc3339(attempt.started_at),
+            decided_at: decided_at.map(Rfc3339),
+            pinned_ms: decided_at
+                .map(|at| at.as_millis().saturating_sub(attempt.started_at.as_millis())),
+            decline_code,
+            error_code,
+            provider_id: non_empty(&attempt.reference),
+        }
+    }
+}
+
+/// The code of a failed attempt: first if it is a decline, second if the buyer is not the reason.
+fn codes(attempt: &Attempt) -> (Option<String>, Option<String>) {
+    let code = non_empty(&attempt.code);
+    if attempt.is_our_failure() { (None, code) } else { (code, None) }
+}
+
+fn non_empty(text: &str) -> Option<String> {
+    (!text.is_empty()).then(|| text.to_owned())
+}
+
 /// A hold with the progress of its payment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HoldView {
@@ -88,8 +126,8 @@ pub struct RefundInput {
     pub block: bool,
     /// Whether staff paid what failed refunds owed in another way. No money moves.
     pub paid_elsewhere: bool,
-    /// Whether the request is for staff only.
-    pub staff: bool,
+    /// Whether staff close what is owed without paying it.
+    pub write_off: bool,
 }
 
 /// A refund.
@@ -104,6 +142,9 @@ pub struct RefundView {
     /// What staff paid the buyer in another way. It cannot be refunded again.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub paid_elsewhere: Option<MoneyOut>,
+    /// The debt that staff closed without paying it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub written_off: Option<MoneyOut>,
     pub tickets: Vec<Text<TicketId>>,
     #[serde(skip_serializing_if = "String::is_empty")]
     pub reason: String,
@@ -116,6 +157,29 @@ pub struct RefundView {
     pub provider_id: Option<String>,
 }
 
+impl RefundView {
+    pub fn new(order: OrderId, refund: &Refund, currency: Currency) -> Self {
+        Self {
+            id: Text(refund.id),
+            order: Text(order),
+            amount: money(refund.amount, currency),
+            paid_elsewhere: (refund.paid_elsewhere > 0)
+                .then(|| money(refund.paid_elsewhere, currency)),
+            written_off: (refund.written_off > 0).then(|| money(refund.written_off, currency)),
+            tickets: refund
+                .tickets
+                .iter()
+                .map(|&ordinal| Text(TicketId::of_order(order, ordinal)))
+                .collect(),
+            reason: refund.reason.to_string(),
+            state: Named(refund.state),
+            requested_at: Rfc3339(refund.requested_at),
+            failure_code: non_empty(&refund.code),
+            provider_id: non_empty(&refund.reference),
+        }
+    }
+}
+
 /// A dispute.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(tag = "object", rename = "dispute")]
@@ -125,6 +189,17 @@ pub struct DisputeView {
     pub state: Named<DisputeState>,
     pub amount: MoneyOut,
     pub opened_at: Rfc3339,
+}
+
+impl DisputeView {
+    pub fn new(dispute: &Dispute, currency: Currency) -> Self {
+        Self {
+            id: dispute.id.to_string(),
+            state: Named(dispute.state),
+            amount: money(dispute.amount, currency),
+            opened_at: Rfc3339(dispute.opened_at),
+        }
+    }
 }
 
 /// The state of an event's sale, for its coordinator.

@@ -20,7 +20,7 @@ use crate::http::check::Check;
 use crate::http::error::Code::{BadCredentials, ErasureRefused, NotFound, VersionMismatch};
 use crate::http::json::{LINE, Rfc3339};
 use crate::route::booking::waitlist::WaitlistEntryOut;
-use crate::route::payments::orders::OrderRecordOut;
+use crate::route::payments::orders::OrderOut;
 use crate::route::tickets::my_tickets::TicketOut;
 use crate::state::App;
 
@@ -126,7 +126,7 @@ struct ExportOut<'a> {
     other_emails: &'a [String],
     sessions: &'a [SessionView],
     keys: &'a [KeyView],
-    orders: Vec<OrderRecordOut>,
+    orders: Vec<OrderOut>,
     refunds: &'a [RefundView],
     tickets: Vec<TicketOut<'a>>,
     waitlists: Vec<WaitlistEntryOut<'a>>,
@@ -145,7 +145,7 @@ impl<'a> ExportOut<'a> {
             other_emails: &export.other_emails,
             sessions: &export.sessions,
             keys: &export.keys,
-            orders: export.orders.iter().map(OrderRecordOut::new).collect(),
+            orders: export.orders.iter().map(OrderOut::new).collect(),
             refunds: &export.refunds,
             tickets: export.tickets.iter().map(|ticket| TicketOut::new(ticket, false)).collect(),
             waitlists: waitlists

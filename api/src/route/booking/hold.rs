@@ -437,9 +437,9 @@ pub struct HoldOut<'a> {
 /// A ticket of a hold, before any discount.
 #[derive(Serialize, JsonSchema)]
 struct HeldTicketOut {
-    /// The index in the event's `ticket_types`. Absent for the full price.
+    /// The name of its type. Absent for the full price.
     #[serde(skip_serializing_if = "Option::is_none")]
-    ticket_type: Option<usize>,
+    ticket_type: Option<String>,
     price: MoneyOut,
     /// The price at which the seat was held. The prices of types follow from it.
     full_price: MoneyOut,
@@ -454,15 +454,15 @@ impl<'a> HoldOut<'a> {
         let areas =
             hold.areas.iter().map(|&(area, quantity)| AreaOut::named(area, quantity, layout));
         let step = price_list.map_or(1, |price_list| price_list.step);
+        let types = hold.type_prices.as_deref().unwrap_or_default();
+        let name = |number: TypeNumber| types.get(number.index()).map(|(name, _)| name.clone());
         let ticket = |quote: &TicketQuote| HeldTicketOut {
-            ticket_type: quote.ticket_type.map(TypeNumber::index),
+            ticket_type: quote.ticket_type.and_then(name),
             price: money(quote.price, hold.currency),
             full_price: money(quote.full_price, hold.currency),
-            type_prices: hold
-                .type_prices
+            type_prices: types
                 .iter()
-                .flatten()
-                .map(|price| money(price.of(quote.full_price, step), hold.currency))
+                .map(|(_, price)| money(price.of(quote.full_price, step), hold.currency))
                 .collect(),
         };
         Self {

@@ -1,16 +1,16 @@
 //! Orders, for their buyers and for the staff of their event.
 
 use axum::extract::State;
-use boxoffice_ledger::command::OrderRecord;
+use boxoffice_ledger::command::{OrderRecord, Role};
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, TicketId};
-use boxoffice_ledger::model::orders::{Receipt, Tender};
+use boxoffice_ledger::model::orders::{Confirmation, DisputeState, Order, Receipt, Tender};
+use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::states::OrderState;
 use schemars::JsonSchema;
-use serde::ser::SerializeSeq;
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 
 use crate::backend::{
-    AttemptView, Caller, DisputeView, OrderView, Payment, Progress, RefundView, Revision,
+    AttemptView, Caller, DisputeView, OrderView, People, PersonOut, Progress, RefundView, Revision,
 };
 use crate::endpoint::extract::{Linearizable, Paging, Path};
 use crate::endpoint::response::{JsonResponse, JsonResult};
@@ -31,6 +31,10 @@ pub fn routes(routes: &mut Routes) {
     routes
         .get("/user/order", GUEST, TICKETS, list)
         .summary("listOrders", "List the caller's orders")
+        .description(
+            "The list is the account's copy of the orders. Retrieve an order for its hold, promo \
+             code, payment and single refunds, and for what is owed, written off or charged back.",
+        )
         .response(200, "A page of orders, newest first.")
         .read()
         .paged();
@@ -43,7 +47,14 @@ async fn show(
     Path(order): Path<OrderId>,
 ) -> JsonResult<OrderOut> {
     let found = app.backend.order(cx, caller, order).await?;
-    Ok(JsonResponse::read(&found, OrderOut::new(&found.value)))
+    let OrderView { event, currency, order } = &found.value;
+    let out = if caller.role >= Role::Seller {
+        let people = app.backend.people(cx, vec![order.user]).await?;
+        OrderOut::for_staff(*event, *currency, order, &people)
+    } else {
+        OrderOut::for_buyer(*event, *currency, order)
+    };
+    Ok(JsonResponse::read(&found, out))
 }
 
 async fn list(
@@ -51,9 +62,9 @@ async fn list(
     Linearizable(cx): Linearizable,
     caller: Caller,
     paging: Paging,
-) -> JsonResult<ListOut<OrderRecordOut>> {
+) -> JsonResult<ListOut<OrderOut>> {
     let found = app.backend.orders(cx, caller, paging.limit, paging.cursor()).await?;
-    Ok(JsonResponse::page(&found, &paging, OrderRecordOut::new))
+    Ok(JsonResponse::page(&found, &paging, OrderOut::new))
 }
 
 /// An order.
@@ -63,7 +74,12 @@ pub struct OrderOut {
     object: &'static str,
     id: Text<OrderId>,
     event: Text<EventId>,
-    hold: Text<HoldId>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    hold: Option<Text<HoldId>>,
+    buyer: PersonOut,
+    /// The time of the purchase. Absent until the order is confirmed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    confirmed_at: Option<Rfc3339>,
     state: Named<OrderState>,
     #[serde(flatten)]
     payment: Option<Progress>,
@@ -90,133 +106,105 @@ pub struct OrderOut {
     /// this amount.
     #[serde(skip_serializing_if = "Option::is_none")]
     owed: Option<MoneyOut>,
+    /// What was owed, until staff closed the debt without paying it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    written_off: Option<MoneyOut>,
     #[serde(skip_serializing_if = "Option::is_none")]
     receipt: Option<Text<Receipt>>,
-    #[schemars(with = "Vec<Text<TicketId>>")]
-    tickets: Tickets,
+    tickets: Vec<Text<TicketId>>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     refunds: Vec<RefundView>,
+    /// Only for staff.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     disputes: Vec<DisputeView>,
+    /// Only for staff.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     attempts: Vec<AttemptView>,
     #[serde(skip_serializing_if = "Option::is_none")]
     revision: Option<Text<Revision>>,
 }
 
-enum Tickets {
-    Listed(Vec<TicketId>),
-    OfOrder(OrderId, u32),
-}
-
-impl Serialize for Tickets {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        match self {
-            Self::Listed(tickets) => {
-                let mut list = serializer.serialize_seq(Some(tickets.len()))?;
-                tickets.iter().try_for_each(|&ticket| list.serialize_element(&Text(ticket)))?;
-                list.end()
-            }
-            Self::OfOrder(order, count) => {
-                let mut list = serializer.serialize_seq(Some(*count as usize))?;
-                let count = u16::try_from(*count).unwrap_or(u16::MAX);
-                (0..count).try_for_each(|ordinal| {
-                    list.serialize_element(&Text(TicketId::of_order(*order, ordinal)))
-                })?;
-                list.end()
-            }
-        }
-    }
-}
-
 impl OrderOut {
-    pub fn new(order: &OrderView) -> Self {
-        Self {
-            object: "order",
-            id: Text(order.order),
-            event: Text(order.event),
-            hold: Text(order.hold),
-            state: Named(order.state),
-            payment: order.payment.clone(),
-            promo: order.promo.clone(),
-            discount: order.promo.as_ref().map(|_| money(order.discount, order.currency)),
-            total: money(order.total, order.currency),
-            tax_ppm: order.tax.ppm(),
-            tax: order.tax.ppm().map(|_| money(order.tax.included_in(order.total), order.currency)),
-            in_person: order.in_person.map(Named),
-            refunded: money(order.refunded, order.currency),
-            charged_back: (order.charged_back > 0)
-                .then(|| money(order.charged_back, order.currency)),
-            owed: (order.owed > 0).then(|| money(order.owed, order.currency)),
-            receipt: order.receipt.map(Text),
-            tickets: Tickets::Listed(order.tickets.clone()),
-            refunds: order.refunds.clone(),
-            disputes: order.disputes.clone(),
-            attempts: order.attempts.clone(),
-            revision: None,
-        }
-    }
-
-    /// The order of a paid hold. `None` while the payment is pending.
-    pub fn paid(payment: &Payment, event: EventId, revision: Revision) -> Option<Self> {
-        let Payment::Confirmed(paid) = payment else { return None };
-        Some(Self {
-            object: "order",
-            id: Text(paid.order),
-            event: Text(event),
-            hold: Text(paid.hold),
-            state: Named(OrderState::Confirmed),
-            payment: None,
-            promo: None,
-            discount: None,
-            total: money(paid.total, paid.currency),
-            tax_ppm: None,
-            tax: None,
-            in_person: None,
-            refunded: money(0, paid.currency),
-            charged_back: None,
-            owed: None,
-            receipt: Some(Text(paid.receipt)),
-            tickets: Tickets::OfOrder(paid.order, paid.tickets),
-            refunds: Vec::new(),
-            disputes: Vec::new(),
-            attempts: Vec::new(),
-            revision: Some(Text(revision)),
-        })
-    }
-}
-
-/// An order in the list of its buyer.
-#[derive(Serialize, JsonSchema)]
-pub struct OrderRecordOut {
-    #[schemars(extend("const" = "order"))]
-    object: &'static str,
-    id: Text<OrderId>,
-    event: Text<EventId>,
-    state: Named<OrderState>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    discount: Option<MoneyOut>,
-    total: MoneyOut,
-    refunded: MoneyOut,
-    receipt: Text<Receipt>,
-    ticket_count: u32,
-    confirmed_at: Rfc3339,
-}
-
-impl OrderRecordOut {
-    /// An order as the buyer's group stores it.
+    /// What every response says about an order.
     pub fn new(order: &OrderRecord) -> Self {
+        let money = |amount| money(amount, order.currency);
+        let receipt = order.receipt.issued();
+        let ticket = |ordinal| Text(TicketId::of_order(order.id, ordinal as u16));
         Self {
             object: "order",
             id: Text(order.id),
             event: Text(order.event),
+            hold: None,
+            buyer: PersonOut::unnamed(order.user),
+            confirmed_at: receipt.map(|_| Rfc3339(order.confirmed_at)),
             state: Named(order.state),
-            discount: (order.discount > 0).then(|| money(order.discount, order.currency)),
-            total: money(order.total, order.currency),
-            refunded: money(order.refunded, order.currency),
-            receipt: Text(order.receipt),
-            ticket_count: order.tickets,
-            confirmed_at: Rfc3339(order.confirmed_at),
+            payment: None,
+            promo: None,
+            discount: (order.discount > 0).then(|| money(order.discount)),
+            total: money(order.total),
+            tax_ppm: order.tax.ppm(),
+            tax: order.tax.ppm().map(|_| money(order.tax.included_in(order.total))),
+            in_person: None,
+            refunded: money(order.refunded),
+            charged_back: None,
+            owed: None,
+            written_off: None,
+            receipt: receipt.map(Text),
+            tickets: (0..order.tickets).map(ticket).collect(),
+            refunds: Vec::new(),
+            disputes: Vec::new(),
+            attempts: Vec::new(),
+            revision: None,
+        }
+    }
+
+    fn for_buyer(event: EventId, currency: Currency, order: &Order) -> Self {
+        let unless_zero = |amount: u64| (amount > 0).then(|| money(amount, currency));
+        let refunds = order.refunds.iter().map(|one| RefundView::new(order.id, one, currency));
+        Self {
+            state: Named(order.state),
+            payment: Progress::of(order),
+            refunded: money(order.refunded, currency),
+            charged_back: unless_zero(order.disputed(DisputeState::Lost)),
+            owed: unless_zero(order.owed()),
+            written_off: unless_zero(order.written_off()),
+            refunds: refunds.collect(),
+            ..Self::paid(event, &order.confirmation(currency), None)
+        }
+    }
+
+    pub fn for_staff(event: EventId, currency: Currency, order: &Order, people: &People) -> Self {
+        Self {
+            buyer: PersonOut::new(order.user, people),
+            disputes: order.disputes.iter().map(|one| DisputeView::new(one, currency)).collect(),
+            attempts: order.attempts.iter().map(AttemptView::new).collect(),
+            ..Self::for_buyer(event, currency, order)
+        }
+    }
+
+    /// An order at the moment of its confirmation.
+    pub fn paid(event: EventId, paid: &Confirmation, revision: Option<Revision>) -> Self {
+        let record = OrderRecord {
+            id: paid.order,
+            revision: 1,
+            user: paid.buyer,
+            event,
+            total: paid.total,
+            discount: paid.promo.as_ref().map_or(0, |applied| applied.discount),
+            refunded: 0,
+            currency: paid.currency,
+            receipt: paid.receipt,
+            tickets: paid.tickets,
+            confirmed_at: paid.at,
+            state: OrderState::Confirmed,
+            tax: paid.tax,
+        };
+        Self {
+            hold: Some(Text(paid.hold)),
+            promo: paid.promo.as_ref().map(|applied| applied.code.to_string()),
+            in_person: paid.tender.map(Named),
+            revision: revision.map(Text),
+            ..Self::new(&record)
         }
     }
 }

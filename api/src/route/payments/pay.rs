@@ -112,17 +112,17 @@ async fn pay(
         }
     };
     let done = paid.map_err(|failure| not_paid(failure, price_list.as_deref()))?;
-    match (&done.value, OrderOut::paid(&done.value, event, done.revision)) {
-        (_, Some(order)) => Ok(OneOf::First(JsonResponse::written(&done, order))),
-        (Payment::Pending(view), None) => {
+    match &done.value {
+        Payment::Confirmed(paid) => {
+            let order = OrderOut::paid(event, paid, Some(done.revision));
+            Ok(OneOf::First(JsonResponse::written(&done, order)))
+        }
+        Payment::Pending(view) => {
             let out = HoldOut::new(&view.hold, price_list.as_deref(), Some(event))
                 .paying(view.payment.as_ref())
                 .at(done.revision);
             let response = JsonResponse::written(&done, out).status(StatusCode::ACCEPTED);
             Ok(OneOf::Second(response.location(format!("/event/{event}/hold/{}", view.hold.hold))))
-        }
-        (Payment::Confirmed(_), None) => {
-            Err(HttpProblem::new(Code::Internal, "A confirmed payment has no order."))
         }
     }
 }

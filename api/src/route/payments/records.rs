@@ -1,25 +1,25 @@
 //! The orders of an event, for those who manage it: search, export, printing and sending again.
 
 use axum::extract::State;
-use axum::http::{HeaderMap, StatusCode};
+use axum::http::StatusCode;
 use axum::response::IntoResponse;
-use boxoffice_ledger::ids::{EventId, OrderId, UserId};
+use boxoffice_ledger::ids::{EventId, OrderId};
 use boxoffice_ledger::limits::EMAIL_BYTES_MAX;
-use boxoffice_ledger::model::orders::{Order, Receipt, Tender};
+use boxoffice_ledger::model::orders::{Order, Tender};
 use boxoffice_ledger::states::OrderState;
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
-use serde_json::json;
+use serde::Deserialize;
 use strum::VariantNames;
 
+use super::orders::OrderOut;
 use crate::backend::{Caller, Found, People, RecordQuery, WriteContext};
-use crate::endpoint::export::{self, Cells, Row, Table};
+use crate::endpoint::export::{self, Cells, Export, Row, Table};
 use crate::endpoint::extract::{ClientAddress, Linearizable, Paging, Path, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{EVENTS, Routes, SELLER};
 use crate::http::error::Code::WrongState;
 use crate::http::error::HttpProblem;
-use crate::http::json::{self, ListOut, MoneyOut, Named, Rfc3339, Text, money};
+use crate::http::json::{self, ListOut, Named};
 use crate::route::tickets::my_tickets::TicketOut;
 use crate::state::App;
 
@@ -32,13 +32,8 @@ pub fn routes(routes: &mut Routes) {
              export is in the audit trail.",
         )
         .response(200, "A page of orders, newest first.")
-        .json::<ListOut<EventOrderOut>>()
-        .media("text/csv", |_| {
-            json!({
-                "type": "string",
-                "description": "Amounts are decimals, and times are those at the venue.",
-            })
-        })
+        .json::<ListOut<OrderOut>>()
+        .media("text/csv", export::schema)
         .read()
         .paged();
     routes
@@ -87,7 +82,7 @@ async fn list(
     Path(event): Path<EventId>,
     paging: Paging,
     Query(query): Query<OrderQuery>,
-    headers: HeaderMap,
+    Export(csv): Export,
 ) -> HttpResult {
     let invalid = |_| {
         HttpProblem::field(
@@ -98,7 +93,7 @@ async fn list(
     };
     let text = search_text(query.q)?;
     let state = query.state.map(|name| name.parse().map_err(invalid)).transpose()?;
-    if export::is_wanted(&headers) {
+    if let Some(dialect) = csv {
         let found = app
             .backend
             .find_orders(
@@ -111,7 +106,7 @@ async fn list(
         app.backend
             .record_export(cx, caller, event, &format!("{} orders as CSV", found.value.ids.len()))
             .await?;
-        return Ok(export::response(app, cx, found.value, &ORDERS));
+        return Ok(export::response(app, cx, dialect, found.value, &ORDERS));
     }
 
     let query = RecordQuery {
@@ -124,7 +119,9 @@ async fn list(
     let orders: Vec<&Order> =
         read.value.ids.iter().filter_map(|&id| read.value.sale.order_ref(id)).collect();
     let people = app.backend.people(cx, orders.iter().map(|order| order.user).collect()).await?;
-    let data = orders.iter().map(|order| EventOrderOut::new(&read.value, order, &people)).collect();
+    let currency = read.value.sale.terms().currency;
+    let data =
+        orders.iter().map(|order| OrderOut::for_staff(event, currency, order, &people)).collect();
     let next = read.value.next_cursor();
     Ok(JsonResponse::read(&read, json::list(data, next.clone()))
         .next_page(&paging, next.as_deref())
@@ -152,70 +149,6 @@ async fn resend(
     app.limits.mail_for("resend", &format!("{order} {}", write.caller.user), from)?;
     app.backend.resend_order(write, order).await?;
     Ok(StatusCode::ACCEPTED)
-}
-
-/// A buyer, or the holder of a ticket.
-#[derive(Serialize, JsonSchema)]
-pub struct PersonOut<'a> {
-    id: Text<UserId>,
-    /// Empty if it is unknown or was erased.
-    pub name: &'a str,
-    /// Empty if it is unknown or was erased.
-    pub email: &'a str,
-}
-
-impl<'a> PersonOut<'a> {
-    pub fn new(user: UserId, people: &'a People) -> Self {
-        let (name, email) =
-            people.get(&user).map_or(("", ""), |person| (&person.name, &person.email));
-        Self { id: Text(user), name, email }
-    }
-}
-
-/// An order in the list of its event. GET /order/{id} has its payments and refunds.
-#[derive(Serialize, JsonSchema)]
-struct EventOrderOut<'a> {
-    #[schemars(extend("const" = "order"))]
-    object: &'static str,
-    id: Text<OrderId>,
-    state: Named<OrderState>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    receipt: Option<Text<Receipt>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    confirmed_at: Option<Rfc3339>,
-    buyer: PersonOut<'a>,
-    ticket_count: usize,
-    total: MoneyOut,
-    refunded: MoneyOut,
-    /// What staff must still pay the buyer.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    owed: Option<MoneyOut>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    promo: Option<&'a str>,
-    /// How it was paid, if it was sold at the box office.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    in_person: Option<Named<Tender>>,
-}
-
-impl<'a> EventOrderOut<'a> {
-    fn new(found: &Found<OrderId>, order: &'a Order, people: &'a People) -> Self {
-        let currency = found.sale.terms().currency;
-        let has_receipt = order.receipt.serial > 0;
-        Self {
-            object: "order",
-            id: Text(order.id),
-            state: Named(order.state),
-            receipt: has_receipt.then_some(Text(order.receipt)),
-            confirmed_at: has_receipt.then_some(Rfc3339(order.confirmed_at)),
-            buyer: PersonOut::new(order.user, people),
-            ticket_count: order.tickets.len(),
-            total: money(order.total, currency),
-            refunded: money(order.refunded, currency),
-            owed: (order.owed() > 0).then(|| money(order.owed(), currency)),
-            promo: order.promo.as_ref().map(|applied| &*applied.code),
-            in_person: order.in_person.as_ref().map(|sale| Named(sale.tender)),
-        }
-    }
 }
 
 /// How an order was paid, in reports and exports.
@@ -246,6 +179,7 @@ static ORDERS: Table<OrderId> = Table {
         "provider_id",
         "tax_rate",
         "owed",
+        "written_off",
     ],
     user: |found, id| found.sale.order_ref(id).map(|order| order.user),
     row,
@@ -254,7 +188,7 @@ static ORDERS: Table<OrderId> = Table {
 fn row(found: &Found<OrderId>, id: OrderId, people: &People, cells: &Cells) -> Option<Row> {
     let event = &found.event.event;
     let order = found.sale.order_ref(id)?;
-    let buyer = PersonOut::new(order.user, people);
+    let buyer = people.get(&order.user).cloned().unwrap_or_default();
     let takings = order.takings();
     let (receipt, time) = if order.receipt.serial > 0 {
         (order.receipt.to_string(), cells.time(order.confirmed_at))
@@ -266,8 +200,8 @@ fn row(found: &Found<OrderId>, id: OrderId, people: &People, cells: &Cells) -> O
         id.to_string(),
         time,
         order.state.into_str().into(),
-        buyer.name.into(),
-        buyer.email.into(),
+        buyer.name,
+        buyer.email,
         order.tickets.len().to_string(),
         payment_name(order.in_person.as_ref().map(|sale| sale.tender)).into(),
         order.promo.as_ref().map(|applied| applied.code.to_string()).unwrap_or_default(),
@@ -279,7 +213,8 @@ fn row(found: &Found<OrderId>, id: OrderId, people: &People, cells: &Cells) -> O
         cells.amount(takings.net()),
         cells.amount(takings.tax),
         order.attempts.last().map(|attempt| attempt.reference.to_string()).unwrap_or_default(),
-        order.tax.to_string(),
+        cells.rate(order.tax),
         cells.amount(order.owed()),
+        cells.amount(order.written_off()),
     ])
 }

@@ -12,10 +12,10 @@ use serde_json::json;
 use crate::backend::{Caller, OrderOptions, RefundInput, RefundView, WriteContext};
 use crate::endpoint::extract::{Json, Linearizable, Path, Query};
 use crate::endpoint::response::{JsonResponse, JsonResult};
-use crate::endpoint::{BOOK, COORDINATOR, EVENTS, GUEST, Routes, TICKETS};
+use crate::endpoint::{BOOK, GUEST, Routes, TICKETS};
 use crate::http::check::Check;
 use crate::http::error::Code::{PaymentInProgress, PaymentsUnavailable, WrongState};
-use crate::http::json::{AmountBody, LINE, Text};
+use crate::http::json::{AmountBody, Text};
 use crate::state::{App, AppState};
 
 /// Most tickets in one refund.
@@ -44,17 +44,6 @@ pub fn routes(routes: &mut Routes) {
              payment is disputed, refunds are refused.",
         )
         .request(json!({"reason": "We are ill."}))
-        .response(201, "The refund.")
-        .written()
-        .problems(&[WrongState, PaymentInProgress, PaymentsUnavailable]);
-    routes
-        .post("/order/{id}/cancel", COORDINATOR, EVENTS, cancel_order)
-        .summary("cancelOrder", "Cancel an order")
-        .description(
-            "For staff of the event. Refunds everything that has not been refunded yet. With \
-             `block`, the seats do not go back on sale.",
-        )
-        .request(json!({"reason": "Bought by a bot."}))
         .response(201, "The refund.")
         .written()
         .problems(&[WrongState, PaymentInProgress, PaymentsUnavailable]);
@@ -139,42 +128,18 @@ async fn refund_order(
     );
     let block = body.block.unwrap_or_default();
     let paid_elsewhere = body.paid_elsewhere.unwrap_or_default();
-    if paid_elsewhere && (block || body.amount.is_some() || !named.is_empty()) {
-        check.add_problem(
-            "/paid_elsewhere",
-            "conflict",
-            "cannot be combined with tickets, amount or block",
-        );
+    let write_off = body.write_off.unwrap_or_default();
+    let is_refund = block || body.amount.is_some() || !named.is_empty();
+    if (paid_elsewhere && write_off) || (is_refund && (paid_elsewhere || write_off)) {
+        let pointer = if write_off { "/write_off" } else { "/paid_elsewhere" };
+        check.add_problem(pointer, "conflict", "can only be combined with reason");
     }
     check.done()?;
     refund(
         &app,
         write,
         order,
-        RefundInput { tickets, amount, currency, reason, block, paid_elsewhere, staff: false },
-    )
-    .await
-}
-
-async fn cancel_order(
-    State(app): State<App>,
-    write: WriteContext,
-    Path(order): Path<OrderId>,
-    Json(body): Json<CancelBody>,
-) -> JsonResult<RefundView> {
-    let mut check = Check::default();
-    let reason = check.line("/reason", &body.reason, REASON_CHARS_MAX);
-    check.done()?;
-    refund(
-        &app,
-        write,
-        order,
-        RefundInput {
-            reason,
-            block: body.block.unwrap_or_default(),
-            staff: true,
-            ..RefundInput::default()
-        },
+        RefundInput { tickets, amount, currency, reason, block, paid_elsewhere, write_off },
     )
     .await
 }
@@ -224,6 +189,9 @@ struct RefundBody {
     /// For staff who have paid what the order has as `owed` in another way, such as by bank
     /// transfer. It is then no longer owed.
     paid_elsewhere: Option<bool>,
+    /// For coordinators, if the buyer does not claim what the order has as `owed`. It is then no
+    /// longer owed, and stays in the takings. It can still be refunded as an `amount`.
+    write_off: Option<bool>,
 }
 
 /// Body of `POST /user/ticket/{id}/refund`.
@@ -232,13 +200,4 @@ struct RefundBody {
 struct TicketRefundBody {
     #[schemars(length(max = REASON_CHARS_MAX))]
     reason: Option<String>,
-}
-
-/// Body of `POST /order/{id}/cancel`.
-#[derive(Debug, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-struct CancelBody {
-    #[schemars(length(max = REASON_CHARS_MAX), pattern(LINE))]
-    reason: String,
-    block: Option<bool>,
 }

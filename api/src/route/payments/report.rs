@@ -4,16 +4,18 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use axum::extract::State;
+use axum::response::IntoResponse;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::orders::Takings;
 use boxoffice_ledger::seats::Till;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::records::{PersonOut, payment_name};
-use crate::backend::{Caller, Context, TakingsOut};
+use super::records::payment_name;
+use crate::backend::{Caller, Context, MonthLine, PersonOut, TakingsOut};
+use crate::endpoint::export::{self, Cells, Dialect, Export, Row};
 use crate::endpoint::extract::{Linearizable, Path, Query};
-use crate::endpoint::response::{JsonResponse, JsonResult};
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::http::error::HttpProblem;
 use crate::http::json::{Named, Rfc3339, Text};
@@ -42,9 +44,11 @@ pub fn routes(routes: &mut Routes) {
         .description(
             "Covers all events, also cancelled and archived ones. Money counts in the month in \
              which it moved, by the clock at the venue. If an event cannot be read, the request \
-             fails.",
+             fails. With `Accept: text/csv`, the response is a file of the same lines.",
         )
         .response(200, "The takings. Amounts are in minor units.")
+        .json::<MonthTakingsOut>()
+        .media("text/csv", export::schema)
         .read();
 }
 
@@ -53,6 +57,8 @@ struct MonthQuery {
     /// The month, such as `2031-05`. Default: the current one, in UTC.
     #[schemars(pattern("^[0-9]{4}-(0[1-9]|1[0-2])$"))]
     month: Option<String>,
+    /// Only return the lines of events with this `series`.
+    series: Option<String>,
 }
 
 /// The month as a number, such as 203105.
@@ -69,8 +75,9 @@ fn month_text(month: u32) -> String {
 async fn of_month(
     State(app): State<App>,
     Linearizable(cx): Linearizable,
-    Query(MonthQuery { month }): Query<MonthQuery>,
-) -> JsonResult<MonthTakingsOut<'static>> {
+    Query(MonthQuery { month, series }): Query<MonthQuery>,
+    Export(csv): Export,
+) -> HttpResult {
     let text =
         month.unwrap_or_else(|| zones::local(app.now(), "UTC").strftime("%Y-%m").to_string());
     let month = parse_month(&text).ok_or_else(|| {
@@ -78,7 +85,16 @@ async fn of_month(
     })?;
     let cx = Context { deadline: Instant::now() + MONTH_TIME, ..cx };
     let read = app.backend.takings(cx, month).await?;
-    let lines = read.value.lines.iter().map(|line| {
+    let lines =
+        read.value.lines.iter().filter(|line| {
+            series.is_none() || line.event.event.series.as_deref() == series.as_deref()
+        });
+    if let Some(dialect) = csv {
+        let rows = lines.map(|line| month_row(&text, line, dialect));
+        return Ok(export::whole(&format!("takings-{text}"), dialect, MONTH_HEADER, rows));
+    }
+
+    let lines = lines.map(|line| {
         let event = &line.event.event;
         MonthLineOut {
             event: MonthEventOut {
@@ -93,6 +109,7 @@ async fn of_month(
             payment: payment_name(line.tender),
             currency: Text(CurrencyCode(event.terms.currency)),
             decimals: decimals(event.terms.currency),
+            tax_ppm: line.tax.0,
             takings: line.takings.into(),
         }
     });
@@ -102,7 +119,49 @@ async fn of_month(
         first_month: read.value.first_month.map(month_text),
         lines: lines.collect(),
     };
-    Ok(JsonResponse::read(&read, out))
+    Ok(JsonResponse::read(&read, out).into_response())
+}
+
+const MONTH_HEADER: &[&str] = &[
+    "month",
+    "event",
+    "name",
+    "start",
+    "state",
+    "payment",
+    "currency",
+    "tickets",
+    "gross",
+    "refunded",
+    "charged_back",
+    "net",
+    "tax",
+    "tax_rate",
+    "net_without_tax",
+];
+
+fn month_row(month: &str, line: &MonthLine, dialect: Dialect) -> Row {
+    let MonthLine { event: view, tender, tax, takings } = line;
+    let event = &view.event;
+    let cells = Cells { view, dialect };
+    let start = zones::local(event.starts_at, &view.venue.time_zone).strftime("%Y-%m-%d %H:%M");
+    vec![
+        month.into(),
+        event.id.to_string(),
+        event.name.clone(),
+        if event.is_undated { String::new() } else { start.to_string() },
+        <&str>::from(PublicStatus::of(event)).into(),
+        payment_name(*tender).into(),
+        event.terms.currency.code().into(),
+        takings.tickets.to_string(),
+        cells.amount(takings.gross),
+        cells.amount(takings.refunded),
+        cells.amount(takings.charged_back),
+        cells.amount(takings.net()),
+        cells.amount(takings.tax),
+        cells.rate(*tax),
+        cells.amount(takings.net() - takings.tax),
+    ]
 }
 
 async fn show(
@@ -110,7 +169,7 @@ async fn show(
     Linearizable(cx): Linearizable,
     caller: Caller,
     Path(event): Path<EventId>,
-) -> JsonResult<SalesReportOut<'static>> {
+) -> JsonResult<SalesReportOut> {
     let read = app.backend.report(cx, caller, event).await?;
     let (view, report) = &read.value;
     let terms = &view.event.terms;
@@ -139,7 +198,9 @@ async fn show(
             type_name(terms, *number).map(str::to_owned)
         }),
         by_payment: lines(&report.by_tender, |tender| Some(payment_name(*tender).into())),
+        by_tax_rate: lines(&report.by_tax_rate, |rate| Some(rate.0.to_string())),
         by_seller: by_seller.collect(),
+        owed: report.owed.iter().map(|(tender, sum)| (payment_name(*tender), *sum)).collect(),
     };
     Ok(JsonResponse::read(&read, out))
 }
@@ -152,7 +213,7 @@ fn lines<K>(sums: &BTreeMap<K, Takings>, name: impl Fn(&K) -> Option<String>) ->
 
 /// The takings of an event.
 #[derive(Serialize, JsonSchema)]
-struct SalesReportOut<'a> {
+struct SalesReportOut {
     #[schemars(extend("const" = "report"))]
     object: &'static str,
     event: Text<EventId>,
@@ -171,9 +232,13 @@ struct SalesReportOut<'a> {
     by_ticket_type: Vec<ReportLine>,
     /// By `online`, `cash`, `terminal` or `free`.
     by_payment: Vec<ReportLine>,
+    /// By the `tax_ppm` of the orders, such as `70000`; `0` without a tax.
+    by_tax_rate: Vec<ReportLine>,
     /// What each member of staff took and handed back at the box office. The `net` of `cash` is
     /// what their till gained on that day.
-    by_seller: Vec<SellerLine<'a>>,
+    by_seller: Vec<SellerLine>,
+    /// What staff must still pay buyers, by the kind of payment. It is still part of `net`.
+    owed: BTreeMap<&'static str, u64>,
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -183,9 +248,9 @@ struct ReportLine {
 }
 
 #[derive(Serialize, JsonSchema)]
-struct SellerLine<'a> {
+struct SellerLine {
     day: String,
-    seller: PersonOut<'a>,
+    seller: PersonOut,
     #[schemars(extend("enum" = ["cash", "terminal", "free"]))]
     payment: &'static str,
     takings: TakingsOut,
@@ -199,7 +264,7 @@ struct MonthTakingsOut<'a> {
     month: String,
     /// No earlier month has takings. Null if nothing was ever sold.
     first_month: Option<String>,
-    /// One for each event and kind of payment, by the start of the event.
+    /// One for each event, kind of payment and tax rate, by the start of the event.
     lines: Vec<MonthLineOut<'a>>,
 }
 
@@ -211,6 +276,8 @@ struct MonthLineOut<'a> {
     currency: Text<CurrencyCode>,
     /// Decimal places of the currency.
     decimals: u32,
+    /// The tax rate, in parts per million.
+    tax_ppm: u32,
     takings: TakingsOut,
 }
 

@@ -8,14 +8,13 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use crate::backend::{Caller, Context, WriteContext};
+use crate::backend::{Caller, Context, PersonOut, WriteContext};
 use crate::endpoint::extract::{Json, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::http::check::Check;
 use crate::http::error::Code::WrongState;
 use crate::http::json::{self, LINE, ListOut, Text};
-use crate::route::payments::records::PersonOut;
 use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {
@@ -47,7 +46,7 @@ async fn list(
     cx: Context,
     caller: Caller,
     Path(event): Path<EventId>,
-) -> JsonResult<ListOut<InsideOut<'static>>> {
+) -> JsonResult<ListOut<InsideOut>> {
     let found = app.backend.queue_inside(cx, caller, event, QUEUE_VOIDS_MAX).await?;
     let people =
         app.backend.people(cx, found.value.iter().map(|one| one.entry.user).collect()).await?;
@@ -101,11 +100,11 @@ struct VoidBody {
 /// A person who has a queue session or holds seats.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "QueueVisitorOut")]
-struct InsideOut<'a> {
+struct InsideOut {
     #[schemars(extend("const" = "queue_visitor"))]
     object: &'static str,
     person: Text<PersonId>,
-    account: PersonOut<'a>,
+    account: PersonOut,
     /// Seats and places that they hold.
     held: u32,
     /// The same for all who entered from one /24 of IPv4 or /48 of IPv6. Absent for trusted

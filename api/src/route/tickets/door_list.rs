@@ -8,7 +8,8 @@ use boxoffice_ledger::model::tickets::TicketState;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::records::{LastScanOut, StaffTicket};
+use super::my_tickets::LastScanOut;
+use super::records::StaffTicket;
 use crate::backend::{Caller, Context};
 use crate::endpoint::extract::{Path, Query};
 use crate::endpoint::response::{JsonResponse, JsonResult};
@@ -17,7 +18,6 @@ use crate::http::error::Code::WrongState;
 use crate::http::error::HttpProblem;
 use crate::http::json::{self, ListOut, Named, Text};
 use crate::route::catalog::event_terms::type_name;
-use crate::route::payments::records::PersonOut;
 use crate::state::App;
 
 /// Tickets per page. A stadium takes fewer than a hundred requests.
@@ -48,7 +48,7 @@ async fn list(
     caller: Caller,
     Path(event): Path<EventId>,
     Query(query): Query<DoorQuery>,
-) -> JsonResult<ListOut<DoorTicketOut<'static>>> {
+) -> JsonResult<ListOut<DoorListEntryOut<'static>>> {
     let invalid = |_| {
         HttpProblem::field(
             "?cursor",
@@ -62,11 +62,11 @@ async fn list(
     let tickets = StaffTicket::all(&read.value);
     let people =
         app.backend.people(cx, tickets.iter().map(|ticket| ticket.record.user).collect()).await?;
-    let data = tickets.iter().map(|StaffTicket { record, state, last_scan }| DoorTicketOut {
+    let data = tickets.iter().map(|StaffTicket { record, state, last_scan }| DoorListEntryOut {
         id: Text(record.id),
         epoch: record.epoch,
         state: Named(*state),
-        name: PersonOut::new(record.user, &people).name,
+        name: people.get(&record.user).map_or("", |person| &person.name),
         receipt: Text(sale.order_ref(record.order).map(|order| order.receipt).unwrap_or_default()),
         section: &record.section,
         row: &record.row,
@@ -80,7 +80,7 @@ async fn list(
 
 /// A ticket in the door list.
 #[derive(Serialize, JsonSchema)]
-struct DoorTicketOut<'a> {
+struct DoorListEntryOut<'a> {
     id: Text<TicketId>,
     /// Codes with another epoch are not valid.
     epoch: u32,

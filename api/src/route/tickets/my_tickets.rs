@@ -6,13 +6,14 @@ use axum::response::IntoResponse;
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId};
-use boxoffice_ledger::model::tickets::{TicketOffer, TicketRecord, TicketState};
+use boxoffice_ledger::model::tickets::{LastScan, TicketOffer, TicketRecord, TicketState};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::backend::{
-    Caller, TicketFilter, TicketFormat, TicketKey, TicketView, When, WriteContext,
+    Caller, EventView, People, PersonOut, TicketFilter, TicketFormat, TicketKey, TicketView, When,
+    WriteContext,
 };
 use crate::endpoint::extract::{Linearizable, Paging, Path, PathParam, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent, with_media_type};
@@ -210,8 +211,30 @@ pub struct TicketOut<'a> {
     issued_at: Rfc3339,
     #[serde(skip_serializing_if = "Option::is_none")]
     offer: Option<OfferOut<'a>>,
+    /// Only for its holder, and for staff who print it.
     #[serde(skip_serializing_if = "Option::is_none")]
     code: Option<&'a str>,
+    /// Only for staff.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    holder: Option<PersonOut>,
+    /// Only for staff.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    last_scan: Option<LastScanOut<'a>>,
+}
+
+#[derive(Serialize, JsonSchema)]
+pub struct LastScanOut<'a> {
+    at: Rfc3339,
+    gate: &'a str,
+    /// Whether the ticket was found in the door list, without its code.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    manual: bool,
+}
+
+impl<'a> LastScanOut<'a> {
+    pub fn new(scan: &'a LastScan) -> Self {
+        Self { at: Rfc3339(scan.at), gate: &scan.gate, manual: scan.is_by_hand }
+    }
 }
 
 /// The offer of a ticket to another user.
@@ -247,8 +270,40 @@ impl<'a> TicketOut<'a> {
     /// A ticket. Its event is included as a whole object if that is requested and the event is
     /// known.
     pub fn new(view: &'a TicketView, expand_event: bool) -> Self {
-        let ticket: &TicketRecord = &view.ticket;
-        let summary = view.event.as_ref().map(|found| EventSummary {
+        let offer = view.ticket.offer.as_ref().filter(|_| view.state == TicketState::Offered);
+        Self {
+            pending: view.pending,
+            offer: offer.map(|offer: &TicketOffer| OfferOut {
+                to: &offer.to,
+                expires_at: Rfc3339(offer.until),
+            }),
+            code: view.code.as_deref(),
+            ..Self::common(&view.ticket, view.state, view.event.as_ref(), expand_event)
+        }
+    }
+
+    /// Staff see who holds a ticket, but neither its code nor to whom it is offered.
+    pub fn for_staff(
+        ticket: &'a TicketRecord,
+        state: TicketState,
+        last_scan: Option<&'a LastScan>,
+        event: &'a EventView,
+        people: &People,
+    ) -> Self {
+        Self {
+            holder: Some(PersonOut::new(ticket.user, people)),
+            last_scan: last_scan.map(LastScanOut::new),
+            ..Self::common(ticket, state, Some(event), false)
+        }
+    }
+
+    fn common(
+        ticket: &'a TicketRecord,
+        state: TicketState,
+        view: Option<&'a EventView>,
+        expand_event: bool,
+    ) -> Self {
+        let summary = view.map(|found| EventSummary {
             name: &found.event.name,
             starts_at: Rfc3339(found.event.starts_at),
             date_unknown: found.event.is_undated,
@@ -257,36 +312,31 @@ impl<'a> TicketOut<'a> {
             address: found.venue.address.as_deref(),
             city: &found.venue.city,
         });
-        let event = match &view.event {
+        let event = match view {
             Some(found) if expand_event => {
                 EventRef::Whole(Box::new(EventOut::new(found, Expand::default())))
             }
             _ => EventRef::Id(Text(ticket.event)),
         };
-        let offer = ticket.offer.as_ref().filter(|_| view.state == TicketState::Offered);
         Self {
             object: "ticket",
             id: Text(ticket.id),
-            state: Named(view.state),
-            pending: view.pending,
+            state: Named(state),
+            pending: false,
             event,
             event_summary: summary,
             order: Text(ticket.order),
             seat: SeatOut::of_ticket(ticket),
             area: AreaOut::of_ticket(ticket),
             level: ticket.level.0,
-            ticket_type: view
-                .event
-                .as_ref()
-                .and_then(|found| type_name(&found.event.terms, ticket.ticket_type)),
+            ticket_type: view.and_then(|found| type_name(&found.event.terms, ticket.ticket_type)),
             price: money(ticket.price, ticket.currency),
             epoch: ticket.epoch,
             issued_at: Rfc3339(ticket.issued_at),
-            offer: offer.map(|offer: &TicketOffer| OfferOut {
-                to: &offer.to,
-                expires_at: Rfc3339(offer.until),
-            }),
-            code: view.code.as_deref(),
+            offer: None,
+            code: None,
+            holder: None,
+            last_scan: None,
         }
     }
 }

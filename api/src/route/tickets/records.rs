@@ -1,27 +1,25 @@
 //! The tickets and the waiting list of an event, for those who manage it.
 
 use axum::extract::State;
-use axum::http::HeaderMap;
 use axum::response::IntoResponse;
-use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
+use boxoffice_ledger::ids::{EventId, TicketId, UserId};
 use boxoffice_ledger::model::orders::order_of;
 use boxoffice_ledger::model::tickets::{LastScan, TicketRecord, TicketState};
 use boxoffice_ledger::seats::{EventSale, WaitlistView};
 use boxoffice_ledger::time::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 
-use crate::backend::{Caller, Found, People, RecordQuery};
-use crate::endpoint::export::{self, Cells, Row, Table};
+use super::my_tickets::TicketOut;
+use crate::backend::{Caller, EventView, Failure, Found, People, PersonOut, RecordQuery};
+use crate::endpoint::export::{self, Cells, Export, Row, Table};
 use crate::endpoint::extract::{Linearizable, Paging, Path, Query, number};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes, SELLER};
 use crate::http::error::HttpProblem;
-use crate::http::json::{self, ListOut, MoneyOut, Named, Rfc3339, Text, money};
-use crate::route::booking::seat_map::{AreaOut, SeatOut};
+use crate::http::json::{self, ListOut, Rfc3339};
 use crate::route::catalog::event_terms::type_name;
-use crate::route::payments::records::{PersonOut, search_text};
+use crate::route::payments::records::search_text;
 use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {
@@ -33,15 +31,16 @@ pub fn routes(routes: &mut Routes) {
              export is in the audit trail.",
         )
         .response(200, "A page of tickets with their last scan, oldest first.")
-        .json::<ListOut<EventTicketOut>>()
-        .media("text/csv", |_| {
-            json!({
-                "type": "string",
-                "description": "Amounts are decimals, and times are those at the venue.",
-            })
-        })
+        .json::<ListOut<TicketOut>>()
+        .media("text/csv", export::schema)
         .read()
         .paged();
+    routes
+        .get("/ticket/{id}", SELLER, EVENTS, show)
+        .summary("getEventTicket", "Retrieve a ticket of any holder")
+        .description("For staff, such as after a webhook. Holders use GET /user/ticket/{id}.")
+        .response(200, "The ticket with its holder and its last scan, but without its code.")
+        .read();
     routes
         .get("/event/{id}/waitlist/entry", COORDINATOR, EVENTS, waiting)
         .summary("listWaitingBuyers", "List the waiting list of an event")
@@ -71,7 +70,7 @@ async fn list(
     Path(event): Path<EventId>,
     paging: Paging,
     Query(query): Query<TicketQuery>,
-    headers: HeaderMap,
+    Export(csv): Export,
 ) -> HttpResult {
     let invalid = || {
         HttpProblem::field(
@@ -87,7 +86,7 @@ async fn list(
         .map(|name| name.parse().ok().filter(is_listed).ok_or_else(invalid))
         .transpose()?;
     let text = search_text(query.q)?;
-    if export::is_wanted(&headers) {
+    if let Some(dialect) = csv {
         let found = app
             .backend
             .find_tickets(
@@ -100,7 +99,7 @@ async fn list(
         app.backend
             .record_export(cx, caller, event, &format!("{} tickets as CSV", found.value.ids.len()))
             .await?;
-        return Ok(export::response(app, cx, found.value, &TICKETS));
+        return Ok(export::response(app, cx, dialect, found.value, &TICKETS));
     }
 
     let query = RecordQuery {
@@ -113,14 +112,23 @@ async fn list(
     let tickets = StaffTicket::all(&read.value);
     let people =
         app.backend.people(cx, tickets.iter().map(|ticket| ticket.record.user).collect()).await?;
-    let data = tickets
-        .iter()
-        .map(|ticket| EventTicketOut::new(&read.value.sale, ticket, &people))
-        .collect();
+    let data = tickets.iter().map(|ticket| ticket.out(&read.value.event, &people)).collect();
     let next = read.value.next_cursor();
     Ok(JsonResponse::read(&read, json::list(data, next.clone()))
         .next_page(&paging, next.as_deref())
         .into_response())
+}
+
+async fn show(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+    Path(ticket): Path<TicketId>,
+) -> JsonResult<TicketOut<'static>> {
+    let read = app.backend.find_ticket(cx, caller, ticket).await?;
+    let ticket = StaffTicket::all(&read.value).pop().ok_or(Failure::NotFound("ticket"))?;
+    let people = app.backend.people(cx, vec![ticket.record.user]).await?;
+    Ok(JsonResponse::read(&read, ticket.out(&read.value.event, &people)))
 }
 
 async fn waiting(
@@ -129,7 +137,7 @@ async fn waiting(
     caller: Caller,
     Path(event): Path<EventId>,
     paging: Paging,
-) -> JsonResult<ListOut<WaitingBuyerOut<'static>>> {
+) -> JsonResult<ListOut<WaitingBuyerOut>> {
     let from: usize = paging.position(number)?.unwrap_or(0);
     let read = app.backend.waiting_buyers(cx, caller, event).await?;
     let page: Vec<&(UserId, WaitlistView)> =
@@ -162,6 +170,10 @@ impl StaffTicket {
         found.ids.iter().filter_map(|&id| Self::new(&found.sale, id, found.at)).collect()
     }
 
+    fn out<'a>(&'a self, event: &'a EventView, people: &People) -> TicketOut<'a> {
+        TicketOut::for_staff(&self.record, self.state, self.last_scan.as_ref(), event, people)
+    }
+
     fn new(sale: &EventSale, id: TicketId, now: Timestamp) -> Option<Self> {
         Some(Self {
             record: sale.ticket(id)?,
@@ -171,77 +183,12 @@ impl StaffTicket {
     }
 }
 
-/// A ticket in the list of its event.
-#[derive(Serialize, JsonSchema)]
-struct EventTicketOut<'a> {
-    #[schemars(extend("const" = "ticket"))]
-    object: &'static str,
-    id: Text<TicketId>,
-    state: Named<TicketState>,
-    order: Text<OrderId>,
-    owner: Text<UserId>,
-    /// The name of its owner; empty if it is unknown or was erased.
-    name: &'a str,
-    email: &'a str,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    seat: Option<SeatOut<'a>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    area: Option<AreaOut<'a>>,
-    /// Absent for the full price.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    ticket_type: Option<&'a str>,
-    /// What was paid for it.
-    price: MoneyOut,
-    epoch: u32,
-    issued_at: Rfc3339,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    last_scan: Option<LastScanOut<'a>>,
-}
-
-#[derive(Serialize, JsonSchema)]
-pub struct LastScanOut<'a> {
-    at: Rfc3339,
-    gate: &'a str,
-    /// Whether the ticket was found in the door list, without its code.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    manual: bool,
-}
-
-impl<'a> LastScanOut<'a> {
-    pub fn new(scan: &'a LastScan) -> Self {
-        Self { at: Rfc3339(scan.at), gate: &scan.gate, manual: scan.is_by_hand }
-    }
-}
-
-impl<'a> EventTicketOut<'a> {
-    fn new(sale: &'a EventSale, ticket: &'a StaffTicket, people: &'a People) -> Self {
-        let record = &ticket.record;
-        let PersonOut { name, email, .. } = PersonOut::new(ticket.record.user, people);
-        Self {
-            object: "ticket",
-            id: Text(record.id),
-            state: Named(ticket.state),
-            order: Text(record.order),
-            owner: Text(record.user),
-            name,
-            email,
-            seat: SeatOut::of_ticket(record),
-            area: AreaOut::of_ticket(record),
-            ticket_type: type_name(sale.terms(), record.ticket_type),
-            price: money(record.price, record.currency),
-            epoch: record.epoch,
-            issued_at: Rfc3339(record.issued_at),
-            last_scan: ticket.last_scan.as_ref().map(LastScanOut::new),
-        }
-    }
-}
-
 /// An entry in a waiting list, as staff see it.
 #[derive(Serialize, JsonSchema)]
-struct WaitingBuyerOut<'a> {
+struct WaitingBuyerOut {
     #[schemars(extend("const" = "waitlist_entry"))]
     object: &'static str,
-    buyer: PersonOut<'a>,
+    buyer: PersonOut,
     quantity: u32,
     #[serde(skip_serializing_if = "Option::is_none")]
     max_price: Option<u64>,
@@ -282,15 +229,15 @@ fn row(found: &Found<TicketId>, id: TicketId, people: &People, cells: &Cells) ->
     let StaffTicket { record, state, last_scan } = StaffTicket::new(sale, id, found.at)?;
     let (scanned_at, gate) =
         last_scan.map(|scan| (cells.time(scan.at), scan.gate)).unwrap_or_default();
-    let holder = PersonOut::new(record.user, people);
+    let holder = people.get(&record.user).cloned().unwrap_or_default();
     Some(vec![
         id.to_string(),
         record.order.to_string(),
         sale.order_ref(record.order)?.receipt.to_string(),
         cells.time(record.issued_at),
         state.into_str().into(),
-        holder.name.into(),
-        holder.email.into(),
+        holder.name,
+        holder.email,
         record.section,
         record.row,
         record.seat_name,

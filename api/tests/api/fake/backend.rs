@@ -6,9 +6,9 @@ use boxoffice_api::backend::*;
 use boxoffice_api::wire::{Named, Rfc3339, Text, money};
 use boxoffice_ledger::command::*;
 use boxoffice_ledger::ids::*;
-use boxoffice_ledger::model::orders::Confirmation;
-use boxoffice_ledger::model::orders::{Receipt, TaxRate};
+use boxoffice_ledger::model::orders::{Confirmation, Order, Receipt, TaxRate, Ticket, TicketPlace};
 use boxoffice_ledger::model::plan::*;
+use boxoffice_ledger::model::promos::Applied;
 use boxoffice_ledger::outcome::{HoldInfo, Rejection};
 use boxoffice_ledger::states::{AttemptState, HoldState, OrderState, RefundState, SeatState};
 use boxoffice_macros::async_trait;
@@ -287,6 +287,7 @@ impl Refunds for Fake {
             order: Text(order),
             amount: money(input.amount.unwrap_or(12_500), euro()),
             paid_elsewhere: None,
+            written_off: None,
             tickets: input.tickets.into_iter().map(Text).collect(),
             reason: input.reason,
             state: Named(RefundState::Requested),
@@ -337,30 +338,40 @@ impl Orders for Fake {
         if order != self.order_id() {
             return Err(Failure::NotFound("order"));
         }
-        self.read(
-            cx,
-            OrderView {
-                order,
-                event: event_id(),
-                hold: HoldId(5),
-                state: OrderState::Confirmed,
-                payment: Some(Progress::new(AttemptState::Captured, None, None)),
-                total: 25_000,
-                promo: Some("SUMMER".into()),
-                discount: 300,
-                currency: euro(),
-                receipt: Some(RECEIPT),
-                tickets: vec![TicketId::of_order(order, 0)],
-                refunded: 0,
-                charged_back: 0,
-                owed: 0,
-                refunds: vec![],
-                disputes: vec![],
-                attempts: if caller.role >= Role::Coordinator { vec![captured()] } else { vec![] },
-                in_person: None,
-                tax: TaxRate(190_000),
-            },
-        )
+        let order = paid_order(order, caller.user);
+        self.read(cx, OrderView { event: event_id(), currency: euro(), order })
+    }
+}
+
+fn paid_order(id: OrderId, user: UserId) -> Order {
+    let ticket = Ticket {
+        place: TicketPlace::Seat(SeatIndex(1)),
+        level: LevelIndex(0),
+        price: 25_000,
+        epoch: 1,
+        void: false,
+        ticket_type: None,
+    };
+    let promo = Applied { code: "SUMMER".into(), discount: 300, allocation: None, tickets: 1 };
+    Order {
+        id,
+        hold: HoldId(5),
+        user,
+        total: ticket.price,
+        promo: Some(promo.into()),
+        refunded: 0,
+        state: OrderState::Confirmed,
+        receipt: RECEIPT,
+        revision: 1,
+        confirmed_at: EXPIRES,
+        attempts: vec![captured()],
+        tickets: [ticket].into(),
+        refunds: vec![],
+        disputes: vec![],
+        card: 0,
+        in_person: None,
+        tax: TaxRate(190_000),
+        adjustments: vec![],
     }
 }
 
@@ -507,12 +518,10 @@ impl Payments for Fake {
                 self.written(Payment::Pending(HoldView { hold, payment }))
             }
             _ => self.written(Payment::Confirmed(Confirmation {
-                order: self.order_id(),
                 hold: hold.hold,
-                receipt: RECEIPT,
                 tickets: 2,
                 total: hold.total,
-                currency: euro(),
+                ..paid_order(self.order_id(), hold.user).confirmation(euro())
             })),
         }
     }

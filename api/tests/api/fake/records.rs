@@ -37,6 +37,15 @@ impl Records for Fake {
     }
 
     async fn people(&self, _: Context, _: Vec<UserId>) -> BackendResult<People> {
+        Ok(People::new())
+    }
+
+    async fn find_ticket(
+        &self,
+        _: Context,
+        _: Caller,
+        _: TicketId,
+    ) -> BackendResult<Read<Found<TicketId>>> {
         self.stub()
     }
 

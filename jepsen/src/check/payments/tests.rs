@@ -177,7 +177,7 @@ fn orders_that_match_the_providers_ledger_are_good() {
         .with(|_, intent| intent.captured = 100)
         .has(&[]);
     let cancelled = Sale::new().with(|order, intent| {
-        order["state"] = "cancelled".into();
+        order["state"] = "capture_failed".into();
         order["payment"] = "capture_failed".into();
         intent.status = "canceled".into();
         intent.captured = 0;

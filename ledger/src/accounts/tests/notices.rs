@@ -64,7 +64,7 @@ fn each_change_of_orders_and_tickets_queues_one_notice() {
     assert_eq!(
         deliver(&mut ledger, back),
         [
-            (ADA, NoticeKind::Refunded { order: id, amount: 12_500 }),
+            (ADA, NoticeKind::Refunded { order: id, amount: 12_500, tax: 0 }),
             (BOB, NoticeKind::Lost(ticket_id(10)))
         ]
     );
@@ -72,7 +72,7 @@ fn each_change_of_orders_and_tickets_queues_one_notice() {
     let back = vec![bought(ADA, 3, OrderState::Refunded, 25_000), ticket(ADA, 11, 2, true)];
     assert_eq!(
         deliver(&mut ledger, back),
-        [(ADA, NoticeKind::Refunded { order: id, amount: 12_500 })]
+        [(ADA, NoticeKind::Refunded { order: id, amount: 12_500, tax: 0 })]
     );
 
     let refused = vec![bought(ADA, 4, OrderState::Refunded, 12_500)];
@@ -81,8 +81,10 @@ fn each_change_of_orders_and_tickets_queues_one_notice() {
         [(ADA, NoticeKind::RefundFailed { order: id, amount: 12_500 })]
     );
 
-    let failed =
-        vec![bought(BOB, 1, OrderState::Confirmed, 0), bought(BOB, 2, OrderState::Cancelled, 0)];
+    let failed = vec![
+        bought(BOB, 1, OrderState::Confirmed, 0),
+        bought(BOB, 2, OrderState::CaptureFailed, 0),
+    ];
     assert_eq!(
         deliver(&mut ledger, failed),
         [(BOB, NoticeKind::Ordered(id)), (BOB, NoticeKind::PaymentFailed(id))]
@@ -95,7 +97,7 @@ fn each_change_of_orders_and_tickets_queues_one_notice() {
 }
 
 #[test]
-fn an_organiser_is_told_of_each_incident_once() {
+fn the_house_is_told_of_each_incident_once() {
     let mut ledger = AccountLedger::default();
     let incident = |number| crate::command::Incident {
         order: OrderId(7),
@@ -103,15 +105,11 @@ fn an_organiser_is_told_of_each_incident_once() {
         amount: 500,
         number,
     };
-    let record = |number| Delivery::Incident {
-        user: UserId(ADA.into()),
-        event: EventId(900),
-        incident: incident(number),
-    };
-    assert_eq!(deliver(&mut ledger, vec![record(0)]), [(ADA, NoticeKind::Incident(incident(0)))]);
+    let record = |number| Delivery::Incident { event: EventId(900), incident: incident(number) };
+    assert_eq!(deliver(&mut ledger, vec![record(0)]), [(0, NoticeKind::Incident(incident(0)))]);
     assert_eq!(
         deliver(&mut ledger, vec![record(0), record(1)]),
-        [(ADA, NoticeKind::Incident(incident(1)))]
+        [(0, NoticeKind::Incident(incident(1)))]
     );
 }
 

@@ -125,7 +125,7 @@ impl Order {
     pub(crate) fn record_movements(&mut self, at: Timestamp) {
         if self.refunds.is_empty()
             && self.disputes.is_empty()
-            && self.state != OrderState::Cancelled
+            && self.state != OrderState::CaptureFailed
         {
             return;
         }
@@ -148,13 +148,15 @@ impl Order {
 
     /// What each ticket was sold for, without the tax.
     fn sale(&self) -> Vec<Takings> {
-        let sold = |(ordinal, discounts): (usize, i64)| Takings {
-            tickets: 1,
-            gross: signed(self.tickets[ordinal].price),
-            discounts,
-            ..Takings::default()
-        };
-        self.divide(self.discount(), &[]).into_iter().map(sold).collect()
+        let prices = self.prices();
+        let discounts = divide(signed(self.discount()), &prices);
+        let sold =
+            |(gross, discounts)| Takings { tickets: 1, gross, discounts, ..Takings::default() };
+        prices.into_iter().zip(discounts).map(sold).collect()
+    }
+
+    fn prices(&self) -> Vec<i64> {
+        self.tickets.iter().map(|ticket| signed(ticket.price)).collect()
     }
 
     /// What the movements of each ticket must add up to by now, without the tax.
@@ -167,29 +169,31 @@ impl Order {
             .iter_mut()
             .zip(self.tickets.iter())
             .for_each(|(balance, ticket)| balance.refunded_tickets = ticket.void.into());
-        let mut lacking = vec![0; balances.len()];
+
+        // What failed refunds should have returned for each ticket.
+        let mut lacking = vec![0_i64; balances.len()];
         for refund in &self.refunds {
-            let mut amount = refund.amount.saturating_add(refund.paid_elsewhere);
-            let has_failed = refund.state == RefundState::Failed;
-            // An amount without tickets first makes up for failed refunds, and belongs to their
-            // tickets.
-            if refund.tickets.is_empty() && !has_failed {
-                for (balance, lack) in balances.iter_mut().zip(&mut lacking) {
-                    let part = signed(amount).min(*lack);
-                    balance.refunded += part;
-                    *lack -= part;
-                    amount -= part as u64;
+            let left: Vec<i64> = balances.iter().map(Takings::net).collect();
+            let named: Vec<i64> = (0..)
+                .zip(&left)
+                .map(|(ordinal, left)| if refund.tickets.contains(&ordinal) { *left } else { 0 })
+                .collect();
+            let amount = refund.amount.saturating_add(refund.paid_elsewhere);
+            let parts = self.spread(amount, &[&named, &lacking, &left]);
+            for (ordinal, part) in parts.into_iter().enumerate() {
+                if refund.state == RefundState::Failed {
+                    lacking[ordinal] = lacking[ordinal].max(part.min(named[ordinal]));
+                } else {
+                    lacking[ordinal] = (lacking[ordinal] - part).max(0);
+                    balances[ordinal].refunded += part;
                 }
-            }
-            for (ordinal, part) in self.divide(amount, &refund.tickets) {
-                lacking[ordinal] += if has_failed && !refund.tickets.is_empty() { part } else { 0 };
-                balances[ordinal].refunded += if has_failed { 0 } else { part };
             }
         }
 
         for dispute in &self.disputes {
-            for (ordinal, part) in self.divide(dispute.amount, &[]) {
-                balances[ordinal] += match dispute.state {
+            let left: Vec<i64> = balances.iter().map(Takings::net).collect();
+            for (balance, part) in balances.iter_mut().zip(self.spread(dispute.amount, &[&left])) {
+                *balance += match dispute.state {
                     DisputeState::Lost => Takings { charged_back: part, ..Takings::default() },
                     DisputeState::Inquiry | DisputeState::Open => {
                         Takings { disputed: part, ..Takings::default() }
@@ -226,25 +230,36 @@ impl Order {
         )
     }
 
-    /// Divides an amount among some tickets, or among all, in proportion to their prices; equally
-    /// if they were all free.
-    fn divide(&self, amount: u64, ordinals: &[u16]) -> Vec<(usize, i64)> {
-        let is_chosen =
-            |ordinal: &usize| ordinals.is_empty() || ordinals.contains(&(*ordinal as u16));
-        let chosen = (0..self.tickets.len()).filter(is_chosen);
-        let is_free = chosen.clone().all(|ordinal| self.tickets[ordinal].price == 0);
-        let weight =
-            |ordinal: usize| if is_free { 1 } else { u128::from(self.tickets[ordinal].price) };
-        let total: u128 = chosen.clone().map(weight).sum();
-        let mut weighed = 0;
-        let mut given = 0;
-        let part = |ordinal| {
-            weighed += weight(ordinal);
-            let upto = (u128::from(amount).saturating_mul(weighed) / total) as u64;
-            (ordinal, signed(upto - core::mem::replace(&mut given, upto)))
-        };
-        chosen.map(part).collect()
+    /// Each ticket's part of an amount that goes back. The parts grow up to the first list of
+    /// limits, then up to the next, and last up to the prices. Only a bank can take more than that.
+    fn spread(&self, amount: u64, limits: &[&[i64]]) -> Vec<i64> {
+        let prices = self.prices();
+        let mut parts = vec![0_i64; prices.len()];
+        let mut rest = signed(amount);
+        for limits in limits.iter().copied().chain([prices.as_slice()]) {
+            let room: Vec<i64> =
+                limits.iter().zip(&parts).map(|(limit, part)| (*limit - *part).max(0)).collect();
+            let fitting = rest.min(room.iter().copied().fold(0, i64::saturating_add));
+            parts.iter_mut().zip(divide(fitting, &room)).for_each(|(part, more)| *part += more);
+            rest -= fitting;
+        }
+        parts.into_iter().zip(divide(rest, &prices)).map(|(part, more)| part + more).collect()
     }
+}
+
+/// Divides an amount in proportion to weights, none of which is negative; equally if all are zero.
+fn divide(amount: i64, weights: &[i64]) -> Vec<i64> {
+    let are_zero = weights.iter().all(|weight| *weight == 0);
+    let weights = weights.iter().map(|weight| if are_zero { 1 } else { i128::from(*weight) });
+    let total: i128 = weights.clone().sum();
+    let mut weighed = 0;
+    let mut given = 0;
+    let part = |weight: i128| {
+        weighed += weight;
+        let upto = (i128::from(amount).saturating_mul(weighed) / total) as i64;
+        upto - core::mem::replace(&mut given, upto)
+    };
+    weights.map(part).collect()
 }
 
 fn signed(amount: u64) -> i64 {

@@ -38,7 +38,7 @@ impl fmt::Display for Receipt {
 }
 
 /// The rate of a tax that prices include, in parts per million: 88,750 is 8.875 %. 0 = no tax.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen)]
 #[cbor(transparent)]
 pub struct TaxRate(#[n(0)] pub u32);
 

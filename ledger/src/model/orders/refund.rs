@@ -67,6 +67,10 @@ pub struct Refund {
     /// amount 0.
     #[n(10)]
     pub paid_elsewhere: u64,
+    /// The debt that staff closed without paying it, in minor units. Such a refund has the
+    /// amount 0.
+    #[n(11)]
+    pub written_off: u64,
 }
 
 /// A refund as the provider reports it.
@@ -113,6 +117,7 @@ impl Refund {
             reference,
             owed: 0,
             paid_elsewhere: 0,
+            written_off: 0,
         }
     }
 
@@ -179,6 +184,16 @@ impl Order {
             .min(self.refundable())
     }
 
+    /// The debts that staff closed, less the amounts that they paid afterwards, in minor units.
+    pub fn written_off(&self) -> u64 {
+        let after = |sum: u64, refund: &Refund| {
+            let is_payout = refund.tickets.is_empty() && refund.state != RefundState::Failed;
+            let paid = if is_payout { refund.amount + refund.paid_elsewhere } else { 0 };
+            sum.saturating_add(refund.written_off).saturating_sub(paid)
+        };
+        self.refunds.iter().fold(0, after).min(self.refundable())
+    }
+
     /// Counts an amount towards the failed refunds, oldest first.
     pub(crate) fn make_up(&mut self, mut amount: u64) {
         for refund in &mut self.refunds {
@@ -225,9 +240,13 @@ impl Order {
             || self.disputes.iter().any(|dispute| dispute.state == DisputeState::Lost)
         {
             OrderState::ChargedBack
+        } else if self.owed() > 0 {
+            OrderState::RefundOwed
+        } else if self.written_off() > 0 {
+            OrderState::RefundWrittenOff
         } else if !self.has_valid_ticket() {
             OrderState::Refunded
-        } else if self.refunded > 0 || self.tickets.iter().any(|ticket| ticket.void) {
+        } else if self.refundable() < self.total || self.tickets.iter().any(|ticket| ticket.void) {
             OrderState::PartiallyRefunded
         } else {
             OrderState::Confirmed

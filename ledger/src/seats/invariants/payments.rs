@@ -18,10 +18,12 @@ pub(super) fn check(sale: &EventSale, order: &Order) -> Check {
     );
     match order.state {
         OrderState::AwaitingPayment | OrderState::Failed => check_unpaid(sale, order),
-        OrderState::Cancelled => check_cancelled(order),
+        OrderState::CaptureFailed => check_uncaptured(order),
         OrderState::Confirmed
         | OrderState::PartiallyRefunded
         | OrderState::Refunded
+        | OrderState::RefundOwed
+        | OrderState::RefundWrittenOff
         | OrderState::ChargedBack => check_confirmed(sale, order),
     }
 }
@@ -78,20 +80,23 @@ fn check_unpaid(sale: &EventSale, order: &Order) -> Check {
 }
 
 /// The reserved money could not be captured, so nothing of the order is left.
-fn check_cancelled(order: &Order) -> Check {
+fn check_uncaptured(order: &Order) -> Check {
     must!(
         last(order) == Some(AttemptState::CaptureFailed),
-        "cancelled, but its capture did not fail"
+        "its last attempt has no failed capture"
     );
     must!(
         !order.has_valid_ticket() && order.receipt.serial > 0 && order.refunded == 0,
-        "a cancelled order has valid tickets or refunded money, or no receipt"
+        "an uncaptured order has valid tickets or refunded money, or no receipt"
     );
     must!(
         order.refunds.iter().all(|refund| refund.state != RefundState::Requested),
-        "a cancelled order has an open refund"
+        "an uncaptured order has an open refund"
     );
-    must!(order.takings() == Default::default(), "the sale of a cancelled order was not reversed");
+    must!(
+        order.takings() == Default::default(),
+        "the sale of an uncaptured order was not reversed"
+    );
     Ok(())
 }
 

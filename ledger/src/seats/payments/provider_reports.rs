@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use super::pay::{Decision, wrong};
 use crate::command::{Delivery, Incident, IncidentKind};
 use crate::digest::RecordHasher;
-use crate::ids::{OrderId, RefundId, UserId};
+use crate::ids::{OrderId, RefundId};
 use crate::model::change::Change;
 use crate::model::orders::{
     Actor, DISPUTES_MAX, Dispute, DisputeState, Order, Refund, RefundReport, push_exact,
@@ -17,19 +17,14 @@ use crate::model::orders::{
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::transaction::Transaction;
-use crate::states::{OrderState, RefundState};
+use crate::states::RefundState;
 use crate::time::Timestamp;
 
 impl Transaction<'_> {
     /// Records the provider's refunds of an order. If all money has gone back, and neither the
     /// buyer nor staff asked for some of it in this history, all tickets are void. The refunds that
     /// they ask for say themselves which tickets they void.
-    pub(crate) fn record_refunds(
-        &mut self,
-        id: OrderId,
-        reports: &[RefundReport],
-        organiser: UserId,
-    ) -> Decision {
+    pub(crate) fn record_refunds(&mut self, id: OrderId, reports: &[RefundReport]) -> Decision {
         let mut order = self.captured_order(id)?;
         let mut void = Vec::new();
         for report in reports {
@@ -52,7 +47,7 @@ impl Transaction<'_> {
             void.extend(rest);
         }
         void.sort_unstable();
-        self.store(order, &void, organiser)
+        self.store(order, &void)
     }
 
     /// Records that the provider refused to create a refund of this amount.
@@ -62,7 +57,6 @@ impl Transaction<'_> {
         refund: RefundId,
         amount: u64,
         code: &str,
-        organiser: UserId,
     ) -> Decision {
         let mut order = self.captured_order(id)?;
         let known = order
@@ -73,7 +67,7 @@ impl Transaction<'_> {
         if known.is_unsent() && known.amount == amount {
             known.fail(code);
         }
-        self.store(order, &[], organiser)
+        self.store(order, &[])
     }
 
     /// Records a dispute, or its new state. A lost one voids all tickets.
@@ -83,7 +77,6 @@ impl Transaction<'_> {
         dispute: &str,
         state: DisputeState,
         amount: u64,
-        organiser: UserId,
     ) -> Decision {
         let mut order = self.captured_order(id)?;
         let number = match order.disputes.iter().position(|known| &*known.id == dispute) {
@@ -107,17 +100,14 @@ impl Transaction<'_> {
             }
         };
         self.changes.push(Change::Dispute { event: self.sale.id, order: id, state });
-        self.notify(
-            organiser,
-            Incident {
-                order: id,
-                kind: IncidentKind::Dispute(state),
-                amount,
-                number: number as u32,
-            },
-        );
+        self.notify(Incident {
+            order: id,
+            kind: IncidentKind::Dispute(state),
+            amount,
+            number: number as u32,
+        });
         let void = if state == DisputeState::Lost { order.valid_ordinals() } else { Vec::new() };
-        self.store(order, &void, organiser)
+        self.store(order, &void)
     }
 
     /// A copy of an order whose payment was captured.
@@ -127,8 +117,8 @@ impl Transaction<'_> {
     }
 
     /// Stores the refunds and disputes of a changed copy of an order, and voids these tickets.
-    /// Tells the organiser of each new failure.
-    fn store(&mut self, mut order: Order, void: &[u16], organiser: UserId) -> Decision {
+    /// Tells staff of each new failure.
+    fn store(&mut self, mut order: Order, void: &[u16]) -> Decision {
         let id = order.id;
         order.recount_refunds();
         let before = self.sale.orders.get(&id).ok_or_else(|| not_found("order"))?;
@@ -143,10 +133,9 @@ impl Transaction<'_> {
         let moved: Vec<_> = moved
             .map(|(refund, number)| (refund.id, refund.state, refund.amount, number))
             .collect();
-        let is_charged_back = order.state_by_refunds() == OrderState::ChargedBack
-            && before.state != OrderState::ChargedBack;
-        let concerns_buyer =
-            !void.is_empty() || order.refunded != before.refunded || is_charged_back;
+        let concerns_buyer = !void.is_empty()
+            || order.refunded != before.refunded
+            || order.state_by_refunds() != before.state;
         let change = |stored: &mut Order| {
             stored.refunds = order.refunds;
             stored.disputes = order.disputes;
@@ -163,20 +152,20 @@ impl Transaction<'_> {
         for (refund, state, amount, number) in moved {
             self.emit_refund(id, refund, state);
             if state == RefundState::Failed {
-                self.notify(
-                    organiser,
-                    Incident { order: id, kind: IncidentKind::RefundFailed, amount, number },
-                );
+                self.notify(Incident {
+                    order: id,
+                    kind: IncidentKind::RefundFailed,
+                    amount,
+                    number,
+                });
             }
         }
         Ok((SeatOutcome::Done, false))
     }
 
-    fn notify(&mut self, organiser: UserId, incident: Incident) {
-        self.deliver(
-            organiser,
-            [Delivery::Incident { user: organiser, event: self.sale.id, incident }],
-        );
+    fn notify(&mut self, incident: Incident) {
+        let record = Delivery::Incident { event: self.sale.id, incident };
+        self.deliver(record.user(), [record]);
     }
 }
 

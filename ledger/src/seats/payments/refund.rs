@@ -162,13 +162,14 @@ impl Transaction<'_> {
         Ok(SeatOutcome::Done)
     }
 
-    /// Records that staff paid what failed refunds owed in another way.
-    pub(crate) fn paid_elsewhere(
+    /// Records that staff paid what an order owed in another way, or wrote it off.
+    pub(crate) fn close_debt(
         &mut self,
         id: OrderId,
         refund: RefundId,
         staff: UserId,
         reason: &str,
+        is_paid: bool,
     ) -> Result<SeatOutcome, Rejection> {
         let order = self.sale.orders.get(&id).ok_or_else(|| not_found("order"))?;
         if order.refund(refund).is_some() {
@@ -180,14 +181,15 @@ impl Transaction<'_> {
         }
 
         let record = Refund {
-            paid_elsewhere: order.owed(),
+            paid_elsewhere: if is_paid { order.owed() } else { 0 },
+            written_off: if is_paid { 0 } else { order.owed() },
             ..Refund::new(refund, 0, Actor::Staff(staff), reason, self.now.at)
         };
-        self.change_order(id, |order| {
+        self.void(id, &[], false, |order| {
             order.make_up(u64::MAX);
             push_exact(&mut order.refunds, record);
+            order.state = order.state_by_refunds();
         });
-        self.schedule_refunds(id);
         self.emit_refund(id, refund, RefundState::Done);
         Ok(SeatOutcome::Voided { order: id, refund: 0, currency: self.sale.terms.currency })
     }
@@ -249,7 +251,7 @@ impl Transaction<'_> {
         self.uncount_sale(order);
         self.void(order, &valid, false, |order| {
             order.refunded = 0;
-            order.state = OrderState::Cancelled;
+            order.state = OrderState::CaptureFailed;
         });
         Ok((SeatOutcome::Done, false))
     }

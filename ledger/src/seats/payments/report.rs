@@ -3,7 +3,7 @@
 use alloc::collections::BTreeMap;
 
 use crate::ids::UserId;
-use crate::model::orders::{Movement, Takings, Tender};
+use crate::model::orders::{Movement, Takings, TaxRate, Tender};
 use crate::model::plan::LevelIndex;
 use crate::model::ticket_types::TypeNumber;
 use crate::seats::event::EventSale;
@@ -21,8 +21,11 @@ pub struct Report<Day> {
     pub by_type: BTreeMap<Option<TypeNumber>, Takings>,
     /// `None` = online.
     pub by_tender: BTreeMap<Option<Tender>, Takings>,
+    pub by_tax_rate: BTreeMap<TaxRate, Takings>,
     /// What each member of staff sold and refunded at the box office.
     pub by_seller: BTreeMap<Till<Day>, Takings>,
+    /// What staff must still pay buyers, in minor units.
+    pub owed: BTreeMap<Option<Tender>, u64>,
 }
 
 /// A seller's takings are counted apart for each day and means of payment.
@@ -39,17 +42,17 @@ impl EventSale {
         self.movement_days.iter().copied()
     }
 
-    /// The takings of a period, by the tender that a seller took or handed back. `None` = the money
-    /// went through the payment provider. Reads all orders.
+    /// The takings of a period, by the tender that a seller took or handed back, and by tax rate.
+    /// `None` = the money went through the payment provider. Reads all orders.
     pub fn takings_in(
         &self,
         is_in_period: impl Fn(Timestamp) -> bool,
-    ) -> BTreeMap<Option<Tender>, Takings> {
+    ) -> BTreeMap<(Option<Tender>, TaxRate), Takings> {
         let mut sums = BTreeMap::<_, Takings>::new();
         for order in self.orders() {
             let tender = order.in_person.as_ref().map(|sale| sale.tender);
             for movement in order.movements().filter(|movement| is_in_period(movement.at)) {
-                *sums.entry(movement.by.and(tender)).or_default() += movement.takings;
+                *sums.entry((movement.by.and(tender), order.tax)).or_default() += movement.takings;
             }
         }
         sums.retain(|_, sum| *sum != Takings::default());
@@ -66,6 +69,8 @@ impl EventSale {
         for order in self.orders() {
             report.orders += u64::from(order.is_confirmed());
             let tender = order.in_person.as_ref().map(|sale| sale.tender);
+            let owed = report.owed.entry(tender).or_default();
+            *owed = owed.saturating_add(order.owed());
             for Movement { ordinal, at, by, takings } in order.movements() {
                 let Some(ticket) = order.tickets.get(ordinal) else { continue };
                 report.total += takings;
@@ -73,6 +78,7 @@ impl EventSale {
                 *report.by_level.entry(ticket.level).or_default() += takings;
                 *report.by_type.entry(ticket.ticket_type).or_default() += takings;
                 *report.by_tender.entry(tender).or_default() += takings;
+                *report.by_tax_rate.entry(order.tax).or_default() += takings;
                 if let Some((seller, tender)) = by.zip(tender) {
                     *report
                         .by_seller

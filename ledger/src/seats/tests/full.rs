@@ -128,14 +128,7 @@ fn an_order_always_takes_another_refund_and_another_dispute() {
     for number in 0..=DISPUTES_MAX {
         let dispute = format!("dp_{number}");
         let state = DisputeState::Open;
-        let command = PaymentCommand::Dispute {
-            event: EVENT,
-            order,
-            dispute,
-            state,
-            amount: 1,
-            organiser: USER,
-        };
+        let command = PaymentCommand::Dispute { event: EVENT, order, dispute, state, amount: 1 };
         assert_eq!(run(&mut ledger, &SeatCommand::Payment(command)), SeatOutcome::Done);
     }
     let disputes = sale(&ledger).order(order).unwrap().order.disputes;

@@ -29,7 +29,7 @@ pub(super) fn check(command: &PaymentCommand) -> Result<(), Rejection> {
             check_order_slot(*event, *order)?;
             check_reports(refunds)
         }
-        PaymentCommand::PaidElsewhere { event, order, reason, .. } => {
+        PaymentCommand::CloseDebt { event, order, reason, .. } => {
             check_order_slot(*event, *order)?;
             chars_at_most("/reason", reason, REASON_CHARS_MAX)
         }

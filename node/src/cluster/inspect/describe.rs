@@ -225,7 +225,7 @@ fn of_money(command: &PaymentCommand) -> Pairs {
                 ("tickets", joined(tickets)),
             ],
         ),
-        PaymentCommand::PaidElsewhere { event, order, refund, .. }
+        PaymentCommand::CloseDebt { event, order, refund, .. }
         | PaymentCommand::RefundRefused { event, order, refund, .. } => {
             (event, vec![("order", order.to_string()), ("refund", refund.to_string())])
         }

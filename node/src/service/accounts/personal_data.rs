@@ -2,7 +2,7 @@
 
 use boxoffice_api::backend::{
     self, BackendResult, Caller, Context, Export, Failure, Freshness, Identity, PersonalData, Read,
-    TicketFilter, Tickets, WriteContext, Written,
+    RefundView, TicketFilter, Tickets, WriteContext, Written,
 };
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::audit::AuditEntry;
@@ -12,7 +12,6 @@ use boxoffice_ledger::outcome::AccountOutcome;
 use boxoffice_macros::async_trait;
 
 use crate::service::mail::links::LinkRequest;
-use crate::service::payments::orders::refund_view;
 use crate::service::shards::FoundOrder;
 use crate::service::{Service, refused};
 
@@ -67,7 +66,7 @@ impl PersonalData for Service {
                     .value
                     .ok_or(Failure::NoQuorum(1000))?;
                 refunds.extend(
-                    known.refunds.iter().map(|refund| refund_view(order.id, refund, currency)),
+                    known.refunds.iter().map(|refund| RefundView::new(order.id, refund, currency)),
                 );
             }
         }

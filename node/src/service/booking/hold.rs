@@ -4,8 +4,8 @@
 use std::time::Instant;
 
 use boxoffice_api::backend::{
-    BackendResult, Booking, Caller, Context, Failure, HoldInput, HoldView, Read, Revision,
-    SaleRound, SaleStage, WriteContext, Written,
+    BackendResult, Booking, Caller, Context, Failure, HoldInput, HoldView, Progress, Read,
+    Revision, SaleRound, SaleStage, WriteContext, Written,
 };
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -22,7 +22,6 @@ use tokio::sync::{Semaphore, SemaphorePermit};
 use crate::booking::overload::{Arrival, HoldPermit, Pace};
 use crate::new_id;
 use crate::service::catalog::events::invalid;
-use crate::service::payments::orders::progress;
 use crate::service::{Applied, Service, refused};
 
 /// Holds per event group that may wait for the log although nothing is left.
@@ -80,7 +79,7 @@ impl Booking for Service {
             let payment = hold
                 .order
                 .and_then(|order| ledger.order(event, order))
-                .and_then(|view| progress(&view.order));
+                .and_then(|view| Progress::of(&view.order));
             Some(HoldView { hold, payment })
         };
         let found = self.find(cx, self.seats(event)?, select).await?;

@@ -49,6 +49,12 @@ impl Service {
                 self.mail.base_url(),
             )));
         }
+        if let (NoticeKind::Incident(incident), Some(event)) = (&notice.news, notice.event) {
+            let event = self.view_of_sale(event)?;
+            return Ok(Box::pin(self.house_address()).await?.map(|to| {
+                incidents::render(self.mail.texts(), to, &event, *incident, self.mail.base_url())
+            }));
+        }
 
         let account = self.account_ledger(group)?.read().user(notice.user).cloned();
         // Guests of the box office may have no address.
@@ -56,6 +62,21 @@ impl Service {
             return Ok(None);
         };
         Box::pin(self.email_to(context_of_system(), group, notice, &account)).await
+    }
+
+    /// Who gets e-mails about money: `site.contact_email`, or else somebody who is an admin now.
+    async fn house_address(&self) -> BackendResult<Option<String>> {
+        if let Some(address) = &self.mail.contact_email {
+            return Ok(Some(address.clone()));
+        }
+        for group in self.counts.user_groups() {
+            let staff = self.ask(linearizable(context_of_system()), group).staff().await?.value;
+            let is_admin = |one: &&Account| one.role == Role::Admin && !one.is_suspended;
+            if let Some(admin) = staff.iter().find(is_admin) {
+                return Ok(Some(admin.email.to_string()));
+            }
+        }
+        Ok(None)
     }
 
     async fn email_to(
@@ -129,9 +150,6 @@ impl Service {
                 Ok(held
                     .filter(|held| held.state == HoldState::Active)
                     .map(|held| notices::seats_held(texts, to, event, &held, &link)))
-            }
-            NoticeKind::Incident(incident) => {
-                Ok(Some(incidents::render(texts, to, event, incident, self.mail.base_url())))
             }
             NoticeKind::SeatsRevoked(_) => Ok(Some(notices::seats_revoked(texts, to, event))),
             NoticeKind::WaitlistEnded => {

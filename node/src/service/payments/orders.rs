@@ -1,14 +1,13 @@
 //! Orders as buyers and staff see them.
 
 use boxoffice_api::backend::{
-    AttemptView, BackendResult, Caller, Context, DisputeView, Failure, Incidents, OrderView,
-    Orders, Progress, Read, RefundCounts, RefundView, SaleStage, SaleStatus,
+    BackendResult, Caller, Context, Failure, Incidents, OrderView, Orders, Read, RefundCounts,
+    SaleStage, SaleStatus,
 };
-use boxoffice_api::wire::{CurrencyCode, Named, Rfc3339, Text, money};
+use boxoffice_api::wire::{CurrencyCode, Named, Text};
 use boxoffice_ledger::command::Role;
-use boxoffice_ledger::ids::{EventId, OrderId, TicketId};
-use boxoffice_ledger::model::orders::{Attempt, DisputeState, Order, Refund, Takings};
-use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::ids::{EventId, OrderId};
+use boxoffice_ledger::model::orders::Takings;
 use boxoffice_ledger::states::AttemptState;
 use boxoffice_macros::async_trait;
 
@@ -95,37 +94,7 @@ impl Orders for Service {
             }
         }
 
-        let Read { value: FoundOrder { event, currency, order: known }, revision, age_ms } = found;
-        let value = OrderView {
-            order,
-            event,
-            hold: known.hold,
-            state: known.state,
-            payment: progress(&known),
-            total: known.total,
-            promo: known.promo.as_ref().map(|applied| applied.code.to_string()),
-            discount: known.promo.as_ref().map_or(0, |applied| applied.discount),
-            currency,
-            receipt: known.receipt.issued(),
-            tickets: known.tickets().map(|(ticket, _)| ticket).collect(),
-            refunded: known.refunded,
-            charged_back: known.disputed(DisputeState::Lost),
-            owed: known.owed(),
-            refunds: known
-                .refunds
-                .iter()
-                .map(|refund| refund_view(order, refund, currency))
-                .collect(),
-            disputes: if mine { Vec::new() } else { disputes(&known, currency) },
-            attempts: if mine {
-                Vec::new()
-            } else {
-                known.attempts.iter().map(attempt_view).collect()
-            },
-            tax: known.tax,
-            in_person: known.in_person.as_ref().map(|sale| sale.tender),
-        };
-        Ok(Read { value, revision, age_ms })
+        Ok(found.map(|FoundOrder { event, currency, order }| OrderView { event, currency, order }))
     }
 }
 
@@ -147,69 +116,4 @@ impl Service {
             Err(Failure::NotFound("order"))
         }
     }
-}
-
-/// The state of an order's payment; `None` for free orders, and before the first attempt.
-pub fn progress(order: &Order) -> Option<Progress> {
-    let last = order.attempts.last()?;
-    let (decline_code, error_code) = codes(last);
-    Some(Progress {
-        error_code,
-        ..Progress::new(last.state, last.action.as_deref().map(ToOwned::to_owned), decline_code)
-    })
-}
-
-/// The code of a failed attempt: first if it is a decline, second if the buyer is not the reason.
-fn codes(attempt: &Attempt) -> (Option<String>, Option<String>) {
-    let code = non_empty(&attempt.code);
-    if attempt.is_our_failure() { (None, code) } else { (code, None) }
-}
-
-fn non_empty(text: &str) -> Option<String> {
-    (!text.is_empty()).then(|| text.to_owned())
-}
-
-fn attempt_view(attempt: &Attempt) -> AttemptView {
-    let decided_at = Some(attempt.decided_at).filter(|at| at.0 != 0);
-    let (decline_code, error_code) = codes(attempt);
-    AttemptView {
-        id: Text(attempt.id),
-        state: Named(attempt.state),
-        started_at: Rfc3339(attempt.started_at),
-        decided_at: decided_at.map(Rfc3339),
-        pinned_ms: decided_at
-            .map(|at| at.as_millis().saturating_sub(attempt.started_at.as_millis())),
-        decline_code,
-        error_code,
-        provider_id: non_empty(&attempt.reference),
-    }
-}
-
-pub fn refund_view(order: OrderId, refund: &Refund, currency: Currency) -> RefundView {
-    RefundView {
-        id: Text(refund.id),
-        order: Text(order),
-        amount: money(refund.amount, currency),
-        paid_elsewhere: (refund.paid_elsewhere > 0).then(|| money(refund.paid_elsewhere, currency)),
-        tickets: refund
-            .tickets
-            .iter()
-            .map(|&ordinal| Text(TicketId::of_order(order, ordinal)))
-            .collect(),
-        reason: refund.reason.to_string(),
-        state: Named(refund.state),
-        requested_at: Rfc3339(refund.requested_at),
-        failure_code: non_empty(&refund.code),
-        provider_id: non_empty(&refund.reference),
-    }
-}
-
-fn disputes(order: &Order, currency: Currency) -> Vec<DisputeView> {
-    let view = |dispute: &boxoffice_ledger::model::orders::Dispute| DisputeView {
-        id: dispute.id.to_string(),
-        state: Named(dispute.state),
-        amount: money(dispute.amount, currency),
-        opened_at: Rfc3339(dispute.opened_at),
-    };
-    order.disputes.iter().map(view).collect()
 }

@@ -20,7 +20,6 @@ use boxoffice_ledger::states::{AttemptState, HoldState};
 use boxoffice_macros::async_trait;
 use boxoffice_raft::crash_point;
 
-use super::orders::progress;
 use crate::new_id;
 use crate::payments::{NoResponse, Origin, ProviderAttempt, ProviderStatus};
 use crate::service::booking::hold::check_same_slot;
@@ -343,7 +342,7 @@ impl Service {
             AttemptState::Created
             | AttemptState::Queued
             | AttemptState::Unknown
-            | AttemptState::RequiresAction => Ok(begun.pending(progress(&order), revision)),
+            | AttemptState::RequiresAction => Ok(begun.pending(Progress::of(&order), revision)),
         }
     }
 }

@@ -92,6 +92,25 @@ impl Records for Service {
         Ok(people)
     }
 
+    async fn find_ticket(
+        &self,
+        cx: Context,
+        caller: Caller,
+        ticket: TicketId,
+    ) -> BackendResult<Read<Found<TicketId>>> {
+        let order = self.find_order(cx, order_of(ticket).0, None).await?;
+        let id = order.ok_or(Failure::NotFound("ticket"))?.value.event;
+        let event = self.event_of_records(cx, caller, id).await?;
+        let sale = self.frozen_sale(cx, id).await?;
+        Ok(sale.map(|sale| Found {
+            event,
+            sale,
+            at: self.clock(),
+            ids: vec![ticket],
+            has_more: false,
+        }))
+    }
+
     async fn people(&self, cx: Context, users: Vec<UserId>) -> BackendResult<People> {
         let groups = by_group(users, |user| self.user_group(*user));
         Ok(join_all(groups.iter().map(|(group, users)| self.people_in(cx, *group, users)))

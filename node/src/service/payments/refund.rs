@@ -12,7 +12,7 @@ use boxoffice_api::backend::{
 };
 use boxoffice_api::wire::{Named, money};
 use boxoffice_ledger::command::{PaymentCommand, Role, SeatCommand};
-use boxoffice_ledger::ids::{EventId, OrderId, RefundId, Request, TicketId, UserId};
+use boxoffice_ledger::ids::{EventId, OrderId, RefundId, Request, TicketId};
 use boxoffice_ledger::limits::REPORTS_MAX;
 use boxoffice_ledger::model::orders::{Actor, DisputeState, OpenRefund, RefundReport};
 use boxoffice_ledger::model::tickets::TicketState;
@@ -24,7 +24,6 @@ use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 use boxoffice_raft::crash_point;
 
-use super::orders::refund_view;
 use super::reconcile::StepOutcome;
 use crate::new_id;
 use crate::payments::{DisputeReport, NewRefund, NoResponse, Origin, ProviderStatus, Refunding};
@@ -98,13 +97,14 @@ impl Refunds for Service {
             return Err(Failure::Invalid(vec![problem]));
         }
         let refund = refund_of(request, event);
-        let command = SeatCommand::Payment(if input.paid_elsewhere {
-            PaymentCommand::PaidElsewhere {
+        let command = SeatCommand::Payment(if input.paid_elsewhere || input.write_off {
+            PaymentCommand::CloseDebt {
                 request,
                 event,
                 order,
                 refund,
                 staff: caller.user,
+                is_paid: input.paid_elsewhere,
                 reason: input.reason,
             }
         } else {
@@ -148,7 +148,7 @@ impl Refunds for Service {
             .ok()
             .flatten();
         let view = found.and_then(|found| {
-            Some(refund_view(order, found.value.order.refund(refund)?, currency))
+            Some(RefundView::new(order, found.value.order.refund(refund)?, currency))
         });
         Ok(applied.written(view.ok_or(Failure::Unknown)?))
     }
@@ -180,7 +180,7 @@ impl Service {
         let is_own = found.order.user == caller.user
             || self.seats(found.event)?.read().event(found.event).is_some_and(is_holder);
         let needs_staff =
-            input.staff || input.block || input.amount.is_some() || input.paid_elsewhere;
+            input.write_off || input.block || input.amount.is_some() || input.paid_elsewhere;
         let is_coordinators_order =
             found.order.user == caller.user && caller.role >= Role::Coordinator;
         if is_own && !needs_staff && !is_coordinators_order {
@@ -190,7 +190,7 @@ impl Service {
             return Err(Failure::NotFound("order"));
         }
 
-        let is_at_counter = found.order.in_person.is_some() && !input.block;
+        let is_at_counter = found.order.in_person.is_some() && !input.block && !input.write_off;
         check_role(caller, if is_at_counter { Role::Seller } else { Role::Coordinator })?;
         Ok((found, Actor::Staff(caller.user)))
     }
@@ -259,15 +259,8 @@ impl Service {
                     "the payment provider refused a refund"
                 );
                 let amount = amount.amount;
-                let organiser = self.organiser(event).await?;
-                let refused = PaymentCommand::RefundRefused {
-                    event,
-                    order,
-                    refund: id,
-                    amount,
-                    code,
-                    organiser,
-                };
+                let refused =
+                    PaymentCommand::RefundRefused { event, order, refund: id, amount, code };
                 Ok(self.write_step(event, &SeatCommand::Payment(refused)).await)
             }
         }
@@ -327,13 +320,7 @@ impl Service {
         }
 
         for refunds in reports.chunks(REPORTS_MAX).map(<[RefundReport]>::to_vec) {
-            self.record(PaymentCommand::RefundsReported {
-                event,
-                order,
-                refunds,
-                organiser: self.organiser(event).await?,
-            })
-            .await?;
+            self.record(PaymentCommand::RefundsReported { event, order, refunds }).await?;
         }
         Ok(())
     }
@@ -354,15 +341,7 @@ impl Service {
             amount,
             "a payment is disputed{outcome}"
         );
-        self.record(PaymentCommand::Dispute {
-            event,
-            order,
-            dispute,
-            state,
-            amount,
-            organiser: self.organiser(event).await?,
-        })
-        .await
+        self.record(PaymentCommand::Dispute { event, order, dispute, state, amount }).await
     }
 
     /// Writes a report of the provider. A refusal is only logged: it would be repeated for ever,
@@ -386,16 +365,6 @@ impl Service {
             );
         }
         Ok(())
-    }
-
-    /// The account that is told about the failed refunds and disputes of an event.
-    async fn organiser(&self, event: EventId) -> Result<UserId, NoResponse> {
-        let owner = self
-            .find(context_of_system(), &self.replicas.catalog, |catalog| {
-                catalog.event(event).map(|event| event.owner)
-            })
-            .await;
-        owner.ok().flatten().map(|owner| owner.value).ok_or(NoResponse)
     }
 
     /// Ensures that the provider neither reserves nor keeps money of a payment for which nothing is

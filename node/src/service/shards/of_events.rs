@@ -9,7 +9,7 @@ use boxoffice_ledger::ids::{
     AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, TicketId, UserId,
 };
 use boxoffice_ledger::model::merkle::{TILE, Tree};
-use boxoffice_ledger::model::orders::{Order, Takings, Tender, order_of};
+use boxoffice_ledger::model::orders::{Order, Takings, TaxRate, Tender, order_of};
 use boxoffice_ledger::model::queue::{QueueTerms, pack};
 use boxoffice_ledger::model::ticket_types::TicketType;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
@@ -183,7 +183,7 @@ pub struct GroupTakings {
     #[n(0)]
     pub first_month: Option<u32>,
     #[n(1)]
-    pub lines: Vec<(EventId, Option<Tender>, Takings)>,
+    pub lines: Vec<(EventId, Option<Tender>, TaxRate, Takings)>,
 }
 
 /// A join list that is still stored.

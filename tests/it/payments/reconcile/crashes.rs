@@ -154,7 +154,7 @@ async fn after_a_reservation_is_given_back() {
     let order = shop::id(&order);
     let _ = shop
         .coordinator
-        .post(&format!("/order/{order}/cancel"), &json!({"reason": "a mistake"}))
+        .post(&format!("/order/{order}/refund"), &json!({"reason": "a mistake"}))
         .await
         .expect(201);
     shop.arm("payment.after_void").await;

@@ -201,11 +201,9 @@ async fn money_that_moves_at_the_provider_reaches_the_tickets_without_webhooks()
         shop.order("the chargeback", &disputed, |order| order["state"] == "charged_back").await;
     assert_eq!(shop.revoked(&seen).await, 2);
     for subject in ["A refund failed", "A payment is disputed", "A dispute was lost"] {
-        let email = shop
-            .cluster
-            .email_with(&organiser.email, subject)
-            .await
-            .expect("the organiser is told");
+        let email =
+            shop.cluster.email_with("help@example.net", subject).await.expect("the house is told");
+        assert!(shop.cluster.emails_to(&organiser.email).iter().all(|one| !one.contains(subject)));
         assert!(
             email.contains(&format!("/console/e/{}/orders/ord_", shop.event))
                 && !email.contains("POST /"),

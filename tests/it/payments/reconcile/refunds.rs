@@ -97,7 +97,8 @@ async fn tickets_are_refunded_in_amounts_that_the_provider_accepts() {
 async fn a_reservation_that_cannot_be_captured_cancels_the_order() {
     let shop = Shop::open().await;
     let order = shop.buy(3, "pm_test_capture_fails").await;
-    let seen = shop.order("the cancellation", &order, |order| order["state"] == "cancelled").await;
+    let seen =
+        shop.order("the failed capture", &order, |order| order["state"] == "capture_failed").await;
     assert_eq!(seen["payment"], "capture_failed");
     assert_eq!(shop.at_provider(&order).await["captured"], 0);
     assert_eq!(shop.seat(3).await, 0, "the seat is on sale again");
@@ -111,7 +112,7 @@ async fn free_tickets_never_touch_the_provider() {
     let order = shop::id(&shop::buy(&shop.buyer, &event, 0).await);
     let refund = shop
         .coordinator
-        .post(&format!("/order/{order}/cancel"), &json!({"reason": "rain"}))
+        .post(&format!("/order/{order}/refund"), &json!({"reason": "rain"}))
         .await
         .expect(201);
     assert_eq!(refund["state"], "done");

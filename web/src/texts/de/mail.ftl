@@ -49,6 +49,7 @@ no-date = Verschoben, neuer Termin folgt
 
 seller = Verkäufer: { $value }
 seller-tax-id = Steuernummer: { $value }
+seller-tax-note = { $value }
 seller-contact = Kontakt: { $value }
 legal-terms = AGB
 legal-privacy = Datenschutz
@@ -175,6 +176,7 @@ refunded = { $outcome }
     .subject = Deine Erstattung für { $name }
 refunded-cancelled = { cancelled } { $outcome }
     .subject = { cancelled.subject }
+amount-with-tax = { $amount } (darin { $tax } Steuer zu { $percent } %)
 back-free = Die Tickets waren kostenlos, deshalb gibt es nichts zu erstatten.
 back-collect = Die Kasse zahlt dir { $amount } zurück. Bitte hole das Geld dort ab.
 back-disputed = Du hast diese Zahlung angefochten, deshalb entscheidet deine Bank über das Geld. Wenn sie es dir nicht zurückgibt, schuldet dir der Veranstalter die Erstattung.

@@ -38,6 +38,7 @@ no-date = Postponed, new date to be announced
 
 seller = Seller: { $value }
 seller-tax-id = Tax ID: { $value }
+seller-tax-note = { $value }
 seller-contact = Contact: { $value }
 legal-terms = Terms
 legal-privacy = Privacy
@@ -161,6 +162,7 @@ refunded = { $outcome }
     .subject = Your refund for { $name }
 refunded-cancelled = { cancelled } { $outcome }
     .subject = { cancelled.subject }
+amount-with-tax = { $amount } (including { $tax } tax at { $percent }%)
 back-free = The tickets were free, so there is nothing to refund.
 back-collect = The box office hands { $amount } back to you. Please collect it there.
 back-disputed = You have disputed this payment, so your bank decides about the money. If it does not return it to you, the organiser owes you the refund.

@@ -36,8 +36,13 @@ impl Service {
         let mut value = MonthTakings::default();
         for GroupTakings { first_month, lines } in groups.into_iter().map(|read| read.value) {
             value.first_month = value.first_month.into_iter().chain(first_month).min();
-            for (event, tender, takings) in lines {
-                value.lines.push(MonthLine { event: self.view_of_sale(event)?, tender, takings });
+            for (event, tender, tax, takings) in lines {
+                value.lines.push(MonthLine {
+                    event: self.view_of_sale(event)?,
+                    tender,
+                    tax,
+                    takings,
+                });
             }
         }
         value.lines.sort_by_key(|line| (line.event.event.starts_at, line.event.event.id));
@@ -82,7 +87,7 @@ impl Service {
                 self.frozen_sale(Context { freshness: Freshness::Local, ..cx }, event).await?;
             let add_up = move || sale.value.takings_in(|at| month_of(at, &view) == month);
             let sums = self.scan_sale(cx, add_up).await?;
-            lines.extend(sums.into_iter().map(|(tender, takings)| (event, tender, takings)));
+            lines.extend(sums.into_iter().map(|((tender, tax), sum)| (event, tender, tax, sum)));
         }
         Ok(Read { value: GroupTakings { first_month, lines }, revision, age_ms })
     }
