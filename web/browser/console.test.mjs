@@ -402,8 +402,14 @@ scenario("a gate gets its link, and the event is postponed and cancelled", async
   await tab(page, "Overview");
   await see(page, "Your staff hand back €50.00 in total");
   await page.locator(".notice.error a").click();
-  await press(page, "I have handed back €50.00");
+  await press(page, "Refund an amount");
+  await fill(page, "amount", "10");
+  await fill(page, "reason", "The till is short");
+  await assertAccessible(page);
+  await press(page, "Refund");
   await see(page, "Handed back at the box office");
+  await press(page, "I have handed back €40.00");
+  await page.getByText("Write off the debt").waitFor({ state: "detached" });
 });
 
 /** Sells, refunds and scans. The console must ask for nothing that a seller may not have. */

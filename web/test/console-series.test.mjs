@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import "./english.mjs";
 import { blankForm } from "../src/console/editor/form.js";
-import { csvOf, linesOf, monthsAcross, totalsOf } from "../src/console/month.js";
+import { linesOf, monthsAcross, totalsOf } from "../src/console/month.js";
 import { applied, sharedChanges } from "../src/console/series/changes.js";
 import { nextWeek } from "../src/console/values.js";
 
@@ -59,7 +59,7 @@ test("a month has the money that moved in it, by payment and currency", () => {
   });
   const date = {
     id: "evt",
-    name: '=A1;+"B"',
+    name: "Hamlet",
     starts_at: "2031-05-01T17:30:00Z",
     time_zone: "Europe/Berlin",
     state: "cancelled",
@@ -83,10 +83,10 @@ test("a month has the money that moved in it, by payment and currency", () => {
     "cash 2000",
     "all 995",
   ]);
-  const [, row] = csvOf(lines, "2031-03").split("\r\n");
-  assert.equal(
-    row,
-    `2031-03,evt,"'=A1;'+""B""",2031-05-01 19:30,cancelled,online,` +
-      "EUR,0,0.00,10.05,0.00,-10.05,0.00",
+  const taxed = lines.slice(0, 2).map((line, at) => ({ ...line, rate: [190_000, 70_000][at] }));
+  const byRate = totalsOf(taxed).filter(({ rate }) => rate);
+  assert.deepEqual(
+    byRate.map(({ rate, figures }) => `${rate} ${figures[4]}`),
+    ["70000 2000", "190000 -1005"],
   );
 });

@@ -1,11 +1,13 @@
 // The takings of a month. Pure.
 
-import { decimalsOf, localOf } from "./values.js";
-
 /** @import { Schema } from "../types.js" */
 /**
- * @typedef {{date?: Schema<"MonthEvent">, currency: string, payment: string, figures: number[]}}
- *   Line with `FIGURES`; a total has no date
+ * @typedef {object} Line
+ * @property {Schema<"MonthEvent">} [date] a total has none
+ * @property {string} currency
+ * @property {string} payment
+ * @property {number} [rate] of the tax, in parts per million; a total of all rates has none
+ * @property {number[]} figures the `FIGURES`
  */
 
 /** The number of sold tickets, and then amounts in minor units. */
@@ -24,16 +26,17 @@ const added = (lines) =>
   FIGURES.map((_, at) => lines.reduce((sum, { figures }) => sum + figures[at], 0));
 
 /**
- * One line for each event and kind of payment that moved.
+ * One line for each event, kind of payment and tax rate that moved.
  * @param {Schema<"MonthTakings">} takings
  * @param {string} series empty for all events
  */
 export const linesOf = ({ lines }, series) =>
   lines
-    .map(({ event: date, currency, payment, takings }) => ({
+    .map(({ event: date, currency, payment, tax_ppm: rate, takings }) => ({
       date,
       currency,
       payment,
+      rate,
       figures: FIGURES.map((name) => takings[name]),
     }))
     .filter(({ date, figures }) => (!series || date.series === series) && figures.some(Boolean));
@@ -51,46 +54,25 @@ export function monthsAcross(months) {
 }
 
 /**
- * For each currency, the total of each kind of payment, and then of `all`.
+ * For each currency, the total of each kind of payment, of each tax rate if there are
+ * several, and of `all`.
  * @param {Line[]} lines
  * @returns {Line[]}
  */
 export const totalsOf = (lines) =>
-  [...new Set(lines.map(({ currency }) => currency))].flatMap((currency) =>
-    [...PAYMENTS, "all"].flatMap((payment) => {
-      const own = lines.filter(
-        (line) => line.currency === currency && [line.payment, "all"].includes(payment),
-      );
-      return own.length > 0 ? [{ currency, payment, figures: added(own) }] : [];
-    }),
-  );
-
-/**
- * Has no totals, so that the columns can be added up.
- * @param {Required<Line>[]} lines
- * @param {string} month
- */
-export function csvOf(lines, month) {
-  // An apostrophe keeps a text from running as a formula. Some spreadsheets also split
-  // cells at semicolons.
-  const text = (/** @type {string} */ cell) =>
-    `"${cell.replace(/(^|;)(?=[ "]*[=+\-@\t\r＝＋－＠])/g, "$1'").replaceAll('"', '""')}"`;
-  const rows = lines.map(({ date, currency, payment, figures: [tickets, ...amounts] }) => {
-    const start = localOf(date.starts_at, date.time_zone).replace("T", " ");
-    const decimals = decimalsOf(currency);
-    const sums = amounts.map((amount) => (amount / 10 ** decimals).toFixed(decimals));
-    return [
-      month,
-      date.id,
-      text(date.name),
-      start,
-      date.state,
-      payment,
-      currency,
-      tickets,
-      ...sums,
+  [...new Set(lines.map(({ currency }) => currency))].flatMap((currency) => {
+    const own = lines.filter((line) => line.currency === currency);
+    const rates = [...new Set(own.map(({ rate = 0 }) => rate))].sort((a, b) => a - b);
+    const groups = [
+      ...PAYMENTS.map((payment) => ({ payment, of: own.filter((one) => one.payment === payment) })),
+      ...(rates.length > 1 ? rates : []).map((rate) => ({
+        payment: "all",
+        rate,
+        of: own.filter((one) => one.rate === rate),
+      })),
+      { payment: "all", of: own },
     ];
+    return groups
+      .filter(({ of }) => of.length > 0)
+      .map(({ of, ...keys }) => ({ currency, ...keys, figures: added(of) }));
   });
-  const head = ["month", "event", "name", "start", "state", "payment", "currency", ...FIGURES];
-  return `\ufeff${[head, ...rows].join("\r\n")}\r\n`;
-}

@@ -4,10 +4,11 @@
 import { count, datePart, isoDay, startText } from "../shared/format.js";
 import { api } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
-import { download, Failure } from "../shared/ui.js";
+import { Failure } from "../shared/ui.js";
 import { html, useState } from "../vendor/preact.js";
 import { useRead } from "./data.js";
-import { csvOf, FIGURES, linesOf, monthsAcross, totalsOf } from "./month.js";
+import { saveCsv } from "./export.js";
+import { FIGURES, linesOf, monthsAcross, totalsOf } from "./month.js";
 import { Action, Head, Input, sum, Table } from "./parts.js";
 
 /** @import { Schema } from "../types.js" */
@@ -38,14 +39,12 @@ export function Takings() {
     t("c-series-from", { name: first.name, date: startText(first) }),
   ]);
   const save = () =>
-    download(
-      new Blob([csvOf(lines, month)], { type: "text/csv" }),
-      `${t("c-nav-takings")} ${month}.csv`,
-    );
+    saveCsv(`${t("c-nav-takings")} ${month}`, "/takings", { month, ...(series && { series }) });
   const head = [
     t("c-event"),
     t("c-performance"),
     t("c-by-payment"),
+    t("c-by-rate"),
     ...FIGURES.map((name) => t(`c-${name}`)),
   ];
   return html`
@@ -81,7 +80,7 @@ export function Takings() {
           label=${t("c-nav-takings")}
           main=${0}
           head=${head}
-          right=${[3, 4, 5, 6, 7, 8]}
+          right=${[3, 4, 5, 6, 7, 8, 9]}
           rows=${[...totalsOf(lines), ...lines].map(cellsOf)}
         />
       `}
@@ -90,9 +89,10 @@ export function Takings() {
 }
 
 /** @param {import("./month.js").Line} line */
-function cellsOf({ date, currency, payment, figures: [tickets, ...amounts] }) {
+function cellsOf({ date, currency, payment, rate, figures: [tickets, ...amounts] }) {
   const cells = [
     t(`c-payment-${payment}`),
+    rate === undefined ? "" : t("c-rate", { percent: rate / 10_000 }),
     count(tickets),
     ...amounts.map((amount) => sum(amount, currency)),
   ];

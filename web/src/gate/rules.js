@@ -7,7 +7,7 @@ import { orderedAt } from "./code.js";
 /** @import { Schema } from "../types.js" */
 /**
  * @typedef {Schema<"Gate"> & {isCancelled?: boolean}} Terms
- * @typedef {Schema<"DoorTicket">} Listed
+ * @typedef {Schema<"DoorListEntry">} Listed
  * @typedef {{isInside: boolean, entries: number, at: number, gate: string}} Entry the use of a
  *   ticket, with its last scan
  * @typedef {{

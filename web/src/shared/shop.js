@@ -9,7 +9,7 @@ import { useEffect, useLayoutEffect, useReducer, useState } from "../vendor/prea
 /** @import { FullEvent } from "../types.js" */
 
 /**
- * @typedef {"seller_name" | "seller_address" | "tax_id" | "contact_email"
+ * @typedef {"seller_name" | "seller_address" | "tax_id" | "tax_note" | "contact_email"
  *   | `${"logo" | "legal_notice" | "terms" | "privacy"}_url`} Setting
  */
 /** @type {{site: {name: string} & Partial<Record<Setting, string>>, event?: FullEvent}} */
@@ -141,7 +141,12 @@ export function sellerText(organiser) {
     organiser && t("site-organiser", organiser),
     seller && t("site-seller", { seller }),
   ];
-  return [...facts, site.tax_id && t("site-tax-id", { id: site.tax_id }), site.contact_email]
+  return [
+    ...facts,
+    site.tax_id && t("site-tax-id", { id: site.tax_id }),
+    site.tax_note,
+    site.contact_email,
+  ]
     .filter(Boolean)
     .join(" · ");
 }

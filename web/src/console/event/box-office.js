@@ -221,7 +221,7 @@ function Payment({ event, hold, setHold, paid, cancel, reserved, caller }) {
   const places = placesOf(hold);
   const [tender, setTender] = useState("cash");
   const [names, setNames] = useState(() =>
-    places.map((_, at) => types[hold.tickets?.[at].ticket_type ?? -1]?.name ?? ""),
+    places.map((_, at) => hold.tickets?.[at].ticket_type ?? ""),
   );
   const [typing, setTyping] = useState(/** @type {{isBusy?: boolean, error?: unknown}} */ ({}));
   const changes = useRef({ last: Promise.resolve(), count: 0 }).current;

@@ -8,10 +8,11 @@ import { announce, Failure } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
 import { useList, useRead, write } from "../data.js";
 import { Action, Ask, Figures, reasonField, Table } from "../parts.js";
+import { Invalid, Parser } from "../values.js";
 import { placeOf, printTickets } from "./print.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
-/** @typedef {Schema<"EventTicket">} Ticket */
+/** @typedef {Schema<"Ticket">} Ticket */
 
 const exact = (/** @type {Schema<"Money"> | undefined} */ amount) => money(amount, { exact: true });
 /**
@@ -19,13 +20,17 @@ const exact = (/** @type {Schema<"Money"> | undefined} */ amount) => money(amoun
  * @param {Schema<"Order">} order
  */
 const isPaidToStaff = (order) => order.in_person === "cash" || order.in_person === "terminal";
+/**
+ * What the buyer got back from the house, in any way.
+ * @param {Schema<"Order">} order
+ */
+const returned = ({ refunded, refunds = [] }) =>
+  refunds.reduce((sum, one) => sum + (one.paid_elsewhere?.amount ?? 0), refunded.amount);
 
 /** @param {{event: FullEvent, id: string}} props */
 export function Order({ event, id }) {
   /** @type {import("../data.js").Read<Schema<"Order">>} */
   const { data: order, error, reload } = useRead(`/order/${id}`, 5000);
-  /** @type {ReturnType<typeof useList<Schema<"EventOrder">>>} */
-  const listed = useList(`/event/${event.id}/order?q=${id}`);
   /** @type {ReturnType<typeof useList<Ticket>>} */
   const tickets = useList(`/event/${event.id}/ticket?q=${id}`);
   const [said, setSaid] = useState("");
@@ -33,21 +38,21 @@ export function Order({ event, id }) {
     <${Failure} error=${error ?? tickets.error} retry=${() => (reload(), tickets.reload())} />
   `;
   if (!order || !tickets.data) return failure;
-  const { buyer, confirmed_at: at } = listed.data?.data[0] ?? {};
+  const { buyer, confirmed_at: at } = order;
   const isValid = tickets.data.data.some(({ state }) => state !== "void");
   const resend = async () => {
     await write("POST", `/order/${id}/resend`, undefined, { isQuiet: true });
-    setSaid(t("c-mailed-to", { email: buyer?.email ?? "" }));
+    setSaid(t("c-mailed-to", { email: buyer.email ?? "" }));
     announce(t("command-done"));
   };
   const figures = [
     [t("c-total"), exact(order.total), taxText(order)],
-    [t("c-refunded"), exact(order.refunded)],
-    [t("c-state"), t(order.owed ? "c-order-owed" : `c-order-${order.state}`)],
+    [t("c-refunded"), exact({ ...order.total, amount: returned(order) })],
+    [t("c-state"), t(`c-order-${order.state}`)],
     [
       t("c-by-payment"),
       t(`c-payment-${order.in_person ?? "online"}`),
-      order.promo && `${order.promo}: −${exact(order.discount)}`,
+      order.discount ? `${order.promo}: −${exact(order.discount)}` : order.promo,
     ],
   ];
   return html`
@@ -55,18 +60,18 @@ export function Order({ event, id }) {
       <div class="toolbar">
         <div>
           <h2>
-            ${[order.receipt && t("c-order", { receipt: String(order.receipt) }), buyer?.name]
+            ${[order.receipt && t("c-order", { receipt: String(order.receipt) }), buyer.name]
               .filter(Boolean)
               .join(", ") || id}
           </h2>
           <p class="soft">
-            ${[buyer?.email, at && shortDate(at, event.time_zone)].filter(Boolean).join(", ")}
+            ${[buyer.email, at && shortDate(at, event.time_zone)].filter(Boolean).join(", ")}
           </p>
         </div>
         <div class="actions">
-          ${isValid && buyer?.email && html`<${Action} run=${resend}>${t("c-resend")}<//>`}
+          ${isValid && buyer.email && html`<${Action} run=${resend}>${t("c-resend")}<//>`}
           ${isValid && html`<${Action} run=${() => printTickets(event, order)}>${t("c-print")}<//>`}
-          ${session.hasRole("admin") && (buyer?.name || buyer?.email) && html`
+          ${session.hasRole("admin") && (buyer.name || buyer.email) && html`
             <${EraseGuest} id=${buyer.id} />
           `}
         </div>
@@ -77,6 +82,7 @@ export function Order({ event, id }) {
       `}
       <${Figures} items=${figures} />
       <${Tickets} event=${event} order=${order} tickets=${tickets.data.data} />
+      ${(order.in_person || session.hasRole("coordinator")) && html`<${RefundAmount} order=${order} />`}
       <${Movements} order=${order} zone=${event.time_zone} />
     </div>
   `;
@@ -85,6 +91,17 @@ export function Order({ event, id }) {
 /** @param {{order: Schema<"Order">, owed: Schema<"Money">}} props */
 function Owed({ order: { id, in_person: tender }, owed }) {
   const refund = (/** @type {object} */ body) => write("POST", `/order/${id}/refund`, body);
+  const writeOff =
+    session.hasRole("coordinator") &&
+    html`
+    <${Ask}
+      label=${t("c-write-off")}
+      fields=${[reasonField()]}
+      send=${(/** @type {object} */ values) => refund({ ...values, write_off: true })}
+    >
+      <p>${t("c-write-off-text", { amount: exact(owed) })}</p>
+    <//>
+  `;
   if (tender) {
     return html`
       <div class="stack">
@@ -93,6 +110,7 @@ function Owed({ order: { id, in_person: tender }, owed }) {
           <${Action} run=${() => refund({ amount: owed.amount })}>
             ${t("c-handed-back", { amount: exact(owed) })}
           <//>
+          ${writeOff}
         </div>
       </div>
     `;
@@ -108,6 +126,7 @@ function Owed({ order: { id, in_person: tender }, owed }) {
           fields=${[reasonField()]}
           send=${(/** @type {object} */ values) => refund({ ...values, paid_elsewhere: true })}
         />
+        ${writeOff}
       </div>
     </div>
   `;
@@ -157,7 +176,7 @@ function Tickets({ event, order, tickets }) {
         </label>
       `,
       ticket.ticket_type ?? t("c-full-price"),
-      ticket.name,
+      ticket.holder?.name,
       t(`c-ticket-${state}`),
       scan &&
         html`
@@ -227,11 +246,51 @@ function Tickets({ event, order, tickets }) {
   `;
 }
 
+/** @param {{order: Schema<"Order">}} props */
+function RefundAmount({ order }) {
+  const { id, state, total, in_person: tender, disputes = [] } = order;
+  const left = {
+    ...total,
+    amount: total.amount - returned(order) - (order.charged_back?.amount ?? 0),
+  };
+  const isPaid = order.receipt && state !== "capture_failed";
+  if (!isPaid || left.amount <= 0 || disputes.some((one) => one.state === "open")) return null;
+  const refund = (/** @type {Record<string, string>} */ values) => {
+    const parser = new Parser(total.currency);
+    const amount = parser.done(parser.amount("amount", values.amount, true));
+    if (!amount || amount > left.amount)
+      throw new Invalid("amount", t("c-refund-range", { amount: exact(left) }));
+    return write("POST", `/order/${id}/refund`, { amount, reason: values.reason });
+  };
+  const fields = [
+    {
+      name: "amount",
+      label: t("c-amount"),
+      unit: total.currency,
+      inputmode: "decimal",
+      required: true,
+    },
+    reasonField(),
+  ];
+  return html`
+    <div class="actions">
+      <${Ask} label=${t("c-refund-part")} submit=${t("c-refund-now")} fields=${fields} send=${refund}>
+        <p>${t(tender ? "c-refund-part-by-hand" : "c-refund-part-text", { amount: exact(left) })}</p>
+      <//>
+    </div>
+  `;
+}
+
 /** @param {{order: Schema<"Order">, zone: string}} props */
 function Movements({ order, zone }) {
   const { attempts = [], refunds = [], disputes = [] } = order;
   // What waits at the box office has not moved yet.
   const paid = refunds.filter((one) => one.failure_code !== "in_person");
+  const labelOf = (/** @type {Schema<"Refund">} */ refund) => {
+    if (refund.written_off) return "c-order-refund_written_off";
+    if (refund.paid_elsewhere) return "c-refund-elsewhere";
+    return isPaidToStaff(order) ? "c-refund-by-staff" : `c-refund-${refund.state}`;
+  };
   const lines = [
     ...attempts.map((one) => [
       one.started_at,
@@ -242,10 +301,10 @@ function Movements({ order, zone }) {
     ]),
     ...paid.map((one) => [
       one.requested_at,
-      t(isPaidToStaff(order) ? "c-refund-by-staff" : `c-refund-${one.state}`),
+      t(labelOf(one)),
       one.failure_code ?? one.reason,
       one.provider_id,
-      `−${exact(one.amount)}`,
+      one.written_off ? exact(one.written_off) : `−${exact(one.paid_elsewhere ?? one.amount)}`,
     ]),
     ...disputes.map((one) => [
       one.opened_at,

@@ -1,11 +1,12 @@
 // The orders of an event: search and export.
 
 import { money, shortDate, startText } from "../../shared/format.js";
-import { api, session } from "../../shared/shop.js";
+import { session } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
-import { download, Failure } from "../../shared/ui.js";
+import { Failure } from "../../shared/ui.js";
 import { html, useEffect, useRef, useState } from "../../vendor/preact.js";
 import { read, useList, useLoad } from "../data.js";
+import { saveCsv } from "../export.js";
 import { Action, Input, ListEnd, Table } from "../parts.js";
 import { datesOf, FailedDates, forEachDate } from "../series/dates.js";
 import { Order } from "./order.js";
@@ -16,7 +17,9 @@ const STATES = [
   "confirmed",
   "partially_refunded",
   "refunded",
-  "cancelled",
+  "refund_owed",
+  "refund_written_off",
+  "capture_failed",
   "charged_back",
   "awaiting_payment",
   "failed",
@@ -32,7 +35,6 @@ const HEAD = [
   "c-total",
 ];
 const TYPING_PAUSE = 250;
-const EXPORT_TIMEOUT_MS = 300_000;
 
 /** @param {import("../event.js").TabProps} props */
 export const Orders = ({ event, item }) =>
@@ -54,18 +56,15 @@ function Search({ event }) {
   const query = String(
     new URLSearchParams(Object.entries(asked).filter(([, value]) => value.trim())),
   );
-  /** @type {ReturnType<typeof useList<Schema<"EventOrder">>>} */
+  /** @type {ReturnType<typeof useList<Schema<"Order">>>} */
   const list = useList(`/event/${event.id}/order${query && `?${query}`}`);
-  const last = useRef(/** @type {Schema<"EventOrder">[]} */ ([]));
+  const last = useRef(/** @type {Schema<"Order">[]} */ ([]));
   last.current = list.data?.data ?? last.current;
   const rows = last.current.map((order) => cellsOf(event, order));
   const head = HEAD.map((id) => t(id));
   const isWide = event.series && asked.q.trim();
-  const save = (/** @type {string} */ kind) => async () =>
-    download(
-      await api.file(`/event/${event.id}/${kind}`, "text/csv", EXPORT_TIMEOUT_MS),
-      `${event.name} ${kind}s.csv`,
-    );
+  const save = (/** @type {string} */ kind) => () =>
+    saveCsv(`${event.name} ${kind}s`, `/event/${event.id}/${kind}`);
   const bind = (/** @type {"q" | "state"} */ name) => ({
     name,
     value: typed[name],
@@ -145,7 +144,7 @@ function OtherDates({ event, query }) {
 
 /**
  * @param {FullEvent} event
- * @param {Schema<"EventOrder">} order
+ * @param {Schema<"Order">} order
  */
 const cellsOf = (event, order) => [
   order.receipt,
@@ -156,8 +155,8 @@ const cellsOf = (event, order) => [
   `,
   html`<span class="soft">${order.buyer.email}</span>`,
   order.confirmed_at && shortDate(order.confirmed_at, event.time_zone),
-  t(order.owed ? "c-order-owed" : `c-order-${order.state}`),
+  t(`c-order-${order.state}`),
   t(`c-payment-${order.in_person ?? "online"}`),
-  order.ticket_count,
+  order.tickets.length,
   money(order.total, { exact: true }),
 ];

@@ -70,16 +70,13 @@ export function Overview({ event, status }) {
  * @param {{refunds: Schema<"RefundCounts">, report?: Report}} props
  */
 function Refunds({ refunds, report }) {
-  const byStaff =
-    report?.by_payment.filter(
-      ({ key, takings }) => (key === "cash" || key === "terminal") && takings.net > 0,
-    ) ?? [];
+  const byStaff = ["cash", "terminal"].filter((key) => report?.owed[key]);
   return html`
     <div class="notice">
       <p>${t("c-refund-progress", { ...refunds })}</p>
       ${report &&
-        byStaff.map(({ key, takings }) => html`
-          <p>${t(`c-hand-back-${key}`, { amount: sum(takings.net, report.currency) })}</p>
+        byStaff.map((key) => html`
+          <p>${t(`c-hand-back-${key}`, { amount: sum(report.owed[key], report.currency) })}</p>
         `)}
     </div>
   `;
@@ -173,6 +170,10 @@ function Breakdowns({ report }) {
       ${table(
         "payment",
         report.by_payment.map(({ key, takings }) => [t(`c-payment-${key}`), takings]),
+      )}
+      ${report.by_tax_rate.length > 1 && table(
+        "rate",
+        report.by_tax_rate.map(({ key, takings }) => [t("c-rate", { percent: Number(key) / 10_000 }), takings]),
       )}
       ${table(
         "seller",

@@ -212,9 +212,7 @@ export class Checkout {
    * @returns {Types}
    */
   typesOf({ tickets = [] }) {
-    return tickets.map(
-      ({ ticket_type: index = -1 }) => this.event.ticket_types?.[index]?.name ?? null,
-    );
+    return tickets.map((ticket) => ticket.ticket_type ?? null);
   }
 
   /** Whether a payment has been started, which fixes the total. */

@@ -55,7 +55,7 @@ export function TicketTypes({ event: { ticket_types: types = [] }, hold, checkou
       checkout.setTypes(names.with(at, currentTarget.value || null));
     };
     const option = (/** @type {Schema<"TicketType">} */ type, /** @type {number} */ index) => {
-      const price = index === ticket.ticket_type ? ticket.price : ticket.type_prices[index];
+      const price = type.name === ticket.ticket_type ? ticket.price : ticket.type_prices[index];
       return (
         price &&
         (type.active || type.name === names[at]) &&
