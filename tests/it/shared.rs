@@ -12,7 +12,10 @@ pub fn cluster() -> &'static Cluster {
     boxoffice_tests::budget::start_stopwatch();
     CLUSTER.get_or_init(|| {
         let options = Options {
-            environment: vec![("BOXOFFICE_LOG", "info,boxoffice::requests=debug".into())],
+            environment: vec![
+                ("BOXOFFICE_LOG", "info,boxoffice::requests=debug".into()),
+                ("BOXOFFICE_SITE__CONTACT_EMAIL", "help@example.net".into()),
+            ],
             is_shared: true,
             ..Options::default()
         };

@@ -145,8 +145,9 @@ async fn errors_of_the_provider_are_not_declines_and_charge_nothing() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "campaign"]
 async fn money_that_moves_at_the_provider_reaches_the_tickets_without_webhooks() {
-    let cluster =
-        Cluster::start(Options { nodes: 1, ..Options::default() }).expect("the node starts");
+    let environment = vec![("BOXOFFICE_SITE__CONTACT_EMAIL", "help@example.net".into())];
+    let cluster = Cluster::start(Options { nodes: 1, environment, ..Options::default() })
+        .expect("the node starts");
     let (coordinator, organiser) = people::organiser(&cluster, 1).await;
     let terms =
         Terms { more: json!({"refunds": {"who": "buyer"}}), ..Terms::free(SEATS).priced(PRICE) };
