@@ -210,6 +210,15 @@ test("a venue's day begins at 5:00, also when clocks change; doors only bind ent
   assert.equal(reason("2031-03-30T05:00:00+02:00"), "outside_doors", "without a date");
 });
 
+test("offline, people can leave after a refund, and after the door list is deleted", () => {
+  const out = { direction: "out", epoch: 1, at: Date.parse(DOORS.doors_open_at) };
+  const refunded = { ...listed(1), state: "void" };
+  assert.equal(decide(TERMS, refunded, { isInside: true, entries: 1 }, out).isInside, false);
+  assert.equal(decide(TERMS, refunded, undefined, out).reason, "void");
+  const late = { ...out, at: Date.parse(DOORS.doors_close_at) };
+  assert.equal(decide(TERMS, undefined, undefined, late).isInside, false);
+});
+
 test("offline, nobody enters without a stored scan and a checked signature", async () => {
   const { scanner, store } = await offlinePhone();
   store.put = () => Promise.reject(new Error("full"));

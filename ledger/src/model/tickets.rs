@@ -21,7 +21,7 @@ pub const GATE_USERS_MAX: usize = 100;
 /// The longest time between the start of an event and the opening or closing of its doors: 30 days.
 pub const DOORS_MAX: Millis = Millis::from_mins(30 * 24 * 60);
 
-/// By default, the doors stay open for at least this long after the start.
+/// By default, the doors of an event without an end close this long after the start.
 pub const DOORS_AFTER: Millis = Millis::from_mins(12 * 60);
 
 /// The longest delay of an event's start that keeps its scans. After a longer one, the audience
@@ -59,7 +59,7 @@ pub struct EntryTerms {
     #[n(1)]
     pub doors_before: Millis,
     /// How long after the event's start the doors close; at most [`DOORS_MAX`]. `None` = when the
-    /// event ends, but not before [`DOORS_AFTER`].
+    /// event ends, or after [`DOORS_AFTER`] if it has no end.
     #[n(2)]
     pub doors_after: Option<Millis>,
     /// Whether tickets may be transferred to other accounts.
@@ -76,10 +76,10 @@ pub struct EntryTerms {
 }
 
 impl Default for EntryTerms {
-    /// One entry, from six hours before the start until the event is over. Tickets may be
+    /// One entry, from an hour before the start until the event is over. Tickets may be
     /// transferred.
     fn default() -> Self {
-        let doors_before = Millis::from_mins(6 * 60);
+        let doors_before = Millis::from_mins(60);
         Self {
             reentry: Reentry::None,
             doors_before,
@@ -108,9 +108,7 @@ impl EntryTerms {
     /// The opening and the closing time of the doors for an event with this start and duration.
     pub fn doors(&self, starts_at: Timestamp, duration: Option<Millis>) -> Doors {
         let before = self.doors_before.0.saturating_mul(1000);
-        let after = self
-            .doors_after
-            .unwrap_or(duration.map_or(DOORS_AFTER, |duration| duration.max(DOORS_AFTER)));
+        let after = self.doors_after.or(duration).unwrap_or(DOORS_AFTER);
         Doors { open: Timestamp(starts_at.0.saturating_sub(before)), close: starts_at.plus(after) }
     }
 }

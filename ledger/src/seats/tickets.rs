@@ -291,6 +291,13 @@ impl EventSale {
         self.book.entries.sorted_where(|entry| entry.inside && entry.at >= since).len() as u32
     }
 
+    /// Number of tickets that are valid, or were admitted before they became void.
+    pub fn valid_or_admitted(&self) -> u32 {
+        let used = self.dead.iter().filter(|id| self.book.entries.contains(id));
+        let void = used.filter(|id| self.issued(*id).is_some_and(|(_, ticket)| ticket.void));
+        self.totals().sold.saturating_add(void.count() as u32)
+    }
+
     /// Number of tickets that were ever admitted.
     pub fn admitted(&self) -> u32 {
         self.book.entries.len() as u32

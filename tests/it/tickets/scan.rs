@@ -117,7 +117,7 @@ async fn a_ticket_admits_once_and_a_retried_scan_gets_the_same_response() {
             .await
             .expect(200)
     };
-    postpone(2 * SOON).await;
+    postpone(SOON + 600).await;
     refused(scan(&staff, &event, "North", "n3", &good).await, "already_used");
     postpone(30 * 86_400).await;
     postpone(SOON).await;
@@ -231,6 +231,28 @@ async fn a_refunded_ticket_is_refused() {
     let gate =
         staff.get(&format!("/event/{event}/gate?consistency=linearizable")).await.expect(200);
     assert_eq!(gate["revoked"], json!([[given_back, null]]), "{gate}");
+}
+
+#[tokio::test]
+async fn people_who_are_refunded_after_entering_still_count_and_can_leave() {
+    let staff = coordinator();
+    let more = json!({"starts_at": at_second(SOON), "refunds": {"who": "staff"}});
+    let event = shop::put_on_sale(&staff, &Terms { more, ..Terms::free(4) }).await;
+    let fan = buyer(1);
+    let mut shown = String::new();
+    for seat in 0..2 {
+        let order = shop::buy(&fan, &event, seat).await;
+        shown = code(&fan, order["tickets"][0].as_str().expect("a ticket")).await;
+        let _ = scan(&staff, &event, "North", &new_key(), &shown).await.expect(200);
+        let refund = format!("/order/{}/refund", shop::id(&order));
+        let _ = staff.post(&refund, &json!({})).await.expect(201);
+    }
+
+    let out = json!({"code": shown, "gate": "North", "nonce": "out", "direction": "out"});
+    let _ = scan_body(&staff, &out).await.expect(200);
+    let report =
+        staff.get(&format!("/event/{event}/scan?consistency=linearizable")).await.expect(200);
+    assert_eq!([&report["issued"], &report["admitted"], &report["inside"]], [2, 2, 1]);
 }
 
 #[tokio::test]

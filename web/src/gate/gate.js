@@ -1,7 +1,7 @@
 // The gate: a steward's phone scans tickets, and answers with the whole screen. It needs a link
 // from the console, or a seller's session.
 
-import { count } from "../shared/format.js";
+import { count, shortDate } from "../shared/format.js";
 import { loginUrl } from "../shared/router.js";
 import { session, useInterval, useTitle } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
@@ -170,7 +170,11 @@ function Door({ scanner, gate }) {
   return html`
     <main id="main" tabindex="-1" class="gate ${answer ? "has-answer" : ""}">
       <header>
-        <div><h1>${t("gate-name", { gate })}</h1><p class="soft">${terms?.name}</p></div>
+        <div>
+          <h1>${t("gate-name", { gate })}</h1>
+          <p class="soft">${terms?.name}</p>
+          ${terms?.starts_at && html`<p><b>${shortDate(terms.starts_at, terms.time_zone)}</b></p>`}
+        </div>
         ${terms && !terms.isCancelled && html`
           <p class="gate-count figures">
             <b class="headline">${count(scanner.admitted())}</b>${" "}

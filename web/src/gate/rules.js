@@ -37,13 +37,15 @@ const DAY = 86_400_000;
 export function decide(terms, listed, used, attempt) {
   const { direction, at, gate } = attempt;
   const invalid = whyInvalid(terms, listed, attempt);
+  const { doors_open_at: opens, doors_close_at: closes = "" } = terms.entry;
+  const hasClosed = at >= Date.parse(closes);
+  // The door list is deleted when the doors close, so anybody may be inside then.
+  const { isInside = hasClosed, entries = 0 } = used ?? {};
+  if (direction === "out" && isInside && (!invalid || invalid === "void"))
+    return { isInside: false, entries, at, gate };
   if (invalid) return { reason: invalid };
-  const { isInside = false, entries = 0 } = used ?? {};
-  if (direction === "out")
-    return isInside ? { isInside: false, entries, at, gate } : { reason: "not_inside", used };
-  const { doors_open_at: opens, doors_close_at: closes } = terms.entry;
-  if (!opens || !closes || at < Date.parse(opens) || at >= Date.parse(closes))
-    return { reason: "outside_doors" };
+  if (direction === "out") return { reason: "not_inside", used };
+  if (!opens || at < Date.parse(opens) || hasClosed) return { reason: "outside_doors" };
   const reason = used && whyUsedUp(terms, used, at);
   return reason ? { reason, used } : { isInside: true, entries: entries + 1, at, gate };
 }
@@ -102,7 +104,8 @@ export function listedUse(listed) {
     entries,
     last_scan: { at, gate },
   } = listed;
-  return { isInside: state === "checked_in", entries, at: Date.parse(at), gate };
+  // The list does not say whether the holder of a void ticket has left.
+  return { isInside: state !== "checked_out", entries, at: Date.parse(at), gate };
 }
 
 /**

@@ -400,8 +400,8 @@ export class Scanner {
     try {
       /** @type {Terms} */
       const terms = await api.get(`/event/${access.event}/gate`);
-      // Cancelling voids all tickets. Only the event says that this was the reason.
-      if (terms.issued === 0)
+      // Cancelling leaves no unused ticket. Only the event says that this was the reason.
+      if (terms.issued === terms.admitted)
         terms.isCancelled =
           (await api.get(`/event/${access.event}`).catch(() => null))?.state === "cancelled";
       if (api !== this.api) return;

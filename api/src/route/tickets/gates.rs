@@ -191,11 +191,14 @@ struct GateOut<'a> {
     object: &'static str,
     event: Text<EventId>,
     name: &'a str,
+    /// Absent while the event has no date.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    starts_at: Option<Rfc3339>,
     /// Gates must use these times of the doors. Those in a code may have been corrected since.
     entry: EntryTermsOut,
     time_zone: &'a str,
     ticket_types: Vec<TicketTypeOut<'a>>,
-    /// The number of valid tickets.
+    /// The number of tickets that are valid, or were admitted before they became void.
     issued: u32,
     /// The number of tickets that were admitted.
     admitted: u32,
@@ -217,6 +220,7 @@ impl<'a> GateOut<'a> {
             object: "gate",
             event: Text(gate.event.id),
             name: &gate.event.name,
+            starts_at: (!gate.event.is_undated).then_some(Rfc3339(gate.event.starts_at)),
             entry: EntryTermsOut::new(&gate.event),
             time_zone: &gate.time_zone,
             ticket_types: gate.event.terms.ticket_types.iter().map(TicketTypeOut::new).collect(),

@@ -329,6 +329,7 @@ struct ScanReportOut<'a> {
     #[schemars(extend("const" = "scan_report"))]
     object: &'static str,
     event: Text<EventId>,
+    /// The number of tickets that are valid, or were admitted before they became void.
     issued: u32,
     admitted: u32,
     /// Tickets that entered and have not left. At an event of several days, only those that entered

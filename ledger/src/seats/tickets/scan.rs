@@ -131,7 +131,12 @@ impl Transaction<'_> {
         }
         let (_, issued) = self.sale.issued(ticket).ok_or(ScanReason::UnknownTicket)?;
         if issued.void {
-            return Err(ScanReason::Void);
+            // Somebody who was refunded after entering can still leave.
+            let entry = self.sale.book.entries.get(&ticket);
+            let entry = entry.filter(|entry| entry.inside && scan.direction == Direction::Out);
+            let entries = entry.ok_or(ScanReason::Void)?.entries;
+            let is_by_hand = scan.is_by_hand;
+            return Ok((ticket, Entry { inside: false, entries, at, gate, is_by_hand }));
         }
 
         let epoch = if scan.is_by_hand { issued.epoch } else { epoch };

@@ -238,7 +238,7 @@ impl Gates for Service {
             event,
             restored_at,
             time_zone,
-            issued: sale.totals().sold,
+            issued: sale.valid_or_admitted(),
             admitted: sale.admitted(),
             dead: sale.dead_codes(),
         }))
@@ -262,7 +262,7 @@ impl Gates for Service {
         let conflict_count = sale.conflict_count();
         let to = from.saturating_add(u32::try_from(limit).unwrap_or(u32::MAX));
         let value = ScanReport {
-            issued: sale.totals().sold,
+            issued: sale.valid_or_admitted(),
             admitted: sale.admitted(),
             inside: sale.inside_since(since),
             gates: sale.gates().to_vec(),

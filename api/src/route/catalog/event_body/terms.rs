@@ -41,11 +41,11 @@ pub struct EntryBody {
     /// With `times`: how often a ticket admits in total.
     #[schemars(range(min = 1))]
     times: Option<u32>,
-    /// How many seconds before the start the doors open; by default, 6 hours.
+    /// How many seconds before the start the doors open; by default, an hour.
     #[schemars(range(max = DOORS_MAX.0 / 1000))]
     doors_before_s: Option<u64>,
-    /// How many seconds after the start the doors close; by default, at `ends_at`, but not within
-    /// 12 hours.
+    /// How many seconds after the start the doors close; by default, at `ends_at`, or after
+    /// 12 hours without one.
     #[serde(default, deserialize_with = "nullable")]
     #[schemars(transform = clearable, range(max = DOORS_MAX.0 / 1000))]
     doors_after_s: Option<Option<u64>>,
