@@ -341,6 +341,7 @@ fn freshness(config: &Path, args: &SearchArgs) -> anyhow::Result<Times> {
                 "name": word,
                 "venue": event["venue"],
                 "starts_at": "2031-01-01T19:00:00Z",
+                "allow_overlap": true,
                 "currency": "EUR",
                 "prices": [0],
             });

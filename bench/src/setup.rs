@@ -152,6 +152,7 @@ pub async fn create_event(
         "category": "bench",
         "venue": venue,
         "starts_at": "2031-01-01T19:00:00Z",
+        "allow_overlap": true,
         "currency": "EUR",
         "prices": [price],
         "per_user_limit": 0,

@@ -6,6 +6,7 @@ mod backup;
 mod books;
 mod check;
 mod members;
+mod overlaps;
 mod popularity;
 mod put;
 mod signing_keys;
@@ -90,6 +91,7 @@ pub struct CatalogLedger {
     venue_order: CowSet<VenueId>,
     performer_order: CowSet<PerformerId>,
     event_order: CowSet<EventId>,
+    schedule: CowSet<(VenueId, Timestamp, EventId)>,
     unprovisioned: CowSet<EventId>,
     unnotified: CowSet<EventId>,
     last_receipt_prefix: u32,
@@ -237,10 +239,10 @@ impl CatalogLedger {
                 check::performer(performer),
                 |ledger| ledger.put_performer(performer, changes),
             ),
-            CatalogCommand::PutEvent { request, event } => self.run_once(
+            CatalogCommand::PutEvent { request, event, allow_overlap } => self.run_once(
                 put::versioned(*request, event.id.slot(), event.version),
                 check::event(event),
-                |ledger| ledger.put_event(event, changes),
+                |ledger| ledger.put_event(event, *allow_overlap, changes),
             ),
             CatalogCommand::DeleteEvent { request, event } => {
                 self.run_once(request.changes(event.slot()), Ok(()), |ledger| {
@@ -320,6 +322,7 @@ impl CatalogLedger {
         }
         self.check_demand(&mut digest)?;
         let lists = self.event_order.len() == self.events.len()
+            && self.schedule.len() == self.events.len()
             && self.venue_order.len() == self.venues.len()
             && self.performer_order.len() == self.performers.len()
             && self.unprovisioned.iter().eq(unprovisioned.iter())

@@ -4,7 +4,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::ids::{HoldId, KeyId, OrderId, UserId};
+use crate::ids::{EventId, HoldId, KeyId, OrderId, UserId};
 use crate::model::orders::{Confirmation, TaxRate};
 use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::model::promos::PromoReason;
@@ -105,6 +105,18 @@ pub enum Rejection {
         pointer: String,
         #[n(1)]
         detail: String,
+    },
+    /// The venue has this published event at that time.
+    #[n(30)]
+    VenueOccupied {
+        #[n(0)]
+        event: EventId,
+        #[n(1)]
+        name: String,
+        #[n(2)]
+        starts_at: Timestamp,
+        #[n(3)]
+        time_zone: String,
     },
     /// The e-mail address has an account already.
     #[n(6)]

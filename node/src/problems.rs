@@ -19,6 +19,7 @@ pub enum Kind {
     RefundFailed,
     EmailFailing,
     EmailGivenUp,
+    StartShifted,
     WorkStuck,
 }
 
@@ -72,6 +73,10 @@ impl Kind {
             Self::EmailGivenUp => {
                 "Repair the mail server. Buyers still find their tickets in the shop, and the \
                  console can send an order again."
+            }
+            Self::StartShifted => {
+                "This version has newer rules for the venue's time zone. Open each event in the \
+                 console, and choose its start."
             }
             Self::WorkStuck => {
                 "The work is retried, and other work goes on. Remove the cause. A panic is a bug: \

@@ -5,5 +5,6 @@ mod create_event;
 mod import;
 mod popularity;
 mod reads;
+mod schedule;
 mod search;
 mod view_event;

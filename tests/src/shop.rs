@@ -75,6 +75,7 @@ pub fn event_body(venue: &str, terms: &Terms) -> Value {
         "category": "test",
         "venue": venue,
         "starts_at": "2031-05-01T19:30:00Z",
+        "allow_overlap": true,
         "currency": "EUR",
         "prices": [terms.price],
         "per_user_limit": terms.per_user_limit,

@@ -13,6 +13,8 @@ pub struct ImportTerms {
     /// Most tickets per user; 0 = no limit.
     pub per_user: u32,
     pub publish: bool,
+    /// Whether to publish events that overlap another, too.
+    pub allow_overlap: bool,
 }
 
 impl Client {
@@ -29,6 +31,8 @@ impl Client {
             listings.iter().map(|listing| listing.to_json(Some(terms.per_user))).collect();
         let body = json!({"events": events});
         let key = format!("event-import-{}", blake3::hash(body.to_string().as_bytes()).to_hex());
-        self.post(&format!("/event/import?publish={}", terms.publish), &body, &key).await
+        let ImportTerms { publish, allow_overlap, .. } = terms;
+        let path = format!("/event/import?publish={publish}&allow_overlap={allow_overlap}");
+        self.post(&path, &body, &key).await
     }
 }

@@ -171,6 +171,17 @@ fn from_rejection(rejection: Rejection, price_list: Option<&PriceList>) -> HttpP
         Rejection::Frozen { pointer, detail } => {
             HttpProblem::new(Code::FieldFrozen, detail).with("pointer", pointer.into())
         }
+        Rejection::VenueOccupied { event, name, starts_at, time_zone } => {
+            let start = crate::zones::local(starts_at, &time_zone).strftime("%F at %H:%M");
+            let detail = format!(
+                "The venue has {name:?} on {start}. Change the times, or insist with allow_overlap."
+            );
+            HttpProblem::new(Code::VenueOccupied, detail)
+                .with("event", event.to_string().into())
+                .with("name", name.into())
+                .with("starts_at", Rfc3339(starts_at).to_string().into())
+                .with("time_zone", time_zone.into())
+        }
         Rejection::EmailTaken => HttpProblem::new(Code::EmailTaken, "Log in instead."),
         Rejection::SaleNotOpen { state, opens_at } => {
             // The coordinator has opened the sale, but its opening time has not come yet.

@@ -162,6 +162,12 @@ fn more(schemas: &mut Schemas, code: Code) -> Vec<(&'static str, bool, Value)> {
         }
         Code::VersionMismatch => vec![("current", false, count())],
         Code::FieldFrozen => vec![("pointer", true, text())],
+        Code::VenueOccupied => vec![
+            ("event", true, text()),
+            ("name", true, text()),
+            ("starts_at", true, schemas::response::<Rfc3339>(schemas)),
+            ("time_zone", true, text()),
+        ],
         Code::AmountMismatch => vec![("expected", true, count())],
         Code::TooSoon => vec![("retry_at", true, schemas::response::<Rfc3339>(schemas))],
         Code::PaymentDeclined => vec![

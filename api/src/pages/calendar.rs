@@ -2,16 +2,12 @@
 //! owner's time zone, so no VTIMEZONE is needed.
 
 use boxoffice_ledger::command::EventStatus;
-use boxoffice_ledger::time::{Millis, Timestamp};
+use boxoffice_ledger::time::Timestamp;
 
 use crate::backend::EventView;
 
 /// Longest line in bytes, without its line break.
 const LINE_BYTES_MAX: usize = 75;
-
-/// The duration in calendars of an event whose end is unknown. Without one, its entry would be a
-/// moment that keeps no time free.
-const USUAL_DURATION: Millis = Millis::from_mins(3 * 60);
 
 /// The calendar of one event.
 pub fn entry(view: &EventView) -> String {
@@ -47,13 +43,7 @@ pub fn entry(view: &EventView) -> String {
     );
     fold(&mut out, &format!("SEQUENCE:{}", event.version.saturating_add(view.venue.version)));
     fold(&mut out, &format!("DTSTART:{}", utc(event.starts_at)));
-    fold(
-        &mut out,
-        &format!(
-            "DTEND:{}",
-            utc(event.ends_at().unwrap_or_else(|| event.starts_at.plus(USUAL_DURATION)))
-        ),
-    );
+    fold(&mut out, &format!("DTEND:{}", utc(event.period().end)));
     fold(&mut out, &format!("STATUS:{status}"));
     fold(&mut out, &format!("SUMMARY:{note}{}", escape(&event.name)));
     for (name, text) in

@@ -104,6 +104,9 @@ pub struct ImportArgs {
     /// Put the events on sale, also the drafts of an earlier import.
     #[arg(long)]
     publish: bool,
+    /// Also publish events whose venue has another event at that time.
+    #[arg(long, requires = "publish")]
+    allow_overlap: bool,
     /// How to print the report.
     #[arg(short, long, value_enum, default_value_t = Output::Table)]
     output: Output,
@@ -134,7 +137,11 @@ pub fn run(command: EventCommand) -> anyhow::Result<ExitCode> {
 
 async fn import(args: ImportArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
-    let terms = ImportTerms { per_user: args.per_user, publish: args.publish };
+    let terms = ImportTerms {
+        per_user: args.per_user,
+        publish: args.publish,
+        allow_overlap: args.allow_overlap,
+    };
     let mut report = Report::default();
     let wanted = read_files(&args, &mut report)?;
     let begun = Instant::now();

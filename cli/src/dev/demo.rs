@@ -156,6 +156,8 @@ impl<'a> Catalog<'a> {
             "min_age": show.min_age,
             "starts_at": start,
             "ends_at": show.hours.map(|hours| start + hours.hours()),
+            // Late in the evening, a show moves to tomorrow, where there may be another.
+            "allow_overlap": true,
             "on_sale_at": opens,
             "entry": {"doors_before_s": doors_before_minutes * 60},
             "refunds": {"who": "buyer"},

@@ -122,7 +122,7 @@ impl Catalog {
                         asked,
                         Method::POST,
                         path + "/publish",
-                        json!({}),
+                        json!({"allow_overlap": true}),
                         None,
                     ),
                 )

@@ -180,6 +180,7 @@ pub fn event_body(name: &str, venue: &str, price: u64) -> Value {
         "category": "test",
         "venue": venue,
         "starts_at": "2031-05-01T19:30:00Z",
+        "allow_overlap": true,
         "currency": "EUR",
         "prices": [price],
         "per_user_limit": 0,

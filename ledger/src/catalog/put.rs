@@ -5,6 +5,7 @@ use alloc::format;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use super::overlaps::schedule_key;
 use super::{CatalogLedger, check, hash_event, hash_performer, hash_summary, hash_venue};
 use crate::command::{Event, EventStatus, Performer, SaleSummary, SaleTerms, Topics, Venue};
 use crate::ids::{EventId, PlanHash, Request, Slot, VenueId};
@@ -91,13 +92,21 @@ impl CatalogLedger {
         Ok(CatalogOutcome::Stored { id: performer.id.0, version })
     }
 
-    pub(super) fn put_event(&mut self, event: &Event, changes: &mut Vec<Change>) -> Outcome {
+    pub(super) fn put_event(
+        &mut self,
+        event: &Event,
+        allow_overlap: bool,
+        changes: &mut Vec<Change>,
+    ) -> Outcome {
         let old = self.events.get(&event.id).cloned();
         // The order of refusals: missing references come before an outdated version.
         self.check_references(event, old.is_some())?;
         let version = next_version("event", old.as_ref().map(|old| old.version), event.version)?;
         if let Some(old) = &old {
             check_change(old, event)?;
+        }
+        if !allow_overlap {
+            self.check_overlap(old.as_deref(), event)?;
         }
 
         let provisioned = old.as_ref().is_some_and(|old| old.provisioned);
@@ -189,9 +198,11 @@ impl CatalogLedger {
     pub(super) fn store_event(&mut self, event: Event) {
         if let Some(old) = self.events.get(&event.id) {
             self.digest.remove(hash_event(old));
+            self.schedule.remove(schedule_key(old));
         }
         self.digest.add(hash_event(&event));
         self.event_order.insert(event.id);
+        self.schedule.insert(schedule_key(&event));
         self.last_receipt_prefix = self.last_receipt_prefix.max(event.terms.receipt_prefix);
         if needs_provisioning(&event) {
             self.unprovisioned.insert(event.id);
@@ -267,6 +278,7 @@ impl CatalogLedger {
         }
         self.digest.remove(hash_event(&old));
         self.events.remove(&event);
+        self.schedule.remove(schedule_key(&old));
         for index in [&mut self.event_order, &mut self.unprovisioned, &mut self.unnotified] {
             index.remove(event);
         }

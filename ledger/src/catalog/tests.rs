@@ -119,6 +119,7 @@ fn event(line: &Line<'_>) -> Event {
         series: line.text("series").map(Into::into),
         is_undated: line.text("undated").is_some(),
         past_zones: Vec::new(),
+        planned_local: None,
     }
 }
 
@@ -169,7 +170,11 @@ fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
                 Performer { id: PerformerId(id), name, genre: line.repeated("genre", ""), version };
             CatalogCommand::PutPerformer { request, performer }
         }
-        "event" => CatalogCommand::PutEvent { request, event: event(line) },
+        "event" => CatalogCommand::PutEvent {
+            request,
+            event: event(line),
+            allow_overlap: line.text("insists").is_some(),
+        },
         "provisioned" => CatalogCommand::Provisioned {
             event: EventId(id),
             terms: line.number("terms", 0) as u32,

@@ -42,6 +42,9 @@ pub enum CatalogCommand {
         request: Request,
         #[n(1)]
         event: Event,
+        /// Whether the organiser insists on a time at which the venue has another event.
+        #[n(2)]
+        allow_overlap: bool,
     },
     /// The event group has created the event's sale.
     #[n(4)]

@@ -2,6 +2,7 @@
 
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::ops::Range;
 
 use super::{RefundPolicy, RefundWho, SaleTerms};
 use crate::cow::CowKey;
@@ -87,7 +88,7 @@ pub struct Event {
     /// ledger.
     #[n(18)]
     pub images: Vec<MediaHash>,
-    /// How long the event lasts; `None` = unknown. It stays the same when the event is postponed.
+    /// How long the event lasts; `None` = unknown.
     #[n(19)]
     pub duration: Option<Millis>,
     /// Whom buyers can ask about the event.
@@ -125,6 +126,10 @@ pub struct Event {
     /// What ticket holders must still be notified of. Set only by the ledger.
     #[n(29)]
     pub topics: Topics,
+    /// What clocks at the venue were to show at the start when it was set, such as
+    /// `2031-05-01T19:30`; `None` = unknown. Newer rules of the time zone may give another time.
+    #[n(30)]
+    pub planned_local: Option<String>,
 }
 
 /// What a notice about a changed event reports.
@@ -189,6 +194,9 @@ pub enum Palette {
 /// The start that deadlines assume for an event without a date: 1 January 9000.
 const NO_DATE: Timestamp = Timestamp(221_845_392_000_000_000);
 
+/// How long an event without an end is taken to last.
+const USUAL_DURATION: Millis = Millis::from_mins(3 * 60);
+
 impl Event {
     /// A new draft without a name.
     pub fn new(
@@ -230,6 +238,7 @@ impl Event {
             cancel_reason: String::new(),
             topics: Topics::default(),
             series: None,
+            planned_local: None,
         }
     }
 
@@ -311,14 +320,24 @@ impl Event {
         self.first_start.map_or(0, |first| first.0.saturating_sub(self.expected_start().0))
     }
 
-    /// Changes the start. The end of the sale and the end of transfers move by the same time, and
-    /// the public sees the previous start. A fixed deadline for refunds moves only in a draft,
-    /// because buyers rely on it later.
-    pub fn move_start(&mut self, starts_at: Timestamp) {
+    /// Changes the start. The ends of the event, of its sale and of transfers move with it, and the
+    /// public sees the previous start. A fixed deadline for refunds moves only in a draft, because
+    /// buyers rely on it later.
+    ///
+    /// The ledger knows no time zones, so `by_clock` says where a time moves. If it has no answer,
+    /// or one on the other side of the start, the time keeps its distance from the start.
+    pub fn move_start(
+        &mut self,
+        starts_at: Timestamp,
+        by_clock: impl Fn(Timestamp) -> Option<Timestamp>,
+    ) {
         let before = self.starts_at;
         let moved = |time: Timestamp| {
-            Timestamp(time.0.saturating_add(starts_at.0).saturating_sub(before.0))
+            by_clock(time)
+                .filter(|moved| moved.cmp(&starts_at) == time.cmp(&before))
+                .unwrap_or(Timestamp(time.0.saturating_add(starts_at.0).saturating_sub(before.0)))
         };
+        self.duration = self.ends_at().map(|end| moved(end).since(starts_at));
         self.sales_end = self.sales_end.map(moved);
         match self.status {
             EventStatus::Draft => self.terms.refunds.until = self.terms.refunds.until.map(moved),
@@ -351,6 +370,20 @@ impl Event {
     /// When the event ends; `None` = unknown.
     pub fn ends_at(&self) -> Option<Timestamp> {
         self.duration.map(|duration| self.starts_at.plus(duration))
+    }
+
+    /// The time for which the event needs its venue. Without an end, that is three hours.
+    pub fn period(&self) -> Range<Timestamp> {
+        self.starts_at..self.starts_at.plus(self.duration.unwrap_or(USUAL_DURATION))
+    }
+
+    /// The time for which this event and another one would need the same venue.
+    pub fn overlap(&self, other: &Self) -> Option<Range<Timestamp>> {
+        let [own, others] = [self, other].map(Self::period);
+        let shared = own.start.max(others.start)..own.end.min(others.end);
+        let have_dates = !self.is_undated && !other.is_undated;
+        (self.id != other.id && self.venue == other.venue && have_dates && !shared.is_empty())
+            .then_some(shared)
     }
 
     /// When lists and searches treat the event as over: it has started, and its sale has ended.

@@ -92,6 +92,7 @@ pub(crate) fn refusal(rejection: &Rejection) -> String {
     match rejection {
         Rejection::Malformed { pointer, .. } => format!("malformed {pointer}"),
         Rejection::Frozen { pointer, .. } => format!("frozen {pointer}"),
+        Rejection::VenueOccupied { event, .. } => format!("overlaps {}", event.0),
         Rejection::NotFound { what } => format!("no {what}"),
         Rejection::VersionMismatch { current } => format!("version is {current}"),
         Rejection::ErasureRefused { reason } => format!("needed: {}", reason.into_str()),

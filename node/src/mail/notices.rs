@@ -239,7 +239,6 @@ fn details(texts: &Texts, view: &EventView) -> String {
         (!with.is_empty()).then(|| texts.format("performers", &args!(names = with.join(", ")))),
         Some(dated("doors-open", event.doors().open)),
         entry.doors_after.map(|_| dated("doors-close", event.doors().close)),
-        event.ends_at().map(|end| dated("ends", end)),
         event.min_age.map(|age| texts.format("min-age", &args!(age))),
         Some(texts.format("entry", &args!(admits, transfer))),
     ];
@@ -396,12 +395,15 @@ pub fn mailed(
     })
 }
 
-/// Name, date and venue of an event.
+/// Name, dates and venue of an event.
 fn facts(texts: &Texts, event: &EventView) -> String {
     let venue = &event.venue;
     let city = if venue.city.is_empty() { String::new() } else { format!(", {}", venue.city) };
     let address = venue.address.as_ref().map(|address| format!("\n{address}")).unwrap_or_default();
-    format!("{}\n{}\n{}{city}{address}", event.event.name, start(texts, event), venue.name)
+    let end = event.event.ends_at().filter(|_| !event.event.is_undated);
+    let end = end.map(|end| texts.format("ends", &args!(at = date(texts, event, end))) + "\n");
+    let end = end.unwrap_or_default();
+    format!("{}\n{}\n{end}{}{city}{address}", event.event.name, start(texts, event), venue.name)
 }
 
 /// When an event starts. A cancelled one gets no new date, so people recognise it by its old one.
@@ -506,6 +508,14 @@ mod tests {
     }
 
     #[test]
+    fn the_facts_of_a_festival_have_both_dates() {
+        let (_, mut event) = child_ticket();
+        event.set_duration(Some(boxoffice_ledger::time::Millis::from_mins(48 * 60)));
+        let facts = facts(&english(), &view(event));
+        assert!(facts.contains("1 July 2027, 21:30\nEnds: Saturday, 3 July 2027"), "{facts}");
+    }
+
+    #[test]
     fn an_event_without_a_date_is_postponed_and_later_has_a_new_date() {
         let (_, mut event) = child_ticket();
         let known_start = event.starts_at;
@@ -519,7 +529,7 @@ mod tests {
                 && !facts(&english(), &undated).contains("2027")
         );
 
-        event.move_start(Timestamp(known_start.0 + 86_400_000_000));
+        event.move_start(Timestamp(known_start.0 + 86_400_000_000), |_| None);
         let (subject, text) = news(&english(), &view(event), known_start);
         assert_eq!(subject, "New date: Tosca, Friday, 2 July 2027, 21:30");
         assert!(

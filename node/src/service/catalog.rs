@@ -7,6 +7,7 @@ pub mod provisioning_worker;
 mod reads;
 mod search;
 pub mod search_worker;
+mod shifted_starts;
 pub mod summaries_worker;
 pub mod venues;
 pub mod views_worker;
@@ -22,6 +23,7 @@ pub struct State {
     search: SearchIndex,
     /// Names of venues and performers, for imports.
     names: Mutex<import::Names>,
+    shifted_starts: Mutex<shifted_starts::LastSearch>,
 }
 
 impl State {
@@ -30,6 +32,7 @@ impl State {
             popular: Popular::default(),
             search: SearchIndex::new(index),
             names: Mutex::default(),
+            shifted_starts: Mutex::default(),
         }
     }
 

@@ -92,6 +92,7 @@ fn event() -> Event {
         series: None,
         is_undated: false,
         past_zones: Vec::new(),
+        planned_local: None,
     }
 }
 
@@ -166,7 +167,7 @@ fn a_code_has_the_signed_content_and_fits_a_small_symbol() {
     assert_eq!((code.len(), Symbol::of(&code).unwrap().width), (176, 45));
     assert_eq!(
         (pass.not_before, pass.not_after),
-        (Timestamp(STARTS.0 - 21_600_000_000), Timestamp(STARTS.0 + 43_200_000_000))
+        (Timestamp(STARTS.0 - 3_600_000_000), Timestamp(STARTS.0 + 43_200_000_000))
     );
     let standing = TicketRecord { seat: None, area: Some(AreaIndex(3)), ..ticket() };
     assert_eq!(Pass::of(&standing, Doors { open: STARTS, close: STARTS }).place, 1 << 31 | 3);

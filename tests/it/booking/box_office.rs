@@ -349,3 +349,14 @@ async fn the_till_keeps_the_name_of_a_seller() {
     })
     .await;
 }
+
+#[tokio::test]
+async fn staff_learn_which_buyers_an_e_mail_cannot_reach() {
+    let staff = coordinator();
+    let event = evening(&staff).await;
+    let passer_by = sell(&staff, &event, &[0], json!({"in_person": "cash"})).await;
+    sell(&staff, &event, &[1], json!({"in_person": "cash", "email": "reached@example.com"})).await;
+    let found = staff.get(&format!("/event/{event}/recipients")).await.expect(200);
+    let expected = json!([{"order": passer_by["id"], "receipt": passer_by["receipt"], "name": ""}]);
+    assert_eq!([&found["count"], &found["unreachable"]], [&json!(1), &expected]);
+}

@@ -13,6 +13,7 @@ pub fn club(more: Value) -> Value {
     let mut body = json!({
         "name": "Club Night",
         "starts_local": "2031-05-01T21:00",
+        "allow_overlap": true,
         "currency": "EUR",
         "prices": 2500,
         "venue": {"name": "The Cellar", "city": "Berlin", "time_zone": "Europe/Berlin"},
@@ -145,6 +146,9 @@ async fn imported_events_are_drafts_with_their_own_capacities_and_conflicts_are_
             && done["data"][1]["errors"][0]["code"] == "differs",
         "{done}"
     );
+    rows[0]["key"] = json!("barn anyway");
+    let insisted = id(&import("?publish=true&allow_overlap=true", &rows).await["data"][0]);
+    assert_eq!(staff.delete(&format!("/event/{insisted}")).await.status, 409, "it is published");
     rows[0]["key"] = json!("barn abroad");
     rows[0]["venue"]["time_zone"] = json!("America/New_York");
     assert_eq!(import("", &rows).await["venues"], json!({"created": 1, "reused": 1}));
@@ -324,9 +328,9 @@ async fn a_festival_admits_until_it_ends_and_its_doors_can_be_corrected() {
         ["2031-05-04T20:00:00Z", "daily"]
     );
     let _ =
-        change(&staff, &id(&created), json!({"entry": {"doors_before_s": 3600}})).await.expect(200);
+        change(&staff, &id(&created), json!({"entry": {"doors_before_s": 7200}})).await.expect(200);
     let entry = &staff.get(&format!("/event/{}/gate", id(&created))).await.expect(200)["entry"];
-    assert_eq!([&entry["doors_open_at"], &entry["reentry"]], ["2031-05-01T18:00:00Z", "daily"]);
+    assert_eq!([&entry["doors_open_at"], &entry["reentry"]], ["2031-05-01T17:00:00Z", "daily"]);
 }
 
 #[tokio::test]
@@ -335,7 +339,7 @@ async fn types_only_reduce_the_current_price_and_a_copy_keeps_all_corrections() 
     let vip = |amount: u64| json!({"ticket_types": [{"name": "VIP", "amount": amount}]});
     for (wrong, code) in [
         (vip(4000), "no_reduction"),
-        (json!({"refunds": {"until_hours_before": 2}}), "after_doors"),
+        (json!({"refunds": {"until": "2031-05-01T18:30:00Z"}}), "after_doors"),
     ] {
         assert_eq!(staff.post("/event", &club(wrong)).await.expect(422)["errors"][0]["code"], code);
     }
@@ -368,7 +372,7 @@ async fn types_only_reduce_the_current_price_and_a_copy_keeps_all_corrections() 
         .await
         .expect(200);
     let copy = staff
-        .post("/event", &json!({"copy_of": event, "starts_local": "2031-05-02T21:00"}))
+        .post("/event", &json!({"copy_of": event, "starts_local": "2031-06-02T21:00"}))
         .await
         .expect(201);
     assert_eq!(

@@ -69,7 +69,7 @@ impl Script<'_, '_> {
             json!({"description": "With an interval."}),
         )
         .await;
-        self.call(&staff, "publishEvent", &path, Value::Null).await;
+        self.call(&staff, "publishEvent", &path, json!({"allow_overlap": true})).await;
         for id in ["pauseSale", "resumeSale"] {
             self.call(&staff, id, &path, Value::Null).await;
         }
@@ -126,7 +126,7 @@ impl Script<'_, '_> {
             &staff,
             "postponeEvent",
             &path,
-            json!({"starts_at": "2031-09-01T19:30:00+02:00"}),
+            json!({"starts_at": "2031-09-01T19:30:00+02:00", "allow_overlap": true}),
         )
         .await;
         let map = self.call(&visitor, "getSeats", &path, Value::Null).await;

@@ -249,6 +249,7 @@ impl Container {
         let event = serde_json::json!({
             "name": name,
             "starts_local": "2031-05-01T21:00",
+            "allow_overlap": true,
             "currency": "EUR",
             "prices": 0,
             "plan": {"standing": {"capacity": 9}},

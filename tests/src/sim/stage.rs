@@ -199,7 +199,14 @@ fn plan(seats: u32) -> Plan {
 
 /// Stores an event as it is.
 pub fn input(event: Event) -> EventInput {
-    EventInput { event, venue: None, plan: None, performers: None, problems: Vec::new() }
+    EventInput {
+        event,
+        venue: None,
+        plan: None,
+        performers: None,
+        allow_overlap: true,
+        problems: Vec::new(),
+    }
 }
 
 fn event(venue: VenueId, plan: PlanHash, price: u64) -> Event {

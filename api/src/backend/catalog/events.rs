@@ -1,16 +1,20 @@
 //! Events and their sales.
 
 use boxoffice_ledger::command::{BlockAction, Event, SaleAction};
-use boxoffice_ledger::ids::{EventId, HoldId, PerformerId};
+use boxoffice_ledger::ids::{EventId, HoldId, OrderId, PerformerId};
+use boxoffice_ledger::model::orders::Receipt;
 use boxoffice_ledger::model::plan::{AreaIndex, Plan, SeatIndex};
 use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
+use schemars::JsonSchema;
+use serde::Serialize;
 
 use crate::backend::{
     BackendResult, Caller, Context, EventFilter, EventView, Page, Problem, Read, VenueInput, When,
     WriteContext, Written,
 };
+use crate::wire::Text;
 
 /// An event to store, with the objects to create for it.
 #[derive(Clone, Debug)]
@@ -24,6 +28,8 @@ pub struct EventInput {
     pub plan: Option<Plan>,
     /// Replaces the event's performers.
     pub performers: Option<Vec<PerformerRef>>,
+    /// Whether the venue may have another event at that time.
+    pub allow_overlap: bool,
     /// What is wrong with the request so far. The backend adds what it finds, and writes nothing if
     /// there is any.
     pub problems: Vec<Problem>,
@@ -55,6 +61,27 @@ pub struct ManagedEvent {
     pub failed_refunds: usize,
     /// The number of orders with an undecided dispute.
     pub open_disputes: usize,
+}
+
+/// Whom e-mails about an event reach, and whom staff must tell in another way.
+#[derive(Clone, Debug, Default, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct Recipients {
+    /// The e-mail addresses of people with a valid ticket; 0 if the event is a draft, cancelled or
+    /// over.
+    pub count: u64,
+    /// The orders with a valid ticket whose buyer left no address at the box office. Reservations
+    /// have no address either: GET /event/{id}/reservation lists them.
+    pub unreachable: Vec<UnreachableBuyer>,
+}
+
+/// A buyer without an e-mail address.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub struct UnreachableBuyer {
+    pub order: Text<OrderId>,
+    pub receipt: Text<Receipt>,
+    /// Empty if it is unknown.
+    pub name: String,
 }
 
 #[async_trait]
@@ -115,6 +142,7 @@ pub trait Events: Send + Sync + 'static {
         write: WriteContext,
         event: EventId,
         open: Option<bool>,
+        allow_overlap: bool,
     ) -> BackendResult<Written<EventView>>;
     /// Moves a published event to another start, or to one that is not known yet. Tickets stay
     /// valid. A `reason` becomes its announcement.
@@ -124,6 +152,7 @@ pub trait Events: Send + Sync + 'static {
         event: EventId,
         starts_at: Option<Timestamp>,
         reason: Option<String>,
+        allow_overlap: bool,
     ) -> BackendResult<Written<EventView>>;
     /// Opens, pauses, resumes, closes or cancels the sale of an event. Cancelling also removes the
     /// event from lists.
@@ -140,14 +169,13 @@ pub trait Events: Send + Sync + 'static {
         event: EventId,
         reason: String,
     ) -> BackendResult<Written<SaleState>>;
-    /// The number of e-mails that a new announcement would cause. Fails if any user group does not
-    /// respond.
+    /// Whom a new announcement would reach. Fails if any user group does not respond.
     async fn count_recipients(
         &self,
         cx: Context,
         caller: Caller,
         event: EventId,
-    ) -> BackendResult<Read<u64>>;
+    ) -> BackendResult<Read<Recipients>>;
     /// Blocks, unblocks or kills seats. Returns the revoked holds.
     async fn block_seats(
         &self,

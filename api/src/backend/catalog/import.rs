@@ -55,6 +55,15 @@ pub struct ImportItem {
     pub per_user_limit: u32,
 }
 
+/// Which events an import publishes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ImportMode {
+    Drafts,
+    /// Those that overlap no other event at their venue.
+    Publish,
+    PublishAll,
+}
+
 /// The result for one event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ImportOutcome {
@@ -94,6 +103,6 @@ pub trait Imports: Send + Sync + 'static {
         cx: Context,
         caller: Caller,
         items: Vec<ImportItem>,
-        publish: bool,
+        mode: ImportMode,
     ) -> BackendResult<Written<ImportReport>>;
 }

@@ -40,6 +40,7 @@ pub enum Code {
     TicketRefused,
     ErasureRefused,
     FieldFrozen,
+    VenueOccupied,
     EmailTaken,
     HoldExpired,
     HoldEnded,
@@ -204,6 +205,9 @@ static TABLE: &[Entry] = &[
     entry(Code::FieldFrozen, "field_frozen", 409, "Field can no longer be changed", false,
         "pointer names the field. An event's plan, terms and venue are fixed once its seats \
          can be sold."),
+    entry(Code::VenueOccupied, "venue_occupied", 409, "Venue has another event at that time", false,
+        "event, name and starts_at describe the other event. One without an end counts as three \
+         hours long. Change the times, or send allow_overlap to sell the seats for both."),
     entry(Code::EmailTaken, "email_taken", 409, "E-mail address already registered", false,
         "Log in with POST /session instead."),
     entry(Code::HoldExpired, "hold_expired", 410, "Hold expired", false,

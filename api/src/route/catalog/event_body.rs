@@ -6,7 +6,7 @@ mod terms;
 
 use std::collections::BTreeMap;
 
-use boxoffice_import::Problems;
+use boxoffice_import::{Problems, zones};
 use boxoffice_ledger::command::{Event, EventStatus, Organiser, Palette, Venue};
 use boxoffice_ledger::ids::{EventId, MediaHash, PerformerId};
 use boxoffice_ledger::limits::{
@@ -74,13 +74,14 @@ pub struct EventBody {
     /// Ids or names. A name is created unless you or the operators have a performer with it.
     #[schemars(length(max = PERFORMERS_MAX))]
     performers: Option<Vec<String>>,
-    /// A new start also moves the end of the event, of its sale and of transfers, by the same time.
+    /// A new start also moves the end of the event, of its sale and of transfers. They keep
+    /// their distance from it on the venue's clock.
     #[schemars(extend("format" = "date-time"))]
     starts_at: Option<String>,
     /// Instead of `starts_at`: the time at the venue, such as `2031-05-01T19:30`.
     starts_local: Option<String>,
-    /// When the event ends. By default, the doors stay open until then, and tickets of an event
-    /// that is longer than a day admit daily.
+    /// When the event ends. By default, the doors and the box office close then, and tickets of an
+    /// event that is longer than a day admit daily.
     #[serde(default, deserialize_with = "nullable")]
     #[schemars(transform = clearable, extend("format" = "date-time"))]
     ends_at: Option<Option<String>>,
@@ -126,6 +127,8 @@ pub struct EventBody {
     refunds: Option<RefundPolicyBody>,
     /// Whether a new event is a draft. POST /event/{id}/publish publishes it.
     pub draft: Option<bool>,
+    /// Accepts that the venue has another event at that time.
+    allow_overlap: Option<bool>,
     #[schemars(with = "Option<Vec<Text<MediaHash>>>", length(max = IMAGES_MAX))]
     images: Option<Vec<String>>,
     #[serde(default, deserialize_with = "nullable")]
@@ -186,7 +189,7 @@ impl EventBody {
             event.terms.blocked.clear();
         }
         self.apply_display(&mut check, &mut event);
-        self.apply_times(&mut check, &mut event, place.zone.as_ref(), app.now());
+        self.apply_times(&mut check, &mut event, venue, place.zone.as_ref(), app.now());
         self.apply_prices(&mut check, &mut event, place.plan());
         terms::apply(&self, &mut check, &mut event, app.config.hold_ttl_min_s);
         self.check_sale_times(&mut check, &event, app.now());
@@ -206,6 +209,7 @@ impl EventBody {
                 venue: place.new_venue,
                 plan: place.new_plan,
                 performers,
+                allow_overlap: self.allow_overlap == Some(true),
                 problems: check.into_problems(),
             },
             place.warnings,
@@ -285,6 +289,7 @@ impl EventBody {
         &self,
         check: &mut Check,
         event: &mut Event,
+        old_venue: Option<&Venue>,
         zone: Option<&TimeZone>,
         now: Timestamp,
     ) {
@@ -304,13 +309,17 @@ impl EventBody {
             ),
             (None, None) => ("", None),
         };
-        if let Some(start) = start.filter(|start| {
-            !check.has_problem(pointer) && (*start != event.starts_at || event.version == 0)
-        }) {
-            if start <= now {
-                check.add_problem(pointer, "in_the_past", "must be in the future");
+        if let Some(start) = start.filter(|_| !check.has_problem(pointer)) {
+            let zone = zone.and_then(TimeZone::iana_name).unwrap_or("UTC");
+            if start == event.starts_at && event.version != 0 {
+                event.planned_local = Some(zones::clock_time(start, zone));
+            } else {
+                if start <= now {
+                    check.add_problem(pointer, "in_the_past", "must be in the future");
+                }
+                let old_zone = old_venue.map_or(zone, |venue| &venue.time_zone);
+                zones::move_start(event, start, old_zone, zone);
             }
-            event.move_start(start);
         }
         if let Some(text) = &self.ends_at {
             let duration = text

@@ -15,13 +15,16 @@ use serde_json::json;
 use super::event_body::EventBody;
 use super::events::{EventFile, EventOut};
 use super::venues::WarningOut;
-use crate::backend::{Caller, Context, EventView, Freshness, SavedEvent, WriteContext, Written};
+use crate::backend::{
+    Caller, Context, EventView, Freshness, Recipients, SavedEvent, WriteContext, Written,
+};
 use crate::endpoint::extract::{IfMatch, Json, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::http::check::Check;
 use crate::http::error::Code::{
-    FieldFrozen, InvalidSaleTransition, NotFound, PreconditionRequired, VersionMismatch, WrongState,
+    FieldFrozen, InvalidSaleTransition, NotFound, PreconditionRequired, VenueOccupied,
+    VersionMismatch, WrongState,
 };
 use crate::http::error::HttpProblem;
 use crate::http::json::Expand;
@@ -58,7 +61,7 @@ pub fn routes(routes: &mut Routes) {
         .written()
         .location()
         .etag()
-        .problems(&[NotFound, WrongState]);
+        .problems(&[NotFound, VenueOccupied, WrongState]);
     routes
         .patch("/event/{id}", COORDINATOR, EVENTS, change)
         .body_max(EVENT_BYTES_MAX)
@@ -76,7 +79,7 @@ pub fn routes(routes: &mut Routes) {
         .response(202, "The event is changed, and its sale will have the new terms soon.")
         .written()
         .etag()
-        .problems(&[VersionMismatch, PreconditionRequired, FieldFrozen, WrongState]);
+        .problems(&[VersionMismatch, PreconditionRequired, FieldFrozen, VenueOccupied, WrongState]);
     routes
         .delete("/event/{id}", COORDINATOR, EVENTS, delete)
         .summary("deleteDraft", "Delete a draft")
@@ -87,7 +90,7 @@ pub fn routes(routes: &mut Routes) {
     routes
         .get("/event/{id}/recipients", COORDINATOR, EVENTS, recipients)
         .summary("countRecipients", "Count the recipients of an announcement")
-        .response(200, "How many e-mails a new `announcement` would cause now.")
+        .response(200, "How many e-mails a new `announcement` would cause, and whom they miss.")
         .read();
     transitions(routes);
 }
@@ -107,7 +110,7 @@ fn transitions(routes: &mut Routes) {
         .response(200, "The event, with the state `postponed`.")
         .written()
         .etag()
-        .problems(&[VersionMismatch, FieldFrozen, WrongState]);
+        .problems(&[VersionMismatch, FieldFrozen, VenueOccupied, WrongState]);
     routes
         .post("/event/{id}/publish", COORDINATOR, EVENTS, publish)
         .summary("publishEvent", "Publish a draft")
@@ -115,7 +118,13 @@ fn transitions(routes: &mut Routes) {
         .response(200, "The event.")
         .written()
         .etag()
-        .problems(&[VersionMismatch, FieldFrozen, WrongState, InvalidSaleTransition]);
+        .problems(&[
+            VersionMismatch,
+            FieldFrozen,
+            VenueOccupied,
+            WrongState,
+            InvalidSaleTransition,
+        ]);
 }
 
 async fn create(
@@ -193,9 +202,9 @@ async fn recipients(
     cx: Context,
     caller: Caller,
     Path(event): Path<EventId>,
-) -> JsonResult<RecipientsOut> {
+) -> JsonResult<RecipientsOut<'static>> {
     let found = app.backend.count_recipients(cx, caller, event).await?;
-    Ok(JsonResponse::read(&found, RecipientsOut { object: "recipients", count: found.value }))
+    Ok(JsonResponse::read(&found, RecipientsOut { object: "recipients", recipients: &found.value }))
 }
 
 async fn postpone(
@@ -208,7 +217,8 @@ async fn postpone(
     let starts_at = body.starts_at.map(|text| check.future("/starts_at", &text, app.now()));
     let reason = body.reason.map(|text| check.lines("/reason", &text, ANNOUNCEMENT_CHARS_MAX));
     check.done()?;
-    let done = app.backend.postpone_event(write, event, starts_at, reason).await?;
+    let allow_overlap = body.allow_overlap == Some(true);
+    let done = app.backend.postpone_event(write, event, starts_at, reason, allow_overlap).await?;
     Ok(written(&done, &done.value))
 }
 
@@ -218,7 +228,8 @@ async fn publish(
     Path(event): Path<EventId>,
     Json(body): Json<PublishBody>,
 ) -> JsonResult<EventOut<'static>> {
-    let done = app.backend.publish_event(write, event, body.open_sale).await?;
+    let allow_overlap = body.allow_overlap == Some(true);
+    let done = app.backend.publish_event(write, event, body.open_sale, allow_overlap).await?;
     Ok(written(&done, &done.value))
 }
 
@@ -255,12 +266,11 @@ struct SavedEventOut<'a> {
 
 /// The recipients of an announcement.
 #[derive(Serialize, JsonSchema)]
-struct RecipientsOut {
+struct RecipientsOut<'a> {
     #[schemars(extend("const" = "recipients"))]
     object: &'static str,
-    /// The e-mail addresses of people with a valid ticket; 0 if the event is a draft, cancelled or
-    /// over.
-    count: u64,
+    #[serde(flatten)]
+    recipients: &'a Recipients,
 }
 
 /// Body of `POST /event/{id}/publish`.
@@ -269,6 +279,8 @@ struct RecipientsOut {
 struct PublishBody {
     /// Whether the sale opens too; by default, as set when the event was created.
     open_sale: Option<bool>,
+    /// Accepts that the venue has another event at that time.
+    allow_overlap: Option<bool>,
 }
 
 /// Body of `POST /event/{id}/postpone`.
@@ -282,4 +294,6 @@ struct PostponeBody {
     /// stays as it is.
     #[schemars(length(max = ANNOUNCEMENT_CHARS_MAX))]
     reason: Option<String>,
+    /// Accepts that the venue has another event at that time.
+    allow_overlap: Option<bool>,
 }

@@ -168,6 +168,10 @@ pub struct EventOut<'a> {
     /// The start in the local time of the event's city, with the offset from UTC.
     #[schemars(with = "Rfc3339")]
     starts_local: LocalTime,
+    /// The local start that the organiser chose, such as `2031-05-01T19:30`. Present only if newer
+    /// rules of the time zone give another one. Setting the start again removes it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    planned_local: Option<&'a str>,
     /// When the event ends, if that is known.
     #[serde(skip_serializing_if = "Option::is_none")]
     ends_at: Option<Rfc3339>,
@@ -330,6 +334,7 @@ impl<'a> EventOut<'a> {
             starts_at: Rfc3339(event.starts_at),
             time_zone: &view.venue.time_zone,
             starts_local: LocalTime::new(event.starts_at, &view.venue.time_zone),
+            planned_local: crate::zones::shifted_from(event, &view.venue.time_zone),
             ends_at: event.ends_at().map(Rfc3339),
             previous_start: event.previous_start.map(Rfc3339),
             date_unknown: event.is_undated,

@@ -17,7 +17,8 @@ use serde_json::json;
 
 use super::event_body::{PER_USER, PER_USER_MAX};
 use crate::backend::{
-    Caller, Context, ImportItem, ImportOutcome, ImportPerformer, ImportPlace, ImportTally, Problem,
+    Caller, Context, ImportItem, ImportMode, ImportOutcome, ImportPerformer, ImportPlace,
+    ImportTally, Problem,
 };
 use crate::endpoint::extract::{Json, Query, RawBody};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
@@ -84,7 +85,11 @@ async fn import(
     RawBody(bytes): RawBody,
     json: HttpResult<Json<ImportBody>>,
 ) -> JsonResult<ImportOut<'static>> {
-    let publish = query.publish == Some(true);
+    let mode = match (query.publish, query.allow_overlap) {
+        (Some(true), Some(true)) => ImportMode::PublishAll,
+        (Some(true), _) => ImportMode::Publish,
+        _ => ImportMode::Drafts,
+    };
     let options = query.options()?;
     file::check_charset(&headers)?;
     let is_csv = headers
@@ -113,7 +118,7 @@ async fn import(
         }
     }
 
-    let mut done = app.backend.import_events(cx, caller, items, publish).await?;
+    let mut done = app.backend.import_events(cx, caller, items, mode).await?;
     // Ascending positions, so that each insertion restores the order of the request.
     for (number, problems) in wrong {
         done.value.outcomes.insert(number, ImportOutcome::Refused(problems));

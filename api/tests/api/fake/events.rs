@@ -106,6 +106,7 @@ impl Events for Fake {
         _: WriteContext,
         event: EventId,
         _: Option<bool>,
+        _: bool,
     ) -> BackendResult<Written<EventView>> {
         self.enter("publish_event")?;
         self.known(event)?;
@@ -118,13 +119,14 @@ impl Events for Fake {
         event: EventId,
         starts_at: Option<Timestamp>,
         _: Option<String>,
+        _: bool,
     ) -> BackendResult<Written<EventView>> {
         self.enter("postpone_event")?;
         self.known(event)?;
         let mut view = self.view(None);
         let changed = Arc::make_mut(&mut view.event);
         match starts_at {
-            Some(start) => changed.move_start(start),
+            Some(start) => changed.move_start(start, |_| None),
             None => changed.is_undated = true,
         }
         self.written(view)
@@ -144,7 +146,7 @@ impl Events for Fake {
         _: Context,
         _: Caller,
         _: EventId,
-    ) -> BackendResult<Read<u64>> {
+    ) -> BackendResult<Read<Recipients>> {
         self.stub()
     }
 

@@ -11,7 +11,7 @@ impl Imports for Fake {
         _: Context,
         _: Caller,
         items: Vec<ImportItem>,
-        _: bool,
+        _: ImportMode,
     ) -> BackendResult<Written<ImportReport>> {
         let keys: Vec<&str> = items.iter().map(|item| item.key.as_str()).collect();
         self.enter(&format!("import {}", keys.join(" ")))?;

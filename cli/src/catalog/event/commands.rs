@@ -127,6 +127,9 @@ pub struct CreateArgs {
     /// Do not publish the event yet.
     #[arg(long)]
     draft: bool,
+    /// Publish it even if the venue has another event at that time.
+    #[arg(long)]
+    allow_overlap: bool,
 }
 
 /// Arguments of `event seats`.
@@ -213,6 +216,7 @@ pub(super) async fn create(args: CreateArgs) -> anyhow::Result<ExitCode> {
         ("performers", (!args.performer.is_empty()).then(|| json!(args.performer))),
         ("per_user_limit", args.per_user.map(Value::from)),
         ("draft", args.draft.then_some(json!(true))),
+        ("allow_overlap", args.allow_overlap.then_some(json!(true))),
     ];
     let members = body.as_object_mut().context("the event must be a JSON object")?;
     members.extend(fields.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?))));

@@ -281,7 +281,7 @@ async fn sell_out(
             .await?
             .body["version"]
             .as_u64();
-        let moved = json!({"starts_at": setup::time_in(seconds)});
+        let moved = json!({"starts_at": setup::time_in(seconds), "allow_overlap": true});
         let moved = Write {
             method: Method::PATCH,
             token: staff.to_owned(),

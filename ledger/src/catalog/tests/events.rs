@@ -21,9 +21,9 @@ fn published() -> Event {
 #[test]
 fn doors_stay_open_until_the_event_ends_unless_the_terms_close_them() {
     let mut event = published();
-    assert_eq!(event.doors(), Doors { open: hour(94), close: hour(112) });
+    assert_eq!(event.doors(), Doors { open: hour(99), close: hour(112) });
     event.set_duration(Some(hours(2)));
-    assert_eq!((event.doors().close, event.terms.entry.reentry), (hour(112), Reentry::None));
+    assert_eq!((event.doors().close, event.terms.entry.reentry), (hour(102), Reentry::None));
     event.set_duration(Some(hours(72)));
     assert_eq!((event.doors().close, event.terms.entry.reentry), (hour(172), Reentry::Daily));
     event.terms.entry.doors_after = Some(hours(1));
@@ -46,7 +46,7 @@ fn a_relative_deadline_follows_the_start_in_both_directions_and_a_fixed_one_only
     let fixed = RefundPolicy { until: Some(hour(70)), ..relative };
     let mut event = published();
     for (start, deadlines) in [(100, (76, 70)), (2260, (2236, 70)), (90, (66, 60))] {
-        event.move_start(hour(start));
+        event.move_start(hour(start), |_| None);
         assert_eq!(
             (event.refunds_until(&relative), event.refunds_until(&fixed)),
             (Some(hour(deadlines.0)), Some(hour(deadlines.1)))
@@ -62,7 +62,7 @@ fn the_ends_of_the_sale_and_of_transfers_move_with_the_start() {
         let mut event = Event { status, sales_end: Some(hour(101)), ..published() };
         event.terms.entry.transfer_until = Some(hour(98));
         event.terms.refunds.until = Some(hour(70));
-        event.move_start(hour(150));
+        event.move_start(hour(150), |_| None);
         assert_eq!(
             (event.sales_end(), event.terms.entry.transfer_until),
             (hour(151), Some(hour(148)))
@@ -90,7 +90,7 @@ fn no_deadline_passes_while_an_event_has_no_date() {
     ];
     assert!(times.iter().all(|time| *time > hour(1000 * 365 * 24)), "{times:?}");
     assert_eq!(Event { status: EventStatus::Cancelled, ..event.clone() }.over_at(), hour(100));
-    event.move_start(hour(200));
+    event.move_start(hour(200), |_| None);
     assert_eq!(
         (event.is_undated, event.sales_end(), event.refunds_until(&policy)),
         (false, hour(199), Some(hour(176)))
@@ -99,7 +99,7 @@ fn no_deadline_passes_while_an_event_has_no_date() {
 
 #[test]
 fn scans_count_after_a_delay_but_not_after_a_postponement() {
-    for (start, is_postponed, opened) in [(90, false, 84), (106, false, 94), (107, true, 101)] {
+    for (start, is_postponed, opened) in [(90, false, 89), (106, false, 99), (107, true, 106)] {
         let event = Event { starts_at: hour(start), ..published() };
         assert_eq!(
             (event.is_postponed_from(hour(100)), event.doors_before_delay().open),
@@ -117,8 +117,12 @@ fn published_events_have_their_own_receipt_prefixes_and_keep_them() {
             Event { id: EventId(id), version, status: EventStatus::Published, ..published() };
         let request = Request { id: RequestId(id + 100 * u128::from(version)), fingerprint: 0 };
         assert!(
-            apply(&mut ledger, 9, &CatalogCommand::PutEvent { request, event })
-                .starts_with("stored")
+            apply(
+                &mut ledger,
+                9,
+                &CatalogCommand::PutEvent { request, event, allow_overlap: true }
+            )
+            .starts_with("stored")
         );
         ledger.event(EventId(id)).unwrap().terms.receipt_prefix
     });

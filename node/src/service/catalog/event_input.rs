@@ -25,7 +25,7 @@ impl Service {
         write: WriteContext,
         input: EventInput,
     ) -> BackendResult<Event> {
-        let EventInput { mut event, venue, plan, performers, problems } = input;
+        let EventInput { mut event, venue, plan, performers, problems, .. } = input;
         let WriteContext { cx, request, .. } = write;
         if let Err(refusal) = self
             .check_event(write, &event, performers.as_deref().unwrap_or_default(), problems)

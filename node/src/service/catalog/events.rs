@@ -5,8 +5,11 @@ use std::time::Instant;
 
 use boxoffice_api::backend::{
     BackendResult, Caller, Catalog, Context, EventFilter, EventInput, EventView, Events, Failure,
-    ManagedEvent, Page, Problem, Read, SavedEvent, When, WriteContext, Written,
+    ManagedEvent, Page, Problem, Read, Recipients, Records, SavedEvent, UnreachableBuyer, When,
+    WriteContext, Written,
 };
+use boxoffice_api::wire::Text;
+use boxoffice_api::zones;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -128,8 +131,9 @@ impl Events for Service {
         input: EventInput,
     ) -> BackendResult<Written<SavedEvent>> {
         check_role(write.caller, Role::Coordinator)?;
+        let allow_overlap = input.allow_overlap;
         let event = self.prepare_event(write, input).await?;
-        self.put_event(write, event).await
+        self.put_event(write, event, allow_overlap).await
     }
 
     async fn copy_of_event(
@@ -218,6 +222,7 @@ impl Events for Service {
         write: WriteContext,
         id: EventId,
         open: Option<bool>,
+        allow_overlap: bool,
     ) -> BackendResult<Written<EventView>> {
         let WriteContext { cx, caller, request } = write;
         let mut event = self.event_to_manage(cx, caller, id).await?;
@@ -240,7 +245,7 @@ impl Events for Service {
             event.terms.opens_by_hand = open.map_or(event.terms.opens_by_hand, |open| !open);
         }
         event.status = EventStatus::Published;
-        self.put_event(write, event).await.map(view_of)
+        self.put_event(write, event, allow_overlap).await.map(view_of)
     }
 
     async fn postpone_event(
@@ -249,6 +254,7 @@ impl Events for Service {
         id: EventId,
         starts_at: Option<Timestamp>,
         reason: Option<String>,
+        allow_overlap: bool,
     ) -> BackendResult<Written<EventView>> {
         let WriteContext { cx, caller, request } = write;
         let mut event = self.event_to_manage(cx, caller, id).await?;
@@ -270,7 +276,9 @@ impl Events for Service {
                 "must differ from the current start of the event",
             )),
             Some(start) => {
-                event.move_start(start);
+                let venue = self.replicas.catalog.read().venue(event.venue).cloned();
+                let zone = venue.ok_or(Failure::NotFound("venue"))?.time_zone;
+                zones::move_start(&mut event, start, &zone, &zone);
                 self.start_error(&event)
             }
             None => {
@@ -281,7 +289,7 @@ impl Events for Service {
         if let Some(refusal) = refusal {
             self.refuse_if_new(cx, CATALOG, request, refusal).await?;
         }
-        self.put_event(write, event).await.map(view_of)
+        self.put_event(write, event, allow_overlap).await.map(view_of)
     }
 
     /// The reason is stored first, because the e-mails start as soon as the sale is cancelled.
@@ -297,6 +305,7 @@ impl Events for Service {
             self.put_event(
                 WriteContext { request, ..write },
                 Event { cancel_reason: reason, ..event },
+                false,
             )
             .await?;
         }
@@ -308,15 +317,16 @@ impl Events for Service {
         cx: Context,
         caller: Caller,
         id: EventId,
-    ) -> BackendResult<Read<u64>> {
+    ) -> BackendResult<Read<Recipients>> {
         let cx = linearizable(cx);
-        let mut value = 0;
+        let mut value = Recipients::default();
         let (revision, age_ms) = self.fresh(cx, CATALOG).await?;
         if self.event_to_manage(cx, caller, id).await?.may_mail_announcement(self.clock()) {
             self.ask_event(cx, id).await_deliveries().await?;
             for group in self.counts.user_groups() {
-                value += self.ask(cx, group).count_recipients(id).await?.value;
+                value.count += self.ask(cx, group).count_recipients(id).await?.value;
             }
+            value.unreachable = self.unreachable_buyers(cx, id).await?;
         }
         Ok(Read { value, revision, age_ms })
     }
@@ -365,7 +375,7 @@ impl Events for Service {
                 id: RequestId(request.id.0 ^ u128::MAX),
                 fingerprint: request.fingerprint,
             };
-            self.put_event(WriteContext { cx, caller, request }, event).await?;
+            self.put_event(WriteContext { cx, caller, request }, event, false).await?;
         }
         Ok(applied.written(state))
     }
@@ -413,6 +423,30 @@ impl Service {
             performers,
             media_base: self.media.library().base(),
         })
+    }
+
+    /// The buyers with a valid ticket and without an address. Only the box office sells to those.
+    async fn unreachable_buyers(
+        &self,
+        cx: Context,
+        id: EventId,
+    ) -> BackendResult<Vec<UnreachableBuyer>> {
+        let sale = self.frozen_sale(cx, id).await?.value;
+        let sold_in_person = move || -> Vec<_> {
+            sale.orders()
+                .filter(|order| order.in_person.is_some() && order.has_valid_ticket())
+                .map(|order| (order.user, order.id, order.receipt))
+                .collect()
+        };
+        let orders = self.scan_sale(cx, sold_in_person).await?;
+        let people = self.people(cx, orders.iter().map(|(user, ..)| *user).collect()).await?;
+        let buyers = orders.into_iter().filter_map(|(user, order, receipt)| {
+            let person = people.get(&user).cloned().unwrap_or_default();
+            let buyer =
+                UnreachableBuyer { order: Text(order), receipt: Text(receipt), name: person.name };
+            person.email.is_empty().then_some(buyer)
+        });
+        Ok(buyers.collect())
     }
 
     /// Waits until the event's group has the sale with its newest terms. False when the deadline
@@ -513,6 +547,7 @@ impl Service {
         &self,
         write: WriteContext,
         event: Event,
+        allow_overlap: bool,
     ) -> BackendResult<Written<SavedEvent>> {
         let WriteContext { cx, caller, request } = write;
         if let Err(refusal) = self.recall_if_running(cx, &event).await {
@@ -530,7 +565,7 @@ impl Service {
         let command = CatalogCommand::Audited(audited(
             cx,
             caller,
-            CatalogCommand::PutEvent { request, event },
+            CatalogCommand::PutEvent { request, event, allow_overlap },
         ));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         let id = EventId(self.wait_for_stored(cx, &applied).await?);

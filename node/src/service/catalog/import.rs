@@ -9,9 +9,10 @@ pub(super) mod names;
 use std::collections::{BTreeMap, BTreeSet};
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, Freshness, ImportItem, ImportOutcome, ImportPerformer,
-    ImportPlace, ImportReport, ImportTally, Imports, Problem, Revision, Written,
+    BackendResult, Caller, Context, Freshness, ImportItem, ImportMode, ImportOutcome,
+    ImportPerformer, ImportPlace, ImportReport, ImportTally, Imports, Problem, Revision, Written,
 };
+use boxoffice_api::zones;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{
@@ -55,7 +56,7 @@ impl Imports for Service {
         cx: Context,
         caller: Caller,
         items: Vec<ImportItem>,
-        publish: bool,
+        mode: ImportMode,
     ) -> BackendResult<Written<ImportReport>> {
         check_role(caller, Role::Coordinator)?;
         // This node must know what other nodes have imported, or it would create it again.
@@ -66,7 +67,7 @@ impl Imports for Service {
         let performers = import.performers(&items, &mut report.performers).await?;
         let events =
             items.into_iter().map(|item| import.event(item, &places, &performers)).collect();
-        report.outcomes = import.store_events(events, publish, &mut report.warnings).await?;
+        report.outcomes = import.store_events(events, mode, &mut report.warnings).await?;
         Ok(Written { value: report, revision: import.revision, replayed: false })
     }
 }
@@ -234,17 +235,18 @@ impl Import<'_> {
         let mut event =
             Event { name, description, category, performers, status: EventStatus::Draft, ..blank };
         event.set_duration(duration);
+        event.planned_local = Some(zones::clock_time(event.starts_at, &venue.time_zone));
         match catalog.event(event.id) {
             Some(old) => conflicts::check_same(old, &event).map(|()| old.clone()),
             None => Ok(event),
         }
     }
 
-    /// Stores the new events. With `publish`, it publishes all drafts that overlap no other event.
+    /// Stores the new events, and publishes the drafts that `mode` selects.
     async fn store_events(
         &mut self,
         events: Vec<Result<Event, Problem>>,
-        publish: bool,
+        mode: ImportMode,
         warnings: &mut Vec<String>,
     ) -> BackendResult<Vec<ImportOutcome>> {
         let ids: Vec<EventId> = events.iter().flatten().map(|event| event.id).collect();
@@ -255,10 +257,12 @@ impl Import<'_> {
             .cloned()
             .collect();
         let overlaps = conflicts::overlaps(&self.service.replicas.catalog.read(), &drafts, &ids);
+        let allow_overlap = mode == ImportMode::PublishAll;
         let mut written = Vec::new();
         let mut commands = Vec::new();
         for (mut event, overlap) in drafts.into_iter().zip(overlaps) {
-            if publish && overlap.is_none() {
+            let overlap = overlap.filter(|_| !allow_overlap);
+            if mode != ImportMode::Drafts && overlap.is_none() {
                 event.status = EventStatus::Published;
             }
             warnings.extend(overlap);
@@ -269,6 +273,7 @@ impl Import<'_> {
                 commands.push(CatalogCommand::PutEvent {
                     request: request(crate::new_id::entropy()),
                     event,
+                    allow_overlap,
                 });
             }
         }
@@ -276,6 +281,10 @@ impl Import<'_> {
         let puts: BTreeMap<EventId, Put> =
             written.into_iter().zip(self.put_all(commands).await?).collect();
         let outcome = |event: Event| match puts.get(&event.id) {
+            Some(Put::Refused(Rejection::VenueOccupied { name, .. })) => {
+                let detail = format!("{name:?} was just published for that time: check both");
+                Err(problem("/starts_at", "venue_occupied", detail))
+            }
             Some(Put::Refused(rejection)) => Err(problem("", "refused", format!("{rejection:?}"))),
             Some(Put::Created) if event.version == 0 => Ok(ImportOutcome::Created(event.id)),
             _ => Ok(ImportOutcome::Existing(event.id)),

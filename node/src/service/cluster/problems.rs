@@ -38,6 +38,7 @@ impl Service {
         problems.extend(self.failing_backups());
         problems.extend(self.payment_problems());
         problems.extend(self.machine_problems());
+        problems.extend(self.shifted_starts());
         let mut past = self.cluster.past_failures.lock();
         past.retain(|_, (_, at)| now.since(*at).max(at.since(now)) < PAST_FOR);
         problems.extend(past.values().map(|(problem, _)| problem.clone()));

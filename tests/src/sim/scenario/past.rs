@@ -296,6 +296,6 @@ async fn move_start(
     let caller = stage::coordinator();
     let request = fresh_request(&rng);
     let mut event = Arc::unwrap_or_clone(backend.event(cx, Some(caller), event).await?.value.event);
-    event.move_start(starts_at);
+    event.move_start(starts_at, |_| None);
     backend.save_event(WriteContext { cx, caller, request }, stage::input(event)).await.map(drop)
 }

@@ -131,8 +131,7 @@ pub async fn resolve(
 
 /// Asks for the start if clocks at the new venue show another time.
 fn check_same_local_start(check: &mut Check, event: &Event, old_zone: &str, new_zone: &str) {
-    let [old, new] = [old_zone, new_zone]
-        .map(|zone| zones::local(event.starts_at, zone).strftime("%Y-%m-%dT%H:%M").to_string());
+    let [old, new] = [old_zone, new_zone].map(|zone| zones::clock_time(event.starts_at, zone));
     if old != new && !event.is_undated {
         let detail = format!(
             "the new venue is in {new_zone}: send {old} to keep the local time, or {new} to \

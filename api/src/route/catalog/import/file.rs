@@ -21,6 +21,8 @@ pub struct FileQuery {
     /// Puts the events on sale, also the drafts of an earlier import. An event that overlaps
     /// another at its venue stays a draft.
     pub publish: Option<bool>,
+    /// With `publish`: also publishes the events that overlap another.
+    pub allow_overlap: Option<bool>,
     /// For a file without prices: the price of every place, in minor units.
     price: Option<Number<u64>>,
     /// For a file without a currency: its ISO 4217 code.

@@ -10,8 +10,6 @@ use boxoffice_ledger::command::{Event, EventStatus};
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::time::Millis;
 
-/// How long an event without an end occupies its venue.
-const USUAL_DURATION: Millis = Millis::from_mins(3 * 60);
 /// An event of the same name that starts this close, and is not in the import, is probably the
 /// entry before a correction.
 const CORRECTION_MAX: Millis = Millis::from_mins(12 * 60);
@@ -48,8 +46,8 @@ pub fn check_same(old: &Event, new: &Event) -> Result<(), Problem> {
     Err(Problem { pointer: "/key".into(), code: "differs", detail })
 }
 
-/// For each draft, a warning if its venue has another event at that time. `imported` are all events
-/// of the request.
+/// For each draft, a warning if its venue has another event at that time. The catalog refuses that
+/// only between published events. `imported` are all events of the request.
 pub fn overlaps(
     catalog: &CatalogLedger,
     drafts: &[Event],
@@ -66,20 +64,19 @@ pub fn overlaps(
     }
 
     let warning = |draft: &Event| {
-        let other = by_venue
-            .get(&draft.venue)?
-            .iter()
-            .copied()
-            .filter(|other| other.id != draft.id)
-            .find(|&other| {
-                let (first, second) =
-                    if other.starts_at < draft.starts_at { (other, draft) } else { (draft, other) };
-                let gap = second.starts_at.since(first.starts_at);
-                let is_corrected = gap <= CORRECTION_MAX
-                    && other.name == draft.name
-                    && !imported.contains(&other.id);
-                gap < first.duration.unwrap_or(USUAL_DURATION) || is_corrected
-            })?;
+        let other =
+            by_venue.get(&draft.venue)?.iter().copied().filter(|other| other.id != draft.id).find(
+                |&other| {
+                    let gap = other
+                        .starts_at
+                        .since(draft.starts_at)
+                        .max(draft.starts_at.since(other.starts_at));
+                    let is_corrected = gap <= CORRECTION_MAX
+                        && other.name == draft.name
+                        && !imported.contains(&other.id);
+                    draft.overlap(other).is_some() || is_corrected
+                },
+            )?;
         let venue = catalog.venue(draft.venue)?;
         let label = |event: &Event| {
             format!(
