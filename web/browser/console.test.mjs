@@ -236,7 +236,6 @@ scenario("a stadium comes from a seats.io file, and is duplicated", async (devic
   await press(page, "Delete draft");
   await page.locator("dialog .button").click();
   await heading(page, "Events");
-  await press(page, "1 more date");
   await eventually(
     "one draft",
     async () => (await page.locator("tr", { hasText: "Draft" }).count()) === 1,
@@ -588,3 +587,25 @@ scenario(
     }
   },
 );
+
+scenario("the console asks about an overlap, and for the end of a matinee", async (device) => {
+  const page = await open(device, "/console/new");
+  await beginEvent(page, "Metropolis", "Cinema");
+  await fill(page, "plan/capacity", "50");
+  await fill(page, "prices/0", "9");
+  const event = await publish(page);
+  await press(page, "Add dates");
+  await fill(page, "dates/0", `${DAY}T17:30`);
+  await page.check("[name=publish]");
+  await press(page, "Create 1 date");
+  await see(page, /This overlaps “Metropolis” on .*20:00/);
+  await assertAccessible(page);
+  await press(page, "Sell both anyway");
+  await page.getByRole("link", { name: "Metropolis" }).nth(1).click();
+  await page.locator(`nav a[href*="${event.id}"]`).first().waitFor();
+  await see(page, "Cinema has two dates on one day");
+  await fill(page, "ends_at", "19:45");
+  await assertAccessible(page);
+  await press(page, "Save the end");
+  await page.locator("[name=ends_at]").waitFor({ state: "detached" });
+});

@@ -203,6 +203,8 @@ async function announceAndCancel(page) {
   await press(page, "Write an announcement");
   await fill(page, { announcement: "Beginn eine Stunde nach Plan." });
   await see(page, "1 person gets an e-mail.");
+  await see(page, "1 reservation gets no e-mail.");
+  await see(page, "1 order has no address");
   await assertAccessible(page);
   await press(page, "Save and send the e-mails");
   await mailed("third@example.com", /Mitteilung des Veranstalters:\s+Beginn eine Stunde nach Plan/);

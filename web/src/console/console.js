@@ -10,6 +10,7 @@ import { Cluster } from "./cluster.js";
 import { Editor } from "./editor.js";
 import { OneEvent } from "./event.js";
 import { Events } from "./events.js";
+import { OverlapQuestion } from "./overlap.js";
 import { Head, Section } from "./parts.js";
 import { ProblemsBanner } from "./problems.js";
 import { Takings } from "./takings.js";
@@ -89,6 +90,7 @@ export default function Console({ params }) {
       </header>
       ${allowed.includes("cluster") && page !== "cluster" && html`<${ProblemsBanner} />`}
       <main id="main" tabindex="-1" key=${user?.id}>${content()}</main>
+      <${OverlapQuestion} />
     </div>
   `;
 }

@@ -8,6 +8,7 @@ import { Failure, useAction } from "../shared/ui.js";
 import { html } from "../vendor/preact.js";
 import { read, readAll, useRead, write } from "./data.js";
 import { useBinding } from "./editor/binding.js";
+import { schedule } from "./overlap.js";
 import { fieldErrors, Opens, reasonOf } from "./parts.js";
 import { useDates } from "./series/dates.js";
 import { DAY, localOf, nextWeek, shifted } from "./values.js";
@@ -49,14 +50,14 @@ async function addDates({ id, draft }, { dates, publish, isSeries }) {
     const known = copies.find((date) => startOf(date) === start);
     try {
       if (!known)
-        await write(
+        await schedule(
           "POST",
           "/event",
           { copy_of: id, series, starts_local: start, draft: !publish },
           QUIET,
         );
       else if (publish && known.state === "draft" && known.id !== id)
-        await write("POST", `/event/${known.id}/publish`, {}, QUIET);
+        await schedule("POST", `/event/${known.id}/publish`, {}, QUIET);
     } catch (error) {
       errors[`dates/${at}`] = Object.values(fieldErrors(error))[0] ?? reasonOf(error);
     }

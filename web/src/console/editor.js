@@ -25,10 +25,12 @@ import {
 import { lookOf, PlanFields, takeVenuePlan } from "./editor/plan.js";
 import { PolicyChart, PolicyFields } from "./editor/pricing.js";
 import { About, BuyersView, Fold, Terms } from "./editor/sections.js";
+import { schedule } from "./overlap.js";
 import { Action, Ask, fieldErrors, Head, Input, ownZone, reasonOf, zoneOptions } from "./parts.js";
 import { sharedChanges } from "./series/changes.js";
 import { AllDates } from "./series/dates.js";
 import { LaterDates, offerToLaterDates } from "./series/later.js";
+import { shiftText } from "./times.js";
 import { currencyIn } from "./values.js";
 
 /** @import { FullEvent, Schema } from "../types.js" */
@@ -135,7 +137,7 @@ export function Editor({ event, layout }) {
       binding.set("pricing", beginningNow(form.pricing));
     const wrong = await draft.save(true);
     if (wrong) return binding.refuse(wrong);
-    await write("POST", `/event/${draft.event?.id}/publish`, {});
+    await schedule("POST", `/event/${draft.event?.id}/publish`, {});
     draft.forget();
     navigate(`/console/e/${draft.event?.id}/overview`, { replace: true });
   };
@@ -159,6 +161,7 @@ export function Editor({ event, layout }) {
     <//>
     <div class="editor">
       <div class="stack" ref=${binding.root} onFocusOut=${onFocusOut}>
+        ${event?.planned_local && html`<p class="notice error">${shiftText(event)}</p>`}
         <div class="fields">
           ${field("name", "c-event-name", { wide: true, maxlength: 200, required: true })}
           ${field("start", "c-start", {

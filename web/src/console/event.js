@@ -21,6 +21,7 @@ import { Settings } from "./event/settings.js";
 import { Head, State } from "./parts.js";
 import { AllDates } from "./series/dates.js";
 import { LaterDates } from "./series/later.js";
+import { TimeQuestions } from "./times.js";
 
 /** @import { FullEvent, Schema } from "../types.js" */
 /** @import { Read } from "./data.js" */
@@ -85,6 +86,7 @@ export function OneEvent({ id, tab = "", item }) {
   return html`
     <${EventHead} event=${event} names=${names} current=${current} />
     ${failure}
+    ${["overview", "settings"].includes(current) && html`<${TimeQuestions} event=${event} />`}
     <${LaterDates} event=${event} />
     <${tabs[current]} event=${event} status=${status.data} item=${item} isFresh=${isFresh} />
   `;

@@ -19,9 +19,11 @@ import {
   ownZone,
   Problems,
   State,
+  stateOf,
   Table,
   zoneOptions,
 } from "./parts.js";
+import { dayOf, MissingEnd, shiftText } from "./times.js";
 import { Parser } from "./values.js";
 
 /** @import { FullEvent, Schema } from "../types.js" */
@@ -67,7 +69,7 @@ export function Events() {
         `
       : html`
           <div class="stack">
-            ${mayManage && html`<${Attention} events=${all} />`}
+            ${mayManage && html`<${Attention} events=${all} /><${MissingEnd} events=${all} />`}
             <${Choices}
               label=${t("c-nav-events")}
               options=${Object.keys(lists).map((name) => [name, t(`c-when-${name}`)])}
@@ -85,7 +87,7 @@ export function Events() {
 }
 
 /**
- * Shows the first date of each series, and the others on request.
+ * Shows the dates of the first day of each series, and the others on request.
  * @param {{events: Managed[], head: string[]}} props
  */
 function EventTable({ events, head }) {
@@ -94,7 +96,9 @@ function EventTable({ events, head }) {
   const keyOf = (/** @type {Managed} */ event) => event.series ?? `/${event.id}`;
   for (const event of events)
     groups.set(keyOf(event), [...(groups.get(keyOf(event)) ?? []), event]);
-  const rows = [...groups].flatMap(([key, [first, ...others]]) => {
+  const rows = [...groups].flatMap(([key, dates]) => {
+    const shown = dates.filter((date) => dayOf(date) === dayOf(dates[0]));
+    const others = dates.filter((date) => !shown.includes(date));
     const more = html`
       <button
         type="button"
@@ -106,7 +110,7 @@ function EventTable({ events, head }) {
       </button>
     `;
     return [
-      cellsOf(first, others.length > 0 && more),
+      ...shown.map((date) => cellsOf(date, date === shown.at(-1) && others.length > 0 && more)),
       ...(key === open ? others.map((date) => cellsOf(date)) : []),
     ];
   });
@@ -158,6 +162,7 @@ function Attention({ events }) {
     </li>
   `;
   const lines = events.flatMap((event) => [
+    ...(event.planned_local && stateOf(event) !== "over" ? [line(event, shiftText(event))] : []),
     ...(event.failed_refunds > 0
       ? [line(event, t("c-incident-refund_failed", { count: event.failed_refunds }))]
       : []),
@@ -174,6 +179,7 @@ function Attention({ events }) {
 function Import() {
   const { isBusy, error, run } = useAction();
   const [order, setOrder] = useState("");
+  const [insists, setInsists] = useState(false);
   const [result, setResult] = useState(/** @type {Schema<"Import"> | null} */ (null));
   const [file, setFile] = useState(/** @type {File | null} */ (null));
   const [sent, setSent] = useState(/** @type {Record<string, string>} */ ({}));
@@ -192,7 +198,7 @@ function Import() {
         setFile(chosen);
       }
     });
-  const take = (/** @type {File} */ chosen) => (setFile(null), send(chosen));
+  const take = (/** @type {File} */ chosen) => (setFile(null), setInsists(false), send(chosen));
   /** @type {Schema<"FieldError">[] | undefined} */
   const listed = error instanceof ApiError ? error.problem.errors : undefined;
   const lacksPrice = listed?.some(
@@ -238,11 +244,19 @@ function Import() {
       `}
     </div>
     ${file && result && result.created + result.existing > 0 && !sent.publish && html`
+      ${Boolean(result.warnings?.length) && html`
+        <${Input}
+          type="checkbox"
+          label=${t("c-import-overlaps")}
+          checked=${insists}
+          onChange=${() => setInsists(!insists)}
+        />
+      `}
       <p>
         <button
           type="button"
           class="button outline"
-          onClick=${() => send(file, { ...sent, publish: "true" })}
+          onClick=${() => send(file, { ...sent, publish: "true", allow_overlap: insists })}
         >
           ${t("c-import-publish")}
         </button>

@@ -7,6 +7,7 @@ import { announce, Failure } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
 import { useRead, write } from "../data.js";
 import { Action, Fields, Opens, Section } from "../parts.js";
+import { Unreachable } from "./unreachable.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 
@@ -86,7 +87,11 @@ function Compose({ event, close }) {
       fields=${[{ ...field, required: true }]}
       send=${send}
       submit=${t(count > 0 ? "c-save-and-mail" : "c-save-changes")}
-      after=${html`${preview}<p role="status">${t("c-recipients", { count })}</p>`}
+      after=${html`
+        ${preview}
+        <p role="status">${t("c-recipients", { count })}</p>
+        <${Unreachable} id=${event.id} />
+      `}
     />
   `;
 }

@@ -10,12 +10,14 @@ import { showRefusal, VenueFields } from "../editor.js";
 import { useBinding } from "../editor/binding.js";
 import { bodyOf, changesOf, formOf } from "../editor/form.js";
 import { About, Fold, Terms } from "../editor/sections.js";
+import { schedule } from "../overlap.js";
 import { Action, Ask, Section, sum } from "../parts.js";
 import { sharedChanges } from "../series/changes.js";
 import { offerToLaterDates } from "../series/later.js";
 import { Invalid, Parser } from "../values.js";
 import { Announce, useMessage } from "./announcement.js";
 import { Prices } from "./prices.js";
+import { Unreachable } from "./unreachable.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 /** @import { EventForm } from "../editor/form.js" */
@@ -118,7 +120,7 @@ function Details({ event, layout, hasOpened }) {
       (await read(`${path}/sale`)).sold > 0
     )
       return setAsking(true);
-    const send = (/** @type {number} */ version) => write("PATCH", path, changes, { version });
+    const send = (/** @type {number} */ version) => schedule("PATCH", path, changes, { version });
     await send(event.version).catch(async (error) => {
       if (!(error instanceof ApiError && error.code === "version_mismatch")) throw error;
       await send((await read(path)).version);
@@ -211,7 +213,7 @@ function CallOff({ event }) {
       starts_at: parse.time("starts_at", values.starts_at) ?? undefined,
       reason,
     });
-    return write("POST", `/event/${event.id}/postpone`, body).then(clear);
+    return schedule("POST", `/event/${event.id}/postpone`, body).then(clear);
   };
   const cancel = (/** @type {Record<string, string>} */ { name }) => {
     if (name.toLowerCase() !== event.name.toLowerCase())
@@ -266,7 +268,7 @@ function CallOff({ event }) {
 }
 
 /**
- * A new date does not reset the scans.
+ * What a new start means for tickets that are scanned.
  * @param {{id: string}} props
  */
 function Scanned({ id }) {
@@ -275,7 +277,7 @@ function Scanned({ id }) {
   if (!report || !isFresh) return html`<${Failure} error=${error} retry=${reload} />`;
   return (
     report.admitted > 0 &&
-    html`<p class="notice error">${t("c-stay-scanned", { count: report.admitted })}</p>`
+    html`<p class="notice">${t("c-already-scanned", { count: report.admitted })}</p>`
   );
 }
 
@@ -295,5 +297,6 @@ function Affected({ event, isCancelled }) {
         <p class="notice">${t(`c-back-${key}`, { amount: sum(takings.net, currency) })}</p>
       `)}
     <p>${t(isCancelled ? "c-cancel-text" : "c-postpone-text")}</p>
+    <${Unreachable} id=${event.id} />
   `;
 }

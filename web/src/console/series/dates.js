@@ -4,7 +4,8 @@ import { count, startText } from "../../shared/format.js";
 import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
-import { readAll, refresh, useLoad, write } from "../data.js";
+import { readAll, refresh, useLoad } from "../data.js";
+import { schedule } from "../overlap.js";
 import { Action, fieldErrors, Opens, reasonOf, State, Table } from "../parts.js";
 
 /** @import { FullEvent } from "../../types.js" */
@@ -80,7 +81,7 @@ function Dates({ event, tab = "" }) {
   const drafts = dates.filter(({ id, state }) => state === "draft" && id !== event.id);
   const publish = () =>
     forEachDate(drafts, ({ id }) =>
-      write("POST", `/event/${id}/publish`, {}, { isQuiet: true }),
+      schedule("POST", `/event/${id}/publish`, {}, { isQuiet: true }),
     ).then(setFailed);
   const rows = dates.map((date) => [
     html`

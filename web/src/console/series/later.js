@@ -9,6 +9,7 @@ import { Dialog, Failure, useAction } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
 import { read, refresh, useLoad, write } from "../data.js";
 import { formOf, levelForm } from "../editor/form.js";
+import { schedule } from "../overlap.js";
 import { stateOf } from "../parts.js";
 import { applied, isMailed } from "./changes.js";
 import { byStart, datesOf, FailedDates, forEachDate } from "./dates.js";
@@ -151,7 +152,7 @@ async function changeDate(id, { changes, reason = t("c-later-reason") }, mustRep
   const { prices, pricing, ...details } = body;
   const fields = isDraft ? body : details;
   if (Object.keys(fields).length > 0)
-    await write("PATCH", path, fields, { ...QUIET, version: event.version });
+    await schedule("PATCH", path, fields, { ...QUIET, version: event.version });
   // The pause is noted on the device, so that another attempt resumes the sale,
   // also after a reload.
   const paused = `${storageKey(id)}.paused`;

@@ -356,16 +356,24 @@ c-recipients = { $count ->
     [0] Niemand bekommt eine E-Mail.
     [one] 1 Person bekommt eine E-Mail.
    *[other] { $count } Personen bekommen eine E-Mail.
-} Wer an der Kasse keine Adresse angegeben hat, wird nicht benachrichtigt.
+}
 c-call-off = Verschieben oder absagen
 c-call-off-text = Du siehst, wer betroffen ist, bevor etwas passiert.
 c-postpone = Verschieben
 c-set-date = Neuen Termin festlegen
-c-postpone-text = Die Tickets bleiben gültig, und alle bekommen eine E-Mail.
-c-stay-scanned = { $count ->
-    [one] 1 Ticket ist schon gescannt und bleibt entwertet.
-   *[other] { $count } Tickets sind schon gescannt und bleiben entwertet.
-} Nimm die Scans unter „Bestellungen“ oder am Eingang zurück, um diese Gäste wieder einzulassen.
+c-postpone-text = Die Tickets bleiben gültig. Wer eine Adresse angegeben hat, bekommt eine E-Mail.
+c-unreachable-reservations = { $count ->
+    [one] 1 Reservierung bekommt keine E-Mail. Sag selbst Bescheid.
+   *[other] { $count } Reservierungen bekommen keine E-Mail. Sag selbst Bescheid.
+}
+c-unreachable-orders = { $count ->
+    [one] 1 Bestellung hat keine Adresse und bekommt keine E-Mail.
+   *[other] { $count } Bestellungen haben keine Adresse und bekommen keine E-Mail.
+}
+c-already-scanned = { $count ->
+    [one] 1 Ticket ist schon gescannt.
+   *[other] { $count } Tickets sind schon gescannt.
+} Gescannte Tickets gelten wieder, wenn der Beginn mehr als 6 Stunden später liegt oder offen bleibt. Sonst bleiben sie entwertet.
 c-new-start = Neuer Beginn
 c-new-start-text = In der Ortszeit ({ $zone }). Lass das Feld leer, wenn der Termin noch offen ist.
 c-cancel-event = Veranstaltung absagen

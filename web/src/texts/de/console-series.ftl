@@ -24,7 +24,7 @@ c-dates-failed = Bei diesen Terminen ist das fehlgeschlagen. Du kannst es gefahr
 c-later-dates = Spätere Termine
 c-later-offer = Auf spätere Termine anwenden
 c-later-text = Dieser Termin ist gespeichert. Soll die Änderung auch für die Termine ab { $date } gelten? Jeder behält seinen Beginn, seinen Saalplan und alles, was du für ihn anders eingestellt hast. Abgesagte Termine werden ausgelassen.
-c-later-mailed = Wer ein Ticket hat oder auf der Warteliste steht, bekommt dazu eine E-Mail. Für diese Termine verkauft: { $tickets ->
+c-later-mailed = Wer ein Ticket hat oder auf der Warteliste steht, bekommt dazu eine E-Mail. Reservierungen und Bestellungen ohne Adresse bekommen keine. Für diese Termine verkauft: { $tickets ->
     [one] 1 Ticket
    *[other] { $tickets } Tickets
 }.
@@ -63,3 +63,23 @@ c-payment-all = Alle Zahlungen
 c-takings-text = Verkäufe und Erstattungen zählen am Tag der Zahlung, nicht an dem der Vorstellung. Online ist, was über deinen Zahlungsanbieter lief, vor dessen Gebühren.
 c-takings-loading = Wird zusammengerechnet …
 c-no-takings = In diesem Monat wurde nichts verkauft oder erstattet.
+
+## Times
+
+c-overlap-title = Der Saal ist belegt
+c-overlap = Das überschneidet sich mit „{ $name }“ am { $date }.
+c-overlap-text = Beide Veranstaltungen würden dieselben Plätze verkaufen. Ohne Ende zählt eine Veranstaltung drei Stunden.
+c-overlap-no = Zurück
+c-overlap-yes = Trotzdem beide verkaufen
+c-import-overlaps = Auch Veranstaltungen veröffentlichen, die sich überschneiden
+c-end-missing = { $venue } hat zwei Termine an einem Tag
+c-end-missing-text = Wann endet der erste? Ohne Ende bleiben sein Einlass und seine Kasse während des zweiten offen. Wer ein Ticket hat, bekommt eine E-Mail mit dem Ende.
+c-end-of = Ende des Termins um { $time }
+c-end-alike = Diese Dauer für { $count ->
+    [one] 1 weiteren solchen Termin
+   *[other] { $count } weitere solche Termine
+} der Reihe übernehmen
+c-end-save = Ende speichern
+c-shifted = Die Regeln der Zeitzone haben sich geändert. Eingegeben war { $planned }, angezeigt wird jetzt { $shown }.
+c-shifted-restore = Um { $time } beginnen und E-Mails senden
+c-shifted-keep = { $time } behalten, ohne E-Mails

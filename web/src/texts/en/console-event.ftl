@@ -355,16 +355,24 @@ c-recipients = { $count ->
     [0] Nobody gets an e-mail.
     [one] 1 person gets an e-mail.
    *[other] { $count } people get an e-mail.
-} Buyers who left no address at the box office are not notified.
+}
 c-call-off = Postpone or cancel
 c-call-off-text = You see who is affected before anything happens.
 c-postpone = Postpone
 c-set-date = Set the new date
-c-postpone-text = Tickets stay valid, and their holders get an e-mail.
-c-stay-scanned = { $count ->
-    [one] 1 ticket is already scanned, and stays used.
-   *[other] { $count } tickets are already scanned, and stay used.
-} To admit these people again, undo the scans under Orders or at the gate.
+c-postpone-text = Tickets stay valid. Holders who gave an address get an e-mail.
+c-unreachable-reservations = { $count ->
+    [one] 1 reservation gets no e-mail. Tell the caller yourself.
+   *[other] { $count } reservations get no e-mail. Tell the callers yourself.
+}
+c-unreachable-orders = { $count ->
+    [one] 1 order has no address, and gets no e-mail.
+   *[other] { $count } orders have no address, and get no e-mail.
+}
+c-already-scanned = { $count ->
+    [one] 1 ticket is already scanned.
+   *[other] { $count } tickets are already scanned.
+} Scanned tickets admit again if the start moves more than 6 hours later, or is left open. Otherwise they stay used.
 c-new-start = New start
 c-new-start-text = At the venue’s time ({ $zone }). Leave it empty if you do not know it yet.
 c-cancel-event = Cancel the event

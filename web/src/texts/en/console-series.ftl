@@ -24,7 +24,7 @@ c-dates-failed = This failed for these dates. It is safe to try again.
 c-later-dates = Later dates
 c-later-offer = Apply to later dates
 c-later-text = This date is saved. Apply the same change to the dates from { $date }? Each keeps its start, its seating plan and whatever you set differently for it. Cancelled dates are left out.
-c-later-mailed = Ticket holders and waiting lists get an e-mail about this change. These dates have sold { $tickets ->
+c-later-mailed = Ticket holders and waiting lists get an e-mail about this change. Reservations and orders without an address get none. These dates have sold { $tickets ->
     [one] 1 ticket
    *[other] { $tickets } tickets
 }.
@@ -63,3 +63,23 @@ c-payment-all = All payments
 c-takings-text = Sales and refunds count on the day on which they were made, not on that of the performance. Online is what went through your payment provider, before its fees.
 c-takings-loading = Adding up…
 c-no-takings = Nothing was sold or refunded in this month.
+
+## Times
+
+c-overlap-title = The room is taken
+c-overlap = This overlaps “{ $name }” on { $date }.
+c-overlap-text = Both events would sell the same seats. An event without an end counts as three hours long.
+c-overlap-no = Go back
+c-overlap-yes = Sell both anyway
+c-import-overlaps = Also publish events that overlap another
+c-end-missing = { $venue } has two dates on one day
+c-end-missing-text = When does the first one end? Without an end, its doors and its box office stay open during the second. Ticket holders get an e-mail with the end.
+c-end-of = End of the date at { $time }
+c-end-alike = Use this length for { $count ->
+    [one] 1 more such date
+   *[other] { $count } more such dates
+} of the series
+c-end-save = Save the end
+c-shifted = The rules of the time zone have changed. You entered { $planned }, but the start now shows as { $shown }.
+c-shifted-restore = Start at { $time }, and send e-mails
+c-shifted-keep = Keep { $time }, without e-mails
