@@ -10,7 +10,7 @@ use serde::{Deserialize, Deserializer};
 
 use crate::backend::Problem;
 use crate::http::check::Check;
-use crate::wire::decimals;
+use crate::wire::{CurrencyCode, TextForm, decimals};
 
 /// An amount in minor units, alone or with its currency.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -18,15 +18,22 @@ pub struct AmountBody {
     /// In minor units.
     pub amount: u64,
     pub currency: Option<Currency>,
+    decimals: Option<u32>,
     /// The price level, if this is one of the `prices` of an event.
     pub level: Option<u16>,
 }
 
 impl AmountBody {
     /// The amount in minor units. Adds a problem if it is in another currency than the event.
+    /// `of_event` is [`Currency::NONE`] if that is not known here.
     pub fn checked(self, check: &mut Check, pointer: &str, of_event: Currency) -> u64 {
         if let Some(problem) = Problem::of_currency(pointer, self.currency, of_event) {
             check.add_problem(problem.pointer, problem.code, problem.detail);
+        }
+        if let (Some(given), Some(right)) = (self.decimals, self.currency.map(decimals))
+            && given != right
+        {
+            check.add_problem(format!("{pointer}/decimals"), "invalid", format!("must be {right}"));
         }
         self.amount
     }
@@ -51,7 +58,7 @@ impl<'de> Deserialize<'de> for AmountBody {
             }
 
             fn visit_u64<E: serde::de::Error>(self, amount: u64) -> Result<AmountBody, E> {
-                Ok(AmountBody { amount, currency: None, level: None })
+                Ok(AmountBody { amount, currency: None, decimals: None, level: None })
             }
 
             fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<AmountBody, A::Error> {
@@ -59,15 +66,8 @@ impl<'de> Deserialize<'de> for AmountBody {
                     .map_err(A::Error::custom)?;
                 let currency = Currency::parse(&whole.currency)
                     .ok_or_else(|| A::Error::custom("currency must be a code such as EUR"))?;
-                let right = decimals(currency);
-                if whole.decimals.is_some_and(|given| given != right) {
-                    return Err(A::Error::custom(format!("the currency has {right} decimals")));
-                }
-                Ok(AmountBody {
-                    amount: whole.amount,
-                    currency: Some(currency),
-                    level: whole.level,
-                })
+                let Whole { amount, decimals, level, .. } = whole;
+                Ok(AmountBody { amount, currency: Some(currency), decimals, level })
             }
         }
         deserializer.deserialize_any(Either)
@@ -90,7 +90,7 @@ impl JsonSchema for AmountBody {
                     "type": "object",
                     "properties": {
                         "amount": amount,
-                        "currency": {"type": "string"},
+                        "currency": {"type": "string", "pattern": CurrencyCode::pattern()},
                         "decimals": decimals,
                         "level": {"type": "integer", "minimum": 0, "maximum": u16::MAX},
                     },

@@ -5,6 +5,7 @@ use axum::http::StatusCode;
 use boxoffice_ledger::ids::{OrderId, TicketId};
 use boxoffice_ledger::limits::REASON_CHARS_MAX;
 use boxoffice_ledger::model::orders::order_of;
+use boxoffice_ledger::money::Currency;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::json;
@@ -115,7 +116,7 @@ async fn refund_order(
     let mut check = Check::default();
     let named = body.tickets.unwrap_or_default();
     let tickets = tickets_of(order, &mut check, "/tickets", &named);
-    let amount = body.amount.map(|given| given.amount);
+    let amount = body.amount.map(|given| given.checked(&mut check, "/amount", Currency::NONE));
     let currency = body.amount.and_then(|given| given.currency);
     if amount == Some(0) {
         check.add_problem("/amount", "out_of_range", "must be at least 1 minor unit");
