@@ -96,8 +96,7 @@ pub(crate) fn refusal(rejection: &Rejection) -> String {
         Rejection::NotFound { what } => format!("no {what}"),
         Rejection::VersionMismatch { current } => format!("version is {current}"),
         Rejection::ErasureRefused { reason } => format!("needed: {}", reason.into_str()),
-        Rejection::StateRefused { reason, .. } => format!("wrong state: {}", reason.into_str()),
-        Rejection::WrongState { .. } => "wrong state".to_string(),
+        Rejection::StateRefused { .. } | Rejection::WrongState { .. } => "wrong state".to_string(),
         other => format!("{other:?}"),
     }
 }
