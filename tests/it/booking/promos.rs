@@ -178,12 +178,7 @@ async fn only_its_code_can_hold_an_allocation() {
 async fn concurrent_holds_never_exceed_the_uses_of_a_code() {
     let staff = coordinator();
     let event = shop::put_on_sale(&staff, &Terms::free(40)).await;
-    make(
-        &staff,
-        &event,
-        json!({"code": "FIRST5", "allocation": null, "percent_bps": 5000, "uses_max": 5}),
-    )
-    .await;
+    make(&staff, &event, json!({"code": "FIRST5", "percent_bps": 5000, "uses_max": 5})).await;
     let tries = (0..20_u32).map(|seat| {
         let somebody = buyer(u64::from(seat % 3) + 1);
         let event = event.clone();

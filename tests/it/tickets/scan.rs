@@ -528,7 +528,7 @@ async fn a_copied_code_no_longer_admits_once_it_is_replaced() {
     refused(scan(&staff, &event, "North", "n2", &copied).await, "transferred");
     let _ = scan(&staff, &event, "North", "n3", &code(&guest, &ticket).await).await.expect(200);
     let problem = guest.post(&path, &json!({})).await.problem(409, "wrong_state");
-    assert_eq!(problem["reason"], "too_many_codes");
+    assert_eq!(problem["reason"], "used");
 }
 
 #[tokio::test]
