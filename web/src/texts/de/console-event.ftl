@@ -34,7 +34,6 @@ c-charged-back = und { $amount } durch Anfechtungen verloren
 c-disputed = { $amount } angefochten
 c-with-tax = enthält { $amount } Steuer
 c-refund-progress = { $done } von { $orders } Bestellungen sind erledigt. { $pending } laufen noch, { $failed } muss dein Team auszahlen.
-    { $pending } laufen noch, { $failed } sind fehlgeschlagen.
 c-hand-back-cash = Bargeld wird nicht automatisch erstattet. Dein Team gibt an der Kasse insgesamt { $amount } zurück.
 c-hand-back-terminal = Zahlungen per Terminal werden nicht automatisch erstattet. Dein Team erstattet dort insgesamt { $amount }.
 c-no-sales = Noch keine Bestellungen. Teile diesen Link:
