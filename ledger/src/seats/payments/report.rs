@@ -52,7 +52,7 @@ impl EventSale {
         for order in self.orders() {
             let tender = order.in_person.as_ref().map(|sale| sale.tender);
             for movement in order.movements().filter(|movement| is_in_period(movement.at)) {
-                *sums.entry((movement.by.and(tender), order.tax)).or_default() += movement.takings;
+                *sums.entry((tender, order.tax)).or_default() += movement.takings;
             }
         }
         sums.retain(|_, sum| *sum != Takings::default());
