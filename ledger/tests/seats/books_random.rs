@@ -122,3 +122,16 @@ fn the_past_never_changes_and_report_export_and_till_agree() {
     });
     assert_eq!((result, archived.get() > 10), (Ok(()), true), "archived {archived:?} times");
 }
+
+#[test]
+fn a_debt_holds_up_the_archive_until_it_is_written_off() {
+    let mut script = Script::new(house::on_sale(&house::plan("S A=1"), &house::terms()));
+    for line in
+        ["hold A1 user=9 id=h1 office=yes", "sell h1 cash user=9 to=1", "cancel", "refundnext"]
+    {
+        script.run(line);
+    }
+    assert!(!archive_and_recall(&mut script.ledger));
+    script.run("elsewhere o1 r1 unpaid");
+    assert!(archive_and_recall(&mut script.ledger));
+}

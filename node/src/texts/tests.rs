@@ -5,8 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::*;
 
 /// Words of both languages.
-const SHARED: &str = "a an api april august bank code codes e in link links mail mails november \
-                      pdf pdfs person qr september shop text ticket tickets url webhook";
+const SHARED: &str = "a admin an api app april august authenticator bank code codes e in link \
+                      links mail mails november pdf pdfs person qr september shop text ticket \
+                      tickets url webhook";
 
 pub fn english() -> Texts {
     Texts::of("en").unwrap()

@@ -48,7 +48,7 @@ async fn a_refresh_token_works_once_on_any_node() {
     for nonsense in
         [json!({"refresh_token": "x"}), json!({"refresh_token": third["access_token"]}), json!({})]
     {
-        assert_eq!(refresh(&at(1), &nonsense).await.status, 401, "{nonsense}");
+        assert_eq!(at(1).post("/session/refresh", &nonsense).await.status, 401, "{nonsense}");
     }
 }
 
