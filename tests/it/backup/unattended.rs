@@ -184,6 +184,9 @@ async fn a_snapshot_that_cannot_be_loaded_is_a_problem_and_evicts_no_good_backup
     let mut cluster =
         Cluster::start(Options { nodes: 1, backup, ..Options::default() }).expect("it starts");
     create(&cluster);
+    // With its whole log, the node would not miss the snapshots that are deleted below.
+    let is_trimmed = async || cluster.log(1).contains("trimming of the log finished").then_some(());
+    shop::eventually("the trimmed log", TIMEOUT, is_trimmed).await;
     cluster.plant("snapshot-leaves-out");
     crate::workers::restart(&cluster);
     shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(1)).await;

@@ -36,6 +36,7 @@ pub async fn run(service: Arc<Service>) {
             keep_log(&service);
             let trim = service.raft.trim().map(Ok);
             if service.run_item(Worker::Invariants, "the trimming of the log", trim).await.is_ok() {
+                tracing::info!("trimming of the log finished");
                 trimmed_after = newest;
                 checked_at.clear();
             }
