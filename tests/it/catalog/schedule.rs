@@ -1,5 +1,7 @@
 //! The times of an event: it has its venue to itself, and follows the venue's clock.
 
+use boxoffice_bench::seating_plan;
+use boxoffice_tests::http::new_key;
 use boxoffice_tests::shop::{self, Terms, id};
 use serde_json::json;
 
@@ -47,4 +49,22 @@ async fn times_that_move_with_the_start_keep_their_hour_when_the_clocks_change()
     assert_eq!(staff.post("/event", &copy).await.expect(201)["ends_at"], "2031-11-09T21:00:00Z");
     let back = change(&staff, &event, json!({"starts_local": "2031-10-17T18:00"})).await;
     assert_eq!(back.expect(200)["ends_at"], "2031-10-19T20:00:00Z");
+}
+
+#[tokio::test]
+async fn colleagues_who_name_a_new_venue_share_it_and_its_plan_keeps_its_blocks() {
+    let staff = coordinator();
+    let plan = seating_plan::plan(2);
+    let venue = json!({"name": new_key(), "city": "Ulm", "time_zone": "Europe/Berlin"});
+    let more = json!({"venue": venue, "plan": plan, "allow_overlap": false});
+    let body = shop::event_body("", &Terms { more, ..Terms::free(2) });
+    let (one, two) = tokio::join!(staff.post("/event", &body), staff.post("/event", &body));
+    let (created, refused) = if one.status == 201 { (one, two) } else { (two, one) };
+    let _ = refused.problem(409, "venue_occupied");
+
+    let event = id(&created.expect(201));
+    let block = json!({"seats": [1], "action": "block", "reason": "press"});
+    let _ = staff.post(&format!("/event/{event}/block"), &block).await.expect(200);
+    let copy = json!({"copy_of": event, "starts_local": "2031-06-02T21:00", "plan": plan});
+    assert_eq!(staff.post("/event", &copy).await.expect(201)["sale"]["available"], 1);
 }

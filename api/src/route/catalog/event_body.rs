@@ -8,14 +8,14 @@ use std::collections::BTreeMap;
 
 use boxoffice_import::{Problems, zones};
 use boxoffice_ledger::command::{Event, EventStatus, Organiser, Palette, Venue};
-use boxoffice_ledger::ids::{EventId, MediaHash, PerformerId};
+use boxoffice_ledger::ids::{EventId, MediaHash, PerformerId, PlanHash};
 use boxoffice_ledger::limits::{
     ANNOUNCEMENT_CHARS_MAX, DESCRIPTION_CHARS_MAX, EMAIL_BYTES_MAX, EVENT_DURATION_MAX, IMAGES_MAX,
     LABEL_CHARS_MAX, MIN_AGE_MAX, NAME_CHARS_MAX, PERFORMERS_MAX, PRICE_MAX,
 };
 use boxoffice_ledger::model::invalid_field::InvalidField;
 use boxoffice_ledger::model::orders::TaxRate;
-use boxoffice_ledger::model::plan::Plan;
+use boxoffice_ledger::model::plan::{Plan, encode_plan};
 use boxoffice_ledger::model::pricing::invalid_policies_field;
 use boxoffice_ledger::model::ticket_types::TYPES_MAX;
 use boxoffice_ledger::money::Currency;
@@ -185,7 +185,10 @@ impl EventBody {
         self.check_presence(&mut check, &event);
         let old_plan = event.plan;
         let place = place::resolve(app, write, &mut check, &self, &mut event, venue).await?;
-        if event.plan != old_plan || place.new_plan.is_some() {
+        let hash = |plan| PlanHash(*blake3::hash(&encode_plan(plan)).as_bytes());
+        if !event.terms.blocked.is_empty()
+            && place.new_plan.as_ref().map_or(event.plan, hash) != old_plan
+        {
             event.terms.blocked.clear();
         }
         self.apply_display(&mut check, &mut event);

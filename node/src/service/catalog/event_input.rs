@@ -7,12 +7,12 @@ use boxoffice_api::backend::{
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::command::{Event, EventStatus, SaleTerms, Venue};
-use boxoffice_ledger::ids::{EventId, PerformerId, Request};
+use boxoffice_ledger::ids::{EventId, PerformerId, Request, VenueId};
 use boxoffice_ledger::model::ticket_types::TypePrice;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::Rejection;
 
-use super::import::names::of_person;
+use super::import::names::{of_person, place};
 use super::venues::{blank_venue, changed_venue};
 use crate::new_id;
 use crate::service::{Service, linearizable};
@@ -38,7 +38,7 @@ impl Service {
         }
         if let Some(input) = venue {
             let venue = Venue { plan: Some(event.plan), ..changed_venue(blank_venue(), input) };
-            event.venue = self.put_venue_entry(part_of(write, "venue"), venue).await?.value.id;
+            event.venue = self.create_venue_once(write, venue).await?;
         }
         if let Some(performers) = performers {
             event.performers = Vec::new();
@@ -51,6 +51,22 @@ impl Service {
             event.id = EventId::new(new_id::now_ms(), new_id::random_slot(), new_id::entropy());
         }
         Ok(event)
+    }
+
+    /// Concurrent requests that name the same new venue must get one venue, or their events could
+    /// overlap unnoticed. So its name is the idempotency key.
+    async fn create_venue_once(&self, write: WriteContext, venue: Venue) -> BackendResult<VenueId> {
+        let key = |venue: &Venue| place(&venue.name, &venue.city, &venue.time_zone);
+        let request = new_id::request(b"venue", 0, key(&venue).as_bytes());
+        let shared = self.put_venue_entry(WriteContext { request, ..write }, venue.clone()).await;
+        match shared.map_err(Failure::first) {
+            Ok(stored) if key(&stored.value) == key(&venue) => Ok(stored.value.id),
+            // That venue was renamed since, or the refusal may be that of another request.
+            Ok(_) | Err(Failure::Rejected(..)) => {
+                Ok(self.put_venue_entry(part_of(write, "venue"), venue).await?.value.id)
+            }
+            Err(failure) => Err(failure),
+        }
     }
 
     /// Fails with all problems of the request: the given ones, and those that the payment provider
