@@ -16,7 +16,7 @@ use crate::model::promos::{AllocationIndex, Applied};
 use crate::model::ticket_types::TicketQuote;
 use crate::outcome::HoldInfo;
 use crate::states::{HoldState, SeatState};
-use crate::time::{Millis, Now, Steady};
+use crate::time::{Millis, Now, Steady, Timestamp};
 use minicbor::{CborLen, Decode, Decoder, Encode, Encoder};
 
 /// The hard limit of a hold, in TTLs after its creation. No extension goes beyond it, and a payment
@@ -166,6 +166,9 @@ pub(crate) struct Extras {
     /// Whether it was made at the box office.
     #[n(1)]
     pub(crate) is_in_person: bool,
+    /// When the box office closes. It cannot sell the hold after that.
+    #[n(2)]
+    pub(crate) sales_end: Option<Timestamp>,
     /// The reservation to which its seats and places return unless they are sold.
     #[n(3)]
     pub(crate) reservation: Option<HoldId>,

@@ -103,6 +103,7 @@ impl Transaction<'_> {
         let extras = bounds.is_in_person.then(|| {
             Arc::new(Extras {
                 is_in_person: true,
+                sales_end: bounds.sales_end,
                 reservation: bounds.reservation,
                 ..Extras::default()
             })
@@ -166,7 +167,7 @@ impl Transaction<'_> {
     }
 
     /// Fails if the event is cancelled, or `end` has passed.
-    fn check_not_over(&self, end: Option<Timestamp>) -> Result<(), Rejection> {
+    pub(crate) fn check_not_over(&self, end: Option<Timestamp>) -> Result<(), Rejection> {
         match self.sale.head.state {
             SaleState::Cancelled => {
                 Err(Rejection::SaleNotOpen { state: SaleState::Cancelled, opens_at: None })

@@ -99,6 +99,7 @@ impl Transaction<'_> {
         sale: InPerson,
     ) -> Result<SeatOutcome, Rejection> {
         let hold = self.active_hold(id, Actor::User(sale.seller))?.clone();
+        self.check_not_over(hold.extras.as_ref().and_then(|extras| extras.sales_end))?;
         if hold.order.is_some() {
             return Err(StateReason::PaymentStarted.refusal(
                 "an online payment has been started for the hold: release it, and hold the \
