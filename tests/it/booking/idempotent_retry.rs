@@ -49,9 +49,12 @@ async fn a_refund_with_reordered_fields_is_a_retry() {
             .header("Content-Type", "application/json");
         staff.send(request.body(body)).await.expect("a response")
     };
-    for body in
-        [r#"{"tickets":[]}"#, r#"{"amount":null}"#, r#"{"amount":{"amount":500,"currency":"USD"}}"#]
-    {
+    for body in [
+        r#"{"tickets":[]}"#,
+        r#"{"amount":null}"#,
+        r#"{"write_off":false}"#,
+        r#"{"amount":{"amount":500,"currency":"USD"}}"#,
+    ] {
         let _ = refund(body).await.problem(422, "validation_failed");
     }
 

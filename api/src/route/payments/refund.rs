@@ -128,6 +128,14 @@ async fn refund_order(
         REASON_CHARS_MAX,
     );
     let block = body.block.unwrap_or_default();
+    // Taken as absent, these would refund the whole order.
+    for (pointer, flag) in
+        [("/paid_elsewhere", body.paid_elsewhere), ("/write_off", body.write_off)]
+    {
+        if flag == Some(false) {
+            check.add_problem(pointer, "invalid", "must be true, or left out");
+        }
+    }
     let paid_elsewhere = body.paid_elsewhere.unwrap_or_default();
     let write_off = body.write_off.unwrap_or_default();
     let is_refund = block || body.amount.is_some() || !named.is_empty();
