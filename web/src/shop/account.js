@@ -31,6 +31,8 @@ export default function Account({ fragment }) {
 /** @param {{user: Schema<"Account"> | null}} props */
 function Settings({ user }) {
   const [isErased, setErased] = useState(false);
+  // Each new second factor logs out the other devices.
+  const [factors, setFactors] = useState(0);
   const here = useAction();
   const everywhere = useAction();
   useTitle(t("your-account"));
@@ -77,7 +79,7 @@ function Settings({ user }) {
         <${Failure} error=${here.error} />
       </div>
       ${(session.hasRole("gate") || user.second_factor === "enabled") && html`
-        <${SecondFactor} state=${user.second_factor} />
+        <${SecondFactor} state=${user.second_factor} changed=${() => setFactors(factors + 1)} />
       `}
       <${Setting} name="name">
         <${Form} outline submit=${t("change-name")} send=${rename}>
@@ -96,7 +98,7 @@ function Settings({ user }) {
           <${NewPasswordField} />
         <//>
       <//>
-      <${Setting} name="devices"><${Devices} key=${user.second_factor} action=${everywhere} /><//>
+      <${Setting} name="devices"><${Devices} key=${factors} action=${everywhere} /><//>
       <${Setting} name="export"><${Export} /><//>
       <${Setting} name="erase"><${Erase} send=${erase} /><//>
     </div>
@@ -111,8 +113,8 @@ const Setting = ({ name, children }) => html`
   </section>
 `;
 
-/** @param {{state: Schema<"Account">["second_factor"]}} props */
-function SecondFactor({ state }) {
+/** @param {{state: Schema<"Account">["second_factor"], changed: () => void}} props */
+function SecondFactor({ state, changed }) {
   const [isReplacing, setReplacing] = useState(false);
   if (state === "enabled" && !isReplacing)
     return html`
@@ -130,7 +132,7 @@ function SecondFactor({ state }) {
       <${Lazy}
         load=${() => import("./account/second-factor.js")}
         name="Enrolment"
-        done=${() => setReplacing(false)}
+        done=${() => (setReplacing(false), changed())}
       />
     <//>
   `;

@@ -32,9 +32,9 @@ export function Enrolment({ done }) {
       <//>
     `;
   return html`
-    <${Form} key="confirm" submit=${t("factor-confirm")} send=${confirm}>
+    <${Form} key="confirm" submit=${t(replaces ? "factor-switch" : "factor-confirm")} send=${confirm}>
       <div class="factor-key">
-        <p>${t("factor-scan")}</p>
+        <p>${t(replaces ? "factor-scan-new" : "factor-scan")}</p>
         <${QrCode} text=${key.uri} label=${t("factor-qr")} />
         <code translate="no">${key.secret.replace(/.{4}(?!$)/g, "$& ")}</code>
         <p><a class="link" href=${key.uri}>${t("factor-open")}</a></p>
