@@ -73,8 +73,8 @@ fn owner_in_path(pattern: &str, path: &str) -> Option<Owner> {
     match (start, rest.split_once('}')?.1) {
         (
             "/event/",
-            "" | "/publish" | "/postpone" | "/recipients" | "/poster.svg" | "/poster.png"
-            | "/seat/live" | "/seat/stream",
+            "" | "/publish" | "/postpone" | "/poster.svg" | "/poster.png" | "/seat/live"
+            | "/seat/stream",
         ) => None,
         ("/event/", _) => id.parse::<EventId>().ok().map(Owner::Event),
         ("/order/", _) => id.parse::<OrderId>().ok().map(|order| Owner::EventSlot(order.slot())),
