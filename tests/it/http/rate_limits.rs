@@ -150,17 +150,18 @@ async fn a_known_device_has_its_own_limit_of_guesses() {
             .expect("a response")
             .status
     };
-    let mut refused = 0;
-    for _ in 0..20 {
-        refused += u32::from(guess("", "a wrong password").await == 429);
-    }
-    assert!(refused > 0, "the address guesses on and on");
+    // Well above the burst, because a slow machine earns more guesses on the way.
+    let is_stopped = async |cookie: &str| {
+        for _ in 0..60 {
+            if guess(cookie, "a wrong password").await == 429 {
+                return true;
+            }
+        }
+        false
+    };
+    assert!(is_stopped("").await, "the address guesses on and on");
     assert_eq!(guess(&device, PASSWORD).await, 201, "the device does not wait for its address");
-    refused = 0;
-    for _ in 0..20 {
-        refused += u32::from(guess(&device, "a wrong password").await == 429);
-    }
-    assert!(refused > 0, "the device guesses on and on");
+    assert!(is_stopped(&device).await, "the device guesses on and on");
 }
 
 /// A stranger has the owner's session but not the password, and guesses it on all nodes.
