@@ -83,7 +83,7 @@ fn canonical_query(query: &str) -> String {
 }
 
 /// JSON with sorted fields, normalised strings and no white space, because a client may serialise
-/// a retry anew. Other bodies stay as they are.
+/// a retry differently. Other bodies are not changed.
 fn canonical_body(body: &[u8]) -> Cow<'_, [u8]> {
     if body.is_empty() {
         return Cow::Borrowed(b"{}");
