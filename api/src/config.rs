@@ -45,6 +45,8 @@ pub struct ApiConfig {
     /// Base URL of images, such as `https://cdn.example`; empty = every node serves them itself.
     pub media_base: String,
     pub limits: RateLimits,
+    /// Multiplies the allowances of an address, for crowds that share one; at least 1.
+    pub allowance_scale: f64,
     /// Most requests in progress. Further ones get 503 at once.
     pub requests_max: usize,
     /// Most open connections. A further one replaces an idle connection, or is closed at once if
@@ -96,6 +98,7 @@ impl ApiConfig {
             public_url: String::new(),
             media_base: String::new(),
             limits: RateLimits::default(),
+            allowance_scale: 1.0,
             requests_max: 4096,
             connections_max: 20_000,
             sockets_max: 10_000,
@@ -147,12 +150,8 @@ pub struct RateLimits {
     pub login_address: Rate,
     /// Logins to one account from one address or device.
     pub login_account: Rate,
-    /// New guests from one address. Every node stores them.
-    pub guest_address: Rate,
     /// E-mails to one address.
     pub mail: Rate,
-    /// Wrong promo codes from one address. Valid ones do not count.
-    pub wrong_promo: Rate,
 }
 
 impl Default for RateLimits {
@@ -162,9 +161,7 @@ impl Default for RateLimits {
             user: Rate { per_minute: 3_000, burst: 200 },
             login_address: Rate { per_minute: 20, burst: 20 },
             login_account: Rate { per_minute: 10, burst: 20 },
-            guest_address: Rate { per_minute: 60, burst: 600 },
             mail: Rate { per_minute: 1, burst: 3 },
-            wrong_promo: Rate { per_minute: 6, burst: 10 },
         }
     }
 }

@@ -17,6 +17,7 @@ use axum::response::Response;
 use boxoffice_ledger::command::{Role, Scope};
 use futures::future::BoxFuture;
 
+pub use crate::limits::allowances::Charge;
 use crate::state::App;
 pub use operation::{JsonBody, Operation, Parameter, RequestHeader, ResponseHeader, Success};
 pub use signature::{Describe, Signature};
@@ -64,6 +65,10 @@ pub struct Route {
     pub scope: Option<Scope>,
     pub key: Key,
     pub class: Class,
+    /// What a request of a stranger is charged if it has an effect. [`Class::Login`] adds its own.
+    pub charges: &'static [Charge],
+    /// Whether the handler charges instead of the middleware, because it depends on the input.
+    pub is_charged_by_handler: bool,
     /// Largest body, in bytes.
     pub body_max: usize,
     pub body_kind: BodyKind,
@@ -104,6 +109,12 @@ pub enum Access {
     Optional,
     /// Accounts with this role or a higher one.
     Role(Role),
+}
+
+impl Access {
+    pub fn is_for_staff(self) -> bool {
+        matches!(self, Self::Role(role) if role > Role::Customer)
+    }
 }
 
 /// Whether a route takes an Idempotency-Key.
@@ -225,6 +236,9 @@ impl Routes {
             Verb::Patch | Verb::Delete => Key::Optional,
         };
         let class = Class::Normal;
+        // A new route is charged unless it says otherwise. What can be deleted was charged before.
+        let is_free = access.is_for_staff() || matches!(method, Verb::Get | Verb::Delete);
+        let charges: &[Charge] = if is_free { &[] } else { &[Charge::Record] };
         let body_max = BODY_BYTES_MAX;
         let body_kind = BodyKind::Json;
         let query = Some(Vec::new());
@@ -236,6 +250,8 @@ impl Routes {
             scope,
             key,
             class,
+            charges,
+            is_charged_by_handler: false,
             body_max,
             body_kind,
             body_schema: None,
@@ -255,10 +271,23 @@ impl Route {
         self
     }
 
-    /// Applies the rate limits of logins, for routes that hash or check secrets.
+    /// Applies the rate limits of logins, for routes that hash or check secrets. They replace the
+    /// usual charge.
     pub fn login_limits(&mut self) -> &mut Self {
         self.class = Class::Login;
+        self.charges(&[])
+    }
+
+    /// Replaces the usual charge of a POST or PATCH, which is [`Charge::Record`].
+    pub fn charges(&mut self, charges: &'static [Charge]) -> &mut Self {
+        self.charges = charges;
         self
+    }
+
+    /// The same, if only some requests cost that. The handler must charge them.
+    pub fn charges_in_handler(&mut self, charges: &'static [Charge]) -> &mut Self {
+        self.is_charged_by_handler = true;
+        self.charges(charges)
     }
 
     /// Serves the route during an overload too, and on the port for probes.

@@ -18,6 +18,7 @@ pub mod client;
 pub mod config;
 pub mod fuzz;
 pub mod http;
+pub mod limits;
 pub mod live;
 pub mod openapi;
 pub mod pages;
@@ -27,13 +28,11 @@ pub mod wire;
 
 pub use boxoffice_import::zones;
 
-// For `tests/api`, which checks every route, and the limits of connections.
-pub use endpoint::{Key, Route, Verb};
-pub use limits::connections::{ADDRESS_MAX, IDLE_MIN};
+// For `tests/api`, which checks every route.
+pub use endpoint::{Charge, Class, Key, Route, Verb};
 pub use route::routes;
 
 mod endpoint;
 mod layout;
-mod limits;
 mod metrics;
 mod route;

@@ -1,43 +1,42 @@
 //! Rate limits for clients, and limits for requests and sockets in progress. Requests over a limit
 //! are refused at once.
 
+pub mod allowances;
 pub mod client_address;
 pub mod connections;
 pub mod declines;
+pub mod mailboxes;
 pub mod visitor;
 
-use std::collections::HashMap;
 use std::net::IpAddr;
 use std::num::NonZeroU32;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use axum::http::{HeaderName, HeaderValue};
 use boxoffice_ledger::ids::UserId;
-use governor::clock::{Clock, DefaultClock};
+use governor::clock::Clock;
 use governor::{DefaultKeyedRateLimiter, Quota};
-use parking_lot::Mutex;
 
+use crate::backend::MailClaim;
 use crate::config::{ApiConfig, Network, Rate};
-use crate::http::check::mailbox;
 use crate::http::error::{Code, HttpProblem};
+use allowances::{Allowances, Charge};
 use connections::{Share, Shares, household};
+use mailboxes::Mailboxes;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit};
 
 /// All limits for incoming requests.
 pub struct Limits {
-    clock: DefaultClock,
     exempt: Vec<Network>,
     proxies: Vec<Network>,
     address: Bucket<IpAddr>,
     light: Bucket<IpAddr>,
     user: Bucket<UserId>,
-    login_source: Bucket<Source>,
+    login_device: Bucket<UserId>,
     login_account: Bucket<(u64, Source)>,
-    guest_address: Bucket<IpAddr>,
-    mail: Bucket<u64>,
-    mail_day: Bucket<u64>,
-    wrong_promo: Failures,
+    mailboxes: Mailboxes,
+    allowances: Arc<Allowances>,
     pub declines: declines::Declines,
     requests: Semaphore,
     sockets: Arc<Semaphore>,
@@ -70,10 +69,10 @@ impl<K: Clone + Eq + std::hash::Hash> Bucket<K> {
         }
     }
 
-    fn take(&self, key: &K, clock: &DefaultClock) -> Result<(), HttpProblem> {
+    fn take(&self, key: &K) -> Result<(), HttpProblem> {
         self.limiter
             .check_key(key)
-            .map_err(|until| self.policy.exceeded(until.wait_time_from(clock.now())))
+            .map_err(|until| self.policy.exceeded(until.wait_time_from(self.limiter.clock().now())))
     }
 
     fn remove_idle(&self) {
@@ -113,76 +112,34 @@ impl Policy {
     }
 }
 
-/// Limits failures. An address with too many must wait before it tries again, whether or not it
-/// would succeed. Successes do not count.
-struct Failures {
-    policy: Policy,
-    /// The time until a failure is forgotten; they are forgotten one after the other.
-    each: Duration,
-    burst: u32,
-    /// When all failures of an address are forgotten.
-    until: Mutex<HashMap<IpAddr, Instant>>,
-}
-
-impl Failures {
-    fn new(name: &'static str, rate: Rate) -> Self {
-        let each = Duration::from_secs(60) / at_least_one(rate.per_minute).get();
-        Self {
-            policy: Policy { name, count: rate.per_minute, seconds: 60 },
-            each,
-            burst: rate.burst.max(1),
-            until: Mutex::default(),
-        }
-    }
-
-    fn check(&self, address: IpAddr) -> Result<(), HttpProblem> {
-        let until = self.until.lock().get(&address).copied();
-        let allowed = Instant::now() + self.each * (self.burst - 1);
-        match until {
-            Some(until) if until > allowed => Err(self.policy.exceeded(until - allowed)),
-            _ => Ok(()),
-        }
-    }
-
-    fn add(&self, address: IpAddr) {
-        let now = Instant::now();
-        let mut all = self.until.lock();
-        let until = all.entry(address).or_insert(now);
-        *until = (*until).max(now) + self.each;
-    }
-
-    fn remove_idle(&self) {
-        let now = Instant::now();
-        self.until.lock().retain(|_, until| *until > now);
-    }
-}
-
 impl Limits {
     /// The limits of a configuration.
     pub fn new(config: &ApiConfig) -> Self {
+        let allowances = Arc::new(Allowances::new(config));
         let Rate { per_minute, burst } = config.limits.address;
         let light = Rate {
             per_minute: per_minute.saturating_mul(LIGHT),
             burst: burst.saturating_mul(LIGHT),
         };
         Self {
-            clock: DefaultClock::default(),
             exempt: config.exempt.clone(),
             proxies: config.proxies.clone(),
             address: Bucket::new("address", config.limits.address),
             light: Bucket::new("light", light),
             user: Bucket::new("user", config.limits.user),
-            login_source: Bucket::new("login_address", config.limits.login_address),
+            login_device: Bucket::new("login_address", config.limits.login_address),
             login_account: Bucket::new("login_account", config.limits.login_account),
-            guest_address: Bucket::new("guest", config.limits.guest_address),
-            mail: Bucket::new("mail", config.limits.mail),
-            mail_day: Bucket::hourly("mail_day", MAILS_PER_DAY),
-            wrong_promo: Failures::new("promo", config.limits.wrong_promo),
-            declines: declines::Declines::default(),
+            mailboxes: Mailboxes::new(config.limits.mail),
+            declines: declines::Declines::new(Arc::clone(&allowances)),
+            allowances,
             requests: Semaphore::new(config.requests_max),
             sockets: Arc::new(Semaphore::new(config.sockets_max)),
             sockets_max: config.sockets_max,
-            socket_shares: Shares::new(SOCKETS_PER_ADDRESS),
+            socket_shares: Shares::scaled(
+                SOCKETS_PER_ADDRESS,
+                config.allowance_scale,
+                config.sockets_max,
+            ),
             log_in_shares: Shares::new(LOG_INS_PER_ADDRESS),
         }
     }
@@ -192,11 +149,7 @@ impl Limits {
     /// # Errors
     /// 429 if the address sends too many.
     pub fn address(&self, address: IpAddr) -> Result<(), HttpProblem> {
-        if self.trusts(address) {
-            Ok(())
-        } else {
-            self.address.take(&household(address), &self.clock)
-        }
+        if self.trusts(address) { Ok(()) } else { self.address.take(&household(address)) }
     }
 
     /// Counts a request that costs little: a health check, a file of the page, or an unknown path.
@@ -206,11 +159,7 @@ impl Limits {
     /// # Errors
     /// 429 if the address sends too many.
     pub fn light(&self, address: IpAddr) -> Result<(), HttpProblem> {
-        if self.trusts(address) {
-            Ok(())
-        } else {
-            self.light.take(&household(address), &self.clock)
-        }
+        if self.trusts(address) { Ok(()) } else { self.light.take(&household(address)) }
     }
 
     /// Counts a request of an account.
@@ -218,7 +167,7 @@ impl Limits {
     /// # Errors
     /// 429 if the account sends too many.
     pub fn user(&self, user: UserId) -> Result<(), HttpProblem> {
-        self.user.take(&user, &self.clock)
+        self.user.take(&user)
     }
 
     /// Counts a login or registration for its address, or for its account if the browser is known
@@ -227,10 +176,10 @@ impl Limits {
     /// # Errors
     /// 429 if there are too many.
     pub fn login(&self, device: Option<UserId>, address: IpAddr) -> Result<(), HttpProblem> {
-        if device.is_none() && self.trusts(address) {
-            return Ok(());
+        match device {
+            Some(user) => self.login_device.take(&user),
+            None => self.charge(&[Charge::Login], address),
         }
-        self.login_source.take(&Source::of(device, address), &self.clock)
     }
 
     /// Counts a login to an account, whether or not the account exists. `account` is its normalised
@@ -244,19 +193,31 @@ impl Limits {
         device: Option<UserId>,
         address: IpAddr,
     ) -> Result<(), HttpProblem> {
-        self.login_account.take(&(hash(account), Source::of(device, address)), &self.clock)
+        self.login_account.take(&(hash(account), Source::of(device, address)))
     }
 
-    /// Counts a new guest for the client's address.
+    /// Charges an address and its network, unless it is trusted.
     ///
     /// # Errors
-    /// 429 if there are too many.
-    pub fn guest(&self, address: IpAddr) -> Result<(), HttpProblem> {
-        if self.trusts(address) {
-            Ok(())
-        } else {
-            self.guest_address.take(&household(address), &self.clock)
+    /// 429 if an allowance is used up. Nothing is charged then.
+    pub fn charge(&self, charges: &[Charge], from: IpAddr) -> Result<(), HttpProblem> {
+        if self.trusts(from) {
+            return Ok(());
         }
+        charges.iter().try_for_each(|charge| self.allowances.check(*charge, from))?;
+        charges.iter().try_for_each(|charge| self.allowances.take(*charge, from))
+    }
+
+    /// Undoes [`Self::charge`], for a request that had no effect.
+    pub fn give_back(&self, charges: &[Charge], from: IpAddr) {
+        for &charge in charges.iter().filter(|_| !self.trusts(from)) {
+            self.allowances.add(charge, from, 1.0);
+        }
+    }
+
+    /// The address, unless it is trusted.
+    pub fn stranger(&self, address: IpAddr) -> Option<IpAddr> {
+        (!self.trusts(address)).then_some(address)
     }
 
     /// Counts an e-mail to an address, whether or not the address has an account.
@@ -264,19 +225,15 @@ impl Limits {
     /// # Errors
     /// 429 if too many were sent to it.
     pub fn mail(&self, email: &str) -> Result<(), HttpProblem> {
-        self.mail.take(&hash(email), &self.clock)
+        self.mailboxes.recent.take(&hash(email))
     }
 
-    /// Counts an e-mail that a client at `from` causes to `to`, who may be another person. Each
-    /// client address has its own limit, so that strangers cannot use up the limit of the person
-    /// whom the e-mails are for.
+    /// Counts an e-mail that a client at `from` causes to `to`, who may be another person.
     ///
     /// # Errors
     /// 429 if this address caused too many, in a short time or within a day.
     pub fn mail_for(&self, purpose: &str, to: &str, from: IpAddr) -> Result<(), HttpProblem> {
-        let key = format!("{purpose} {} {}", mailbox(to), household(from));
-        self.mail(&key)?;
-        self.mail_day.take(&hash(&key), &self.clock)
+        self.mailboxes.take(MailClaim::new(purpose, to, Some(from)).keys)
     }
 
     /// Checks that an address may try a promo code. After too many wrong ones it must wait, even
@@ -285,12 +242,14 @@ impl Limits {
     /// # Errors
     /// 429 if the address tried too many wrong codes.
     pub fn promo(&self, address: IpAddr) -> Result<(), HttpProblem> {
-        if self.trusts(address) { Ok(()) } else { self.wrong_promo.check(household(address)) }
+        if self.trusts(address) { Ok(()) } else { self.allowances.check(Charge::Promo, address) }
     }
 
     /// Counts a wrong promo code.
     pub fn wrong_promo(&self, address: IpAddr) {
-        self.wrong_promo.add(household(address));
+        if !self.trusts(address) {
+            self.allowances.add(Charge::Promo, address, -1.0);
+        }
     }
 
     /// Admits one more request for as long as the permit is held.
@@ -352,13 +311,10 @@ impl Limits {
         self.address.remove_idle();
         self.light.remove_idle();
         self.user.remove_idle();
-        self.login_source.remove_idle();
+        self.login_device.remove_idle();
         self.login_account.remove_idle();
-        self.guest_address.remove_idle();
-        self.mail.remove_idle();
-        self.mail_day.remove_idle();
-        self.wrong_promo.remove_idle();
-        self.declines.remove_idle();
+        self.mailboxes.remove_idle();
+        self.allowances.remove_idle();
     }
 
     /// Whether an address is exempt from per-address limits.
@@ -381,11 +337,7 @@ const LOG_INS_PER_ADDRESS: u32 = 16;
 /// How many times more light requests than others an address may send.
 const LIGHT: u32 = 10;
 
-/// Most e-mails for the same purpose and recipient that one address causes in a day, after a quiet
-/// day.
-const MAILS_PER_DAY: u32 = 24;
-
-/// How often [`Limits::tidy`] should run.
+/// How often [`Limits::remove_idle`] should run.
 pub const TIDY_EVERY: Duration = Duration::from_secs(60);
 
 /// The source of a login.
@@ -484,27 +436,6 @@ mod tests {
         assert!(limits.log_in_share(other).is_ok());
         shares.pop();
         assert!(limits.log_in_share(attacker).is_ok(), "as soon as one is done");
-    }
-
-    #[test]
-    fn failures_are_forgotten_one_after_the_other() {
-        let failures = Failures::new("promo", Rate { per_minute: 1, burst: 3 });
-        let address = "192.0.2.1".parse().unwrap();
-        for _ in 0..3 {
-            failures.check(address).unwrap();
-            failures.add(address);
-        }
-
-        let wait = failures.check(address).unwrap_err().more.retry_after_ms.unwrap();
-        assert!((50_000..=60_000).contains(&wait), "{wait}");
-        failures.add(address);
-        assert!(
-            failures.check(address).unwrap_err().more.retry_after_ms > Some(wait),
-            "each concurrent guess adds to the wait"
-        );
-        failures.check("192.0.2.2".parse().unwrap()).unwrap();
-        failures.remove_idle();
-        assert_eq!(failures.until.lock().len(), 1);
     }
 
     #[test]

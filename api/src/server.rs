@@ -83,7 +83,7 @@ async fn accept(
     let mut http = http1::Builder::new();
     http.header_read_timeout(None).max_headers(HEADERS_MAX).max_buf_size(HEAD_BYTES_MAX);
     let http = Arc::new(http);
-    let connections = Connections::new(config.connections_max);
+    let connections = Connections::new(config.connections_max, config.allowance_scale);
     let (ending, ended) = watch::channel(false);
     let mut tidy = tokio::time::interval(TIDY_EVERY);
     tracing::debug!(address = %listener.local_addr()?, "serving");

@@ -19,6 +19,7 @@ pub mod live;
 mod local;
 pub mod mail_server;
 pub mod mix;
+pub mod nginx;
 mod provider;
 mod purchase;
 pub mod read;

@@ -5,7 +5,8 @@ use std::env;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
-use boxoffice::launcher::{LocalCluster, Plan};
+use boxoffice::launcher::process::Program;
+use boxoffice::launcher::{LocalCluster, Plan, ports};
 use boxoffice_cluster_config::file::{Config, Threads};
 
 /// The first ports of the nodes. They are below the range for outgoing connections, which could
@@ -30,14 +31,53 @@ pub fn for_benchmark(
     Ok(cluster)
 }
 
-/// Starts three nodes for each shard, in a directory that must be new.
-pub fn for_rush(dir: &Path, shards: u16) -> anyhow::Result<LocalCluster> {
+/// Starts three nodes for each shard, and front nodes, in a directory that must be new.
+pub fn for_rush(
+    dir: &Path,
+    shards: u16,
+    front_nodes: u16,
+    configure: impl Fn(&mut Config),
+) -> anyhow::Result<LocalCluster> {
     let is_empty = boxoffice_node::process::files::is_empty_dir(dir)
         .with_context(|| format!("cannot read {}", dir.display()))?;
     anyhow::ensure!(is_empty, "{} is not empty: choose a new directory", dir.display());
-    let cluster = LocalCluster::prepare(dir, Plan::new(server()?, shards, RUSH_PORT)?, |_| {})?;
+    let mut cluster =
+        LocalCluster::prepare(dir, Plan::new(server()?, shards, RUSH_PORT)?, &configure)?;
     cluster.launch()?;
+    for node in 1..=front_nodes {
+        let [http, peer] = spare_ports(node)?;
+        let mut config = cluster.next_config(cluster.settings(1).members.clone(), http, peer)?;
+        configure(&mut config);
+        cluster.add(config)?;
+        start_front_node(&cluster, cluster.size())?;
+    }
     Ok(cluster)
+}
+
+/// Two free ports for a front node of `rush`, or with 0 for its proxy.
+pub fn spare_ports(node: u16) -> anyhow::Result<[u16; 2]> {
+    let ports = ports::free_block(RUSH_PORT + 200 + 2 * node, 2)?;
+    Ok([ports[0], ports[1]])
+}
+
+/// Runs the commands of an operator.
+fn start_front_node(cluster: &LocalCluster, node: u64) -> anyhow::Result<()> {
+    let run = |words: &[&str], on: u64, token: &str| {
+        let mut command = Program::at(server()?).command();
+        command.arg("cluster").args(words).args(["-o", "json", "--config"]).arg(cluster.config(on));
+        let output = command.env("BOXOFFICE_JOIN_TOKEN", token).output()?;
+        anyhow::ensure!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+        Ok(serde_json::from_slice::<serde_json::Value>(&output.stdout)?)
+    };
+    // A new cluster registers its founders a moment after it is ready.
+    while !run(&["members"], 1, "")?.to_string().contains("active") {
+        std::thread::sleep(std::time::Duration::from_millis(100));
+    }
+    let words =
+        ["add", "--front", "--peer", &cluster.settings(node).peer, "--http", &cluster.url(node)];
+    run(&["join"], node, run(&words, 1, "")?["token"].as_str().unwrap_or_default())?;
+    cluster.start_node(node)?;
+    cluster.wait_ready()
 }
 
 /// The `boxoffice` binary: the one in `BOXOFFICE_BIN`, beside this program, or on the PATH.

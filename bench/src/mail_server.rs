@@ -1,6 +1,7 @@
 //! A mail server for benchmarks and tests. It can be slow, refuse e-mails temporarily, and limit
 //! its connections.
 
+use std::collections::HashMap;
 use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -9,6 +10,7 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::oneshot;
 
 /// Every e-mail to an address that starts with this is refused.
 pub const NOBODY: &str = "nobody";
@@ -40,6 +42,7 @@ struct State {
     behaviour: Behaviour,
     messages: Vec<String>,
     arrivals: Vec<(String, Instant)>,
+    readers: HashMap<String, oneshot::Sender<Vec<u8>>>,
 }
 
 impl MailServer {
@@ -78,6 +81,13 @@ impl MailServer {
     /// The first accepted e-mails, with their headers.
     pub fn messages(&self) -> Vec<String> {
         self.state.lock().messages.clone()
+    }
+
+    /// The next e-mail to an address, with its headers. The server keeps no record of that one.
+    pub fn next_to(&self, address: &str) -> oneshot::Receiver<Vec<u8>> {
+        let (reader, message) = oneshot::channel();
+        self.state.lock().readers.insert(address.to_owned(), reader);
+        message
     }
 
     /// The recipient and the time of each e-mail that was accepted since the last call.
@@ -143,6 +153,10 @@ async fn receive(
         return Ok("554 5.2.0 STOREDRV.Submission.Exception\r\n");
     }
     state.behaviour.quota = state.behaviour.quota.map(|left| left - 1);
+    if let Some(reader) = state.readers.remove(to) {
+        let _ = reader.send(message);
+        return Ok("250 kept\r\n");
+    }
     state.arrivals.push((to.to_owned(), Instant::now()));
     if state.messages.len() < KEPT_MAX {
         state.messages.push(String::from_utf8_lossy(&message).into_owned());

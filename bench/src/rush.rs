@@ -8,6 +8,7 @@
 //! - Everyone is another person, with a pass that is made from the cluster's secret, as a partner
 //!   would make it. Joins and polls are a closed loop. Buyers are an open loop, with baskets and
 //!   times like those of real people.
+//! - With `--front-door`, they get their passes as real people do: see `front_door`.
 //! - Some people are touts, who try to get more seats than the limit.
 //! - Before the sale, some people join the queue of another event. This shows how long early
 //!   joining must last.
@@ -22,6 +23,7 @@ pub mod crowd;
 pub mod evidence;
 pub mod examination;
 pub mod faults;
+pub mod front_door;
 pub mod observer;
 pub mod people;
 pub mod plot;
@@ -49,10 +51,14 @@ use tokio::time::sleep;
 use super::Output;
 use super::booking::report::own_cpu_us;
 use super::setup::{self, Cluster};
+use crate::local;
+use crate::mail_server::{Behaviour, MailServer};
+use crate::nginx::Nginx;
 use boxoffice_node::new_id;
 use crowd::Crowd;
 use examination::{SaleObservations, examine};
 use faults::{Fault, FaultPhase, Machines, Plan, Program};
+use front_door::FrontDoor;
 use observer::{Nodes, Observer};
 use people::Draw;
 use preparation::Sale;
@@ -95,6 +101,19 @@ pub struct RushArgs {
         value_parser = clap::value_parser!(u16).range(1..=4)
     )]
     shards: u16,
+    /// With --local: people load the waiting page through nginx, which must be installed, get a
+    /// code by e-mail, and buy as guests.
+    #[arg(long, requires = "local")]
+    front_door: bool,
+    /// With --front-door: add this many front nodes, and let nginx send everyone to them.
+    #[arg(
+        long,
+        value_name = "N",
+        default_value_t = 0,
+        requires = "front_door",
+        value_parser = clap::value_parser!(u16).range(0..=16)
+    )]
+    front_nodes: u16,
     /// Number of people who want seats.
     #[arg(
         long,
@@ -117,9 +136,9 @@ pub struct RushArgs {
     /// How many times faster than in reality people choose and pay.
     #[arg(long, default_value_t = 60.0, value_parser = speed)]
     speed: f64,
-    /// Kill the leader of the event's group while people join, or when this share of the seats is
-    /// sold. Can be given several times. The node is started again after 5 s.
-    #[arg(long, value_name = "kill-leader@join|sold:PERCENT")]
+    /// Kill the leader of the event's group or a front node, when this share of the people has
+    /// joined, or of the seats is sold. Can be given several times. It is started again after 5 s.
+    #[arg(long, value_name = "kill-leader|kill-front@join|sold:PERCENT")]
     fault: Vec<Fault>,
     /// A program that kills and starts nodes, for faults without --local. It is called with `kill`
     /// or `start`, and the number of the node.
@@ -149,12 +168,19 @@ fn speed(text: &str) -> Result<f64, String> {
 /// When the cluster cannot be reached or prepared, or a fault cannot be caused.
 pub fn run(args: &RushArgs) -> anyhow::Result<ExitCode> {
     boxoffice_node::process::files::raise_limit();
-    let own = args
-        .local
-        .as_ref()
-        .map(|dir| crate::local::for_rush(dir, args.shards))
-        .transpose()?
-        .map(Arc::new);
+    let kills_front = args.fault.iter().any(|fault| fault.is_front);
+    ensure!(args.front_nodes > 0 || !kills_front, "kill-front needs --front-nodes");
+    args.front_door.then(Nginx::check_installed).transpose()?;
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    let behaviour = Behaviour { latency: front_door::MAIL_LATENCY, ..Behaviour::default() };
+    let listen = || runtime.block_on(MailServer::listen("127.0.0.1:0", behaviour));
+    let mail = args.front_door.then(listen).transpose()?;
+    let start = |dir| {
+        local::for_rush(dir, args.shards, args.front_nodes, |config| {
+            mail.iter().for_each(|mail| front_door::configure(config, mail))
+        })
+    };
+    let own = args.local.as_deref().map(start).transpose()?.map(Arc::new);
     let config = own.as_ref().map(|own| own.config(1)).or_else(|| args.config.clone());
     let config = config.context("name a node's configuration with --config, or use --local")?;
     let machines: Option<Arc<dyn Machines>> = match (&own, &args.on_fault) {
@@ -163,9 +189,19 @@ pub fn run(args: &RushArgs) -> anyhow::Result<ExitCode> {
         (None, None) => None,
     };
     ensure!(args.fault.is_empty() || machines.is_some(), "--fault needs --local or --on-fault");
-    let cluster = Rc::new(Cluster::open(&config, &[])?);
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    let outcome = LocalSet::new().block_on(&runtime, perform(args, &cluster, machines))?;
+    let urls = own.iter().flat_map(|own| (1..=own.size()).map(|node| own.url(node)));
+    let cluster = Rc::new(Cluster::open(&config, &Vec::from_iter(urls))?);
+    let mut door = None;
+    if let Some((own, mail)) = own.as_ref().zip(mail) {
+        let first = if args.front_nodes > 0 { cluster.config.members.len() } else { 0 };
+        let nginx = Nginx::start(
+            &own.dir.join("nginx"),
+            &cluster.endpoints[first..],
+            local::spare_ports(0)?,
+        )?;
+        door = Some(Rc::new(FrontDoor { nginx, mail }));
+    }
+    let outcome = LocalSet::new().block_on(&runtime, perform(args, &cluster, door, machines))?;
     if let Some(path) = &args.report {
         let command: Vec<String> = std::env::args().skip(1).collect();
         let page = outcome.html(&format!("boxoffice-bench {}", command.join(" ")));
@@ -181,6 +217,7 @@ pub fn run(args: &RushArgs) -> anyhow::Result<ExitCode> {
 async fn perform(
     args: &RushArgs,
     cluster: &Rc<Cluster>,
+    door: Option<Rc<FrontDoor>>,
     machines: Option<Arc<dyn Machines>>,
 ) -> anyhow::Result<Outcome> {
     let cpu_before = own_cpu_us()?;
@@ -201,16 +238,18 @@ async fn perform(
         seats: args.seats,
         speed: args.speed,
         kills,
+        has_codes: door.is_some(),
     };
+    let most = if sale.has_codes { 1_000 } else { 3_000 };
     let connections =
-        args.connections.unwrap_or((args.people / 100).clamp(1_000, 3_000).into()) as usize;
+        args.connections.unwrap_or((args.people / 100).clamp(1_000, most).into()) as usize;
     timeline.mark("some people join another queue, to measure how fast that is");
-    let rate = preparation::rehearse(cluster, &staff, &sale, connections).await?;
+    let rate = preparation::rehearse(cluster, door.clone(), &staff, &sale, connections).await?;
     let event = preparation::put_on_sale(&staff, &sale).await?;
     let before = nodes.settled().await;
     let promised = preparation::open_queue(&staff, event, &sale, rate).await?;
 
-    let crowd = Rc::new(Crowd::new(cluster, event, sale.people, sale.speed, run));
+    let crowd = Rc::new(Crowd::new(cluster, door, event, sale.people, sale.speed, run));
     let observer = Observer::new(&api);
     spawn_local(Rc::clone(&observer).run(Rc::clone(&crowd)));
     spawn_local(Rc::clone(&timeline).run(Rc::clone(&crowd), Rc::clone(&nodes)));

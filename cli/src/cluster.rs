@@ -162,7 +162,8 @@ async fn member(client: &Client, node: u64) -> anyhow::Result<MemberView> {
 
 /// Warns if a group of `leaving` would be left with too few active holders.
 async fn warn_about_holders(client: &Client, leaving: &MemberView) -> anyhow::Result<()> {
-    if !matches!(leaving.state.0, MemberState::Active | MemberState::Draining) {
+    if leaving.is_front() || !matches!(leaving.state.0, MemberState::Active | MemberState::Draining)
+    {
         return Ok(());
     }
     let counts = coverage::read_counts(client).await?;

@@ -149,6 +149,7 @@ impl Connection {
         if named.config.is_some() && named.endpoint.is_empty() {
             let is_serving = |member: &MemberView| {
                 matches!(member.state.0, MemberState::Active | MemberState::Draining)
+                    && (member.reachable || !member.is_front())
             };
             match self.client()?.members().await {
                 Ok(members) => {

@@ -155,7 +155,7 @@ pub struct Limits {
     pub exempt: Vec<String>,
     /// Networks (CIDR) that may read `/metrics` without logging in.
     pub metrics_readers: Vec<String>,
-    /// Requests per minute from one address.
+    /// Requests per minute from one address. Its other allowances grow in proportion.
     pub address_per_minute: u32,
     /// Requests per minute from one account.
     pub user_per_minute: u32,
@@ -257,7 +257,7 @@ pub struct RaftTuning {
     /// Longest election timeout, and the length of the leader's lease after each heartbeat, in
     /// milliseconds. A silent leader is replaced within twice this time, unless votes are split.
     pub election_max_ms: u64,
-    /// Entries after which a group takes a snapshot.
+    /// Entries after which a group takes a snapshot. Each 32 MiB of its last one add as many again.
     pub snapshot_entries: u64,
     /// Entries kept before a snapshot, for followers that lag slightly behind.
     pub keep_entries: u64,
@@ -366,6 +366,9 @@ impl Config {
 
     /// The first event or user group that has no founder, or an even number of them.
     fn founder_error(&self) -> Option<String> {
+        if self.members.iter().any(|member| member.shard == Shard::FRONT) {
+            return Some("members: add front nodes later, with `cluster add --front`".into());
+        }
         let founders =
             |group| self.members.iter().filter(|member| member.shard.holds(group)).count();
         let group = self.groups.all().skip(1).take(128).find(|group| founders(*group) % 2 == 0)?;

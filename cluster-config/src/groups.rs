@@ -49,6 +49,9 @@ pub struct Shard {
 impl Shard {
     /// Every group.
     pub const WHOLE: Self = Self { index: 1, count: 1 };
+    /// That of a front node: a copy of the catalog, and no other group. Such a node counts towards
+    /// no majority, so any number of them can be switched off.
+    pub const FRONT: Self = Self { index: 0, count: 1 };
     /// The greatest `n`.
     pub const COUNT_MAX: u32 = 64;
 
@@ -60,6 +63,9 @@ impl Shard {
     /// The shard that was stored as this pair. Anything else, such as two zeros, stands for
     /// [`Shard::WHOLE`].
     pub fn from_pair((index, count): (u32, u32)) -> Self {
+        if (index, count) == Self::FRONT.into() {
+            return Self::FRONT;
+        }
         Self::new(index, count).unwrap_or_default()
     }
 
@@ -79,7 +85,7 @@ impl Shard {
     }
 
     pub fn holds(self, group: GroupId) -> bool {
-        group.0.checked_sub(1).is_none_or(|place| place % self.count == self.index - 1)
+        group.0.checked_sub(1).is_none_or(|place| place % self.count + 1 == self.index)
     }
 
     pub(crate) fn is_whole(&self) -> bool {
@@ -95,6 +101,9 @@ impl Default for Shard {
 
 impl fmt::Display for Shard {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if *self == Self::FRONT {
+            return f.write_str("front");
+        }
         write!(f, "{}/{}", self.index, self.count)
     }
 }
@@ -103,6 +112,9 @@ impl FromStr for Shard {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
+        if text == "front" {
+            return Ok(Self::FRONT);
+        }
         let shard = text
             .split_once('/')
             .and_then(|(index, count)| Self::new(index.parse().ok()?, count.parse().ok()?));

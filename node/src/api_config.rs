@@ -31,6 +31,8 @@ pub fn config(config: &Config, secret: [u8; 32], tls: Option<Arc<Clients>>) -> A
     // The burst is a fifteenth of the requests per minute, but never less than a page load needs.
     let rate =
         |per_minute: u32| Rate { per_minute: per_minute.max(1), burst: (per_minute / 15).max(20) };
+    let usual = f64::from(api.limits.address.per_minute);
+    api.allowance_scale = (f64::from(limits.address_per_minute) / usual).max(1.0);
     api.limits.address = rate(config.limits.address_per_minute);
     api.limits.user = rate(config.limits.user_per_minute);
     api.limits.login_address = rate(config.limits.logins_per_minute);

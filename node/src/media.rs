@@ -159,8 +159,8 @@ impl Library {
         let copies =
             join_all(peers.others().into_iter().map(|peer| peers.keep(peer, hash.0, COPY_TIMEOUT)))
                 .await;
-        let kept = 1 + copies.into_iter().filter(|kept| *kept).count();
-        if kept < peers.quorum() { Err(Failure::NoQuorum(1_000)) } else { Ok(()) }
+        let kept = copies.into_iter().filter(|kept| *kept).count();
+        if kept < peers.copies_needed() { Err(Failure::NoQuorum(1_000)) } else { Ok(()) }
     }
 
     /// An image: the stored file, or a version that is at most `width` pixels wide.
@@ -302,7 +302,7 @@ impl Library {
     async fn fetch_from_anyone(&self, hash: MediaHash) -> BackendResult<Option<Bytes>> {
         let Some(peers) = &self.peers else { return Ok(None) };
         let others = peers.others();
-        let mut lacking = 1;
+        let mut lacking = 0;
         for peer in &others {
             match self.fetch(peers, *peer, hash).await {
                 Ok(Some(bytes)) => return Ok(Some(bytes)),
@@ -310,8 +310,7 @@ impl Library {
                 Err(NoResponse) => {}
             }
         }
-        let too_many = others.len() + 1 - peers.quorum();
-        if lacking > too_many { Ok(None) } else { Err(Failure::NoQuorum(1_000)) }
+        if lacking >= peers.misses_needed() { Ok(None) } else { Err(Failure::NoQuorum(1_000)) }
     }
 
     /// Fetches a file from a node in parts, checks it and stores it.

@@ -242,7 +242,7 @@ pub(crate) fn assemble(
             config.payment.bank_time_ms(),
         ),
         tickets: service::tickets::State::new(outside.keyring),
-        queue: service::queue::State::new(&event_groups, beacon),
+        queue: service::queue::State::new(config.groups, beacon),
         catalog: service::catalog::State::new(outside.index),
         accounts: service::accounts::State::new(config, outside.passwords),
         mail,

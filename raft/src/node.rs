@@ -232,10 +232,7 @@ impl RaftNode {
                 .filter(|peer| inner.peers.health(*peer, ALIVE).is_some())
                 .map(NodeId)
                 .collect(),
-            settings: inner
-                .peers
-                .settings()
-                .compare(&inner.peers.others().map(NodeId).collect::<Vec<_>>()),
+            settings: inner.peers.settings().compare(&inner.peers.other_holders()),
             refused: inner.peers.refusals().counts(),
             levels: inner.peers.levels(),
             clock_offset_us: inner.handler.time.own_offset_us(),
@@ -348,8 +345,7 @@ impl Inner {
         );
         let (listener, address) = bind(options.listen).await?;
         peers.apply_book();
-        let time =
-            Arc::new(ClusterTime::new(env.clock.clone(), peers.book().current().members.len()));
+        let time = Arc::new(ClusterTime::new(env.clock.clone(), peers.other_holders().len() + 1));
         let building = Arc::new(Semaphore::new(1));
         let housekeeping = Arc::new(Notify::new());
         let every = SnapshotEvery {

@@ -17,6 +17,7 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::{ClusterId, GroupId, NodeId};
 use bytes::Bytes;
 use parking_lot::Mutex;
@@ -189,9 +190,12 @@ impl PeerClient {
         others.into_iter()
     }
 
-    /// Number of members in a majority.
-    pub fn quorum(&self) -> usize {
-        self.book.current().members.len() / 2 + 1
+    /// The other members that count towards a majority of clocks, settings or copies: all but front
+    /// nodes.
+    pub fn other_holders(&self) -> Vec<NodeId> {
+        let mut holders = self.book.current().holders(CATALOG);
+        holders.retain(|node| node.0 != self.node);
+        holders
     }
 
     pub fn book(&self) -> &StoredAddressBook {

@@ -3,6 +3,7 @@
 mod damage;
 mod failover;
 mod forwarding;
+mod front;
 mod halts;
 mod logging;
 mod members;

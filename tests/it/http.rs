@@ -4,4 +4,5 @@ mod abuse;
 mod addresses;
 mod bad_input;
 mod rate_limits;
+mod strangers;
 mod texts;

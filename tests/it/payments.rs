@@ -3,3 +3,4 @@
 mod costs;
 mod provider;
 mod reconcile;
+mod slow_provider;

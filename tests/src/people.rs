@@ -94,6 +94,14 @@ pub fn device(log_in: &Reply) -> String {
         .to_owned()
 }
 
+/// Creates an account with a confirmed address, and without a session.
+pub async fn register_confirmed(cluster: &Cluster, name: &str) -> Person {
+    let (client, email) = confirmed(cluster, &cluster.anonymous_client(1), name).await;
+    let id = crate::shop::id(&client.get("/user").await.expect(200));
+    let _ = client.delete("/session").await.expect(204);
+    Person { email, id }
+}
+
 /// Confirms an account's e-mail address, or changes it to a new one, with the link that is sent
 /// there.
 pub async fn confirm(cluster: &Cluster, person: &Client, email: &str) {

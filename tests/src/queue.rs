@@ -1,6 +1,7 @@
 //! The way of a person through the queue of an event: a pass, a place, a session, seats.
 
 use boxoffice_api::client::without_nulls;
+pub use boxoffice_bench::rush::front_door::code_in;
 use boxoffice_ledger::model::merkle::{Hash, sha256};
 use serde_json::{Value, json};
 
@@ -104,7 +105,8 @@ impl Queue {
         self.fan(client, &json!({"email": email, "code": code_in(&message)})).await
     }
 
-    async fn fan(&self, client: Client, proof: &Value) -> Fan {
+    /// The person with this proof of identity.
+    pub async fn fan(&self, client: Client, proof: &Value) -> Fan {
         let pass = client.post(&format!("{}/pass", self.path()), proof).await.expect(200);
         Fan {
             client,
@@ -190,12 +192,6 @@ impl Fan {
 pub fn proof(partner_key: &str, name: &str) -> Value {
     let key: Hash = partner_key.parse().expect("a key");
     json!({"partner": {"name": name, "signature": hmac(&key, name.as_bytes()).to_string()}})
-}
-
-/// The code in an e-mail to a person who wants to join.
-pub fn code_in(message: &str) -> Option<&str> {
-    let is_code = |line: &&str| line.len() == 11 && line.as_bytes()[5] == b' ';
-    message.lines().map(str::trim).find(is_code)
 }
 
 /// HMAC-SHA-256.

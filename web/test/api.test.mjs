@@ -1,9 +1,11 @@
 // Retries after lost responses, and readable error messages.
 
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { Api, ApiError, backoff, explain, newKey } from "../src/shared/api.js";
+import { Api, ApiError, explain, isPublicRead, newKey } from "../src/shared/api.js";
+import { backoff } from "../src/shared/backoff.js";
 import "./english.mjs";
 
 /** An API client with scripted responses: a status with a body, or an error to throw. */
@@ -167,11 +169,8 @@ test("problems become readable messages", () => {
 });
 
 test("the delay follows the server's Retry-After, or grows up to a bound", () => {
-  assert.equal(
-    backoff(0, "2", () => 0),
-    2000,
-  );
-  assert.ok(backoff(20, null, () => 1) <= 3000);
+  const pauses = [0, 1, 2, 3, 20].map((attempt) => backoff(attempt, [4000, 120_000], "5", () => 0));
+  assert.deepEqual(pauses, [5000, 5000, 8000, 16_000, 60_000]);
   assert.notEqual(newKey(), newKey());
   assert.match(newKey(), /^[0-9a-f]{32}$/);
 });
@@ -185,4 +184,32 @@ test("only a refused write is said to have had no effect", async () => {
   await assert.rejects(scripted(new TypeError("lost")).api.post("/x", {}, { attempts: 1 }), {
     message: /may or may not/,
   });
+});
+
+test("a refusal says how long to wait", async () => {
+  const { api, calls } = scripted([503, { code: "overloaded" }, { "retry-after": "40" }]);
+  await assert.rejects(api.post("/x", {}), /in 40 seconds/);
+  assert.equal(calls.length, 1);
+});
+
+test("the public reads of customers carry no token, and those of staff do", async () => {
+  for (const [isCustomer, path, hasToken] of [
+    [true, "/event/e?expand=venue", false],
+    [true, "/event/e/hold/h", true],
+    [false, "/event/e", true],
+  ]) {
+    const { api, calls } = scripted([200, {}]);
+    await Object.assign(api, { token: "t", isCustomer }).get(path);
+    assert.equal("Authorization" in calls[0].headers, hasToken, path);
+  }
+});
+
+test("no read that needs an account counts as public", () => {
+  const { paths } = JSON.parse(readFileSync(new URL("../../docs/openapi.json", import.meta.url)));
+  const isOpen = (path) => paths[path].get.security.some((way) => Object.keys(way).length === 0);
+  const reads = Object.keys(paths).filter((path) => paths[path].get && isPublicRead(path));
+  assert.deepEqual(
+    reads.filter((path) => !isOpen(path)),
+    [],
+  );
 });

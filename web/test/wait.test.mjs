@@ -10,7 +10,7 @@ process.env.TZ = "UTC";
 const read = (path) => readFileSync(new URL(path, import.meta.url), "utf8");
 const page = read("../templates/wait.html");
 /** The script as the nodes send it: all modules in one, without imports and comments. */
-const script = ["sha256", "draw", "status", "wait"]
+const script = ["../shared/backoff", "sha256", "draw", "status", "wait"]
   .map((name) => read(`../src/wait/${name}.js`))
   .join("")
   .replace(/\/\*\*[^]*?\*\/|^import [^;]*;|^ *\/\/.*/gm, "");
@@ -386,14 +386,24 @@ test("a link contains a proof, which the person confirms", async () => {
   assert.deepEqual(seen.sent.find(([name]) => name.endsWith("/pass"))[1], {
     partner: { name: "fan 17", signature: "ab" },
   });
-  assert.deepEqual(
-    [seen.shown("go"), seen.shown("note")],
-    ["One moment ...", "Many people are here right now. Trying again ..."],
-  );
+  assert.equal(seen.shown("go"), "One moment ...");
+  assert.match(seen.shown("note"), /^Many people are here right now. Trying again in 1\d seconds/);
   // The node said when to ask again.
   const seconds = await seen.later();
   assert.ok(seconds >= 10 && seconds <= 15, `${seconds} s`);
   assert.deepEqual([seen.shown("title"), seen.shown("note")], ["You are number 9,899,880", ""]);
+  seen.close();
+});
+
+test("during a backlog of codes, the page asks less and less often", async () => {
+  const answers = {
+    "POST /event/evt_1/queue/pass": () => [503, { code: "overloaded" }, { "retry-after": "5" }],
+  };
+  const seen = await visit(serverOf({}, answers), new Map(), "#name=fan&signature=ab");
+  await seen.submit();
+  const asked = () => seen.sent.filter(([name]) => name.endsWith("/pass")).length;
+  while (asked() < 5) await seen.later();
+  assert.match(seen.shown("note"), /in [3-6]\d seconds/);
   seen.close();
 });
 

@@ -1,5 +1,6 @@
 //! Queues: waiting rooms of events with more interest than seats (`docs/queue.md`).
 
+use std::net::IpAddr;
 use std::pin::Pin;
 use std::task::{self, Poll};
 
@@ -19,8 +20,8 @@ use serde::Serialize;
 use tokio::sync::oneshot;
 
 use super::{
-    BackendResult, Caller, Context, Failure, Page, Read, SaleRound, SaleStage, WriteContext,
-    Written,
+    BackendResult, Caller, Context, Failure, MailClaim, Page, Read, SaleRound, SaleStage,
+    WriteContext, Written,
 };
 use crate::wire::{Text, object};
 
@@ -199,6 +200,9 @@ pub trait Queues: Send + Sync + 'static {
     /// The present state of a queue.
     async fn queue(&self, cx: Context, event: EventId) -> BackendResult<Read<QueueView>>;
     async fn queue_draw(&self, cx: Context, event: EventId) -> BackendResult<Read<DrawView>>;
+    /// The terms of a queue. A node that does not hold the event keeps them for a second, and
+    /// longer while no holder responds.
+    async fn queue_terms(&self, cx: Context, event: EventId) -> BackendResult<QueueTerms>;
     /// A tile of the join list.
     async fn queue_tile(&self, cx: Context, event: EventId, tile: u64) -> BackendResult<QueueTile>;
     /// The proof for a number in the join list. Once the list of people who joined early is closed,
@@ -227,10 +231,17 @@ pub trait Queues: Send + Sync + 'static {
         opened_before: Option<Timestamp>,
     ) -> BackendResult<String>;
     /// Fails with [`Failure::Overloaded`](super::Failure::Overloaded) while too many e-mails are
-    /// waiting to be sent.
-    fn check_mail_capacity(&self) -> BackendResult<()>;
-    /// Mails the code that proves access to a mailbox. Returns before it is sent.
-    fn mail_queue_code(&self, event: EventId, email: String, code: String) -> BackendResult<()>;
+    /// waiting to be sent, in all or for the client at this address.
+    fn check_mail_capacity(&self, from: Option<IpAddr>) -> BackendResult<()>;
+    /// Mails the code that proves access to a mailbox. Returns before it is sent. Staff need no
+    /// claim.
+    fn mail_queue_code(
+        &self,
+        event: EventId,
+        email: String,
+        code: String,
+        claim: Option<MailClaim>,
+    ) -> BackendResult<()>;
     /// Adds a person to the join list, unless they have a place that is not used up. Either
     /// response needs a quorum.
     fn join_queue(&self, cx: Context, event: EventId, person: PersonId) -> Joining<'_>;

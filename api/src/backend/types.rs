@@ -17,6 +17,18 @@ use boxoffice_ledger::time::Timestamp;
 use super::{HoldView, SaleView};
 use crate::wire::TextForm;
 
+/// The hash of an e-mail's purpose, mailbox and client, and that of its content if other clients
+/// can ask for the same.
+pub type MailKeys = (u64, Option<u64>);
+
+/// An e-mail that a client has asked for.
+#[derive(Clone, Copy, Debug)]
+pub struct MailClaim {
+    /// The client; `None` = a trusted one.
+    pub from: Option<IpAddr>,
+    pub keys: MailKeys,
+}
+
 /// The account that a request acts for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Caller {

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::io::Write;
 
 use axum::body::Body;
-use axum::http::{HeaderMap, HeaderValue, Response, Uri, header};
+use axum::http::{HeaderMap, HeaderValue, Response, header};
 use bytes::Bytes;
 use futures::FutureExt;
 use hyper::body::Body as _;
@@ -19,13 +19,12 @@ const ZSTD_LEVEL: i32 = 3;
 
 /// Smallest response that is compressed, in bytes. Shorter ones fit into one packet as they are.
 const RESPONSE_BYTES_MIN: u64 = 1_400;
-/// Number of compressed responses in the cache, and the smallest body that is cached, in bytes.
-/// Larger bodies take long to compress.
-const KEPT_MAX: usize = 512;
-const KEPT_BYTES_MIN: usize = 32 * 1024;
+/// Number of compressed responses in the cache.
+const KEPT_MAX: usize = 1024;
 
-/// A cache of compressed responses that are large or never change, by URI, ETag and coding.
-pub struct Packed(Cache<(u64, Coding), Bytes>);
+/// The compressed bodies of responses with an ETag, by the hash of the plain body. A client can
+/// spell the address of one body in endless ways.
+pub struct Packed(Cache<(blake3::Hash, Coding), Bytes>);
 
 impl Default for Packed {
     fn default() -> Self {
@@ -36,7 +35,7 @@ impl Default for Packed {
 impl Packed {
     /// Compresses a text response with the client's coding. A response that is short, already
     /// compressed or not text stays as it is.
-    pub fn pack(&self, coding: Coding, uri: &Uri, response: Response<Body>) -> Response<Body> {
+    pub fn pack(&self, coding: Coding, response: Response<Body>) -> Response<Body> {
         let headers = response.headers();
         let is_long =
             response.body().size_hint().exact().is_some_and(|bytes| bytes >= RESPONSE_BYTES_MIN);
@@ -65,16 +64,7 @@ impl Packed {
         let Some(Ok(body)) = axum::body::to_bytes(body, usize::MAX).now_or_never() else {
             return Response::from_parts(parts, Body::empty());
         };
-        let is_static = parts
-            .headers
-            .get(header::CACHE_CONTROL)
-            .is_some_and(|value| value.as_bytes().ends_with(b"immutable"));
-        let tag = parts
-            .headers
-            .get(header::ETAG)
-            .cloned()
-            .filter(|_| is_static || body.len() >= KEPT_BYTES_MIN);
-        let key = tag.map(|tag| (hash(&[uri.to_string().as_bytes(), tag.as_bytes()]), coding));
+        let key = parts.headers.contains_key(header::ETAG).then(|| (blake3::hash(&body), coding));
         let known = key.and_then(|key| self.0.get(&key));
         let Some(packed) = known.clone().or_else(|| coding.pack(&body)) else {
             return Response::from_parts(parts, body.into());
@@ -101,15 +91,6 @@ fn is_text(kind: &str) -> bool {
         || kind.ends_with("json")
         || kind.ends_with("+xml")
         || kind == "application/manifest+json"
-}
-
-fn hash(parts: &[&[u8]]) -> u64 {
-    let mut hasher = blake3::Hasher::new();
-    for part in parts {
-        hasher.update(part).update(&[0]);
-    }
-    let bytes = hasher.finalize();
-    bytes.as_bytes()[..8].iter().fold(0, |hash, byte| hash << 8 | u64::from(*byte))
 }
 
 /// An ETag without the suffix for its content coding.
@@ -274,11 +255,7 @@ mod tests {
             let response = Response::builder()
                 .header(header::CONTENT_TYPE, kind)
                 .header(header::ETAG, "\"v1\"");
-            packed.pack(
-                Coding::Zstd,
-                &Uri::from_static("/layout/x"),
-                response.body(Body::from(body)).unwrap(),
-            )
+            packed.pack(Coding::Zstd, response.body(Body::from(body)).unwrap())
         };
         let long = "a seat, another seat, ".repeat(5_000);
         for _ in 0..2 {

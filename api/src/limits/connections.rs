@@ -67,16 +67,16 @@ impl SlotGuard {
 }
 
 impl Connections {
-    /// Limits for a listener with at most `most` connections.
-    pub fn new(most: usize) -> Arc<Self> {
+    /// Limits for a listener with at most `most` connections. See [`Shares::scaled`] for `scale`.
+    pub fn new(most: usize, scale: f64) -> Arc<Self> {
         let places = Mutex::default();
         let draws = AtomicUsize::new(0);
         Arc::new(Self {
             places,
             most,
             draws,
-            addresses: Shares::new(ADDRESS_MAX),
-            networks: Shares::new(NETWORK_MAX),
+            addresses: Shares::scaled(ADDRESS_MAX, scale, most),
+            networks: Shares::scaled(NETWORK_MAX, scale, most),
         })
     }
 
@@ -287,6 +287,11 @@ pub struct Shares {
 pub struct Share(Arc<Shares>, IpAddr);
 
 impl Shares {
+    /// Shares of `usual` times `scale`. They do not grow beyond a quarter of `all` places.
+    pub fn scaled(usual: u32, scale: f64, all: usize) -> Arc<Self> {
+        Self::new(usual.max((f64::from(usual) * scale).min(all as f64 / 4.0) as u32))
+    }
+
     /// At most `most` items for each address.
     pub fn new(most: u32) -> Arc<Self> {
         Arc::new(Self { taken: Mutex::default(), most })
@@ -334,6 +339,20 @@ pub fn network(address: IpAddr) -> IpAddr {
     cut(address, 8, 88)
 }
 
+/// Addresses that share an allowance.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Block {
+    Household(IpAddr),
+    Network(IpAddr),
+}
+
+impl Block {
+    /// The [`household`] and the [`network`] of an address.
+    pub fn around(address: IpAddr) -> [Self; 2] {
+        [Self::Household(household(address)), Self::Network(network(address))]
+    }
+}
+
 /// Clears the last bits of an address.
 fn cut(address: IpAddr, bits_v4: u32, bits_v6: u32) -> IpAddr {
     match address.to_canonical() {
@@ -375,7 +394,7 @@ mod tests {
 
     #[tokio::test]
     async fn an_idle_connection_makes_room_and_a_busy_one_does_not() {
-        let connections = Connections::new(2);
+        let connections = Connections::new(2, 1.0);
         let idle = connections.take().unwrap();
         let busy = connections.take().unwrap();
         let is_closed = serve_idle(idle);
@@ -403,7 +422,7 @@ mod tests {
 
     #[test]
     fn an_address_and_its_network_have_limits() {
-        let connections = Connections::new(10_000);
+        let connections = Connections::new(10_000, 1.0);
         let address = |last: u8| IpAddr::from([192, 0, 2, last]);
         let connect = |last| {
             let place = connections.take().unwrap();
@@ -429,7 +448,7 @@ mod tests {
     #[tokio::test]
     async fn an_idle_connection_makes_room_for_others_at_the_same_address_or_network() {
         for (most, newcomer) in [(ADDRESS_MAX, 1), (NETWORK_MAX, 9)] {
-            let connections = Connections::new(10_000);
+            let connections = Connections::new(10_000, 1.0);
             let connect = |address: [u8; 4]| {
                 let place = connections.take().unwrap();
                 connections.take_share(&place, address.into()).map(|shares| (place, shares))

@@ -1,11 +1,9 @@
-//! Limits declined payments, so that the shop does not test stolen cards. Guests are free, so it
-//! counts by address and network.
-//!
-//! Each has an allowance, which a decline uses and a paid order adds to. So a carrier's honest
-//! crowd, of any size, does not run out. No more payments run at a time than could all be declined.
+//! Limits declined payments, so that the shop does not test stolen cards. No more payments of an
+//! address or network run at a time than its allowance would cover if all were declined.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 
@@ -13,18 +11,11 @@ use boxoffice_ledger::ids::HoldId;
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
 
-use super::connections::{household, network};
+use super::allowances::{Allowances, Charge};
+use super::connections::Block;
 use crate::backend::Metric;
 use crate::http::error::{Code, HttpProblem};
 
-/// The allowance of an address and of a network without a history, in declines. It comes back
-/// within `REFILL_TIME`.
-const ALLOWANCES: [u32; 2] = [15, 45];
-const REFILL_TIME: Duration = Duration::from_secs(450);
-/// What a paid order adds: up to one payment in three may be declined.
-const CREDIT: f64 = 0.5;
-/// Paid orders raise an allowance to at most this multiple.
-const CREDIT_MAX: f64 = 10.0;
 /// How long a payment waits for the results of others.
 const WAIT_MAX: Duration = Duration::from_secs(2);
 
@@ -37,21 +28,14 @@ pub enum PaymentResult {
     Neither,
 }
 
-#[derive(Default)]
 pub struct Declines {
-    /// By address or network, and its initial allowance.
-    allowances: Mutex<HashMap<(IpAddr, u32), Allowance>>,
+    allowances: Arc<Allowances>,
+    in_flight: Mutex<HashMap<Block, u32>>,
     /// The payments that were not decided when their requests ended. The limits of unpaid seats
     /// bound their number.
     pending: Mutex<HashMap<HoldId, IpAddr>>,
     declined: AtomicU64,
     refused: AtomicU64,
-}
-
-struct Allowance {
-    left: f64,
-    in_flight: u32,
-    refilled_at: Instant,
 }
 
 /// A payment in flight. It counts as declined unless `result` is set, because a client can hang up
@@ -63,6 +47,11 @@ pub struct Attempt<'a> {
 }
 
 impl Declines {
+    pub fn new(allowances: Arc<Allowances>) -> Self {
+        let (in_flight, pending, declined, refused) = Default::default();
+        Self { allowances, in_flight, pending, declined, refused }
+    }
+
     /// Admits a payment.
     ///
     /// # Errors
@@ -71,18 +60,13 @@ impl Declines {
     pub async fn admit(&self, from: IpAddr) -> Result<Attempt<'_>, HttpProblem> {
         let until = Instant::now() + WAIT_MAX;
         loop {
-            let mut is_used_up = false;
-            let mut has_room = true;
-            self.change(from, |allowance, _| {
-                allowance.in_flight += 1;
-                is_used_up |= allowance.left < 1.0;
-                has_room &= allowance.left >= f64::from(allowance.in_flight);
-            });
-            if has_room {
+            let in_flight = self.add_in_flight(from, 1);
+            let left = self.allowances.left(Charge::Decline, from);
+            if left.into_iter().zip(in_flight).all(|(left, count)| left >= f64::from(count)) {
                 return Ok(Attempt { declines: self, from, result: PaymentResult::Declined });
             }
-            self.change(from, |allowance, _| allowance.in_flight -= 1);
-            if is_used_up {
+            self.add_in_flight(from, -1);
+            if left.iter().any(|left| *left < 1.0) {
                 self.refused.fetch_add(1, Relaxed);
                 return Err(HttpProblem::new(
                     Code::TooManyDeclines,
@@ -113,14 +97,14 @@ impl Declines {
     }
 
     fn count(&self, from: IpAddr, result: PaymentResult) {
-        self.declined.fetch_add(u64::from(result == PaymentResult::Declined), Relaxed);
-        self.change(from, |allowance, initial| match result {
-            PaymentResult::Paid => {
-                allowance.left = (allowance.left + CREDIT).min(initial * CREDIT_MAX)
+        match result {
+            PaymentResult::Paid => self.allowances.credit_paid_order(from),
+            PaymentResult::Declined => {
+                self.declined.fetch_add(1, Relaxed);
+                self.allowances.add(Charge::Decline, from, -1.0);
             }
-            PaymentResult::Declined => allowance.left = (allowance.left - 1.0).max(-initial),
             PaymentResult::Neither => {}
-        });
+        }
     }
 
     pub fn metrics(&self) -> [Metric; 2] {
@@ -138,36 +122,21 @@ impl Declines {
         ]
     }
 
-    pub(super) fn remove_idle(&self) {
-        self.allowances.lock().retain(|_, allowance| {
-            allowance.in_flight > 0 || allowance.refilled_at.elapsed() < REFILL_TIME * 2
-        });
-    }
-
-    /// Refills and changes the allowances of an address and of its network. `change` also gets
-    /// their initial size.
-    fn change(&self, from: IpAddr, mut change: impl FnMut(&mut Allowance, f64)) {
-        let mut all = self.allowances.lock();
-        let now = Instant::now();
-        for key in [household(from), network(from)].into_iter().zip(ALLOWANCES) {
-            let initial = f64::from(key.1);
-            let allowance = all.entry(key).or_insert(Allowance {
-                left: initial,
-                in_flight: 0,
-                refilled_at: now,
-            });
-            let refill = initial * (now - allowance.refilled_at).div_duration_f64(REFILL_TIME);
-            allowance.left = allowance.left.max(initial.min(allowance.left + refill));
-            allowance.refilled_at = now;
-            change(allowance, initial);
-        }
+    /// Returns the payments in flight of the address, and of its network.
+    fn add_in_flight(&self, from: IpAddr, change: i32) -> [u32; 2] {
+        let mut all = self.in_flight.lock();
+        Block::around(from).map(|block| {
+            let count = all.remove(&block).unwrap_or(0).saturating_add_signed(change);
+            all.extend((count > 0).then_some((block, count)));
+            count
+        })
     }
 }
 
 impl Drop for Attempt<'_> {
     fn drop(&mut self) {
         self.declines.count(self.from, self.result);
-        self.declines.change(self.from, |allowance, _| allowance.in_flight -= 1);
+        self.declines.add_in_flight(self.from, -1);
     }
 }
 
@@ -179,7 +148,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn card_testers_are_stopped_and_a_carriers_crowd_is_not() {
-        let declines = Declines::default();
+        let config = crate::config::ApiConfig::new("c", [0; 32]);
+        let declines = Declines::new(Arc::new(Allowances::new(&config)));
         let pay = async |from: [u8; 4], is_declined: bool| {
             let Ok(mut attempt) = declines.admit(from.into()).await else { return 0 };
             sleep(Duration::from_millis(300)).await;

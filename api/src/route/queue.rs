@@ -51,6 +51,7 @@ pub fn routes(routes: &mut Routes) {
     routes
         .post("/event/{id}/queue/join", PUBLIC, NO_SCOPE, join)
         .no_idempotency_key()
+        .charges(&[])
         .summary("joinQueue", "Join a queue")
         .description(
             "Anyone who is in the queue gets their place again, so the request can be repeated.",
@@ -61,6 +62,7 @@ pub fn routes(routes: &mut Routes) {
     routes
         .post("/event/{id}/queue/enter", GUEST, BOOK, enter)
         .no_idempotency_key()
+        .charges(&[])
         .summary("enterQueue", "Enter from a queue")
         .description(
             "Starts the time in which the caller can hold seats, and returns a pass for these \

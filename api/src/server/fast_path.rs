@@ -17,7 +17,6 @@ use futures::future::Either;
 use hyper::body::Body as _;
 
 use super::exchange::Exchange;
-use crate::backend::Owner;
 use crate::endpoint::{Class, Verb};
 use crate::http::headers::MIN_REVISION;
 use crate::route::queue;
@@ -36,11 +35,7 @@ pub fn respond(
     let suffix = if request.method() == Method::POST { "/queue/join" } else { "/queue" };
     let event: EventId = uri.path().strip_suffix(suffix)?.strip_prefix("/event/")?.parse().ok()?;
     let is_unusual = |name| name == header::AUTHORIZATION || name == MIN_REVISION;
-    if uri.query().is_some()
-        || !request.body().is_end_stream()
-        || headers.keys().any(is_unusual)
-        || !app.backend.holds(Owner::Event(event))
-    {
+    if uri.query().is_some() || !request.body().is_end_stream() || headers.keys().any(is_unusual) {
         return None;
     }
     match *request.method() {

@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use axum::body::Body;
 use axum::extract::Request;
 use axum::http::request::Parts;
-use axum::http::{HeaderMap, HeaderName, HeaderValue, Response, StatusCode, header};
+use axum::http::{HeaderMap, HeaderName, HeaderValue, Response, StatusCode, Uri, header};
 use boxoffice_cluster_config::trace;
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
 use bytes::Bytes;
@@ -24,6 +24,7 @@ use crate::endpoint::authenticate;
 use crate::endpoint::extract;
 use crate::endpoint::response::HttpResult;
 use crate::endpoint::{Access, Route, Verb};
+use crate::http::compression::Coding;
 use crate::http::headers::{self, AGE_MS};
 use crate::pages::page_cache::{KEPT_FOR, SharedResponse};
 use crate::state::{App, AppState, REQUEST_ID};
@@ -62,8 +63,8 @@ pub async fn owner_elsewhere(
     Ok(owner.filter(|owner| !app.backend.holds(*owner)))
 }
 
-/// The owner that the first parameter of a path names. Routes that only need the catalog, and live
-/// maps, have none.
+/// The owner that the first parameter of a path names. Routes that only need the catalog have
+/// none. Nor have live maps and the way into a queue, where every node does its share of the work.
 fn owner_in_path(pattern: &str, path: &str) -> Option<Owner> {
     let (start, rest) = pattern.split_once('{')?;
     let id = percent_encoding::percent_decode_str(path.get(start.len()..)?.split('/').next()?)
@@ -74,7 +75,7 @@ fn owner_in_path(pattern: &str, path: &str) -> Option<Owner> {
         (
             "/event/",
             "" | "/publish" | "/postpone" | "/poster.svg" | "/poster.png" | "/seat/live"
-            | "/seat/stream",
+            | "/seat/stream" | "/wait" | "/queue/pass" | "/queue/join",
         ) => None,
         ("/event/", _) => id.parse::<EventId>().ok().map(Owner::Event),
         ("/order/", _) => id.parse::<OrderId>().ok().map(|order| Owner::EventSlot(order.slot())),
@@ -130,10 +131,8 @@ pub async fn respond(
     // The caller checks the ETag, and allows the origin.
     parts.headers.remove(header::IF_NONE_MATCH);
     parts.headers.remove(header::ORIGIN);
-    let value = |name| parts.headers.get(name).map_or(&b""[..], HeaderValue::as_bytes);
-    let key = blake3::hash(
-        &[target.as_bytes(), value(header::ACCEPT), value(header::ACCEPT_ENCODING)].join(&b'\n'),
-    );
+    parts.headers.remove(header::ACCEPT);
+    let key = cache_key(&parts.uri, Coding::accepted(&parts.headers));
     let is_usable = |shared: &Arc<SharedResponse>| {
         !shared.response.initialized() || shared.asked.elapsed() < KEPT_FOR
     };
@@ -165,6 +164,15 @@ pub async fn respond(
         (None, Some(own)) => own,
         (None, None) => send(&parts.headers).await,
     }
+}
+
+/// What selects a public response. Other spellings of a request have the same key, so that they
+/// neither reach the holder nor displace other responses.
+fn cache_key(uri: &Uri, coding: Coding) -> blake3::Hash {
+    let path = percent_encoding::percent_decode_str(uri.path()).decode_utf8_lossy();
+    let mut query = Vec::from_iter(form_urlencoded::parse(uri.query().unwrap_or("").as_bytes()));
+    query.sort();
+    blake3::hash(format!("{:?}", (path, query, coding)).as_bytes())
 }
 
 fn is_public(response: &Response<Body>) -> bool {
@@ -247,6 +255,13 @@ fn from_pairs(pairs: Headers) -> HeaderMap {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn spellings_of_a_request_share_one_response() {
+        let key = |target| cache_key(&Uri::from_static(target), Coding::Gzip);
+        assert_eq!(key("/a?b=1&c=2"), key("/%61?&&c=2&b=%31&"));
+        assert_ne!(key("/a?b=1"), key("/a?b=2"));
+    }
 
     #[test]
     fn the_owner_is_the_id_that_the_handler_will_read() {

@@ -1,6 +1,6 @@
 //! The one middleware, which runs around every handler. It is one function because the order of its
 //! checks is a security property: limit the rate, forward to another shard or else authenticate,
-//! check the role and the query, read the body, authenticate again, limit concurrency.
+//! check the role and the query, read the body, authenticate again, limit concurrency, charge.
 //!
 //! Afterwards it turns a problem or a panic into a response, handles `If-None-Match`, sets the
 //! common headers and compresses.
@@ -13,6 +13,7 @@ use axum::extract::Request;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::Response;
+use boxoffice_ledger::command::Role;
 use bytes::Bytes;
 use futures::FutureExt;
 use http_body_util::{BodyExt, Limited};
@@ -80,7 +81,7 @@ pub async fn guard(
         });
         exchange.catch_panic(responding).instrument(span.clone()).await
     };
-    let mut response = app.packed.pack(coding, &uri, exchange.end(&app, &uri.path(), result));
+    let mut response = app.packed.pack(coding, exchange.end(&app, &uri.path(), result));
     span.record("http.response.status_code", i64::from(response.status().as_u16()));
     span.record("otel.status_code", response.status().is_server_error().then_some("error"));
     discard(&app, body, expects_continue, &mut response).await;
@@ -182,12 +183,22 @@ async fn check_and_run(
         request,
         body,
     });
+    let is_free =
+        route.is_charged_by_handler || caller.is_some_and(|one| one.role > Role::Customer);
+    let charges = if is_free { &[] } else { route.charges };
+    app.limits.charge(charges, from)?;
     let mut response =
         (route.handler)(Request::from_parts(parts, Body::empty()), app.clone()).await;
     if let Some(problem) = response.extensions_mut().remove::<HttpProblem>() {
+        // The ledger keeps only a bounded number of refusals.
+        if !matches!(problem.code, Code::OutcomeUnknown | Code::Internal) {
+            app.limits.give_back(charges, from);
+        }
         return Err(problem);
     }
-
+    if !charges.is_empty() && response.headers().contains_key("idempotent-replayed") {
+        app.limits.give_back(charges, from);
+    }
     // A request for a certain freshness must reach this node, not a cache on the way.
     if freshness.is_some()
         && response.headers().get(header::CACHE_CONTROL) == Some(&headers::CACHE_BRIEFLY)

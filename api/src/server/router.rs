@@ -79,7 +79,7 @@ async fn shop_page(
         Ok(middleware::not_modified(response, headers.get(header::IF_NONE_MATCH)))
     };
     let outcome = exchange.catch_panic(responding).await;
-    app.packed.pack(Coding::accepted(headers), uri, exchange.end(app, &uri.path(), outcome))
+    app.packed.pack(Coding::accepted(headers), exchange.end(app, &uri.path(), outcome))
 }
 
 fn is_read(request: &Request) -> bool {
@@ -119,5 +119,5 @@ fn unrouted(
     let mut response =
         found.unwrap_or_else(|problem| problem.response(path, id.to_str().unwrap_or_default()));
     set_headers(app, response.headers_mut(), id);
-    app.packed.pack(Coding::accepted(request.headers()), request.uri(), response)
+    app.packed.pack(Coding::accepted(request.headers()), response)
 }

@@ -53,9 +53,7 @@ pub fn config() -> ApiConfig {
         user: wide,
         login_address: wide,
         login_account: wide,
-        guest_address: wide,
         mail: wide,
-        wrong_promo: wide,
     };
     config
 }

@@ -2,7 +2,7 @@
 //! sites, and other people's objects.
 
 use boxoffice_api::backend::{Caller, Grant};
-use boxoffice_api::{Key, Route, Verb, routes};
+use boxoffice_api::{Charge, Class, Key, Route, Verb, routes};
 use boxoffice_ledger::command::{Role, Scope};
 use boxoffice_ledger::ids::{OrderId, Slot, TicketId, UserId};
 use strum::VariantNames;
@@ -70,6 +70,9 @@ async fn every_route_admits_only_the_roles_and_scopes_of_its_row() {
         let least = row[2].parse::<Role>().ok();
         let needed = row[3].parse::<Scope>().ok();
         assert_eq!(route.scope, needed, "{row:?}");
+        let login = (route.class == Class::Login).then_some(&Charge::Login);
+        let charges = route.charges.iter().chain(login).map(|charge| charge.into_str());
+        assert_eq!(Vec::from_iter(charges), row[4..], "{row:?}");
         // The handler of the metrics decides by network: `operators_look_at_the_node` tests it.
         if route.path == "/metrics" {
             continue;

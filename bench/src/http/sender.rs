@@ -38,6 +38,14 @@ impl Sender {
         }
     }
 
+    /// The `Retry-After` of the last response.
+    pub fn retry_after(&self) -> Option<Duration> {
+        let headers = self.connections[self.current].headers();
+        let seconds =
+            |line: &String| line.to_lowercase().strip_prefix("retry-after: ")?.parse().ok();
+        headers.iter().find_map(seconds).map(Duration::from_secs)
+    }
+
     /// Sends a request. Returns what `read` makes of the definite response; `None` if there is none
     /// in time.
     pub async fn send<T>(
@@ -81,8 +89,10 @@ fn is_retryable(status: u16, body: &[u8]) -> bool {
     match status {
         // The payment is in progress. The same request returns its result, unless the buyer must go
         // to their bank first.
-        202 => text_field(body, "url").is_none(),
-        429 | 504 => true,
+        202 => {
+            text_field(body, "url").is_none() && text_field(body, "object") != Some("queue_code")
+        }
+        429 | 502 | 504 => true,
         // This payment has failed for good. Another one needs a new key.
         503 => text_field(body, "code") != Some("payments_unavailable"),
         409 => text_field(body, "code") == Some("idempotency_in_flight"),

@@ -14,6 +14,7 @@ use tokio::time::sleep;
 
 use super::check::{Purchase, Visit};
 use super::crowd::{Crowd, TIMEOUT, summarize};
+use super::front_door::open_guest;
 use super::people::is_tout;
 use super::preparation::SPREAD_S_MAX;
 use super::tally::{Kind, add};
@@ -27,8 +28,6 @@ const BASKETS: [u64; 5] = [51, 27, 14, 5, 3];
 const ABANDONED: u64 = 22;
 /// How many payments of a hundred are confirmed at the bank.
 const AT_BANK: u32 = 30;
-/// How often a buyer pays again after the provider has failed.
-const PAYMENT_FAILURES_MAX: u32 = 2;
 /// The longest time until a page notices that its turn has come.
 const NOTICE: Duration = Duration::from_secs(5);
 /// The threshold rises once a second at any speed. With a shorter time, everyone of that second
@@ -102,7 +101,7 @@ async fn visit(crowd: Rc<Crowd>, person: u32) -> anyhow::Result<()> {
     if is_tout(person) {
         return touts::visit(crowd, person).await;
     }
-    let mut buyer = Buyer::new(&crowd, person)?;
+    let mut buyer = Buyer::new(&crowd, person).await?;
     if buyer.enter().await {
         add(&crowd.tally.inside);
         buyer.shop().await;
@@ -155,10 +154,14 @@ impl Buyer {
     /// A new account of a person.
     ///
     /// # Errors
-    /// When its token cannot be signed.
-    pub fn new(crowd: &Rc<Crowd>, person: u32) -> anyhow::Result<Self> {
-        let account = crowd.cluster.buyer(Role::Customer)?;
-        let headers = format!("Host: boxoffice\r\nAuthorization: Bearer {}\r\n", account.token);
+    /// When its token cannot be signed, or no guest can be opened.
+    pub async fn new(crowd: &Rc<Crowd>, person: u32) -> anyhow::Result<Self> {
+        let browser = crowd.headers(crowd.rng.borrow_mut().u32(..));
+        let account = match crowd.door {
+            Some(_) => open_guest(crowd, &browser, person).await.map_err(anyhow::Error::msg)?,
+            None => crowd.cluster.buyer(Role::Customer)?,
+        };
+        let headers = format!("{browser}Authorization: Bearer {}\r\n", account.token);
         Ok(Self {
             crowd: Rc::clone(crowd),
             user: account.user,
@@ -231,27 +234,15 @@ impl Buyer {
 
     /// Pays for held seats. Returns whether the order was acknowledged.
     pub async fn pay(&mut self, held: &Held) -> bool {
-        let mut failures = 0;
-        let paid = loop {
-            match self
-                .try_card(held)
-                .await
-                .unwrap_or_else(|error| Some(Err((false, format!("pay: {error:#}")))))
-            {
-                // The provider took too long. The hold is still there, and the buyer is told to pay
-                // again.
-                Some(Err((true, _))) if failures < PAYMENT_FAILURES_MAX => failures += 1,
-                paid => break paid,
-            }
-            add(&self.crowd.tally.paid_again);
-        };
+        let paid =
+            self.try_card(held).await.unwrap_or_else(|error| Some(Err(format!("pay: {error:#}"))));
         let seats: Vec<u32> = held.seats.iter().map(|seat| seat.index).collect();
         let order = match paid {
             Some(Ok(order)) => {
                 self.crowd.tally.sold.set(self.crowd.tally.sold.get() + seats.len() as u32);
                 Some(order)
             }
-            Some(Err((_, what))) => {
+            Some(Err(what)) => {
                 self.crowd.tally.count_unexpected(what);
                 return false;
             }
@@ -262,12 +253,9 @@ impl Buyer {
         order.is_some()
     }
 
-    /// Pays with a new card, and visits the bank if that asks. An inner error says whether the
-    /// provider has failed. `None` without a definite response.
-    async fn try_card(
-        &mut self,
-        held: &Held,
-    ) -> anyhow::Result<Option<Result<OrderId, (bool, String)>>> {
+    /// Pays with a new card, and visits the bank if that asks. An inner error is an unexpected
+    /// response: every card is good. `None` without a definite response.
+    async fn try_card(&mut self, held: &Held) -> anyhow::Result<Option<Result<OrderId, String>>> {
         let sandbox = Sandbox::of(&self.crowd.cluster.config.payment)?;
         let card = self.crowd.rng.borrow_mut().u32(..);
         let body = format!(
@@ -283,10 +271,7 @@ impl Buyer {
                     .map(str::to_owned)
                     .zip(text_field(reply.body, "order").map(str::to_owned));
                 let order = text_field(reply.body, "id").and_then(|id| id.parse::<OrderId>().ok());
-                let has_failed = text_field(reply.body, "code") == Some("payments_unavailable");
-                order
-                    .filter(|_| reply.status == 200)
-                    .ok_or_else(|| (has_failed, summarize("pay", &reply)))
+                order.filter(|_| reply.status == 200).ok_or_else(|| summarize("pay", &reply))
             };
             let first = self.requests;
             let paid = self

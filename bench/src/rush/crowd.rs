@@ -15,6 +15,7 @@ use tokio::task::spawn_local;
 use tokio::time::sleep;
 
 use super::check::{Arrival, Purchase, Visit};
+use super::front_door::{self, FrontDoor};
 use super::observer::SaleProgress;
 use super::people::{People, QueuePlace};
 use super::tally::{Kind, Tally};
@@ -33,6 +34,8 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// See the module.
 pub struct Crowd {
     pub cluster: Rc<Cluster>,
+    /// `None` = people have passes already, and go straight to the nodes.
+    pub door: Option<Rc<FrontDoor>>,
     pub event: EventId,
     pub people: People,
     pub tally: Tally,
@@ -55,9 +58,18 @@ pub struct Crowd {
 }
 
 impl Crowd {
-    pub fn new(cluster: &Rc<Cluster>, event: EventId, people: u32, speed: f64, seed: u64) -> Self {
+    pub fn new(
+        cluster: &Rc<Cluster>,
+        door: Option<Rc<FrontDoor>>,
+        event: EventId,
+        people: u32,
+        speed: f64,
+        seed: u64,
+    ) -> Self {
+        let people = People::new(event, cluster.passes(), people);
         Self {
-            people: People::new(event, cluster.passes(), people),
+            people: if door.is_some() { people.with_mailboxes() } else { people },
+            door,
             cluster: Rc::clone(cluster),
             event,
             tally: Tally::default(),
@@ -89,8 +101,18 @@ impl Crowd {
     pub fn take_sender(&self) -> Sender {
         self.senders.borrow_mut().pop().unwrap_or_else(|| {
             let number = self.sender_count.replace(self.sender_count.get() + 1);
-            Sender::new(&self.cluster.endpoints, number, BACK_OFF_MAX)
+            let nginx = self.door.as_ref().map(|door| std::slice::from_ref(&door.nginx.address));
+            Sender::new(nginx.unwrap_or(&self.cluster.endpoints), number, BACK_OFF_MAX)
         })
+    }
+
+    /// The first headers of the requests of a browser.
+    pub fn headers(&self, browser: u32) -> String {
+        if self.door.is_some() {
+            front_door::headers(browser)
+        } else {
+            "Host: boxoffice\r\n".into()
+        }
     }
 
     /// Makes connections free again.
@@ -163,13 +185,23 @@ async fn join_in_turn(crowd: Rc<Crowd>, turns: Rc<Turns>) {
     let mut sender = crowd.take_sender();
     let mut request = Vec::<u8>::with_capacity(256);
     while let Some(person) = turns.take() {
+        if let Some(door) = &crowd.door {
+            match door.prove(&crowd, &mut sender, person).await {
+                Ok(pass) => crowd.people.keep_pass(person, pass),
+                Err(what) => {
+                    crowd.tally.count_unexpected(what);
+                    continue;
+                }
+            }
+        }
+        let headers = crowd.headers(person);
         request.clear();
         let event = crowd.event;
         let pass = crowd.people.pass(person);
         // Writing to memory cannot fail.
         let _ = write!(
             request,
-            "POST /event/{event}/queue/join HTTP/1.1\r\nHost: boxoffice\r\n\
+            "POST /event/{event}/queue/join HTTP/1.1\r\n{headers}\
              Boxoffice-Pass: {pass}\r\nContent-Length: 0\r\n\r\n"
         );
         let begun = crowd.elapsed();

@@ -1,5 +1,5 @@
-//! Faults during a simulated on-sale: the leader of the event's group is killed when a part of the
-//! work is done, and started again later.
+//! Faults during a simulated on-sale: the leader of the event's group or a front node is killed
+//! when a part of the work is done, and started again later.
 
 use std::path::PathBuf;
 use std::process::Command;
@@ -33,9 +33,11 @@ pub enum FaultPhase {
     Sold,
 }
 
-/// Kills the leader when this share of the work is done. Its text form is `kill-leader@join:50%`.
+/// Kills a node when this share of the work is done. Its text form is `kill-leader@join:50%`.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Fault {
+    /// Whether it hits a front node instead of the leader.
+    pub is_front: bool,
     pub during: FaultPhase,
     pub share: f64,
 }
@@ -44,16 +46,17 @@ impl FromStr for Fault {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let (work, share) =
-            text.strip_prefix("kill-leader@").and_then(|rest| rest.split_once(':')).ok_or_else(
-                || "write kill-leader@join:PERCENT% or kill-leader@sold:PERCENT%".to_owned(),
-            )?;
+        let [target @ ("kill-leader" | "kill-front"), work, share] =
+            text.split(['@', ':']).collect::<Vec<_>>()[..]
+        else {
+            return Err("write kill-leader or kill-front, and @join:50% or @sold:50%".into());
+        };
         let during = match work {
             "join" => FaultPhase::Join,
             "sold" => FaultPhase::Sold,
             other => return Err(format!("{other}: expected join or sold")),
         };
-        Ok(Self { during, share: percent(share)? })
+        Ok(Self { is_front: target == "kill-front", during, share: percent(share)? })
     }
 }
 
@@ -152,8 +155,7 @@ impl Plan {
             };
             match faults.iter().position(is_due) {
                 Some(place) => {
-                    faults.swap_remove(place);
-                    self.kill_leader().await?;
+                    self.cause(faults.swap_remove(place)).await?;
                 }
                 None => sleep(POLL_INTERVAL).await,
             }
@@ -161,14 +163,16 @@ impl Plan {
         Ok(faults.len())
     }
 
-    async fn kill_leader(&self) -> anyhow::Result<()> {
-        let node = self
-            .nodes
-            .leader(self.group)
-            .with_context(|| format!("the leader of group {} is unknown", self.group))?;
+    async fn cause(&self, fault: Fault) -> anyhow::Result<()> {
+        let (node, what) = if fault.is_front {
+            (self.nodes.front_node(), "a front node")
+        } else {
+            (self.nodes.leader(self.group), "the leader of the event's group")
+        };
+        let node = node.with_context(|| format!("cannot find {what}"))?;
         let machines = Arc::clone(&self.machines);
         spawn_blocking(move || machines.kill(node)).await??;
-        self.timeline.mark(format!("node {node} was killed, the leader of the event's group"));
+        self.timeline.mark(format!("node {node} was killed, {what}"));
         sleep(DOWN).await;
         let machines = Arc::clone(&self.machines);
         spawn_blocking(move || machines.start(node)).await??;
@@ -203,11 +207,11 @@ mod tests {
     fn faults_have_a_text_form() {
         assert_eq!(
             "kill-leader@join:50%".parse(),
-            Ok(Fault { during: FaultPhase::Join, share: 0.5 })
+            Ok(Fault { is_front: false, during: FaultPhase::Join, share: 0.5 })
         );
         assert_eq!(
             "kill-leader@sold:40%".parse(),
-            Ok(Fault { during: FaultPhase::Sold, share: 0.4 })
+            Ok(Fault { is_front: false, during: FaultPhase::Sold, share: 0.4 })
         );
         for bad in [
             "kill-leader",

@@ -228,6 +228,11 @@ impl Nodes {
         Ok(())
     }
 
+    pub fn front_node(&self) -> Option<u64> {
+        let mut all = self.states().into_iter().filter_map(|state| state.status);
+        all.find(|status| status.shard == "front").map(|status| status.node)
+    }
+
     /// The number of the node that leads a group, as the nodes knew last.
     pub fn leader(&self, group: u32) -> Option<u64> {
         let states = self.states.borrow();

@@ -1,7 +1,7 @@
 //! The people of a simulated on-sale. Each costs four bytes: ids and passes are computed when they
-//! are needed.
+//! are needed. Only passes that came from a node are kept.
 
-use std::cell::Cell;
+use std::cell::{Cell, OnceCell};
 use std::collections::BinaryHeap;
 
 use anyhow::Context;
@@ -38,12 +38,32 @@ pub struct People {
     event: EventId,
     passes: Passes,
     places: Vec<Cell<u32>>,
+    /// The passes that people got for their codes; empty if a partner identifies them.
+    mailed: Vec<OnceCell<Box<str>>>,
 }
 
 impl People {
     /// This number of people who want to see an event.
     pub fn new(event: EventId, passes: Passes, count: u32) -> Self {
-        Self { event, passes, places: vec![Cell::new(NO_PLACE); count as usize] }
+        Self {
+            event,
+            passes,
+            places: vec![Cell::new(NO_PLACE); count as usize],
+            mailed: Vec::new(),
+        }
+    }
+
+    /// The same people, identified by their mailboxes.
+    pub fn with_mailboxes(self) -> Self {
+        Self { mailed: vec![OnceCell::new(); self.places.len()], ..self }
+    }
+
+    pub fn email(&self, person: u32) -> String {
+        format!("fan{person}@{:x}.example.org", self.event.0 as u32)
+    }
+
+    pub fn keep_pass(&self, person: u32, pass: String) {
+        let _ = self.mailed[person as usize].set(pass.into());
     }
 
     pub fn count(&self) -> u32 {
@@ -52,12 +72,18 @@ impl People {
 
     /// The id of a person in the join list.
     pub fn id(&self, person: u32) -> PersonId {
+        if !self.mailed.is_empty() {
+            return self.passes.person(self.event, Subject::Email(&self.email(person)));
+        }
         self.passes.person(self.event, Subject::Partner(&format!("fan {person}")))
     }
 
     /// The pass with which a person joins and enters.
     pub fn pass(&self, person: u32) -> String {
-        self.passes.issue(self.event, Pass::Partner(self.id(person)))
+        match self.mailed.get(person as usize) {
+            Some(pass) => pass.get().map(ToString::to_string).unwrap_or_default(),
+            None => self.passes.issue(self.event, Pass::Partner(self.id(person))),
+        }
     }
 
     /// Remembers what a node told a person.

@@ -11,6 +11,7 @@ use boxoffice_ledger::model::merkle::Hash;
 use serde_json::{Value, json};
 
 use super::crowd::{self, Crowd};
+use super::front_door::FrontDoor;
 use super::tally::Kind;
 use crate::setup::{self, Cluster};
 
@@ -20,7 +21,7 @@ pub const PRICE: u64 = 5_000;
 /// The most seats for one person. Honest buyers want fewer.
 pub const LIMIT: usize = 6;
 
-/// People join another queue first, for a second per million people, within these bounds. At most
+/// People join another queue first, for a second per million joins, within these bounds. At most
 /// this many of them do.
 const REHEARSAL_S: (u32, u32) = (2, 15);
 const REHEARSAL_PEOPLE: u32 = 1_000_000;
@@ -48,11 +49,18 @@ pub struct Sale {
     pub seats: u32,
     /// How many times faster than in reality people choose and pay.
     pub speed: f64,
-    /// The number of leaders that are killed while people join.
+    /// The number of nodes that are killed while people join.
     pub kills: u32,
+    /// Whether people prove who they are with mailed codes.
+    pub has_codes: bool,
 }
 
 impl Sale {
+    /// About how many times the work of a bare join each person causes.
+    fn effort(&self) -> f64 {
+        if self.has_codes { 10.0 } else { 1.0 }
+    }
+
     /// How long early joining lasts if this number of people can join per second.
     fn joining(&self, rate: f64) -> Duration {
         Duration::from_secs_f64(f64::from(self.early) / rate * MARGIN)
@@ -66,13 +74,13 @@ impl Sale {
         let active_max = (self.seats / 10).clamp(200, 5_000);
         json!({
             "closes_at": (jiff::Timestamp::now() + self.joining(rate)).to_string(),
-            "identities": ["partner"],
+            "identities": [if self.has_codes { "mail" } else { "partner" }],
             "active_max": active_max,
             // While the system is slow, admission falls to a hundredth of this rate. A small
             // machine must be able to serve that.
             "rate_max": (active_max * 10).min(5_000),
             "session_s": seconds(SESSION_S),
-            "spread_s": (f64::from(self.people) / (rate * POLLS_PER_JOIN))
+            "spread_s": (f64::from(self.people) / (rate * POLLS_PER_JOIN * self.effort()))
                 .min(SPREAD_S_MAX)
                 .ceil() as u64,
         })
@@ -82,17 +90,18 @@ impl Sale {
 /// Lets people join the queue of another event for a moment. Returns how many joined per second.
 pub async fn rehearse(
     cluster: &Rc<Cluster>,
+    door: Option<Rc<FrontDoor>>,
     staff: &Client,
     sale: &Sale,
     connections: usize,
 ) -> anyhow::Result<f64> {
-    let length =
-        Duration::from_secs((sale.people / 1_000_000).clamp(REHEARSAL_S.0, REHEARSAL_S.1).into());
+    let millions = (f64::from(sale.people) * sale.effort() / 1e6) as u32;
+    let length = Duration::from_secs(millions.clamp(REHEARSAL_S.0, REHEARSAL_S.1).into());
     let sale = Sale { seats: 1, people: sale.people.min(REHEARSAL_PEOPLE), ..*sale };
     let event = put_on_sale(staff, &sale).await?;
     // Slow enough that nobody is too late.
     open_queue(staff, event, &Sale { kills: 100, ..sale }, f64::from(sale.people)).await?;
-    let crowd = Rc::new(Crowd::new(cluster, event, sale.people, sale.speed, 0));
+    let crowd = Rc::new(Crowd::new(cluster, door, event, sale.people, sale.speed, 0));
     crowd::join(&crowd, 0..sale.people, connections, Some(Instant::now() + length)).await?;
     Ok((crowd.tally.count(Kind::Join) as f64 / crowd.elapsed().as_secs_f64()).max(1.0))
 }
@@ -127,14 +136,22 @@ mod tests {
 
     #[test]
     fn the_terms_follow_from_the_size_of_the_sale() {
-        let sale =
-            Sale { people: 10_000_000, early: 9_900_000, seats: 94_000, speed: 60.0, kills: 1 };
+        let sale = Sale {
+            people: 10_000_000,
+            early: 9_900_000,
+            seats: 94_000,
+            speed: 60.0,
+            kills: 1,
+            has_codes: false,
+        };
         assert_eq!(sale.joining(66_000.0), Duration::from_secs_f64(194.5));
         let terms = sale.terms(66_000.0);
         let numbers = ["active_max", "rate_max", "session_s", "spread_s"]
             .map(|name| terms[name].as_u64().unwrap());
         assert_eq!(numbers, [5_000, 5_000, 30, 102]);
-        let real = Sale { people: 20_000, early: 0, seats: 900, speed: 1.0, kills: 0 }.terms(1.0);
+        let real =
+            Sale { people: 20_000, early: 0, seats: 900, speed: 1.0, kills: 0, has_codes: false }
+                .terms(1.0);
         assert_eq!([&real["active_max"], &real["session_s"], &real["spread_s"]], [200, 600, 600]);
     }
 }

@@ -39,13 +39,14 @@ pub struct Outcome {
     sold: u32,
     abandoned: u32,
     found_no_seats: u32,
-    paid_again: u32,
     retries: u64,
     touts: ToutTally,
     /// For each person who joined early: CPU time of all nodes in microseconds, and bytes of log on
     /// the node that wrote most.
     join_cpu_us: f64,
     join_log_bytes: f64,
+    /// The part of `join_cpu_us` without front nodes.
+    join_holders_cpu_us: f64,
     /// The CPU time of this process, in microseconds.
     own_cpu_us: u64,
     checks: Vec<Check>,
@@ -74,10 +75,16 @@ impl Outcome {
             sold: crowd.tally.sold.get(),
             abandoned: crowd.tally.abandoned.get(),
             found_no_seats: crowd.tally.found_no_seats.get(),
-            paid_again: crowd.tally.paid_again.get(),
             retries: crowd.tally.retries.get(),
             touts: crowd.tally.touts.clone(),
             join_cpu_us: per_join(joining.iter().map(|used| used.cpu_us).sum()),
+            join_holders_cpu_us: per_join(
+                joining
+                    .iter()
+                    .take(crowd.cluster.config.members.len())
+                    .map(|used| used.cpu_us)
+                    .sum(),
+            ),
             join_log_bytes: per_join(joining.iter().map(|used| used.log_bytes).max().unwrap_or(0)),
             own_cpu_us,
             checks,
@@ -133,7 +140,6 @@ impl Outcome {
                 ),
             ),
             ("entered and found nothing".to_owned(), number(self.found_no_seats)),
-            ("paid again, provider too slow".to_owned(), number(self.paid_again)),
             ("touts".to_owned(), format!("{touts} entered, and got {turns} further turns")),
             (
                 "refused to touts".to_owned(),
@@ -153,8 +159,8 @@ impl Outcome {
         }
 
         let join = format!(
-            "{:.1} us of CPU on all nodes, {:.1} bytes of log on each",
-            self.join_cpu_us, self.join_log_bytes
+            "{:.1} us of CPU on all nodes, {:.1} on the holders, {:.1} bytes of log on each",
+            self.join_cpu_us, self.join_holders_cpu_us, self.join_log_bytes
         );
         facts.extend([
             ("each early join".to_owned(), join),
@@ -212,7 +218,6 @@ impl Outcome {
             "sold": self.sold,
             "abandoned": self.abandoned,
             "found_no_seats": self.found_no_seats,
-            "paid_again": self.paid_again,
             "retries": self.retries,
             "touts": {
                 "entered": self.touts.entered.get(),
@@ -222,6 +227,7 @@ impl Outcome {
             },
             "requests": figures.collect::<serde_json::Map<_, _>>(),
             "join_cpu_us": self.join_cpu_us,
+            "join_holders_cpu_us": self.join_holders_cpu_us,
             "join_log_bytes": self.join_log_bytes,
             "generator_cpu_us": self.own_cpu_us,
             "marks": self.marks.iter().map(
@@ -320,7 +326,14 @@ mod tests {
         let second = Second { at: 1.0, length: 1.0, sold: 9, ..Second::default() };
         Outcome {
             event: "evt_1".into(),
-            sale: Sale { people: 20_000, early: 19_800, seats: 900, speed: 60.0, kills: 0 },
+            sale: Sale {
+                people: 20_000,
+                early: 19_800,
+                seats: 900,
+                speed: 60.0,
+                kills: 0,
+                has_codes: false,
+            },
             nodes: 3,
             seconds: vec![second, Second { at: 2.0, ..second }],
             marks: vec![Mark { at: 0.5, text: "node 1 <was> killed".into() }],
@@ -328,10 +341,10 @@ mod tests {
             sold: 900,
             abandoned: 5,
             found_no_seats: 1,
-            paid_again: 0,
             retries: 0,
             touts: ToutTally::default(),
             join_cpu_us: 17.5,
+            join_holders_cpu_us: 17.5,
             join_log_bytes: 18.5,
             own_cpu_us: 1_000_000,
             checks,

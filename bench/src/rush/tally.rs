@@ -71,8 +71,6 @@ pub struct Tally {
     pub abandoned: Cell<u32>,
     /// People who entered and found nothing.
     pub found_no_seats: Cell<u32>,
-    /// Payments that failed because of the provider, and were made again.
-    pub paid_again: Cell<u32>,
     /// Requests that were sent again.
     pub retries: Cell<u64>,
     pub touts: ToutTally,
@@ -86,8 +84,7 @@ impl Default for Tally {
                 Histogram::new_with_max(120_000_000, 3).expect("the bounds are legal")
             }))
         };
-        let (inside, sold, abandoned, found_no_seats, paid_again, retries, touts) =
-            Default::default();
+        let (inside, sold, abandoned, found_no_seats, retries, touts) = Default::default();
         Self {
             whole: times(),
             recent: times(),
@@ -95,7 +92,6 @@ impl Default for Tally {
             sold,
             abandoned,
             found_no_seats,
-            paid_again,
             retries,
             touts,
             wrong: RefCell::default(),

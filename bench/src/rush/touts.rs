@@ -33,7 +33,7 @@ const BEHIND_MAX: Duration = TIMEOUT;
 pub async fn visit(crowd: Rc<Crowd>, person: u32) -> anyhow::Result<()> {
     let mut number = crowd.people.place(person).map_or(0, |place| place.number.into());
     for turn in 0..TURNS_MAX {
-        let mut buyer = new_account(&crowd, person)?;
+        let mut buyer = new_account(&crowd, person).await?;
         let has_entered =
             if turn == 0 { buyer.enter().await } else { enter_again(&mut buyer).await };
         if !has_entered {
@@ -45,7 +45,7 @@ pub async fn visit(crowd: Rc<Crowd>, person: u32) -> anyhow::Result<()> {
         let wanted =
             if turn == 0 && (person / TOUT_EVERY).is_multiple_of(2) { LIMIT / 2 } else { LIMIT };
         add(&crowd.tally.inside);
-        let has_bought = shop(&mut buyer, new_account(&crowd, person)?, wanted).await;
+        let has_bought = shop(&mut buyer, new_account(&crowd, person).await?, wanted).await;
         crowd.tally.inside.set(crowd.tally.inside.get() - 1);
         if !has_bought {
             break;
@@ -59,8 +59,8 @@ pub async fn visit(crowd: Rc<Crowd>, person: u32) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn new_account(crowd: &Rc<Crowd>, person: u32) -> anyhow::Result<Buyer> {
-    let buyer = Buyer::new(crowd, person)?;
+async fn new_account(crowd: &Rc<Crowd>, person: u32) -> anyhow::Result<Buyer> {
+    let buyer = Buyer::new(crowd, person).await?;
     crowd.tout_accounts.borrow_mut().insert(buyer.user.clone(), person);
     Ok(buyer)
 }

@@ -30,6 +30,10 @@ pub struct AddArgs {
     /// It can never change.
     #[arg(long, value_name = "I/N", default_value_t = Shard::WHOLE)]
     shard: Shard,
+    /// Add a front node: it serves pages, log-ins and queues, but holds no events or accounts, and
+    /// has no vote. It can be switched off at any time.
+    #[arg(long, conflicts_with = "shard")]
+    front: bool,
     /// How long the token is valid, in hours.
     #[arg(long, default_value_t = 24, value_parser = clap::value_parser!(u64).range(1..=168))]
     hours: u64,
@@ -47,8 +51,9 @@ pub struct AddArgs {
 pub async fn run(args: &AddArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
     let status: NodeView = serde_json::from_value(client.get("/status").await?)?;
-    super::check_shard_count(coverage::counts(&status), args.shard.count())?;
-    if args.shard == Shard::WHOLE && coverage::has_shards([status.shard.as_str()]) {
+    let shard = if args.front { Shard::FRONT } else { args.shard };
+    super::check_shard_count(coverage::counts(&status), shard.count())?;
+    if shard == Shard::WHOLE && status.shard.parse().is_ok_and(|own: Shard| own.count() > 1) {
         eprintln!(
             "warning: this cluster has shards, but the node will hold every group; to give it one \
              shard, invite it with --shard"
@@ -64,7 +69,7 @@ pub async fn run(args: &AddArgs) -> anyhow::Result<ExitCode> {
         let next = members.iter().map(|member| member.node).max().unwrap_or(0) + 1;
         eprintln!(
             "dry run: would invite node {next} at {} and {}, with shard {}",
-            args.peer, args.http, args.shard
+            args.peer, args.http, shard
         );
         return Ok(ExitCode::SUCCESS);
     }
@@ -74,7 +79,7 @@ pub async fn run(args: &AddArgs) -> anyhow::Result<ExitCode> {
     let body = without_nulls(json!({
         "peer": args.peer,
         "http": args.http,
-        "shard": args.shard,
+        "shard": shard,
         "ttl_s": args.hours * 3600,
     }));
     let invited = definite_result(&key, client.post("/cluster/member", &body, &key).await)?;

@@ -101,7 +101,7 @@ pub async fn other_members(
         .filter(|member| matches!(member.state.0, MemberState::Active | MemberState::Draining));
     let token = connection.target()?.token;
     others
-        .filter(|member| !is_asked(member))
+        .filter(|member| !is_asked(member) && (member.reachable || !member.is_front()))
         .map(|member| Ok((member.http.clone(), Client::new(vec![member.http], token.clone())?)))
         .collect()
 }
@@ -139,7 +139,9 @@ pub fn short_of_holders<'a>(
     groups: impl Iterator<Item = GroupId>,
     members: impl IntoIterator<Item = &'a MemberView>,
 ) -> Vec<u32> {
-    let active = members.into_iter().filter(|member| member.state.0 == MemberState::Active);
+    let active = members
+        .into_iter()
+        .filter(|member| member.state.0 == MemberState::Active && !member.is_front());
     let shards: Vec<Shard> = active.filter_map(|member| member.shard.parse().ok()).collect();
     groups
         .filter(|group| shards.iter().filter(|shard| shard.holds(*group)).count() < HOLDERS_MIN)

@@ -103,7 +103,11 @@ fn settled(members: &[MemberView]) -> anyhow::Result<Vec<(u64, Shard)>> {
             ),
         }
     };
-    members.iter().filter(|member| member.state.0 != MemberState::Removed).map(node).collect()
+    members
+        .iter()
+        .filter(|member| member.state.0 != MemberState::Removed && !member.is_front())
+        .map(node)
+        .collect()
 }
 
 /// The steps after which `copies` nodes hold each of `shards` shards, and no node has another

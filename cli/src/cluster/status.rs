@@ -19,7 +19,7 @@ use crate::terminal::output::{Output, level, table_without};
 const TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Queries all nodes, and prints their status. The exit code is that of a violation if a node does
-/// not respond or is expelled, or if no holder of a group responds.
+/// not respond or is expelled, or if no holder of a group responds. Front nodes may be off.
 ///
 /// # Errors
 /// When no node of the cluster responds.
@@ -94,6 +94,7 @@ fn problems(lines: &[Value], statuses: &[NodeView]) -> Vec<String> {
         let node = &line["node"];
         match (line["reachable"] == true, stopped.is_empty()) {
             (true, _) => line["expelled"].as_str().map(|reason| format!("n{node}: {reason}")),
+            (false, _) if line["shard"] == "front" => None,
             (false, true) => Some(format!(
                 "n{node} does not respond: start it, or replace it with `boxoffice cluster \
                  remove {node}`"

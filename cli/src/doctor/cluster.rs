@@ -44,7 +44,10 @@ pub async fn check_cluster(
         Err(_) => return Ok(vec![unreachable("the cluster", "no response in time")]),
     };
     let active = members.iter().filter(|member| member.state.0 == MemberState::Active);
-    let asked = active.map(async |member| {
+    let (off, active): (Vec<_>, Vec<_>) =
+        active.partition(|member| member.is_front() && !member.reachable);
+    let holders = active.iter().filter(|member| !member.is_front()).count();
+    let asked = active.into_iter().map(async |member| {
         let name = format!("n{}", member.node);
         match Client::new(vec![member.http.clone()], target.token.clone()) {
             Ok(client) => (
@@ -58,6 +61,11 @@ pub async fn check_cluster(
     });
     let responses = join_all(asked).await;
     let mut findings = Vec::new();
+    for member in off {
+        let name = format!("n{}", member.node);
+        let advice = "before a large on-sale, start it with the version of the other nodes";
+        findings.push(Finding::new(Verdict::Warn, "front node", &name, "off or refused", advice));
+    }
     for (name, response) in &responses {
         match response {
             Ok(response) => findings.extend(check_node(name, response)),
@@ -88,7 +96,7 @@ pub async fn check_cluster(
         let events = timeout(TIMEOUT, first.get("/event?available=true&limit=100")).await;
         findings.extend(super::on_sale::check(
             config,
-            responded.len() as u32,
+            holders as u32,
             events.ok().and_then(Result::ok).as_ref(),
         ));
     }

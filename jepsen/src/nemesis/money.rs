@@ -246,14 +246,14 @@ fn settings(fault: Fault) -> Value {
                 "key_ttl_ms": KEY_TTL_MS,
             })
         }
-        // A node gives up on a slow response after 10 s. By then, the key is forgotten.
+        // A node gives up on a slow response after 20 s. By then, the key is forgotten.
         Fault::ForgottenKeys => json!({
             "key_ttl_ms": KEY_TTL_MS,
             "refund_pending": 0.4,
             "refund_pending_ms": KEY_TTL_MS + 3_000,
             "lost_answer": 0.05,
             "slow": 0.01,
-            "slow_ms": 15_000,
+            "slow_ms": 25_000,
         }),
         Fault::FailedRefunds => {
             json!({

@@ -199,12 +199,13 @@ impl AccountLedger {
         // After a restore from a backup, the number of a change may be used again, but not at the
         // same time.
         let link = at.0.wrapping_add(change.into());
-        let mut is_back = false;
+        // An unconfirmed address may be a stranger's. It gets a link only if tickets are at stake.
+        let mut can_undo = before.has_trusted_address() || !self.purchases(user).is_empty();
         self.change(user, changes, |account| {
             account.forget_expired_addresses(at);
             // An owner who goes back to their address must not hand the thief a link.
-            is_back = account.move_to(Arc::clone(&new), at);
-            if !is_back {
+            can_undo &= !account.move_to(Arc::clone(&new), at);
+            if can_undo {
                 account.former_addresses.push(FormerAddress {
                     email: Arc::clone(&before.email),
                     link,
@@ -222,7 +223,7 @@ impl AccountLedger {
             self.emails.remove(&*before.email);
             self.put_pointer(Arc::clone(&before.email), Pointer { user, change });
         }
-        if !is_back {
+        if can_undo {
             let news = NoticeKind::EmailChanged { email: (*new).into(), link };
             self.queue(Notice { user, event: None, news, to: Some((*before.email).into()) });
         }

@@ -79,12 +79,14 @@ impl AccountLedger {
 
     /// The users with a valid ticket for an event, ascending.
     pub(super) fn holders_of(&self, event: EventId) -> BTreeSet<UserId> {
-        let is_valid = |ticket: &TicketRecord| !ticket.void && !ticket.moved;
-        let of_event = self.all_purchases().filter(|(_, packed)| packed.event() == event);
-        of_event
-            .filter(|(user, packed)| packed.unpack(*user).tickets.iter().any(is_valid))
-            .map(|(user, _)| user)
-            .collect()
+        let buyers = self.holdings.sorted_where(|all| all.iter().any(|one| one.event() == event));
+        let buyers = buyers.into_iter().map(|(user, _)| *user);
+        buyers.filter(|user| self.has_valid_ticket(*user, event)).collect()
+    }
+
+    pub(super) fn has_valid_ticket(&self, user: UserId, event: EventId) -> bool {
+        let of_event = self.purchases(user).iter().filter(|packed| packed.event() == event);
+        of_event.flat_map(|packed| packed.unpack(user).tickets).any(|one| !one.void && !one.moved)
     }
 
     pub(super) fn purchases(&self, user: UserId) -> &[Packed] {

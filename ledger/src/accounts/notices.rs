@@ -181,9 +181,9 @@ pub struct AccessEnded {
     /// The number of sessions.
     #[n(1)]
     pub sessions: u32,
-    /// The names of API keys.
+    /// The number of API keys. Their names are left out, because a thief may have chosen them.
     #[n(2)]
-    pub keys: Vec<String>,
+    pub keys: u32,
     /// The new address of an unfinished change of the e-mail address.
     #[n(3)]
     pub email_change: Option<String>,
@@ -193,6 +193,14 @@ pub struct AccessEnded {
     /// The number of tickets that were offered to others.
     #[n(5)]
     pub offers: u32,
+}
+
+impl Account {
+    /// Whether its address gets notices about access. Anybody can register with the address of a
+    /// victim, so it must be confirmed, or belong to somebody whom an admin has appointed.
+    pub fn has_trusted_address(&self) -> bool {
+        self.email_confirmed || self.role > Role::Customer
+    }
 }
 
 impl NoticeKind {
@@ -393,6 +401,11 @@ impl AccountLedger {
     /// is written.
     pub(super) fn queue_access_notice(&mut self, user: UserId, news: NoticeKind) {
         let Some(account) = self.user(user) else { return };
+        // The notices of guests carry the link to their tickets.
+        let has_tickets = news == NoticeKind::LinkAsked || !self.purchases(user).is_empty();
+        if !(account.has_trusted_address() || (account.role == Role::Guest && has_tickets)) {
+            return;
+        }
         let to = (account.role != Role::Guest).then(|| account.email.to_string());
         self.queue(Notice { user, event: None, news, to });
     }
@@ -413,12 +426,7 @@ impl AccountLedger {
         AccessEnded {
             has_new_password,
             sessions: sessions.count() as u32,
-            keys: account
-                .keys
-                .iter()
-                .filter(|key| !key.is_expired(at))
-                .map(|key| key.name.clone())
-                .collect(),
+            keys: account.keys.iter().filter(|key| !key.is_expired(at)).count() as u32,
             email_change: account
                 .email_change
                 .as_ref()
@@ -454,8 +462,7 @@ impl AccountLedger {
     ) {
         let is_waiting = !waiting.is_empty();
         let users = if is_waiting {
-            let holders = self.holders_of(event);
-            waiting.iter().copied().filter(|user| !holders.contains(user)).collect()
+            waiting.iter().copied().filter(|user| !self.has_valid_ticket(*user, event)).collect()
         } else {
             self.recipients_of(event)
         };

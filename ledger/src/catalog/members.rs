@@ -11,8 +11,8 @@ use crate::ids::SecretHash;
 use crate::ids::{Request, Slot};
 use crate::level::Level;
 use crate::model::members::{
-    ADDRESS_BYTES_MAX, Founder, INVITATION_MAX, INVITATION_MIN, Invitation, MEMBERS_MAX, Member,
-    MemberCommand, MemberState, Members, NUMBERS_MAX,
+    ADDRESS_BYTES_MAX, FRONT, Founder, INVITATION_MAX, INVITATION_MIN, Invitation, MEMBERS_MAX,
+    Member, MemberCommand, MemberState, Members, NUMBERS_MAX,
 };
 use crate::outcome::{CatalogOutcome, Rejection, Reply};
 use crate::time::Millis;
@@ -38,8 +38,8 @@ impl CatalogLedger {
                 reply_of(check_founders(founders).map(|()| self.add_founders(founders)))
             }
             MemberCommand::Invite { request, peer, http, token, ttl, shard } => {
-                let well_formed =
-                    check_invitation(peer, http, *ttl).and_then(|()| check_shard(*shard));
+                let well_formed = check_invitation(peer, http, *ttl)
+                    .and_then(|()| if *shard == FRONT { Ok(()) } else { check_shard(*shard) });
                 self.run_once(request.changes(CLUSTER), well_formed, |ledger| {
                     ledger.invite(peer, http, *shard, *token, *ttl)
                 })
@@ -212,7 +212,7 @@ impl CatalogLedger {
                 "the first nodes of the cluster are not registered yet: try again",
             )));
         }
-        if let Some(old) = self.members.present().find(|member| member.level < level) {
+        if let Some(old) = self.members.first_below(level) {
             return Err(wrong_state(format!(
                 "node {} supports only feature level {}",
                 old.node, old.level.0
@@ -243,6 +243,7 @@ impl CatalogLedger {
             }
             let is_last = |group: &u32| {
                 member.holds(*group)
+                    && !member.is_front()
                     && ledger.members.active().filter(|other| other.holds(*group)).count() == 1
             };
             match (0..=groups.into()).find(is_last).filter(|_| state == MemberState::Active) {

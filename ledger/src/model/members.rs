@@ -23,6 +23,8 @@ use strum::{EnumString, IntoStaticStr, VariantNames};
 pub const MEMBERS_MAX: usize = 64;
 /// The most nodes including removed ones, because numbers are never reused.
 pub const NUMBERS_MAX: usize = 10_000;
+/// The [`Member::shard`] of a front node.
+pub const FRONT: (u32, u32) = (0, 1);
 /// The longest address, in bytes.
 pub const ADDRESS_BYTES_MAX: usize = 255;
 /// The shortest TTL of an invitation.
@@ -52,7 +54,7 @@ pub enum MemberState {
     /// It has joined and is receiving replicas.
     #[n(1)]
     Joining,
-    /// It votes and can lead.
+    /// It votes and can lead, unless it is a front node.
     #[n(2)]
     Active,
     /// It keeps its replicas, but no longer votes or leads.
@@ -94,7 +96,7 @@ pub struct Member {
     #[n(6)]
     pub version: u64,
     /// The newest feature level that the node's build supports, as last reported. Once the node has
-    /// joined, never below the cluster's level.
+    /// joined, never below the cluster's level, unless it is a front node.
     #[n(7)]
     pub level: Level,
     /// The groups that the node holds, as `(i, n)`; see [`Member::holds`]. It never changes.
@@ -107,6 +109,11 @@ pub struct Member {
 }
 
 impl Member {
+    /// Whether the node has only a copy of the catalog. It never votes, and nothing waits for it.
+    pub fn is_front(&self) -> bool {
+        self.shard == FRONT
+    }
+
     /// Whether the node's shard has a group. Every shard has the catalog, which is group 0.
     pub fn holds(&self, group: u32) -> bool {
         let (index, count) = self.shard;
@@ -247,7 +254,12 @@ impl Members {
 
     /// Members that vote and can lead.
     pub fn active(&self) -> impl Iterator<Item = &Arc<Member>> {
-        self.all().filter(|member| member.state == MemberState::Active)
+        self.all().filter(|member| member.state == MemberState::Active && !member.is_front())
+    }
+
+    /// A member whose build keeps the cluster from using this feature level.
+    pub(crate) fn first_below(&self, level: Level) -> Option<&Arc<Member>> {
+        self.present().find(|member| member.level < level && !member.is_front())
     }
 
     /// Increases with each change.
@@ -295,7 +307,7 @@ impl Members {
                 return Err(format!("node {node} lacks its number, its version or its invitation"));
             }
         }
-        if let Some(old) = self.present().find(|member| member.level < cluster) {
+        if let Some(old) = self.first_below(cluster) {
             return Err(format!("node {} does not know the cluster's feature level", old.node));
         }
         if !self.is_empty() && self.active().next().is_none() {

@@ -5,9 +5,9 @@ use prost::Message;
 
 /// The format that is written. Raise it when an object gets a layout that older builds cannot read,
 /// and keep reading the old layout.
-pub const VERSION: u32 = 8;
+pub const VERSION: u32 = 9;
 /// The oldest format that is read: that of the first release.
-pub const OLDEST_VERSION: u32 = 8;
+pub const OLDEST_VERSION: u32 = 9;
 
 /// The start of a backup: the cluster and its snapshots.
 #[derive(Clone, PartialEq, Message)]

@@ -13,7 +13,7 @@ use boxoffice_cluster_config::ids::{ClusterId, NodeId};
 use boxoffice_ledger::command::CatalogCommand;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::backup::{BackupCommand, Recovery, RecoveryState};
-use boxoffice_ledger::model::members::{Founder, MemberCommand, MemberState, Members};
+use boxoffice_ledger::model::members::{FRONT, Founder, MemberCommand, MemberState, Members};
 use boxoffice_ledger::seats::ListedFile;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_raft::disk::{Disk, RealDisk};
@@ -142,6 +142,7 @@ impl Plan {
             let (peer, http, shard) = found.with_context(|| {
                 format!("node {node} is neither in [[members]] nor in the backup: {advice}")
             })?;
+            ensure!(shard != FRONT, "node {node} is a front node: leave it out, and add it later");
             Ok(Founder { node, peer: peer.clone(), http: http.clone(), shard })
         };
         let founders = nodes.iter().copied().map(founder).collect::<anyhow::Result<Vec<_>>>()?;

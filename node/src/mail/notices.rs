@@ -357,7 +357,10 @@ fn percent(texts: &Texts, rate: TaxRate) -> String {
 /// Who offers a ticket. Anybody can register with any address, so only a proved one is named.
 /// Guests have proved theirs with their link.
 pub fn sender(account: &Account) -> String {
-    match (&*account.name, account.email_confirmed || account.role == Role::Guest) {
+    // Mail programs would turn such a word into a link.
+    let is_link = |word: &str| word.trim_end_matches('.').contains(['.', ':', '/', '@']);
+    let name = if account.name.split(' ').any(is_link) { "" } else { &account.name };
+    match (name, account.email_confirmed || account.role == Role::Guest) {
         ("", _) => account.email.to_string(),
         (name, true) => format!("{name} ({})", account.email),
         (name, false) => name.to_owned(),

@@ -6,8 +6,9 @@ use std::time::Duration;
 /// Timeout for connecting.
 const CONNECT_MAX: Duration = Duration::from_secs(2);
 
-/// Timeout for a whole request, including connecting.
-const RESPONSE_MAX: Duration = Duration::from_secs(10);
+/// Timeout for a whole request, including connecting. It leaves a third of the time of an attempt
+/// for finding a lost response.
+const RESPONSE_MAX: Duration = Duration::from_secs(20);
 
 /// Creates a client for these URLs. It follows no redirects, because a key belongs to one host.
 ///

@@ -2,6 +2,7 @@
 
 pub mod catalog_news_worker;
 pub mod links;
+pub mod mailboxes_worker;
 mod metrics;
 mod notices;
 pub mod sender_worker;
@@ -10,6 +11,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use boxoffice_api::config::RateLimits;
+use boxoffice_api::limits::mailboxes::Mailboxes;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::ids::GroupId;
 use parking_lot::Mutex;
@@ -33,6 +36,8 @@ pub struct State {
     contact_email: Option<String>,
     links: Mutex<Links>,
     link_added: Notify,
+    claim_added: Notify,
+    mailboxes: Mailboxes,
     /// The notices that only their recipients keep from being sent, by group and number.
     bouncing: Mutex<BTreeSet<(GroupId, u64)>>,
 }
@@ -60,6 +65,8 @@ impl State {
             contact_email: config.site.contact_email.clone(),
             links,
             link_added,
+            claim_added: Notify::new(),
+            mailboxes: Mailboxes::new(RateLimits::default().mail),
             bouncing,
         })
     }
@@ -89,8 +96,8 @@ impl State {
         Arc::clone(&self.seller)
     }
 
-    /// Whether more than half of the queue of requested links is free.
-    pub fn is_half_empty(&self) -> bool {
-        self.links.lock().is_half_empty()
+    /// The limits of mailboxes for the whole cluster, while this node leads the catalog.
+    pub fn mailboxes(&self) -> &Mailboxes {
+        &self.mailboxes
     }
 }

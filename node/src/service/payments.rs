@@ -1,6 +1,7 @@
 //! Payments, orders, refunds and takings.
 
 mod bank;
+mod calls;
 mod check;
 mod metrics;
 pub mod orders;
@@ -13,6 +14,7 @@ pub mod reconcile_worker;
 pub mod records;
 mod refund;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -39,6 +41,8 @@ pub struct State {
     provider: Arc<dyn PaymentProvider>,
     pacer: Arc<Pacer>,
     event_stats: EventStats,
+    /// The attempts that this node is authorizing; see `calls.rs`.
+    calls: parking_lot::Mutex<BTreeSet<AttemptId>>,
     /// When the provider was last asked about each attempt at a bank. Locked while it is asked; see
     /// `bank.rs`.
     bank_checks: Cache<AttemptId, Arc<Mutex<Option<Instant>>>>,
@@ -55,6 +59,7 @@ impl State {
             provider,
             pacer,
             event_stats: EventStats::default(),
+            calls: Default::default(),
             bank_checks: Cache::new(bank::CHECKS_MAX),
             bank_time_ms,
             sale_scans,

@@ -7,6 +7,7 @@
 
 mod of_events;
 mod of_groups;
+mod of_queues;
 mod of_users;
 mod queries;
 mod wire;

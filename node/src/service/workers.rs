@@ -104,12 +104,15 @@ pub fn of_ledgers(service: &Arc<Service>) -> JoinSet<()> {
     all.start(Worker::JoinLists, queue::join_lists_worker::run);
     all.start(Worker::ArchiveFiles, archive::files_worker::run);
     all.start(Worker::Mail, mail::sender_worker::run);
+    all.start_in(CATALOG, Worker::Mail, mail::mailboxes_worker::run);
+    for group in service.counts.event_groups() {
+        all.start_in(group, Worker::Joins, queue::joins_worker::run);
+    }
     for &group in service.replicas.events.keys() {
         all.start_in(group, Worker::Outbox, tickets::outbox_worker::run);
         all.start_in(group, Worker::Payments, payments::reconcile_worker::run);
         all.start_in(group, Worker::Summaries, catalog::summaries_worker::run);
         all.start_in(group, Worker::Prices, booking::prices_worker::run);
-        all.start_in(group, Worker::Joins, queue::joins_worker::run);
         all.start_in(group, Worker::QueueSteps, queue::steps_worker::run);
         all.start_in(group, Worker::Archiving, archive::archiving_worker::run);
     }

@@ -34,7 +34,9 @@ pub fn halted_holder(
 ) -> Option<NodeId> {
     let mut replicas = peers.replicas_of(group);
     replicas.extend(own.map(|core| (core.node, state_of(core))));
-    judge(&replicas, peers.book().current().holders(group).len())
+    let holders = peers.book().current().holders(group);
+    replicas.retain(|(node, _)| holders.contains(node));
+    judge(&replicas, holders.len())
 }
 
 /// Whether the group has halted for all nodes.

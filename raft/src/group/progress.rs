@@ -13,6 +13,8 @@ use tokio::sync::{Notify, oneshot};
 use crate::histogram::Meter;
 use crate::time::stamp::GroupClock;
 
+const SNAPSHOT_BYTES_PER_INTERVAL: u64 = 32 << 20;
+
 /// Updated by the apply task and the log, read by any task.
 pub struct Progress {
     applied: AtomicU64,
@@ -135,10 +137,13 @@ impl Progress {
         self.snapshot_wanted.store(false, Ordering::Relaxed);
     }
 
-    /// Whether a snapshot is due.
-    pub fn snapshot_due(&self) -> bool {
-        self.entries_since_snapshot.load(Ordering::Relaxed) >= self.snapshot_every_entries
-            || self.bytes_since_snapshot.load(Ordering::Relaxed) >= self.snapshot_every_bytes
+    /// Whether a snapshot is due, if the last one has this size. The interval grows with it, so
+    /// that snapshots cost each entry about the same in a group of any size.
+    pub fn snapshot_due(&self, last_bytes: u64) -> bool {
+        let intervals = 1 + last_bytes / SNAPSHOT_BYTES_PER_INTERVAL;
+        let per_interval = |count: &AtomicU64| count.load(Ordering::Relaxed) / intervals;
+        per_interval(&self.entries_since_snapshot) >= self.snapshot_every_entries
+            || per_interval(&self.bytes_since_snapshot) >= self.snapshot_every_bytes
     }
 
     /// Entries applied since the last snapshot.
@@ -275,13 +280,13 @@ mod tests {
         for index in 1..10 {
             progress.entry_applied(index, 1, 0, None);
         }
-        assert!(!progress.snapshot_due());
+        assert!(!progress.snapshot_due(0));
         progress.entry_applied(10, 1, 0, None);
-        assert!(progress.snapshot_due());
+        assert!(progress.snapshot_due(0));
         progress.snapshot_taken(10);
-        assert!(!progress.snapshot_due());
+        assert!(!progress.snapshot_due(0));
         progress.entry_applied(11, 1000, 0, None);
-        assert!(progress.snapshot_due());
+        assert!(progress.snapshot_due(0));
     }
 
     #[test]
@@ -291,5 +296,18 @@ mod tests {
         progress.halt("broken".to_owned());
         assert!(waiter.try_recv().is_err());
         assert_eq!(progress.halted(), Some("broken"));
+    }
+
+    #[test]
+    fn a_large_group_takes_fewer_snapshots() {
+        let entries_until_due = |last_bytes| {
+            let every = SnapshotEvery { entries: 200, bytes: 1 << 20 };
+            let progress = Progress::new(every, 1, Default::default());
+            (1..10_000).find(|index| {
+                progress.entry_applied(*index, 100, 0, None);
+                progress.snapshot_due(last_bytes)
+            })
+        };
+        assert_eq!([1 << 20, 1_200 << 20].map(entries_until_due), [Some(200), Some(7_600)]);
     }
 }

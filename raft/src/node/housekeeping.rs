@@ -85,9 +85,10 @@ pub async fn ping(peers: Arc<PeerClient>, time: Arc<ClusterTime>, groups: Vec<Ar
             responses.extend(response.ok().map(|digests| (peer, digests)));
         }
         let book = peers.book().current();
+        responses.retain(|(peer, _)| !book.is_front(NodeId(*peer)));
         comparison.end(&own, &responses, &book);
         groups.iter().for_each(|core| halts::refresh(core));
-        time.set_members(book.members.len());
+        time.set_members(peers.other_holders().len() + 1);
         time.correct();
     }
 }
@@ -117,7 +118,9 @@ async fn ping_one(
     if !is_known {
         return Ok(Vec::new());
     }
-    time.report(peer, pong.wall_us, pong.cluster_us, sent.elapsed());
+    if !peers.book().current().is_front(NodeId(peer)) {
+        time.report(peer, pong.wall_us, pong.cluster_us, sent.elapsed());
+    }
     if !time.is_agreed() {
         // A leader waits until time is agreed. It must not wait for a peer that does not respond as
         // well.
@@ -241,7 +244,8 @@ pub async fn snapshots(
             let purged = core.group_log.state().purged.map_or(0, |purged| purged.index);
             // As long as the backup needs the entries, another snapshot frees no space.
             let pins = pinning.contains(&core.id.0) && core.purge_max() > purged;
-            let wanted = core.progress.snapshot_due()
+            let size = core.snapshots.newest().map_or(0, |newest| newest.bytes);
+            let wanted = core.progress.snapshot_due(size)
                 || needs_repair(core)
                 || (pins && core.progress.entries_since_snapshot() > 0);
             if wanted

@@ -39,10 +39,15 @@ impl AddressBook {
         self.shards.get(&node).copied().unwrap_or_default()
     }
 
-    /// The members whose shard has a group, ascending. Those that are joining or leaving may lack
-    /// its data.
+    pub fn is_front(&self, node: NodeId) -> bool {
+        self.shard_of(node) == Shard::FRONT
+    }
+
+    /// The members whose shard has a group, ascending, without front nodes. Those that are joining
+    /// or leaving may lack its data.
     pub fn holders(&self, group: GroupId) -> Vec<NodeId> {
-        self.members.keys().copied().filter(|node| self.shard_of(*node).holds(group)).collect()
+        let holds = |node: &NodeId| !self.is_front(*node) && self.shard_of(*node).holds(group);
+        self.members.keys().copied().filter(holds).collect()
     }
 }
 

@@ -4,6 +4,7 @@
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
+use boxoffice_cluster_config::groups::{CATALOG, Shard};
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_macros::async_trait;
 use bytes::Bytes;
@@ -49,13 +50,22 @@ pub struct BlobPeers {
 }
 
 impl BlobPeers {
+    /// The other nodes, without front nodes.
     pub fn others(&self) -> Vec<NodeId> {
-        self.peers.others().map(NodeId).collect()
+        self.peers.other_holders()
     }
 
-    /// Number of nodes in a quorum, this one included.
-    pub fn quorum(&self) -> usize {
-        self.peers.quorum()
+    /// How many of [`Self::others`] must have a file of this node, so that a majority has it. The
+    /// copy of a front node does not count.
+    pub fn copies_needed(&self) -> usize {
+        let own = usize::from(self.peers.identity().shard != Shard::FRONT);
+        (self.others().len() + own) / 2 + 1 - own
+    }
+
+    /// How many of them must lack a file that this node lacks, so that no majority can have it.
+    pub fn misses_needed(&self) -> usize {
+        let holders = self.peers.book().current().holders(CATALOG).len();
+        self.others().len().saturating_sub(holders / 2)
     }
 
     /// Reads a piece of at most [`PIECE_BYTES_MAX`] bytes from a peer. `None` if the peer does not

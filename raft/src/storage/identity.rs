@@ -24,9 +24,9 @@ use crate::proto;
 /// cannot read, and keep reading the old layout. A start records it before it opens the log, so
 /// older builds refuse the directory from then on. Commands and records have feature levels
 /// instead.
-const FORMAT: u32 = 9;
+const FORMAT: u32 = 10;
 /// The oldest format that this build reads: that of the first release.
-const OLDEST_FORMAT: u32 = 9;
+const OLDEST_FORMAT: u32 = 10;
 
 /// The cluster that a data directory belongs to. It is set once; see `bootstrap`.
 #[derive(Clone, Debug, PartialEq, Eq)]

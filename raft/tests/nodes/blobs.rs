@@ -71,7 +71,7 @@ async fn a_file_is_stored_on_other_nodes_and_fetched_from_them() {
     let file = Bytes::from(vec![5; PIECE_BYTES_MAX as usize * 2 + 17]);
     stores[0].files.lock().insert(HASH, file.clone());
     let peers = &stores[0].peers;
-    assert_eq!((peers.others(), peers.quorum()), (vec![NodeId(2), NodeId(3)], 2));
+    assert_eq!((peers.others(), peers.copies_needed()), (vec![NodeId(2), NodeId(3)], 1));
     assert!(peers.keep(NodeId(2), HASH, SOON).await);
     assert_eq!(stores[1].files.lock().get(&HASH), Some(&file));
     assert!(!peers.keep(NodeId(3), HASH, SOON).await, "nobody keeps files there");

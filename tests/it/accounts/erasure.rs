@@ -117,6 +117,7 @@ async fn people_and_guests_are_erased_and_their_orders_stay() {
     .await;
 
     let new = as_person(&visitor, &log_in(&visitor, &person.email, PASSWORD).await.expect(201));
+    people::confirm(&cluster, &new, &person.email).await;
     assert_eq!(new.get("/user/export").await.expect(200)["orders"], json!([]));
     assert_eq!(bob.get(&offered).await.expect(200)["state"], "issued");
     let refunded = olga.get(&format!("/order/{}", id(&returned))).await.expect(200);

@@ -95,7 +95,7 @@ async fn sessions_are_listed_and_ended_one_by_one_or_all() {
 
 #[tokio::test]
 async fn a_new_password_ends_other_sessions() {
-    let ada = register(&at(1), "ada").await;
+    let ada = boxoffice_tests::people::register_confirmed(cluster(), "ada").await;
     let mine = log_in(&at(1), &ada.email, PASSWORD).await.expect(201);
     let other = log_in(&at(2), &ada.email, PASSWORD).await.expect(201);
     let me = as_person(&at(1), &mine);

@@ -6,6 +6,7 @@ use boxoffice_ledger::command::Role;
 use boxoffice_tests::http::{Client, TIMEOUT, new_key};
 use boxoffice_tests::people::{
     PASSWORD, as_person, confirm, link, log_in, new_email, organiser, refresh, register,
+    register_confirmed,
 };
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
@@ -73,7 +74,7 @@ impl Thief {
             .await
             .problem(401, "unauthenticated");
         let notice = cluster().email_with(email, "No longer active").await.expect("a notice");
-        for ended in ["Backdoor", &self.address, "sessions"] {
+        for ended in ["API keys (1)", &self.address, "sessions"] {
             assert!(notice.contains(ended), "{ended} is missing in {notice}");
         }
     }
@@ -81,7 +82,7 @@ impl Thief {
 
 #[tokio::test]
 async fn a_changed_password_ends_every_other_way_in() {
-    let ada = register(&at(1), "ada").await;
+    let ada = register_confirmed(cluster(), "ada").await;
     let owner = as_person(&at(1), &log_in(&at(1), &ada.email, PASSWORD).await.expect(201));
     let thief = break_in(&ada.email).await;
     let _ = owner
@@ -93,7 +94,7 @@ async fn a_changed_password_ends_every_other_way_in() {
 
 #[tokio::test]
 async fn a_reset_password_ends_every_way_in() {
-    let ada = register(&at(1), "ada").await;
+    let ada = register_confirmed(cluster(), "ada").await;
     let thief = break_in(&ada.email).await;
     assert_eq!(at(1).post("/user/password/reset", &json!({"email": ada.email})).await.status, 202);
     let token = link(cluster(), &ada.email, "reset").await;
@@ -106,7 +107,7 @@ async fn a_reset_password_ends_every_way_in() {
 
 #[tokio::test]
 async fn logging_out_everywhere_ends_every_way_in() {
-    let ada = register(&at(1), "ada").await;
+    let ada = register_confirmed(cluster(), "ada").await;
     let owner = as_person(&at(1), &log_in(&at(1), &ada.email, PASSWORD).await.expect(201));
     let thief = break_in(&ada.email).await;
     assert_eq!(owner.delete("/session?all=true").await.status, 204);
@@ -115,7 +116,7 @@ async fn logging_out_everywhere_ends_every_way_in() {
 
 #[tokio::test]
 async fn the_old_address_gets_the_account_back_from_a_thief_who_changed_it() {
-    let ada = register(&at(1), "ada").await;
+    let ada = register_confirmed(cluster(), "ada").await;
     let first = new_email("thief");
     let second = new_email("thief");
     let person = as_person(&at(2), &log_in(&at(2), &ada.email, PASSWORD).await.expect(201));

@@ -117,7 +117,7 @@ fn at(node: u64) -> Client {
 
 #[tokio::test]
 async fn an_email_changes_though_it_decides_the_group() {
-    let ada = register(&at(1), "ada").await;
+    let ada = people::register_confirmed(cluster(), "ada").await;
     let mut address = ada.email.clone();
     // The first change starts from the account's original address, the second from one that was
     // reserved for it.
@@ -299,7 +299,7 @@ async fn a_change_of_email_survives_a_crash_of_its_node() {
     let cluster = own_cluster();
     let two = Client::at(&cluster.url(2));
     for delay_ms in [4, 12, 30] {
-        let ada = register(&two, "ada").await;
+        let ada = people::register_confirmed(&cluster, "ada").await;
         let person = as_person(&two, &log_in(&two, &ada.email, PASSWORD).await.expect(201));
         let next = new_email("ada-moved");
         let asked = person.post("/user/email", &json!({"email": next, "password": PASSWORD})).await;

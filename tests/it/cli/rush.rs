@@ -71,6 +71,21 @@ fn an_on_sale_passes_every_check_although_a_leader_is_killed() {
     assert!(page.contains("Every check passed.") && page.contains("<svg"), "{page}");
 }
 
+#[test]
+#[ignore = "campaign"]
+fn people_come_by_the_front_door_although_a_front_node_and_a_leader_are_killed() {
+    if !crate::deploy::balancer::is_installed("nginx") {
+        return;
+    }
+    let _permit = permit(Load::Heavy);
+    let folder = tempfile::tempdir_in(binary::scratch()).expect("a folder");
+    let words = "--front-door --front-nodes 2 --people 1500 --seats 100 --connections 100 \
+                 --fault kill-front@join:30% --fault kill-leader@sold:20%";
+    let run = rush(folder.path(), &Vec::from_iter(words.split(' ')));
+    assert_eq!(run["sold"], 100);
+    assert!(run["requests"]["join"]["count"].as_u64() >= Some(1_500));
+}
+
 /// There are more seats than people want, so those who join again get another turn.
 #[test]
 #[ignore = "campaign"]

@@ -19,7 +19,7 @@ use crate::media::{picture, shown, uploaded};
 const SOON: Duration = Duration::from_secs(120);
 
 /// The registry entry of a node, as another node returns it.
-async fn listed(cluster: &Cluster, via: u64, node: u64) -> Value {
+pub async fn listed(cluster: &Cluster, via: u64, node: u64) -> Value {
     let list = cluster.client(via, Role::Operator).get("/cluster/member").await.expect(200);
     list["data"]
         .as_array()
@@ -30,7 +30,7 @@ async fn listed(cluster: &Cluster, via: u64, node: u64) -> Value {
         .unwrap_or(Value::Null)
 }
 
-async fn is(cluster: &Cluster, via: u64, node: u64, state: &str) {
+pub async fn is(cluster: &Cluster, via: u64, node: u64, state: &str) {
     let what = format!("node {node} to be {state}");
     shop::eventually(&what, SOON, async || {
         (listed(cluster, via, node).await["state"] == state).then_some(())

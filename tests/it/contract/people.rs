@@ -87,15 +87,14 @@ impl Script<'_, '_> {
         let session = self.call(&ada, "changePassword", &[], change).await;
         let ada = as_person(&self.visitor, &session);
         let next = new_email("ada-moved");
-        self.call(
-            &ada,
-            "requestEmailChange",
-            &[],
-            json!({"email": next, "password": OTHER_PASSWORD}),
-        )
-        .await;
-        let mailed = link(self.cluster, &next, "email").await;
-        let account = self.call(&ada, "changeEmail", &[], json!({"token": mailed})).await;
+        let mut account = Value::Null;
+        // The first address is confirmed too, or it would get no link to undo the change.
+        for address in [&email, &next] {
+            let request = json!({"email": address, "password": OTHER_PASSWORD});
+            self.call(&ada, "requestEmailChange", &[], request).await;
+            let mailed = link(self.cluster, address, "email").await;
+            account = self.call(&ada, "changeEmail", &[], json!({"token": mailed})).await;
+        }
         self.call(&visitor, "requestPasswordReset", &[], json!({"email": next})).await;
         let mailed = shop::eventually("the link to reset", timeout, async || {
             token(&cluster.email_to(&next).await.ok()?, "reset")

@@ -1,4 +1,4 @@
-//! HAProxy and nginx with the files in `ops/`. Only addresses and paths are changed.
+//! HAProxy, nginx and Caddy with the files in `ops/`. Only addresses and paths are changed.
 
 use std::fs;
 use std::net::{TcpListener, TcpStream};
@@ -14,7 +14,7 @@ use tempfile::TempDir;
 use super::{Daemon, replace, shipped, wait_until};
 
 pub struct Balancer {
-    pub daemon: Daemon,
+    pub(super) daemon: Daemon,
     /// `host:port` without TLS, and with it.
     pub http: String,
     pub https: String,
@@ -23,7 +23,7 @@ pub struct Balancer {
     _folder: TempDir,
 }
 
-/// Whether `haproxy` or `nginx` is installed. If not, the test is skipped.
+/// Whether `haproxy`, `nginx` or `caddy` is installed. If not, the test is skipped.
 pub fn is_installed(program: &str) -> bool {
     let is_there = requirements::has_program(program);
     if !is_there {
@@ -36,7 +36,7 @@ pub fn is_installed(program: &str) -> bool {
 }
 
 impl Balancer {
-    /// Starts `haproxy` or `nginx` in front of three nodes, given as `host:port`.
+    /// Starts `haproxy`, `nginx` or `caddy` in front of three nodes, given as `host:port`.
     pub fn start(program: &str, nodes: &[String]) -> Self {
         let folder = tempfile::tempdir_in(binary::scratch()).expect("a folder");
         let dir = folder.path().display().to_string();
@@ -74,30 +74,23 @@ impl Balancer {
                 .env("CERTIFICATE", &certificate)
                 .env("UNPRIVILEGED", "1");
             command.envs(["NODE1", "NODE2", "NODE3"].into_iter().zip(nodes));
+        } else if program == "caddy" {
+            let ours =
+                format!("https://{https}, https://{https6} {{\n\ttls {certificate} {certificate}");
+            let site = replace(&shipped("ops/Caddyfile"), "tickets.example.net {", &ours);
+            let site = replace(&site, "\n{\n", "\n{\n\tadmin off\n\tauto_https off\n");
+            fs::write(format!("{dir}/Caddyfile"), replace(&site, "127.0.0.1:7480", &nodes[0]))
+                .expect("a file");
+            command.arg("run").current_dir(&dir).env("HOME", &dir);
         } else {
-            let mut site =
-                replace(&shipped("ops/nginx.conf"), "listen 80", &format!("listen {http}"));
+            let mut site = replace(
+                &boxoffice_bench::nginx::config(&dir, nodes),
+                "listen 80",
+                &format!("listen {http}"),
+            );
             site = replace(&site, "listen 443", &format!("listen {https}"));
             site = replace(&replace(&site, "[::]:80", &http6), "[::]:443", &https6);
-            for path in ["/etc/nginx", "/var/lib/nginx", "/run"] {
-                site = replace(&site, path, &dir);
-            }
-            site = replace(
-                &replace(&site, "/var/log/nginx/error.log", "stderr"),
-                "user www-data",
-                "daemon off; user root",
-            );
-            site = (1..).zip(nodes).fold(site, |site, (number, node)| {
-                replace(&site, &format!("10.0.0.{number}:7480"), node)
-            });
-            let paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
-                .map(|kind| format!("{kind}_temp_path {dir}/{kind};"))
-                .concat();
-            fs::write(
-                format!("{dir}/nginx.conf"),
-                replace(&site, "\nhttp {", &format!("\nhttp {{ {paths}")),
-            )
-            .expect("a file");
+            fs::write(format!("{dir}/nginx.conf"), site).expect("a file");
             command.args(["-e", "stderr", "-c", &format!("{dir}/nginx.conf")]);
         }
 

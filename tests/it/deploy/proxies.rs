@@ -1,7 +1,9 @@
 //! What buyers see through real HAProxy and nginx, while nodes restart and die. The clients here
 //! never repeat a request.
 
+use std::io::Write;
 use std::net::IpAddr;
+use std::process::{Command, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
 
@@ -77,6 +79,39 @@ async fn a_write_that_was_sent_is_never_repeated() {
             assert_eq!((status, heard.swap(0, Relaxed)), (502, 1), "{method} through {program}");
         }
     }
+}
+
+#[test]
+#[ignore = "campaign"]
+fn no_proxy_keeps_huge_or_unfinished_headers() {
+    let nodes = vec![format!("127.0.0.1:{}", free_ports(1).expect("a port")[0]); 3];
+    let examine = |program: &str| {
+        let balancer = Balancer::start(program, &nodes);
+        // With -quiet, it waits until the server closes the connection.
+        let is_closed_within = |seconds: u32, lines: usize| {
+            let mut command = Command::new("timeout");
+            command.args([&seconds.to_string(), "openssl", "s_client", "-quiet", &balancer.https]);
+            let mut client = command
+                .stdin(Stdio::piped())
+                .stdout(Stdio::null())
+                .stderr(Stdio::null())
+                .spawn()
+                .expect("openssl");
+            let head = format!("X: {}\r\n", "x".repeat(1_000)).repeat(lines);
+            let _ = write!(client.stdin.take().expect("a pipe"), "GET / HTTP/1.1\r\n{head}");
+            client.wait().expect("a status").code() != Some(124)
+        };
+        assert!(is_closed_within(9, 30), "{program} keeps 30 kB of headers");
+        assert!(!is_closed_within(1, 1), "{program} must wait for a slow phone");
+        assert!(is_closed_within(30, 1), "{program} waits too long");
+    };
+    std::thread::scope(|scope| {
+        for program in ["haproxy", "nginx", "caddy"] {
+            if balancer::is_installed(program) {
+                scope.spawn(move || examine(program));
+            }
+        }
+    });
 }
 
 fn examine(program: &str) {

@@ -84,7 +84,7 @@ function Health({ status: { verdict, nodes, groups, backup, node: asked } }) {
   const hasShards = nodes.some(({ shard }) => shard !== WHOLE);
   const nodeRows = nodes.map(({ http, shard, reachable, problem, version }, at) => [
     html`
-      <b>${names[at]}</b> ${hasShards && html`<span class="soft">${t("c-shard", { shard })}</span>`}
+      <b>${names[at]}</b> ${hasShards && html`<span class="soft">${t(shard === "front" ? "c-front" : "c-shard", { shard })}</span>`}
     `,
     http,
     html`

@@ -1,5 +1,6 @@
 // The API client: safe retries, the server's clock, and readable error messages.
 
+import { backoff } from "./backoff.js";
 import { hasText, t } from "./texts.js";
 
 /** @import { Schema } from "../types.js" */
@@ -81,23 +82,27 @@ function explainField({ pointer = "", detail, code }) {
   return field ? `${field[0]?.toUpperCase()}${field.slice(1)}: ${text}` : text;
 }
 
+const explainWait = (/** @type {number} */ seconds) =>
+  seconds < 120
+    ? t("error-wait-seconds", { seconds })
+    : t("error-wait-minutes", { minutes: Math.ceil(seconds / 60) });
+
 /** A new idempotency key. Also works outside secure contexts. */
 export function newKey() {
   const bytes = crypto.getRandomValues(new Uint8Array(16));
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
-/**
- * The delay before the next attempt: the server's Retry-After, or exponential backoff with jitter.
- * @param {number} attempt from 0
- * @param {string | null} retryAfter header, in seconds
- * @param {() => number} random
- */
-export function backoff(attempt, retryAfter, random = Math.random) {
-  const asked = Number(retryAfter);
-  if (retryAfter && Number.isFinite(asked)) return asked * 1000 + random() * 250;
-  return Math.min(200 * 2 ** attempt, 3000) * (0.5 + random() / 2);
-}
+/** The reads that are the same for all customers. With a token, they would bypass caches. */
+const PUBLIC_READS = [
+  /^\/event(\/[^/]+|\/search\/[^/]+)?$/,
+  /^\/event\/[^/]+\/(seat|price|price\/history|queue|queue\/draw)$/,
+  /^\/(layout|venue|performer|payment\/provider|\.well-known)(\/|$)/,
+];
+
+/** @param {string} target a path with its query */
+export const isPublicRead = (target) =>
+  PUBLIC_READS.some((path) => path.test(target.replace(/\?.*/, "")));
 
 /**
  * Parses a body. An error response need not be JSON, because a proxy may have sent it.
@@ -144,6 +149,8 @@ export class Api {
     this.attempts = seams.attempts ?? 8;
     /** @type {string | null} */
     this.token = null;
+    /** Whether the token is that of a customer or guest. Staff see more, such as drafts. */
+    this.isCustomer = false;
     /** How far the server's clock is ahead of ours, in milliseconds. */
     this.clockAhead = 0;
     /**
@@ -230,7 +237,8 @@ export class Api {
       const hasNoNetwork = status === 0 && isOffline();
       const isUnknown = method !== "GET" && (status === 0 || (status >= 500 && status !== 503));
       const isTemporary = again && code !== "payments_unavailable";
-      const pause = backoff(attempt, response?.headers.get("retry-after") ?? null);
+      const retryAfter = response?.headers.get("retry-after");
+      const pause = backoff(attempt, [200, 3000], retryAfter);
       const mayRetry = isTemporary && !hasNoNetwork && code !== "too_many_declines";
       if (
         mayRetry &&
@@ -249,6 +257,8 @@ export class Api {
       if (status === 0)
         message = t(isUnknown && !wasOffline ? "error-interrupted" : "error-network");
       else if (isHidden) message = t("error-outcome_unknown");
+      else if (["overloaded", "rate_limited"].includes(code) && Number(retryAfter) >= 5)
+        message = explainWait(Number(retryAfter));
       // The text for a refused write speaks of bookings, which a read does not make.
       else if (isRead && ["no_quorum", "overloaded"].includes(code))
         message = t("error-unavailable");
@@ -278,7 +288,8 @@ export class Api {
     if (options.version) headers["If-Match"] = `"${options.version}"`;
     if (options.key) headers["Idempotency-Key"] = options.key;
     if (options.pass) headers["Boxoffice-Pass"] = options.pass;
-    if (this.token) headers.Authorization = `Bearer ${this.token}`;
+    const isPublic = this.isCustomer && method === "GET" && isPublicRead(path);
+    if (this.token && !isPublic) headers.Authorization = `Bearer ${this.token}`;
     const sent = Date.now();
     try {
       const response = await this.fetch(path, {

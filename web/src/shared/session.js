@@ -241,6 +241,7 @@ export class Session {
     }
     if (user) this.store.setItem(USER, JSON.stringify(user));
     else this.api.token = null;
+    this.api.isCustomer = user?.role === "guest" || user?.role === "customer";
     this.user = user;
     for (const listener of this.listeners) listener();
   }

@@ -1,7 +1,8 @@
 // The waiting page of a queue: joins, polls and enters. The node concatenates the modules of this
 // folder into templates/wait.html, without their imports and comments. So they can import only each
-// other, and their top-level names must differ.
+// other and the back-off, and their top-level names must differ.
 
+import { backoff } from "../shared/backoff.js";
 import { fault } from "./draw.js";
 import { isSolved } from "./sha256.js";
 import { count, duration, pause, prices, tell, time } from "./status.js";
@@ -93,7 +94,7 @@ async function start() {
    * @param {string} [pass]
    */
   async function send(method, to, body, pass) {
-    for (let attempt = 1; ; attempt++) {
+    for (let attempt = 0; ; attempt++) {
       let status = 0;
       let answer = /** @type {any} */ ({});
       let after = 0;
@@ -134,10 +135,13 @@ async function start() {
           reason: answer.reason ?? answer.errors?.[0].code,
         });
       }
-      $("note").textContent = status
-        ? "Many people are here right now. Trying again ..."
-        : "No connection. Trying again ...";
-      await sleep((after || Math.min(30, 2 ** attempt)) * (1 + Math.random() / 2));
+      // After an outage, the close moves only a little, so a join must not come much later.
+      const longest = after && to.endsWith("/join") ? 1000 : 60000;
+      const seconds = backoff(attempt, [4000, status ? longest : 30000], `${after}`) / 1000;
+      const hint = method === "POST" ? " Keep this page open." : "";
+      const why = status ? "Many people are here right now." : "No connection.";
+      $("note").textContent = `${why} Trying again in ${Math.ceil(seconds)} seconds.${hint}`;
+      await sleep(seconds);
     }
   }
   const read = async () => {

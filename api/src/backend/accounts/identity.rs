@@ -222,8 +222,8 @@ pub trait Identity: Send + Sync + 'static {
         new: String,
     ) -> BackendResult<Written<Account>>;
     /// E-mails a link to set a new password, if the account exists. Returns at once, whether or not
-    /// it does.
-    fn request_password_reset(&self, email: String);
+    /// it does. `from` is the client, unless its address is trusted.
+    fn request_password_reset(&self, email: String, from: Option<std::net::IpAddr>);
     /// Sets a new password, given the token of a mailed link. Returns the new device credential.
     async fn reset_password(
         &self,

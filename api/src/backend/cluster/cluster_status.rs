@@ -50,7 +50,7 @@ pub enum Verdict {
 pub struct NodeHealth {
     pub node: u64,
     pub http: String,
-    /// The groups that it holds, as `i/n`.
+    /// The groups that it holds, as `i/n`, or `front`.
     pub shard: String,
     pub state: Named<MemberState>,
     /// Whether it responded to the answering node in time.

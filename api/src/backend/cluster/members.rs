@@ -21,7 +21,7 @@ pub struct NodeView {
     pub cluster: String,
     /// The random id of the cluster. Null while this node belongs to no cluster.
     pub cluster_id: Option<String>,
-    /// The groups that it holds, as `i/n`.
+    /// The groups that it holds, as `i/n`, or `front`.
     pub shard: String,
     /// The number of event groups in the whole cluster.
     pub event_groups: u32,
@@ -101,7 +101,7 @@ pub struct MemberView {
     pub node: u64,
     pub peer: String,
     pub http: String,
-    /// The groups that it holds, as `i/n`.
+    /// The groups that it holds, as `i/n`, or `front`.
     pub shard: String,
     pub state: Named<MemberState>,
     /// Whether a removed node has left all of its groups, and can be turned off.
@@ -121,6 +121,13 @@ pub struct MemberView {
     /// this.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
+}
+
+impl MemberView {
+    /// See [`Shard::FRONT`].
+    pub fn is_front(&self) -> bool {
+        self.shard.parse() == Ok(Shard::FRONT)
+    }
 }
 
 /// A cluster that was just created.
@@ -168,7 +175,7 @@ pub struct Joined {
 pub struct Address {
     pub node: u64,
     pub peer: String,
-    /// The groups that it holds, as `i/n`.
+    /// The groups that it holds, as `i/n`, or `front`.
     pub shard: String,
 }
 

@@ -95,7 +95,6 @@ async fn open(
         PERSON_NAME_CHARS_MAX,
     );
     check.done()?;
-    app.limits.guest(from)?;
     // Order e-mails go to this address.
     app.limits.mail_for("guest", &email, from)?;
     let opened = app.backend.open_guest(cx, &email, name, visitor(&app, from, &headers)).await?;

@@ -15,7 +15,7 @@ use crate::backend::{Caller, Context, Export, KeyView, RefundView, SessionView, 
 use crate::endpoint::authenticate::{REFRESH_COOKIE, SESSION_COOKIE};
 use crate::endpoint::extract::{ClientAddress, Json, Linearizable};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
-use crate::endpoint::{GUEST, NO_SCOPE, Routes, USER};
+use crate::endpoint::{Charge, GUEST, NO_SCOPE, Routes, USER};
 use crate::http::check::Check;
 use crate::http::error::Code::{BadCredentials, ErasureRefused, NotFound, VersionMismatch};
 use crate::http::json::{LINE, Rfc3339};
@@ -27,6 +27,7 @@ use crate::state::App;
 pub fn routes(routes: &mut Routes) {
     routes
         .patch("/user", GUEST, NO_SCOPE, rename)
+        .charges(&[Charge::Record, Charge::Email])
         .summary("updateUser", "Change the caller's name")
         .request(json!({"name": "Ada Lovelace"}))
         .response(200, "The account.")

@@ -74,6 +74,7 @@ pub fn routes(routes: &mut Routes) {
     routes
         .post("/session/refresh", PUBLIC, NO_SCOPE, refresh)
         .no_idempotency_key()
+        .charges(&[])
         .summary("refreshSession", "Refresh the access token")
         .description(
             "A refresh token works once, and the response contains the next one. If a token is \

@@ -17,7 +17,7 @@ use crate::backend::{Account, Caller, Context, NewAccount, Revision, SecondFacto
 use crate::endpoint::authenticate::{DEVICE_COOKIE, cookie};
 use crate::endpoint::extract::{AnonymousWrite, ClientAddress, Json, Linearizable, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
-use crate::endpoint::{ADMIN, GUEST, NO_SCOPE, OPTIONAL, PUBLIC, Routes, USER};
+use crate::endpoint::{ADMIN, Charge, GUEST, NO_SCOPE, OPTIONAL, PUBLIC, Routes, USER};
 use crate::http::check::{Check, email};
 use crate::http::error::Code::{
     BadCredentials, EmailTaken, LinkExpired, NotFound, VersionMismatch, WrongState,
@@ -31,6 +31,7 @@ pub fn routes(routes: &mut Routes) {
     routes
         .post("/user", PUBLIC, NO_SCOPE, register)
         .login_limits()
+        .charges(&[Charge::Record])
         .summary("register", "Create an account")
         .description(
             "Common passwords and their variants are refused with the field error `too_common`.",
@@ -79,6 +80,7 @@ fn password_routes(routes: &mut Routes) {
         .post("/user/password/reset", PUBLIC, NO_SCOPE, request_reset)
         .no_idempotency_key()
         .login_limits()
+        .charges(&[Charge::Email])
         .summary("requestPasswordReset", "Request a password reset")
         .description(
             "Mails a link to set a new password. Guests get a link to their tickets instead. The \
@@ -101,6 +103,7 @@ fn email_routes(routes: &mut Routes) {
         .post("/user/email", USER, NO_SCOPE, request_email_change)
         .no_idempotency_key()
         .login_limits()
+        .charges(&[Charge::Email])
         .summary("requestEmailChange", "Request a change of the e-mail address")
         .description(
             "Mails a confirmation link to the new address. Send the current address to \
@@ -128,7 +131,8 @@ fn email_routes(routes: &mut Routes) {
         .description(
             "After a change, the old address gets a link that works for a week. It restores that \
              address, sets a new password, and ends all other access to the account. Until the \
-             link expires, no other account can get the old address.",
+             link expires, no other account can get the old address. An unconfirmed address gets \
+             no link, unless the account has tickets.",
         )
         .request(json!({"token": "from-the-link", "password": "staple battery horse"}))
         .response(204, "The account has its old address and the new password.")
@@ -222,7 +226,7 @@ async fn request_reset(
     // If others have just requested links for this address, the link in those e-mails is still
     // valid.
     if app.limits.mail(&email).is_ok() {
-        app.backend.request_password_reset(email);
+        app.backend.request_password_reset(email, app.limits.stranger(from));
     }
     Ok(JsonResponse::new(PasswordResetOut::default()).status(StatusCode::ACCEPTED))
 }

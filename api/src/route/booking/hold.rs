@@ -23,7 +23,7 @@ use crate::backend::{
 };
 use crate::endpoint::extract::{ClientAddress, Json, Linearizable, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
-use crate::endpoint::{BOOK, GUEST, Routes};
+use crate::endpoint::{BOOK, Charge, GUEST, Routes};
 use crate::http::check::Check;
 use crate::http::error::Code::{
     AddressLimit, AdmissionRequired, HoldEnded, HoldExpired, LimitReached, NoMatchingSeats,
@@ -67,6 +67,7 @@ pub fn routes(routes: &mut Routes) {
         .problems(&[HoldExpired, HoldEnded, PaymentInProgress, WrongState]);
     routes
         .post("/event/{id}/hold/{hold}/extend", GUEST, BOOK, extend)
+        .charges(&[])
         .summary("extendHold", "Extend a hold")
         .description(
             "A hold can last at most three times its original duration. Guests, and accounts \
@@ -88,6 +89,7 @@ pub fn routes(routes: &mut Routes) {
 fn create_route(routes: &mut Routes) {
     routes
         .post("/event/{id}/hold", GUEST, BOOK, create)
+        .charges(&[Charge::Hold])
         .summary("createHold", "Hold seats")
         .description(
             "Holds all requested seats or none. List seats (by index or label) and places in \

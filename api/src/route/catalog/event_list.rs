@@ -37,6 +37,7 @@ pub fn routes(routes: &mut Routes) {
     routes
         .post("/event/availability", PUBLIC, NO_SCOPE, availability)
         .no_idempotency_key()
+        .charges(&[])
         .summary("getAvailability", "Retrieve the availability of many events")
         .description(
             "Returns what this node knows of up to 1,000 events. Unknown events and those that are \

@@ -14,7 +14,7 @@ use crate::backend::{
 };
 use crate::endpoint::extract::{self, Paging, Path, PathParam, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
-use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
+use crate::endpoint::{Charge, NO_SCOPE, PUBLIC, Routes};
 use crate::http::check::written_day;
 use crate::http::error::HttpProblem;
 use crate::http::json::{Expand, ListOut, Named};
@@ -34,6 +34,7 @@ pub fn routes(routes: &mut Routes) {
                  relevance, popularity and time until the start.";
     routes
         .get("/event/search", PUBLIC, NO_SCOPE, search)
+        .charges_in_handler(&[Charge::Search])
         .summary("searchEvents", "Search events")
         .description(
             "Searches names, performers, venues, cities, and dates in English such as \"june\" or \
@@ -46,12 +47,14 @@ pub fn routes(routes: &mut Routes) {
         .paged();
     routes
         .get("/event/search/{query}", PUBLIC, NO_SCOPE, search_by_path)
+        .charges_in_handler(&[Charge::Search])
         .summary("searchEventsByPath", "Search events, with the query in the path")
         .response(200, found)
         .read()
         .paged();
     routes
         .get("/event/suggest", PUBLIC, NO_SCOPE, suggest)
+        .charges_in_handler(&[Charge::Search])
         .summary("suggestEvents", "Suggest completions")
         .description(
             "Returns names of events, performers, venues and cities that complete `q`, best \
@@ -120,6 +123,13 @@ async fn search_by_path(
     find(&app, cx, check_text(&text.0)?.to_owned(), options).await
 }
 
+/// The search for similar words takes about a millisecond for every ten letters.
+fn charge_if_long(app: &App, cx: Context, text: &str) -> HttpResult<()> {
+    const FREE_CHARS_MAX: usize = 32;
+    let from = cx.from.filter(|_| text.chars().count() > FREE_CHARS_MAX);
+    from.map_or(Ok(()), |from| app.limits.charge(&[Charge::Search], from))
+}
+
 /// An empty text finds all events.
 async fn find(
     app: &App,
@@ -132,6 +142,7 @@ async fn find(
     if query.filter.from.is_none() && query.filter.to.is_none() {
         take_day(&mut query);
     }
+    charge_if_long(app, cx, &query.text)?;
     let found = app.backend.search_events(cx, &query, paging.limit, paging.cursor()).await?;
     let out = SearchOut::new(app, &found.value, expand, query.filter.collapse);
     Ok(JsonResponse::read(&found, out).next_page(&paging, found.value.next.as_deref()).cacheable())
@@ -155,6 +166,7 @@ async fn suggest(
     Query(query): Query<SuggestQuery>,
 ) -> JsonResult<ListOut<Suggestion>> {
     let typed = check_text(text.q.as_deref().unwrap_or_default())?;
+    charge_if_long(&app, cx, typed)?;
     let found = app
         .backend
         .suggest(cx, typed, extract::limit(query.limit.as_deref(), SUGGESTIONS, SUGGESTIONS_MAX)?)

@@ -319,6 +319,7 @@ struct InviteBody {
     #[schemars(range(min = 1, max = TTL_MAX_S))]
     ttl_s: Option<u64>,
     /// The groups that the node holds for its whole life, as `i/n`. The default is `1/1`: all.
+    /// `front` adds a front node, which has no events or accounts, and never votes.
     #[schemars(extend("examples" = ["1/2"]))]
     shard: Option<String>,
 }

@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use boxoffice_cluster_config::payment::ProviderKind;
+use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{EventId, HoldId};
 use boxoffice_ledger::limits::{PAYMENT_METHOD_BYTES_MAX, PERSON_NAME_CHARS_MAX};
 use boxoffice_ledger::model::orders::Tender;
@@ -23,7 +24,7 @@ use crate::backend::{
 use crate::endpoint::extract::{Json, Path, RawBody};
 use crate::endpoint::response::{HttpResult, JsonResponse, NoContent, OneOf};
 use crate::endpoint::schemas::SchemaOf;
-use crate::endpoint::{BOOK, GUEST, NO_SCOPE, PUBLIC, Routes};
+use crate::endpoint::{BOOK, Charge, GUEST, NO_SCOPE, PUBLIC, Routes};
 use crate::http::check::{Check, email};
 use crate::http::error::Code::{
     AmountMismatch, BadSignature, CardLimit, HoldEnded, HoldExpired, PaymentDeclined,
@@ -47,6 +48,7 @@ pub fn routes(routes: &mut Routes) {
         |_| json!({"type": "object", "description": "An event object of the provider's API."});
     routes
         .post("/event/{id}/hold/{hold}/pay", GUEST, BOOK, pay)
+        .charges_in_handler(&[Charge::Payment, Charge::Decline])
         .summary("payHold", "Pay a hold")
         .description(
             "If the total is zero, no payment method is needed. If the buyer must confirm the \
@@ -82,6 +84,7 @@ pub fn routes(routes: &mut Routes) {
     routes
         .post("/payment/webhook", PUBLIC, NO_SCOPE, receive_event)
         .no_idempotency_key()
+        .charges(&[])
         .summary("receivePaymentEvent", "Receive a webhook of the payment provider")
         .description(
             "For the payment provider. Messages may be lost, repeated or out of order: the cluster \
@@ -127,7 +130,7 @@ async fn pay(
     }
 }
 
-/// Pays within the limit of declines. The outer error is that limit's.
+/// Pays within the allowances for payments and declines. The outer error is theirs.
 async fn pay_online(
     app: &App,
     write: WriteContext,
@@ -135,11 +138,14 @@ async fn pay_online(
     hold: HoldId,
     method: String,
 ) -> HttpResult<BackendResult<Written<Payment>>> {
-    let Some(from) = write.cx.from.filter(|from| !method.is_empty() && !app.limits.trusts(*from))
-    else {
+    let is_charged = !method.is_empty() && write.caller.role <= Role::Customer;
+    let Some(from) = write.cx.from.filter(|from| is_charged && !app.limits.trusts(*from)) else {
         return Ok(app.backend.pay(write, event, hold, method).await);
     };
     let mut attempt = app.limits.declines.admit(from).await?;
+    app.limits
+        .charge(&[Charge::Payment], from)
+        .inspect_err(|_| attempt.result = PaymentResult::Neither)?;
     let paid = app.backend.pay(write, event, hold, method).await;
     if matches!(paid, Ok(Written { replayed: false, .. }) | Err(Failure::Declined { .. })) {
         // A new attempt has begun, so the one before has failed.
@@ -149,6 +155,8 @@ async fn pay_online(
         Err(Failure::Declined { .. } | Failure::Rejected(Rejection::CardLimit { .. }, _)) => {
             PaymentResult::Declined
         }
+        // The provider does not know the payment method.
+        Err(Failure::Invalid(_)) => PaymentResult::Declined,
         Ok(Written { value: Payment::Confirmed(order), replayed: false, .. })
             if order.total > 0 =>
         {
@@ -159,7 +167,11 @@ async fn pay_online(
             tokio::spawn(count_when_decided(app.clone(), write, event, hold));
             PaymentResult::Neither
         }
-        _ => PaymentResult::Neither,
+        Err(Failure::ProviderError | Failure::Unknown) => PaymentResult::Neither,
+        _ => {
+            app.limits.give_back(&[Charge::Payment], from);
+            PaymentResult::Neither
+        }
     };
     Ok(paid)
 }

@@ -37,6 +37,7 @@ pub fn routes(routes: &mut Routes) {
         .read();
     routes
         .post("/order/{id}/refund", GUEST, BOOK, refund_order)
+        .charges(&[])
         .summary("refundOrder", "Refund an order, or some of its tickets")
         .description(
             "The event's refund policy applies to buyers, but not to its staff. Only staff can set \
@@ -50,6 +51,7 @@ pub fn routes(routes: &mut Routes) {
         .problems(&[WrongState, PaymentInProgress, PaymentsUnavailable]);
     routes
         .post("/user/ticket/{id}/refund", GUEST, BOOK, refund_ticket)
+        .charges(&[])
         .summary("refundTicket", "Refund a ticket")
         .request(json!({"reason": "We are ill."}))
         .response(201, "The refund.")

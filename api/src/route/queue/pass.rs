@@ -9,16 +9,16 @@ use axum::http::{HeaderName, HeaderValue, StatusCode};
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{EventId, PersonId};
 use boxoffice_ledger::model::merkle::Hash;
-use boxoffice_ledger::model::queue::Identity;
+use boxoffice_ledger::model::queue::{Identity, QueueTerms};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::auth::pass::{Pass, Subject, Work};
-use crate::backend::{Caller, Context, DrawView, Failure};
+use crate::backend::{Caller, Context, Failure, MailClaim};
 use crate::endpoint::extract::{ClientAddress, Json, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, OneOf};
-use crate::endpoint::{BOOK, Describe, OPTIONAL, Routes};
+use crate::endpoint::{BOOK, Charge, Describe, OPTIONAL, Routes};
 use crate::http::check::{Check, mailbox};
 use crate::http::error::Code::{EmailUnconfirmed, Forbidden};
 use crate::http::error::HttpProblem;
@@ -36,6 +36,7 @@ pub fn routes(routes: &mut Routes) {
     routes
         .post("/event/{id}/queue/pass", OPTIONAL, BOOK, create)
         .no_idempotency_key()
+        .charges_in_handler(&[Charge::Email])
         .summary("createQueuePass", "Prove who you are")
         .description(
             "Returns a pass, which the client keeps. The proof is one of these, if the queue \
@@ -80,14 +81,14 @@ pub async fn prove(
     event: EventId,
     body: &QueuePassBody,
 ) -> HttpResult<Option<(PersonId, Pass)>> {
-    let draw = app.backend.queue_draw(cx, event).await?.value;
+    let terms = app.backend.queue_terms(cx, event).await?;
     let pass = match proof_of(body)? {
-        Identity::Mail => prove_by_mail(app, from, event, &draw, body)?.map(Pass::Email),
+        Identity::Mail => prove_by_mail(app, from, event, &terms, body)?.map(Pass::Email),
         Identity::Account => {
-            Some(Pass::Account(prove_by_account(app, cx, caller, event, &draw).await?))
+            Some(Pass::Account(prove_by_account(app, cx, caller, event, &terms).await?))
         }
-        Identity::Work => Some(Pass::Work(prove_by_work(app, event, &draw, body)?)),
-        Identity::Partner => Some(Pass::Partner(prove_by_partner(app, event, &draw, body)?)),
+        Identity::Work => Some(Pass::Work(prove_by_work(app, event, &terms, body)?)),
+        Identity::Partner => Some(Pass::Partner(prove_by_partner(app, event, &terms, body)?)),
     };
     Ok(pass.and_then(|pass| Some((pass.person()?, pass))))
 }
@@ -113,12 +114,12 @@ fn proof_of(body: &QueuePassBody) -> HttpResult<Identity> {
     }
 }
 
-fn check_accepted(draw: &DrawView, identity: Identity, pointer: &'static str) -> HttpResult<()> {
-    if draw.terms.identities.contains(&identity) {
+fn check_accepted(terms: &QueueTerms, identity: Identity, pointer: &'static str) -> HttpResult<()> {
+    if terms.identities.contains(&identity) {
         return Ok(());
     }
     let accepted: Vec<&str> =
-        draw.terms.identities.iter().map(|&identity| identity.into_str()).collect();
+        terms.identities.iter().map(|&identity| identity.into_str()).collect();
     Err(HttpProblem::field(
         pointer,
         "not_accepted",
@@ -131,7 +132,7 @@ fn prove_by_mail(
     app: &AppState,
     from: IpAddr,
     event: EventId,
-    draw: &DrawView,
+    terms: &QueueTerms,
     body: &QueuePassBody,
 ) -> HttpResult<Option<PersonId>> {
     let mut check = Check::default();
@@ -148,16 +149,20 @@ fn prove_by_mail(
             Err(HttpProblem::field("/code", "wrong_code", "must be the code from the e-mail"))
         };
     }
-    check_accepted(draw, Identity::Mail, "/email")?;
+    check_accepted(terms, Identity::Mail, "/email")?;
 
     // Requests that are refused during a backlog must not use up the limits.
-    app.backend.check_mail_capacity()?;
-    app.limits.guest(from)?;
+    let stranger = app.limits.stranger(from);
+    app.backend.check_mail_capacity(stranger)?;
+    app.limits.charge(&[Charge::Email], from)?;
     app.limits.mail_for("queue", &email, from)?;
+
     // If others have just requested codes for this address, the code in those e-mails is the same.
-    if app.limits.mail(&format!("queue {event} {}", mailbox(&email))).is_ok() {
+    let content = format!("queue {event} {}", mailbox(&email));
+    if app.limits.mail(&content).is_ok() {
+        let claim = MailClaim::new("queue", &email, stranger).with_content(&content);
         let code = app.passes.code(event, &email);
-        app.backend.mail_queue_code(event, email, code)?;
+        app.backend.mail_queue_code(event, email, code, Some(claim))?;
     }
     Ok(None)
 }
@@ -168,24 +173,24 @@ async fn prove_by_account(
     cx: Context,
     caller: Option<Caller>,
     event: EventId,
-    draw: &DrawView,
+    terms: &QueueTerms,
 ) -> HttpResult<PersonId> {
-    check_accepted(draw, Identity::Account, "")?;
+    check_accepted(terms, Identity::Account, "")?;
     let caller = caller.filter(|caller| caller.role >= Role::Customer);
     let caller = caller.ok_or_else(|| {
         HttpProblem::field("/email", "missing", "must be set, unless you are logged in")
     })?;
-    let email = app.backend.queue_email(cx, caller, draw.terms.opened_before).await?;
+    let email = app.backend.queue_email(cx, caller, terms.opened_before).await?;
     Ok(app.passes.person(event, Subject::Email(&email)))
 }
 
 fn prove_by_work(
     app: &AppState,
     event: EventId,
-    draw: &DrawView,
+    terms: &QueueTerms,
     body: &QueuePassBody,
 ) -> HttpResult<PersonId> {
-    check_accepted(draw, Identity::Work, "/work")?;
+    check_accepted(terms, Identity::Work, "/work")?;
     let work = body.work.as_ref().map(|work| Work { hour: work.hour, nonce: work.nonce });
     let done = work.filter(|work| work.is_valid_for(event, app.config.now_us() / HOUR_US));
     let done = done.ok_or_else(|| {
@@ -201,10 +206,10 @@ fn prove_by_work(
 fn prove_by_partner(
     app: &AppState,
     event: EventId,
-    draw: &DrawView,
+    terms: &QueueTerms,
     body: &QueuePassBody,
 ) -> HttpResult<PersonId> {
-    check_accepted(draw, Identity::Partner, "/partner")?;
+    check_accepted(terms, Identity::Partner, "/partner")?;
     let Some(partner) = &body.partner else { return Err(invalid_pass()) };
     let mut check = Check::default();
     check.line("/partner/name", &partner.name, PARTNER_NAME_CHARS_MAX);

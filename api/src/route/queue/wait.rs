@@ -26,7 +26,7 @@ use crate::endpoint::authenticate::{cookie, cross_site};
 use crate::endpoint::extract::{ClientAddress, Path, RawBody, number};
 use crate::endpoint::response::HttpResult;
 use crate::endpoint::schemas::SchemaOf;
-use crate::endpoint::{BodyKind, NO_SCOPE, PUBLIC, Routes};
+use crate::endpoint::{BodyKind, Charge, NO_SCOPE, PUBLIC, Routes};
 use crate::http::compression::Coding;
 use crate::http::error::{Code, HttpProblem};
 use crate::http::text;
@@ -97,6 +97,7 @@ pub fn routes(routes: &mut Routes) {
         .no_idempotency_key()
         .body_kind(BodyKind::Form)
         .ignore_query()
+        .charges_in_handler(&[Charge::Email])
         .summary("joinOnWaitingPage", "Join a queue without JavaScript")
         .description(
             "The form of the waiting page, with `email` and `code`. Programs should use POST \
@@ -134,6 +135,7 @@ impl Page {
     fn new() -> Self {
         // Each module comes after those that it imports.
         let modules = [
+            web!("src/shared/backoff.js"),
             web!("src/wait/sha256.js"),
             web!("src/wait/draw.js"),
             web!("src/wait/status.js"),
@@ -270,10 +272,14 @@ async fn join(
         Ok(None) => (code_form, None),
         Err(problem) if problem.code == Code::NotFound => return Err(problem),
         Err(problem) => {
+            let wait = match problem.code {
+                Code::Overloaded => format!(" Try again in {} seconds.", retry_s(&problem).max(2)),
+                _ => String::new(),
+            };
             let form: &str = if proof.code.is_some() { &code_form } else { EMAIL_FORM };
             (
                 format!(
-                    "<p class=\"error\">{}</p>{form}",
+                    "<p class=\"error\">{}{wait}</p>{form}",
                     escaped(problem.detail.trim_start_matches('/'))
                 ),
                 None,
@@ -361,9 +367,10 @@ async fn page_response(
 ) -> HttpResult {
     let (content, reload_s) = match shown {
         // A browser does not repeat a failed request by itself, but it reloads a page.
-        Err(problem) if problem.code != Code::NotFound => {
-            (format!("<p>{}</p>", escaped(&problem.detail)), Some(RELOAD_S.0))
-        }
+        Err(problem) if problem.code != Code::NotFound => (
+            format!("<p>{}</p>", escaped(&problem.detail)),
+            Some(retry_s(&problem).max(RELOAD_S.0)),
+        ),
         shown => shown?,
     };
     let name = app
@@ -380,6 +387,10 @@ async fn page_response(
         PAGE.head
     );
     Ok(PAGE.response(text.into()))
+}
+
+fn retry_s(problem: &HttpProblem) -> u64 {
+    problem.more.retry_after_ms.unwrap_or(0).div_ceil(1000)
 }
 
 /// What a person sees who has this place, or none. After a restore, it updates the place.

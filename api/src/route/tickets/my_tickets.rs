@@ -18,7 +18,7 @@ use crate::backend::{
 use crate::endpoint::extract::{Linearizable, Paging, Path, PathParam, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent, with_media_type};
 use crate::endpoint::schemas::SchemaOf;
-use crate::endpoint::{GUEST, NO_SCOPE, PUBLIC, Routes, TICKETS};
+use crate::endpoint::{Charge, GUEST, NO_SCOPE, PUBLIC, Routes, TICKETS};
 use crate::http::check::Check;
 use crate::http::error::Code::WrongState;
 use crate::http::headers;
@@ -58,6 +58,7 @@ pub fn routes(routes: &mut Routes) {
         .problems(&[WrongState]);
     routes
         .post("/user/ticket/{id}/reissue", GUEST, NO_SCOPE, reissue)
+        .charges(&[Charge::Email])
         .summary("reissueTicket", "Replace the code of a ticket")
         .description(
             "Use it if somebody else may have a copy of the code. Printouts and screenshots of the \

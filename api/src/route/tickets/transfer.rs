@@ -11,7 +11,7 @@ use super::my_tickets::TicketOut;
 use crate::backend::{Caller, Failure, Revision, Transfer, WriteContext, unproved_session};
 use crate::endpoint::extract::{ClientAddress, Json, Linearizable, Path, PathParam};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
-use crate::endpoint::{GUEST, NO_SCOPE, Routes, TICKETS, USER};
+use crate::endpoint::{Charge, GUEST, NO_SCOPE, Routes, TICKETS, USER};
 use crate::http::check::email;
 use crate::http::error::Code::{EmailUnconfirmed, NotFound, QuotaExceeded, TooSoon, WrongState};
 use crate::http::error::HttpProblem;
@@ -22,6 +22,7 @@ use crate::wire::TextForm;
 pub fn routes(routes: &mut Routes) {
     routes
         .post("/user/ticket/{id}/transfer", GUEST, NO_SCOPE, offer)
+        .charges(&[Charge::Email])
         .summary("offerTicket", "Offer a ticket to another person")
         .description(
             "The response is the same whether or not the e-mail address has an account. The ticket \
@@ -47,6 +48,7 @@ pub fn routes(routes: &mut Routes) {
         .problems(&[EmailUnconfirmed, NotFound]);
     routes
         .post("/user/transfer/{id}/accept", USER, NO_SCOPE, accept)
+        .charges(&[])
         .summary("acceptOffer", "Accept an offered ticket")
         .response(200, "The ticket, with a new code.")
         .written()

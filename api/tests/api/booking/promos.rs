@@ -1,12 +1,11 @@
 //! Promo codes and allocations, for coordinators and buyers.
 
-use boxoffice_api::config::{ApiConfig, Rate};
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{OrderId, Slot};
 use serde_json::json;
 
 use crate::fake::event_id;
-use crate::harness::{self, TestApp};
+use crate::harness::TestApp;
 
 fn path(rest: &str) -> String {
     format!("/event/{}{rest}", event_id())
@@ -184,12 +183,7 @@ async fn a_buyer_sees_the_discount_or_why_a_code_is_refused() {
 
 #[tokio::test]
 async fn guessing_codes_is_slow() {
-    let config = harness::config();
-    let limits = boxoffice_api::config::RateLimits {
-        wrong_promo: Rate { per_minute: 1, burst: 3 },
-        ..config.limits
-    };
-    let app = TestApp::with(ApiConfig { limits, ..config });
+    let app = TestApp::new();
 
     // Thousands of buyers behind one address may have valid codes.
     for seat in 3..9 {
@@ -206,12 +200,12 @@ async fn guessing_codes_is_slow() {
     }
 
     // A new guest for each guess makes no difference.
-    for number in 0..5 {
+    for number in 0..12 {
         let token = format!("authorization: Bearer {}", app.token(Role::Guest, number));
         let key = format!("idempotency-key: {number}");
         let body = json!({"seats": [2], "promo": format!("GUESS-{number}")}).to_string();
         let reply = app.send("POST", &path("/hold"), &[&token, &key], &body).await;
-        assert_eq!(reply.status.as_u16(), if number < 3 { 422 } else { 429 });
+        assert_eq!(reply.status.as_u16(), if number < 10 { 422 } else { 429 });
     }
 
     // Above the limit, a valid code is refused like an invalid one. Holds without a code still

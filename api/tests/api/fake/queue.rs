@@ -1,6 +1,6 @@
 //! The fake's queue: one person waits, and it is the turn of everyone whose id is even.
 
-use boxoffice_api::backend::QueueTile;
+use boxoffice_api::backend::{MailClaim, QueueTile};
 use boxoffice_ledger::model::merkle::{Hash, sha256};
 use boxoffice_ledger::model::pricing::PriceRange;
 use boxoffice_ledger::model::queue::drand::Signature;
@@ -191,11 +191,21 @@ impl Queues for Fake {
         Ok("ada@example.org".into())
     }
 
-    fn check_mail_capacity(&self) -> BackendResult<()> {
+    async fn queue_terms(&self, cx: Context, event: EventId) -> BackendResult<QueueTerms> {
+        Ok(self.queue_draw(cx, event).await?.value.terms)
+    }
+
+    fn check_mail_capacity(&self, _: Option<std::net::IpAddr>) -> BackendResult<()> {
         if self.inner.lock().has_mail_backlog { Err(Failure::Overloaded(5000)) } else { Ok(()) }
     }
 
-    fn mail_queue_code(&self, _: EventId, email: String, code: String) -> BackendResult<()> {
+    fn mail_queue_code(
+        &self,
+        _: EventId,
+        email: String,
+        code: String,
+        _: Option<MailClaim>,
+    ) -> BackendResult<()> {
         self.enter(&format!("mail_queue_code {email} {code}"))
     }
 

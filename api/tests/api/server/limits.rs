@@ -121,20 +121,20 @@ async fn passwords_cannot_be_guessed_fast() {
     assert_eq!((unknown.status.as_u16(), unknown.code()), (401, "bad_credentials"));
 }
 
-/// Every node stores every guest.
 #[tokio::test]
-async fn one_address_cannot_open_guests_without_end() {
-    let limits = RateLimits { guest_address: Rate { per_minute: 1, burst: 2 }, ..config().limits };
-    let app = TestApp::with(ApiConfig { limits, ..config() });
-    let open = async |name: &str| {
-        app.send("POST", "/user/guest", &[], &format!(r#"{{"email":"{name}@example.org"}}"#)).await
-    };
-    assert_eq!([open("a").await.status.as_u16(), open("b").await.status.as_u16()], [201, 201]);
-    let third = open("c").await;
-    assert_eq!(
-        (third.status.as_u16(), third.header("ratelimit-policy")),
-        (429, "\"guest\";q=1;w=60")
-    );
+async fn only_what_a_stranger_makes_us_store_is_charged() {
+    let app = TestApp::new();
+    let path = format!("/event/{}/hold", event_id());
+    let hold = async |role, body| app.as_role(role, "POST", &path, body).await;
+    let seat = r#"{"seats":[1]}"#;
+    for _ in 0..300 {
+        assert_eq!(hold(Role::Guest, "{}").await.status, 422);
+        assert_eq!(hold(Role::Guest, seat).await.status, 201);
+    }
+    let more = futures::future::join_all((0..100).map(|_| hold(Role::Guest, seat))).await;
+    let refused = more.iter().find(|reply| reply.status == 429).expect("a refusal");
+    assert_eq!(refused.header("ratelimit-policy"), "\"hold\";q=15;w=60");
+    assert_eq!(hold(Role::Seller, seat).await.status, 201);
 }
 
 #[tokio::test]
@@ -176,4 +176,33 @@ async fn holds_are_shed_before_they_are_read_unless_they_have_a_pass() {
         "the route decides"
     );
     assert_eq!(app.get(&path).await.status, 405);
+}
+
+#[tokio::test]
+async fn a_body_is_compressed_once_however_its_address_is_spelled() {
+    let app = TestApp::new();
+    let packed = async |path: &str| {
+        let request = axum::http::Request::get(path).header("accept-encoding", "zstd");
+        let response = app.api.respond(request.body(Default::default()).unwrap(), [0; 4].into());
+        axum::body::to_bytes(response.await.into_body(), usize::MAX).await.unwrap()
+    };
+    for [one, other] in [
+        ["/static/a/vendor/uplot.js", "/static/b/vendor/uplot.js"],
+        ["/openapi.json", "/openapi.json?&&&"],
+    ] {
+        let bodies = [packed(one).await, packed(other).await];
+        assert_eq!(bodies[0].as_ptr(), bodies[1].as_ptr(), "{other}");
+    }
+}
+
+#[tokio::test]
+async fn only_long_searches_are_charged() {
+    let app = TestApp::new();
+    let long = format!("/event/search?q={}", "abcdefghijklmnop+".repeat(8));
+    let replies = futures::future::join_all((0..200).map(|_| app.get(&long))).await;
+    assert_eq!(
+        [replies[0].status.as_u16(), app.get("/event/search/a").await.status.as_u16()],
+        [200; 2]
+    );
+    assert!(replies.iter().any(|reply| reply.status == 429));
 }

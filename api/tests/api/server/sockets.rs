@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use boxoffice_api::config::{ApiConfig, Network};
+use boxoffice_api::limits::connections::{ADDRESS_MAX, IDLE_MIN};
 use boxoffice_api::server::serve;
-use boxoffice_api::{ADDRESS_MAX, IDLE_MIN};
 use boxoffice_ledger::model::change::Change;
 use boxoffice_ledger::model::plan::{AreaIndex, LevelIndex};
 use boxoffice_ledger::model::pricing::{PriceCause, PriceChange};

@@ -72,6 +72,7 @@ pub(super) fn parse(line: &Line<'_>, step: u64) -> AccountCommand {
         "switch" => of_email(EmailCommand::Switch { change }),
         "abandon" => of_email(EmailCommand::Abandon { change }),
         "release" => of_email(EmailCommand::Release { email: email(), change }),
+        "own" => of_email(EmailCommand::Own { email: email() }),
         "expire" => of_email(EmailCommand::Expire),
         "undo" => {
             of_email(EmailCommand::Undo { request, link: line.number("link", 0), hash: password() })

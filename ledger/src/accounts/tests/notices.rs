@@ -225,6 +225,8 @@ fn registered() -> AccountLedger {
         role: Role::Customer,
     };
     ledger.apply(Timestamp(1), &command, &mut vec![]);
+    let command = EmailCommand::Own { email: "ada@b".to_string() };
+    ledger.apply(Timestamp(1), &AccountCommand::Email { user, command }, &mut vec![]);
     ledger
 }
 
@@ -405,7 +407,7 @@ fn owners_are_notified_of_what_ended_at_the_address_that_they_had() {
     let ended = AccessEnded {
         has_new_password: false,
         sessions: 2,
-        keys: vec!["Backdoor".to_string()],
+        keys: 1,
         email_change: Some("eve@b".to_string()),
         had_reset_links: true,
         offers: 1,
@@ -413,7 +415,7 @@ fn owners_are_notified_of_what_ended_at_the_address_that_they_had() {
     let later = AccessEnded {
         has_new_password: true,
         sessions: 0,
-        keys: vec![],
+        keys: 0,
         email_change: None,
         had_reset_links: false,
         offers: 1,

@@ -1,10 +1,10 @@
 //! What can happen to a hold apart from payment: it is extended, released, expired or forgotten.
 
 use crate::ids::{HoldId, UserId};
-use crate::model::orders::Actor;
+use crate::model::orders::{Actor, Attempt, Order, failure};
 use crate::outcome::{Rejection, SeatOutcome, StateReason};
 use crate::seats::transaction::Transaction;
-use crate::states::HoldState;
+use crate::states::{HoldState, OrderState};
 use crate::time::{Millis, Steady};
 
 /// Minimum time between two extensions of a hold.
@@ -69,11 +69,17 @@ impl Transaction<'_> {
         self.end_hold(id, HoldState::Expired);
     }
 
-    /// Removes the record of an ended hold.
+    /// Removes the record of an ended hold, and its order if the provider has nothing of it.
     pub(crate) fn forget(&mut self, id: HoldId) {
         if let Some(hold) = self.sale.holds.get(&id).filter(|hold| !hold.is_live()) {
             self.digest.remove(crate::seats::hashes::hold(self.sale.id, hold));
             let lapsed = hold.is_lapsed().then_some(hold.user);
+            let order = hold.order.and_then(|order| self.sale.orders.get(&order));
+            if let Some(order) = order.filter(|order| is_unknown_to_provider(order)) {
+                self.digest.remove(crate::seats::hashes::order(self.sale.id, order));
+                let order = order.id;
+                self.sale.orders.remove(&order);
+            }
             self.sale.holds.remove(&id);
             if let Some(user) = lapsed {
                 self.count_user(user, |has| has.lapses.forget());
@@ -103,6 +109,14 @@ impl Transaction<'_> {
             state => Err(Rejection::HoldEnded { state }),
         }
     }
+}
+
+/// Whether the provider has refused to create each payment of a failed order. A missing reference
+/// alone does not prove that: the response may have been lost.
+fn is_unknown_to_provider(order: &Order) -> bool {
+    let is_refused =
+        |one: &Attempt| one.reference.is_empty() && *one.code == *failure::UNKNOWN_METHOD;
+    order.state == OrderState::Failed && order.attempts.iter().all(is_refused)
 }
 
 /// Holds that ended at or before this time are forgotten; `None` = no hold can be that old yet.

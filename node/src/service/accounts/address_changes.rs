@@ -3,7 +3,7 @@
 //! stores the current step, so that a retry or a worker can continue. The old address gets a link
 //! that undoes the change.
 
-use boxoffice_api::backend::{self, BackendResult, Caller, Context, Failure, Written};
+use boxoffice_api::backend::{self, BackendResult, Caller, Context, Failure, MailClaim, Written};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{AccountLedger, EmailStep};
 use boxoffice_ledger::command::{AccountCommand, EmailCommand};
@@ -37,13 +37,13 @@ impl Service {
     ) -> BackendResult<()> {
         let account = self.own_account(cx, caller, password).await?;
         let user = account.id;
+        let claim = Some(MailClaim::new("confirm", &email, cx.from));
         if *account.email == *email {
             let link = format!("{}/#/email/{}", self.mail.base_url(), self.address_token(&email));
-            return self.mail_soon(LinkRequest::Written(self.mail.texts().email(
-                email,
-                "confirm-email",
-                &args!(link),
-            )));
+            return self.mail_soon(
+                LinkRequest::Written(self.mail.texts().email(email, "confirm-email", &args!(link))),
+                claim,
+            );
         }
 
         let token = self.credentials.draw(Kind::Email, Named { user, object: 0 });
@@ -56,11 +56,10 @@ impl Service {
         }
 
         let link = format!("{}/#/email/{token}", self.mail.base_url());
-        self.mail_soon(LinkRequest::Written(self.mail.texts().email(
-            email,
-            "confirm-new-email",
-            &args!(link),
-        )))
+        self.mail_soon(
+            LinkRequest::Written(self.mail.texts().email(email, "confirm-new-email", &args!(link))),
+            claim,
+        )
     }
 
     /// The token of a link that is mailed to an address. It proves access to that mailbox.

@@ -1,5 +1,7 @@
 //! The trait `Identity`, which the API server calls. The work is in the other modules of this area.
 
+use std::net::IpAddr;
+
 use boxoffice_api::backend::Freshness;
 use boxoffice_api::backend::*;
 use boxoffice_cluster_config::ids::ClusterId;
@@ -122,9 +124,17 @@ impl Identity for Service {
         self.change_password(write, keep, old, new).await
     }
 
-    fn request_password_reset(&self, email: String) {
-        for link in [LinkRequest::Tickets(email.clone()), LinkRequest::Password(email)] {
-            if self.mail_soon(link).is_err() {
+    fn request_password_reset(&self, email: String, from: Option<IpAddr>) {
+        let links = [
+            ("tickets", LinkRequest::Tickets(email.clone())),
+            ("reset", LinkRequest::Password(email.clone())),
+        ];
+        for (purpose, link) in links {
+            let claim = MailClaim::new(purpose, &email, from);
+            if self
+                .mail_soon(link, Some(claim.with_content(&format!("{purpose} {email}"))))
+                .is_err()
+            {
                 tracing::warn!("too many links waiting to be mailed, one dropped");
             }
         }

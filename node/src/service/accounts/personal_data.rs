@@ -104,7 +104,9 @@ impl PersonalData for Service {
             "account-erased",
             &Default::default(),
         );
-        if self.mail_soon(LinkRequest::Written(email)).is_err() {
+        if account.has_trusted_address()
+            && self.mail_soon(LinkRequest::Written(email), None).is_err()
+        {
             tracing::warn!(
                 user = %account.id,
                 "too many e-mails waiting, the confirmation of an erasure was dropped"

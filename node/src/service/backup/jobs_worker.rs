@@ -12,7 +12,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::Context;
-use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_cluster_config::groups::{CATALOG, Shard};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::CatalogCommand;
@@ -190,7 +190,8 @@ fn ship_after(service: &Service) -> Duration {
 /// know that.
 fn warn_of_local_disk(service: &Service) {
     let config = &service.backup.config;
-    if config.enabled && config.dir.is_none() && config.s3.is_none() {
+    let may_write = config.enabled && service.shard != Shard::FRONT;
+    if may_write && config.dir.is_none() && config.s3.is_none() {
         tracing::warn!(
             dir = %location::default_dir(&service.backup.data_dir).display(),
             "backups are written to this node's own disk and would be lost with it: set backup.dir \

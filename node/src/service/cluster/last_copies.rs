@@ -15,12 +15,13 @@ use crate::service::changes::webhooks_worker::waiting_for_others;
 use crate::service::{Service, linearizable, with_half_the_time};
 
 impl Service {
-    /// The holders of a group that are neither joining nor removed.
+    /// The holders of a group that are neither joining nor removed, without front nodes.
     pub fn settled_holders(&self, group: GroupId) -> Vec<NodeId> {
         let catalog = self.replicas.catalog.read();
         let holders = catalog
             .members()
             .present()
+            .filter(|member| !member.is_front())
             .filter(|member| member.state != MemberState::Joining && member.holds(group.0));
         holders.map(|member| NodeId(member.node)).collect()
     }

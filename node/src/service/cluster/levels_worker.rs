@@ -16,6 +16,7 @@ use boxoffice_ledger::level::Level;
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::members::MemberCommand;
 use boxoffice_ledger::seats::SeatLedger;
+use boxoffice_raft::group::status::NodeStatus;
 
 use crate::service::Service;
 use crate::service::workers::{Failed, PAUSE, Worker, leads, write};
@@ -45,7 +46,7 @@ async fn update(service: &Service, group: GroupId) -> Result<(), Failed> {
 /// On the leader of the catalog: records which levels the nodes support, and raises the cluster's
 /// level to the highest common one.
 async fn lead(service: &Service) -> BackendResult<()> {
-    let heard = service.raft.status().levels;
+    let NodeStatus { levels: heard, reachable, .. } = service.raft.status();
     let now = service.level(CATALOG);
     let members = service.replicas.catalog.read().members().clone();
     let mut common = Level::newest();
@@ -61,7 +62,10 @@ async fn lead(service: &Service) -> BackendResult<()> {
             let command = CatalogCommand::Member(MemberCommand::Runs { node: member.node, level });
             write::<CatalogLedger>(service, CATALOG, &command).await?;
         }
-        common = common.min(level);
+        // A front node that is switched off holds up nothing. It is refused if it returns outdated.
+        if !member.is_front() || reachable.contains(&NodeId(member.node)) {
+            common = common.min(level);
+        }
     }
     if !members.is_empty() && common > now {
         raise::<CatalogLedger>(service, CATALOG, common).await?;

@@ -79,6 +79,9 @@ impl Membership for Service {
     ) -> BackendResult<Written<Invited>> {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Admin)?;
+        if shard != Shard::FRONT && self.counts.of_shard(shard).eq([CATALOG]) {
+            return Err(invalid("/shard", "invalid", "has no group: for that, use \"front\""));
+        }
         self.fresh(Context { freshness: Freshness::Linearizable, ..cx }, CATALOG).await?;
         let members = self.replicas.catalog.read().members().clone();
         members

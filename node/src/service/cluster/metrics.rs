@@ -72,7 +72,9 @@ const GROUP_COUNTERS: [(&str, &str, Count); 5] = [
 impl Service {
     /// All metrics.
     pub(super) fn metrics(&self) -> Vec<Metric> {
-        let status = self.raft.status();
+        let mut status = self.raft.status();
+        let members = self.replicas.catalog.read().members().clone();
+        status.reachable.retain(|node| members.get(node.0).is_none_or(|one| !one.is_front()));
         let mut all = of_groups(&status.groups);
         all.extend(of_log(&status));
         all.extend(self.of_sales());
@@ -363,7 +365,7 @@ fn of_log(status: &NodeStatus) -> Vec<Metric> {
         ),
         Metric::gauge(
             "peers_reachable",
-            "Other nodes that responded recently",
+            "Other nodes that responded recently, without front nodes",
             status.reachable.len() as f64,
         ),
         Metric::gauge(

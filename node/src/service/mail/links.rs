@@ -1,17 +1,30 @@
 //! E-mails with a link or a code that somebody asked for and is waiting for. They contain secrets,
 //! and anyone can ask for them, so they stay out of the log. A node keeps them in memory until the
 //! mail server accepts them. A crash loses them, and people can ask again.
+//!
+//! The places are shared by dynamic thresholds (Choudhury and Hahne, 1998): a client may use only a
+//! part of what is still free. So a crowd can fill them all, and one address cannot.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
 use std::time::Instant;
 
-use boxoffice_api::backend::{BackendResult, Context, Failure};
+use boxoffice_api::backend::{BackendResult, Context, Failure, MailClaim, MailKeys};
+use boxoffice_api::limits::connections::Block;
 
 use crate::mail::{Email, SendError};
 use crate::service::Service;
 
 /// The most requests that a node keeps.
 const WAITING_MAX: usize = 1024;
+/// The places for the codes of queues. The others are for people who want to log in.
+const CODES_MAX: usize = WAITING_MAX / 2;
+/// The places that must be free for each one that an address has, and that a network has.
+const FREE_PER_PLACE: [usize; 2] = [4, 2];
+/// How much later a request takes its turn for each one of its network that is waiting.
+const DELAY_PER_PLACE_MS: u64 = 1_000;
+/// The range of the time after which a client without a place should ask again.
+const RETRY_MS: (u64, u64) = (5_000, 120_000);
 
 /// A request for a link by e-mail.
 #[derive(Clone, Debug)]
@@ -24,60 +37,131 @@ pub enum LinkRequest {
     Written(Email),
 }
 
+struct Link {
+    request: LinkRequest,
+    since: Instant,
+    delay_ms: u64,
+    /// The client whose share it uses, until its first try.
+    from: Option<IpAddr>,
+    /// It is not sent before the limits of its mailbox are checked.
+    unchecked: Option<MailKeys>,
+}
+
+impl Link {
+    fn age_ms(&self, now: Instant) -> u64 {
+        (now - self.since).as_millis() as u64
+    }
+}
+
 /// The requests that are not done, by their number.
 #[derive(Default)]
 pub(super) struct Links {
-    waiting: BTreeMap<u64, (LinkRequest, Instant)>,
+    waiting: BTreeMap<u64, Link>,
     /// Those that have failed. They give way to new ones: anyone can ask for e-mails to addresses
     /// that the mail server refuses.
     failed: BTreeSet<u64>,
+    shares: BTreeMap<Block, usize>,
     last: u64,
 }
 
 impl Links {
-    fn add(&mut self, link: LinkRequest) -> BackendResult<()> {
-        if self.waiting.len() >= WAITING_MAX {
-            self.waiting.remove(&self.failed.pop_first().ok_or(Failure::Overloaded(5000))?);
+    /// Checks that a client may have one more of this many places. If not, they are told to wait as
+    /// long as the oldest request has.
+    fn check_room(&self, places: usize, from: Option<IpAddr>) -> BackendResult<()> {
+        let free = places.saturating_sub(self.waiting.len() - self.failed.len());
+        let mut shares = self.shares_of(from).into_iter().zip(FREE_PER_PLACE);
+        if shares.all(|(used, factor)| used * factor < free) {
+            return Ok(());
         }
+        let oldest = self.ages_ms().find(|(number, _)| !self.failed.contains(number));
+        Err(Failure::Overloaded(oldest.map_or(0, |(_, ms)| ms).clamp(RETRY_MS.0, RETRY_MS.1)))
+    }
+
+    /// The places of an address, and of its network.
+    fn shares_of(&self, from: Option<IpAddr>) -> [usize; 2] {
+        let used = |block| self.shares.get(&block).copied().unwrap_or(0);
+        from.map_or([0; 2], |from| Block::around(from).map(used))
+    }
+
+    fn add(&mut self, request: LinkRequest, claim: Option<MailClaim>) -> BackendResult<()> {
+        let from = claim.and_then(|claim| claim.from);
+        self.check_room(WAITING_MAX, from)?;
+        if self.waiting.len() >= WAITING_MAX
+            && let Some(failed) = self.failed.pop_first()
+        {
+            self.waiting.remove(&failed);
+        }
+        let delay_ms = self.shares_of(from)[1] as u64 * DELAY_PER_PLACE_MS;
+        for block in from.into_iter().flat_map(Block::around) {
+            *self.shares.entry(block).or_default() += 1;
+        }
+        let unchecked = claim.map(|claim| claim.keys);
         self.last += 1;
-        self.waiting.insert(self.last, (link, Instant::now()));
+        self.waiting
+            .insert(self.last, Link { request, since: Instant::now(), delay_ms, from, unchecked });
         Ok(())
     }
 
     pub fn get(&self, number: u64) -> Option<&LinkRequest> {
-        self.waiting.get(&number).map(|(link, _)| link)
+        self.waiting.get(&number).map(|link| &link.request)
     }
 
     /// Each number with the age of its request, oldest first.
     pub fn ages_ms(&self) -> impl Iterator<Item = (u64, u64)> {
         let now = Instant::now();
-        self.waiting
-            .iter()
-            .map(move |(number, (_, since))| (*number, (now - *since).as_millis() as u64))
+        self.waiting.iter().map(move |(number, link)| (*number, link.age_ms(now)))
+    }
+
+    /// Those that may be sent, each with the age by which it takes its turn, in milliseconds.
+    pub fn ready(&self) -> impl Iterator<Item = (u64, u64)> {
+        let now = Instant::now();
+        let ready = self.waiting.iter().filter(|(_, link)| link.unchecked.is_none());
+        ready.map(move |(number, link)| (*number, link.age_ms(now).saturating_sub(link.delay_ms)))
+    }
+
+    pub fn unchecked(&self) -> impl Iterator<Item = (u64, MailKeys)> {
+        self.waiting.iter().filter_map(|(number, link)| Some((*number, link.unchecked?)))
+    }
+
+    pub fn record_check(&mut self, number: u64, is_admitted: bool) {
+        match self.waiting.get_mut(&number) {
+            Some(link) if is_admitted => link.unchecked = None,
+            _ => self.record_try(number, true),
+        }
     }
 
     /// `is_over` says that the e-mail was sent or given up.
     pub fn record_try(&mut self, number: u64, is_over: bool) {
+        let Some(link) = self.waiting.get_mut(&number) else { return };
+        for block in link.from.take().into_iter().flat_map(Block::around) {
+            if let Some(used @ 2..) = self.shares.remove(&block) {
+                self.shares.insert(block, used - 1);
+            }
+        }
         if is_over {
             self.waiting.remove(&number);
             self.failed.remove(&number);
-        } else if self.waiting.contains_key(&number) {
+        } else {
             self.failed.insert(number);
         }
-    }
-
-    pub fn is_half_empty(&self) -> bool {
-        self.waiting.len() - self.failed.len() < WAITING_MAX / 2
     }
 }
 
 impl Service {
-    /// Passes a request to this node's sender.
+    /// Passes a request to this node's sender. One that a stranger can repeat needs a claim.
     ///
     /// # Errors
     /// [`Failure::Overloaded`] during a flood of requests.
-    pub fn mail_soon(&self, link: LinkRequest) -> BackendResult<()> {
-        self.mail.links.lock().add(link).map(|()| self.mail.link_added.notify_one())
+    pub fn mail_soon(&self, link: LinkRequest, claim: Option<MailClaim>) -> BackendResult<()> {
+        self.mail.links.lock().add(link, claim)?;
+        let next = if claim.is_some() { &self.mail.claim_added } else { &self.mail.link_added };
+        next.notify_one();
+        Ok(())
+    }
+
+    /// Fails with [`Failure::Overloaded`] unless this client may ask for the code of a queue now.
+    pub fn check_room_for_code(&self, from: Option<IpAddr>) -> BackendResult<()> {
+        self.mail.links.lock().check_room(CODES_MAX, from)
     }
 
     /// Handles a request, and returns whether it has sent an e-mail. Runs in the sender, so that
@@ -104,8 +188,11 @@ mod tests {
     fn refused_addresses_do_not_keep_out_others() {
         let mut links = Links::default();
         let link = || LinkRequest::Password("a@b".into());
-        assert_eq!((0..=WAITING_MAX).filter(|_| links.add(link()).is_ok()).count(), WAITING_MAX);
+        assert_eq!(
+            (0..=WAITING_MAX).filter(|_| links.add(link(), None).is_ok()).count(),
+            WAITING_MAX
+        );
         links.record_try(7, false);
-        assert!(links.add(link()).is_ok() && links.get(7).is_none());
+        assert!(links.add(link(), None).is_ok() && links.get(7).is_none());
     }
 }

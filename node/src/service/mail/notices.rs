@@ -397,7 +397,7 @@ impl Service {
         list.extend(
             (*sessions > 0).then(|| texts.format("ended-sessions", &args!(count = *sessions))),
         );
-        list.extend(keys.iter().map(|name| texts.format("ended-key", &args!(name = &**name))));
+        list.extend((*keys > 0).then(|| texts.format("ended-keys", &args!(count = *keys))));
         list.extend(
             email_change.as_deref().map(|email| texts.format("ended-email-change", &args!(email))),
         );

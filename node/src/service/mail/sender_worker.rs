@@ -180,7 +180,7 @@ impl Sender<'_> {
                     .mail
                     .links
                     .lock()
-                    .ages_ms()
+                    .ready()
                     .map(|(number, age_ms)| (age_ms, Key::Link(number)))
                     .filter(is_due),
             );

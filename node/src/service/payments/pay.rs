@@ -19,19 +19,22 @@ use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::{AttemptState, HoldState};
 use boxoffice_macros::async_trait;
 use boxoffice_raft::crash_point;
+use tokio::time::{timeout, timeout_at};
+use tracing::Instrument;
 
+use super::calls::Call;
 use crate::new_id;
-use crate::payments::{NoResponse, Origin, ProviderAttempt, ProviderStatus};
+use crate::payments::{Charge, NoResponse, Origin, ProviderAttempt, ProviderStatus};
 use crate::service::booking::hold::check_same_slot;
 use crate::service::catalog::events::invalid;
 use crate::service::{Applied, Service, refused};
 
-/// Part of a request's time that is reserved for recording the provider's response.
-const WRITE_TIME: Duration = Duration::from_secs(2);
-
-/// New payments line up behind a queued one that has waited this long, in milliseconds. A younger
-/// one may be at the provider already.
-const OVERTAKEN_MS_MAX: u64 = 3_000;
+/// The time for recording the provider's response.
+const WRITE_TIME: Duration = Duration::from_secs(5);
+/// A request stops waiting for the provider this long before its deadline.
+const RESPONSE_MARGIN: Duration = Duration::from_secs(1);
+/// After this time, the payment worker takes over from a call, while the attempt is still live.
+const CALL_TIME: Duration = Duration::from_secs(22);
 
 /// A payment that this request handles.
 struct ActivePayment {
@@ -126,17 +129,16 @@ impl Payments for Service {
                 if replayed {
                     return Box::pin(self.resume_payment(begun)).await;
                 }
-                if self.has_queue(event)? {
-                    return Box::pin(self.authorize(begun, async {
-                        Ok((ProviderStatus::RateLimited, String::new()))
-                    }))
-                    .await;
-                }
+                let must_wait = self.has_payment_queue(self.event_group(event));
+                let Some(call) = self.begin_call(attempt).filter(|_| !must_wait) else {
+                    let queued = Ok((ProviderStatus::RateLimited, String::new()));
+                    return Box::pin(self.record_authorization(begun, queued)).await;
+                };
                 let total = Money { amount: begun.info.total, currency: begun.info.currency };
                 let charge =
                     Box::pin(self.charge(begun.origin, caller.user, total, method, self.clock()))
                         .await;
-                Box::pin(self.authorize(begun, self.payments.provider.authorize(&charge))).await
+                Box::pin(authorize(call, begun, charge)).await
             }
             SeatOutcome::Rejected(rejection) => refused(rejection, revision, replayed),
             _ => Err(Failure::Unknown),
@@ -155,13 +157,6 @@ impl Payments for Service {
 }
 
 impl Service {
-    fn has_queue(&self, event: EventId) -> BackendResult<bool> {
-        let first = self.seats(event)?.read().queued_attempts(1).pop();
-        Ok(first.is_some_and(|first| {
-            self.steady(self.event_group(event)).since(first.attempt.begun).0 > OVERTAKEN_MS_MAX
-        }))
-    }
-
     /// Cancels an attempt at the bank if the buyer pays in another way, and also a queued one if
     /// they release the hold. From then on the attempt can never be confirmed, and the payment
     /// worker cancels it at the provider. `new` is the attempt of a request to pay. A request that
@@ -238,23 +233,14 @@ impl Service {
         if held.hold.total == 0 { Ok(()) } else { Err(refusal) }
     }
 
-    /// Waits for the provider's response to an authorization, and records it.
-    #[tracing::instrument(
-        target = LOG_TARGET,
-        level = "debug",
-        skip_all,
-        fields(order = %begun.origin.order)
-    )]
-    async fn authorize(
+    async fn record_authorization(
         &self,
         begun: ActivePayment,
-        request: impl Future<Output = Result<ProviderAttempt, NoResponse>>,
+        seen: Result<ProviderAttempt, NoResponse>,
     ) -> BackendResult<Written<Payment>> {
         let Origin { event, order, attempt } = begun.origin;
-        let until = begun.cx.deadline.checked_sub(WRITE_TIME).unwrap_or(begun.cx.deadline);
-        let seen = tokio::time::timeout_at(until.into(), request).await;
         crash_point!("payment.after_authorize");
-        let Ok(Ok(seen)) = seen else {
+        let Ok(seen) = seen else {
             // The money may be reserved. The payment worker asks the provider until there is a
             // response, or the attempt's time is over.
             let noted = self
@@ -302,13 +288,17 @@ impl Service {
     /// Handles a retry of a payment: returns the result of the attempt, or continues it.
     async fn resume_payment(&self, begun: ActivePayment) -> BackendResult<Written<Payment>> {
         let Origin { event, order, attempt } = begun.origin;
+        // Asked first: a call that ends in between has then recorded its result.
+        let is_running = self.is_authorizing(event, attempt).await;
         let result = self.payment_result(&begun, begun.revision).await?;
         let open = self.seats(event)?.read().open_attempt(event, order, attempt);
         let Some(open) = open.filter(|open| open.attempt.state == AttemptState::Created) else {
             return Ok(result);
         };
-        let charge = self.charge_of(&open).await;
-        self.authorize(begun, self.find_or_authorize(&charge)).await
+        match self.begin_call(attempt).filter(|_| !is_running) {
+            Some(call) => authorize(call, begun, self.charge_of(&open).await).await,
+            None => Ok(result),
+        }
     }
 
     /// The state of the attempt in the ledger, as the response to its request.
@@ -344,6 +334,39 @@ impl Service {
             | AttemptState::Unknown
             | AttemptState::RequiresAction => Ok(begun.pending(Progress::of(&order), revision)),
         }
+    }
+}
+
+/// Asks the provider and records its response, in a task that outlives the request. The payment is
+/// pending if that takes too long.
+#[tracing::instrument(
+    target = LOG_TARGET,
+    level = "debug",
+    skip_all,
+    fields(order = %begun.origin.order)
+)]
+async fn authorize(
+    call: Call,
+    begun: ActivePayment,
+    charge: Charge,
+) -> BackendResult<Written<Payment>> {
+    let until = begun.cx.deadline.checked_sub(RESPONSE_MARGIN).unwrap_or(begun.cx.deadline);
+    let pending = begun.unknown(begun.revision);
+    let work = async move {
+        let service = &call.service;
+        let request = async {
+            if begun.replayed {
+                service.find_or_authorize(&charge).await
+            } else {
+                service.payments.provider.authorize(&charge).await
+            }
+        };
+        let seen = timeout(CALL_TIME, request).await.unwrap_or(Err(NoResponse));
+        service.record_authorization(begun, seen).await
+    };
+    match timeout_at(until.into(), tokio::spawn(work.in_current_span())).await {
+        Ok(Ok(result)) => result,
+        _ => Ok(pending),
     }
 }
 

@@ -54,6 +54,11 @@ impl Service {
             (AttemptState::Authorized, true) => self.void(open).await,
             (_, true) => self.cancel(open).await,
             (AttemptState::Queued, false) => Ok(self.authorize_queued(open).await),
+            (AttemptState::Created, false)
+                if self.is_authorizing(open.event, open.attempt.id).await =>
+            {
+                Ok(None)
+            }
             (_, false) => self.poll_provider(open).await,
         };
         match command {

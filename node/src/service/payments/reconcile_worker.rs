@@ -29,7 +29,7 @@ use crate::service::workers::{Failed, PAUSE, Retry, Worker, leads};
 
 /// Maximum number of concurrent steps per group in each [`Lane`]. The pacer of the payment provider
 /// limits their rate.
-const RUNNING_MAX: [usize; 3] = [64, 512, 512];
+const RUNNING_MAX: usize = 512;
 
 /// Maximum number of queued attempts that one pass starts.
 const QUEUED_PER_PASS: usize = 12;
@@ -191,7 +191,7 @@ impl Schedule {
                 entry.next = entry.next.max(resumes);
             }
             let running = &mut self.running[lane as usize];
-            if !entry.is_running && entry.next <= now && *running < RUNNING_MAX[lane as usize] {
+            if !entry.is_running && entry.next <= now && *running < RUNNING_MAX {
                 entry.is_running = true;
                 *running += 1;
                 due.push(job);
@@ -229,8 +229,7 @@ impl Schedule {
     /// When the next job is due. Jobs that wait for others to complete are not included, because
     /// that starts a new pass anyway.
     fn next(&self) -> Option<Instant> {
-        let has_room =
-            |entry: &Entry| self.running[entry.lane as usize] < RUNNING_MAX[entry.lane as usize];
+        let has_room = |entry: &Entry| self.running[entry.lane as usize] < RUNNING_MAX;
         self.entries
             .values()
             .filter(|entry| !entry.is_running && has_room(entry))
@@ -336,8 +335,8 @@ mod tests {
     const AT_MS: u64 = 1_790_000_000_000;
     const AT: Steady = Steady(AT_MS * 1000);
 
-    const URGENT_MAX: usize = RUNNING_MAX[0];
-    const BACKGROUND_MAX: usize = RUNNING_MAX[2];
+    const URGENT_MAX: usize = RUNNING_MAX;
+    const BACKGROUND_MAX: usize = RUNNING_MAX;
 
     fn count(schedule: &mut Schedule, job: Job, now: Instant) -> usize {
         schedule.due(vec![job], now, AT).len()

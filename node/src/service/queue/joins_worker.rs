@@ -86,6 +86,9 @@ async fn add_all(
     event: EventId,
     people: &[PersonId],
 ) -> Vec<BackendResult<QueuePlace>> {
+    if !service.has_group(service.event_group(event)) {
+        return service.pass_on_joins(event, people).await;
+    }
     let mut known = HashSet::with_capacity(people.len());
     let mut failed = BTreeMap::new();
     let distinct: Vec<PersonId> =

@@ -2,12 +2,13 @@
 //! their join lists, so that most requests need no log entry, and send joins in batches.
 
 use std::io;
+use std::net::IpAddr;
 use std::sync::Arc;
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, DrawView, Failure, Freshness, Joining, Page, QueuePlace,
-    QueueProof, QueueStatus, QueueTile, QueueView, Queues, Read, Revision, SaleRound, SaleStage,
-    WriteContext, Written,
+    BackendResult, Caller, Context, DrawView, Failure, Freshness, Joining, MailClaim, Page,
+    QueuePlace, QueueProof, QueueStatus, QueueTile, QueueView, Queues, Read, Revision, SaleRound,
+    SaleStage, WriteContext, Written,
 };
 use boxoffice_api::wire::Text;
 use boxoffice_ledger::accounts::Account;
@@ -220,6 +221,13 @@ impl Queues for Service {
         self.read_queue(cx, event, |queue, _| draw_view(queue)).await
     }
 
+    async fn queue_terms(&self, cx: Context, event: EventId) -> BackendResult<QueueTerms> {
+        if !self.has_group(self.event_group(event)) {
+            return self.remote_terms(cx, event).await;
+        }
+        Ok(self.read_queue(cx, event, |queue, _| queue.terms().clone()).await?.value)
+    }
+
     async fn queue_tile(&self, cx: Context, event: EventId, tile: u64) -> BackendResult<QueueTile> {
         let tree = self.read_queue(cx, event, |queue, _| queue.list().clone()).await?.value;
         if tile >= tree.count().div_ceil(TILE) || !self.keeps_list(event) {
@@ -295,13 +303,17 @@ impl Queues for Service {
         Ok(email)
     }
 
-    fn check_mail_capacity(&self) -> BackendResult<()> {
-        // Thousands may request a code at the same time. Half of the room is for others, who want
-        // to log in.
-        if self.mail.is_half_empty() { Ok(()) } else { Err(Failure::Overloaded(5000)) }
+    fn check_mail_capacity(&self, from: Option<IpAddr>) -> BackendResult<()> {
+        self.check_room_for_code(from)
     }
 
-    fn mail_queue_code(&self, event: EventId, email: String, code: String) -> BackendResult<()> {
+    fn mail_queue_code(
+        &self,
+        event: EventId,
+        email: String,
+        code: String,
+        claim: Option<MailClaim>,
+    ) -> BackendResult<()> {
         let name = self
             .replicas
             .catalog
@@ -315,14 +327,14 @@ impl Queues for Service {
             format!("{}/event/{event}/wait#email={address}&code={code}", self.mail.base_url());
         let (first, rest) = code.split_at_checked(code.len() / 2).unwrap_or((code.as_str(), ""));
         let code = format!("{first} {rest}");
-        self.mail_soon(LinkRequest::Written(self.mail.texts().email(
-            email,
-            "queue-code",
-            &args!(name, code, link),
-        )))
+        let email = self.mail.texts().email(email, "queue-code", &args!(name, code, link));
+        self.mail_soon(LinkRequest::Written(email), claim)
     }
 
     fn join_queue(&self, cx: Context, event: EventId, person: PersonId) -> Joining<'_> {
+        if !self.has_group(self.event_group(event)) {
+            return self.add_to_batch(&cx, event, person);
+        }
         // Nearly everyone is new, and this node can tell that without waiting.
         let may_join = cx.freshness == Freshness::Local
             && matches!(self.place(event, person, Some(&[])), Ok(None));

@@ -60,7 +60,9 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         commits = slow_of(&status.batches);
         payments = service.payments.pacer().limited();
         // The payment provider may accept fewer payments than people want to make.
-        let is_slow = is_slow(before.0, commits) || payments != before.1;
+        let is_slow = is_slow(before.0, commits)
+            || payments != before.1
+            || service.has_payment_backlog(group);
         for (event, due) in due {
             let id = format!("{event} at {due:?}");
             let work = carry_out(&service, event, due, is_slow, status.term);

@@ -6,10 +6,12 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness, Read, Revision};
+use boxoffice_api::backend::{
+    BackendResult, Context, Failure, Freshness, MailKeys, Read, Revision,
+};
 use boxoffice_cluster_config::groups::GroupKind;
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
-use boxoffice_ledger::ids::{MediaHash, Request};
+use boxoffice_ledger::ids::{AttemptId, MediaHash, Request};
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::journal::JournalRow;
@@ -270,6 +272,14 @@ impl Local<'_> {
         ahead: Duration,
     ) -> BackendResult<Read<Option<Duration>>> {
         self.done(self.service.payments.pacer().reserve(&endpoint, ahead))
+    }
+
+    pub(super) async fn admit_mail(self, keys: Vec<MailKeys>) -> BackendResult<Read<Vec<bool>>> {
+        self.done(keys.into_iter().map(|keys| self.service.mail.mailboxes().admit(keys)).collect())
+    }
+
+    pub(super) async fn is_authorizing(self, attempt: AttemptId) -> BackendResult<Read<bool>> {
+        self.done(self.service.is_authorizing_here(attempt))
     }
 
     pub(super) async fn missing_copies(

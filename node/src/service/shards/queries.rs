@@ -3,18 +3,19 @@
 
 use std::time::Duration;
 
-use boxoffice_api::backend::{BackendResult, Read};
+use boxoffice_api::backend::{BackendResult, MailKeys, Read};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{Account, ClusterIdentity};
 use boxoffice_ledger::command::Delivery;
 use boxoffice_ledger::ids::{
-    AttemptId, EventId, HoldId, MediaHash, OrderId, PlanHash, RefundId, Request, SessionId,
-    TicketId, UserId,
+    AttemptId, EventId, HoldId, MediaHash, OrderId, PersonId, PlanHash, RefundId, Request,
+    SessionId, TicketId, UserId,
 };
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::merkle::Tree;
 use boxoffice_ledger::model::orders::Order;
+use boxoffice_ledger::model::queue::QueueTerms;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
 use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::seats::{Gate, ListedFile};
@@ -27,6 +28,7 @@ use super::of_events::{
     MapState, OrderBatch, PendingRefund, SaleFacts, TicketEpoch, TypedTicket, WaitlistEntry,
 };
 use super::of_groups::{GroupMembers, JournalRange, SnapshotHead, WireEntry, WireEntryId};
+use super::of_queues::WirePlace;
 use super::of_users::{AccountState, AddressChange, AddressOwner, Contact, TokenState};
 use super::wire::{self, Streamed};
 use super::{Ask, Local, WireHeaders, WireResponse};
@@ -123,6 +125,10 @@ queries! {
     16 fn images() -> Read<Vec<MediaHash>>;
     /// See [`Pacer::reserve`](crate::payments::pacer::Pacer::reserve).
     17 fn reserve_provider_call(endpoint: String, ahead: Duration) -> Read<Option<Duration>>;
+    /// Counts e-mails towards the limits of their mailboxes. Returns which may be sent.
+    18 [once] fn admit_mail(keys: Vec<MailKeys>) -> Read<Vec<bool>>;
+    /// Whether this holder is waiting for the provider to authorize an attempt.
+    19 fn is_authorizing(attempt: AttemptId) -> Read<bool>;
     /// Checks all invariants of a replica. Returns whether they are known to hold.
     90 fn is_sound() -> Read<bool>;
 
@@ -228,4 +234,7 @@ queries! {
     81 fn waiting_users(event: EventId, after: Option<UserId>, limit: usize) -> Read<Vec<UserId>>;
     /// The takings of a month, such as 203105.
     82 fn takings(month: u32) -> Read<GroupTakings>;
+    83 fn queue_terms(event: EventId) -> Read<QueueTerms>;
+    /// Adds people to a queue, unless they have a place. Returns the outcomes in the same order.
+    84 [once] fn join_all(event: EventId, people: Vec<PersonId>) -> Read<Vec<WirePlace>>;
 }

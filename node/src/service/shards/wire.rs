@@ -81,7 +81,7 @@ type WireContext = (u64, Vec<WireRevision>, bool, [u64; 2]);
 /// The failures that queries have.
 #[derive(Encode, Decode)]
 #[cbor(flat)]
-enum WireFailure {
+pub enum WireFailure {
     #[n(0)]
     Rejected(#[n(0)] Rejection, #[n(1)] WireRevision),
     #[n(1)]
@@ -126,7 +126,10 @@ impl From<WireFailure> for Failure {
                 Self::Rejected(rejection, from_wire(revision))
             }
             WireFailure::NotFound(what) => Self::NotFound(
-                ["event", "user"].into_iter().find(|known| *known == what).unwrap_or("object"),
+                ["event", "user", "queue"]
+                    .into_iter()
+                    .find(|known| *known == what)
+                    .unwrap_or("object"),
             ),
             WireFailure::Upgrading(version) => {
                 let mut known = (1..=Level::newest().0).filter_map(|level| Level(level).version());

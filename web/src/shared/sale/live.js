@@ -1,5 +1,7 @@
 // The WebSocket of the live seat map: decides which messages can be applied, and reconnects.
 
+import { backoff } from "../backoff.js";
+
 /**
  * What to do with a message, given the last revision that was applied. A delta has states, not
  * differences, so it can be applied if it starts before our revision and ends after it. If it
@@ -29,7 +31,7 @@ export function judge(rev, message) {
  * @param {() => number} random
  */
 export const reconnectDelay = (attempt, random = Math.random) =>
-  Math.min(500 * 2 ** attempt, 10_000) * (0.5 + random() / 2);
+  backoff(attempt, [500, 10_000], null, random);
 
 /** Close codes after which the client does not reconnect. */
 const FINAL_CODES = [4403, 4404];

@@ -190,6 +190,7 @@ c-unreachable = Antwortet nicht
 c-no-quorum = kein Quorum
 c-no-replica = nicht erreichbar
 c-groups-lost = Kein Knoten mit diesen Gruppen antwortet: { $groups }.
+c-front = Frontknoten
 c-shard = Shard { $shard }
 c-group-catalog = Katalog
 c-group-events = Veranstaltungen

@@ -190,6 +190,7 @@ c-unreachable = Does not respond
 c-no-quorum = no quorum
 c-no-replica = unreachable
 c-groups-lost = No node with these groups responds: { $groups }.
+c-front = Front node
 c-shard = Shard { $shard }
 c-group-catalog = Catalog
 c-group-events = Events
