@@ -261,7 +261,7 @@ pub struct RaftTuning {
     pub snapshot_entries: u64,
     /// Entries kept before a snapshot, for followers that lag slightly behind.
     pub keep_entries: u64,
-    /// Batches of one group in flight at once.
+    /// The most batches of one group in flight. Each must be as large as the one before it.
     pub batches_in_flight: usize,
     /// Size of a log segment, in MiB.
     pub segment_mib: u64,

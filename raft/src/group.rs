@@ -2,6 +2,7 @@
 
 pub(crate) mod adapter;
 pub(crate) mod batcher;
+mod commit_notices;
 pub(crate) mod core;
 pub(crate) mod digests;
 pub(crate) mod freshness;

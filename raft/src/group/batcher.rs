@@ -1,8 +1,8 @@
 //! Batches waiting commands. The leader writes each batch as one log entry; other nodes forward it
 //! to the leader in one call. Each group has its own task.
 //!
-//! A batch contains the commands that arrived while earlier batches were in flight. Only during an
-//! overload does it wait for more.
+//! A batch contains the commands that arrived while earlier batches were in flight. If none is,
+//! only an overload makes it wait for more.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;

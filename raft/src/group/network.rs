@@ -4,16 +4,21 @@ use std::future::Future;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::future::BoxFuture;
+use futures::stream::{BoxStream, Stream};
 use openraft::OptionalSend;
 use openraft::errors::{RPCError, ReplicationClosed, StreamingError, Unreachable};
-use openraft::network::{Backoff, RPCOption, RaftNetworkFactory, RaftNetworkV2};
+use openraft::network::{
+    Backoff, RPCOption, RaftNetworkFactory, RaftNetworkV2, stream_append_sequential,
+};
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendResult, VoteRequest,
+    VoteResponse,
 };
 use openraft::raft::{TransferLeaderError, TransferLeaderRequest, TransferLeaderResponse};
 
 use super::core::GroupCore;
-use super::reverts;
+use super::{commit_notices, reverts};
 use crate::codec;
 use crate::env::Lane;
 use crate::log::EntryId;
@@ -23,6 +28,7 @@ use crate::snapshot::store::Snapshot;
 use crate::types::{Config, RaftVote, entry_id};
 
 type RpcError = RPCError<Config>;
+type Replies<'a> = BoxStream<'a, Result<StreamAppendResult<Config>, RpcError>>;
 type RaftSnapshot = openraft::alias::SnapshotOf<Config, Snapshot>;
 
 /// Timeout for the acknowledgement of entries. They are sent again after that.
@@ -171,6 +177,17 @@ impl RaftNetworkV2<Config> for Connection {
                 AppendEntriesResponse::HigherVote(appended.higher.unwrap_or_default().into())
             }
         })
+    }
+
+    fn stream_append<'s, S>(
+        &'s mut self,
+        appends: S,
+        option: RPCOption,
+    ) -> BoxFuture<'s, Result<Replies<'s>, RpcError>>
+    where
+        S: Stream<Item = AppendEntriesRequest<Config>> + OptionalSend + Unpin + 'static,
+    {
+        stream_append_sequential(self, Box::pin(commit_notices::merged(appends)), option)
     }
 
     async fn vote(

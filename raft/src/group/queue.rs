@@ -141,6 +141,8 @@ pub struct Queue {
 struct WaitingCommands {
     commands: VecDeque<Pending>,
     next_sequence: u64,
+    /// The number of commands in the last batch.
+    last_batch: usize,
     /// Set when the queue accepts no more commands.
     closed: Option<ProposeError>,
     /// Nothing is sent before this time.
@@ -171,6 +173,7 @@ impl Queue {
         let waiting = WaitingCommands {
             commands: VecDeque::new(),
             next_sequence: 0,
+            last_batch: 0,
             closed: None,
             hold_until: None,
             pace: None,
@@ -325,6 +328,7 @@ impl Queue {
                 break;
             }
         }
+        inner.last_batch = taken.len();
         if inner.commands.is_empty() && !taken.is_empty() {
             inner.hold_until =
                 inner.pace.filter(|(_, until)| *until > now).map(|(interval, _)| now + interval);
@@ -369,9 +373,13 @@ impl Queue {
         self.inner.lock().commands.len()
     }
 
-    /// Whether another batch may be sent.
+    /// Whether another batch may be sent. A commit costs as much CPU time as tens of commands. So
+    /// while a batch is in flight, the next one follows only if it is at least as large.
     pub fn has_free_slot(&self) -> bool {
-        self.in_flight.lock().load(Ordering::SeqCst) < self.in_flight_max
+        let in_flight = self.in_flight.lock().load(Ordering::SeqCst);
+        let inner = self.inner.lock();
+        in_flight == 0
+            || (in_flight < self.in_flight_max && inner.commands.len() >= inner.last_batch)
     }
 
     /// Whether no batch is in flight and no command waits.
@@ -423,6 +431,16 @@ mod tests {
             span: Span::none(),
             resets_time: false,
         }
+    }
+
+    #[test]
+    fn a_second_batch_waits_until_it_is_as_large_as_the_first() {
+        let queue = Arc::new(Queue::new(9, 9, 2));
+        let _callers = [queue.push(proposal()), queue.push(proposal())];
+        queue.drain(BatchMax { commands: 9, bytes: 9 }, Instant::now());
+        let _slot = queue.take_slot();
+        let may_send = || queue.push(proposal()).is_ok() && queue.has_free_slot();
+        assert_eq!([may_send(), may_send()], [false, true]);
     }
 
     #[test]

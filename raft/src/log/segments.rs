@@ -79,7 +79,11 @@ impl Segments {
         for name in names {
             let path = self.dir.join(&name);
             if name.ends_with(".tmp") {
-                self.disk.remove(&path).map_err(|error| LogError::io("remove", &path, error))?;
+                if let Err(error) = self.disk.remove(&path)
+                    && self.disk.exists(&path)
+                {
+                    return Err(LogError::io("remove", &path, error));
+                }
             } else if let Some(number) = number(&name, "spare-") {
                 let segment = self.open(&path)?;
                 inner.spare_next = inner.spare_next.max(number + 1);

@@ -121,6 +121,8 @@ pub(super) struct Shared {
     step_began: Mutex<Option<Instant>>,
     /// Wakes the writer.
     pub work: Notify,
+    /// Whether the writer will look at the queue within `LogOptions::held`, by itself.
+    pub has_timer: AtomicBool,
     /// Wakes the preallocator.
     pub preallocate: Notify,
     full: AtomicBool,
@@ -163,6 +165,7 @@ impl Shared {
             queued_bytes: AtomicU64::new(0),
             step_began: Mutex::default(),
             work: Notify::new(),
+            has_timer: AtomicBool::new(false),
             preallocate: Notify::new(),
             full: AtomicBool::new(false),
             pinning: Mutex::default(),
@@ -210,9 +213,13 @@ impl Shared {
         }
         queue.bytes += op.bytes();
         self.queued_bytes.store(queue.bytes as u64, Relaxed);
+        // Read under the lock, which the writer takes after it has cleared this.
+        let can_wait = matches!(op.kind, OpKind::Committed { .. }) && self.has_timer.load(Relaxed);
         queue.ops.push_back(op);
         drop(queue);
-        self.work.notify_one();
+        if !can_wait {
+            self.work.notify_one();
+        }
         Ok(())
     }
 

@@ -8,6 +8,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 
 use super::durable::{Durable, DurableGroups};
 use super::format::{self, ALIGN, FrameBuilder, FrameKind};
@@ -108,13 +109,18 @@ impl Writer {
             let step = shared.in_step(|| self.step(flush));
             flush = false;
             match step {
-                Step::Worked => tokio::task::yield_now().await,
-                Step::Idle { held: false } => shared.work.notified().await,
-                Step::Idle { held: true } => {
+                Step::Worked => {
+                    // The commit of these entries follows, and need not wake this thread.
+                    shared.has_timer.store(true, Relaxed);
+                    tokio::task::yield_now().await;
+                }
+                Step::Idle { held } if held || shared.has_timer.load(Relaxed) => {
                     flush = tokio::time::timeout(shared.options.held, shared.work.notified())
                         .await
-                        .is_err()
+                        .is_err();
+                    shared.has_timer.store(!flush, Relaxed);
                 }
+                Step::Idle { .. } => shared.work.notified().await,
                 Step::Blocked => tokio::time::sleep(shared.options.space_check).await,
                 Step::Stopped => break,
             }

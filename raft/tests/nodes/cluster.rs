@@ -52,6 +52,8 @@ struct WireState {
     refusing: BTreeMap<u64, watch::Sender<BTreeSet<NodeId>>>,
     /// The number of requests for pre-votes.
     pre_votes: u64,
+    /// The number of calls, without heartbeats and pings.
+    data_calls: u64,
 }
 
 impl Wires {
@@ -106,6 +108,11 @@ impl Wires {
         self.0.lock().read_calls
     }
 
+    /// The requests and replies so far, without heartbeats and pings.
+    pub fn messages(&self) -> u64 {
+        2 * self.0.lock().data_calls
+    }
+
     pub fn heal(&self) {
         let mut state = self.0.lock();
         state.cut.clear();
@@ -120,7 +127,7 @@ impl Peers for Wires {
         self.0.lock().refusing.entry(self.1).or_default().subscribe()
     }
 
-    async fn call(&self, _lane: Lane, request: PeerRequest) -> Result<PeerReply, PeerError> {
+    async fn call(&self, lane: Lane, request: PeerRequest) -> Result<PeerReply, PeerError> {
         let way = (request.from().0, request.to().0);
         if matches!(request.0.body, Some(proto::request::Body::ReadSnapshot(_))) {
             let piece_takes = self.0.lock().piece_takes;
@@ -129,6 +136,7 @@ impl Peers for Wires {
 
         let service = {
             let mut state = self.0.lock();
+            state.data_calls += u64::from(lane == Lane::Data);
             state.read_calls +=
                 u64::from(matches!(request.0.body, Some(proto::request::Body::ReadIndex(_))));
             state.pre_votes +=
@@ -220,15 +228,31 @@ impl Cluster {
 
     /// Starts three nodes with empty disks.
     pub fn waiting(groups: u32, tuning: Tuning) -> Self {
+        let mut cluster = Self::stopped(groups, tuning);
+        (1..=3).for_each(|node| cluster.start(node));
+        cluster
+    }
+
+    /// Starts one group on the caller's runtime, whose time can be paused.
+    pub async fn on_this_thread(tuning: Tuning) -> Self {
+        let mut cluster = Self::stopped(1, tuning);
+        for node in 1..=3 {
+            let (env, machines) = cluster.parts_of(node);
+            let env = Env { inline_blocking: true, ..env };
+            let opened =
+                RaftNode::open(cluster.options(node), env, machines).await.expect("a node");
+            cluster.wires.plug(node, opened.peer_service());
+            cluster.nodes.insert(node, opened);
+        }
+        bootstrap(&cluster.nodes[&1]).await;
+        cluster
+    }
+
+    fn stopped(groups: u32, tuning: Tuning) -> Self {
         let groups = (0..groups).map(GroupId).collect();
         let disks = (1..=3).map(|node| (node, SimDisk::new())).collect();
         let (nodes, shards, views) = Default::default();
-        let mut cluster =
-            Self { wires: Wires::default(), nodes, disks, groups, tuning, level: 0, shards, views };
-        for node in 1..=3 {
-            cluster.start(node);
-        }
-        cluster
+        Self { wires: Wires::default(), nodes, disks, groups, tuning, level: 0, shards, views }
     }
 
     pub fn id(&self) -> ClusterId {
@@ -281,8 +305,15 @@ impl Cluster {
 
     /// Starts a node, or continues one of its starts.
     pub fn try_resume(&mut self, node: u64, resumed_boot: Option<Boot>) -> Result<(), StartError> {
+        let (env, machines) = self.parts_of(node);
+        let started = RaftNode::start(self.options(node), Env { resumed_boot, ..env }, machines)?;
+        self.wires.plug(node, started.peer_service());
+        self.nodes.insert(node, started);
+        Ok(())
+    }
+
+    fn parts_of(&mut self, node: u64) -> (Env, Machines) {
         let env = Env {
-            resumed_boot,
             disk: Arc::new(self.disks[&node].clone()),
             peers: Some(Arc::new(Wires(self.wires.0.clone(), node))),
             on_log_failure: Some(Arc::new(|_| {})),
@@ -295,10 +326,7 @@ impl Cluster {
         let views = self.views.clone();
         let machines: Machines =
             Arc::new(move |group| Box::new(Counter::shown_in(views[&(node, group)].clone())));
-        let started = RaftNode::start(self.options(node), env, machines)?;
-        self.wires.plug(node, started.peer_service());
-        self.nodes.insert(node, started);
-        Ok(())
+        (env, machines)
     }
 
     pub fn start(&mut self, node: u64) {

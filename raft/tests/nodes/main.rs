@@ -6,6 +6,7 @@
 mod blobs;
 mod bootstrap;
 mod cluster;
+mod costs;
 mod counter;
 mod entries;
 mod faults;

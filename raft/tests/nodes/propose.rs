@@ -63,7 +63,8 @@ async fn a_full_queue_and_a_large_command_are_refused_at_once() {
     // A leader that has lost its peers for two seconds refuses everything with `NoLeader`. If a
     // stalling machine takes that long, try again.
     let refused = async || {
-        let cluster = Cluster::new(1, Tuning { waiting_max: 4, ..quick() }).await;
+        let cluster =
+            Cluster::new(1, Tuning { waiting_max: 4, in_flight_batches: 1, ..quick() }).await;
         let leader = cluster.leader(0).await;
         // A leader proposes only once it knows the clocks of a quorum.
         cluster.add(leader, 0, 1).await.expect("healthy");
