@@ -110,12 +110,11 @@ impl FacetCounter {
                 .collect();
             found.sort_unstable_by_key(|&(value, count)| (u32::MAX - count, value));
             found.truncate(SEGMENT_VALUES_MAX);
-            let texts = segment.fast_fields();
-            let texts = if facet == Facet::Month { None } else { texts.str(facet.column())? };
             for (value, mut count) in found {
-                let text = texts
-                    .as_ref()
-                    .map_or_else(|| Ok(month_text(value)), |texts| text_of(texts, value))?;
+                let text = match facet {
+                    Facet::Month => month_text(value),
+                    _ => tables.texts(facet, segment)?[value as usize].clone(),
+                };
                 if let Some(series) = series_by_value.remove(&(value - numbers.min_value() + 1)) {
                     let counted = self.counted.entry((facet, text.clone())).or_default();
                     count -= series

@@ -1,10 +1,9 @@
 //! Filters that posting lists cannot evaluate: ranges of numbers, and texts of several words.
 
 use tantivy::SegmentReader;
-use tantivy::columnar::Column;
 
 use crate::document::{currency_number, series_number};
-use crate::facets::{Facet, text_of};
+use crate::facets::Facet;
 use crate::matches::Matches;
 use crate::schema::{
     AVAILABILITY, CURRENCY, FROM_PRICE, ON_SALE, OVER_AT, SERIES, STARTS_AT, STARTS_LOCAL,
@@ -38,7 +37,6 @@ pub(crate) fn narrow(
     query: &Query,
     now_us: u64,
 ) -> tantivy::Result<()> {
-    let columns = segment.fast_fields();
     let currency = query.currency.map(currency_number);
     let series = query.series.as_deref().map(series_number);
     let ranges = [
@@ -55,9 +53,10 @@ pub(crate) fn narrow(
         if from.is_none() && to.is_none() {
             continue;
         }
-        let fit = from.unwrap_or(0)..=to.unwrap_or(u64::MAX);
-        let column: Column<u64> = columns.u64(name)?;
-        matches.retain(|doc| column.first(doc).is_some_and(|number| fit.contains(&number)));
+        let [from, to] = [from.unwrap_or(0), to.unwrap_or(u64::MAX)];
+        let numbers = tables.numbers(name, segment)?;
+        // With `&`, there is no branch to predict.
+        matches.retain(|doc| numbers[doc as usize].is_some_and(|one| (from <= one) & (one <= to)));
     }
 
     for (facet, wanted) in [(Facet::City, &query.city), (Facet::Category, &query.category)] {
@@ -80,19 +79,16 @@ fn keep_adjacent(
     facet: Facet,
     words: &[String],
 ) -> tantivy::Result<()> {
-    let Some(column) = segment.fast_fields().str(facet.column())? else {
-        matches.retain(|_| false);
-        return Ok(());
-    };
+    let texts = tables.texts(facet, segment)?;
     let values = tables.values(facet, segment)?;
-    let mut fits: Vec<Option<bool>> = vec![None; column.num_terms() + 1];
+    let mut fits: Vec<Option<bool>> = vec![None; texts.len() + 1];
 
     // Events without a text do not match.
     fits[0] = Some(false);
     for &doc in &matches.docs {
         let value = values[doc as usize] as usize;
         if fits[value].is_none() {
-            let own = text::words(&text_of(&column, value as u64 - 1)?).unwrap_or_default();
+            let own = text::words(&texts[value - 1]).unwrap_or_default();
             fits[value] = Some(own.windows(words.len()).any(|row| row == words));
         }
     }

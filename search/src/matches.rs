@@ -36,8 +36,9 @@ impl Matches {
         let mut matches = Matches::default();
         segments_postings.sort_by_key(|part_postings| part_postings.len());
         let Some((first, rest)) = segments_postings.split_first() else {
-            matches.docs = segment.doc_ids_alive().collect();
+            matches.docs = (0..segment.max_doc()).collect();
             matches.weights = vec![0; matches.docs.len()];
+            segment.alive_bitset().inspect(|alive| matches.retain(|doc| alive.is_alive(doc)));
             return Ok(matches);
         };
         matches.begin(first, segment.max_doc() as usize)?;
@@ -67,8 +68,10 @@ impl Matches {
         }
         if part_postings.len() > max_doc / 16 {
             self.mark(part_postings, max_doc)?;
-            let marked = self.marks.iter().enumerate().filter(|(_, mark)| **mark > 0);
-            (self.docs, self.weights) = marked.map(|(doc, mark)| (doc as DocId, mark - 1)).unzip();
+            self.docs = (0..max_doc as DocId).collect();
+            self.weights = vec![0; max_doc];
+            let marks = std::mem::take(&mut self.marks);
+            self.keep(&marks);
             return Ok(());
         }
 
@@ -107,12 +110,13 @@ impl Matches {
     fn mark(&mut self, part_postings: &PartPostings, max_doc: usize) -> io::Result<()> {
         self.marks.clear();
         self.marks.resize(max_doc, 0);
+        let marks = self.marks.as_mut_slice();
         if let [source] = part_postings.sources.as_slice() {
-            return source.each(|doc, weight| self.marks[doc as usize] = weight + 1);
+            return source.each(|doc, weight| marks[doc as usize] = weight + 1);
         }
         for source in &part_postings.sources {
             source.each(|doc, weight| {
-                let mark = &mut self.marks[doc as usize];
+                let mark = &mut marks[doc as usize];
                 *mark = (*mark).max(weight + 1);
             })?;
         }
@@ -121,11 +125,12 @@ impl Matches {
 
     /// Keeps the matches that were found, and adds their weights.
     fn keep(&mut self, found: &[Weight]) {
+        let (docs, weights) = (self.docs.as_mut_slice(), self.weights.as_mut_slice());
         let mut kept = 0;
         for (at, &found) in found.iter().enumerate() {
             // Written unconditionally, so that there is no branch to predict.
-            self.docs[kept] = self.docs[at];
-            self.weights[kept] = self.weights[at] + found.saturating_sub(1);
+            docs[kept] = docs[at];
+            weights[kept] = weights[at] + found.saturating_sub(1);
             kept += usize::from(found > 0);
         }
         self.docs.truncate(kept);
@@ -134,11 +139,12 @@ impl Matches {
 
     /// Keeps the events for which `fits` returns true. It is called once for each, in order.
     pub fn retain(&mut self, mut fits: impl FnMut(DocId) -> bool) {
+        let (docs, weights) = (self.docs.as_mut_slice(), self.weights.as_mut_slice());
         let mut kept = 0;
-        for at in 0..self.docs.len() {
-            self.docs[kept] = self.docs[at];
-            self.weights[kept] = self.weights[at];
-            kept += usize::from(fits(self.docs[at]));
+        for at in 0..docs.len() {
+            docs[kept] = docs[at];
+            weights[kept] = weights[at];
+            kept += usize::from(fits(docs[at]));
         }
         self.docs.truncate(kept);
         self.weights.truncate(kept);
@@ -153,8 +159,12 @@ impl Source {
             Source::Term { index, info, weights } => {
                 let mut list = Source::open(index, info, weights)?;
                 while !list.docs().is_empty() {
-                    for (at, &doc) in list.docs().iter().enumerate() {
-                        visit(doc, weight_of(&list, at, weights));
+                    // The list has no frequencies if all grades have the same weight.
+                    if list.freqs().is_empty() {
+                        list.docs().iter().for_each(|doc| visit(*doc, weights[0]));
+                    }
+                    for (&doc, &grade) in list.docs().iter().zip(list.freqs()) {
+                        visit(doc, weights[(grade as usize).min(weights.len() - 1)]);
                     }
                     list.advance();
                 }

@@ -29,11 +29,9 @@ pub(crate) fn keep_best(
         let mut sum = vec![0_u32; matches.docs.len()];
         for (segments_postings, rarity) in words.iter().zip(&rarities) {
             let has = matches.look_up(&segments_postings[at], segment.max_doc() as usize)?;
-            for ((sum, weight), has) in
-                sum.iter_mut().zip(&mut matches.weights).zip(has).filter(|(_, has)| *has > 0)
-            {
-                *sum += rarity;
-                *weight += has - 1;
+            for ((sum, weight), has) in sum.iter_mut().zip(&mut matches.weights).zip(has) {
+                *sum += rarity * u32::from(has > 0);
+                *weight += has.saturating_sub(1);
             }
         }
         sums.push(sum);

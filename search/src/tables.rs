@@ -1,6 +1,7 @@
 //! Plain arrays over the events of one segment, with the values that are read for each hit. They
 //! are computed on first use, and kept as long as searches use the segment.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
 use parking_lot::Mutex;
@@ -15,6 +16,9 @@ use crate::schema::RANK;
 /// with several pages.
 const MOMENTS: usize = 4;
 
+/// The value of a column for each event.
+type Numbers = Arc<[Option<u64>]>;
+
 /// The arrays of one segment.
 #[derive(Default)]
 pub(crate) struct Tables {
@@ -22,6 +26,10 @@ pub(crate) struct Tables {
     factors: Mutex<Vec<(Ranking, Arc<[Factor]>)>>,
     /// The value of each event for a facet: 1 for the lowest number in the segment, 0 for none.
     values: [OnceLock<Vec<u32>>; FACETS],
+    /// The texts of each facet, by their ordinals.
+    texts: [OnceLock<Vec<String>>; FACETS],
+    /// The columns that filters have used, unpacked.
+    numbers: Mutex<BTreeMap<&'static str, Numbers>>,
 }
 
 impl Tables {
@@ -90,5 +98,30 @@ impl Tables {
         };
         let made = (0..segment.max_doc()).map(value).collect();
         Ok(cell.get_or_init(|| made))
+    }
+
+    /// Reading one text from its column would unpack a whole block of them.
+    pub fn texts(&self, facet: Facet, segment: &SegmentReader) -> tantivy::Result<&[String]> {
+        let cell = &self.texts[facet as usize];
+        if let Some(texts) = cell.get() {
+            return Ok(texts);
+        }
+        let mut made = Vec::new();
+        if let Some(column) = segment.fast_fields().str(facet.column())? {
+            let mut terms = column.dictionary().stream()?;
+            while terms.advance() {
+                made.push(String::from_utf8_lossy(terms.key()).into_owned());
+            }
+        }
+        Ok(cell.get_or_init(|| made))
+    }
+
+    pub fn numbers(&self, name: &'static str, segment: &SegmentReader) -> tantivy::Result<Numbers> {
+        if let Some(numbers) = self.numbers.lock().get(name) {
+            return Ok(Arc::clone(numbers));
+        }
+        let column = segment.fast_fields().u64(name)?;
+        let made = (0..segment.max_doc()).map(|doc| column.first(doc)).collect();
+        Ok(Arc::clone(self.numbers.lock().entry(name).or_insert(made)))
     }
 }
