@@ -56,8 +56,12 @@ impl Font {
     fn find(&self, letter: char) -> Option<Glyph> {
         let (rows, _) = self.glyphs.as_chunks::<6>();
         let field = |row: &[u8; 6], at: usize| u16::from_be_bytes([row[at], row[at + 1]]);
-        let row = &rows
-            [rows.binary_search_by_key(&u16::try_from(letter).ok()?, |row| field(row, 0)).ok()?];
+        let code = u16::try_from(letter).ok()?;
+        // The first rows are those of ASCII, from the space on.
+        let row = match rows.get(usize::from(code).wrapping_sub(32)) {
+            Some(row) if field(row, 0) == code => row,
+            _ => &rows[rows.binary_search_by_key(&code, |row| field(row, 0)).ok()?],
+        };
         Some(Glyph { letter, id: field(row, 2), width: field(row, 4) })
     }
 }

@@ -284,13 +284,16 @@ fn fit(text: &str, size: f32, room: f32) -> f32 {
 fn wrap(font: &Font, text: &str, size: f32, room: f32, most: usize) -> Vec<String> {
     let fits = |line: &str| font.width(line) * size <= room;
     let mut lines: Vec<String> = vec![String::new()];
+    let mut width = 0.0;
     for word in text.split_whitespace() {
         let last = lines.last_mut().expect("there is always a line");
-        let longer = if last.is_empty() { word.to_owned() } else { format!("{last} {word}") };
-        if fits(&longer) || last.is_empty() {
-            *last = longer;
+        let space = if last.is_empty() { "" } else { " " };
+        width += font.width(space) + font.width(word);
+        if width * size <= room || last.is_empty() {
+            last.extend([space, word]);
         } else {
             lines.push(word.to_owned());
+            width = font.width(word);
         }
     }
 

@@ -98,7 +98,7 @@ async fn a_page_a_hold_and_a_payment_allocate_little() {
         shop::eventually("the capture", TIMEOUT, is_captured).await;
     }
 
-    let bounds = [[29, 21_000], [110, 42_000], [600, 170_000]];
+    let bounds = [[29, 21_000], [110, 42_000], [560, 160_000]];
     let fits =
         least.as_flattened().iter().zip(bounds.as_flattened()).all(|(count, bound)| count <= bound);
     assert!(
