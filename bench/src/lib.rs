@@ -23,6 +23,7 @@ pub mod nginx;
 mod provider;
 mod purchase;
 pub mod read;
+mod relay;
 pub mod rush;
 pub mod scale;
 pub mod search;
@@ -32,7 +33,7 @@ pub mod setup;
 #[cfg(test)]
 mod tests;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::Duration;
@@ -109,8 +110,11 @@ enum Output {
 #[derive(Args, Debug)]
 struct BookArgs {
     /// A node's configuration, for the cluster's name, secret and addresses.
-    #[arg(long, env = "BOXOFFICE_CONFIG")]
-    config: PathBuf,
+    #[arg(long, env = "BOXOFFICE_CONFIG", required_unless_present = "round_trip_ms")]
+    config: Option<PathBuf>,
+    /// Instead, start three nodes with this round trip between them, as between zones.
+    #[arg(long, value_name = "MS", conflicts_with = "endpoint")]
+    round_trip_ms: Option<u8>,
     /// Nodes to call instead of the configuration's members.
     #[arg(long, value_delimiter = ',', env = "BOXOFFICE_ENDPOINT")]
     endpoint: Vec<String>,
@@ -180,7 +184,19 @@ fn exit_code(is_clean: bool) -> ExitCode {
 }
 
 fn book(args: &BookArgs) -> anyhow::Result<ExitCode> {
-    let cluster = Cluster::open(&args.config, &args.endpoint)?;
+    if let (Some(config), None) = (&args.config, args.round_trip_ms) {
+        return book_on(config, args);
+    }
+    let round_trip = Duration::from_millis(args.round_trip_ms.unwrap_or(0).into());
+    let dir = std::env::temp_dir().join(format!("boxoffice-book-{:x}", new_id::entropy() as u64));
+    let result =
+        local::across_zones(&dir, round_trip).and_then(|own| book_on(&own.config(1), args));
+    let _ = std::fs::remove_dir_all(dir);
+    result
+}
+
+fn book_on(config: &Path, args: &BookArgs) -> anyhow::Result<ExitCode> {
+    let cluster = Cluster::open(config, &args.endpoint)?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let mut clean = true;
     for &clients in &args.clients {

@@ -1,8 +1,11 @@
-//! The clusters that `purchase`, `scale` and `rush --local` start for themselves. They have
+//! The clusters that the benchmarks and `rush --local` start for themselves. They have
 //! production's groups and timers in any build.
 
+use std::cell::RefCell;
 use std::env;
+use std::net::TcpListener;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use anyhow::Context;
 use boxoffice::launcher::process::Program;
@@ -29,6 +32,23 @@ pub fn for_benchmark(
         })?;
     cluster.launch()?;
     Ok(cluster)
+}
+
+/// The same with three nodes, whose messages to each other take this long there and back.
+pub fn across_zones(dir: &Path, round_trip: Duration) -> anyhow::Result<LocalCluster> {
+    let bind = || TcpListener::bind("127.0.0.1:0");
+    let listeners = [bind()?, bind()?, bind()?];
+    let relays = listeners.iter().map(TcpListener::local_addr).collect::<Result<Vec<_>, _>>()?;
+    let listeners = RefCell::new(listeners.into_iter());
+    for_benchmark(dir, 1, |config| {
+        // The nodes are configured in order.
+        if let Some(listener) = listeners.borrow_mut().next() {
+            crate::relay::start(listener, config.peer.clone(), round_trip / 2);
+        }
+        for (member, relay) in config.members.iter_mut().zip(&relays) {
+            member.peer = relay.to_string();
+        }
+    })
 }
 
 /// Starts three nodes for each shard, and front nodes, in a directory that must be new.
@@ -71,7 +91,7 @@ fn start_front_node(cluster: &LocalCluster, node: u64) -> anyhow::Result<()> {
     };
     // A new cluster registers its founders a moment after it is ready.
     while !run(&["members"], 1, "")?.to_string().contains("active") {
-        std::thread::sleep(std::time::Duration::from_millis(100));
+        std::thread::sleep(Duration::from_millis(100));
     }
     let words =
         ["add", "--front", "--peer", &cluster.settings(node).peer, "--http", &cluster.url(node)];
