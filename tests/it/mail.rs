@@ -485,7 +485,7 @@ async fn refused_e_mails_are_sent_again() {
 #[tokio::test]
 #[ignore = "campaign"]
 async fn no_e_mail_about_offers_and_accounts_is_lost() {
-    let server = MailServer::start(usize::MAX).await.expect("a mail server");
+    let server = MailServer::start(0).await.expect("a mail server");
     let options = Options { nodes: 1, smtp: Some(server.url()), ..Options::default() };
     let cluster = Cluster::start(options).expect("the node starts");
     let event = shop::put_on_sale(
@@ -495,6 +495,17 @@ async fn no_e_mail_about_offers_and_accounts_is_lost() {
     .await;
     let ada = account(&cluster, 1).await;
     let bob = account(&cluster, 1).await;
+    // Only a confirmed address gets notices about its account.
+    for (person, email) in [&ada, &bob] {
+        let _ = person.post("/user/email", &json!({"email": email, "password": PASSWORD})).await;
+        let token = shop::eventually("the link to confirm", TIMEOUT, async || {
+            let own = server.messages().into_iter().find(|message| message.contains(email))?;
+            people::token(&own, "email")
+        })
+        .await;
+        let _ = person.post("/user/email/confirm", &json!({"token": token})).await.expect(200);
+    }
+    server.set(Behaviour { refusals: usize::MAX, ..Behaviour::default() });
     let friend = new_email("cat");
     let order = shop::buy(&ada.0, &event, 0).await;
     let ticket = order["tickets"][0].as_str().expect("a ticket");

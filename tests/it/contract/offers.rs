@@ -7,6 +7,7 @@ use boxoffice_tests::queue;
 use boxoffice_tests::shop::{self, Terms, id};
 use serde_json::{Value, json};
 
+use super::ask::Ask;
 use super::script::Script;
 
 const SEATS: u32 = 40;
@@ -82,16 +83,20 @@ impl Script<'_, '_> {
         self.call(&visitor, "openGuestLink", &[], json!({"token": link})).await;
         self.call(&visitor, "claimGuest", &[], json!({"token": link, "password": PASSWORD})).await;
 
-        // A guest without tickets gets a link by logging out everywhere.
+        // A guest can be erased once the refund of their tickets has reached their account.
         let cluster = self.cluster;
         let email = new_email("lea");
-        let _ = people::guest(&visitor, &email).await.delete("/session?all=true").await.expect(204);
-        self.call(
-            &visitor,
-            "eraseGuestByLink",
-            &[],
-            json!({"token": people::link(cluster, &email, "guest").await}),
-        )
+        let order = self.order(&people::guest(&visitor, &email).await, &event).await;
+        let link = json!({"token": people::link(cluster, &email, "guest").await});
+        let staff = self.coordinator.clone();
+        self.call(&staff, "refundOrder", &[("id", &id(&order))], json!({})).await;
+        let operation = self.checker.rules.operation("eraseGuestByLink");
+        let mut ask = Ask::new(operation);
+        ask.body = Some(link.to_string().into_bytes());
+        shop::eventually("the erasure", TIMEOUT, async || {
+            let response = self.checker.send_checked(&visitor, operation, &ask).await;
+            response.expect("well-formed HTTP").is_success().then_some(())
+        })
         .await;
         let idle = self.call(&visitor, "openGuest", &[], json!({"email": new_email("ida")})).await;
         let admin = cluster.client(1, Role::Admin);

@@ -2,6 +2,7 @@
 
 use boxoffice_api::config::{ApiConfig, Network, Rate, RateLimits};
 use boxoffice_ledger::command::Role;
+use boxoffice_ledger::states::SeatState;
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 
@@ -125,13 +126,19 @@ async fn passwords_cannot_be_guessed_fast() {
 async fn only_what_a_stranger_makes_us_store_is_charged() {
     let app = TestApp::new();
     let path = format!("/event/{}/hold", event_id());
-    let hold = async |role, body| app.as_role(role, "POST", &path, body).await;
+    let hold = async |role, body| {
+        app.fake.apply_seats(&[1], SeatState::Available);
+        app.as_role(role, "POST", &path, body).await
+    };
     let seat = r#"{"seats":[1]}"#;
     for _ in 0..300 {
         assert_eq!(hold(Role::Guest, "{}").await.status, 422);
         assert_eq!(hold(Role::Guest, seat).await.status, 201);
     }
-    let more = futures::future::join_all((0..100).map(|_| hold(Role::Guest, seat))).await;
+    let mut more = Vec::new();
+    for _ in 0..100 {
+        more.push(hold(Role::Guest, seat).await);
+    }
     let refused = more.iter().find(|reply| reply.status == 429).expect("a refusal");
     assert_eq!(refused.header("ratelimit-policy"), "\"hold\";q=15;w=60");
     assert_eq!(hold(Role::Seller, seat).await.status, 201);

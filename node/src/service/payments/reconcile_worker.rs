@@ -416,7 +416,7 @@ mod tests {
         let mut schedule = Schedule::default();
         let now = Instant::now();
         let captures = || (1000..2000).map(|number| attempt(number, AttemptState::Authorized, 0));
-        let pinned = || (200..300).map(|number| attempt(number, AttemptState::Unknown, 0));
+        let pinned = || (200..900).map(|number| attempt(number, AttemptState::Unknown, 0));
         let first = schedule.due(captures().collect(), now, AT);
         assert_eq!(first.len(), BACKGROUND_MAX);
         let second = schedule.due(captures().chain(pinned()).collect(), now, AT);
