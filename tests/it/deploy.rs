@@ -1,6 +1,6 @@
 //! The files and guides with which operators deploy boxoffice, run as they are shipped.
 
-pub mod balancer;
+mod balancer;
 mod compose;
 mod container;
 mod guide;

@@ -6,6 +6,7 @@ use std::process::Stdio;
 use std::sync::{Mutex, PoisonError};
 
 use boxoffice_tests::budget::{Load, permit};
+use boxoffice_tests::cluster::{has_program, skip};
 use boxoffice_tests::{binary, process};
 use serde_json::Value;
 
@@ -74,8 +75,8 @@ fn an_on_sale_passes_every_check_although_a_leader_is_killed() {
 #[test]
 #[ignore = "campaign"]
 fn people_come_by_the_front_door_although_a_front_node_and_a_leader_are_killed() {
-    if !crate::deploy::balancer::is_installed("nginx") {
-        return;
+    if !has_program("nginx") {
+        return skip("nginx", "install nginx, and add its folder (/usr/sbin) to PATH");
     }
     let _permit = permit(Load::Heavy);
     let folder = tempfile::tempdir_in(binary::scratch()).expect("a folder");
