@@ -14,7 +14,7 @@ permissions:
 jobs:
   check:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 180
     # Debian, because Ubuntu has Chromium only as a snap. Privileged, because tests create networks and mount disks.
     container:
       image: rust:1.95-bookworm
@@ -35,3 +35,10 @@ jobs:
       - run: rm -rf target/tools
       # Every night and before a release, the checkers are tested too.
       - run: .ci/run ${{ (github.event_name == 'schedule' || github.ref_type == 'tag') && '--all' || '' }}
+      - if: github.event_name == 'schedule'
+        run: apt-get install -y strace && scripts/explore 60
+      - if: failure() && github.event_name == 'schedule'
+        uses: actions/upload-artifact@v4
+        with:
+          name: histories
+          path: store

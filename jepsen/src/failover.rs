@@ -43,7 +43,7 @@ pub struct Setting {
     pub nodes: u64,
     /// The number of clients that book as fast as they can.
     pub clients: u64,
-    /// The seed of the clients.
+    /// The seed of the cluster's random choices.
     pub seed: u64,
     /// Additional lines of the `[raft]` section.
     pub raft: Vec<String>,
@@ -96,7 +96,7 @@ impl Setting {
             .context("cannot read earlier rounds")?;
         let mut file = std::fs::File::options().create(true).append(true).open(&path)?;
         let cluster = self.start().await?;
-        let mut load = Load::begin(&cluster, self.clients, self.seed).await?;
+        let mut load = Load::begin(&cluster, self.clients).await?;
         let mut watches = Vec::new();
         for doing in [Activity::Book, Activity::Event, Activity::Search, Activity::Map] {
             watches.push(load.watch(doing).await?);
@@ -123,7 +123,7 @@ impl Setting {
     pub async fn run_without_faults(&self, time: Duration) -> anyhow::Result<u64> {
         std::fs::create_dir_all(&self.folder)?;
         let cluster = self.start().await?;
-        let load = Load::begin(&cluster, self.clients, self.seed).await?;
+        let load = Load::begin(&cluster, self.clients).await?;
         let mut before = changes(&cluster).await?;
         let mut since = Instant::now();
 

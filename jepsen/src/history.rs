@@ -175,7 +175,7 @@ pub fn edn(record: &Record) -> String {
         "{{:index {}, :time {}, :process {process}, :type :{kind}, :f :{}, :value {}",
         record.index,
         record.time,
-        record.f,
+        record.f.replace(' ', "-"),
         edn_value(&record.value)
     );
     if let Some(Position { group, index }) = record.position {
@@ -190,6 +190,13 @@ pub fn edn(record: &Record) -> String {
     text + "}"
 }
 
+/// A keyword, or a string if EDN has no keyword with this name.
+fn edn_key(name: &str) -> String {
+    let is_keyword = name.starts_with(|first: char| first.is_ascii_alphabetic())
+        && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_-".contains(&byte));
+    if is_keyword { format!(":{name}") } else { Value::from(name).to_string() }
+}
+
 fn edn_value(value: &Value) -> String {
     match value {
         Value::Null => "nil".into(),
@@ -198,7 +205,9 @@ fn edn_value(value: &Value) -> String {
             format!("[{}]", items.iter().map(edn_value).collect::<Vec<_>>().join(" "))
         }
         Value::Object(fields) => {
-            let fields = fields.iter().map(|(name, value)| format!(":{name} {}", edn_value(value)));
+            let fields = fields
+                .iter()
+                .map(|(name, value)| format!("{} {}", edn_key(name), edn_value(value)));
             format!("{{{}}}", fields.collect::<Vec<_>>().join(", "))
         }
     }
@@ -231,6 +240,13 @@ mod tests {
         let ops = operations(&records);
         assert_eq!((ops[0].end, ops[0].to), (Kind::Ok, 20));
         assert_eq!((ops[1].end, ops[1].to), (Kind::Info, u64::MAX));
+    }
+
+    #[test]
+    fn edn_has_only_valid_keywords() {
+        let value = json!({"1": null, "a b": 2});
+        let text = edn(&Record { f: "start kill".into(), value, ..record(0, NEMESIS, Kind::Info) });
+        assert!(text.ends_with(r#":f :start-kill, :value {"1" nil, "a b" 2}}"#), "{text}");
     }
 
     #[test]

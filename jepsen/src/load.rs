@@ -13,12 +13,12 @@ use tokio::task::JoinHandle;
 
 use crate::client::{CallResult, Http, Reply, Request};
 use crate::cluster::Cluster;
-use crate::draw::Draw;
+
 use crate::workload::setup::{self, Person};
 
 /// Number of seats of the event.
 const SEATS: u64 = 900;
-/// How long a client waits for a node before it tries another one.
+/// How long a client waits for a node before it tries again.
 const TIMEOUT: Duration = Duration::from_secs(1);
 /// The pause before a retry, and between two reads.
 const PAUSE: Duration = Duration::from_millis(10);
@@ -51,7 +51,7 @@ pub struct Load {
 
 impl Load {
     /// Puts an event on sale and starts clients that book as fast as they can.
-    pub async fn begin(cluster: &Arc<Cluster>, clients: u64, seed: u64) -> anyhow::Result<Self> {
+    pub async fn begin(cluster: &Arc<Cluster>, clients: u64) -> anyhow::Result<Self> {
         let http = Http::new()?;
         let coordinator = cluster.token("coordinator", None)?;
         let event = setup::event(cluster, &http, &coordinator, "Full House", SEATS, 0).await?;
@@ -68,9 +68,7 @@ impl Load {
             tasks: Vec::new(),
         };
         for number in 0..clients {
-            let _ = load
-                .client(Activity::Book, &format!("load-{number}"), seed, Duration::ZERO)
-                .await?;
+            load.client(Activity::Book, number, None).await?;
         }
         Ok(load)
     }
@@ -85,40 +83,40 @@ impl Load {
         self.done.load(Relaxed)
     }
 
-    /// Starts another client. Returns the times of its successes.
-    ///
-    /// # Errors
-    /// When its account cannot be created.
-    pub async fn client(
+    /// Starts a client, whose number binds it to a node. With `times`, it records its successes,
+    /// and pauses between them.
+    async fn client(
         &mut self,
         doing: Activity,
-        name: &str,
-        seed: u64,
-        pause: Duration,
-    ) -> anyhow::Result<Times> {
-        let times = Times::default();
+        number: u64,
+        times: Option<Times>,
+    ) -> anyhow::Result<()> {
         let http = Http::new()?;
+        let pause = if times.is_some() { PAUSE } else { Duration::ZERO };
+        let name = format!("load-{}", self.tasks.len());
         let client = Client {
-            person: setup::person(&self.cluster, &http, name).await?,
+            person: setup::person(&self.cluster, &http, &name).await?,
             http,
-            cluster: self.cluster.clone(),
+            base: self.cluster.url(self.cluster.nodes_of_client(number)[0]),
             event: self.event.clone(),
-            draw: Draw::of(seed, name, 0),
-            times: times.clone(),
-            keeps: pause > Duration::ZERO,
+            times,
         };
         let stop = self.stop.clone();
         let done = self.done.clone();
         self.tasks.push(tokio::spawn(client.run(doing, pause, stop, done)));
-        Ok(times)
+        Ok(())
     }
 
-    /// Starts a client with a short pause between its operations.
+    /// Starts a client at each node. Returns the times of their successes.
     ///
     /// # Errors
-    /// See [`client`](Self::client).
+    /// When their accounts cannot be created.
     pub async fn watch(&mut self, doing: Activity) -> anyhow::Result<Times> {
-        self.client(doing, &format!("watch-{doing:?}").to_lowercase(), 0, PAUSE).await
+        let times = Times::default();
+        for number in 0..self.cluster.size() {
+            self.client(doing, number, Some(times.clone())).await?;
+        }
+        Ok(times)
     }
 
     /// Stops all clients.
@@ -131,19 +129,17 @@ impl Load {
 }
 
 struct Client {
-    cluster: Arc<Cluster>,
+    /// The URL of its node.
+    base: String,
     http: Http,
     person: Person,
     event: String,
-    draw: Draw,
-    times: Times,
-    /// Whether it records its successes.
-    keeps: bool,
+    times: Option<Times>,
 }
 
 impl Client {
     async fn run(
-        mut self,
+        self,
         doing: Activity,
         pause: Duration,
         stop: Arc<AtomicBool>,
@@ -158,29 +154,27 @@ impl Client {
                 Activity::Search => self.timed_get("/event/search/full%20house").await,
                 Activity::Map => self.timed_get(&format!("/event/{}/seat", self.event)).await,
             };
-            if let Some(times) = worked.filter(|_| self.keeps) {
-                self.times.lock().unwrap_or_else(PoisonError::into_inner).push(times);
+            if let Some((times, success)) = self.times.as_ref().zip(worked) {
+                times.lock().unwrap_or_else(PoisonError::into_inner).push(success);
             }
             done.fetch_add(u64::from(worked.is_some() && doing == Activity::Book), Relaxed);
             tokio::time::sleep(if worked.is_some() { pause } else { PAUSE }).await;
         }
     }
 
-    /// Sends a request to a random node.
-    async fn send_to_any(
-        &mut self,
+    async fn send(
+        &self,
         method: Method,
         path: &str,
         key: &str,
         body: Option<&Value>,
     ) -> CallResult {
-        let base = self.cluster.url(*self.draw.pick(&self.cluster.nodes()));
         let token = Some(self.person.token.as_str());
         let key = (method != Method::GET).then_some(key);
         self.http
             .send(&Request {
                 method,
-                base: &base,
+                base: &self.base,
                 path,
                 token,
                 key,
@@ -193,7 +187,7 @@ impl Client {
 
     /// Books a seat. The booking succeeds when the hold is acknowledged. The seat is released
     /// afterwards.
-    async fn book(&mut self, turn: u64, stop: &AtomicBool) -> Option<(Instant, Instant)> {
+    async fn book(&self, turn: u64, stop: &AtomicBool) -> Option<(Instant, Instant)> {
         let path = format!("/event/{}/hold", self.event);
         let body = json!({"best": {"quantity": 1, "split": true}});
         let (held, sent) = self
@@ -201,10 +195,10 @@ impl Client {
             .await?;
         let times = (held.status == 201).then(|| (sent, Instant::now()));
         let path = format!("{path}/{}", held.body["id"].as_str()?);
-        if self.keeps {
+        if self.times.is_some() {
             // Releases the seat in the background, because that is not measured.
             let http = self.http.clone();
-            let base = self.cluster.url(*self.draw.pick(&self.cluster.nodes()));
+            let base = self.base.clone();
             let token = self.person.token.clone();
             tokio::spawn(async move {
                 let method = Method::DELETE;
@@ -228,10 +222,10 @@ impl Client {
         times
     }
 
-    /// Repeats a request with the same key, on random nodes, until a response is definite. Returns
+    /// Repeats a request with the same key until a response is definite. Returns
     /// it with the time of the successful request.
     async fn retry_until_definite(
-        &mut self,
+        &self,
         method: Method,
         path: &str,
         key: &str,
@@ -240,9 +234,7 @@ impl Client {
     ) -> Option<(Reply, Instant)> {
         while !stop.load(Relaxed) {
             let sent = Instant::now();
-            if let CallResult::Definite(reply) =
-                self.send_to_any(method.clone(), path, key, body).await
-            {
+            if let CallResult::Definite(reply) = self.send(method.clone(), path, key, body).await {
                 return Some((reply, sent));
             }
             tokio::time::sleep(PAUSE).await;
@@ -250,9 +242,9 @@ impl Client {
         None
     }
 
-    async fn timed_get(&mut self, path: &str) -> Option<(Instant, Instant)> {
+    async fn timed_get(&self, path: &str) -> Option<(Instant, Instant)> {
         let sent = Instant::now();
-        match self.send_to_any(Method::GET, path, "", None).await {
+        match self.send(Method::GET, path, "", None).await {
             CallResult::Definite(reply) if reply.status == 200 => Some((sent, Instant::now())),
             _ => None,
         }

@@ -61,6 +61,11 @@ enum Command {
     #[command(after_help = "Examples:\n  jepsen suite --dir store/suite\n  jepsen suite --dir \
                             store/suite --table > table.md")]
     Suite(SuiteArgs),
+    /// Search for new bugs: each seed chooses a workload and its faults. Keeps the runs that fail.
+    #[command(
+        after_help = "Example:\n  jepsen explore --dir store/explore --from 5000 --time 3600"
+    )]
+    Explore(ExploreArgs),
     /// Measure the time without bookings when the leader is lost under full load. Continues an
     /// interrupted measurement.
     #[command(after_help = "Examples:\n  jepsen failover --dir store/failover --kills 200\n  \
@@ -90,6 +95,9 @@ struct RunArgs {
     /// Duration of the workload, in seconds.
     #[arg(long, default_value_t = 60)]
     time: u64,
+    /// Go on after that time, until every fault has had its turn.
+    #[arg(long)]
+    finish_round: bool,
     /// Seed of all random choices.
     #[arg(long, default_value_t = 1)]
     seed: u64,
@@ -137,7 +145,7 @@ struct LoadArgs {
     /// Number of clients that book as fast as they can.
     #[arg(long, default_value_t = 16, value_parser = clap::value_parser!(u64).range(1..=1000))]
     clients: u64,
-    /// Seed of the clients.
+    /// Seed of all random choices.
     #[arg(long, default_value_t = 1)]
     seed: u64,
     /// A setting of the nodes' [raft] section, such as heartbeat_ms=100.
@@ -200,6 +208,22 @@ struct SuiteArgs {
     table: bool,
 }
 
+#[derive(Args)]
+struct ExploreArgs {
+    /// The directory for results.
+    #[arg(long)]
+    dir: PathBuf,
+    /// The first seed.
+    #[arg(long)]
+    from: u64,
+    /// Start no run after this many seconds. A run takes one to a few minutes.
+    #[arg(long)]
+    time: u64,
+    /// The `boxoffice` binary to test. Default: the one in the directory of this program.
+    #[arg(long, env = "BOXOFFICE_BIN")]
+    binary: Option<PathBuf>,
+}
+
 fn name_and_value(text: &str) -> Result<(String, String), String> {
     let (name, value) = text.split_once('=').ok_or("expected NAME=VALUE")?;
     Ok((name.to_owned(), value.to_owned()))
@@ -209,6 +233,7 @@ fn main() -> ExitCode {
     let result = match Cli::parse().command {
         Command::Run(args) => run(&args),
         Command::Suite(args) => suite(args),
+        Command::Explore(args) => explore(args),
         Command::Failover(args) => failover(args),
         Command::Quiet(args) => quiet(args),
         Command::Check { store } => judge(&store),
@@ -226,6 +251,7 @@ fn run(args: &RunArgs) -> anyhow::Result<ExitCode> {
         workload: args.workload,
         faults: args.faults.clone(),
         time: Duration::from_secs(args.time),
+        finish_round: args.finish_round,
         seed: args.seed,
         nodes: args.nodes,
         shards: args.shards,
@@ -248,7 +274,7 @@ fn run(args: &RunArgs) -> anyhow::Result<ExitCode> {
     );
     let outcome = runtime()?.block_on(jepsen::run::run(&plan))?;
     print(&outcome, &plan);
-    Ok(exit_code(&outcome.valid))
+    Ok(exit_code(WorstResult::of(&outcome.valid)))
 }
 
 fn suite(args: SuiteArgs) -> anyhow::Result<ExitCode> {
@@ -268,12 +294,21 @@ fn suite(args: SuiteArgs) -> anyhow::Result<ExitCode> {
 
     let (table, worst) = suite.table();
     print!("{table}");
-    Ok(match worst {
-        WorstResult::Valid => ExitCode::SUCCESS,
-        WorstResult::Unknown => ExitCode::from(EXIT_UNKNOWN),
-        WorstResult::Failed => ExitCode::FAILURE,
-        WorstResult::Anomaly => ExitCode::from(EXIT_VIOLATION),
-    })
+    Ok(exit_code(worst))
+}
+
+fn explore(args: ExploreArgs) -> anyhow::Result<ExitCode> {
+    let minute = Duration::from_secs(60);
+    let suite = Suite {
+        binary: binary(args.binary)?,
+        folder: args.dir,
+        cell: minute,
+        long: minute,
+        seed: args.from,
+        nodes: 3,
+        only: Vec::new(),
+    };
+    Ok(exit_code(runtime()?.block_on(suite.explore(Duration::from_secs(args.time)))?))
 }
 
 fn setting(args: LoadArgs) -> anyhow::Result<Setting> {
@@ -322,7 +357,6 @@ fn print(outcome: &Outcome, plan: &Plan) {
         );
     }
     println!("reads {}", outcome.reads);
-    outcome.skipped.iter().for_each(|what| println!("SKIPPED  {what}"));
     outcome.void.iter().for_each(|what| println!("VOID     {what}"));
     outcome.verdict.counts.iter().for_each(|(name, count)| println!("{count:>8} {name}"));
     outcome.verdict.unknown.iter().for_each(|what| println!("UNKNOWN  {what}"));
@@ -343,13 +377,14 @@ fn print(outcome: &Outcome, plan: &Plan) {
 fn judge(folder: &std::path::Path) -> anyhow::Result<ExitCode> {
     let (verdict, text) = store::recheck(folder)?;
     print!("{text}");
-    Ok(exit_code(verdict.word()))
+    Ok(exit_code(WorstResult::of(verdict.word())))
 }
 
-fn exit_code(word: &str) -> ExitCode {
-    match word {
-        "true" => ExitCode::SUCCESS,
-        "false" => ExitCode::from(EXIT_VIOLATION),
-        _ => ExitCode::from(EXIT_UNKNOWN),
+fn exit_code(result: WorstResult) -> ExitCode {
+    match result {
+        WorstResult::Valid => ExitCode::SUCCESS,
+        WorstResult::Unknown => ExitCode::from(EXIT_UNKNOWN),
+        WorstResult::Failed => ExitCode::FAILURE,
+        WorstResult::Anomaly => ExitCode::from(EXIT_VIOLATION),
     }
 }

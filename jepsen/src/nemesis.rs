@@ -17,12 +17,14 @@ use anyhow::{Context, ensure};
 use clap::ValueEnum;
 use serde_json::{Value, json};
 
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, is_test_build};
 use crate::disk::Disk;
 use crate::draw::Draw;
 use crate::links::Link;
+use crate::net::Net;
 use crate::provider::Provider;
 use crate::recorder::Recorder;
+use crate::run::{Plan, faketime};
 use crate::shard::CATALOG;
 use crate::workload::buyer::Shared;
 
@@ -195,40 +197,40 @@ impl Fault {
         self.to_possible_value().map_or_else(String::new, |value| value.get_name().to_owned())
     }
 
-    /// Why it cannot be injected here; `None` when it can. `grows`: the run has the fault `grow`.
-    pub fn why_unavailable(self, cluster: &Cluster, disks: usize, grows: bool) -> Option<String> {
-        let no = |why: &str| Some(why.to_owned());
+    /// Why it cannot be injected in this run on this machine; `None` when it can.
+    pub fn why_unavailable(self, plan: &Plan) -> Option<&'static str> {
         match self {
-            Self::ClockJump | Self::ClockDrift | Self::WrongClocks
-                if !cluster.can_skew_clocks() =>
-            {
-                no("libfaketime is not installed")
+            Self::ClockJump | Self::ClockDrift | Self::WrongClocks if faketime().is_none() => {
+                Some("libfaketime is not installed")
             }
-            Self::DiskFull | Self::DiskHang | Self::PowerCut | Self::PowerCutAll if disks == 0 => {
-                no(Disk::why_unavailable().unwrap_or("nodes have no separate disks"))
-            }
+            _ if self.needs_disks() && Disk::why_unavailable().is_some() => Disk::why_unavailable(),
             Self::SyncError | Self::SlowSync if !disk::has_strace() => {
-                no("strace is not installed")
+                Some("strace is not installed")
             }
-            Self::KillShard | Self::IsolateShard if cluster.founding_shards() < 2 => {
-                no("it needs shards (--shards 2)")
+            Self::KillShard | Self::IsolateShard if plan.shards < 2 => {
+                Some("it needs shards (--shards 2)")
             }
-            Self::Grow if cluster.founding_shards() > 1 => {
-                no("it starts without shards (--shards 1)")
+            Self::Grow if plan.shards > 1 => Some("it starts without shards (--shards 1)"),
+            _ if plan.grows() && !self.combines_with_growth() => {
+                Some("it cannot be combined with grow")
             }
-            _ if grows && !self.combines_with_growth() => no("it cannot be combined with grow"),
-            Self::Bridge if cluster.size() < 5 => no("it needs five nodes"),
-            Self::ClientCut if !cluster.network.reaches_clients() => {
-                no("it needs network namespaces (--net namespaces)")
+            Self::Bridge if plan.nodes * plan.shards < 5 => Some("it needs five nodes"),
+            Self::ClientCut if plan.net == Net::Links => {
+                Some("it needs network namespaces (--net namespaces)")
             }
-            Self::SlowLinks | Self::RefuseFollower if cluster.network.reaches_clients() => {
-                no("it needs the links of the harness (--net links)")
+            Self::SlowLinks | Self::RefuseFollower if plan.net == Net::Namespaces => {
+                Some("it needs the links of the harness (--net links)")
             }
-            Self::CrashPoint if !cluster.can_crash() => {
-                no("it needs --binary target/campaign/boxoffice_under_test: see docs/faults.md")
+            Self::CrashPoint if !is_test_build(&plan.binary) => {
+                Some("it needs --binary target/campaign/boxoffice_under_test: see docs/faults.md")
             }
             _ => None,
         }
+    }
+
+    /// Whether each node needs a disk of its own.
+    pub fn needs_disks(self) -> bool {
+        matches!(self, Self::DiskFull | Self::DiskHang | Self::PowerCut | Self::PowerCutAll)
     }
 
     /// Whether a node is lost permanently.

@@ -49,9 +49,4 @@ impl Network {
             Self::Namespaces(namespaces) => namespaces.affected_count(),
         }
     }
-
-    /// Whether faults also reach clients.
-    pub fn reaches_clients(&self) -> bool {
-        matches!(self, Self::Namespaces(_))
-    }
 }

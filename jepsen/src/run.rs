@@ -8,7 +8,7 @@ use std::time::Duration;
 use anyhow::Context;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use tokio::task::JoinHandle;
+use tokio::task::JoinSet;
 
 use crate::check::{self, Verdict};
 use crate::client::Http;
@@ -47,6 +47,8 @@ pub struct Plan {
     pub faults: Vec<Fault>,
     /// How long clients work.
     pub time: Duration,
+    /// Whether they go on after that, until every fault has had its turn.
+    pub finish_round: bool,
     /// The seed of all random choices.
     pub seed: u64,
     /// The number of nodes of each shard.
@@ -110,13 +112,20 @@ pub struct Outcome {
 /// Runs a plan, checks the history, and writes the results.
 ///
 /// # Errors
-/// When the cluster cannot be operated until the end.
+/// When the cluster cannot be operated until the end. The history is written all the same.
 pub async fn run(plan: &Plan) -> anyhow::Result<Outcome> {
     std::fs::create_dir_all(&plan.store)?;
+    let recorder = Arc::new(Recorder::default());
+    let outcome = record(plan, recorder.clone()).await;
+    crate::store::write(plan, &recorder.records(), outcome.as_ref().ok())?;
+    outcome
+}
+
+async fn record(plan: &Plan, recorder: Arc<Recorder>) -> anyhow::Result<Outcome> {
     let disks = disks(plan)?;
     let cluster =
         Arc::new(Cluster::start(options(plan, &disks)).await.context("cannot start the cluster")?);
-    let recorder = Arc::new(Recorder::default());
+
     let shared = Arc::new(Shared {
         cluster: cluster.clone(),
         http: Http::new()?,
@@ -125,7 +134,7 @@ pub async fn run(plan: &Plan) -> anyhow::Result<Outcome> {
         processes: AtomicU64::new(0),
     });
     let work = plan.workload.open(plan, &shared).await.context("cannot prepare the workload")?;
-    let missing = |fault: &Fault| fault.why_unavailable(&cluster, disks.len(), plan.grows());
+    let missing = |fault: &Fault| fault.why_unavailable(plan);
     let skipped = plan
         .faults
         .iter()
@@ -155,7 +164,7 @@ pub async fn run(plan: &Plan) -> anyhow::Result<Outcome> {
     };
     let stop = Arc::new(AtomicBool::new(false));
     let begun = recorder.now();
-    let clients = clients(plan, &work, &shared, &stop);
+    let mut clients = clients(plan, &work, &shared, &stop);
     let injected = inject_faults(
         plan,
         nemesis,
@@ -166,8 +175,8 @@ pub async fn run(plan: &Plan) -> anyhow::Result<Outcome> {
     .await;
     stop.store(true, Relaxed);
     let (struck, lost, disks) = injected?;
-    for client in clients {
-        client.await.context("a client panicked")?;
+    while let Some(client) = clients.join_next().await {
+        client.context("a client panicked")?;
     }
 
     let mut verdict = recover_and_read(&shared, work.as_ref(), &lost).await?;
@@ -183,16 +192,13 @@ pub async fn run(plan: &Plan) -> anyhow::Result<Outcome> {
     let outcome = outcome(plan, (begun, &records), verdict, &struck, skipped);
     drop(cluster);
     drop(disks);
-    crate::store::write(plan, &records, &outcome)?;
+
     Ok(outcome)
 }
 
 /// Creates a disk for each node, if a fault needs them and they are available.
 fn disks(plan: &Plan) -> anyhow::Result<Vec<Disk>> {
-    let needs = |fault: &Fault| {
-        matches!(fault, Fault::DiskFull | Fault::DiskHang | Fault::PowerCut | Fault::PowerCutAll)
-    };
-    if !plan.faults.iter().any(needs) || Disk::why_unavailable().is_some() {
+    if !plan.faults.iter().any(|fault| fault.needs_disks()) || Disk::why_unavailable().is_some() {
         return Ok(Vec::new());
     }
     (1..=plan.nodes * plan.shards + plan.spares())
@@ -235,7 +241,7 @@ fn clients(
     work: &Arc<dyn Work>,
     shared: &Arc<Shared>,
     stop: &Arc<AtomicBool>,
-) -> Vec<JoinHandle<()>> {
+) -> JoinSet<()> {
     let pause = Duration::from_secs_f64(plan.clients as f64 / plan.rate.max(0.1) * 1.5);
     let client = |number| {
         let habits = Behaviour {
@@ -244,7 +250,7 @@ fn clients(
             pause,
             stop: stop.clone(),
         };
-        tokio::spawn(work.clone().client(shared.clone(), number, habits))
+        work.clone().client(shared.clone(), number, habits)
     };
     (0..plan.clients).map(client).collect()
 }
@@ -322,13 +328,19 @@ async fn inject_in_turn(
     is_growing: &AtomicBool,
 ) -> anyhow::Result<Vec<InjectedFault>> {
     let mut struck = Vec::new();
-    let mut turn: Vec<Fault> = Vec::new();
+    let mut turn = faults.to_vec();
+    nemesis.draw.shuffle(&mut turn);
+    let mut must_finish = plan.finish_round;
     let has_time =
         || is_growing.load(Relaxed) || tokio::time::Instant::now() + plan.fault_lasts < end;
-    while faults.iter().any(|fault| nemesis.can_inject(*fault)) && has_time() {
+    while faults.iter().any(|fault| nemesis.can_inject(*fault)) {
         if turn.is_empty() {
             turn = faults.to_vec();
             nemesis.draw.shuffle(&mut turn);
+            must_finish = false;
+        }
+        if !must_finish && !has_time() {
+            break;
         }
         let Some(fault) = turn.pop().filter(|fault| nemesis.can_inject(*fault)) else { continue };
         struck.push(
@@ -346,7 +358,7 @@ async fn inject_in_turn(
 fn outcome(
     plan: &Plan,
     (begun, records): (u64, &[Record]),
-    verdict: Verdict,
+    mut verdict: Verdict,
     struck: &[InjectedFault],
     skipped: Vec<String>,
 ) -> Outcome {
@@ -375,12 +387,14 @@ fn outcome(
             format!("{} had no visible effect: {}", struck.fault.name(), struck.note)
         }),
     );
-    if struck.is_empty() && !plan.faults.is_empty() {
-        void.push("no fault was injected".into());
-    }
+    let missed = plan.faults.iter().filter(|fault| struck.iter().all(|one| one.fault != **fault));
+    verdict.unknown.extend(missed.map(|fault| {
+        let why =
+            fault.why_unavailable(plan).unwrap_or("the run was too short, or had no node to spare");
+        format!("the fault {} never happened: {why}", fault.name())
+    }));
 
-    let valid =
-        if verdict.anomalies.is_empty() && !void.is_empty() { "void" } else { verdict.word() };
+    let valid = if verdict.is_valid() && !void.is_empty() { "void" } else { verdict.word() };
     let faults = struck.iter().map(|struck| {
         let back = struck
             .without_writes
@@ -409,7 +423,7 @@ fn outcome(
 }
 
 /// The path of libfaketime in common distributions.
-fn faketime() -> Option<PathBuf> {
+pub(crate) fn faketime() -> Option<PathBuf> {
     let places = [
         "/usr/lib/x86_64-linux-gnu/faketime/libfaketime.so.1",
         "/usr/lib/aarch64-linux-gnu/faketime/libfaketime.so.1",

@@ -14,13 +14,14 @@ use crate::net::Net;
 use crate::run::{Outcome, Plan};
 use crate::workload::Workload;
 
-/// Writes the results of a run.
-pub fn write(plan: &Plan, records: &[Record], outcome: &Outcome) -> anyhow::Result<()> {
+/// Writes the results of a run. One that failed has no outcome.
+pub fn write(plan: &Plan, records: &[Record], outcome: Option<&Outcome>) -> anyhow::Result<()> {
     let file = |name: &str| plan.store.join(name);
     history::write(&file("history.jsonl"), records)?;
     let lines: String = records.iter().map(|record| history::edn(record) + "\n").collect();
     std::fs::write(file("history.edn"), lines)?;
     std::fs::write(file("test.json"), serde_json::to_string_pretty(&test(plan))?)?;
+    let Some(outcome) = outcome else { return Ok(()) };
     std::fs::write(file("results.json"), serde_json::to_string_pretty(outcome)?)?;
     std::fs::write(file("results.txt"), explanations(records, &outcome.verdict))?;
     std::fs::write(file("latency.svg"), crate::report::latency(records))?;
@@ -54,8 +55,9 @@ pub fn repeat_command(plan: &Plan) -> String {
         if faults.is_empty() { String::new() } else { format!(" --faults {}", faults.join(",")) };
     let shards =
         if plan.shards == 1 { String::new() } else { format!(" --shards {}", plan.shards) };
+    let finish = if plan.finish_round { " --finish-round" } else { "" };
     format!(
-        "jepsen run --workload {}{faults}{net}{shards} --time {} --seed {} --nodes {}",
+        "jepsen run --workload {}{faults}{net}{shards}{finish} --time {} --seed {} --nodes {}",
         plan.workload.name(),
         plan.time.as_secs(),
         plan.seed,
@@ -75,14 +77,25 @@ fn explanations(records: &[Record], verdict: &Verdict) -> String {
     text
 }
 
-/// Checks the history of a stored run again.
+/// The outcome of a stored run, if it reached its end.
+pub fn outcome(store: &Path) -> Option<Outcome> {
+    serde_json::from_str(&std::fs::read_to_string(store.join("results.json")).ok()?).ok()
+}
+
+/// Checks the history of a stored run again. What the run left unknown stays unknown.
 pub fn recheck(store: &Path) -> anyhow::Result<(Verdict, String)> {
     let records = history::read(&store.join("history.jsonl"))?;
     let text = std::fs::read_to_string(store.join("test.json")).context("cannot read test.json")?;
     let test: Value = serde_json::from_str(&text).context("cannot read test.json")?;
     let named =
         Workload::value_variants().iter().find(|workload| test["workload"] == workload.name());
-    let verdict = named.context("test.json has an unknown workload")?.check_history(&records);
+    let mut verdict = named.context("test.json has an unknown workload")?.check_history(&records);
+    match outcome(store) {
+        Some(stored) => verdict.unknown.extend(stored.verdict.unknown),
+        None => verdict.unknown.push("the run did not reach its end".into()),
+    }
+    verdict.unknown.sort();
+    verdict.unknown.dedup();
     let text = explanations(&records, &verdict);
     Ok((verdict, text))
 }

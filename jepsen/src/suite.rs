@@ -1,6 +1,8 @@
 //! A suite of runs: one for each combination of workload and fault, and a long one with mixed
 //! faults. Completed runs are skipped, so an interrupted suite can be continued.
 
+mod explore;
+
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
@@ -13,6 +15,7 @@ use crate::namespaces;
 use crate::nemesis::Fault;
 use crate::net::Net;
 use crate::run::{Outcome, Plan, run};
+use crate::store;
 use crate::workload::Workload;
 
 /// The parameters of the suite.
@@ -64,13 +67,7 @@ impl Suite {
                 .copied()
                 .filter(|fault| *fault != Fault::Bridge || self.nodes >= 5)
         };
-        let is_special = |fault: &Fault| {
-            fault.changes_members()
-                || fault.is_of_money()
-                || fault.is_of_archive()
-                || fault.is_of_shards()
-        };
-        let still = || all().filter(|fault| !is_special(fault));
+        let still = || all().filter(|fault| !is_special(*fault));
         let has_namespaces = namespaces::why_unavailable().is_none();
         let single = |workload: Workload| {
             still().map(move |fault| Cell {
@@ -86,8 +83,7 @@ impl Suite {
                 shards: 1,
             })
         };
-        let lasting: Vec<Fault> =
-            still().filter(|fault| !fault.loses_a_node() && !fault.needs_a_restore()).collect();
+        let lasting: Vec<Fault> = all().filter(|fault| combines_freely(*fault)).collect();
         let net = Net::Links;
         let shards = 1;
         let mixed = |name: &str, workload: Workload, time: Duration| Cell {
@@ -212,10 +208,10 @@ impl Suite {
         };
         for cell in self.cells().into_iter().filter(is_meant) {
             let folder = self.folder.join(&cell.name);
-            if done(&folder).is_some() {
+            if store::outcome(&folder).is_some() {
                 continue;
             }
-            match self.run_cell(&cell, &folder).await {
+            match run_and_explain(&self.plan(&cell, &folder)?).await {
                 Ok(outcome) => eprintln!("{}", row(&cell.name, &outcome)),
                 Err(error) => std::fs::write(folder.join(FAILED), format!("{error:#}"))
                     .map(|()| eprintln!("| {} | failed: {error:#}", cell.name))?,
@@ -236,17 +232,12 @@ impl Suite {
         for cell in self.cells() {
             let folder = self.folder.join(&cell.name);
             let failed = std::fs::read_to_string(folder.join(FAILED)).ok();
-            let line = match (done(&folder), failed) {
+            let line = match (store::outcome(&folder), failed) {
                 (Some(outcome), _) => {
-                    worst = worst.max(match outcome.valid.as_str() {
-                        "true" => WorstResult::Valid,
-                        "false" => WorstResult::Anomaly,
-                        // This machine or binary does not support the fault. The table says so.
-                        _ if outcome.faults.is_empty() && !outcome.skipped.is_empty() => {
-                            WorstResult::Valid
-                        }
-                        _ => WorstResult::Unknown,
-                    });
+                    // A fault that this machine or binary does not support is listed as skipped.
+                    if outcome.skipped.is_empty() || outcome.valid == "false" {
+                        worst = worst.max(WorstResult::of(&outcome.valid));
+                    }
                     for fault in &outcome.faults {
                         let name = fault["fault"].as_str().unwrap_or_default().to_owned();
                         by_fault
@@ -279,16 +270,18 @@ impl Suite {
         (text, worst)
     }
 
-    async fn run_cell(&self, cell: &Cell, folder: &Path) -> anyhow::Result<Outcome> {
-        // Removes the files of an interrupted run.
+    /// Empties the folder, and plans a run in it. Of several faults, it requests those that are
+    /// possible here.
+    fn plan(&self, cell: &Cell, folder: &Path) -> anyhow::Result<Plan> {
         let _ = std::fs::remove_dir_all(folder);
         std::fs::create_dir_all(folder)?;
-        let plan = Plan {
+        let mut plan = Plan {
             binary: self.binary.clone(),
             store: folder.canonicalize()?,
             workload: cell.workload,
             faults: cell.faults.clone(),
             time: cell.time,
+            finish_round: true,
             seed: self.seed,
             nodes: self.nodes,
             shards: cell.shards,
@@ -299,24 +292,47 @@ impl Suite {
             environment: Vec::new(),
             net: cell.net,
         };
-        run(&plan)
-            .await
-            .with_context(|| format!("repeat with: {}", crate::store::repeat_command(&plan)))
+        let mut possible = plan.faults.clone();
+        possible.retain(|fault| fault.why_unavailable(&plan).is_none());
+        if !possible.is_empty() {
+            plan.faults = possible;
+        }
+        Ok(plan)
     }
 }
 
-fn done(folder: &Path) -> Option<Outcome> {
-    serde_json::from_str(&std::fs::read_to_string(folder.join("results.json")).ok()?).ok()
+impl WorstResult {
+    /// The result of a run with this [`Outcome::valid`].
+    pub fn of(valid: &str) -> Self {
+        match valid {
+            "true" => Self::Valid,
+            "false" => Self::Anomaly,
+            _ => Self::Unknown,
+        }
+    }
+}
+
+/// Whether a fault needs a certain workload or layout.
+fn is_special(fault: Fault) -> bool {
+    fault.changes_members() || fault.is_of_money() || fault.is_of_archive() || fault.is_of_shards()
+}
+
+/// Whether a fault fits every run, and leaves the cluster whole.
+fn combines_freely(fault: Fault) -> bool {
+    !is_special(fault) && !fault.loses_a_node() && !fault.needs_a_restore()
+}
+
+async fn run_and_explain(plan: &Plan) -> anyhow::Result<Outcome> {
+    run(plan).await.with_context(|| format!("repeat with: {}", store::repeat_command(plan)))
 }
 
 fn row(name: &str, outcome: &Outcome) -> String {
     let mut without: Vec<f64> =
         outcome.faults.iter().filter_map(|fault| fault["without_service_s"].as_f64()).collect();
     without.sort_by(f64::total_cmp);
-    let valid = match (outcome.skipped.is_empty(), outcome.faults.is_empty()) {
-        (false, true) => format!("skipped ({})", outcome.skipped.join("; ")),
-        (false, false) => format!("{} (skipped {})", outcome.valid, outcome.skipped.join("; ")),
-        (true, _) => outcome.valid.clone(),
+    let valid = match outcome.skipped.as_slice() {
+        [] => outcome.valid.clone(),
+        skipped => format!("{} (skipped {})", outcome.valid, skipped.join("; ")),
     };
     let read_count = |name: &str| outcome.reads[name].as_u64().unwrap_or(0);
     let reads = match read_count("all") {

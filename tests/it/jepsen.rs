@@ -2,7 +2,9 @@
 
 mod planted;
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
+use std::process::Command;
 use std::time::Duration;
 
 use ::jepsen::disk::Disk;
@@ -25,6 +27,7 @@ fn plan(workload: Workload, faults: &[Fault], bug: Option<&str>) -> (tempfile::T
         workload,
         faults: faults.to_vec(),
         time: Duration::from_secs(10),
+        finish_round: true,
         seed: 7,
         nodes: 3,
         shards: 1,
@@ -63,6 +66,40 @@ fn assert_good(outcome: &Outcome, plan: &Plan) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
+async fn a_history_is_edn_has_bound_clients_and_is_unknown_if_a_fault_is_missing() {
+    let _permit = permit(Load::Heavy);
+    // A bridge needs five nodes.
+    let (_folder, plan) = plan(Workload::Seat, &[Fault::PauseLeader, Fault::Bridge], None);
+    let outcome = run(&plan).await.expect("the run comes to its end");
+    let (again, text) = ::jepsen::store::recheck(&plan.store).expect("a stored run");
+    assert_eq!([outcome.valid.as_str(), again.word()], ["unknown"; 2], "{text}");
+    assert!(text.contains("the fault bridge never happened"), "{text}");
+
+    let records = ::jepsen::history::read(&plan.store.join("history.jsonl")).expect("a history");
+    let reads = records.iter().filter(|record| record.f == "read" && record.process < plan.clients);
+    let readers: BTreeSet<_> = reads.filter_map(|read| Some((read.node?, read.process))).collect();
+    assert_eq!(readers.iter().map(|(node, _)| *node).collect::<Vec<_>>(), [1, 2, 3], "{readers:?}");
+
+    let python = |script: &str| {
+        Command::new("python3").args(["-c", script]).current_dir(&plan.store).output()
+    };
+    if !python("import edn_format").is_ok_and(|output| output.status.success()) {
+        return cluster::skip("edn", "run pip install edn_format");
+    }
+    let parsed = python(
+        "from edn_format import *\n\
+         for op in loads_all(open('history.edn').read()): print(op[Keyword('f')].name)",
+    )
+    .expect("python runs");
+    let names = String::from_utf8_lossy(&parsed.stdout);
+    assert!(
+        names.lines().count() == records.len() && names.contains("start-pause-leader\n"),
+        "{parsed:?}"
+    );
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_good_cluster_passes_kills_and_partitions() {
     let _permit = permit(Load::Heavy);
     let (_folder, plan) = plan(
@@ -78,8 +115,7 @@ async fn a_good_cluster_passes_kills_and_partitions() {
     );
 }
 
-/// Sells seats for money while each of these faults is injected at least once, unless the machine
-/// is slow.
+/// Sells seats for money while each of these faults is injected at least once.
 async fn assert_sale_survives(faults: &[Fault]) {
     let _permit = permit(Load::Heavy);
     let (_folder, plan) = plan(Workload::Sale, faults, None);
@@ -157,8 +193,8 @@ async fn everything_acknowledged_survives_a_power_cut() {
 }
 
 /// Sells seats while past events are archived, read and refunded, and each of these faults is
-/// injected, unless the machine is slow. A run is only valid if archived orders were read and
-/// refunded, so a slow machine gets a second, longer one.
+/// injected. A run is only valid if archived orders were read and refunded, so a slow machine gets
+/// a second, longer one.
 async fn assert_archive_survives(faults: &[Fault]) {
     let _permit = permit(Load::Heavy);
     for factor in [1, 3] {

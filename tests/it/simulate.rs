@@ -50,6 +50,24 @@ fn many_seeds_keep_every_promise() {
 
 #[test]
 #[ignore = "campaign"]
+fn a_broken_seed_leaves_its_history_and_a_command_that_replays_it() {
+    let _permit = permit(Load::Heavy);
+    let dir = tempfile::tempdir().expect("a folder");
+    let shell = |command: &str| {
+        let output =
+            Command::new("sh").args(["-c", command]).current_dir(&dir).output().expect("sh runs");
+        assert!(!output.status.success(), "{output:?}");
+        String::from_utf8_lossy(&output.stdout).into_owned()
+    };
+    let program = env!("CARGO_BIN_EXE_simulate");
+    let text = shell(&format!("{program} --seeds 3 --secs 2 --dir . --plant ack-before-commit"));
+    let after = |label| text.lines().find_map(|line| line.trim().strip_prefix(label)).expect(&text);
+    let history = std::fs::read_to_string(dir.path().join(after("history: "))).expect("a file");
+    assert!(history.contains("WRONG") && history == shell(after("replay: ")), "{history}");
+}
+
+#[test]
+#[ignore = "campaign"]
 fn every_planted_bug_is_found() {
     let text = simulate(&["--planted"]);
     println!("{text}");

@@ -27,6 +27,15 @@ impl Cluster {
         lock(&self.members).clone()
     }
 
+    /// The node to which a client is bound, and the next one. Clients that chose at random would
+    /// soon all wait for the faulty node, and leave the others untested.
+    pub fn nodes_of_client(&self, client: u64) -> [u64; 2] {
+        let nodes = self.nodes();
+        // Each round starts one node later, so that every n-th client is not at the same node.
+        let place = client as usize + client as usize / nodes.len();
+        [place, place + 1].map(|place| nodes[place % nodes.len()])
+    }
+
     /// The number of nodes that can still join.
     pub fn spares_left(&self) -> u64 {
         self.nodes.len() as u64 - self.newest()
@@ -211,11 +220,6 @@ impl Cluster {
     /// The file with the name of a node's armed crash point.
     pub fn crash_file(&self, node: u64) -> PathBuf {
         self.node(node).folder.join("crash")
-    }
-
-    /// Whether the nodes check for armed crash points.
-    pub fn can_crash(&self) -> bool {
-        self.options.crashes
     }
 
     /// The Raft timers in effect, including defaults, as the command line reports them.

@@ -6,11 +6,6 @@ use super::{Cluster, lock};
 use crate::shard::Shard;
 
 impl Cluster {
-    /// The number of shards that the cluster was created with.
-    pub fn founding_shards(&self) -> u64 {
-        self.options.shards
-    }
-
     /// The number of nodes that hold each shard.
     pub fn copies(&self) -> u64 {
         self.options.nodes

@@ -42,7 +42,7 @@ pub struct Archiver {
 impl Archiver {
     pub fn new(shared: &Arc<Shared>, plan: &Plan, events: Vec<String>) -> Self {
         Self {
-            operator: Buyer::new(shared, Draw::of(plan.seed, "archiver", 0), 1),
+            operator: Buyer::new(shared, Draw::of(plan.seed, "archiver", 0)),
             events,
             from: 0,
             files: Default::default(),

@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use reqwest::Method;
 use serde_json::{Value, json};
 
+use super::seat::Behaviour;
 use crate::client::{CallResult, Http, Reply, Request};
 use crate::cluster::Cluster;
 use crate::draw::Draw;
@@ -77,6 +78,8 @@ pub struct Buyer {
     pub process: u64,
     /// How often every write is sent.
     copies: u64,
+    /// Its number among the workload's clients, which binds it to a node. `None` = it uses any.
+    number: Option<u64>,
 }
 
 /// The outcome of a write.
@@ -90,9 +93,32 @@ pub enum Outcome {
 }
 
 impl Buyer {
-    /// A client that sends every write `copies` times.
-    pub fn new(shared: &Arc<Shared>, draw: Draw, copies: u64) -> Self {
-        Self { shared: shared.clone(), draw, process: shared.next_process(), copies }
+    /// A client for the time before and after the faults. It uses random nodes.
+    pub fn new(shared: &Arc<Shared>, draw: Draw) -> Self {
+        Self {
+            shared: shared.clone(),
+            draw,
+            process: shared.next_process(),
+            copies: 1,
+            number: None,
+        }
+    }
+
+    /// The workload's client with this number. It is [bound to a node](Cluster::nodes_of_client).
+    pub fn bound(shared: &Arc<Shared>, number: u64, habits: &Behaviour) -> Self {
+        let draw = Draw::of(habits.seed, "client", number);
+        Self { copies: habits.copies, number: Some(number), ..Self::new(shared, draw) }
+    }
+
+    /// The node for its next request.
+    pub fn node(&mut self) -> u64 {
+        self.nodes()[0]
+    }
+
+    /// That node, and a second one for requests that go to two nodes at once.
+    pub fn nodes(&mut self) -> [u64; 2] {
+        let number = self.number.unwrap_or_else(|| self.draw.below(1 << 16));
+        self.shared.cluster.nodes_of_client(number)
     }
 
     /// Executes a write. `value` converts a definite response into the result for the history, or
@@ -114,7 +140,8 @@ impl Buyer {
         let mut unknown = false;
         let mut last = String::new();
         while since.elapsed() < RETRY_TIMEOUT {
-            let node = *self.draw.pick(&shared.cluster.nodes());
+            // A retry must work at a node that never saw the first attempt.
+            let node = if unknown { *self.draw.pick(&shared.cluster.nodes()) } else { self.node() };
             match self.send(&write, node).await {
                 CallResult::Definite(reply) => {
                     shared.complete(self.process, &write, &reply, Some(node), value(&reply));
@@ -212,14 +239,12 @@ impl Buyer {
         }
     }
 
-    /// Sends a write to this node, and its copies to random nodes at the same time. If the
+    /// Sends the copies of a write at the same time, to this node and to its second one. If the
     /// responses differ, returns a definite response that reports this.
     async fn send(&mut self, write: &Write, node: u64) -> CallResult {
         let shared = self.shared.clone();
-        let known = shared.cluster.nodes();
-        let nodes: Vec<u64> =
-            [node].into_iter().chain((1..self.copies).map(|_| *self.draw.pick(&known))).collect();
-        let sent = nodes.into_iter().map(|node| shared.send(write, node));
+        let nodes = [node, self.nodes()[1]].into_iter().cycle().take(self.copies as usize);
+        let sent = nodes.map(|node| shared.send(write, node));
         let mut definite: Vec<Reply> = Vec::new();
         let mut other = None;
         for response in futures::future::join_all(sent).await {
@@ -244,13 +269,13 @@ impl Buyer {
         }
     }
 
-    /// Reads from a random node. `value` converts the response into the result for the history.
+    /// Reads from its node. `value` converts the response into the result for the history.
     pub async fn read(
         &mut self,
         read: Read<'_>,
         value: impl Fn(&Reply) -> Option<Value>,
     ) -> Option<Reply> {
-        let node = *self.draw.pick(&self.shared.cluster.nodes());
+        let node = self.node();
         self.read_at(read, value, &[node], None).await
     }
 
@@ -263,6 +288,8 @@ impl Buyer {
     ) -> Option<Reply> {
         let mut nodes = self.shared.cluster.nodes();
         self.draw.shuffle(&mut nodes);
+        let own = self.node();
+        nodes.sort_by_key(|node| *node != own);
         // Each node is tried twice, because it may restart while the others are tried.
         let nodes = [nodes.clone(), nodes].concat();
         self.read_at(read, value, &nodes, Some(READ_TIMEOUT)).await

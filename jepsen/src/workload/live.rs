@@ -18,7 +18,6 @@ use super::sale::read;
 use super::seat::{Behaviour, Hall, states};
 use crate::check::Verdict;
 use crate::client::{CallResult, Request};
-use crate::draw::Draw;
 use crate::history::Kind;
 use crate::recorder::Details;
 use crate::run::Plan;
@@ -46,7 +45,7 @@ impl Maps {
     }
 
     async fn go(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) {
-        let mut buyer = Buyer::new(&shared, Draw::of(habits.seed, "client", number), habits.copies);
+        let mut buyer = Buyer::bound(&shared, number, &habits);
         let since = Instant::now();
         let mut turn = 0;
         while !habits.stop.load(Relaxed) {

@@ -101,24 +101,17 @@ enum EnterResult {
 }
 
 impl Client {
-    fn new(shared: &Arc<Shared>, me: &Person, draw: impl Fn(&str) -> Draw, copies: u64) -> Self {
-        let tabs = ["tab 1", "tab 2", "tab 3"].map(|tab| Buyer::new(shared, draw(tab), 1)).into();
-        Self {
-            only: None,
-            me: me.clone(),
-            buyer: Buyer::new(shared, draw("client"), copies),
-            tabs,
-            waiting: Vec::new(),
-            inside: None,
-        }
+    fn new(mut buyer: Buyer, me: &Person) -> Self {
+        let tabs =
+            (0..3).map(|_| Buyer::new(&buyer.shared, Draw::new(buyer.draw.bits()))).collect();
+        Self { only: None, me: me.clone(), buyer, tabs, waiting: Vec::new(), inside: None }
     }
 
-    /// Up to this many different nodes, in random order.
+    /// A node for each of this many tabs. They take turns at the client's two nodes.
     fn nodes(&mut self, count: u64) -> Vec<u64> {
-        let mut nodes = self.only.clone().unwrap_or_else(|| self.buyer.shared.cluster.nodes());
+        let mut nodes = self.only.clone().unwrap_or_else(|| self.buyer.nodes().into());
         self.buyer.draw.shuffle(&mut nodes);
-        nodes.truncate(count as usize);
-        nodes
+        nodes.into_iter().cycle().take(count as usize).collect()
     }
 
     /// Sends a request to these nodes at the same time, each from another tab. Some people give up
@@ -155,12 +148,8 @@ impl Queues {
     }
 
     async fn go(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) {
-        let mut client = Client::new(
-            &shared,
-            &self.hall.people[number as usize],
-            |name| Draw::of(habits.seed, name, number),
-            habits.copies,
-        );
+        let buyer = Buyer::bound(&shared, number, &habits);
+        let mut client = Client::new(buyer, &self.hall.people[number as usize]);
         let mut turn = 0;
         while !habits.stop.load(Relaxed) {
             turn += 1;
@@ -527,7 +516,7 @@ impl Work for Queues {
                 nodes.extend(shared.cluster.get_as_operator(node, "/readyz").await.map(|_| node));
             }
             let last = self.hall.people.last().context("there are no accounts")?;
-            let mut client = Client::new(shared, last, |name| Draw::of(0, name, u64::MAX), 1);
+            let mut client = Client::new(Buyer::new(shared, Draw::new(0)), last);
             client.only = Some(nodes.clone());
             let mut events = 0..self.queues.len();
             let mut failed = None;

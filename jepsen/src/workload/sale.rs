@@ -24,7 +24,6 @@ use super::{ValueOf, Work};
 use crate::check::payments::{self, Books, CARD_WITH_BANK, PRICE, Ticket};
 use crate::check::{self, Anomaly, Verdict};
 use crate::client::{self, CallResult, Reply, Request};
-use crate::draw::Draw;
 use crate::history::operations;
 use crate::nemesis::Fault;
 use crate::provider::{Intent, Provider};
@@ -146,7 +145,7 @@ impl Shop {
 
     /// Runs one client until it is stopped.
     async fn shop(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) {
-        let mut buyer = Buyer::new(&shared, Draw::of(habits.seed, "client", number), habits.copies);
+        let mut buyer = Buyer::bound(&shared, number, &habits);
         let person = &self.people[number as usize];
         let mut purchases = Purchases::new(&person.token, &self.coordinator);
         let mut turn = 0;
@@ -423,7 +422,8 @@ pub async fn read(shared: &Shared, path: &str, token: Option<&str>) -> anyhow::R
 async fn visit_bank(buyer: &mut Buyer, hold: &str, token: &str) {
     let (polls, pause) = BANK_POLLS;
     for _ in 0..polls {
-        let base = buyer.shared.cluster.url(*buyer.draw.pick(&buyer.shared.cluster.nodes()));
+        let node = buyer.node();
+        let base = buyer.shared.cluster.url(node);
         let request = Request { base: &base, path: hold, token: Some(token), ..Request::default() };
         if let CallResult::Definite(reply) = buyer.shared.http.send(&request).await
             && let Some(url) = reply.body["next_action"]["url"].as_str()

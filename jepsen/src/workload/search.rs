@@ -67,7 +67,7 @@ impl Catalog {
     }
 
     async fn go(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) {
-        let mut buyer = Buyer::new(&shared, Draw::of(habits.seed, "client", number), habits.copies);
+        let mut buyer = Buyer::bound(&shared, number, &habits);
         let mut own: Vec<OwnEvent> = Vec::new();
         let mut turn: u64 = 0;
         while !habits.stop.load(Relaxed) {

@@ -55,7 +55,7 @@ impl Work for Hall {
     fn end<'a>(&'a self, shared: &'a Arc<Shared>) -> BoxFuture<'a, anyhow::Result<Verdict>> {
         Box::pin(async move {
             let mut verdict = Verdict::default();
-            let mut buyer = Buyer::new(shared, Draw::new(0), 1);
+            let mut buyer = Buyer::new(shared, Draw::new(0));
             for event in 0..self.events.len() {
                 // A node may be lost permanently, so several attempts are needed.
                 let mut tries = 0;
@@ -138,7 +138,7 @@ impl Hall {
 
     /// Runs one client until it is stopped. One in four clients only reads.
     async fn sell(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) {
-        let mut buyer = Buyer::new(&shared, Draw::of(habits.seed, "client", number), habits.copies);
+        let mut buyer = Buyer::bound(&shared, number, &habits);
         let person = &self.people[number as usize % self.people.len()];
         let mut turn = 0;
         let since = Instant::now();

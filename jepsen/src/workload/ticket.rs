@@ -83,7 +83,7 @@ impl Tickets {
     }
 
     async fn go(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) {
-        let mut buyer = Buyer::new(&shared, Draw::of(habits.seed, "client", number), habits.copies);
+        let mut buyer = Buyer::bound(&shared, number, &habits);
         let mut turn = 0;
         while !habits.stop.load(Relaxed) {
             turn += 1;
@@ -297,7 +297,7 @@ impl Work for Tickets {
 
     fn end<'a>(&'a self, shared: &'a Arc<Shared>) -> BoxFuture<'a, anyhow::Result<Verdict>> {
         Box::pin(async move {
-            let mut buyer = Buyer::new(shared, Draw::new(0), 1);
+            let mut buyer = Buyer::new(shared, Draw::new(0));
             let known: BTreeMap<String, KnownTicket> = {
                 let about = self.about.lock().unwrap_or_else(PoisonError::into_inner);
                 about.iter().map(|known| (known.id.clone(), known.clone())).collect()

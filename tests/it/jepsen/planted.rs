@@ -1,7 +1,5 @@
 //! The checkers find bugs that are planted in the nodes. Only `.ci/run --all` runs these.
 
-use std::collections::BTreeSet;
-
 use super::*;
 
 /// Plants a bug, and expects one of these anomalies. On a busy machine, a run can miss the bug, so

@@ -60,7 +60,7 @@ impl PastEvents {
                 setup::venue(&shared.cluster, &shared.http, staff, "Yesterday", 2 * ORDERS).await?;
             let sell = |(number, person)| {
                 sell_out(
-                    Buyer::new(shared, Draw::of(plan.seed, "past", number), 1),
+                    Buyer::new(shared, Draw::of(plan.seed, "past", number)),
                     staff,
                     &venue,
                     person,
@@ -133,7 +133,7 @@ impl PastEvents {
     pub async fn end(&self, shared: &Arc<Shared>) -> Verdict {
         let mut verdict = Verdict::default();
         let since = Instant::now();
-        let mut operator = Buyer::new(shared, Draw::new(0), 1);
+        let mut operator = Buyer::new(shared, Draw::new(0));
         let mut newest = Vec::new();
         for event in &self.events {
             let mut file = archive(&mut operator, &event.id).await;

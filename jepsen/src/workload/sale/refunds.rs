@@ -72,7 +72,8 @@ impl<'a> Purchases<'a> {
             return;
         }
         let order = buyer.draw.pick(&self.refunded).clone();
-        let base = buyer.shared.cluster.url(*buyer.draw.pick(&buyer.shared.cluster.nodes()));
+        let node = buyer.node();
+        let base = buyer.shared.cluster.url(node);
         let path = format!("/order/{order}");
         let request =
             Request { base: &base, path: &path, token: Some(self.staff), ..Request::default() };

@@ -1,6 +1,7 @@
 //! Runs many seeds, some of them concurrently, each in a child process.
 
-use std::process::{Command, Stdio};
+use std::path::Path;
+use std::process::{Child, Command, Stdio};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
@@ -62,21 +63,11 @@ pub struct Report {
 /// # Errors
 /// When the child's output is not valid.
 pub fn run(job: &Job) -> anyhow::Result<Report> {
-    let mut command = Command::new(std::env::current_exe()?);
-    command.args(["--child", "--seed", &job.seed.to_string(), "--secs", &job.secs.to_string()]);
-    command.env("BOXOFFICE_PLANTED", job.plant.as_deref().unwrap_or_default());
     let mut child =
-        command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
-    let since = Instant::now();
-    while child.try_wait()?.is_none() {
-        if since.elapsed() > HANG {
-            child.kill()?;
-            child.wait()?;
-            return Ok(broken("hang", format!("no result after {HANG:?}")));
-        }
-        std::thread::sleep(Duration::from_millis(5));
+        command(job)?.arg("--child").stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
+    if !ends_in_time(&mut child)? {
+        return Ok(broken("hang", format!("no result after {HANG:?}")));
     }
-
     let output = child.wait_with_output()?;
     let text = String::from_utf8_lossy(&output.stdout);
     match text.lines().last().map(serde_json::from_str::<Value>) {
@@ -85,6 +76,33 @@ pub fn run(job: &Job) -> anyhow::Result<Report> {
             Ok(broken("crash", String::from_utf8_lossy(&output.stderr).chars().take(400).collect()))
         }
     }
+}
+
+/// Runs a job again, and writes all that happens to a file.
+pub fn write_history(job: &Job, path: &Path) -> anyhow::Result<()> {
+    let file = std::fs::File::create(path)?;
+    ends_in_time(&mut command(job)?.stdout(file.try_clone()?).stderr(file).spawn()?).map(drop)
+}
+
+fn command(job: &Job) -> anyhow::Result<Command> {
+    let mut command = Command::new(std::env::current_exe()?);
+    command.args(["--seed", &job.seed.to_string(), "--secs", &job.secs.to_string()]);
+    command.env("BOXOFFICE_PLANTED", job.plant.as_deref().unwrap_or_default()).stdin(Stdio::null());
+    Ok(command)
+}
+
+/// Waits for a child, and kills it if it hangs.
+fn ends_in_time(child: &mut Child) -> anyhow::Result<bool> {
+    let since = Instant::now();
+    while child.try_wait()?.is_none() {
+        if since.elapsed() > HANG {
+            child.kill()?;
+            child.wait()?;
+            return Ok(false);
+        }
+        std::thread::sleep(Duration::from_millis(5));
+    }
+    Ok(true)
 }
 
 fn broken(name: &'static str, detail: String) -> Report {

@@ -6,6 +6,7 @@ mod child;
 mod libc_overrides;
 mod planted;
 
+use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Instant;
 
@@ -25,6 +26,12 @@ struct Cli {
     /// Number of seeds.
     #[arg(long, default_value_t = 100)]
     seeds: u64,
+    /// Instead of --seeds: start new seeds for this many seconds of real time.
+    #[arg(long, conflicts_with = "seeds")]
+    time: Option<u64>,
+    /// Keep the history of each broken seed in this directory.
+    #[arg(long)]
+    dir: Option<PathBuf>,
     /// The first seed.
     #[arg(long, default_value_t = 1)]
     from: u64,
@@ -135,24 +142,44 @@ fn many(cli: &Cli) -> anyhow::Result<bool> {
     let mut runs = 0_u64;
     let job = |seed| Job { seed, secs: cli.secs, plant: cli.plant.clone() };
     let twice_every = if cli.twice { 1 } else { 20 };
-    batch::all(cli.from..cli.from + cli.seeds, cli.jobs, twice_every, job, |seed, report| {
-        runs += 1;
-        total.acknowledged += report.acknowledged;
-        total.faults += report.faults;
-        total.simulated_ms += report.simulated_ms;
-        if let Some((name, detail, at_ms)) = report.violations.first() {
-            broken += 1;
-            let plant =
-                cli.plant.as_deref().map(|plant| format!(" --plant {plant}")).unwrap_or_default();
-            println!("seed {seed} WRONG {name} after {at_ms} ms: {detail}");
-            println!(
-                "  replay: cargo run -p boxoffice-tests --bin simulate -- --seed {seed} \
-                 --secs {}{plant}",
-                cli.secs
-            );
-        }
-        true
-    })?;
+    let program = std::env::current_exe()?;
+    cli.dir.iter().try_for_each(std::fs::create_dir_all)?;
+    let seeds = if cli.time.is_some() { u32::MAX.into() } else { cli.seeds };
+    batch::all(
+        cli.from..cli.from.saturating_add(seeds),
+        cli.jobs,
+        twice_every,
+        job,
+        |seed, report| {
+            runs += 1;
+            total.acknowledged += report.acknowledged;
+            total.faults += report.faults;
+            total.simulated_ms += report.simulated_ms;
+            if let Some((name, detail, at_ms)) = report.violations.first() {
+                broken += 1;
+                let plant = cli
+                    .plant
+                    .as_deref()
+                    .map(|plant| format!(" --plant {plant}"))
+                    .unwrap_or_default();
+                println!("seed {seed} WRONG {name} after {at_ms} ms: {detail}");
+                if let Some(path) =
+                    cli.dir.as_ref().map(|dir| dir.join(format!("simulate-{seed}.txt")))
+                {
+                    match batch::write_history(&job(seed), &path) {
+                        Ok(()) => println!("  history: {}", path.display()),
+                        Err(error) => println!("  cannot write {}: {error:#}", path.display()),
+                    }
+                }
+                println!(
+                    "  replay: {} --seed {seed} --secs {}{plant}",
+                    program.display(),
+                    cli.secs
+                );
+            }
+            cli.time.is_none_or(|seconds| since.elapsed().as_secs() < seconds)
+        },
+    )?;
     let real = since.elapsed().as_secs_f64();
     let simulated = total.simulated_ms as f64 / 1000.0;
     println!(
