@@ -46,6 +46,7 @@ pub struct Client {
     http: reqwest::Client,
     endpoints: Vec<String>,
     token: Option<String>,
+    pass: Option<String>,
     /// How long a call is retried, even after [`TRIES`] tries.
     retry_for: Duration,
     pause: Duration,
@@ -115,12 +116,17 @@ impl Client {
         let http = http.build().map_err(|error| ClientError::Unavailable(error.to_string()))?;
         let endpoints =
             endpoints.into_iter().map(|url| url.trim_end_matches('/').to_owned()).collect();
-        Ok(Self { http, endpoints, token, retry_for: Duration::ZERO, pause: PAUSE })
+        Ok(Self { http, endpoints, token, pass: None, retry_for: Duration::ZERO, pause: PAUSE })
     }
 
     /// The same client with this access token.
     pub fn with_token(&self, token: &str) -> Self {
         Self { token: Some(token.to_owned()), ..self.clone() }
+    }
+
+    /// The same client with this pass of a queue.
+    pub fn with_pass(&self, pass: &str) -> Self {
+        Self { pass: Some(pass.to_owned()), ..self.clone() }
     }
 
     /// The same client, which retries a call for at least this long, with this pause between two
@@ -152,27 +158,30 @@ impl Client {
 
     /// Reads a path.
     pub async fn get(&self, path: &str) -> Result<Value, ClientError> {
-        self.with_optional_token(async |client| client.call(Method::GET, path, None, None).await)
-            .await
+        self.fetch(path).await?.json()
     }
 
     /// Reads a path. Returns the body as it was sent: it may not be JSON, or signed.
     pub async fn get_bytes(&self, path: &str) -> Result<Bytes, ClientError> {
-        let received = self
-            .with_optional_token(async |client| client.send(Method::GET, path, None, None).await)
-            .await?;
-        Ok(received.bytes)
+        Ok(self.fetch(path).await?.bytes)
+    }
+
+    async fn fetch(&self, path: &str) -> Result<Received, ClientError> {
+        self.with_optional_token(|client| async move {
+            client.send(Method::GET, path, None, None).await
+        })
+        .await
     }
 
     /// Reads with the token, and without it if the token is refused: an expired token must not hide
     /// public data.
-    async fn with_optional_token<T>(
+    async fn with_optional_token<T, Asked: Future<Output = Result<T, ClientError>>>(
         &self,
-        ask: impl AsyncFn(&Self) -> Result<T, ClientError>,
+        ask: impl Fn(Self) -> Asked,
     ) -> Result<T, ClientError> {
-        match ask(self).await {
+        match ask(self.clone()).await {
             Err(refused @ ClientError::Refused { status: 401, .. }) if self.token.is_some() => {
-                ask(&Self { token: None, ..self.clone() }).await.map_err(|_| refused)
+                ask(Self { token: None, ..self.clone() }).await.map_err(|_| refused)
             }
             response => response,
         }
@@ -305,6 +314,9 @@ impl Client {
             if let Some(token) = &self.token {
                 request = request.bearer_auth(token);
             }
+            if let Some(pass) = &self.pass {
+                request = request.header("Boxoffice-Pass", pass);
+            }
             if let Some(key) = key {
                 request = request.header("Idempotency-Key", key);
             }
@@ -425,14 +437,10 @@ fn id_of(response: &Value) -> Result<String, ClientError> {
     text_of(response, "id")
 }
 
-fn text_of(response: &Value, field: &str) -> Result<String, ClientError> {
+/// A field of a response that must be a text.
+pub fn text_of(response: &Value, field: &str) -> Result<String, ClientError> {
     response[field]
         .as_str()
         .map(str::to_owned)
         .ok_or_else(|| ClientError::Response(format!("missing field {field}")))
-}
-
-/// Quotes a text as JSON, for the commands that write a few lines of JSON themselves.
-pub fn json_text(text: &str) -> String {
-    Value::from(text).to_string()
 }

@@ -4,12 +4,15 @@
 
 mod cluster;
 mod demo;
+mod proxy;
 pub mod sandbox;
+mod tour;
 
 use std::io::{IsTerminal, Write};
 use std::path::PathBuf;
 use std::pin::pin;
 use std::process::ExitCode;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
@@ -18,11 +21,13 @@ use boxoffice_cluster_config::file::Config;
 use boxoffice_ledger::command::Role;
 use boxoffice_node::process::stderr;
 use clap::Args;
+use serde_json::{Value, json};
 
 use super::accounts::token;
 use crate::launcher::LocalCluster;
 use boxoffice_sandbox::methods::METHODS;
 use demo::{Crowd, DemoEvent};
+use tour::Tour;
 
 /// How long after its start `dev` waits for the demo's first sales. On a slow machine, they go on
 /// while the shop is open.
@@ -49,8 +54,8 @@ pub struct DevArgs {
         value_parser = clap::value_parser!(u16).range(1..=4)
     )]
     shards: u16,
-    /// The first of a block of ports: one for each node's HTTP, one for each node's peers, one for
-    /// the sandbox provider. If one is taken, the next free block is used. 0 = any free ports.
+    /// The port of the shop. The next ones are for each node's HTTP, each node's peers, and the
+    /// sandbox provider. If one is taken, the next free block is used. 0 = any free ports.
     #[arg(long, default_value_t = 7480)]
     port: u16,
     /// Do not create the demo events.
@@ -81,18 +86,22 @@ pub fn run(args: DevArgs) -> anyhow::Result<ExitCode> {
             .with_context(|| format!("cannot remove {}", args.data_dir.display()))?;
     }
 
-    let cluster = cluster::start(&args)?;
+    let (cluster, listener) = cluster::start(&args)?;
+    let cluster = Arc::new(cluster);
+    let web = &format!("http://{}", listener.local_addr()?);
     let outcome = super::runtime(1)?.block_on(async {
         let urls: Vec<String> = (1..=cluster.size()).map(|node| cluster.url(node)).collect();
         let config = cluster.settings(1);
         let coordinator = token::sign(config, Role::Coordinator, None, TTL_MAX)?;
         let operator = token::sign(config, Role::Operator, None, TTL_MAX)?;
-        let crowd = Crowd::new(config, &urls)?;
+        let crowd = Arc::new(Crowd::new(web)?);
         let events = if args.empty {
             Vec::new()
         } else {
             demo::seed(&cluster.dir, &urls, &coordinator).await?
         };
+        let first = events.first().map(|event| event.id.clone());
+        proxy::spawn(listener, &cluster, Tour::routes(cluster.clone(), crowd.clone(), first)?)?;
         let claim = claim_link(config, &urls).await?;
         let mut first_sales = pin!(crowd.buy_shares(&events));
         let is_selling =
@@ -103,8 +112,16 @@ pub fn run(args: DevArgs) -> anyhow::Result<ExitCode> {
         let operator = &operator;
         let claim = claim.as_deref();
         let stop = crate::serve::stop_signal()?;
-        Ready { urls: &urls, cluster: &cluster, events: &events, coordinator, operator, claim }
-            .print(begun.elapsed(), args.verbose);
+        Ready {
+            web,
+            urls: &urls,
+            cluster: &cluster,
+            events: &events,
+            coordinator,
+            operator,
+            claim,
+        }
+        .print(begun.elapsed(), args.verbose);
         let live = async {
             if is_selling {
                 first_sales.await;
@@ -126,6 +143,8 @@ pub fn run(args: DevArgs) -> anyhow::Result<ExitCode> {
 
 /// The data that is printed when the cluster is ready.
 struct Ready<'a> {
+    /// The address that outlives any node.
+    web: &'a str,
     urls: &'a [String],
     cluster: &'a LocalCluster,
     events: &'a [DemoEvent],
@@ -154,47 +173,32 @@ impl Ready<'_> {
     }
 
     fn json(&self) -> String {
-        use boxoffice_api::client::json_text as text;
         let provider = &self.cluster.provider;
         let node = |(node, url): (u64, &String)| {
-            let dir = text(&self.cluster.data_dir(node).to_string_lossy());
-            let pid = self.cluster.pid(node).unwrap_or_default();
-            format!(r#"{{"id":{node},"url":{},"pid":{pid},"data_dir":{dir}}}"#, text(url))
+            let dir = self.cluster.data_dir(node).display().to_string();
+            json!({"id": node, "url": url, "pid": self.cluster.pid(node), "data_dir": dir})
         };
-        let nodes: Vec<String> = (1..).zip(self.urls).map(node).collect();
-        let event = |event: &DemoEvent| {
-            format!(
-                r#"{{"id":{},"name":{},"seats":{}}}"#,
-                text(&event.id),
-                text(&event.name),
-                event.seats
-            )
-        };
-        let events: Vec<String> = self.events.iter().map(event).collect();
-        let provider = format!(
-            r#"{{"url":{},"pid":{},"key_file":{}}}"#,
-            text(&provider.url()),
-            provider.process.pid().unwrap_or_default(),
-            text(&provider.key_file().to_string_lossy()),
-        );
-        let tokens = format!(
-            r#"{{"coordinator":{},"operator":{}}}"#,
-            text(self.coordinator),
-            text(self.operator)
-        );
-        let claim = self.claim.map_or("null".into(), text);
-        format!(
-            "{{\"ready\":true,\"web\":{},\"nodes\":[{}],\"provider\":{provider},\
-             \"events\":[{}],\"tokens\":{tokens},\"claim\":{claim}}}",
-            text(&format!("{}/", self.urls[0])),
-            nodes.join(","),
-            events.join(","),
-        )
+        let event =
+            |event: &DemoEvent| json!({"id": event.id, "name": event.name, "seats": event.seats});
+        json!({
+            "ready": true,
+            "web": format!("{}/", self.web),
+            "tour": format!("{}/tour", self.web),
+            "nodes": (1..).zip(self.urls).map(node).collect::<Value>(),
+            "provider": {
+                "url": provider.url(),
+                "pid": provider.process.pid(),
+                "key_file": provider.key_file().to_string_lossy(),
+            },
+            "events": self.events.iter().map(event).collect::<Value>(),
+            "tokens": {"coordinator": self.coordinator, "operator": self.operator},
+            "claim": self.claim,
+        })
+        .to_string()
     }
 
     fn for_people(&self, took: Duration, verbose: bool) -> String {
-        let first = &self.urls[0];
-        let data = self.cluster.dir.display();
+        let web = self.web;
         let nodes = match self.cluster.settings(1).members[0].shard.count() {
             1 => "three nodes".to_owned(),
             shards => format!("{shards} shards of three nodes"),
@@ -203,11 +207,12 @@ impl Ready<'_> {
             "boxoffice {}: {nodes} and a sandbox for payments. No money moves.\n",
             env!("CARGO_PKG_VERSION")
         )];
-        lines.push(format!("  Shop   {first}/"));
+        lines.push(format!("  Tour   {web}/tour   Start here: run a rush, and kill nodes."));
+        lines.push(format!("  Shop   {web}/"));
         lines.extend(self.claim.map(|link| format!("  Admin  {link}")));
-        lines.push(format!("  Mail   {data}/mail"));
-        lines.push(format!("  API    {first}/docs"));
-        lines.push(format!("  Try    curl -s {first}/event/search/final\n"));
+        lines.push(format!("  Mail   {web}/tour#inbox"));
+        lines.push(format!("  API    {web}/docs"));
+        lines.push(format!("  Try    curl -s {web}/event/search/final\n"));
         if verbose {
             lines.extend(self.details());
         } else {

@@ -38,9 +38,22 @@ pub struct Plan {
 impl Plan {
     /// Three nodes for each shard, on a [block of ports](ports::free_block).
     pub fn new(program: PathBuf, shards: u16, first_port: u16) -> anyhow::Result<Self> {
+        Ok(Self::on_ports(
+            program,
+            shards,
+            ports::free_block(first_port, Self::port_count(shards))?,
+        ))
+    }
+
+    /// The same on these ports.
+    pub fn on_ports(program: PathBuf, shards: u16, ports: Vec<u16>) -> Self {
         let shards = Shard::all(shards.into()).collect::<Vec<_>>().repeat(3);
-        let ports = ports::free_block(first_port, 2 * shards.len() as u16 + 1)?;
-        Ok(Self { program: Program::at(program), name: "dev", shards, ports, https: false })
+        Self { program: Program::at(program), name: "dev", shards, ports, https: false }
+    }
+
+    /// Two for each node, and one for the provider.
+    pub fn port_count(shards: u16) -> u16 {
+        6 * shards + 1
     }
 }
 
@@ -50,7 +63,7 @@ pub struct LocalCluster {
     /// An absolute path.
     pub dir: PathBuf,
     pub provider: Arc<Provider>,
-    program: Program,
+    pub program: Program,
     name: ClusterName,
     https: bool,
     nodes: Vec<Node>,

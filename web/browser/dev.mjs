@@ -9,13 +9,13 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 
 /** Returns what `dev` prints when it is ready, `stop` and `providerSums`. */
-export async function startDev(staff) {
+export async function startDev(staff = { email: "", password: "" }, environment = {}) {
   const folder = await mkdtemp(join(tmpdir(), "boxoffice-console-"));
   const data = join(folder, "data");
   const child = spawn(
     process.env.BOXOFFICE,
     ["dev", "--empty", "--port", "0", "--data-dir", data],
-    { stdio: ["ignore", "pipe", "inherit"] },
+    { stdio: ["ignore", "pipe", "inherit"], env: { ...process.env, ...environment } },
   );
   const exited = once(child, "exit");
   process.on("exit", () => child.kill("SIGINT"));
@@ -23,7 +23,7 @@ export async function startDev(staff) {
   if (typeof line !== "string") throw new Error(`boxoffice dev ended with ${line}`);
   const ready = JSON.parse(line);
   Object.assign(process.env, {
-    BASE_URL: ready.nodes[0].url,
+    BASE_URL: new URL(ready.web).origin,
     SANDBOX_URL: ready.provider.url,
     MAIL_DIR: join(data, "mail"),
     STAFF_EMAIL: staff.email,

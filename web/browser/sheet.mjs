@@ -1,7 +1,7 @@
 // Makes one sheet with screenshots of every page and state, and prints what each page weighs. It
 // needs the demo of `boxoffice dev`.
 //
-//   BASE_URL=http://127.0.0.1:7480 SANDBOX_URL=http://127.0.0.1:7486 \
+//   BASE_URL=http://127.0.0.1:7480 SANDBOX_URL=http://127.0.0.1:7487 \
 //     npm run sheet -- FOLDER [VARIANT ...]
 
 import { mkdir, readdir, writeFile } from "node:fs/promises";

@@ -39,7 +39,7 @@ impl Client {
         self.with_optional_token(Self::scrape).await
     }
 
-    async fn scrape(&self) -> Result<String, ClientError> {
+    async fn scrape(self) -> Result<String, ClientError> {
         let mut request = self.http.get(format!("{}/metrics", self.endpoints[0]));
         if let Some(token) = &self.token {
             request = request.bearer_auth(token);

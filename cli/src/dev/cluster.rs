@@ -1,5 +1,6 @@
 //! Starts and watches the cluster of `dev`.
 
+use std::net::TcpListener;
 use std::path::Path;
 use std::time::Duration;
 
@@ -12,17 +13,21 @@ use boxoffice_raft::disk::RealDisk;
 
 use super::DevArgs;
 use crate::launcher::settings::{FEW_GROUPS, relaxed_raft};
-use crate::launcher::{LocalCluster, Plan};
+use crate::launcher::{LocalCluster, Plan, ports};
 
-/// Starts the cluster, and waits until it is ready.
+/// Starts the cluster, and waits until it is ready. Also returns the socket of its public address.
 ///
 /// # Errors
 /// When the data has another format or other shards, which leaves it untouched, or when a process
 /// does not start.
-pub fn start(args: &DevArgs) -> anyhow::Result<LocalCluster> {
+pub fn start(args: &DevArgs) -> anyhow::Result<(LocalCluster, TcpListener)> {
     let dir = &args.data_dir;
     let program = std::env::current_exe().context("cannot find the path of this program")?;
-    let plan = Plan::new(program, args.shards, args.port)?;
+    let mut ports = ports::free_block(args.port, 1 + Plan::port_count(args.shards))?;
+    let address = format!("127.0.0.1:{}", ports.remove(0));
+    let listener =
+        TcpListener::bind(&address).with_context(|| format!("cannot listen on {address}"))?;
+    let plan = Plan::on_ports(program, args.shards, ports);
     check_data(dir, &plan)?;
     let earlier = std::fs::read_to_string(dir.join("n1.toml"))
         .ok()
@@ -43,10 +48,11 @@ pub fn start(args: &DevArgs) -> anyhow::Result<LocalCluster> {
         if args.insecure_peers {
             config.tls = Tls::default();
         }
+        config.public_url = Some(format!("http://{address}"));
         config.site.language.clone_from(&language);
     })?;
     cluster.launch()?;
-    Ok(cluster)
+    Ok((cluster, listener))
 }
 
 fn check_data(dir: &Path, plan: &Plan) -> anyhow::Result<()> {

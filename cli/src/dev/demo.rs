@@ -2,18 +2,19 @@
 //! Later starts read them from the file that the first one wrote.
 
 mod crowd;
+pub mod rush;
 mod shows;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use anyhow::Context;
-use boxoffice_api::client::{Client, VenuePlan, without_nulls};
+use boxoffice_api::client::{Client, VenuePlan, text_of, without_nulls};
 use futures::{StreamExt, TryStreamExt, stream};
 use jiff::{Timestamp, ToSpan};
 use serde_json::{Value, json};
 
-pub use crowd::Crowd;
+pub use crowd::{Crowd, DOMAIN, Sale};
 use shows::{Plan, Programme, Show, Venue};
 
 use boxoffice_node::new_id;
@@ -172,7 +173,7 @@ impl<'a> Catalog<'a> {
         let post = async |path: String, what: &str, body: Value| {
             self.client.post(&path, &body, &key(what, &date)).await
         };
-        let id = id_of(&post("/event".into(), "event", without_nulls(body)).await?)?;
+        let id = text_of(&post("/event".into(), "event", without_nulls(body)).await?, "id")?;
         let event = DemoEvent {
             id,
             name: show.name.clone(),
@@ -180,7 +181,7 @@ impl<'a> Catalog<'a> {
             percent_to_sell: show.sold_percent,
         };
         if let Some(opens) = opens.filter(|_| show.queue) {
-            crowd::seat_map(self.client, &event).await?;
+            crowd::seat_map(self.client, &event.id).await?;
             let terms = json!({
                 "closes_at": opens - 1.minute(),
                 "active_max": 100,
@@ -210,7 +211,7 @@ async fn create_venue(client: &Client, venue: &Venue) -> anyhow::Result<(String,
         "country": country,
         "time_zone": time_zone,
     });
-    let id = id_of(&client.post("/venue", &body, &key("venue", name)).await?)?;
+    let id = text_of(&client.post("/venue", &body, &key("venue", name)).await?, "id")?;
     let key = key("plan", name);
     let plan = match &venue.plan {
         Plan::Bowl(capacity) => client.order_plan(&id, "bowl", name, *capacity, &key).await?,
@@ -274,28 +275,4 @@ fn pricing(show: &Show, prices: &[u64], now: Timestamp, start: Timestamp) -> Vec
 /// The idempotency key for creating something with this name.
 fn key(what: &str, name: &str) -> String {
     format!("demo-{what}-{}", blake3::hash(name.as_bytes()).to_hex())
-}
-
-fn id_of(created: &Value) -> anyhow::Result<String> {
-    Ok(created["id"].as_str().context("the response has no id")?.to_owned())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_line_of_the_list_reads_back() {
-        let event = read_line("evt_1\t82500\tA\tname").unwrap();
-        assert_eq!(
-            event,
-            DemoEvent {
-                id: "evt_1".into(),
-                seats: 82_500,
-                percent_to_sell: 0,
-                name: "A\tname".into()
-            }
-        );
-        assert_eq!(read_line("evt_1\tmany\tname"), None);
-    }
 }

@@ -5,6 +5,7 @@ use core::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
 static CREATES_ARCHIVED_EVENTS: AtomicBool = AtomicBool::new(false);
 static KEEPS_SEATS: AtomicBool = AtomicBool::new(false);
+static SELLS_TWICE: AtomicBool = AtomicBool::new(false);
 
 /// From now on, `CreateEvent` takes an archived event for a new one, in all ledgers of this
 /// process.
@@ -23,4 +24,13 @@ pub fn keep_seats_of_ended_holds() {
 
 pub(crate) fn keeps_seats_of_ended_holds() -> bool {
     cfg!(debug_assertions) && KEEPS_SEATS.load(Relaxed)
+}
+
+/// From now on, a buyer can choose a seat that is sold, in all ledgers of this process.
+pub fn sell_seats_twice() {
+    SELLS_TWICE.store(true, Relaxed);
+}
+
+pub(crate) fn sells_seats_twice() -> bool {
+    cfg!(debug_assertions) && SELLS_TWICE.load(Relaxed)
 }

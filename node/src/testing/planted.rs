@@ -7,6 +7,7 @@
 //! |---|---|
 //! | `archived-created-again` | a late command to create an archived event puts it on sale again |
 //! | `seats-stay-held` | a hold that ends does not free its seats |
+//! | `double-sale` | a buyer can choose a seat that is sold |
 //! | `votes-without-archive` | a new node becomes a voter before it has the archive files |
 //! | `backup-log-before-files` | a backup copies archive files after the log that lists them |
 //! | `backup-newest-file-only` | a backup copies only the newest archive file of each event |
@@ -51,6 +52,9 @@ pub fn plant(
     }
     if boxoffice_raft::testing::planted::has("seats-stay-held") {
         boxoffice_ledger::testing::planted::keep_seats_of_ended_holds();
+    }
+    if boxoffice_raft::testing::planted::has("double-sale") {
+        boxoffice_ledger::testing::planted::sell_seats_twice();
     }
     (machine::wrap(replicas, machines), Arc::new(PlantedProvider(provider)))
 }

@@ -244,13 +244,11 @@ fn follow_tutorial(dev: &Dev, folder: &Path) {
     let mut script = shell_blocks("docs/tutorial.md")
         .concat()
         .replace("target/debug/boxoffice", &binary::boxoffice().to_string_lossy());
-    for (port, node) in (7480..).zip(dev.ready["nodes"].as_array().expect("a list")) {
-        script = script.replace(
-            &format!("http://127.0.0.1:{port}"),
-            node["url"].as_str().expect("an address"),
-        );
+    let nodes = dev.ready["nodes"].as_array().expect("a list").iter();
+    let urls = [dev.web()].into_iter().chain(nodes.filter_map(|node| node["url"].as_str()));
+    for (port, url) in (7480..).zip(urls) {
+        script = script.replace(&format!("http://127.0.0.1:{port}"), url);
     }
-
     // The node that the tutorial starts must end even if a step fails.
     let script = format!("trap 'kill $! 2>/dev/null || true; wait' EXIT\n{script}");
     let output = Command::new("sh")

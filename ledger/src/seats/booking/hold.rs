@@ -197,7 +197,9 @@ impl Transaction<'_> {
         let free = |area: AreaIndex| self.free_places_of(area, of);
         let taken = |&seat: &SeatIndex| {
             let cell = self.sale.cells.get(seat.0 as usize);
-            cell != Some(free_cell) && !(is_in_person && cell == Some(Cell::BLOCKED))
+            cell != Some(free_cell)
+                && !(is_in_person && cell == Some(Cell::BLOCKED))
+                && !(crate::testing::planted::sells_seats_twice() && state(seat) == SeatState::Sold)
         };
         let short = |&(area, count): &(AreaIndex, u32)| free(area) < count;
         if seats.iter().any(taken) || areas.iter().any(short) {
