@@ -18,7 +18,6 @@ const tour = (name, screen, environment, body) =>
       await press(page, "Start a rush");
       await page.getByText("Join the queue", { exact: true }).waitFor();
       await body(page, dev, device);
-      await page.close();
     } finally {
       await dev.stop();
     }
