@@ -94,9 +94,11 @@ async fn a_shard_that_is_down_fails_only_the_requests_that_need_it() {
         status(&visitor, &map),
         hold_status(&ada, &event),
         status(&ada, &unknown),
+        status(&ada, &ticket),
         status(&operator, "/changes")
     );
-    assert_eq!(statuses, (503, 503, 503, 503), "what is elsewhere is not missing");
+    assert_eq!(statuses, (503, 503, 503, 503, 503), "what is elsewhere is not missing or unused");
+    assert_eq!(status(&ada, &format!("{ticket}?consistency=local")).await, 200);
 
     cluster.spawn(EVENTS).expect("the node starts");
     cluster.wait_ready().expect("the node gets ready");

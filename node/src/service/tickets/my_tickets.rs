@@ -83,11 +83,14 @@ impl Tickets for Service {
         let newer: std::collections::BTreeSet<TicketId> =
             waiting.iter().map(|ticket| ticket.id).collect();
         let items = items.into_iter().filter(|ticket| !newer.contains(&ticket.id)).collect();
-        let (waiting, items) = futures::future::join(
-            self.ticket_views(cx, waiting, true),
-            self.ticket_views(cx, items, false),
+        // A group that did not respond just now is not waited for again.
+        let cx = if complete { cx } else { Context { freshness: Freshness::Local, ..cx } };
+        let ((waiting, first), (items, second)) = futures::future::join(
+            self.try_ticket_views(cx, waiting, true),
+            self.try_ticket_views(cx, items, false),
         )
         .await;
+        let complete = complete && first.is_none() && second.is_none();
         let items = waiting.into_iter().chain(items).map(|view| self.with_code(view)).collect();
         Ok(Read { value: TicketPage { page: Page { items, next }, complete }, revision, age_ms })
     }
@@ -194,6 +197,10 @@ impl Service {
             .undelivered_in(cx, issuing, caller.user)
             .await
             .map(|waiting| waiting.map(|tickets| newest_of(id, tickets)));
+        let waiting = match waiting {
+            Err(failure) if cx.freshness.is_linearizable() => return Err(failure),
+            waiting => waiting,
+        };
         let (Read { value: ticket, revision, age_ms }, pending) =
             match self.find(cx, accounts, |ledger| ledger.ticket(caller.user, id)).await? {
                 Some(known) => match waiting
@@ -252,42 +259,56 @@ impl Service {
         tickets: Vec<TicketRecord>,
         pending: bool,
     ) -> Vec<TicketView> {
-        let cx = Context { freshness: Freshness::Local, ..with_half_the_time(cx) };
+        self.try_ticket_views(Context { freshness: Freshness::Local, ..cx }, tickets, pending)
+            .await
+            .0
+    }
+
+    /// The same with the requested freshness. Also returns why a group did not respond.
+    async fn try_ticket_views(
+        &self,
+        cx: Context,
+        tickets: Vec<TicketRecord>,
+        pending: bool,
+    ) -> (Vec<TicketView>, Option<Failure>) {
+        let cx = with_half_the_time(cx);
         let now = self.clock();
         let valid = tickets.iter().filter(|ticket| admits(ticket.state(now))).map(|ticket| {
             TicketEpoch { event: ticket.event, ticket: ticket.id, epoch: ticket.epoch }
         });
         let asked = by_group(valid, |ticket| self.event_group(ticket.event)).into_iter().map(
             |(group, tickets)| async move {
-                let states = self
-                    .ask(cx, group)
-                    .ticket_states(tickets.clone())
-                    .await
-                    .map(|read| read.value)
-                    .unwrap_or_default();
-                tickets
-                    .into_iter()
-                    .zip(states)
-                    .filter_map(|(known, state)| Some((known.ticket, state?)))
-                    .collect::<Vec<_>>()
+                (self.ask(cx, group).ticket_states(tickets.clone()).await, tickets)
             },
         );
-        let states: BTreeMap<TicketId, TicketState> =
-            futures::future::join_all(asked).await.into_iter().flatten().collect();
+        let mut states = BTreeMap::new();
+        let mut failure = None;
+        for (read, tickets) in futures::future::join_all(asked).await {
+            match read {
+                Ok(read) => states.extend(tickets.iter().map(|known| known.ticket).zip(read.value)),
+                Err(error) => failure = Some(error),
+            }
+        }
         let view = |ticket: TicketRecord| {
-            let state = states.get(&ticket.id).copied().unwrap_or_else(|| ticket.state(now));
+            let state =
+                states.get(&ticket.id).copied().flatten().unwrap_or_else(|| ticket.state(now));
             TicketView { event: self.event_view(ticket.event), ticket, pending, state, code: None }
         };
-        tickets.into_iter().map(view).collect()
+        (tickets.into_iter().map(view).collect(), failure)
     }
 
+    /// The owner's group knows no scans, and may lack a transfer. So a linearizable read fails if
+    /// the event's group does not respond.
     pub(super) async fn ticket_view(
         &self,
         cx: Context,
         ticket: TicketRecord,
         pending: bool,
     ) -> BackendResult<TicketView> {
-        self.ticket_views(cx, vec![ticket], pending).await.pop().ok_or(Failure::NotFound("ticket"))
+        match self.try_ticket_views(cx, vec![ticket], pending).await {
+            (_, Some(failure)) if cx.freshness.is_linearizable() => Err(failure),
+            (mut views, _) => views.pop().ok_or(Failure::NotFound("ticket")),
+        }
     }
 
     /// Adds the code, if the ticket admits. Only its owner may see the result.

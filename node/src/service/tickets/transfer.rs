@@ -129,6 +129,8 @@ impl Transfers for Service {
             // A late retry: the ticket has another owner by now.
             return Err(Failure::NotFound("offer"));
         }
+        // The write has happened, so nothing may fail any more.
+        let cx = Context { freshness: Freshness::Local, ..cx };
         Ok(applied.written(self.ticket_view(cx, record, true).await?))
     }
 }
