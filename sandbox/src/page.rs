@@ -45,7 +45,7 @@ fn show(intent: &Intent) -> Reply {
     html(
         200,
         &format!(
-            "<p>Sandbox bank: accept the payment of <strong>{total}</strong>? No money moves.</p>\
+            "<p>Accept the payment of <strong>{total}</strong>? No money moves.</p>\
              <form method=\"post\"><button name=\"decision\" value=\"accept\">Accept</button> \
              <button name=\"decision\" value=\"decline\">Decline</button></form>"
         ),
@@ -69,9 +69,6 @@ fn redirect_to_shop(intent: &Intent) -> Reply {
 }
 
 fn html(status: u16, body: &str) -> Reply {
-    let page = format!(
-        "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>Sandbox \
-         bank</title><body>{body}</body></html>"
-    );
+    let page = format!(include_str!("page.html"), body = body, style = include_str!("page.css"));
     Reply { status, kind: "text/html; charset=utf-8", header: None, body: page.into() }
 }
