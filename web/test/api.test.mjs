@@ -120,7 +120,7 @@ test("retries end before the user has waited long", async () => {
     await assert.rejects(api.get("/x"), { code: "no_quorum" });
     return calls.length;
   };
-  assert.deepEqual([await attempts("1"), await attempts("5"), await attempts("60")], [4, 3, 1]);
+  assert.deepEqual([await attempts("1"), await attempts("4"), await attempts("60")], [4, 3, 1]);
 });
 
 test("an expired token is renewed once", async () => {
