@@ -94,6 +94,18 @@ test("colours follow the order of prices, not of levels", () => {
   );
 });
 
+test("no two prices have a similar hue", () => {
+  const hueOf = (color) => {
+    const [red, green, blue] = color.match(/\w\w/g).map((pair) => parseInt(pair, 16));
+    return (Math.atan2(Math.sqrt(3) * (green - blue), 2 * red - green - blue) * 180) / Math.PI;
+  };
+  for (const { ramp } of Object.values(INKS)) {
+    const hues = ramp.map(hueOf).sort((a, b) => a - b);
+    const gaps = hues.map((hue, index) => (hue - hues.at(index - 1) + 360) % 360);
+    assert.ok(Math.min(...gaps) > 26, `${ramp}: ${gaps}`);
+  }
+});
+
 test("zooming keeps the point under the pointer", () => {
   const model = modelOf(layout());
   const view = new View(model.box, model.pitch);

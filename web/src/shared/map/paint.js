@@ -2,7 +2,7 @@
 
 import { BLOCKED, FREE, HELD, SOLD } from "./state.js";
 
-/** The map's colours. `ramp` has those of the prices, from cheap to expensive. */
+/** The map's colours. `ramp` has those of the prices, from cheap to expensive: one of each hue. */
 export const INKS = {
   light: {
     paper: "#ffffff",
@@ -10,7 +10,7 @@ export const INKS = {
     taken: "#bdb8ad",
     text: "#15130f",
     soft: "#6b665c",
-    ramp: ["#0aa4b1", "#2b80a8", "#7e41ee", "#8b20aa", "#a0145a", "#742119"],
+    ramp: ["#15a83a", "#0e9bc1", "#1638e0", "#7e6517", "#ac1e88", "#81060a"],
   },
   dark: {
     paper: "#12110f",
@@ -18,7 +18,7 @@ export const INKS = {
     taken: "#4a463f",
     text: "#f5f2ea",
     soft: "#a8a296",
-    ramp: ["#5048e3", "#805a96", "#b574fe", "#f968ab", "#ffaa8d", "#e5e10b"],
+    ramp: ["#15805c", "#32e1fd", "#4a6cfd", "#ddea1d", "#eb3ab4", "#f77f0f"],
   },
 };
 
