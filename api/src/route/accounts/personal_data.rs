@@ -9,10 +9,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::admin::AuditEntryOut;
-use super::sessions::set_cookie;
+use super::sessions::clear_cookies;
 use super::users::AccountOut;
 use crate::backend::{Caller, Context, Export, KeyView, RefundView, SessionView, WriteContext};
-use crate::endpoint::authenticate::{REFRESH_COOKIE, SESSION_COOKIE};
 use crate::endpoint::extract::{ClientAddress, Json, Linearizable};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{Charge, GUEST, NO_SCOPE, Routes, USER};
@@ -95,8 +94,7 @@ async fn erase(
     app.limits.login_account(&caller.user.to_string(), None, from)?;
     let mut response =
         NoContent::written(&app.backend.erase_account(cx, caller, body.password).await?);
-    set_cookie(&app, &mut response.0, SESSION_COOKIE, "/", "", 0);
-    set_cookie(&app, &mut response.0, REFRESH_COOKIE, "/session", "", 0);
+    clear_cookies(&app, &mut response.0);
     Ok(response)
 }
 

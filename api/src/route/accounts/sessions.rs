@@ -31,6 +31,10 @@ use crate::http::json::{ListOut, Text};
 use crate::http::refusal::bad_credentials;
 use crate::state::{App, AppState};
 
+/// Tells the page's scripts that there is a refresh cookie. Safari deletes what scripts store after
+/// a week, but keeps the cookies of servers.
+const LOGGED_IN_COOKIE: &str = "boxoffice_logged_in";
+
 /// Lifetime of the device cookie, in seconds: the longest that browsers allow.
 const DEVICE_TTL_S: u64 = 400 * 24 * 60 * 60;
 
@@ -167,8 +171,7 @@ async fn log_out(
     let all = check.flag("?all", query.all.as_deref());
     check.done()?;
     let mut response = HeaderMap::new();
-    set_cookie(&app, &mut response, SESSION_COOKIE, "/", "", 0);
-    set_cookie(&app, &mut response, REFRESH_COOKIE, "/session", "", 0);
+    clear_cookies(&app, &mut response);
     if all {
         let done = app.backend.end_sessions(write?, cookie(&app, &request, DEVICE_COOKIE)).await?;
         // The owner logged out here, so the browser stays a known device.
@@ -235,14 +238,16 @@ pub fn session_response(
     let mut response =
         token_response(app, &opened.account, Some(opened.session), in_body.then_some(opened))?;
     if !in_body {
+        let ttl_s = SESSION_TTL.0 / 1000;
         set_cookie(
             app,
             response.headers_mut(),
             REFRESH_COOKIE,
             "/session",
             &opened.refresh_token,
-            SESSION_TTL.0 / 1000,
+            ttl_s,
         );
+        set_cookie(app, response.headers_mut(), LOGGED_IN_COOKIE, "/", "1", ttl_s);
     }
     if let Some(device) = &opened.device {
         set_device(app, response.headers_mut(), device);
@@ -256,6 +261,13 @@ pub fn set_device(app: &AppState, response: &mut HeaderMap, device: &str) {
     set_cookie(app, response, DEVICE_COOKIE, "/", device, DEVICE_TTL_S);
 }
 
+/// Deletes the cookies of a session.
+pub fn clear_cookies(app: &AppState, response: &mut HeaderMap) {
+    set_cookie(app, response, SESSION_COOKIE, "/", "", 0);
+    set_cookie(app, response, REFRESH_COOKIE, "/session", "", 0);
+    set_cookie(app, response, LOGGED_IN_COOKIE, "/", "", 0);
+}
+
 pub fn set_cookie(
     app: &AppState,
     response: &mut HeaderMap,
@@ -265,9 +277,10 @@ pub fn set_cookie(
     max_age_s: u64,
 ) {
     let secure = if app.config.secure_cookies { "; Secure" } else { "" };
+    let hidden = if name == LOGGED_IN_COOKIE { "" } else { "; HttpOnly" };
     let prefix = cookie_prefix(app, name);
     let cookie = format!(
-        "{prefix}{name}={value}; Path={path}; Max-Age={max_age_s}; HttpOnly; SameSite=Lax{secure}"
+        "{prefix}{name}={value}; Path={path}; Max-Age={max_age_s}{hidden}; SameSite=Lax{secure}"
     );
     if let Ok(value) = HeaderValue::try_from(cookie) {
         response.append(header::SET_COOKIE, value);

@@ -33,6 +33,7 @@ async fn a_browser_refreshes_with_a_cookie_that_scripts_cannot_read() {
         ),
         "{set:?}"
     );
+    assert_eq!(set[2], "boxoffice_logged_in=1; Path=/; Max-Age=2592000; SameSite=Lax");
     assert_eq!(app.fake.writes()[0], "log_in 127.0.0.1 Test/1");
 
     let own = ["cookie: boxoffice_refresh=refresh-1", "sec-fetch-site: same-origin"];
@@ -90,7 +91,7 @@ async fn logging_out_ends_the_session_on_the_server() {
     let dropped = cookies(&out);
     assert!(
         dropped.iter().all(|cookie| cookie.contains("=; ") && cookie.contains("Max-Age=0"))
-            && dropped.len() == 2,
+            && dropped.len() == 3,
         "{dropped:?}"
     );
 
