@@ -11,5 +11,10 @@ pub mod palette;
 pub(crate) mod poster;
 pub(crate) mod queue_page;
 pub(crate) mod shop;
+pub mod texts;
 
-pub use assets::translations;
+pub use assets::waiting_page_files;
+
+#[derive(rust_embed::RustEmbed)]
+#[folder = "../web/src/"]
+struct Folder;

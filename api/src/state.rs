@@ -11,6 +11,7 @@ use crate::auth::Tokens;
 use crate::auth::audit_denials::Denials;
 use crate::auth::pass::Passes;
 use crate::backend::{Backend, Grant};
+use crate::cache::Cache;
 use crate::config::ApiConfig;
 use crate::http::compression::Packed;
 use crate::http::cursor::Cursors;
@@ -23,8 +24,9 @@ use crate::limits::visitor::VisitorMarks;
 use crate::live::Hub;
 use crate::metrics::Metrics;
 use crate::pages::content_policy::ContentPolicies;
-use crate::pages::page_cache::PageCache;
+use crate::pages::page_cache::{PageCache, Variants};
 use crate::pages::queue_page::QueuePages;
+use crate::pages::texts::Texts;
 
 /// Header with the id of a request.
 pub const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
@@ -51,6 +53,10 @@ pub struct AppState {
     pub packed: Packed,
     /// Rendered pages of events.
     pub pages: PageCache,
+    /// The waiting page, by a hash of the build of its files. A debug build follows their changes.
+    pub waiting_page: Cache<blake3::Hash, Arc<Variants>>,
+    /// The texts in the language of the site.
+    pub texts: Texts,
     /// Rendered states of queues.
     pub queues: QueuePages,
     /// Passes of queues.

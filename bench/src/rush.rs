@@ -199,7 +199,8 @@ pub fn run(args: &RushArgs) -> anyhow::Result<ExitCode> {
             &cluster.endpoints[first..],
             local::spare_ports(0)?,
         )?;
-        door = Some(Rc::new(FrontDoor { nginx, mail }));
+        let files = boxoffice_api::pages::waiting_page_files();
+        door = Some(Rc::new(FrontDoor { nginx, mail, files }));
     }
     let outcome = LocalSet::new().block_on(&runtime, perform(args, &cluster, door, machines))?;
     if let Some(path) = &args.report {

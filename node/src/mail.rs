@@ -66,10 +66,15 @@ impl Email {
     }
 }
 
-impl Texts {
+/// Makes e-mails from texts.
+pub(crate) trait Compose {
     /// The e-mail with the text `id` and its `.subject`. A variable `link` must end a line, and
     /// becomes the `.button`.
-    pub(crate) fn email(&self, to: String, id: &str, args: &FluentArgs<'_>) -> Email {
+    fn email(&self, to: String, id: &str, args: &FluentArgs<'_>) -> Email;
+}
+
+impl Compose for Texts {
+    fn email(&self, to: String, id: &str, args: &FluentArgs<'_>) -> Email {
         let button = match args.get("link") {
             Some(FluentValue::String(url)) => Some(Button {
                 label: self.format(&format!("{id}.button"), args),

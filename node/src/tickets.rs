@@ -23,6 +23,7 @@ pub mod png;
 mod qr;
 pub mod svg;
 
+use boxoffice_api::backend::{EventView, TicketView};
 use boxoffice_ledger::command::{Event, Venue};
 use boxoffice_ledger::model::plan::Plan;
 use boxoffice_ledger::model::tickets::TicketRecord;
@@ -43,7 +44,18 @@ pub struct Printed<'a> {
     pub symbol: &'a Symbol,
 }
 
-impl Printed<'_> {
+impl<'a> Printed<'a> {
+    /// `None` if the ticket's event is unknown.
+    pub fn of(
+        texts: &'a Texts,
+        view: &'a TicketView,
+        plan: &'a Plan,
+        symbol: &'a Symbol,
+    ) -> Option<Self> {
+        let EventView { event, venue, .. } = view.event.as_ref()?;
+        Some(Self { texts, ticket: &view.ticket, event, venue, plan, symbol })
+    }
+
     /// Section, row and seat in one line.
     fn place(&self) -> String {
         let ticket = self.ticket;

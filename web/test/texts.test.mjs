@@ -14,8 +14,16 @@ const files = readdirSync(new URL("texts/en", page)).filter((name) => name !== "
 const english = files.flatMap((file) =>
   new FluentResource(read(`texts/en/${file}`)).body.map(({ id }) => id),
 );
+const WRITTEN_BY_NODE = [
+  "../templates/page.html",
+  "../templates/wait/page.html",
+  "../templates/wait/plain.html",
+  "../../api/src/pages/shop.rs",
+  "../../api/src/route/queue/wait.rs",
+];
 const code = readdirSync(page, { recursive: true })
-  .filter((path) => path.endsWith(".js") && !/^(vendor|docs|wait)/.test(path))
+  .filter((path) => path.endsWith(".js") && !/^(vendor|docs)/.test(path))
+  .concat(WRITTEN_BY_NODE)
   .map(read)
   .join("\n");
 const { schemas } = JSON.parse(read("../../docs/openapi.json")).components;
@@ -56,7 +64,9 @@ test("all languages have the same texts, and need no arguments that English lack
 });
 
 test("every text that the code names exists", () => {
-  const named = [...code.matchAll(/\bt\(\s*"([\w-]+)"/g)].map(([, id]) => id);
+  const named = [...code.matchAll(/\b(?:t\(|texts\.\w+\(|data-text=)\s*"([\w-]+)"/g)].map(
+    ([, id]) => id,
+  );
   assert.deepEqual(
     named.filter((id) => !english.includes(id)),
     [],

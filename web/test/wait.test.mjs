@@ -5,18 +5,17 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
+import { t } from "../src/shared/texts.js";
+import { before } from "../src/wait/draw.js";
+import { about, pause, prices, tell } from "../src/wait/status.js";
+import "./english.mjs";
+
 process.env.TZ = "UTC";
 
 const read = (path) => readFileSync(new URL(path, import.meta.url), "utf8");
-const page = read("../templates/wait.html");
-/** The script as the nodes send it: all modules in one, without imports and comments. */
-const script = ["../shared/backoff", "sha256", "draw", "status", "wait"]
-  .map((name) => read(`../src/wait/${name}.js`))
-  .join("")
-  .replace(/\/\*\*[^]*?\*\/|^import [^;]*;|^ *\/\/.*/gm, "");
-let modules = 0;
-const load = () => import(`data:text/javascript,${encodeURIComponent(script)}//${modules++}`);
-const { about, before, pause, prices, tell } = await load();
+const page = read("../templates/wait/page.html");
+let visits = 0;
+const load = () => import(`../src/wait/wait.js?${visits++}`);
 
 test("ranks follow from positions", () => {
   assert.equal(before("0000000000000000", 1000), 0);
@@ -202,6 +201,7 @@ async function visit(server, stored = new Map(), hash = "") {
       disabled: false,
       value: "",
       textContent: "",
+      style: {},
       focus: () => {},
     });
   }
@@ -212,6 +212,8 @@ async function visit(server, stored = new Map(), hash = "") {
   const real = globalThis.setTimeout;
   Object.assign(globalThis, {
     document: {
+      documentElement: {},
+      querySelectorAll: () => [],
       getElementById: (id) => elements.get(id),
       addEventListener: () => {},
       hidden: false,
@@ -451,7 +453,7 @@ test("a link that is not valid changes nothing", async () => {
   await seen.submit();
   assert.deepEqual(
     [seen.shown("title"), seen.shown("error")],
-    ["You are number 9,899,872", "code: must be the code from the e-mail."],
+    ["You are number 9,899,872", "That is not the code from the e-mail."],
   );
   seen.close();
 });
@@ -463,7 +465,10 @@ const keptAt = (number, life, more) =>
 test("after a restore, everyone finds their place again, until that succeeds", async () => {
   // The first of two restores lost number 6, although the second one kept 7 joins.
   const restored = { state: "joining", distinct: 0, incarnation: 2, kept: 7 };
-  const joining = inTurn(refused(409, "wrong_state"), place(8, { incarnation: 2 }));
+  const joining = inTurn(
+    refused(409, "wrong_state", { reason: "queue_full" }),
+    place(8, { incarnation: 2 }),
+  );
   const seen = await visit(
     serverOf(restored, { "POST /event/evt_1/queue/join": joining }),
     new Map([[KEY, keptAt(6, 0)]]),
@@ -473,7 +478,7 @@ test("after a restore, everyone finds their place again, until that succeeds", a
     JSON.parse(seen.stored.get(KEY)).place.number,
     seen.shown("error"),
   ];
-  assert.deepEqual(progress(), [1, 6, "wrong_state."]);
+  assert.deepEqual(progress(), [1, 6, "The queue is full."]);
   await seen.later();
   assert.deepEqual(progress(), [2, 8, ""]);
   await seen.later();
@@ -540,7 +545,7 @@ test("during a pause, only a person who has entered continues on another device"
   await outside.submit();
   assert.deepEqual(
     [outside.went, outside.shown("title"), outside.shown("error")],
-    [[], "The queue is paused", "not_your_turn."],
+    [[], "The queue is paused", "The queue is paused. Nobody loses their place."],
   );
   state.state = "open";
   assert.ok((await outside.later()) < 7, "the page soon notices the end of the pause");
@@ -549,7 +554,7 @@ test("during a pause, only a person who has entered continues on another device"
 });
 
 test("an account joins without a code, unless it is logged out", async () => {
-  const known = () => new Map([["boxoffice.user", "{}"]]);
+  const known = (role = "customer") => new Map([["boxoffice.user", JSON.stringify({ role })]]);
   const answers = {
     "POST /event/evt_1/queue/pass": [200, { object: "queue_pass", pass: "ada" }],
     "POST /event/evt_1/queue/join": place(5),
@@ -577,6 +582,9 @@ test("an account joins without a code, unless it is logged out", async () => {
     ["You are not logged in.", "Send me a code"],
   );
   guest.close();
+  const buyer = await visit(serverOf(state), known("guest"));
+  assert.equal(buyer.shown("go"), "Send me a code", "a guest has no account");
+  buyer.close();
 });
 
 test("a turn that is over leads to the end of the queue", async () => {
@@ -598,7 +606,7 @@ test("a turn that is over leads to the end of the queue", async () => {
   await seen.submit();
   assert.deepEqual(
     [seen.shown("title"), seen.shown("go"), seen.shown("error")],
-    ["Join the queue", "Join the queue", "not_in_queue."],
+    ["Join the queue", "Join the queue", t("wait-error-not_in_queue")],
   );
   await seen.submit();
   assert.deepEqual([seen.shown("title"), seen.shown("error")], ["You are number 9,899,903", ""]);

@@ -26,6 +26,7 @@ use super::schemas::Schemas;
 use super::{Describe, Route};
 use crate::backend::{Context, EventView, Found, Freshness, People};
 use crate::http::error::HttpProblem;
+use crate::http::headers::preferred_type;
 use crate::state::App;
 
 /// Rows per piece of the response. Writing them occupies a thread that serves requests, for about a
@@ -148,12 +149,7 @@ pub fn schema(_: &mut Schemas) -> Value {
 
 /// Whether the client asks for CSV.
 fn is_wanted(headers: &HeaderMap) -> bool {
-    let accepted =
-        headers.get(header::ACCEPT).and_then(|value| value.to_str().ok()).unwrap_or_default();
-    accepted
-        .split([',', ';'])
-        .next()
-        .is_some_and(|first| first.trim().eq_ignore_ascii_case("text/csv"))
+    preferred_type(headers).is_some_and(|first| first.eq_ignore_ascii_case("text/csv"))
 }
 
 /// Streams all records that were found. After a failure on the way, the response is aborted, so

@@ -39,6 +39,11 @@ pub const SANDBOX: HeaderValue = HeaderValue::from_static("default-src 'none'; s
 /// Capacity for the headers of most responses, so that their table is allocated once.
 pub const HEADERS_USUAL: usize = 12;
 
+/// The first media type in the `Accept` header.
+pub fn preferred_type(headers: &HeaderMap) -> Option<&str> {
+    Some(headers.get(header::ACCEPT)?.to_str().ok()?.split([',', ';']).next()?.trim())
+}
+
 /// Longest text of [`short_value`], in bytes. Two revisions have at most 105.
 const SHORT_BYTES_MAX: usize = 128;
 

@@ -14,9 +14,9 @@ use axum::http::{HeaderValue, header};
 use axum::response::Response;
 use jiff::Timestamp;
 use parking_lot::Mutex;
-use rust_embed::RustEmbed;
 use serde_json::json;
 
+use super::Folder;
 use crate::endpoint::response::with_media_type;
 use crate::http::headers;
 
@@ -31,18 +31,12 @@ const ZONE_YEARS: [Timestamp; 2] =
     [Timestamp::constant(1_735_689_600, 0), Timestamp::constant(2_524_608_000, 0)];
 static ZONES: LazyLock<String> = LazyLock::new(zones_module);
 
-#[derive(RustEmbed)]
-#[folder = "../web/src/"]
-struct Folder;
-
-/// The content of each file `texts/{language}/{name}`, by its language.
-pub fn translations(name: &str) -> BTreeMap<String, String> {
-    let read = |path: Cow<'static, str>| {
-        let (language, _) =
-            path.strip_prefix("texts/")?.split_once('/').filter(|(_, file)| *file == name)?;
-        Some((language.to_owned(), String::from_utf8_lossy(&Folder::get(&path)?.data).into_owned()))
-    };
-    Folder::iter().filter_map(read).collect()
+/// The URLs of the files that the waiting page loads in English, for load generators.
+pub fn waiting_page_files() -> Vec<String> {
+    let assets = Assets::current();
+    let mut urls = assets.modules(&["wait/wait.js"]);
+    urls.extend(["wait/wait.css", "texts/en/wait.ftl"].map(|path| assets.url(path)));
+    urls
 }
 
 /// All files of this binary.
@@ -174,10 +168,6 @@ fn zones_module() -> String {
 
 /// The media type of a file; `None` for those that are not served.
 fn media_type(path: &str) -> Option<&'static str> {
-    // The waiting page has its scripts inline.
-    if path.starts_with("wait/") {
-        return None;
-    }
     Some(match path.rsplit_once('.')?.1 {
         "css" => "text/css; charset=utf-8",
         "js" => "text/javascript; charset=utf-8",

@@ -4,13 +4,14 @@
 use boxoffice_ledger::command::EventStatus;
 use boxoffice_ledger::time::Timestamp;
 
+use super::texts::Texts;
 use crate::backend::EventView;
 
 /// Longest line in bytes, without its line break.
 const LINE_BYTES_MAX: usize = 75;
 
 /// The calendar of one event.
-pub fn entry(view: &EventView) -> String {
+pub fn entry(view: &EventView, texts: &Texts) -> String {
     let event = &view.event;
     let mut out = String::with_capacity(1024);
     let venue = [view.venue.name.as_str(), &view.venue.city, &view.venue.country];
@@ -19,9 +20,9 @@ pub fn entry(view: &EventView) -> String {
     // An entry needs a start, so one without a date keeps its old start. Many calendars do not show
     // the status.
     let (status, note) = match event.status {
-        EventStatus::Cancelled => ("CANCELLED", ""),
-        _ if event.is_undated => ("TENTATIVE", "Postponed: "),
-        _ => ("CONFIRMED", ""),
+        EventStatus::Cancelled => ("CANCELLED", String::new()),
+        _ if event.is_undated => ("TENTATIVE", texts.get("page-postponed") + ": "),
+        _ => ("CONFIRMED", String::new()),
     };
     for line in [
         "BEGIN:VCALENDAR",

@@ -34,7 +34,8 @@ impl ContentPolicies {
                 .unwrap_or(HeaderValue::from_static("default-src 'none'"))
         };
         Self {
-            strict: policy("", "'none'", ""),
+            // The console prints a PDF from a frame.
+            strict: policy("", "blob:", ""),
             checkout: policy(STRIPE_SCRIPTS, STRIPE_FRAMES, STRIPE_API),
         }
     }

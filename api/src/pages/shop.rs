@@ -12,6 +12,7 @@ use serde::Serialize;
 use super::assets::Assets;
 use super::page_cache::PageKind;
 use super::page_response;
+use super::texts::Texts;
 use crate::backend::{Context, EventView};
 use crate::endpoint::response::with_media_type;
 use crate::http::compression::Coding;
@@ -107,13 +108,14 @@ impl<'a> Page<'a> {
         let folder = if matches!(self.view, "console" | "gate") { self.view } else { "shop" };
         let document = Document {
             site: &config.site.name,
+            texts: &app.texts,
             assets: &assets,
             modules: assets.modules(&["app.js", &format!("{folder}/{}.js", self.view)]),
             data: script_json(&FirstData {
                 site: &config.site,
                 event: event.map(|event| EventOut::new(event, expand)),
             }),
-            event: event.map(|event| Preview::new(event, &config.public_url)),
+            event: event.map(|event| Preview::new(event, &config.public_url, &app.texts)),
         };
         document.to_string()
     }
@@ -123,6 +125,7 @@ impl<'a> Page<'a> {
 #[template(path = "page.html")]
 struct Document<'a> {
     site: &'a str,
+    texts: &'a Texts,
     assets: &'a Assets,
     modules: Vec<String>,
     data: String,
@@ -146,14 +149,13 @@ struct Preview<'a> {
 }
 
 impl<'a> Preview<'a> {
-    fn new(view: &'a EventView, base: &str) -> Self {
+    fn new(view: &'a EventView, base: &str, texts: &Texts) -> Self {
         let event = &view.event;
         let venue = &view.venue;
-        let start = crate::zones::local(event.starts_at, &venue.time_zone);
         let start = if event.is_undated {
-            "Postponed".into()
+            texts.get("page-postponed")
         } else {
-            start.strftime("%a %-d %b %Y, %H:%M").to_string()
+            texts.moment(event.starts_at, &venue.time_zone)
         };
         let place = if venue.city.is_empty() {
             venue.name.clone()

@@ -17,6 +17,7 @@ use crate::auth::audit_denials::Denials;
 use crate::auth::pass::Passes;
 use crate::auth::{KeyError, Tokens};
 use crate::backend::{Backend, Caller, ForwardedRequest, ForwardedResponse};
+use crate::cache::Cache;
 use crate::config::ApiConfig;
 use crate::endpoint::Class;
 use crate::endpoint::extract::ClientAddress;
@@ -34,6 +35,7 @@ use crate::openapi;
 use crate::pages::content_policy::ContentPolicies;
 use crate::pages::page_cache::PageCache;
 use crate::pages::queue_page::QueuePages;
+use crate::pages::texts::Texts;
 use crate::route::routes;
 use crate::state::{App, AppState, RequestIds};
 
@@ -53,6 +55,8 @@ pub enum SetupError {
     Key(#[from] KeyError),
     #[error("cannot read the system's random source: {0}")]
     Random(getrandom::Error),
+    #[error(transparent)]
+    Texts(anyhow::Error),
 }
 
 impl Api {
@@ -60,7 +64,7 @@ impl Api {
     /// bound to `backend` here.
     ///
     /// # Errors
-    /// If keys cannot be derived or the random source cannot be read.
+    /// If keys cannot be derived, the random source cannot be read, or the language has no texts.
     pub fn new(
         backend: Arc<dyn Backend>,
         config: ApiConfig,
@@ -79,6 +83,8 @@ impl Api {
             cursors: Cursors::new(&config.secret),
             packed: Packed::default(),
             pages: PageCache::default(),
+            waiting_page: Cache::new(1),
+            texts: Texts::of(&config.site.language).map_err(SetupError::Texts)?,
             queues: QueuePages::default(),
             passes: Passes::new(&config.secret),
             visitors: VisitorMarks::new(&config.secret),

@@ -2,13 +2,12 @@
 
 use std::sync::Arc;
 
-use base64::Engine;
-use base64::engine::general_purpose::STANDARD as BASE64;
 use boxoffice_api::auth::pass::{Pass, Subject, Work};
 use boxoffice_api::config::{ApiConfig, Network, Rate};
+use boxoffice_api::pages::waiting_page_files;
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::PersonId;
-use boxoffice_ledger::model::merkle::{Hash, sha256};
+use boxoffice_ledger::model::merkle::Hash;
 use ring::hmac;
 use serde_json::{Value, json};
 
@@ -268,7 +267,7 @@ async fn staff_create_and_control_a_queue() {
 }
 
 #[tokio::test]
-async fn the_waiting_page_is_one_small_document_from_memory() {
+async fn the_waiting_page_is_small_and_comes_from_memory() {
     let app = TestApp::new();
     let path = format!("/event/{}/wait", event_id());
     let page = app.get(&path).await;
@@ -278,36 +277,37 @@ async fn the_waiting_page_is_one_small_document_from_memory() {
     );
     assert_eq!(page.header("cache-control"), "public, max-age=300, stale-while-revalidate=3600");
 
-    let policy = page.header("content-security-policy");
-    for (start, end, rule) in [
-        ("<script type=\"module\">", "</script>", "script-src"),
-        ("<style>", "</style>", "style-src"),
-    ] {
-        let inside =
-            page.text.split_once(start).and_then(|(_, rest)| rest.split_once(end)).unwrap().0;
-        let hash = BASE64.encode(sha256(&[inside.as_bytes()]).0);
-        assert!(
-            inside.len() > 1000 && policy.contains(&format!("{rule} 'sha256-{hash}';")),
-            "{policy}"
-        );
+    let mut bytes = 0;
+    for url in waiting_page_files().iter().chain([&path]) {
+        let head = app.send("HEAD", url, &["accept-encoding: gzip"], "").await;
+        assert!(head.header("cache-control").starts_with("public"), "{url}");
+        bytes += head.header("content-length").parse::<usize>().unwrap();
     }
-    assert!(
-        !page.text.contains(" src=") && !page.text.contains("\n//"),
-        "it loads nothing, and has no comments"
-    );
-
-    for coding in ["gzip", "zstd"] {
-        let head = app.send("HEAD", &path, &[&format!("accept-encoding: {coding}")], "").await;
-        assert_eq!(head.header("content-encoding"), coding);
-        let bytes: usize = head.header("content-length").parse().unwrap();
-        assert!(bytes < 10_000, "{coding}: {bytes} bytes");
-    }
+    assert!(bytes < 27_000, "{bytes} bytes");
 
     let tag = format!("if-none-match: {}", page.header("etag"));
     assert_eq!(app.send("GET", &path, &[&tag], "").await.status, 304);
     assert_eq!(app.get(&format!("{path}?source=newsletter")).await.status, 200);
     assert_eq!(app.get("/event/evt_1/wait").await.status, 404);
     assert!(app.fake.inner.lock().calls.is_empty());
+}
+
+#[tokio::test]
+async fn pages_have_the_name_and_the_language_of_the_house() {
+    let mut config = config();
+    config.site.name = "Stadttheater".into();
+    config.site.language = "de".into();
+    let app = TestApp::with(config);
+    for (path, words) in [
+        ("/event/ID/wait", "Warteschlange"),
+        ("/event/ID/wait/plain", "Code senden"),
+        ("/e/ID", " Uhr, "),
+    ] {
+        let page = app.get(&path.replace("ID", &event_id().to_string())).await.text;
+        for part in ["<html lang=\"de\">", "Stadttheater</title>", words] {
+            assert!(page.contains(part) && !page.contains("boxoffice"), "{page}");
+        }
+    }
 }
 
 #[tokio::test]
@@ -336,7 +336,7 @@ async fn a_browser_without_scripts_has_its_place_in_a_cookie() {
 
     let wrong = send("email=ada%40example.org&code=0000000000").await;
     assert!(
-        wrong.text.contains("must be the code from the e-mail")
+        wrong.text.contains("not the code from the e-mail")
             && wrong.header("set-cookie").is_empty(),
         "{}",
         wrong.text

@@ -131,7 +131,6 @@ async fn only_files_of_this_build_may_be_cached() {
     for missing in [
         "../package.json",
         "../browser/stripe.js",
-        "wait/wait.js",
         "nothing.js",
         "..%2fsrc%2flib.rs",
         "../../Cargo.toml",

@@ -27,6 +27,8 @@ const ATTEMPTS_MAX: u32 = 8;
 pub struct FrontDoor {
     pub nginx: Nginx,
     pub mail: MailServer,
+    /// The URLs of the scripts, styles and texts of the waiting page.
+    pub files: Vec<String>,
 }
 
 /// Lets a node use this mail server, and trust nginx. The limits of each address stay the default.
@@ -54,10 +56,11 @@ impl FrontDoor {
     ) -> Result<String, String> {
         let event = crowd.event;
         let headers = headers(person);
-        for page in ["/wait", "/queue", "?expand=venue", "/queue/draw"] {
-            let request = format!(
-                "GET /event/{event}{page} HTTP/1.1\r\n{headers}Accept-Encoding: gzip, zstd\r\n\r\n"
-            );
+        let pages = ["/wait", "/queue", "?expand=venue", "/queue/draw"];
+        let pages = pages.map(|page| format!("/event/{event}{page}"));
+        for page in pages.iter().chain(&self.files) {
+            let request =
+                format!("GET {page} HTTP/1.1\r\n{headers}Accept-Encoding: gzip, zstd\r\n\r\n");
             let read = |reply: Reply<'_>| (reply.status != 200).then(|| summarize(page, &reply));
             sender
                 .send(request.as_bytes(), TIMEOUT, read)

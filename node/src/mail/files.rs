@@ -59,6 +59,7 @@ mod tests {
     use boxoffice_cluster_config::mail::Mail;
 
     use super::*;
+    use crate::mail::Compose;
     use crate::texts::args;
     use crate::texts::tests::english;
 

@@ -67,6 +67,7 @@ fn paragraphs(text: &str) -> Vec<&str> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::mail::Compose;
     use crate::texts::args;
     use crate::texts::tests::english;
 

@@ -3,6 +3,7 @@
 
 use boxoffice_api::backend::{EventView, SaleStage, TicketView};
 use boxoffice_api::pages::palette::{self, Colors};
+use boxoffice_cluster_config::site::Site;
 use boxoffice_ledger::accounts::{Account, AccountLedger, Notice, NoticeKind};
 use boxoffice_ledger::command::{EventStatus, OrderRecord, Role};
 use boxoffice_ledger::ids::{OrderId, TicketId};
@@ -15,7 +16,7 @@ use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::time::Timestamp;
 use fluent_bundle::FluentArgs;
 
-use super::{Button, Email, MailedTicket};
+use super::{Button, Compose, Email, MailedTicket};
 use crate::texts::{Texts, args};
 use crate::tickets::{Printed, Symbol, pdf, png, type_name};
 
@@ -369,25 +370,10 @@ pub fn sender(account: &Account) -> String {
 
 /// A ticket for an e-mail; `None` if it has no code. Drawing takes a while, so call this in the
 /// background.
-pub fn mailed(
-    texts: &Texts,
-    view: TicketView,
-    plan: &Plan,
-    seller: &[String],
-) -> Option<MailedTicket> {
+pub fn mailed(texts: &Texts, view: TicketView, plan: &Plan, site: &Site) -> Option<MailedTicket> {
+    let symbol = &Symbol::of(view.code.as_ref()?)?;
+    let page = pdf::draw(&[Printed::of(texts, &view, plan, symbol)?], site)?;
     let event = view.event?;
-    let symbol = &Symbol::of(&view.code?)?;
-    let page = pdf::draw(
-        &Printed {
-            texts,
-            ticket: &view.ticket,
-            event: &event.event,
-            venue: &event.venue,
-            plan,
-            symbol,
-        },
-        seller,
-    )?;
     Some(MailedTicket {
         event: event.event.name.clone(),
         when_and_where: format!("{}, {}", start(texts, &event), event.venue.name),

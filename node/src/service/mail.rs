@@ -15,6 +15,7 @@ use boxoffice_api::config::RateLimits;
 use boxoffice_api::limits::mailboxes::Mailboxes;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_cluster_config::site::Site;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
@@ -31,9 +32,7 @@ pub struct State {
     interval: Duration,
     base_url: String,
     texts: Texts,
-    /// The lines about the seller on tickets.
-    seller: Arc<[String]>,
-    contact_email: Option<String>,
+    site: Arc<Site>,
     links: Mutex<Links>,
     link_added: Notify,
     claim_added: Notify,
@@ -53,7 +52,6 @@ impl State {
             .unwrap_or_default();
         let (stats, links, link_added, bouncing) = Default::default();
         let texts = Texts::of(&config.site.language)?;
-        let seller = texts.seller_lines(&config.site).into();
         Ok(Self {
             mailer,
             standby,
@@ -61,8 +59,7 @@ impl State {
             interval,
             base_url: config.public_url_base(),
             texts,
-            seller,
-            contact_email: config.site.contact_email.clone(),
+            site: Arc::new(config.site.clone()),
             links,
             link_added,
             claim_added: Notify::new(),
@@ -92,8 +89,8 @@ impl State {
         &self.texts
     }
 
-    pub fn seller(&self) -> Arc<[String]> {
-        Arc::clone(&self.seller)
+    pub fn site(&self) -> Arc<Site> {
+        Arc::clone(&self.site)
     }
 
     /// The limits of mailboxes for the whole cluster, while this node leads the catalog.

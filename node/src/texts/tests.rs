@@ -2,7 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::*;
+use boxoffice_api::pages::texts::translations;
+use fluent_bundle::FluentArgs;
+
+use super::Texts;
+
+const FILE: &str = "mail.ftl";
 
 /// Words of both languages.
 const SHARED: &str = "a admin an api app april august authenticator bank code codes e in link \
@@ -107,7 +112,7 @@ fn the_code_has_no_words_of_its_own_and_names_only_texts_that_exist() {
             || [".subject", "name", "start", "facts", "charge_disputed", "boxoffice"]
                 .contains(&own.as_str());
         assert!(
-            !own.contains(char::is_alphabetic) || is_name || texts.0.has_message(literal),
+            !own.contains(char::is_alphabetic) || is_name || texts.has(literal),
             "{literal:?} is no text of {FILE}"
         );
     }

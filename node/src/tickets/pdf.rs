@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::io::Write as _;
 
+use boxoffice_cluster_config::site::Site;
 use boxoffice_ledger::model::tickets::Doors;
 use boxoffice_ledger::money::Money;
 use flate2::Compression;
@@ -20,31 +21,38 @@ const PAGE: (f32, f32) = (595.0, 842.0);
 const LEFT: f32 = 56.0;
 const RIGHT: f32 = PAGE.0 - LEFT;
 
-/// The PDF, with the lines about the `seller`. No text makes it fail.
-pub fn draw(printed: &Printed<'_>, seller: &[String]) -> Option<Vec<u8>> {
-    let mut page = Page { content: Content::new(), fonts: BTreeMap::new() };
-    // A long announcement makes the code and the map smaller.
-    let side = (page.header(printed) - 350.0).min(230.0);
-    page.symbol(printed.symbol, LEFT, 350.0, side);
-    if let Some(excerpt) = around(printed.plan, printed.ticket) {
-        page.map(printed.texts, &excerpt, RIGHT - 210.0, 360.0, side - 20.0);
-    }
-    page.footer(printed, seller);
-    page.finish(printed)
+/// One PDF with a page for each ticket; `None` without tickets. No text makes it fail.
+pub fn draw(tickets: &[Printed<'_>], site: &Site) -> Option<Vec<u8>> {
+    let mut document = Document { content: Content::new(), fonts: BTreeMap::new() };
+    let pages: Vec<Content> = tickets.iter().map(|ticket| document.page(ticket, site)).collect();
+    document.finish(tickets.first()?, pages)
 }
 
-/// A page while it is drawn.
-struct Page {
+/// A PDF while it is drawn.
+struct Document {
+    /// The current page.
     content: Content,
     /// The letters so far, by the name of their font.
     fonts: BTreeMap<&'static str, Subset>,
 }
 
-impl Page {
+impl Document {
+    fn page(&mut self, printed: &Printed<'_>, site: &Site) -> Content {
+        // A long announcement makes the code and the map smaller.
+        let side = (self.header(printed, &site.name) - 350.0).min(230.0);
+        self.symbol(printed.symbol, LEFT, 350.0, side);
+        if let Some(excerpt) = around(printed.plan, printed.ticket) {
+            self.map(printed.texts, &excerpt, RIGHT - 210.0, 360.0, side - 20.0);
+        }
+        self.footer(printed, &printed.texts.seller_lines(site));
+        std::mem::replace(&mut self.content, Content::new())
+    }
+
     /// Returns the position below it.
-    fn header(&mut self, printed: &Printed<'_>) -> f32 {
+    fn header(&mut self, printed: &Printed<'_>, house: &str) -> f32 {
         self.content.set_fill_gray(0.1);
-        let y = self.paragraph(&BOLD, 24.0, 780.0, &printed.event.name);
+        self.line(&BOLD, fit(house, 13.0, RIGHT - LEFT), LEFT, 804.0, house);
+        let y = self.paragraph(&BOLD, 24.0, 772.0, &printed.event.name);
         let y = self.paragraph(&PLAIN, 13.0, y + 4.0, &printed.starts());
         let venue = printed.venue;
         let place: Vec<&str> = [&*venue.name, &venue.city, &venue.country]
@@ -197,11 +205,11 @@ impl Page {
             .stroke();
     }
 
-    /// Writes the PDF file.
-    fn finish(self, printed: &Printed<'_>) -> Option<Vec<u8>> {
+    /// Writes the PDF file, with the language and the title of one ticket.
+    fn finish(self, printed: &Printed<'_>, contents: Vec<Content>) -> Option<Vec<u8>> {
         let mut pdf = Pdf::new();
         let mut next = Ref::new(1);
-        let [catalog, pages, page, content, info] = [(); 5].map(|()| next.bump());
+        let [catalog, pages, info] = [(); 3].map(|()| next.bump());
         let fonts = self.fonts.iter().map(|(name, subset)| {
             Some((Name(name.as_bytes()), subset.embed(&mut pdf, &mut next)?))
         });
@@ -210,14 +218,18 @@ impl Page {
         root.pages(pages).lang(TextStr(&printed.texts.language()));
         root.viewer_preferences().display_doc_title(true);
         root.finish();
-        pdf.pages(pages).kids([page]).count(1);
-        let mut leaf = pdf.page(page);
-        leaf.media_box(Rect::new(0.0, 0.0, PAGE.0, PAGE.1)).parent(pages).contents(content);
-        leaf.resources().fonts().pairs(fonts);
-        leaf.finish();
-        let mut encoder = ZlibEncoder::new(Vec::new(), Compression::fast());
-        encoder.write_all(&self.content.finish()).ok()?;
-        pdf.stream(content, &encoder.finish().ok()?).filter(Filter::FlateDecode);
+        let kids: Vec<Ref> = contents.iter().map(|_| next.bump()).collect();
+        pdf.pages(pages).kids(kids.iter().copied()).count(kids.len() as i32);
+        for (page, content) in kids.into_iter().zip(contents) {
+            let stream = next.bump();
+            let mut leaf = pdf.page(page);
+            leaf.media_box(Rect::new(0.0, 0.0, PAGE.0, PAGE.1)).parent(pages).contents(stream);
+            leaf.resources().fonts().pairs(fonts.iter().copied());
+            leaf.finish();
+            let mut encoder = ZlibEncoder::new(Vec::new(), Compression::fast());
+            encoder.write_all(&content.finish()).ok()?;
+            pdf.stream(stream, &encoder.finish().ok()?).filter(Filter::FlateDecode);
+        }
         let title = printed
             .texts
             .format("ticket-title", &args!(name = &printed.event.name, place = printed.place()));

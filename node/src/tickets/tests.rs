@@ -314,15 +314,15 @@ fn any_name_and_any_place_give_a_small_page() {
         (&standing(9), "W".repeat(200)),
     ] {
         let page = pdf::draw(
-            &Printed {
+            &[Printed {
                 texts: &english(),
                 ticket,
                 event: &Event { name, ..event() },
                 venue,
                 plan,
                 symbol,
-            },
-            &[],
+            }],
+            &boxoffice_cluster_config::site::Site::default(),
         )
         .unwrap();
         assert!(

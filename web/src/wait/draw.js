@@ -1,5 +1,6 @@
 // The draw of a queue: computes a position, and checks that it is fair. Pure.
 
+import { t } from "../shared/texts.js";
 import { hmac, sha256 } from "./sha256.js";
 
 /** @import { Schema } from "../types.js" */
@@ -47,8 +48,7 @@ export function before(position, drawn) {
  */
 export function fault({ number, person }, { closing, draw }, proof, promised) {
   const secret = bytes(draw.secret);
-  if (promised && hexOf(sha256(secret)) !== promised)
-    return "The secret of the draw is not the one that was promised.";
+  if (promised && hexOf(sha256(secret)) !== promised) return t("wait-check-secret");
   let hash = sha256([0, ...bytes(person)]);
   let at = number;
   let last = closing.early - 1;
@@ -60,8 +60,8 @@ export function fault({ number, person }, { closing, draw }, proof, promised) {
     at = Math.floor(at / 2);
     last = Math.floor(last / 2);
   }
-  if (last || hexOf(hash) !== closing.root) return "You are not in the list of the draw.";
+  if (last || hexOf(hash) !== closing.root) return t("wait-check-list");
   const beacon = new TextEncoder().encode(draw.beacon_value ?? "");
   const seed = sha256([...secret, ...hash, ...bytes(textOf(closing.early)), ...beacon]);
-  return hexOf(seed) === draw.seed ? "" : "The draw was not computed as announced.";
+  return hexOf(seed) === draw.seed ? "" : t("wait-check-seed");
 }

@@ -1,5 +1,6 @@
 // What the waiting page tells a person, and when it polls again. Pure.
 
+import { DATE_LOCALE, language, t } from "../shared/texts.js";
 import { before, positionOf } from "./draw.js";
 
 /** @import { FullEvent, Schema } from "../types.js" */
@@ -45,16 +46,15 @@ export function pause(wait, moments, spread, random = Math.random()) {
   return next < usual ? next + spread * random : usual;
 }
 
-export const count = (/** @type {number} */ value) => value.toLocaleString("en");
+export const count = (/** @type {number} */ value) => value.toLocaleString(language);
 const minutes = (/** @type {number} */ seconds) => Math.max(1, Math.round(seconds / 60));
-export const duration = (/** @type {number} */ seconds) => {
-  const [value, unit] =
-    seconds < 5400 ? [minutes(seconds), "minute"] : [Math.round(seconds / 3600), "hour"];
-  return `${value} ${unit}${value === 1 ? "" : "s"}`;
-};
+export const duration = (/** @type {number} */ seconds) =>
+  seconds < 5400
+    ? t("wait-minutes", { count: minutes(seconds) })
+    : t("wait-hours", { count: Math.round(seconds / 3600) });
 /** @param {string} at */
 export const time = (at) =>
-  new Date(at).toLocaleString("en-GB", {
+  new Date(at).toLocaleString(DATE_LOCALE, {
     day: "numeric",
     month: "short",
     hour: "2-digit",
@@ -76,18 +76,10 @@ export function prices({ min, max, currency }, places) {
       minimumFractionDigits: digits,
       maximumFractionDigits: digits,
     };
-    return amount ? (amount / 10 ** places).toLocaleString("en", style) : "Free";
+    return amount ? (amount / 10 ** places).toLocaleString(language, style) : t("wait-price-free");
   };
-  return min === max ? money(min) : `${money(min)} to ${money(max)}`;
+  return min === max ? money(min) : t("wait-price-range", { min: money(min), max: money(max) });
 }
-
-/** `free` counts only ordinary seats. */
-const NONE_FREE =
-  "Nothing is left at the moment, except perhaps accessible seats. " +
-  "Once all other seats are sold, those that come back go to the waiting list first.";
-const PAUSED =
-  "It is your turn when it continues. " +
-  "If you have already entered on another device, you can enter here now.";
 
 /**
  * What to tell a person: a title, a text, what they can do (`join`, `enter` or `choose`), how far
@@ -105,12 +97,12 @@ const PAUSED =
 export function tell({ queue, terms, event, own, now }) {
   const { sale, state, free } = queue;
   const isOn = sale === "on_sale";
-  if (sale === "cancelled") return { title: "This event is cancelled", text: "", isOver: true };
-  if (sale === "closed") return { title: "Sales have ended", text: "", isOver: true };
+  if (sale === "cancelled") return { title: t("wait-cancelled"), text: "", isOver: true };
+  if (sale === "closed") return { title: t("wait-closed"), text: "", isOver: true };
   if (own.session && Date.parse(own.session.until) > now) {
     return {
-      title: "You can choose seats",
-      text: `You have until ${time(own.session.until)} to hold them.`,
+      title: t("wait-entered"),
+      text: t("wait-entered-text", { time: time(own.session.until) }),
       can: "choose",
     };
   }
@@ -121,34 +113,19 @@ export function tell({ queue, terms, event, own, now }) {
   // some leave without any.
   const last = about(below + free / Math.min(1.5, event.per_user_limit || 2));
   const chances = (/** @type {number} */ number) => {
-    if (!free) return NONE_FREE;
-    const seats = `${count(free)} ${free === 1 ? "seat is" : "seats are"} left.`;
-    return (
-      `${seats} ` +
-      (number > last
-        ? `Numbers above ${count(last)} rarely get one.`
-        : `Numbers up to about ${count(last)} usually get one.`)
-    );
+    if (!free) return t("wait-none-free");
+    const chance = t(number > last ? "wait-unlikely" : "wait-likely", { last });
+    return `${t("wait-seats", { free })} ${chance}`;
   };
-  const draw =
-    `At ${time(queue.closes_at)}, ` +
-    "a draw decides the order of everyone who has joined by then.";
+  const draw = t("wait-draw-at", { time: time(queue.closes_at) });
   if (!own.place) {
     if (state === "joining")
-      return {
-        title: "Join the queue",
-        text: `${draw} It does not matter when you join.`,
-        can: "join",
-      };
+      return { title: t("wait-join"), text: `${draw} ${t("wait-join-early")}`, can: "join" };
     if (state === "drained")
-      return {
-        title: "Join and enter",
-        text: "Everyone can enter now, without waiting.",
-        can: "join",
-      };
+      return { title: t("wait-drained"), text: t("wait-drained-text"), can: "join" };
     return {
-      title: "Join the queue",
-      text: `You are number ${count(all + 1)} if you join now. ${chances(all + 1)}`,
+      title: t("wait-join"),
+      text: `${t("wait-join-late", { number: all + 1 })} ${chances(all + 1)}`,
       can: "join",
     };
   }
@@ -158,32 +135,27 @@ export function tell({ queue, terms, event, own, now }) {
     isOn &&
     (queue.threshold === "ffffffffffffffff" || (position && position < queue.threshold))
   ) {
+    // `free` counts only ordinary seats.
+    const warning = free ? "" : `${t("wait-none-free")} `;
     // A pause does not stop people who have already entered. Only the nodes know who has.
     if (state === "paused")
       return {
-        title: "The queue is paused",
-        text: free ? PAUSED : `${NONE_FREE} ${PAUSED}`,
+        title: t("wait-paused"),
+        text: warning + t("wait-paused-turn"),
         can: "enter",
         wait: 0,
       };
-    const text =
-      `You have ${duration(terms.session_s)} to hold seats once you enter. ` +
-      "Your turn does not expire, but seats can run out.";
-    return { title: "It is your turn", text: free ? text : `${NONE_FREE} ${text}`, can: "enter" };
+    const text = warning + t("wait-turn-text", { duration: duration(terms.session_s) });
+    return { title: t("wait-turn"), text, can: "enter" };
   }
   if (!position) {
-    const number = `a public random number (${terms.beacon})`;
-    const beacon = !terms.beacon
-      ? "It takes place in a moment."
-      : queue.beacon_late
-        ? `It waits for ${number}, which is late.`
-        : `It uses ${number} that nobody knows yet.`;
+    const { beacon } = terms;
+    const drawing = beacon
+      ? t(queue.beacon_late ? "wait-draw-late" : "wait-draw-beacon", { beacon })
+      : t("wait-draw-now");
     return {
-      title: "You are in the queue",
-      text:
-        state === "joining"
-          ? `${draw} It does not matter when you joined.`
-          : `Now comes the draw. ${beacon}`,
+      title: t("wait-joined"),
+      text: state === "joining" ? `${draw} ${t("wait-joined-early")}` : drawing,
     };
   }
   const number = before(position, drawn) + 1;
@@ -192,17 +164,18 @@ export function tell({ queue, terms, event, own, now }) {
   // assumed to continue slowly.
   const wait =
     (ahead * 60) / (queue.per_minute || terms.rate_max * (free && state !== "paused" ? 60 : 1));
-  let stage = `${count(ahead)} ${ahead === 1 ? "person is" : "people are"} before you`;
-  if (number <= last && queue.per_minute) stage += `, which takes about ${duration(wait)}`;
-  if (state === "paused") stage = "The queue is paused. Nobody loses their place";
-  else if (sale === "paused") stage = "Sales are paused. Nobody loses their place";
+  let stage = t("wait-ahead", { ahead });
+  if (state === "paused") stage = t("wait-error-paused");
+  else if (sale === "paused") stage = t("wait-sales-paused");
   else if (!isOn)
     stage = event.on_sale_at
-      ? `Seats go on sale at ${time(event.on_sale_at)}`
-      : "Seats are not on sale yet";
+      ? t("wait-opens", { time: time(event.on_sale_at) })
+      : t("wait-not-open");
+  else if (number <= last && queue.per_minute)
+    stage = t("wait-ahead-for", { ahead, duration: duration(wait) });
   return {
-    title: `You are number ${count(number)}`,
-    text: `${chances(number)} ${stage}.`,
+    title: t("wait-number", { number }),
+    text: `${chances(number)} ${stage}`,
     share: below / number,
     wait: isOn ? wait : Infinity,
   };

@@ -1,8 +1,10 @@
-// The waiting page of a queue: joins, polls and enters. The node concatenates the modules of this
-// folder into templates/wait.html, without their imports and comments. So they can import only each
-// other and the back-off, and their top-level names must differ.
+// The waiting page of a queue: joins, polls and enters.
+// Millions load it at once, so it imports only the smallest modules of the shop.
 
+import "../shared/polyfills.js";
 import { backoff } from "../shared/backoff.js";
+import { deviceStore, hasLoginCookie, queuePlace, stored, USER } from "../shared/storage.js";
+import { DATE_LOCALE, hasText, language, loadTexts, t } from "../shared/texts.js";
 import { fault } from "./draw.js";
 import { isSolved } from "./sha256.js";
 import { count, duration, pause, prices, tell, time } from "./status.js";
@@ -42,28 +44,26 @@ const $ = (id) =>
 /** Without a queue, people buy on the event's page. */
 const leave = () => location.replace(`/e/${location.pathname.split("/")[2]}`);
 
+/** The document is the same for everyone, so it has the language of the house until now. */
+async function translate() {
+  for (let attempt = 0; !hasText("wait-queue"); attempt++)
+    await loadTexts("wait.ftl").catch(() => sleep(backoff(attempt, [4000, 30000], null) / 1000));
+  document.documentElement.lang = language;
+  for (const node of document.querySelectorAll("[data-text]"))
+    node.textContent = t(node.getAttribute("data-text") ?? "");
+  $("help").textContent = t("wait-help");
+  $("rules").hidden = false;
+}
+
 async function start() {
+  await translate();
   const id = location.pathname.split("/")[2];
   const path = `/event/${id}/queue`;
-  const KEY = `boxoffice.queue.${id}`;
-  // Whether somebody has logged in here. The main page uses it, too.
-  const USER = "boxoffice.user";
-  const stored = (/** @type {string} */ key) => {
-    try {
-      return JSON.parse(localStorage.getItem(key) ?? "null");
-    } catch {
-      return null;
-    }
-  };
-  const store = (/** @type {string} */ key, /** @type {unknown} */ value) => {
-    try {
-      localStorage.setItem(key, JSON.stringify(value));
-    } catch {
-      // Without storage, the place is found again by the proof of identity.
-    }
-  };
+  const KEY = queuePlace(id);
+  const store = (/** @type {string} */ key, /** @type {unknown} */ value) =>
+    deviceStore.setItem(key, JSON.stringify(value));
   /** @type {Own} */
-  let own = stored(KEY) ?? {};
+  let own = stored(deviceStore, KEY);
   const keep = (/** @type {Own} */ change) => store(KEY, (own = { ...own, ...change }));
   let /** @type {Schema<"Queue">} */ queue;
   let /** @type {FullEvent} */ event;
@@ -73,7 +73,8 @@ async function start() {
   let isBusy = false;
   let isMailed = false;
   let asksEmail = false;
-  let hasAccount = stored(USER);
+  const { role } = stored(deviceStore, USER);
+  let hasAccount = role && role !== "guest";
   let way = 0;
   let said = "";
   let due = 0;
@@ -107,7 +108,7 @@ async function start() {
           method,
           headers,
           body,
-          signal: AbortSignal.timeout?.(15000),
+          signal: AbortSignal.timeout(15000),
         });
         after = Number(response.headers.get("retry-after"));
         answer = await response.json();
@@ -117,30 +118,20 @@ async function start() {
       }
       $("note").textContent = "";
       if (answer.object) return answer;
-      if (answer.code === "second_factor_required")
-        answer.detail = "Log in to the shop first, then reload this page.";
       const isLong = status === 429 && method === "POST" && after > 60;
       if (isLong || (status >= 400 && status < 500 && status !== 429)) {
-        const errors = answer.errors
-          ?.map(
-            (/** @type {{pointer: string, detail: string}} */ error) =>
-              `${error.pointer.replace(/\W/g, "")}: ${error.detail}.`,
-          )
-          .join(" ");
+        const reason = answer.reason ?? answer.errors?.[0].code;
+        const known = [`wait-error-${reason}`, `wait-error-${answer.code}`].find(hasText);
         const text = isLong
-          ? `Too many requests. Try again in ${duration(after)}.`
-          : errors || answer.detail;
-        throw Object.assign(new Error(text), {
-          status,
-          reason: answer.reason ?? answer.errors?.[0].code,
-        });
+          ? t("wait-too-many", { duration: duration(after) })
+          : t(known ?? "wait-error");
+        throw Object.assign(new Error(text), { status, reason });
       }
       // After an outage, the close moves only a little, so a join must not come much later.
       const longest = after && to.endsWith("/join") ? 1000 : 60000;
       const seconds = backoff(attempt, [4000, status ? longest : 30000], `${after}`) / 1000;
-      const hint = method === "POST" ? " Keep this page open." : "";
-      const why = status ? "Many people are here right now." : "No connection.";
-      $("note").textContent = `${why} Trying again in ${Math.ceil(seconds)} seconds.${hint}`;
+      const why = t(status ? "wait-crowded" : "wait-offline", { seconds: Math.ceil(seconds) });
+      $("note").textContent = method === "POST" ? `${why} ${t("wait-keep-open")}` : why;
       await sleep(seconds);
     }
   }
@@ -160,6 +151,7 @@ async function start() {
    */
   async function refresh() {
     const session = await send("POST", "/session/refresh").catch(() => null);
+    if (session) store(USER, session.user);
     hasAccount = session && session.user.role !== "guest";
     return hasAccount && session.user.email;
   }
@@ -192,7 +184,7 @@ async function start() {
   /** @returns {Promise<Proof>} */
   async function proveAccount() {
     const email = await refresh();
-    if (!email) throw new Error("You are not logged in.");
+    if (!email) throw new Error(t("wait-error-unauthenticated"));
     return ["{}", email];
   }
 
@@ -208,24 +200,17 @@ async function start() {
     const email = typed("email");
     /** @returns {Proof} */
     const byMail = () => [JSON.stringify({ email, code: typed("code") }), email];
-    const { name, proof } = invitation ?? {};
-    if (proof) return [{ hint: `You join as ${name}.`, prove: () => proof }];
-    if (isMailed)
-      return [
-        {
-          hint: "We are sending you a code. This can take some minutes.",
-          fields: ["email", "code"],
-          prove: byMail,
-        },
-      ];
+    const { name = "", proof } = invitation ?? {};
+    if (proof) return [{ hint: t("wait-join-as", { name }), prove: () => proof }];
+    if (isMailed) return [{ hint: t("wait-code-sent"), fields: ["email", "code"], prove: byMail }];
     /** @type {(Way | false)[]} */
     const all = [
-      byAccount && hasAccount && { label: "Join with your account", prove: proveAccount },
-      accepts("mail") && { label: "Send me a code", fields: ["email"], prove: byMail },
+      byAccount && hasAccount && { label: t("wait-with-account"), prove: proveAccount },
+      accepts("mail") && { label: t("wait-send-code"), fields: ["email"], prove: byMail },
       accepts("work") && { prove: async () => [await work()] },
       byAccount &&
         !hasAccount && {
-          label: "Log in and join",
+          label: t("wait-log-in"),
           fields: ["email", "password"],
           prove: async () => [
             "{}",
@@ -266,7 +251,7 @@ async function start() {
   async function enterAsGuest() {
     const email = own.email ?? typed("email");
     asksEmail = !email;
-    if (asksEmail) throw new Error("Enter your e-mail address. Your tickets are sent there.");
+    if (asksEmail) throw new Error(t("wait-needs-email"));
     await logIn("/user/guest", { email });
   }
 
@@ -305,7 +290,7 @@ async function start() {
       if (/** @type {Refusal} */ (error).status === 404) return leave();
       complain(/** @type {Error} */ (error));
       // After a link that was not valid, the previous place counts again.
-      own = stored(KEY) ?? own;
+      own = stored(deviceStore, KEY);
     }
     isBusy = false;
     render();
@@ -317,35 +302,27 @@ async function start() {
     const { title, text, can, share } = told;
     /** @type {Partial<Way>[]} */
     const all = can === "join" && !own.pass ? ways() : [{}];
-    const {
-      label,
-      hint,
-      fields = [],
-    } = all[way % all.length] ?? { hint: "You need an invitation. Open the link in it." };
+    const { label, hint, fields = [] } = all[way % all.length] ?? { hint: t("wait-invitation") };
     if (can === "enter" && asksEmail) fields.push("email");
     for (const field of /** @type {Field[]} */ (["email", "password", "code"]))
       $(field).disabled = $(`for-${field}`).hidden = !fields.includes(field);
     $("title").textContent = title;
     $("text").textContent =
-      `${text} ${hint ?? (can === "enter" && own.email ? `You enter as ${own.email}.` : "")}`;
+      `${text} ${hint ?? (can === "enter" && own.email ? t("wait-enter-as", { email: own.email }) : "")}`;
     $("other").hidden = all.length < 2 && !isMailed;
-    $("other").textContent = isMailed ? "No e-mail? Try again" : "Join in another way";
+    $("other").textContent = isMailed ? t("wait-no-email") : t("wait-other-way");
     $("share").hidden = share === undefined;
     $("share").value = share ?? 0;
     $("form").hidden = !can || !all.length;
     $("go").disabled = isBusy;
-    $("go").textContent = isBusy
-      ? "One moment ..."
-      : (label ??
-        { join: "Join the queue", enter: "Enter and choose seats", choose: "Choose seats" }[
-          can ?? "join"
-        ]);
+    const usual = { join: "wait-join", enter: "wait-enter", choose: "wait-choose" }[can ?? "join"];
+    $("go").textContent = isBusy ? t("wait-busy") : (label ?? t(usual));
     $("waitlist").hidden = queue.free > 0 || queue.sale !== "on_sale";
     $("free").textContent = count(queue.free);
     $("price").textContent = prices(queue.price, event.prices[0]?.decimals ?? 2);
     $("count").textContent = count(queue.count);
-    const next = terms.closing?.early === 0 ? "None, nobody joined early" : time(queue.closes_at);
-    $("draw").textContent = terms.draw ? "Has taken place" : next;
+    const next = terms.closing?.early === 0 ? t("wait-draw-none") : time(queue.closes_at);
+    $("draw").textContent = terms.draw ? t("wait-draw-done") : next;
     $("check").hidden = !(
       terms.draw &&
       terms.closing &&
@@ -353,7 +330,7 @@ async function start() {
       own.place.number < terms.closing.early
     );
     $("facts").hidden = false;
-    document.title = `${title} - ${event.name}`;
+    document.title = `${title} – ${event.name}`;
     // Only what changes for the person is announced, not every new number.
     if (title !== said) $("live").textContent = `${title}. ${text}`;
     said = title;
@@ -365,10 +342,7 @@ async function start() {
     try {
       const place = /** @type {Place} */ (own.place);
       const proof = await send("GET", `${path}/proof/${place.number}`);
-      const right =
-        "Your browser has recomputed it: " +
-        `you are in the list of the draw as number ${count(place.number + 1)}, ` +
-        "and your position follows from the promised secret.";
+      const right = t("wait-check-right", { number: place.number + 1 });
       $("checked").textContent =
         fault(place, /** @type {Required<typeof terms>} */ (terms), proof, place.promised) || right;
     } catch (error) {
@@ -404,7 +378,7 @@ async function start() {
   // Another tab has changed something.
   addEventListener("storage", ({ key }) => {
     if (key !== KEY || !queue) return;
-    own = stored(KEY) ?? {};
+    own = stored(deviceStore, KEY);
     render();
   });
   // While a phone sleeps, its timers stop.
@@ -416,7 +390,7 @@ async function start() {
   [queue, event, terms] = await Promise.all([read(), readEvent(), readTerms()]);
   termsLife = queue.incarnation;
   $("name").textContent = event.name;
-  $("band").style = `background: ${event.colors.background}; color: ${event.colors.text}`;
+  $("band").style.cssText = `background: ${event.colors.background}; color: ${event.colors.text}`;
   const { name, city } = event.venue;
   /** @type {Intl.DateTimeFormatOptions} */
   const day = {
@@ -429,8 +403,8 @@ async function start() {
     timeZone: "UTC",
   };
   const start = event.date_unknown
-    ? "Postponed"
-    : new Date(`${event.starts_local.slice(0, 16)}Z`).toLocaleString("en-GB", day);
+    ? t("wait-postponed")
+    : new Date(`${event.starts_local.slice(0, 16)}Z`).toLocaleString(DATE_LOCALE, day);
   $("when").textContent = [start, name, city].filter(Boolean).join(", ");
   // A link from an e-mail or a partner has a proof of identity behind the #, which is not sent to
   // servers. The person must confirm it, because somebody else could have sent the link.
@@ -445,6 +419,8 @@ async function start() {
     invitation = { name: fan, proof: [JSON.stringify({ partner: { name: fan, signature } })] };
   if (invitation) own = {};
   history.replaceState(null, "", location.pathname);
+  if (!role && !own.pass && terms.identities.includes("account") && hasLoginCookie())
+    await refresh();
   for (;;) {
     if (queue.state === "removed") return leave();
     await follow();
@@ -470,7 +446,7 @@ async function start() {
 if (globalThis.document) {
   start().catch((error) => {
     if (error.status === 404) return leave();
-    $("title").textContent = "Something went wrong";
+    $("title").textContent = t("wait-failed");
     $("text").textContent = error.message;
   });
 }

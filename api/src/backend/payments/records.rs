@@ -10,6 +10,7 @@ use boxoffice_ledger::seats::{EventSale, WaitlistView};
 use boxoffice_ledger::states::OrderState;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
+use bytes::Bytes;
 use jiff::civil::Date;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -167,6 +168,8 @@ pub trait Records: Send + Sync + 'static {
         write: WriteContext,
         order: OrderId,
     ) -> BackendResult<Vec<TicketView>>;
+    /// One PDF with a page for each ticket of [`Self::print_order`]. Not found if there is none.
+    async fn draw_pdf(&self, cx: Context, tickets: Vec<TicketView>) -> BackendResult<Bytes>;
     /// Mails an order to its buyer again. It counts as an export, and a retry sends no second
     /// e-mail.
     async fn resend_order(&self, write: WriteContext, order: OrderId)

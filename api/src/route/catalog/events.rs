@@ -4,7 +4,6 @@
 use std::fmt;
 
 use axum::extract::{Request, State};
-use axum::http::{HeaderMap, header};
 use axum::response::{IntoResponse, Redirect};
 use boxoffice_ledger::command::{Event, EventStatus, Palette};
 use boxoffice_ledger::ids::{EventId, MediaHash, PerformerId, PlanHash, VenueId};
@@ -26,6 +25,7 @@ use crate::endpoint::response::HttpResult;
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{EVENTS, OPTIONAL, Routes};
 use crate::http::compression::Coding;
+use crate::http::headers::preferred_type;
 use crate::http::json::{Expand, MoneyOut, Named, PricePolicyOut, Rfc3339, Text, money};
 use crate::pages::page_cache::{PageKind, Rendered};
 use crate::pages::palette::{self, Colors};
@@ -111,7 +111,7 @@ async fn show(
         let found = app.backend.event(cx, caller, event).await?;
         let view = &found.value;
         let body = match kind {
-            PageKind::Calendar => calendar::entry(view).into_bytes(),
+            PageKind::Calendar => calendar::entry(view, &app.texts).into_bytes(),
             PageKind::LinkedData => {
                 linked_data::document(view, &app.config.public_url).to_string().into_bytes()
             }
@@ -135,11 +135,6 @@ pub fn rendered(found: &Read<EventView>, body: Vec<u8>) -> Rendered {
         shows,
         age_ms: found.age_ms,
     }
-}
-
-/// The first media type in the `Accept` header.
-fn preferred_type(headers: &HeaderMap) -> Option<&str> {
-    Some(headers.get(header::ACCEPT)?.to_str().ok()?.split([',', ';']).next()?.trim())
 }
 
 /// An event.

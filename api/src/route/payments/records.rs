@@ -1,7 +1,7 @@
 //! The orders of an event, for those who manage it: search, export, printing and sending again.
 
 use axum::extract::State;
-use axum::http::StatusCode;
+use axum::http::{HeaderMap, StatusCode};
 use axum::response::IntoResponse;
 use boxoffice_ledger::ids::{EventId, OrderId};
 use boxoffice_ledger::limits::EMAIL_BYTES_MAX;
@@ -15,12 +15,13 @@ use super::orders::OrderOut;
 use crate::backend::{Caller, Found, People, RecordQuery, WriteContext};
 use crate::endpoint::export::{self, Cells, Export, Row, Table};
 use crate::endpoint::extract::{ClientAddress, Linearizable, Paging, Path, Query};
-use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
+use crate::endpoint::response::{HttpResult, JsonResponse, with_media_type};
 use crate::endpoint::{EVENTS, Routes, SELLER};
 use crate::http::error::Code::WrongState;
 use crate::http::error::HttpProblem;
+use crate::http::headers::preferred_type;
 use crate::http::json::{self, ListOut, Named};
-use crate::route::tickets::my_tickets::TicketOut;
+use crate::route::tickets::my_tickets::{PDF, TicketOut};
 use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {
@@ -39,8 +40,14 @@ pub fn routes(routes: &mut Routes) {
     routes
         .post("/order/{id}/print", SELLER, EVENTS, print)
         .summary("printOrder", "Retrieve the codes of an order's tickets")
-        .description("For printing them at the box office. It is recorded in the audit trail.")
-        .response(200, "The valid tickets that the buyer has not transferred.");
+        .description(
+            "For printing them at the box office. With `Accept: application/pdf`, the response has \
+             a page for each ticket, or is 404 if none is valid. It is recorded in the audit \
+             trail.",
+        )
+        .response(200, "The valid tickets that the buyer has not transferred.")
+        .json::<ListOut<TicketOut>>()
+        .media("application/pdf", PDF);
     routes
         .post("/order/{id}/resend", SELLER, EVENTS, resend)
         .summary("resendOrder", "Mail an order to its buyer again")
@@ -132,12 +139,15 @@ async fn print(
     State(app): State<App>,
     write: WriteContext,
     Path(order): Path<OrderId>,
-) -> JsonResult<ListOut<TicketOut<'static>>> {
+    request: HeaderMap,
+) -> HttpResult {
+    let cx = write.cx;
     let tickets = app.backend.print_order(write, order).await?;
-    Ok(JsonResponse::new(json::list(
-        tickets.iter().map(|view| TicketOut::new(view, false)).collect(),
-        None,
-    )))
+    if preferred_type(&request) == Some("application/pdf") {
+        return Ok(with_media_type("application/pdf", app.backend.draw_pdf(cx, tickets).await?));
+    }
+    let data = tickets.iter().map(|view| TicketOut::new(view, false)).collect();
+    Ok(JsonResponse::new(json::list(data, None)).into_response())
 }
 
 async fn resend(

@@ -3,34 +3,35 @@
 //! the node computes it, a cookie has the pass, and the page reloads itself.
 
 use std::net::IpAddr;
-use std::sync::LazyLock;
+use std::sync::Arc;
 
-use askama::filters::{Html, escape};
-use axum::body::Body;
+use askama::Template;
 use axum::extract::State;
 use axum::http::{HeaderMap, HeaderValue, Uri, header};
 use axum::response::Response;
-use base64::Engine;
-use base64::engine::general_purpose::STANDARD as BASE64;
+use boxoffice_cluster_config::site::Site;
 use boxoffice_ledger::ids::{EventId, PersonId};
-use boxoffice_ledger::model::merkle::sha256;
 use boxoffice_ledger::model::queue::{Positions, late_position, people_before};
 use boxoffice_ledger::seats::QueueState;
+use bytes::Bytes;
 use serde::Deserialize;
 use serde_json::json;
 
 use super::pass::{QueuePassBody, prove};
+use crate::args;
 use crate::auth::pass::Pass;
 use crate::backend::{Context, DrawView, QueuePlace, QueueView, SaleStage};
 use crate::endpoint::authenticate::{cookie, cross_site};
 use crate::endpoint::extract::{ClientAddress, Path, RawBody, number};
-use crate::endpoint::response::HttpResult;
+use crate::endpoint::response::{HttpResult, with_media_type};
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{BodyKind, Charge, NO_SCOPE, PUBLIC, Routes};
 use crate::http::compression::Coding;
 use crate::http::error::{Code, HttpProblem};
 use crate::http::text;
+use crate::pages::assets::Assets;
 use crate::pages::page_cache::Variants;
+use crate::pages::texts::Texts;
 use crate::route::accounts::sessions;
 use crate::state::{App, AppState};
 
@@ -45,28 +46,6 @@ const COOKIE: &str = "boxoffice_queue";
 const COOKIE_TTL_S: u64 = 90 * 24 * 60 * 60;
 /// The range of the time after which the page without scripts reloads itself, in seconds.
 const RELOAD_S: (u64, u64) = (5, 120);
-
-/// The action leaves out the query of [`JOIN_AGAIN`].
-const EMAIL_FORM: &str = "<form method=\"post\" action=\"plain\"><label>E-mail<input \
-                          name=\"email\" type=\"email\" required></label><button>Send me a \
-                          code</button></form>";
-
-/// The cookie does not tell whether the place has changed since. This leads to the form, which
-/// finds the present one.
-const JOIN_AGAIN: &str = "<p>Have you used this place, or has the organiser sent you a new code? \
-                          <a href=\"?join\">Join again</a>. You lose nothing.</p>";
-
-/// Shown while no ordinary seat is free.
-const NONE_FREE: &str = "<p>Nothing is left at the moment, except perhaps accessible seats. Once \
-                         all other seats are sold, those that come back go to the waiting list \
-                         first. To join it, open the event's page in a browser with \
-                         JavaScript.</p>";
-
-/// Shown during a pause to people whose turn has come. The cookie does not tell whether they have
-/// entered.
-const PAUSED: &str = "<h2>The queue is paused</h2><p>It is your turn when it continues. If you \
-                      have already entered, you can still choose seats: open this page in a \
-                      browser with JavaScript, and join with the same e-mail address there.</p>";
 
 pub fn routes(routes: &mut Routes) {
     let html: SchemaOf = |_| json!({"type": "string", "contentMediaType": "text/html"});
@@ -107,91 +86,44 @@ pub fn routes(routes: &mut Routes) {
         .media("text/html", html);
 }
 
-/// Escapes text for HTML.
-fn escaped(text: &str) -> String {
-    let Ok(safe) = escape(text, Html);
-    safe.to_string()
+#[derive(Template)]
+#[template(path = "wait/page.html")]
+struct Document<'a> {
+    site: &'a Site,
+    texts: &'a Texts,
+    assets: &'a Assets,
+    modules: Vec<String>,
 }
 
-/// The text of a file in `web/`.
-macro_rules! web {
-    ($path:literal) => {
-        include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/../web/", $path))
-    };
+#[derive(Template)]
+#[template(path = "wait/plain.html")]
+struct PlainDocument<'a> {
+    site: &'a Site,
+    texts: &'a Texts,
+    assets: &'a Assets,
+    event: EventId,
+    name: String,
+    page: PlainPage,
 }
 
-static PAGE: LazyLock<Page> = LazyLock::new(Page::new);
-
-/// The document as it is sent.
-struct Page {
-    document: Variants,
-    /// Allows only the document's own style and script.
-    policy: HeaderValue,
-    /// Its start, up to the end of its style.
-    head: String,
+fn html_response(app: &AppState, html: Bytes) -> Response {
+    let mut response = with_media_type("text/html; charset=utf-8", html);
+    response.headers_mut().insert(header::CONTENT_SECURITY_POLICY, app.policies.strict.clone());
+    response
 }
 
-impl Page {
-    fn new() -> Self {
-        // Each module comes after those that it imports.
-        let modules = [
-            web!("src/shared/backoff.js"),
-            web!("src/wait/sha256.js"),
-            web!("src/wait/draw.js"),
-            web!("src/wait/status.js"),
-            web!("src/wait/wait.js"),
-        ];
-
-        // Comments and indentation are for those who read the source.
-        let code = without(&without(&modules.concat(), "/**", "*/"), "\nimport ", ";");
-        let source =
-            web!("templates/wait.html").replace("</script>", &format!("\n{code}</script>"));
-        let lines = source
-            .lines()
-            .map(str::trim)
-            .filter(|line| !line.is_empty() && !line.starts_with("//"));
-        let text = lines.collect::<Vec<_>>().join("\n");
-        let hash = |from, to| BASE64.encode(sha256(&[between(&text, from, to).as_bytes()]).0);
-        let script = hash("<script type=\"module\">", "</script>");
-        let style = hash("<style>", "</style>");
-        let policy = format!(
-            "default-src 'none'; script-src 'sha256-{script}'; style-src 'sha256-{style}'; img-src \
-             data:; connect-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
-        );
-        let head = text.split("<noscript>").next().unwrap_or_default().to_owned();
-        let policy =
-            HeaderValue::try_from(policy).unwrap_or(HeaderValue::from_static("default-src 'none'"));
-        Self { document: Variants::new(text.into_bytes(), None), policy, head }
-    }
-
-    fn response(&self, body: Body) -> Response {
-        let mut response = Response::new(body);
-        response
-            .headers_mut()
-            .insert(header::CONTENT_TYPE, HeaderValue::from_static("text/html; charset=utf-8"));
-        response.headers_mut().insert(header::CONTENT_SECURITY_POLICY, self.policy.clone());
-        response
-    }
-}
-
-/// Removes every part that starts with `from` and ends with `to`.
-fn without(text: &str, from: &str, to: &str) -> String {
-    let mut parts = text.split(from);
-    parts
-        .next()
-        .into_iter()
-        .chain(parts.map(|part| part.split_once(to).map_or("", |(_, rest)| rest)))
-        .collect()
-}
-
-/// The text between two others; empty if they are not there.
-fn between<'a>(text: &'a str, from: &str, to: &str) -> &'a str {
-    text.split_once(from).and_then(|(_, rest)| rest.split_once(to)).map_or("", |(inside, _)| inside)
-}
-
-async fn show(_: Path<EventId>, coding: Coding) -> Response {
-    let variant = PAGE.document.get(coding);
-    let mut response = PAGE.response(variant.bytes.clone().into());
+async fn show(State(app): State<App>, _: Path<EventId>, coding: Coding) -> Response {
+    let assets = &Assets::current();
+    let build = blake3::hash(assets.url("").as_bytes());
+    let page = app.waiting_page.get(&build).unwrap_or_else(|| {
+        let modules = assets.modules(&["wait/wait.js"]);
+        let document = Document { site: &app.config.site, texts: &app.texts, assets, modules };
+        let page = Arc::new(Variants::new(document.to_string().into_bytes(), None));
+        app.waiting_page.put(build, Arc::clone(&page));
+        page
+    });
+    let variant = page.get(coding);
+    let mut response = html_response(&app, variant.bytes.clone());
     let headers = response.headers_mut();
     headers.insert(header::CACHE_CONTROL, CACHED);
     if let Some(coding) = variant.coding.header() {
@@ -212,8 +144,38 @@ struct CookiePlace {
     is_bypass: bool,
 }
 
-/// What the page without scripts shows, as HTML, and after how many seconds it reloads itself.
-type PlainPage = (String, Option<u64>);
+/// What the page without scripts shows.
+#[derive(Default)]
+struct PlainPage {
+    title: String,
+    paragraphs: Vec<String>,
+    error: Option<String>,
+    next: Option<Step>,
+    /// After how many seconds it reloads itself.
+    reload_s: Option<u64>,
+}
+
+impl PlainPage {
+    /// A page with the texts of these ids.
+    fn new(texts: &Texts, title: &str, paragraphs: &[&str]) -> Self {
+        let paragraphs = paragraphs.iter().map(|id| texts.get(id)).collect();
+        Self { title: texts.get(title), paragraphs, ..Self::default() }
+    }
+
+    fn form(texts: &Texts, step: Step) -> Self {
+        Self { next: Some(step), ..Self::new(texts, "wait-join", &[]) }
+    }
+}
+
+/// What a person can do next.
+enum Step {
+    EnterEmail,
+    /// Enter the code that was mailed to this address.
+    EnterCode(String),
+    /// The cookie does not tell whether the place has changed since. Joining finds the present one.
+    JoinAgain,
+    Leave,
+}
 
 async fn show_plain(
     State(app): State<App>,
@@ -250,12 +212,7 @@ async fn join(
 
     let Form { email, code } = serde_urlencoded::from_bytes(&body).unwrap_or_default();
     let email = text::normalize(&email).into_owned();
-    let code_form = format!(
-        "<p>We are sending you a code. This can take some minutes.</p><form method=\"post\"><input \
-         type=\"hidden\" name=\"email\" value=\"{}\"><label>Code from the e-mail<input \
-         name=\"code\" required></label><button>Join the queue</button></form>",
-        escaped(&email)
-    );
+    let code_form = Step::EnterCode(email.clone());
     let proof = QueuePassBody {
         email: Some(email),
         code: Some(code).filter(|code| !code.is_empty()),
@@ -269,21 +226,12 @@ async fn join(
             set_cookie(&app, &mut response, event, place);
             return Ok(response);
         }
-        Ok(None) => (code_form, None),
+        Ok(None) => PlainPage::form(&app.texts, code_form),
         Err(problem) if problem.code == Code::NotFound => return Err(problem),
         Err(problem) => {
-            let wait = match problem.code {
-                Code::Overloaded => format!(" Try again in {} seconds.", retry_s(&problem).max(2)),
-                _ => String::new(),
-            };
-            let form: &str = if proof.code.is_some() { &code_form } else { EMAIL_FORM };
-            (
-                format!(
-                    "<p class=\"error\">{}{wait}</p>{form}",
-                    escaped(problem.detail.trim_start_matches('/'))
-                ),
-                None,
-            )
+            let step = if proof.code.is_some() { code_form } else { Step::EnterEmail };
+            let error = Some(explain(&app.texts, &problem));
+            PlainPage { error, ..PlainPage::form(&app.texts, step) }
         }
     };
     page_response(&app, cx, event, Ok(shown)).await
@@ -365,28 +313,36 @@ async fn page_response(
     event: EventId,
     shown: Result<PlainPage, HttpProblem>,
 ) -> HttpResult {
-    let (content, reload_s) = match shown {
+    let texts = &app.texts;
+    let page = match shown {
         // A browser does not repeat a failed request by itself, but it reloads a page.
-        Err(problem) if problem.code != Code::NotFound => (
-            format!("<p>{}</p>", escaped(&problem.detail)),
-            Some(retry_s(&problem).max(RELOAD_S.0)),
-        ),
+        Err(problem) if problem.code != Code::NotFound => PlainPage {
+            error: Some(explain(texts, &problem)),
+            reload_s: Some(retry_s(&problem).max(RELOAD_S.0)),
+            ..PlainPage::new(texts, "wait-busy", &[])
+        },
         shown => shown?,
     };
-    let name = app
-        .backend
-        .event(cx, None, event)
-        .await
-        .map_or_else(|_| "Queue".to_owned(), |found| escaped(&found.value.event.name));
-    let reload = reload_s.map_or_else(String::new, |seconds| {
-        format!("<meta http-equiv=\"refresh\" content=\"{seconds}\">")
+    let found = app.backend.event(cx, None, event).await;
+    let name =
+        found.map_or_else(|_| texts.get("wait-queue"), |found| found.value.event.name.clone());
+    let assets = &Assets::current();
+    let document = PlainDocument { site: &app.config.site, texts, assets, event, name, page };
+    Ok(html_response(app, document.to_string().into()))
+}
+
+/// A problem in the site's language. The script of the page chooses among the same texts.
+fn explain(texts: &Texts, problem: &HttpProblem) -> String {
+    if problem.code.entry().retryable {
+        return texts.format("page-try-again", &args!(seconds = retry_s(problem).max(2)));
+    }
+    let reasons = problem.more.members.iter().filter_map(|(name, value)| match *name {
+        "errors" => value[0]["code"].as_str(),
+        "reason" => value.as_str(),
+        _ => None,
     });
-    let text = format!(
-        "{}{reload}</head><body><header><a href=\"/\">boxoffice</a></header><main><h1>{name}</h1>\
-         <section class=\"card\">{content}</section></main></body></html>\n",
-        PAGE.head
-    );
-    Ok(PAGE.response(text.into()))
+    let mut ids = reasons.chain([problem.code.entry().name]).map(|id| format!("wait-error-{id}"));
+    texts.get(ids.find(|id| texts.has(id)).as_deref().unwrap_or("wait-error"))
 }
 
 fn retry_s(problem: &HttpProblem) -> u64 {
@@ -401,34 +357,31 @@ async fn plain_view(
     place: Option<&mut CookiePlace>,
 ) -> HttpResult<PlainPage> {
     let queue = app.backend.queue(cx, event).await?.value;
+    let texts = &app.texts;
     if queue.state == QueueState::Removed {
-        return Ok((
-            format!(
-                "<h2>You no longer need to wait</h2><p><a href=\"/e/{event}\">Go to the \
-                 event</a></p>"
-            ),
-            None,
-        ));
+        let page = PlainPage::new(texts, "page-no-queue", &[]);
+        return Ok(PlainPage { next: Some(Step::Leave), ..page });
     }
-
-    let Some(place) = place else {
-        let text = "<h2>Join the queue</h2><p>Without JavaScript, you can join with your e-mail \
-                    address and keep your place.</p>";
-        return Ok((format!("{text}{EMAIL_FORM}"), None));
-    };
+    let Some(place) = place else { return Ok(PlainPage::form(texts, Step::EnterEmail)) };
+    match queue.sale {
+        SaleStage::Closed => return Ok(PlainPage::new(texts, "wait-closed", &[])),
+        SaleStage::Cancelled => return Ok(PlainPage::new(texts, "wait-cancelled", &[])),
+        _ => {}
+    }
 
     // A restore from a backup may have lost the join. If it was kept, the person gets the same
     // number.
-    if place.incarnation != queue.incarnation && !is_over(&queue) {
+    if place.incarnation != queue.incarnation {
         *place = find_place(app, cx, event, (place.person, place.pass), queue.incarnation).await?;
     }
 
     let draw = app.backend.queue_draw(cx, event).await?.value;
-    let (text, wait_s) = status_text(&queue, position(&draw, *place));
+    let (mut page, wait_s) = status(texts, &queue, position(&draw, *place));
+    page.next = Some(Step::JoinAgain);
     // People who joined at the same time do not reload at the same time.
     let jitter = (place.person.0 % 8) as u64;
-    let text = if is_over(&queue) { text } else { text + JOIN_AGAIN };
-    Ok((text, wait_s.map(|wait_s| (wait_s / 12).clamp(RELOAD_S.0, RELOAD_S.1 - 8) + jitter)))
+    page.reload_s = Some((wait_s / 12).clamp(RELOAD_S.0, RELOAD_S.1 - 8) + jitter);
+    Ok(page)
 }
 
 /// The position of a place, once it is known.
@@ -443,37 +396,27 @@ fn position(draw: &DrawView, place: CookiePlace) -> Option<u64> {
     draw.seed.map(|seed| Positions::new(&seed).of(place.person))
 }
 
-fn is_over(queue: &QueueView) -> bool {
-    matches!(queue.sale, SaleStage::Closed | SaleStage::Cancelled)
-}
-
-/// What the page says, as HTML, and how many seconds the person has to wait; `None` once the sale
-/// is over.
-fn status_text(queue: &QueueView, position: Option<u64>) -> PlainPage {
-    if is_over(queue) {
-        return ("<h2>Sales have ended</h2>".into(), None);
-    }
+/// What the page says until the sale ends, and how many seconds the person has to wait.
+fn status(texts: &Texts, queue: &QueueView, position: Option<u64>) -> (PlainPage, u64) {
     let is_open = queue.sale == SaleStage::OnSale && queue.state != QueueState::Paused;
-    let none_free = if queue.free == 0 { NONE_FREE } else { "" };
+    let none_free = (queue.free == 0).then(|| texts.get("page-none-free"));
 
     // A drained queue has the highest threshold, also while it is paused.
     if queue.sale == SaleStage::OnSale
         && (queue.threshold == u64::MAX
             || position.is_some_and(|position| position < queue.threshold))
     {
-        if queue.state == QueueState::Paused {
-            return (format!("{PAUSED}{none_free}"), Some(u64::MAX));
-        }
-        let text = "<h2>It is your turn</h2><p>To choose seats, open this page in a browser with \
-                    JavaScript, and join with the same e-mail address there. Your turn does not \
-                    expire, but seats can run out.</p>";
-        return (format!("{text}{none_free}"), Some(u64::MAX));
+        let mut page = if is_open {
+            PlainPage::new(texts, "wait-turn", &["page-turn"])
+        } else {
+            PlainPage::new(texts, "wait-paused", &["page-paused"])
+        };
+        page.paragraphs.extend(none_free);
+        return (page, u64::MAX);
     }
 
     let Some(position) = position else {
-        let text = "<h2>You are in the queue</h2><p>A draw decides the order. It does not matter \
-                    when you joined.</p>";
-        return (text.into(), Some(u64::MAX));
+        return (PlainPage::new(texts, "wait-joined", &["page-draw"]), u64::MAX);
     };
     let drawn = if queue.distinct == 0 { queue.early } else { queue.distinct };
     let before = people_before(position, drawn);
@@ -482,19 +425,16 @@ fn status_text(queue: &QueueView, position: Option<u64>) -> PlainPage {
 
     // Usually, three seats are enough for two people whose turn comes.
     let last = rounded(below.saturating_add(u64::from(queue.free) * 2 / 3));
-    let chance = if before < last { "up to about" } else { "above" };
-    let often = if before < last { "usually" } else { "rarely" };
-    let text = format!(
-        "<h2>You are number {}</h2><p>Seats left: {}. Numbers {chance} {} {often} get one. People \
-         before you: {}.</p>{none_free}",
-        grouped(before.saturating_add(1)),
-        grouped(queue.free.into()),
-        grouped(last),
-        grouped(ahead)
-    );
+    let chance = if before < last { "wait-likely" } else { "wait-unlikely" };
+    let count = |number| grouped(number).replace(',', &texts.get("page-thousands-separator"));
+    let title = texts.format("wait-number", &args!(number = count(before.saturating_add(1))));
+    let numbers = args!(free = count(queue.free.into()), last = count(last), ahead = count(ahead));
+    let chances =
+        format!("{} {}", texts.format("page-counts", &numbers), texts.format(chance, &numbers));
+    let paragraphs = [chances].into_iter().chain(none_free).collect();
     let wait_s =
         if is_open { ahead.saturating_mul(60) / queue.per_minute.max(1) } else { u64::MAX };
-    (text, Some(wait_s))
+    (PlainPage { title, paragraphs, ..PlainPage::default() }, wait_s)
 }
 
 /// Rounds an estimate down: 62,667 to 60,000.
@@ -541,33 +481,27 @@ mod tests {
             root: Hash::default(),
             as_of: Timestamp(0),
         };
-        let (text, wait_s) = status_text(&queue, Some(0x296d_6c4b_671b_9615));
-        assert!(
-            text.contains("You are number 3,204,112")
-                && text.contains("Numbers above 60,000 rarely get one."),
-            "{text}"
-        );
-        assert_eq!(wait_s, Some(3_204_111 * 60 / 1800));
-        assert!(status_text(&queue, Some(5)).0.contains("It is your turn"));
+        let far = Some(0x296d_6c4b_671b_9615);
+        let (page, wait_s) = status(&Texts::of("de").unwrap(), &queue, far);
+        assert_eq!(page.title, "Du bist Nummer 3.204.112");
+        assert_eq!(wait_s, 3_204_111 * 60 / 1800);
 
-        for position in [5, 6] {
-            assert!(!status_text(&queue, Some(position)).0.contains(NONE_FREE));
-            assert!(
-                status_text(&QueueView { free: 0, ..queue.clone() }, Some(position))
-                    .0
-                    .contains(NONE_FREE)
-            );
+        let texts = Texts::of("en").unwrap();
+        let says = |queue: &QueueView, position, words: &str| {
+            let (page, _) = status(&texts, queue, position);
+            format!("{}. {}", page.title, page.paragraphs.concat()).contains(words)
+        };
+        assert!(says(&queue, far, "Numbers above 60,000 rarely get one."));
+        assert!(says(&queue, Some(5), "It is your turn."));
+        assert!(says(&queue, None, "You are in the queue"));
+        for position in [Some(5), Some(6)] {
+            assert!(!says(&queue, position, "Nothing is left"));
+            assert!(says(&QueueView { free: 0, ..queue.clone() }, position, "Nothing is left"));
         }
 
-        let paused = QueueView { state: QueueState::Paused, ..queue.clone() };
-        assert_eq!(status_text(&paused, Some(5)).0, PAUSED);
-        assert!(status_text(&paused, Some(6)).0.contains("You are number 1<"));
-        assert_eq!(status_text(&QueueView { threshold: u64::MAX, ..paused }, None).0, PAUSED);
-        assert!(
-            status_text(&QueueView { state: QueueState::Drawing, ..queue.clone() }, None)
-                .0
-                .contains("You are in the queue")
-        );
-        assert_eq!(status_text(&QueueView { sale: SaleStage::Closed, ..queue }, Some(5)).1, None);
+        let paused = QueueView { state: QueueState::Paused, ..queue };
+        assert!(says(&paused, Some(5), "is paused"));
+        assert!(says(&paused, Some(6), "You are number 1."));
+        assert!(says(&QueueView { threshold: u64::MAX, ..paused }, None, "is paused"));
     }
 }

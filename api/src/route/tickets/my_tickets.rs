@@ -29,9 +29,10 @@ use crate::route::catalog::events::EventOut;
 use crate::state::App;
 use crate::wire::TextForm;
 
+pub const PDF: SchemaOf = |_| json!({"type": "string", "contentMediaType": "application/pdf"});
+
 pub fn routes(routes: &mut Routes) {
     let drawing: SchemaOf = |_| json!({"type": "string", "contentMediaType": "image/svg+xml"});
-    let page: SchemaOf = |_| json!({"type": "string", "contentMediaType": "application/pdf"});
     routes
         .get("/user/ticket", GUEST, TICKETS, list)
         .summary("listTickets", "List the caller's tickets")
@@ -52,7 +53,7 @@ pub fn routes(routes: &mut Routes) {
         .response(200, "The ticket. It includes the code if the ticket admits.")
         .json::<TicketOut>()
         .media("image/svg+xml", drawing)
-        .media("application/pdf", page)
+        .media("application/pdf", PDF)
         .read()
         .header("Content-Disposition", false)
         .problems(&[WrongState]);

@@ -79,6 +79,10 @@ impl Records for Fake {
         self.stub()
     }
 
+    async fn draw_pdf(&self, _: Context, _: Vec<TicketView>) -> BackendResult<bytes::Bytes> {
+        self.stub()
+    }
+
     async fn resend_order(&self, _: WriteContext, _: OrderId) -> BackendResult<Written<()>> {
         self.stub()
     }

@@ -13,6 +13,7 @@ use boxoffice_ledger::time::Millis;
 
 use super::passwords::done_by_link;
 use crate::accounts::credentials::{Kind, Named};
+use crate::mail::Compose;
 use crate::new_id;
 use crate::service::catalog::events::invalid;
 use crate::service::mail::links::LinkRequest;

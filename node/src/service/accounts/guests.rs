@@ -13,7 +13,7 @@ use boxoffice_macros::async_trait;
 
 use super::passwords::done_by_link;
 use crate::accounts::credentials::{Kind, Named};
-use crate::mail::{Email, notices};
+use crate::mail::{Compose, Email, notices};
 use crate::new_id;
 use crate::service::shards::AccountState;
 use crate::service::{Service, linearizable, refused};

@@ -9,7 +9,7 @@ use boxoffice_ledger::ids::{Request, SessionId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 
 use crate::accounts::credentials::{Kind, Named};
-use crate::mail::Email;
+use crate::mail::{Compose, Email};
 use crate::service::{Applied, Service, linearizable, refused};
 use crate::texts::args;
 

@@ -11,6 +11,7 @@ use boxoffice_ledger::ids::UserId;
 use boxoffice_ledger::outcome::AccountOutcome;
 use boxoffice_macros::async_trait;
 
+use crate::mail::Compose;
 use crate::service::mail::links::LinkRequest;
 use crate::service::shards::FoundOrder;
 use crate::service::{Service, refused};

@@ -17,7 +17,7 @@ use boxoffice_ledger::model::webhooks::Webhook;
 use boxoffice_ledger::states::HoldState;
 use fluent_bundle::FluentArgs;
 
-use crate::mail::{Email, MailedTicket, SendError, incidents, notices};
+use crate::mail::{Compose, Email, MailedTicket, SendError, incidents, notices};
 use crate::process::blocking::in_background;
 use crate::service::changes::webhooks::allows_calls;
 use crate::service::shards::Grants;
@@ -66,7 +66,7 @@ impl Service {
 
     /// Who gets e-mails about money: `site.contact_email`, or else somebody who is an admin now.
     async fn house_address(&self) -> BackendResult<Option<String>> {
-        if let Some(address) = &self.mail.contact_email {
+        if let Some(address) = &self.mail.site.contact_email {
             return Ok(Some(address.clone()));
         }
         for group in self.counts.user_groups() {
@@ -256,13 +256,13 @@ impl Service {
         cx: Context,
         tickets: Vec<TicketRecord>,
     ) -> BackendResult<Vec<MailedTicket>> {
-        let seller = self.mail.seller();
+        let site = self.mail.site();
         let texts = self.mail.texts().clone();
         let views = self.views_with_plans(self.ticket_views(cx, tickets, false).await);
         let drawn = in_background(move || {
             views
                 .into_iter()
-                .filter_map(|(view, plan)| notices::mailed(&texts, view, &*plan?, &seller))
+                .filter_map(|(view, plan)| notices::mailed(&texts, view, &*plan?, &site))
                 .collect()
         });
         drawn.await.map_err(|_| Failure::Overloaded(1_000))

@@ -10,7 +10,8 @@ use std::sync::Arc;
 
 use boxoffice_api::backend::{
     BackendResult, Caller, Context, EventView, Events, Failure, Found, Freshness, MonthTakings,
-    People, Person, Read, RecordQuery, Records, Report, TicketView, WriteContext, Written,
+    People, Person, Read, RecordQuery, Records, Report, TicketFormat, TicketView, WriteContext,
+    Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
@@ -23,6 +24,7 @@ use boxoffice_ledger::outcome::{CatalogOutcome, StateReason};
 use boxoffice_ledger::seats::{EventSale, WaitlistView};
 use boxoffice_ledger::states::OrderState;
 use boxoffice_macros::async_trait;
+use bytes::Bytes;
 use futures::future::join_all;
 
 use crate::new_id;
@@ -181,6 +183,10 @@ impl Records for Service {
             .map(|view| self.with_code(view))
             .filter(|view| view.code.is_some())
             .collect())
+    }
+
+    async fn draw_pdf(&self, cx: Context, tickets: Vec<TicketView>) -> BackendResult<Bytes> {
+        self.draw(cx, tickets, TicketFormat::Pdf).await
     }
 
     /// The e-mail is queued before the audit entry is written, so that a retry queues it if that

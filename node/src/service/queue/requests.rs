@@ -29,6 +29,7 @@ use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::{Millis, Timestamp};
 use boxoffice_macros::async_trait;
 
+use crate::mail::Compose;
 use crate::process::blocking::blocking;
 use crate::queue::join_list::{ID_BYTES, JoinLists, is_kept};
 use crate::service::catalog::events::{bad_cursor, invalid};

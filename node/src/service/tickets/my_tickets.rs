@@ -123,7 +123,7 @@ impl Tickets for Service {
         drawing: TicketFormat,
     ) -> BackendResult<Read<Bytes>> {
         let Read { value: view, revision, age_ms } = self.ticket(cx, caller, id).await?;
-        let (Some(event), Some(code)) = (view.event, view.code) else {
+        if view.code.is_none() {
             let refusal = match view.state {
                 TicketState::Offered => StateReason::Offered.refusal(
                     "the ticket is offered to someone else: withdraw the offer to get a new code",
@@ -134,30 +134,8 @@ impl Tickets for Service {
                 _ => StateReason::Void.refusal("the ticket is void"),
             };
             return Err(Failure::Rejected(refusal, revision));
-        };
-        let plan = self.layout(cx, event.event.plan).await?;
-        let seller = self.mail.seller();
-        let texts = self.mail.texts().clone();
-        let drawn = tokio::task::spawn_blocking(move || {
-            let symbol = &Symbol::of(&code)?;
-            let printed = Printed {
-                texts: &texts,
-                ticket: &view.ticket,
-                event: &event.event,
-                venue: &event.venue,
-                plan: &plan,
-                symbol,
-            };
-            match drawing {
-                TicketFormat::Svg => svg::draw(&printed).map(String::into_bytes),
-                TicketFormat::Pdf => pdf::draw(&printed, &seller),
-            }
-        });
-        let drawn = drawn.await.ok().flatten().ok_or_else(|| {
-            tracing::error!(ticket = %id, "failed to render a ticket");
-            Failure::Overloaded(1000)
-        })?;
-        Ok(Read { value: drawn.into(), revision, age_ms })
+        }
+        Ok(Read { value: self.draw(cx, vec![view], drawing).await?, revision, age_ms })
     }
 }
 
@@ -169,6 +147,35 @@ pub struct Undelivered {
 }
 
 impl Service {
+    /// Draws tickets of one event, which must have their codes. An SVG shows only the first.
+    pub async fn draw(
+        &self,
+        cx: Context,
+        views: Vec<TicketView>,
+        format: TicketFormat,
+    ) -> BackendResult<Bytes> {
+        let event = views.first().and_then(|view| view.event.as_ref());
+        let event = &event.ok_or(Failure::NotFound("ticket"))?.event;
+        let id = event.id;
+        let plan = self.layout(cx, event.plan).await?;
+        let site = self.mail.site();
+        let texts = self.mail.texts().clone();
+        let drawn = tokio::task::spawn_blocking(move || {
+            let symbols = views.iter().map(|view| Symbol::of(view.code.as_ref()?));
+            let symbols: Vec<Symbol> = symbols.collect::<Option<_>>()?;
+            let print = |(view, symbol)| Printed::of(&texts, view, &plan, symbol);
+            let tickets: Vec<_> = views.iter().zip(&symbols).map(print).collect::<Option<_>>()?;
+            match format {
+                TicketFormat::Svg => svg::draw(tickets.first()?).map(String::into_bytes),
+                TicketFormat::Pdf => pdf::draw(&tickets, &site),
+            }
+        });
+        drawn.await.ok().flatten().map(Bytes::from).ok_or_else(|| {
+            tracing::error!(event = %id, "failed to render a ticket");
+            Failure::Overloaded(1000)
+        })
+    }
+
     fn fits(&self, ticket: &TicketRecord, filter: TicketFilter) -> bool {
         if filter.event.is_some_and(|event| event != ticket.event) {
             return false;

@@ -129,9 +129,9 @@ code-change = Code ändern
 
 wait-title = Warteliste
 wait-how = Trag dich in die Warteliste ein. Kommen Tickets zurück, reservieren wir sie der Reihe nach und schicken eine E-Mail.
-wait-log-in = Anmelden und eintragen
+waitlist-log-in = Anmelden und eintragen
 wait-account = Konto anlegen und eintragen
-wait-join = In die Warteliste eintragen
+waitlist-join = In die Warteliste eintragen
 wait-change = Änderungen speichern
 wait-to-end = Mit weniger Tickets oder einem höheren Preis rückst du ans Ende der Liste.
 wait-to-end-queue = Mit weniger Tickets oder einem höheren Preis rückst du ans Ende der Liste, außer dein Platz stammt aus der Warteschlange.

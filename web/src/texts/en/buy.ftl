@@ -129,9 +129,9 @@ code-change = Change code
 
 wait-title = Waiting list
 wait-how = Join the waiting list. When tickets come back, we hold them for the first in line and send an e-mail.
-wait-log-in = Log in to join
+waitlist-log-in = Log in to join
 wait-account = Create an account to join
-wait-join = Join the waiting list
+waitlist-join = Join the waiting list
 wait-change = Save changes
 wait-to-end = With fewer tickets or a higher price, you go to the end of the list.
 wait-to-end-queue = With fewer tickets or a higher price, you go to the end of the list, unless you have your place from the queue.
