@@ -322,9 +322,16 @@ scenario(
     await heading(page, "€50.00 to pay");
     await assertAccessible(page);
     await page.getByRole("button", { name: "Take €50.00 in cash" }).dblclick();
-    await page.evaluate(() => void (window.print = () => {}));
-    await press(page, "Print tickets");
-    await page.locator(".printout .qr").nth(1).waitFor({ state: "attached" });
+    await page.evaluate(
+      () => void Object.defineProperty(navigator, "pdfViewerEnabled", { value: false }),
+    );
+    const [pdf] = await Promise.all([page.waitForEvent("download"), press(page, "Print tickets")]);
+    const sheets = execFileSync("pdftotext", [await pdf.path(), "-"], { encoding: "utf8" });
+    const heads = sheets
+      .split("\f")
+      .filter(Boolean)
+      .map((sheet) => sheet.split("\n")[0]);
+    assert.deepEqual(heads, ["boxoffice", "boxoffice"], "each page starts with the site's name");
 
     await tab(page, "Orders");
     await fill(page, "q", "muller");

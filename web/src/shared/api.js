@@ -12,6 +12,7 @@ import { hasText, t } from "./texts.js";
 /**
  * @typedef {object} Options
  * @property {unknown} [body] a Blob is sent as it is, anything else as JSON
+ * @property {string} [accept] the media type of a file, which is returned as a Blob
  * @property {number} [version] of the object that is changed
  * @property {string} [key] the idempotency key
  * @property {string} [pass] proves that the user entered from a queue
@@ -282,7 +283,7 @@ export class Api {
    */
   async once(method, path, options) {
     /** @type {Record<string, string>} */
-    const headers = { Accept: "application/json" };
+    const headers = { Accept: options.accept ?? "application/json" };
     const file = options.body instanceof Blob ? options.body : null;
     if (options.body !== undefined) headers["Content-Type"] = file?.type || "application/json";
     if (options.version) headers["If-Match"] = `"${options.version}"`;
@@ -302,6 +303,7 @@ export class Api {
       // A response from a cache has the date of its first delivery.
       if (method !== "GET" || response.headers.get("cache-control")?.includes("no-store"))
         this.readClock(response.headers.get("date"), sent);
+      if (response.ok && options.accept) return { response, problem: await response.blob() };
       const text = await response.text();
       const body = parse(text, response.ok);
       if (response.ok && typeof body === "object") {

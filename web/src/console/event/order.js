@@ -70,7 +70,7 @@ export function Order({ event, id }) {
         </div>
         <div class="actions">
           ${isValid && buyer.email && html`<${Action} run=${resend}>${t("c-resend")}<//>`}
-          ${isValid && html`<${Action} run=${() => printTickets(event, order)}>${t("c-print")}<//>`}
+          ${isValid && html`<${Action} run=${() => printTickets(order)}>${t("c-print")}<//>`}
           ${session.hasRole("admin") && (buyer.name || buyer.email) && html`
             <${EraseGuest} id=${buyer.id} />
           `}

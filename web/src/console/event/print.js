@@ -1,14 +1,11 @@
-// Tickets on paper, through the browser's print view.
+// Tickets on paper: the same PDF that buyers get by e-mail.
 
-import { longDate, money, timeOf, venueText } from "../../shared/format.js";
-import { QrCode } from "../../shared/qr.js";
-import { sellerText } from "../../shared/shop.js";
-import { t } from "../../shared/texts.js";
-import { html, render } from "../../vendor/preact.js";
 import { placesText, sectionText } from "../../shared/sale/parts.js";
-import { write } from "../data.js";
+import { api } from "../../shared/shop.js";
+import { t } from "../../shared/texts.js";
+import { download } from "../../shared/ui.js";
 
-/** @import { FullEvent, Schema } from "../../types.js" */
+/** @import { Schema } from "../../types.js" */
 
 /**
  * `Stalls, Row 6, seat 14`, or the name of an area.
@@ -30,44 +27,36 @@ export const placesOf = ({ seats, areas = [] }) => [
 ];
 
 /**
- * Opens the print view with the valid tickets of an order.
- * @param {FullEvent} event
+ * Prints the valid tickets of an order, or else downloads them.
  * @param {{id: string, receipt?: string}} order
  */
-export async function printTickets(event, order) {
-  /** @type {import("../../types.js").List<Schema<"Ticket">>} */
-  const { data } = await write("POST", `/order/${order.id}/print`, undefined, { isQuiet: true });
-  if (data.length === 0) throw new Error(t("c-nothing-to-print"));
-  const { time_zone: zone } = event;
-  const when = !event.entry.doors_open_at
-    ? t("c-no-date")
-    : `${longDate(event.starts_at, zone)}. ` +
-      `${t("c-doors")} ${timeOf(event.entry.doors_open_at, zone)}`;
-  const tickets = data.map(
-    (ticket) => html`
-      <article>
-        <div>
-          <h2>${event.name}</h2>
-          <p>${when}<br />${venueText(event.venue)}<br />${event.venue.address}</p>
-          <h3>${placeOf(ticket)}</h3>
-          <p>
-            ${ticket.ticket_type ?? t("c-full-price")}, ${money(ticket.price)}${". "}
-            ${t("c-order", { receipt: String(order.receipt) })}
-          </p>
-          <small>${sellerText(event.organiser)}</small>
-        </div>
-        <${QrCode} text=${ticket.code ?? ""} label=${t("c-ticket")} />
-      </article>
-    `,
+export async function printTickets({ id, receipt }) {
+  const pdf = await api
+    .post(`/order/${id}/print`, undefined, { accept: "application/pdf" })
+    .catch((error) => {
+      throw error.status === 404 ? new Error(t("c-nothing-to-print")) : error;
+    });
+  const save = () => download(pdf, `${receipt ?? id}.pdf`);
+  // Safari does not print all pages of a PDF in a frame.
+  if (!navigator.pdfViewerEnabled || navigator.vendor.startsWith("Apple")) save();
+  else printInFrame(pdf).catch(save);
+}
+
+/**
+ * Nothing tells when the print dialog is closed, so the frame stays until the next print.
+ * @type {HTMLIFrameElement | undefined}
+ */
+let lastFrame;
+
+/** @param {Blob} pdf */
+async function printInFrame(pdf) {
+  if (lastFrame) URL.revokeObjectURL(lastFrame.src);
+  lastFrame?.remove();
+  const frame = (lastFrame = document.createElement("iframe"));
+  await new Promise((onload) =>
+    document.body.append(
+      Object.assign(frame, { hidden: true, src: URL.createObjectURL(pdf), onload }),
+    ),
   );
-  document.querySelector(".printout")?.remove();
-  const sheet = document.body.appendChild(
-    Object.assign(document.createElement("div"), { className: "printout" }),
-  );
-  render(tickets, sheet);
-  // Phones return from `print` before they have drawn the pages, so the tickets stay
-  // until the next page.
-  for (const name of ["navigated", "popstate"])
-    addEventListener(name, () => sheet.remove(), { once: true });
-  print();
+  frame.contentWindow?.print();
 }
