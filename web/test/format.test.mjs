@@ -11,6 +11,7 @@ import {
   longDate,
   money,
   refundText,
+  listingNote,
   saleNote,
   saleState,
   shortDate,
@@ -138,4 +139,15 @@ test("buyers see the refund terms", () => {
   assert.match(text({}, Date.parse(terms.until)), /^It is too late for refunds/);
   assert.match(text({ who: "staff" }), /^Ask the organiser .* you get your money back\.$/);
   assert.match(text({ who: "nobody" }), /^No refunds, /);
+});
+
+test("a run is not advertised with the sale of one date", () => {
+  const note = (sale, more_dates) =>
+    listingNote({ sale: { state: "on_sale", capacity: 200, held: 0, ...sale }, more_dates }, 0)
+      ?.text;
+  assert.equal(note({ available: 12 }), "12 left");
+  assert.equal(note({ available: 12 }, 11), undefined);
+  assert.equal(note({ available: 0, held: 2 }, 11), undefined);
+  assert.equal(note({ available: 0 }, 11), "This date is sold out");
+  assert.equal(note({ state: "paused" }, 11), "This date: Sales paused");
 });

@@ -3,9 +3,9 @@
 import {
   isoDay,
   isUndated,
+  listingNote,
   money,
   movedText,
-  saleNote,
   startText,
   timeOf,
   venueText,
@@ -88,9 +88,7 @@ export function priceText({ sale, prices }) {
 
 /** @param {{event: FullEvent, heading: "h2" | "h3"}} props */
 function Card({ event, heading }) {
-  const note = saleNote(event, api.now());
-  // A filter may have chosen a sold-out date, while others have tickets.
-  if (event.more_dates && note?.text === t("sale-sold-out")) note.text = t("date-sold-out");
+  const note = listingNote(event, api.now());
   const { starts_at: start, time_zone: zone } = event;
   const isToday = !isUndated(event) && isoDay(start, zone) === isoDay(api.now(), zone);
   const date = isToday

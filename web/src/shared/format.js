@@ -1,13 +1,10 @@
 // Amounts, dates and the state of a sale, in the user's language. Pure functions.
 
-import { language, t } from "./texts.js";
+import { DATE_LOCALE, language, t } from "./texts.js";
 import { SINCE, ZONES } from "./zones.js";
 
 /** @import { Schema } from "../types.js" */
 /** @typedef {Schema<"Money">} Money */
-
-/** English dates are written day first, with 24 hours. */
-const DATE_LOCALE = language === "en" ? "en-GB" : language;
 
 /**
  * An amount: `€125`, `€12.50`, `Free`.
@@ -241,6 +238,21 @@ export function saleNote(event, now) {
   return sale.available / sale.capacity < 0.1
     ? { text: t("sale-few", { count: sale.available }), isUrgent: true }
     : null;
+}
+
+/**
+ * The note of an entry in a list. An entry with more dates stands for a whole run, but has the sale
+ * of one date. So it never urges, and says that any other note is about this date.
+ * @param {Parameters<typeof saleNote>[0] & {more_dates?: number}} event
+ * @param {number} now
+ * @returns {ReturnType<typeof saleNote>}
+ */
+export function listingNote(event, now) {
+  const note = saleNote(event, now);
+  if (!note || !event.more_dates) return note;
+  if (note.isUrgent) return null;
+  const isSoldOut = note.text === t("sale-sold-out");
+  return { text: isSoldOut ? t("date-sold-out") : t("date-note", { note: note.text }) };
 }
 
 /**

@@ -3,6 +3,7 @@
 
 import { countdown, isOver, longDate, saleNote, saleState } from "../../shared/format.js";
 import { useNow } from "../../shared/shop.js";
+import { deviceStore, queuePlace, stored } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
 import { Lazy } from "../../shared/ui.js";
 import { html } from "../../vendor/preact.js";
@@ -18,8 +19,7 @@ const DAY = 86_400;
  * @param {number} now
  */
 const hasEntered = (event, now) =>
-  Date.parse(JSON.parse(localStorage.getItem(`boxoffice.queue.${event}`) ?? "{}").session?.until) >
-  now;
+  Date.parse(stored(deviceStore, queuePlace(event)).session?.until) > now;
 
 /**
  * @param {{event: FullEvent, children: ComponentChildren}} props `children` is the list of prices
@@ -73,10 +73,12 @@ export function NextStep({ event, children: prices }) {
       ${prices}
     `;
   }
+  // The page lists the other dates of a run, which may have plenty of seats.
+  const warning = note && (event.series ? t("date-note", { note: note.text }) : note.text);
   return html`
     ${mustQueue
       ? queue
       : html`<a class="button wide" href="/e/${id}/seats">${t("choose-seats")}</a>`}
-    ${note && html`<p class="signal"><b>${note.text}</b></p>`} ${prices}
+    ${warning && html`<p class="signal"><b>${warning}</b></p>`} ${prices}
   `;
 }

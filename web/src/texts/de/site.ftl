@@ -134,6 +134,7 @@ more-dates = { $count ->
     [one] und 1 weiterer Termin
    *[other] und { $count } weitere Termine
 }
+date-note = Dieser Termin: { $note }
 date-sold-out = Dieser Termin ist ausverkauft
 show-more = Mehr anzeigen
 get-tickets = Tickets kaufen

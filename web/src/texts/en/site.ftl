@@ -134,6 +134,7 @@ more-dates = { $count ->
     [one] and 1 more date
    *[other] and { $count } more dates
 }
+date-note = This date: { $note }
 date-sold-out = This date is sold out
 show-more = Show more
 get-tickets = Get tickets
