@@ -45,3 +45,34 @@ export async function logIn(page, { email, password = PASSWORD }, next = "/ticke
   await page.keyboard.press("Enter");
   await page.waitForURL((url) => url.pathname !== "/login");
 }
+
+/** A script for `addInitScript`, which removes the functions that iOS 15 lacks. */
+export function removeNewFunctions() {
+  const ofArrays = "at findLast findLastIndex toReversed toSorted toSpliced with";
+  for (const [owner, names] of [
+    [Array.prototype, ofArrays],
+    [Object.getPrototypeOf(Uint8Array.prototype), ofArrays],
+    [String.prototype, "at isWellFormed toWellFormed"],
+    [Object, "hasOwn groupBy"],
+    [Promise, "withResolvers try"],
+    [AbortSignal, "timeout any"],
+    [Intl, "supportedValuesOf DurationFormat"],
+    [URL, "canParse"],
+    [URLSearchParams.prototype, "size"],
+    [Crypto.prototype, "randomUUID"],
+    [HTMLFormElement.prototype, "requestSubmit"],
+    [CanvasRenderingContext2D.prototype, "roundRect reset"],
+    [window, "structuredClone requestIdleCallback OffscreenCanvas BroadcastChannel"],
+  ])
+    for (const name of names.split(" ")) delete owner[name];
+}
+
+/** A script for `addInitScript`, which blocks storage as a browser's settings do. */
+export function blockStorage() {
+  const refuse = () => {
+    throw new DOMException("The operation is insecure.", "SecurityError");
+  };
+  for (const name of ["localStorage", "sessionStorage", "indexedDB"])
+    Object.defineProperty(window, name, { get: refuse });
+  if (navigator.locks) navigator.locks.request = async () => refuse();
+}

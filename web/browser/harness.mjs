@@ -8,7 +8,7 @@ import { after, test } from "node:test";
 import jsQR from "jsqr";
 import { PNG } from "pngjs";
 
-import { launch, openPage } from "./devices.mjs";
+import { launch, openPage, removeNewFunctions } from "./devices.mjs";
 
 export { DESKTOP, PHONE } from "./devices.mjs";
 
@@ -20,7 +20,7 @@ after(async () => (await browser)?.close());
 /**
  * A test whose body gets `device(options)`, which opens a page in a new browser profile. The test
  * fails on any error in a page or its console, such as a missing text or something that the content
- * security policy refuses.
+ * security policy refuses. Each page lacks the functions that iOS 15 lacks.
  */
 export function scenario(name, body, testOptions = {}) {
   test(name, testOptions, async () => {
@@ -28,6 +28,7 @@ export function scenario(name, body, testOptions = {}) {
     const complaints = [];
     const device = async (options) => {
       const page = await openPage(await (browser ??= launch()), options);
+      await page.addInitScript(removeNewFunctions);
       page.on("pageerror", (error) => complaints.push(error.stack));
       page.on(
         "console",

@@ -12,7 +12,7 @@ import {
   STAFF_EMAIL,
   STAFF_PASSWORD,
 } from "./cluster.mjs";
-import { logIn } from "./devices.mjs";
+import { blockStorage, logIn } from "./devices.mjs";
 import { assertAccessible, heading, PHONE, press, scenario } from "./harness.mjs";
 
 const placeOf = (page, event) =>
@@ -110,10 +110,11 @@ scenario(
     await heading(fan, "You are in the queue");
     await assertAccessible(fan);
 
-    const other = await device();
+    const other = await device({ locale: "de-DE" });
     await other.goto(`${waitingPage}#${new URLSearchParams({ email, code })}`);
     await other.click("#go");
-    await heading(other, "You are in the queue");
+    await heading(other, "Du bist in der Warteschlange");
+    await other.getByText("Freie Plätze").waitFor();
     assert.equal(
       await placeOf(other, event),
       await placeOf(fan, event),
@@ -145,7 +146,10 @@ scenario(
     );
     // The route turns off the browser's cache, which may have the earlier state.
     await fan.route("**/queue", (route) => route.continue());
-    await fan.reload();
+    // Without storage, the link finds the place again, and the shop still gets the pass.
+    await fan.addInitScript(blockStorage);
+    await fan.goto(`${waitingPage}?again#${new URLSearchParams({ email, code })}`);
+    await fan.click("#go");
     await heading(fan, "It is your turn");
     await fan.click("#go");
     await fan.waitForURL(`/e/${event.id}/seats`);

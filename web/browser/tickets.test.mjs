@@ -1,10 +1,13 @@
 // Tickets after the purchase, and the accounts that own them.
 
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { readFile } from "node:fs/promises";
+import { createServer, request } from "node:http";
 
-import { PAY } from "./buying.mjs";
+import { continueAsGuest, PAY } from "./buying.mjs";
 import {
+  BASE_URL,
   buy,
   call,
   createEvent,
@@ -15,7 +18,7 @@ import {
   newEmail,
   PASSWORD,
 } from "./cluster.mjs";
-import { logIn } from "./devices.mjs";
+import { blockStorage, logIn } from "./devices.mjs";
 import { assertAccessible, DESKTOP, heading, PHONE, press, scan, scenario } from "./harness.mjs";
 
 const codeOf = async (person, id) => (await call("GET", `/user/ticket/${id}`, person)).code;
@@ -67,6 +70,69 @@ for (const [name, options] of Object.entries({
     );
     assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), []);
   });
+}
+
+scenario("the cookie brings back tickets that the browser has deleted", async (device) => {
+  const fan = await createPerson();
+  await buy(fan, await createEvent(), [0]);
+  const page = await device(PHONE);
+  await logIn(page, fan);
+  await page.getByText("Valid").waitFor();
+  await page.addInitScript(() => localStorage.clear());
+  await page.reload();
+  await page.getByText("Valid").waitFor();
+});
+
+scenario(
+  "a guest buys without storage and dialogs, and is told what is not saved",
+  async (device) => {
+    const page = await device({ ...PHONE, serviceWorkers: "allow" });
+    await page.addInitScript(blockStorage);
+    await page.addInitScript(() => delete HTMLDialogElement.prototype.showModal);
+    await page.goto(`/e/${(await createEvent()).id}/seats`);
+    await page.locator(".offers .offer").first().click();
+    await continueAsGuest(page);
+    await page.click(PAY);
+    await press(page, "Show 2 tickets");
+    await page.locator(".passes").getByText("Not saved for offline use").waitFor();
+    await assertAccessible(page);
+  },
+);
+
+scenario("tickets are saved as soon as the files that they need have loaded", async (device) => {
+  const fan = await createPerson();
+  const { tickets } = await buy(fan, await createEvent(), [0]);
+  let broken = /\/qr\.js/;
+  const page = await device({
+    ...PHONE,
+    serviceWorkers: "allow",
+    baseURL: await proxy((path) => broken.test(path)),
+  });
+  await logIn(page, fan);
+  await page.getByText("Not saved for offline use").waitFor();
+  await page.getByText("Valid").waitFor();
+
+  broken = /\/(fonts|map|sale)\/|\/shop\/(?!tickets)|(account|buy|event)\.ftl|cards\.js/;
+  await (await page.context().newCDPSession(page)).send("Network.clearBrowserCache");
+  await page.evaluate(() => dispatchEvent(new Event("online")));
+  await page.getByText("Saved on this device").waitFor();
+  broken = /./;
+  await goOffline(page);
+  await page.goto(`/tickets/${tickets[0]}`);
+  assert.equal(await scan(page), await codeOf(fan, tickets[0]));
+  await page.getByText("Saved on this device").waitFor();
+});
+
+/** The URL of a proxy that fails some paths. Playwright cannot do that to a service worker. */
+async function proxy(isBroken) {
+  const server = createServer((from, to) => {
+    const { url, method, headers } = from;
+    if (isBroken(url)) return void to.writeHead(502).end();
+    const relay = (answer) => answer.pipe(to.writeHead(answer.statusCode, answer.headers));
+    from.pipe(request(BASE_URL + url, { method, headers }, relay).on("error", () => to.destroy()));
+  });
+  await once(server.listen(0, "127.0.0.1").unref(), "listening");
+  return `http://127.0.0.1:${Object(server.address()).port}`;
 }
 
 /** Also for the service worker, and without the HTTP cache, which browsers empty at will. */

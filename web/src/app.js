@@ -1,5 +1,6 @@
 // The entry point of the shop: draws the view that the URL names, and again after each navigation.
 
+import "./shared/polyfills.js";
 import { followLink, loadAsset, mailedLink, match, withAssets } from "./shared/router.js";
 import { Shell, Unavailable } from "./shared/shell.js";
 import { session } from "./shared/shop.js";
@@ -8,6 +9,13 @@ import { prefersStillness } from "./shared/ui.js";
 import { html, render } from "./vendor/preact.js";
 
 const root = /** @type {HTMLElement} */ (document.getElementById("app"));
+
+/** These would ask for a log-in if they were drawn before the user is known. */
+const NEED_USER = ["tickets", "checkout", "account", "login", "console", "gate"];
+
+// Pages wait for this only if they must: it is a write, which takes long or fails without a quorum.
+// Its errors need the texts.
+const restored = loadAsset("site.ftl").then(() => session.restore());
 
 /** The path that is on the screen; empty before the first view. */
 let shownPath = "";
@@ -23,6 +31,7 @@ async function show() {
   const [view] = await Promise.all([
     withAssets(import(`./${folder}/${name}.js`)).catch(() => ({ default: Unavailable })),
     loadAsset("site.ftl"),
+    session.isUnknown && NEED_USER.includes(name) && restored,
   ]);
   if (mine !== turn) return;
 
@@ -62,7 +71,4 @@ addEventListener("click", followLink);
 addEventListener("navigated", show);
 addEventListener("popstate", show);
 for (const name of ["storage", "pageshow"]) addEventListener(name, () => session.follow());
-// No page waits for this: it is a write, which takes long or fails without a quorum. Its
-// errors need the texts.
-loadAsset("site.ftl").then(() => session.restore());
 show();

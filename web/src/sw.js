@@ -16,21 +16,22 @@ const PAGES = /^\/($|search$|e\/|checkout\/|tickets($|\/)|login$|account$)/;
 const GATE = "/gate";
 const GATE_FILES = /\/gate[./]|\/qr-reader\./;
 /** These need a network anyway. */
-const NEVER_STORED = /\/docs\/|console|uplot|mail\.ftl/i;
+const NEVER_STORED = /\/(docs|wait)\/|console|uplot|(mail|pages|wait)\.ftl/i;
+/** Tickets and gates open without these. */
+const OPTIONAL =
+  /\/(fonts|map|sale)\/|\/shop\/(?!tickets)|\/(account|buy|event)\.ftl|\/(icon\.svg|cards\.js)/;
 
 /** How long a ticket or a gate waits for a slow network, in milliseconds. */
 const PATIENCE = 1500;
+/** How long the optional files may delay the news that a page is stored. */
+const OPTIONAL_PATIENCE = 10_000;
 
 worker.addEventListener("install", (event) => event.waitUntil(install()));
 worker.addEventListener("activate", (event) => event.waitUntil(activate()));
+// A page sends its path, and learns whether it opens without a network.
 worker.addEventListener("message", (event) => {
-  if (event.data === "gate")
-    event.waitUntil(
-      storeGate().then(
-        () => event.source?.postMessage("gate"),
-        () => {},
-      ),
-    );
+  const answer = (/** @type {boolean} */ isStored) => () => event.ports[0]?.postMessage(isStored);
+  event.waitUntil(storePage(event.data === GATE ? GATE : SHELL).then(answer(true), answer(false)));
 });
 worker.addEventListener("fetch", (event) => {
   const { request } = event;
@@ -42,50 +43,53 @@ worker.addEventListener("fetch", (event) => {
     event.respondWith(page(request, SHELL, pathname.startsWith(SHELL)));
   else if (pathname.startsWith("/static/"))
     event.respondWith(
-      caches.match(pathname, { ignoreVary: true }).then((stored) => stored ?? fetch(request)),
+      caches
+        .match(pathname, { ignoreVary: true })
+        .catch(() => null)
+        .then((stored) => stored ?? fetch(request)),
     );
 });
 
-/**
- * Stores all files or fails. After a failure, the previous worker stays, and the browser tries
- * again at the next visit.
- */
+/** After a failure, the previous worker stays. The next attempt loads only what is missing. */
 async function install() {
-  await storePage(
-    SHELL,
-    files.filter((path) => !NEVER_STORED.test(path) && !GATE_FILES.test(path)),
-  );
-  if (await caches.match(GATE, { ignoreVary: true })) await storeGate();
+  await storePage(SHELL);
+  if (await caches.match(GATE, { ignoreVary: true })) await storePage(GATE);
   await worker.skipWaiting();
 }
 
-async function storeGate() {
-  if (await caches.match(GATE, { cacheName: CACHE, ignoreVary: true })) return;
-  await storePage(
-    GATE,
-    files.filter((path) => !NEVER_STORED.test(path) && GATE_FILES.test(path)),
+/**
+ * Stores a page after its files. Fails if it lacks one that it needs.
+ * @param {string} url
+ */
+async function storePage(url) {
+  const cache = await caches.open(CACHE);
+  const store = (/** @type {string} */ path) =>
+    storeFile(cache, path).catch(() => storeFile(cache, path));
+  const paths = files.filter(
+    (path) => !NEVER_STORED.test(path) && (url === GATE || !GATE_FILES.test(path)),
   );
+  await Promise.all(paths.filter((path) => !OPTIONAL.test(path)).map(store));
+  await store(url);
+  await Promise.race([
+    Promise.allSettled(paths.filter((path) => OPTIONAL.test(path)).map(store)),
+    new Promise((done) => setTimeout(done, OPTIONAL_PATIENCE)),
+  ]);
 }
 
 /**
- * Stores a page after all its files.
- * @param {string} url
- * @param {string[]} paths
+ * @param {Cache} cache
+ * @param {string} path
  */
-async function storePage(url, paths) {
-  const shell = await fetch(url, { cache: "no-cache" });
+async function storeFile(cache, path) {
+  if (await cache.match(path, { ignoreVary: true })) return;
+  const isPage = !files.includes(path);
+  const response = await fetch(path, { cache: isPage ? "no-cache" : "default" });
   // During an upgrade, another node may respond with another build.
-  if (!shell.ok || !(await shell.clone().text()).includes(`/static/${id}/`))
-    throw new Error("the page is not of this build");
-  const cache = await caches.open(CACHE);
-  const store = async (/** @type {string} */ path) => {
-    const response = await fetch(path);
-    if (!response.ok || response.headers.get("cache-control")?.includes("no-store"))
-      throw new Error(`${path} is not of this build`);
-    await cache.put(path, response);
-  };
-  await Promise.all(paths.map(store));
-  await cache.put(url, shell);
+  const isOwn = isPage
+    ? (await response.clone().text()).includes(`/static/${id}/`)
+    : !response.headers.get("cache-control")?.includes("no-store");
+  if (!response.ok || !isOwn) throw new Error(`${path} is not of this build`);
+  await cache.put(path, response);
 }
 
 async function activate() {
@@ -100,7 +104,9 @@ async function activate() {
  * @param {boolean} isUrgent
  */
 async function page(request, shell, isUrgent) {
-  const stored = await caches.match(shell, { cacheName: CACHE, ignoreVary: true });
+  const stored = await caches
+    .match(shell, { cacheName: CACHE, ignoreVary: true })
+    .catch(() => null);
   if (!stored) return fetch(request);
   const fresh = fetch(request).then(
     (response) => (response.status >= 500 || response.status === 429 ? stored : response),

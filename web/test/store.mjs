@@ -1,4 +1,4 @@
-// A stand-in for `localStorage`. Like the real one, its items are its own properties.
+// A stand-in for the stores of storage.js. Its items are its own properties.
 
 export class Store {
   constructor(items = {}) {
@@ -9,6 +9,10 @@ export class Store {
   }
   setItem(key, value) {
     this[key] = value;
+    return true;
+  }
+  keys() {
+    return Object.keys(this);
   }
   removeItem(key) {
     delete this[key];

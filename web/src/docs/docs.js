@@ -1,6 +1,7 @@
 // Renders /openapi.json: the endpoints by tag, each with parameters, request body,
 // responses and a curl command.
 
+import "../shared/polyfills.js";
 import { announce, fill, h } from "./dom.js";
 import { curl, inner, kind, matches, nameOf, resolve, sample } from "./schema.js";
 

@@ -1,7 +1,8 @@
 // What a gate needs of the phone besides its camera: tones, vibration, a hand scanner, a screen
 // that stays on, and stored files.
 
-import { useEffect, useRef, useState } from "../vendor/preact.js";
+import { useOfflinePage } from "../shared/offline.js";
+import { useEffect, useRef } from "../vendor/preact.js";
 import { isCharacter, readings } from "./keyboard.js";
 
 /**
@@ -121,25 +122,7 @@ export function useHandScanner(found) {
 
 /** Asks the service worker to store the gate's files. Returns whether it has them. */
 export function useOfflineFiles() {
-  const [isStored, setStored] = useState(false);
-  const { serviceWorker } = navigator;
-  const ask = () => {
-    serviceWorker?.register("/sw.js").catch(() => {});
-    serviceWorker?.ready.then(({ active }) => active?.postMessage("gate"));
-  };
-  useListener(
-    serviceWorker,
-    "message",
-    (/** @type {MessageEvent} */ { data }) => data === "gate" && setStored(true),
-  );
-  useListener(serviceWorker, "controllerchange", ask);
-  useEffect(() => {
-    if (isStored) return;
-    // Otherwise, a phone that runs out of space may delete scans.
-    navigator.storage?.persist?.().catch(() => {});
-    ask();
-    const timer = setInterval(ask, 30_000);
-    return () => clearInterval(timer);
-  }, [isStored]);
-  return isStored;
+  // Otherwise, a phone that runs out of space may delete scans.
+  useEffect(() => void navigator.storage?.persist?.().catch(() => {}), []);
+  return useOfflinePage("/gate") === "saved";
 }

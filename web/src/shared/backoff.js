@@ -1,4 +1,4 @@
-// When pages repeat a request. The waiting page includes this file, so it imports nothing.
+// When pages repeat a request.
 
 /**
  * The pause before the next attempt, in milliseconds. It doubles with each attempt, and is never

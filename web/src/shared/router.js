@@ -1,6 +1,7 @@
 // Navigation without page loads, and the loading of a view with its styles and texts.
 
-import { addTexts, language } from "./texts.js";
+import { tabStore } from "./storage.js";
+import { loadTexts } from "./texts.js";
 
 /**
  * The shop's pages. Each is the default export of `shop/{name}.js`. The console and the gate
@@ -52,14 +53,14 @@ export function mailedLink(hash) {
 export function mailedToken(kind) {
   const [name, token] = location.hash.slice(1).split("/");
   if (name === kind && token) {
-    sessionStorage.setItem(`boxoffice.link.${kind}`, token);
+    tabStore.setItem(`boxoffice.link.${kind}`, token);
     history.replaceState(history.state, "", `#${kind}`);
   }
-  return sessionStorage.getItem(`boxoffice.link.${kind}`) ?? "";
+  return tabStore.getItem(`boxoffice.link.${kind}`) ?? "";
 }
 
 /**
- * The place in `localStorage` of the page with the waiting list for which the user confirms
+ * The place in `deviceStore` of the page with the waiting list for which the user confirms
  * their e-mail address.
  */
 export const AFTER_CONFIRMING = "boxoffice.after-confirming";
@@ -162,11 +163,4 @@ function loadStyle(name) {
     link.onerror = () => (link.remove(), failed(new Error(`cannot load ${name}`)));
     document.head.append(link);
   });
-}
-
-/** @param {string} name */
-async function loadTexts(name) {
-  const response = await fetch(new URL(`../texts/${language}/${name}`, import.meta.url));
-  if (!response.ok) throw new Error(`cannot load ${name}`);
-  addTexts(await response.text());
 }

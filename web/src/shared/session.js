@@ -2,12 +2,10 @@
 // reload, the HttpOnly refresh cookie gets a new one.
 
 import { ApiError, newKey } from "./api.js";
+import { hasLoginCookie, removeLoginCookie, stored, tabStore, USER } from "./storage.js";
 import { t } from "./texts.js";
 
 /** @import { Schema } from "../types.js" */
-
-/** The user of the last visit, so that pages are drawn without waiting for the server. */
-const USER = "boxoffice.user";
 
 /**
  * What the device stores for one user. It is deleted when they log out, or another user logs in.
@@ -31,13 +29,13 @@ const ROLES = /** @type {const} */ ([
 export class Session {
   /**
    * @param {import("./api.js").Api} api
-   * @param {Storage} store survives a reload
+   * @param {import("./storage.js").Store} store survives a reload
    */
   constructor(api, store) {
     this.api = api;
     this.store = store;
     /** @type {Schema<"Account"> | null} */
-    this.user = JSON.parse(store.getItem(USER) ?? "null");
+    this.user = stored(store, USER, null);
     /**
      * The last registration, until its outcome is known. A retry uses the same key.
      * @type {{body: string, key: string} | null}
@@ -56,6 +54,11 @@ export class Session {
      */
     this.ready = Promise.resolve();
     api.renew = () => this.renew();
+  }
+
+  /** Whether somebody is logged in whom the device has forgotten. `restore` finds out who. */
+  get isUnknown() {
+    return !this.user && hasLoginCookie();
   }
 
   /** Whether the user can open the console. */
@@ -85,16 +88,19 @@ export class Session {
    * @throws {ApiError} if the server cannot say; the user stays logged in
    */
   renew() {
-    // A refresh token works once, and all tabs share it.
+    // A refresh token works once, and all tabs share it. Locks are blocked together with storage.
     const alone = () =>
-      globalThis.navigator?.locks?.request("boxoffice.refresh", () => this.refresh()) ??
-      this.refresh();
+      globalThis.navigator?.locks
+        ?.request("boxoffice.refresh", () => this.refresh())
+        .catch((error) =>
+          error instanceof DOMException ? this.refresh() : Promise.reject(error),
+        ) ?? this.refresh();
     return (this.refreshing ??= Promise.resolve(alone()).finally(() => (this.refreshing = null)));
   }
 
   async refresh() {
     const { user } = this;
-    if (!user) return false;
+    if (!user && !hasLoginCookie()) return false;
     // The server would refuse an expired token here, too. The cookie is enough.
     this.api.token = null;
     try {
@@ -220,14 +226,14 @@ export class Session {
    * at the device back in.
    */
   leave() {
-    for (const key of Object.keys(globalThis.sessionStorage ?? {}))
-      if (key.startsWith("boxoffice.link.")) sessionStorage.removeItem(key);
+    for (const key of tabStore.keys())
+      if (key.startsWith("boxoffice.link.")) tabStore.removeItem(key);
     this.set(null);
   }
 
   /** Follows a login or logout in another tab. */
   follow() {
-    const user = JSON.parse(this.store.getItem(USER) ?? "null");
+    const user = stored(this.store, USER, null);
     if (user?.id === this.user?.id) return;
     this.api.token = null;
     this.user = user;
@@ -237,10 +243,13 @@ export class Session {
   /** @param {Schema<"Account"> | null} user */
   set(user) {
     if (user?.id !== this.user?.id) {
-      for (const key of Object.keys(this.store)) if (PERSONAL.test(key)) this.store.removeItem(key);
+      for (const key of this.store.keys()) if (PERSONAL.test(key)) this.store.removeItem(key);
     }
     if (user) this.store.setItem(USER, JSON.stringify(user));
-    else this.api.token = null;
+    else {
+      this.api.token = null;
+      removeLoginCookie();
+    }
     this.api.isCustomer = user?.role === "guest" || user?.role === "customer";
     this.user = user;
     for (const listener of this.listeners) listener();

@@ -3,6 +3,7 @@
 import { holdCountdown } from "./format.js";
 import { loginUrl, navigate } from "./router.js";
 import { sellerText, session, site, useGet, useNow, useUser } from "./shop.js";
+import { deviceStore, stored } from "./storage.js";
 import { chooseLanguage, language, LANGUAGES, t } from "./texts.js";
 import {
   html,
@@ -180,13 +181,9 @@ const HOLD = "boxoffice.hold.";
  * @returns {{event: string, hold: Schema<"Hold">, name: string}[]}
  */
 export function storedHolds() {
-  const keys = Object.keys(localStorage).filter((key) => key.startsWith(HOLD));
+  const keys = deviceStore.keys().filter((key) => key.startsWith(HOLD));
   return keys
-    .map((key) => ({
-      name: "",
-      ...JSON.parse(localStorage.getItem(key) ?? "{}"),
-      event: key.slice(HOLD.length),
-    }))
+    .map((key) => ({ name: "", ...stored(deviceStore, key), event: key.slice(HOLD.length) }))
     .filter(({ hold }) => hold);
 }
 

@@ -3,6 +3,7 @@
 
 import { Api } from "./api.js";
 import { Session } from "./session.js";
+import { deviceStore } from "./storage.js";
 import { t } from "./texts.js";
 import { useEffect, useLayoutEffect, useReducer, useState } from "../vendor/preact.js";
 
@@ -17,7 +18,7 @@ const first = JSON.parse(document.getElementById("data")?.textContent ?? "");
 
 export const { site } = first;
 export const api = new Api();
-export const session = new Session(api, localStorage);
+export const session = new Session(api, deviceStore);
 
 /**
  * The last response of each public path, so that a page that the user returns to is drawn at once.

@@ -152,10 +152,12 @@ export function Dialog({ title, close, children }) {
   useLayoutEffect(() => {
     const dialog = node.current;
     const opener = document.activeElement;
-    dialog?.showModal();
+    // Before iOS 15.4, a dialog is an ordinary element, which the style sheet puts on top.
+    if (dialog?.showModal) dialog.showModal();
+    else for (const name of ["open", "data-plain"]) dialog?.setAttribute(name, "");
     dialog?.querySelector("input")?.focus();
     return () => {
-      dialog?.close();
+      dialog?.close?.();
       if (opener instanceof HTMLElement) opener.focus();
     };
   }, []);

@@ -27,6 +27,7 @@ import {
   useTitle,
   useUser,
 } from "../shared/shop.js";
+import { deviceStore, tabStore } from "../shared/storage.js";
 import { t } from "../shared/texts.js";
 import { announce, Dialog, Failure, Field, Form, useAction } from "../shared/ui.js";
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from "../vendor/preact.js";
@@ -58,7 +59,7 @@ const placesOf = (hold) =>
 function useCheckout(event, id) {
   const redraw = useRedraw();
   const checkout = useMemo(
-    () => Object.assign(new Checkout(api, { id: event }, localStorage), { changed: redraw }),
+    () => Object.assign(new Checkout(api, { id: event }, deviceStore), { changed: redraw }),
     [],
   );
   const [error, setError] = useState(/** @type {unknown} */ (null));
@@ -403,10 +404,7 @@ function Ended({ event, checkout, hold }) {
     const seats = hold.seats.map(({ index }) => index);
     const areas = hold.areas?.map(({ index, quantity }) => [index, quantity]);
     const keep = () =>
-      sessionStorage.setItem(
-        selectionPlace(event),
-        JSON.stringify({ seats, areas, promo: hold.promo }),
-      );
+      tabStore.setItem(selectionPlace(event), JSON.stringify({ seats, areas, promo: hold.promo }));
     return html`
       <p class="notice error" role="alert">${t("hold-lost")}</p>
       <a class="button wide" href="/e/${id}/seats" onClick=${keep}>${t("choose-again")}</a>

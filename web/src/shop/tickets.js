@@ -5,6 +5,7 @@ import { longDate, money, movedText, startText, venueText } from "../shared/form
 import { Poster } from "../shared/poster.js";
 import { Announcement } from "../shared/prose.js";
 import { loginUrl, mailedToken } from "../shared/router.js";
+import { Unavailable } from "../shared/shell.js";
 import { api, session, useTitle, useUser } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
 import { Failure, Lazy, useAction } from "../shared/ui.js";
@@ -27,7 +28,9 @@ export default function Tickets(props) {
   const [offer] = useState(() => mailedToken("offer"));
   useTitle(t("your-tickets"));
   if (user) return html`<${Own} key=${user.id} user=${user} offer=${offer} ...${props} />`;
-  const page = html`<${LoggedOut} query=${props.query} hasOffer=${Boolean(offer)} />`;
+  const page = session.isUnknown
+    ? html`<${Unavailable} />`
+    : html`<${LoggedOut} query=${props.query} hasOffer=${Boolean(offer)} />`;
   return isBare(props) ? html`<main id="main" tabindex="-1">${page}</main>` : page;
 }
 
@@ -134,7 +137,8 @@ function LogOut() {
 }
 
 /** @param {{wallet: Wallet}} props */
-function Status({ wallet: { tickets, error, reload, isComplete, isStale, worksOffline } }) {
+function Status({ wallet }) {
+  const { tickets, error, reload, isComplete, isStale } = wallet;
   if (error && !tickets?.length) return html`<${Failure} error=${error} retry=${reload} />`;
   const trouble =
     error || isStale
@@ -143,11 +147,18 @@ function Status({ wallet: { tickets, error, reload, isComplete, isStale, worksOf
         : "offline"
       : !isComplete && "maybe-missing";
   return html`
-    <p role="status" class=${trouble ? "notice" : "soft"}>
-      ${trouble ? t(trouble) : worksOffline && t("works-offline")}
-    </p>
+    ${trouble && html`<p role="status" class="notice">${t(trouble)}</p>`}
+    ${Boolean(tickets?.length) && html`<${Saved} wallet=${wallet} />`}
   `;
 }
+
+/**
+ * Says whether the tickets open without a network.
+ * @param {{wallet: Wallet}} props
+ */
+export const Saved = ({ wallet: { offline } }) => html`
+  <p role="status" class=${offline === "unsaved" ? "notice" : "saved"}>${t(`device-${offline}`)}</p>
+`;
 
 /**
  * `Stalls, row 6, seat 14`.

@@ -3,6 +3,7 @@
 
 import { ApiError } from "../../shared/api.js";
 import { session } from "../../shared/shop.js";
+import { deviceStore, stored } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
 import { write } from "../data.js";
 import { Invalid } from "../values.js";
@@ -22,7 +23,7 @@ const storageKey = (id) => `boxoffice.console.${session.user?.id}.${id ?? "new"}
  * @param {{id: string, version: number}} [event]
  */
 export function keptForm(event) {
-  const kept = JSON.parse(localStorage.getItem(storageKey(event?.id)) ?? "null");
+  const kept = stored(deviceStore, storageKey(event?.id), null);
   return kept && kept.version === event?.version ? /** @type {EventForm} */ (kept.form) : null;
 }
 
@@ -53,13 +54,13 @@ export class Draft {
 
   keep() {
     const kept = { form: this.binding.newest(), version: this.event?.version };
-    if (!this.isOver) localStorage.setItem(storageKey(this.event?.id), JSON.stringify(kept));
+    if (!this.isOver) deviceStore.setItem(storageKey(this.event?.id), JSON.stringify(kept));
   }
 
   /** After the draft is published or deleted. */
   forget() {
     this.isOver = true;
-    localStorage.removeItem(storageKey(this.event?.id));
+    deviceStore.removeItem(storageKey(this.event?.id));
   }
 
   /**
@@ -118,7 +119,7 @@ export class Draft {
     }
     this.keep();
     if (event) return;
-    localStorage.removeItem(storageKey(undefined));
+    deviceStore.removeItem(storageKey(undefined));
     if (location.pathname === "/console/new")
       history.replaceState(history.state, "", `/console/e/${this.event.id}`);
   }

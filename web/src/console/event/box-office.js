@@ -3,6 +3,7 @@
 import { ApiError } from "../../shared/api.js";
 import { countdown, money } from "../../shared/format.js";
 import { session, useNow } from "../../shared/shop.js";
+import { tabStore } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
 import { html, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
@@ -47,12 +48,12 @@ function useHold(event) {
     /** @type {{hold?: Schema<"Hold"> | null, error?: unknown}} */ ({}),
   );
   const setHold = (/** @type {Schema<"Hold"> | null} */ hold) => {
-    if (hold) sessionStorage.setItem(key, hold.id);
-    else sessionStorage.removeItem(key);
+    if (hold) tabStore.setItem(key, hold.id);
+    else tabStore.removeItem(key);
     setState({ hold });
   };
   const resume = () => {
-    const id = sessionStorage.getItem(key);
+    const id = tabStore.getItem(key);
     if (!id) return setHold(null);
     read(`/event/${event}/hold/${id}`).then(
       (hold) => setHold(hold.state === "active" ? hold : null),
@@ -328,7 +329,7 @@ function Receipt({ event, sold: { order, email }, next }) {
       </a>
       ${email && html`<br />${t("c-mailed-to", { email })}`}
     </p>
-    <${Action} look="button" run=${() => printTickets(event, order)}>${t("c-print")}<//>
+    <${Action} look="button" run=${() => printTickets(order)}>${t("c-print")}<//>
     <button type="button" class="button outline" onClick=${next}>${t("c-next-sale")}</button>
   `;
 }

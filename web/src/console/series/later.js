@@ -4,6 +4,7 @@
 import { ApiError } from "../../shared/api.js";
 import { startText } from "../../shared/format.js";
 import { session } from "../../shared/shop.js";
+import { deviceStore, stored } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
 import { Dialog, Failure, useAction } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
@@ -31,7 +32,7 @@ const storageKey = (/** @type {string} */ id) =>
  */
 export function offerToLaterDates(event, offer) {
   if (!event.series || offer.changes.length === 0) return;
-  localStorage.setItem(
+  deviceStore.setItem(
     storageKey(event.id),
     JSON.stringify({ ...offer, starts_at: event.starts_at }),
   );
@@ -45,17 +46,17 @@ export function offerToLaterDates(event, offer) {
 export function LaterDates({ event }) {
   const key = storageKey(event.id);
   const { data, error, isFresh, reload } = useLoad(key, async () => {
-    const offer = JSON.parse(localStorage.getItem(key) ?? "null");
+    const offer = stored(deviceStore, key, null);
     if (!offer) return null;
     const isLater = (/** @type {FullEvent} */ date) =>
       date.id !== event.id && byStart(date, offer) >= 0;
     const dates = (await datesOf(event.series)).filter(
       (date) => isLater(date) && !["cancelled", "over"].includes(stateOf(date)),
     );
-    return dates.length > 0 ? { offer, dates } : localStorage.removeItem(key);
+    return dates.length > 0 ? { offer, dates } : deviceStore.removeItem(key);
   });
   const action = useAction();
-  const forget = () => localStorage.removeItem(key);
+  const forget = () => deviceStore.removeItem(key);
   if (!isFresh || !(data || error)) return null;
   const close = () => (forget(), reload());
   return html`
@@ -163,19 +164,19 @@ async function changeDate(id, { changes, reason = t("c-later-reason") }, mustRep
         write("PATCH", `${path}/price`, { level, price, policy: pricing[level], reason }, QUIET);
       await send().catch((error) => {
         if (!(error instanceof ApiError && error.code === "field_frozen")) throw error;
-        localStorage.setItem(paused, JSON.stringify(changes));
+        deviceStore.setItem(paused, JSON.stringify(changes));
         return write("POST", `${path}/pause`, undefined, QUIET).then(send);
       });
     }
   } finally {
-    if (localStorage.getItem(paused) === JSON.stringify(changes)) {
+    if (deviceStore.getItem(paused) === JSON.stringify(changes)) {
       await read(`${path}/sale`)
         .then(
           ({ state }) => state === "paused" && write("POST", `${path}/resume`, undefined, QUIET),
         )
         .catch(() => Promise.reject(new Error(t("c-later-paused"))));
     }
-    localStorage.removeItem(paused);
+    deviceStore.removeItem(paused);
   }
   return hasOwn;
 }

@@ -2,6 +2,7 @@
 // `changed` after each change.
 
 import { ApiError, newKey } from "../api.js";
+import { queuePlace, stored } from "../storage.js";
 import { hasText } from "../texts.js";
 
 /** @import { Schema } from "../../types.js" */
@@ -11,7 +12,6 @@ import { hasText } from "../texts.js";
  * @typedef {{id: string, args?: Record<string, string | number>} | {error: unknown}} Notice a
  *   text, or a failed request
  * @typedef {(string | null)[]} Types the name of a type for each ticket; null is the full price
- * @typedef {Pick<Storage, "getItem" | "setItem" | "removeItem">} Store
  */
 
 /** States in which a hold can still be paid. */
@@ -29,24 +29,11 @@ export const holdPlace = (event) => `boxoffice.hold.${event}`;
  */
 export const selectionPlace = ({ id, layout }) => `boxoffice.selection.${id}.${layout}`;
 
-/**
- * A stored object; empty if there is none, or it is damaged.
- * @param {Store} store
- * @param {string} place
- */
-export function stored(store, place) {
-  try {
-    return JSON.parse(store.getItem(place) ?? "{}") ?? {};
-  } catch {
-    return {};
-  }
-}
-
 export class Checkout {
   /**
    * @param {import("../api.js").Api} api
    * @param {{id: string, name?: string, ticket_types?: Schema<"TicketType">[]}} event
-   * @param {Store} store survives a reload
+   * @param {import("../storage.js").Store} store survives a reload
    */
   constructor(api, event, store) {
     this.api = api;
@@ -58,7 +45,7 @@ export class Checkout {
      * What the waiting page stores: the person's `pass`, `place` and `session`
      * in the event's queue.
      */
-    this.queue = `boxoffice.queue.${event.id}`;
+    this.queue = queuePlace(event.id);
     const { hold = null, intent = null } = stored(store, this.place);
     /** @type {Hold | null} */
     this.hold = hold;

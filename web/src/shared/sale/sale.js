@@ -1,6 +1,7 @@
 // An event's sale while it is on the screen: its plan, seats and prices, kept up to date, and the
 // buyer's selection. Does not use the DOM.
 
+import { deviceStore, tabStore } from "../storage.js";
 import { Checkout } from "./checkout.js";
 import { LiveSeats } from "./live.js";
 import { SeatModel } from "../map/model.js";
@@ -58,9 +59,9 @@ export class Sale {
      * @type {Map<number, number>}
      */
     this.cheapest = new Map();
-    this.checkout = new Checkout(api, event, localStorage);
+    this.checkout = new Checkout(api, event, deviceStore);
     this.checkout.round = map.sale_round ?? "";
-    this.selection = new Selection(this.checkout, this.model, this.seats, event, sessionStorage);
+    this.selection = new Selection(this.checkout, this.model, this.seats, event, tabStore);
     this.selection.sawChanges();
     /** Increases when seats or prices change. */
     this.version = 0;

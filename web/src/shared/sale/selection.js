@@ -1,7 +1,8 @@
 // The seats and places that a buyer has selected, until they are held. Survives a reload and a
 // login. Does not use the DOM.
 
-import { selectionPlace, stored } from "./checkout.js";
+import { stored } from "../storage.js";
+import { selectionPlace } from "./checkout.js";
 import { FREE } from "../map/state.js";
 import { isOrdinary, orphans, withoutCompanion } from "./offers.js";
 
@@ -22,7 +23,7 @@ export class Selection {
    * @param {import("../map/model.js").SeatModel} model
    * @param {import("../map/state.js").SeatStates} seats
    * @param {Pick<Schema<"Event">, "id" | "layout" | "per_user_limit" | "orphan_rule">} event
-   * @param {import("./checkout.js").Store} store
+   * @param {import("../storage.js").Store} store
    */
   constructor(checkout, model, seats, event, store) {
     this.checkout = checkout;

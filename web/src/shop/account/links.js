@@ -5,6 +5,7 @@ import { ApiError } from "../../shared/api.js";
 import { AFTER_CONFIRMING, loginUrl, mailedToken, navigate, ownPage } from "../../shared/router.js";
 import { TRANSFER } from "../../shared/session.js";
 import { api, session, useTitle } from "../../shared/shop.js";
+import { deviceStore, stored } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
 import { announce, Form } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
@@ -40,14 +41,14 @@ const LINKS = {
     next: "/tickets",
     send: async (_, token) => {
       session.set(await api.post("/user/email/confirm", { token }));
-      localStorage.removeItem(AFTER_CONFIRMING);
+      deviceStore.removeItem(AFTER_CONFIRMING);
     },
   },
   guest: {
     fields: [],
     send: async (_, token) => {
       await session.openGuest(token);
-      const begun = JSON.parse(localStorage.getItem(TRANSFER) ?? "null");
+      const begun = stored(deviceStore, TRANSFER, null);
       navigate(begun ? `/tickets/${begun.ticket}` : "/tickets");
     },
   },
@@ -107,7 +108,7 @@ export function LinkPage({ kind }) {
     /** @type {"open" | "done" | "over"} */ (token || kind === "forgot" ? "open" : "over"),
   );
   const [waitlist] = useState(
-    () => kind === "email" && ownPage(localStorage.getItem(AFTER_CONFIRMING)),
+    () => kind === "email" && ownPage(deviceStore.getItem(AFTER_CONFIRMING)),
   );
   const title = t(`${kind}-title`);
   useTitle(title);

@@ -161,6 +161,8 @@ function Details({ sale: { selection, checkout }, hasCode, send, close }) {
   const isGuest = (useState(!user)[0] || !user) && !isOnlyCode;
   const submit = async () => {
     if (isOnlyCode) return close();
+    // A new guest would replace the session that has the earlier tickets.
+    if (session.isUnknown) await session.renew();
     const address = typed.email.trim();
     const isOther = isGuest && address.toLowerCase() !== session.user?.email.toLowerCase();
     if (!session.user || isOther) await session.asGuest(address, typed.name.trim());

@@ -5,6 +5,7 @@ import { Checkout } from "../../shared/sale/checkout.js";
 import { money, shortDate } from "../../shared/format.js";
 import { AFTER_CONFIRMING, loginUrl } from "../../shared/router.js";
 import { api, useGet, useUser } from "../../shared/shop.js";
+import { deviceStore } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
 import { Dialog, Field, Form, useAction } from "../../shared/ui.js";
 import { html, useId, useMemo, useState } from "../../vendor/preact.js";
@@ -22,7 +23,7 @@ export function Waitlist({ event }) {
   const hasAccount = user !== null && user.role !== "guest";
   const redraw = useRedraw();
   const checkout = useMemo(
-    () => Object.assign(new Checkout(api, event, localStorage), { changed: redraw }),
+    () => Object.assign(new Checkout(api, event, deviceStore), { changed: redraw }),
     [event.id],
   );
   /** @type {{data?: List<Schema<"WaitlistEntry">>}} */
@@ -51,7 +52,7 @@ export function Waitlist({ event }) {
       <div class="waitlist">
         <p>${t("wait-how")}</p>
         <a class="button wide" href=${user ? `${loginUrl()}#register` : loginUrl()}>
-          ${t(user ? "wait-account" : "wait-log-in")}
+          ${t(user ? "wait-account" : "waitlist-log-in")}
         </a>
       </div>
     `;
@@ -116,7 +117,7 @@ export function Waitlist({ event }) {
         aria-disabled=${isBusy}
         onClick=${() => run(join)}
       >
-        ${t(entry ? "wait-change" : "wait-join")}
+        ${t(entry ? "wait-change" : "waitlist-join")}
       </button>
       ${confirming === "asking" && html`<${Confirm} email=${user.email} done=${setConfirming} />`}
     </div>
@@ -145,7 +146,7 @@ const takesMore = (next, old) =>
 function Confirm({ email, done }) {
   const send = async (/** @type {Record<string, string>} */ { password }) => {
     await api.post("/user/email", { email, password });
-    localStorage.setItem(AFTER_CONFIRMING, location.pathname);
+    deviceStore.setItem(AFTER_CONFIRMING, location.pathname);
     done("sent");
   };
   return html`

@@ -4,10 +4,11 @@ import { ApiError, newKey } from "../../shared/api.js";
 import { isOver, isUndated, money, refundText } from "../../shared/format.js";
 import { TRANSFER } from "../../shared/session.js";
 import { api, session, useGet, useInterval } from "../../shared/shop.js";
+import { deviceStore, stored } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
 import { announce, Dialog, download, Failure, Field, Form, useAction } from "../../shared/ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";
-import { placeOf } from "../tickets.js";
+import { placeOf, Saved } from "../tickets.js";
 import { isOwned } from "./wallet.js";
 
 /** @import { Schema } from "../../types.js" */
@@ -55,9 +56,9 @@ export function Actions({ ticket, wallet }) {
 
   const [friend, setFriend] = useState("");
   useEffect(() => {
-    const begun = JSON.parse(localStorage.getItem(TRANSFER) ?? "null");
+    const begun = stored(deviceStore, TRANSFER, null);
     if (begun?.ticket !== id) return;
-    localStorage.removeItem(TRANSFER);
+    deviceStore.removeItem(TRANSFER);
     setFriend(begun.to);
     setOpen({ name: "transfer", key: newKey(), refund });
   }, []);
@@ -96,7 +97,7 @@ export function Actions({ ticket, wallet }) {
         } catch (error) {
           if (!(error instanceof ApiError && error.code === "email_unconfirmed")) throw error;
           const email = session.user?.email ?? "";
-          localStorage.setItem(TRANSFER, JSON.stringify({ ticket: id, to }));
+          deviceStore.setItem(TRANSFER, JSON.stringify({ ticket: id, to }));
           // The e-mail about the order has the same link, if the address may get no more e-mails.
           await session.askReset(email).catch(() => {});
           return t("transfer-needs-link", { email });
@@ -153,6 +154,7 @@ export function Actions({ ticket, wallet }) {
   const admits = isOwned(ticket) && state !== "offered" && code;
   return html`
     <div class="pass-actions">
+      ${admits && html`<${Saved} wallet=${wallet} />`}
       ${said && html`<p class="notice">${said}</p>`}
       <${Failure} error=${error} />
       <div>
@@ -163,7 +165,6 @@ export function Actions({ ticket, wallet }) {
           <a class="link" href="/event/${event.id}.ics">${t("add-to-calendar")}</a>
         `}
         ${admits && button(t("action-pdf"), savePdf)}${" "}
-        ${admits && button(t("action-print"), () => print())}
         ${admits && state === "issued" && opener("reissue")}
       </div>
       ${terms && html`<p>${terms}</p>`}

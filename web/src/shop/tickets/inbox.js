@@ -1,10 +1,11 @@
 // What may become a ticket: transfers that are offered to the user, and their waiting lists.
 
 import { newKey } from "../../shared/api.js";
-import { holdPlace, stored } from "../../shared/sale/checkout.js";
+import { holdPlace } from "../../shared/sale/checkout.js";
 import { shortDate } from "../../shared/format.js";
 import { loginUrl } from "../../shared/router.js";
 import { api, useEvent, useGet, useInterval } from "../../shared/shop.js";
+import { deviceStore, stored, tabStore } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
 import { Failure, useAction } from "../../shared/ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";
@@ -36,7 +37,7 @@ export function Inbox({ user, token, wallet }) {
     if (!token || isGuest) return;
     run(async () => {
       await api.post("/user/email/confirm", { token }).finally(() => setConfirming(false));
-      sessionStorage.removeItem("boxoffice.link.offer");
+      tabStore.removeItem("boxoffice.link.offer");
     });
   }, []);
   if (isGuest)
@@ -56,8 +57,8 @@ export function Inbox({ user, token, wallet }) {
   const leave = async (/** @type {Schema<"WaitlistEntry">} */ { event, offer }) => {
     await api.request("DELETE", `/event/${event}/waitlist`, { key: newKey() });
     // Otherwise, every page would ask to pay for the offer until its time is over.
-    if (offer && stored(localStorage, holdPlace(event)).hold?.id === offer.id)
-      localStorage.removeItem(holdPlace(event));
+    if (offer && stored(deviceStore, holdPlace(event)).hold?.id === offer.id)
+      deviceStore.removeItem(holdPlace(event));
     waits.reload();
   };
   const offer = (/** @type {Schema<"Ticket">} */ ticket) => html`

@@ -1,8 +1,10 @@
 // Keeps the tickets on the screen and on the device up to date.
 
 import { api, session, useInterval } from "../../shared/shop.js";
+import { deviceStore } from "../../shared/storage.js";
+import { useOfflinePage } from "../../shared/offline.js";
 import { useEffect, useRef, useState } from "../../vendor/preact.js";
-import { fetchTickets, storedTickets, storeTickets } from "./wallet.js";
+import { fetchTickets, KEY, storedTickets, storeTickets } from "./wallet.js";
 
 /** @import { Ticket } from "./wallet.js" */
 /** @typedef {ReturnType<typeof useTickets>} Wallet */
@@ -30,7 +32,11 @@ export function useTickets(user) {
    *   error?: unknown,
    * }}
    */
-  const first = { tickets: storedTickets(localStorage, user), isComplete: true, isStored: true };
+  const first = {
+    tickets: storedTickets(deviceStore, user),
+    isComplete: true,
+    isStored: !deviceStore.refused.has(KEY),
+  };
   const [state, setState] = useState(first);
   const [awaited, setAwaited] = useState(
     /** @type {{isDone: (tickets: Ticket[]) => boolean, until: number} | null} */ (null),
@@ -41,11 +47,11 @@ export function useTickets(user) {
     isLoading.current = true;
     try {
       await session.ready;
-      const read = await fetchTickets(api, storedTickets(localStorage, user) ?? []);
+      const read = await fetchTickets(api, storedTickets(deviceStore, user) ?? []);
       if (session.user?.id === user)
         setState({
           ...read,
-          isStored: storeTickets(localStorage, user, read.tickets),
+          isStored: storeTickets(deviceStore, user, read.tickets),
           isFresh: true,
         });
     } catch (error) {
@@ -76,21 +82,6 @@ export function useTickets(user) {
     setAwaited({ isDone, until: Date.now() + PATIENCE });
     reload();
   };
-  const hasShell = useOfflineShell(tickets.length > 0);
-  return { ...state, worksOffline: state.isStored && hasShell, reload, expect };
-}
-
-/**
- * Installs the service worker, which stores the shop's files. Returns whether it has done so.
- * @param {boolean} isWanted
- */
-function useOfflineShell(isWanted) {
-  const [isReady, setReady] = useState(false);
-  useEffect(() => {
-    // Browsers only have service workers with HTTPS, and on localhost.
-    if (!isWanted || !("serviceWorker" in navigator)) return;
-    navigator.serviceWorker.register("/sw.js").catch(() => {});
-    navigator.serviceWorker.ready.then(() => setReady(true));
-  }, [isWanted]);
-  return isReady;
+  const files = useOfflinePage(tickets.length > 0 ? "/tickets" : null);
+  return { ...state, offline: state.isStored ? files : "unsaved", reload, expect };
 }

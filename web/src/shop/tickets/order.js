@@ -6,6 +6,7 @@ import { colorsOf, Poster } from "../../shared/poster.js";
 import { navigate } from "../../shared/router.js";
 import { storedHolds } from "../../shared/shell.js";
 import { session, useGet, useInterval } from "../../shared/shop.js";
+import { deviceStore } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
 import { announce, Dialog, Failure } from "../../shared/ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";
@@ -35,7 +36,7 @@ export function Order({ id, event, wallet }) {
     // The checkout waits for the bank, and explains a payment that failed.
     if (isUnpaid && hold) navigate(`/checkout/${eventId}/${hold}`, { replace: true });
     if (!order || isUnpaid) return;
-    if (stored) localStorage.removeItem(`boxoffice.hold.${stored.event}`);
+    if (stored) deviceStore.removeItem(`boxoffice.hold.${stored.event}`);
     wallet.expect((all) => order.tickets.every((ticket) => all.some((one) => one.id === ticket)));
   }, [order?.state, isUnpaid]);
 

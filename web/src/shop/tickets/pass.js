@@ -3,7 +3,7 @@
 import { reentryText, startText, timeOf, venueText } from "../../shared/format.js";
 import { colorsOf, Poster } from "../../shared/poster.js";
 import { Announcement } from "../../shared/prose.js";
-import { sellerText, useTitle } from "../../shared/shop.js";
+import { sellerText, site, useTitle } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { html, useLayoutEffect, useMemo, useRef, useState } from "../../vendor/preact.js";
 import { encodeQR } from "../../vendor/qr.js";
@@ -97,6 +97,7 @@ function Pass({ ticket, isShown }) {
   const admits = code && isOwned(ticket) && ticket.state !== "offered";
   return html`
     <div class="pass" aria-hidden=${!isShown} inert=${!isShown}>
+      <p class="printed"><b>${site.name}</b></p>
       <p class="headline printed">${event.name}</p>
       <div class="code">
         ${admits

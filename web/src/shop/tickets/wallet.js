@@ -1,6 +1,7 @@
 // The user's tickets on this device, so that they open without a network or a quorum.
 // Does not use the DOM.
 
+import { stored } from "../../shared/storage.js";
 import { ApiError } from "../../shared/api.js";
 import { isOver, isUndated } from "../../shared/format.js";
 
@@ -19,36 +20,31 @@ import { isOver, isUndated } from "../../shared/format.js";
  */
 
 /** `Session` deletes it when the user logs out. */
-const KEY = "boxoffice.tickets";
+export const KEY = "boxoffice.tickets";
 
 /**
  * The tickets that were last stored for a user; undefined if none were.
- * @param {Storage} store
+ * @param {import("../../shared/storage.js").Store} store
  * @param {string} user
  * @returns {Ticket[] | undefined}
  */
 export function storedTickets(store, user) {
-  const stored = JSON.parse(store.getItem(KEY) ?? "null");
-  return stored?.user === user ? stored.tickets : undefined;
+  const kept = stored(store, KEY);
+  return kept.user === user ? kept.tickets : undefined;
 }
 
 /**
- * @param {Storage} store
+ * @param {import("../../shared/storage.js").Store} store
  * @param {string} user
  * @param {Ticket[]} tickets
- * @returns {boolean} whether the device had room
+ * @returns {boolean} whether the device keeps them
  */
 export function storeTickets(store, user, tickets) {
   const small = tickets.map((ticket) => ({
     ...ticket,
     event: { ...ticket.event, description: "" },
   }));
-  try {
-    store.setItem(KEY, JSON.stringify({ user, tickets: small }));
-    return true;
-  } catch {
-    return false;
-  }
+  return store.setItem(KEY, JSON.stringify({ user, tickets: small }));
 }
 
 /**

@@ -1,0 +1,104 @@
+// The only module that uses Web Storage and cookies. Browsers block storage, run out of it, and
+// delete it. No page may fail because of that.
+
+/** The user of the last visit, so that pages are drawn without waiting for the server. */
+export const USER = "boxoffice.user";
+
+/** Where the waiting page keeps a person's `pass`, `place` and `session`. */
+export const queuePlace = (/** @type {string} */ event) => `boxoffice.queue.${event}`;
+
+/** The next document needs these, and cannot ask the server. They fall back to a cookie. */
+const NEEDED_LATER = /^boxoffice\.(language$|queue\.)/;
+
+/** The server sets it beside the refresh cookie, which scripts cannot see. */
+const LOGIN_COOKIES = ["boxoffice_logged_in", "__Secure-boxoffice_logged_in"];
+
+/**
+ * @template T
+ * @param {() => T} action
+ */
+function attempt(action) {
+  try {
+    return action();
+  } catch {
+    return undefined;
+  }
+}
+
+/** @param {string} name */
+const getCookie = (name) =>
+  attempt(() => {
+    const pair = document.cookie.split("; ").find((one) => one.startsWith(`${name}=`));
+    return pair && decodeURIComponent(pair.slice(name.length + 1));
+  });
+
+/**
+ * @param {string} name
+ * @param {string} value is kept for a day; empty removes the cookie
+ */
+const setCookie = (name, value) =>
+  attempt(() => {
+    const secure = location.protocol === "https:" || name.startsWith("__") ? "; Secure" : "";
+    const rules = `Path=/; Max-Age=${value ? 86_400 : 0}; SameSite=Lax${secure}`;
+    document.cookie = `${name}=${encodeURIComponent(value)}; ${rules}`;
+  });
+
+export const hasLoginCookie = () => LOGIN_COOKIES.some(getCookie);
+export const removeLoginCookie = () =>
+  LOGIN_COOKIES.filter(getCookie).forEach((name) => setCookie(name, ""));
+
+/** Like `Storage`, but it never throws. What the browser refuses stays in memory. */
+export class Store {
+  /** @param {() => Storage} open */
+  constructor(open) {
+    this.open = open;
+    /** @type {Map<string, string>} */
+    this.refused = new Map();
+  }
+
+  keys() {
+    const kept = attempt(() => Object.keys(this.open())) ?? [];
+    return [...new Set([...kept, ...this.refused.keys()])];
+  }
+
+  /** @param {string} key */
+  getItem(key) {
+    const cookie = NEEDED_LATER.test(key) ? getCookie(key) || null : null;
+    return this.refused.get(key) ?? cookie ?? attempt(() => this.open().getItem(key)) ?? null;
+  }
+
+  /**
+   * @param {string} key
+   * @param {string} value
+   * @returns {boolean} whether the browser has stored it
+   */
+  setItem(key, value) {
+    try {
+      this.open().setItem(key, value);
+      this.refused.delete(key);
+    } catch {
+      this.refused.set(key, value);
+    }
+    if (NEEDED_LATER.test(key)) setCookie(key, this.refused.get(key) ?? "");
+    return !this.refused.has(key);
+  }
+
+  /** @param {string} key */
+  removeItem(key) {
+    this.refused.delete(key);
+    if (NEEDED_LATER.test(key)) setCookie(key, "");
+    attempt(() => this.open().removeItem(key));
+  }
+}
+
+export const deviceStore = new Store(() => localStorage);
+export const tabStore = new Store(() => sessionStorage);
+
+/**
+ * A stored object, or `otherwise` if it is missing or damaged.
+ * @param {Store} store
+ * @param {string} key
+ * @param {object | null} otherwise
+ */
+export const stored = (store, key, otherwise = {}) =>
+  attempt(() => JSON.parse(store.getItem(key) ?? "null")) ?? otherwise;
