@@ -73,6 +73,15 @@ async fn shop_console_and_gate_work_in_a_browser() {
     run_scenarios("browser").await;
 }
 
+#[tokio::test]
+#[ignore = "campaign"]
+async fn a_ticket_is_bought_and_scanned_in_webkit() {
+    if !["WebKitWebDriver", "xvfb-run", "dbus-launch"].into_iter().all(has_program) {
+        return skip("webkit", "install webkit2gtk-driver, xvfb, xauth and dbus-x11");
+    }
+    run_scenarios("browser:webkit").await;
+}
+
 /// Runs a script of `web/package.json`, and returns its output unless it is skipped. The browser's
 /// node holds only the catalog, so it needs the others for nearly everything. `web/README.md`
 /// explains the variables.
