@@ -1,4 +1,5 @@
 // The tour of `boxoffice dev`: start a rush, kill nodes, and check the books.
+import "/static/dev/shared/polyfills.js";
 import { html, render, useState } from "/static/dev/vendor/preact.js";
 import { Nodes, Outages, Plot } from "./cluster.js";
 import { request, usePolled } from "./data.js";
