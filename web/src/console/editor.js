@@ -32,6 +32,7 @@ import { AllDates } from "./series/dates.js";
 import { LaterDates, offerToLaterDates } from "./series/later.js";
 import { shiftText } from "./times.js";
 import { currencyIn } from "./values.js";
+import { currencies } from "./standards.js";
 
 /** @import { FullEvent, Schema } from "../types.js" */
 /**
@@ -321,7 +322,7 @@ function PriceFields({ binding: { form, field, set } }) {
         field(`prices/${level.at}`, "c-price", levels.length > 1 ? named(level) : input),
       )}
       ${field("currency", "c-currency", {
-        options: Intl.supportedValuesOf("currency").map((code) => [code]),
+        options: currencies().map((code) => [code]),
         onInput: choose,
       })}
     </div>

@@ -25,6 +25,7 @@ import {
 } from "./parts.js";
 import { dayOf, MissingEnd, shiftText } from "./times.js";
 import { Parser } from "./values.js";
+import { currencies } from "./standards.js";
 
 /** @import { FullEvent, Schema } from "../types.js" */
 /**
@@ -278,7 +279,7 @@ function Missing({ send }) {
     {
       name: "currency",
       label: t("c-currency"),
-      options: ["", ...Intl.supportedValuesOf("currency")].map((code) => [code]),
+      options: ["", ...currencies()].map((code) => [code]),
     },
     { name: "capacity", label: t("c-capacity"), inputmode: "numeric" },
     { name: "time_zone", label: t("c-time-zone"), options: [[""], ...zoneOptions(ownZone())] },

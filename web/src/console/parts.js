@@ -7,6 +7,7 @@ import { hasText, t } from "../shared/texts.js";
 import { announce, Dialog, Failure, messageOf, useAction } from "../shared/ui.js";
 import { html, useId, useLayoutEffect, useRef, useState } from "../vendor/preact.js";
 import { Invalid, moneyOf } from "./values.js";
+import { timeZones } from "./standards.js";
 
 /** @import { Schema } from "../types.js" */
 /** @import { ComponentChildren } from "../vendor/preact.js" */
@@ -417,6 +418,6 @@ export const reasonField = () => ({
 
 /** @param {string} current */
 export const zoneOptions = (current) =>
-  [...new Set([current, ...Intl.supportedValuesOf("timeZone")])].sort().map((zone) => [zone]);
+  [...new Set([current, ...timeZones()])].sort().map((zone) => [zone]);
 
 export const ownZone = () => Intl.DateTimeFormat().resolvedOptions().timeZone;

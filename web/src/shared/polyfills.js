@@ -67,9 +67,3 @@ provide(globalThis, {
     return Object.assign(Array.isArray(value) ? [] : {}, Object.fromEntries(entries));
   },
 });
-provide(Intl, {
-  supportedValuesOf: (kind) =>
-    kind === "currency"
-      ? ["CHF", "EUR", "GBP", "USD"]
-      : [Intl.DateTimeFormat().resolvedOptions().timeZone],
-});
