@@ -82,10 +82,13 @@ async fn a_history_is_edn_has_bound_clients_and_is_unknown_if_a_fault_is_missing
     assert_eq!(readers.iter().map(|(node, _)| *node).collect::<Vec<_>>(), [1, 2, 3], "{readers:?}");
 
     let python = |script: &str| {
-        Command::new("python3").args(["-c", script]).current_dir(&plan.store).output()
+        Command::new(binary::source_tree().join("target/tools/python/bin/python3"))
+            .args(["-c", script])
+            .current_dir(&plan.store)
+            .output()
     };
     if !python("import edn_format").is_ok_and(|output| output.status.success()) {
-        return cluster::skip("edn", "run pip install edn_format");
+        return cluster::skip("edn", ".ci/install installs the parser edn_format");
     }
     let parsed = python(
         "from edn_format import *\n\

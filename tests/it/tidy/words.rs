@@ -9,9 +9,9 @@ use super::source::{files, has_word, members, none, production_code, read, root,
 /// everywhere.
 const HOMES: [(&str, &[&str]); 20] = [
     // HTTP belongs to the edge. Tests and fault tests are clients.
-    ("axum", &["api/", "tests/"]),
-    ("hyper", &["api/", "sandbox/src"]),
-    ("hyper_util", &["api/", "sandbox/src", "raft/src/transport"]),
+    ("axum", &["api/", "cli/src/dev/", "tests/"]),
+    ("hyper", &["api/", "cli/src/dev/", "sandbox/src"]),
+    ("hyper_util", &["api/", "cli/src/dev/", "sandbox/src", "raft/src/transport"]),
     (
         "http_body_util",
         &["sandbox/src", "api/src/server/middleware.rs", "api/src/server/forward.rs"],
