@@ -17,6 +17,7 @@ export function Sale({ event: id, invitation, is_rushing }) {
   let phase = "Start a rush: 300 buyers then queue for a new event.";
   if (is_rushing) phase = queue ? describe(queue) : "Creating the event…";
   else if (invitation) phase = "The rush is over. You can still join the queue, and buy.";
+  if (map && map.sale !== "on_sale") phase = `This sale is ${map.sale.replace("_", " ")}.`;
   return html`<section>
     <h2>${event ? html`<a href="/e/${id}">${event.name}</a>` : "The sale"}</h2>
     <p class="figures">${phase}</p>

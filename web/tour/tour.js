@@ -44,7 +44,7 @@ function Tour({ state }) {
 
   /** @type {(action: string, label: string, isPossible: boolean, style?: string) => unknown} */
   const button = (action, label, isPossible, style = "") => {
-    const isOff = !isPossible || pending !== "";
+    const isOff = !isPossible || pending === action;
     const press = async () => {
       if (isOff) return;
       setPending(action);
@@ -53,7 +53,7 @@ function Tour({ state }) {
       await request(`/tour/${action}`, "POST").then(setFindings, (error) =>
         setError(error.message),
       );
-      setPending("");
+      setPending((newest) => (newest === action ? "" : newest));
     };
     return html`<button class="button ${style}" aria-disabled=${isOff} onClick=${press}>${label}</button>`;
   };

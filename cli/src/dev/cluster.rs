@@ -32,7 +32,9 @@ pub fn start(args: &DevArgs) -> anyhow::Result<(LocalCluster, TcpListener)> {
     let earlier = std::fs::read_to_string(dir.join("n1.toml"))
         .ok()
         .and_then(|text| Config::parse(&text).ok());
-    let language = language()?;
+    let name = variable("BOXOFFICE_SITE__NAME").unwrap_or(Site::default().name);
+    let language = variable("BOXOFFICE_SITE__LANGUAGE").unwrap_or(Site::default().language);
+    boxoffice_node::Texts::of(&language)?;
 
     stderr::print(&format!("starting {} nodes in {} ...", plan.shards.len(), dir.display()));
     let cluster = LocalCluster::prepare(dir, plan, |config| {
@@ -49,6 +51,7 @@ pub fn start(args: &DevArgs) -> anyhow::Result<(LocalCluster, TcpListener)> {
             config.tls = Tls::default();
         }
         config.public_url = Some(format!("http://{address}"));
+        config.site.name.clone_from(&name);
         config.site.language.clone_from(&language);
     })?;
     cluster.launch()?;
@@ -75,13 +78,9 @@ fn check_data(dir: &Path, plan: &Plan) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// The shop's language, which is the only setting that comes from the environment.
-fn language() -> anyhow::Result<String> {
-    let chosen =
-        std::env::var("BOXOFFICE_SITE__LANGUAGE").ok().filter(|language| !language.is_empty());
-    let language = chosen.unwrap_or(Site::default().language);
-    boxoffice_node::Texts::of(&language)?;
-    Ok(language)
+/// The shop's name and language are the only settings that come from the environment.
+fn variable(name: &str) -> Option<String> {
+    std::env::var(name).ok().filter(|value| !value.is_empty())
 }
 
 /// Reports a node that exits, and continues with the others.

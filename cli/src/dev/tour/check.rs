@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use anyhow::Context;
+use anyhow::{Context, ensure};
 use boxoffice_api::client::{Client, ClientError, SeatMap};
 use boxoffice_node::process::secret;
 use futures::future::join_all;
@@ -39,19 +39,21 @@ fn finding(claim: &str, violations: Violations) -> Finding {
 
 impl Tour {
     /// Works during a rush too, because it copies the sales before it reads anything else.
-    pub(super) async fn check(&self) -> Vec<Finding> {
+    pub(super) async fn check(&self) -> anyhow::Result<Vec<Finding>> {
         self.wait_for_nodes().await;
+        let down = self.statuses().await?.iter().filter(|status| status.is_none()).count();
         let sales = self.crowd.sales.lock().clone();
         let seats: usize = sales.iter().map(|sale| sale.hold.seats.len()).sum();
-        let nodes = self.nodes.iter().map(|node| self.not_sold(node, &sales));
+        let nodes = self.nodes.iter().map(|node| self.not_sold(node, &sales, down));
         let (twice, nodes, charges, ledger, payments) = tokio::join!(
             self.sold_twice(&sales),
             join_all(nodes),
             self.wrong_charges(&sales),
-            self.command("ledger"),
-            self.command("payments")
+            self.command("ledger", down),
+            self.command("payments", down)
         );
-        let claim = format!("No seat is in two of the {} acknowledged sales", sales.len());
+        let claim =
+            format!("No seat is in two of the {} acknowledged sales of this run", sales.len());
         let mut findings = vec![finding(&claim, twice)];
         for (node, lost) in (1..).zip(nodes) {
             findings.push(finding(&format!("Node {node} has their {seats} seats as sold"), lost));
@@ -61,7 +63,7 @@ impl Tour {
             finding("All replicas agree on seats, tickets and money (check ledger)", ledger),
             finding("All payments match the provider's books (check payments)", payments),
         ]);
-        findings
+        Ok(findings)
     }
 
     /// Gives nodes that were just started some time to catch up, unless another one is down.
@@ -91,13 +93,17 @@ impl Tour {
         Ok(found)
     }
 
-    async fn not_sold(&self, node: &Client, sales: &[Sale]) -> Violations {
+    async fn not_sold(&self, node: &Client, sales: &[Sale], down: usize) -> Violations {
         let absent = "The node is down, is catching up, or has no quorum.";
-        node.readiness().await.context(absent)?;
+        ensure!(down < 2 && node.is_ready().await, absent);
         let mut found = Vec::new();
         for event in BTreeSet::from_iter(sales.iter().map(|sale| &sale.event)) {
             let path = format!("/event/{event}/seat?consistency=linearizable");
             let map: SeatMap = serde_json::from_value(node.get(&path).await.context(absent)?)?;
+            // All its orders are being refunded.
+            if map.sale == "cancelled" {
+                continue;
+            }
             let states = map.unpack().context("The seat map is damaged.")?;
             for sale in sales.iter().filter(|sale| sale.event == *event) {
                 let is_sold = sale
@@ -145,7 +151,8 @@ impl Tour {
     }
 
     /// Runs `boxoffice check PART`.
-    async fn command(&self, part: &str) -> Violations {
+    async fn command(&self, part: &str, down: usize) -> Violations {
+        ensure!(down == 0, "This check needs all nodes.");
         let urls: Vec<String> =
             (1..=self.cluster.size()).map(|node| self.cluster.url(node)).collect();
         let mut command = self.cluster.program.command();

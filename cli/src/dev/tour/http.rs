@@ -55,7 +55,7 @@ async fn respond(tour: Arc<Tour>, method: &str, path: &str) -> anyhow::Result<Re
         ("POST", "kill-leader") => tour.kill(Victims::Leader).await?.into(),
         ("POST", "kill-two") => tour.kill(Victims::Majority).await?.into(),
         ("POST", "restart") => tour.restart().await?.into(),
-        ("POST", "check") => json!(tour.check().await),
+        ("POST", "check") => json!(tour.check().await?),
         _ => {
             let missing = || problem(StatusCode::NOT_FOUND, "not_found", "Open /tour.");
             return Ok(file(path)

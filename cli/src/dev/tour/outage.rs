@@ -4,7 +4,7 @@ use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, ensure};
+use anyhow::ensure;
 use boxoffice_api::client::text_of;
 use boxoffice_node::new_id::now_ms;
 use serde::Serialize;
@@ -44,12 +44,8 @@ pub struct Outage {
 impl Tour {
     /// Kills nodes with SIGKILL, and measures the outage in the background.
     pub(super) async fn kill(self: Arc<Self>, victims: Victims) -> anyhow::Result<()> {
-        if self.story.lock().event.is_none() {
-            let event = rush::create_event(&self.staff()?).await?;
-            self.story.lock().event.get_or_insert(event);
-        }
+        let event = self.event_on_sale().await?;
         let _switching = self.switching.lock().await;
-        let event = self.story.lock().event.clone().context("There is no event.")?;
         let group = self.group();
         let mut holders = Vec::new();
         for status in self.statuses().await?.into_iter().flatten() {
@@ -90,6 +86,21 @@ impl Tour {
             }
         });
         Ok(())
+    }
+
+    /// The shown event. A new one takes its place if it cannot be booked.
+    async fn event_on_sale(&self) -> anyhow::Result<String> {
+        let staff = self.staff()?.with_retries(Duration::ZERO, Duration::from_millis(250));
+        let shown = self.story.lock().event.clone();
+        if let Some(event) = shown
+            && staff.seats(&event).await?.sale == "on_sale"
+        {
+            return Ok(event);
+        }
+        let event = rush::create_event(&staff).await?;
+        let mut story = self.story.lock();
+        story.invitation = None;
+        Ok(story.event.insert(event).clone())
     }
 
     /// Starts all nodes that do not run.
