@@ -56,7 +56,10 @@ impl Tour {
             format!("No seat is in two of the {} acknowledged sales of this run", sales.len());
         let mut findings = vec![finding(&claim, twice)];
         for (node, lost) in (1..).zip(nodes) {
-            findings.push(finding(&format!("Node {node} has their {seats} seats as sold"), lost));
+            findings.push(finding(
+                &format!("Node {node} has their {seats} seats as sold or refunded"),
+                lost,
+            ));
         }
         findings.extend([
             finding("The provider charged each sale once, with its total", charges),
