@@ -6,6 +6,7 @@ mod cert;
 pub mod check;
 pub mod coverage;
 mod drain;
+mod finalize;
 mod init;
 mod join;
 mod leaders;
@@ -107,6 +108,10 @@ pub enum ClusterCommand {
     #[command(after_help = "Examples:\n  boxoffice cluster reset-time --dry-run\n  boxoffice \
                             cluster reset-time")]
     ResetTime(time::ResetArgs),
+    /// Enable the features of a new version, once all nodes run it. The previous version no longer
+    /// starts after that.
+    #[command(after_help = "Example:\n  boxoffice cluster finalize")]
+    Finalize(finalize::FinalizeArgs),
     /// Create certificates for nodes and for HTTPS.
     #[command(subcommand)]
     Cert(cert::CertCommand),
@@ -145,6 +150,7 @@ pub fn run(command: ClusterCommand) -> anyhow::Result<ExitCode> {
             ClusterCommand::Remove(args) => remove::run(&args).await,
             ClusterCommand::TransferLeader(args) => leaders::transfer(&args).await,
             ClusterCommand::Rebalance(args) => leaders::rebalance(&args).await,
+            ClusterCommand::Finalize(args) => finalize::run(&args).await,
             ClusterCommand::ResetTime(args) => time::reset(&args).await,
             ClusterCommand::Init(_) | ClusterCommand::Cert(_) => Ok(ExitCode::SUCCESS),
         }

@@ -420,6 +420,10 @@ impl Machine for AccountLedger {
         self.level
     }
 
+    fn needed_level(command: &AccountCommand) -> Level {
+        command.level()
+    }
+
     fn raise(level: Level) -> AccountCommand {
         AccountCommand::Raise(level)
     }

@@ -394,6 +394,10 @@ impl Machine for CatalogLedger {
         self.level
     }
 
+    fn needed_level(command: &CatalogCommand) -> Level {
+        command.level()
+    }
+
     fn raise(level: Level) -> CatalogCommand {
         CatalogCommand::Raise(level)
     }

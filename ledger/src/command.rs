@@ -7,6 +7,7 @@ mod catalog;
 mod deliveries;
 mod erasure;
 mod events;
+mod levels;
 mod payments;
 mod queue;
 mod roles;

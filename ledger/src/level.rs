@@ -1,9 +1,9 @@
 //! Feature levels: how builds of different versions share one log.
 //!
-//! Every group stores its level in its state, and a log entry raises it. A level is raised only
+//! Every group stores its level in its state, and a log entry raises it. An operator does that
 //! when every node runs a build that knows it, and it never falls. Two things depend on it:
 //!
-//! - **Which commands may be proposed.** `Machine::needed_level` names the level of a new command,
+//! - **Which commands may be proposed.** `command/levels.rs` names the level of a new command,
 //!   or of an old one with a new field set. Until the group has reached it, the node that receives
 //!   the request refuses it, so that no build meets a command that it cannot decode.
 //! - **Which rules apply.** A changed rule checks the level of the state and keeps the old

@@ -36,9 +36,7 @@ pub trait Machine: Clone + Default + Send + Sync + 'static {
 
     /// The lowest feature level at which a command may be proposed. Below it, some members cannot
     /// decode the command.
-    fn needed_level(_command: &Self::Command) -> Level {
-        Level::FIRST
-    }
+    fn needed_level(command: &Self::Command) -> Level;
 
     /// The archived event that must come back into memory before this command is repeated; `None`
     /// if the outcome is final.

@@ -100,7 +100,7 @@ pub fn from_failure(failure: Failure, price_list: Option<&PriceList>) -> HttpPro
         }
         Failure::Upgrading(version) => HttpProblem::new(
             Code::Upgrading,
-            format!("Available when all nodes run version {version} or newer."),
+            format!("Available once the operator has finalized the upgrade to version {version}."),
         )
         .after_ms(10_000),
         Failure::NotReady(why) => HttpProblem::new(Code::NotReady, why).after_ms(1_000),

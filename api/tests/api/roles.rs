@@ -136,6 +136,7 @@ async fn writes_need_a_key_unless_they_are_harmless_to_repeat() {
         "/layout",
         "/cluster/group/{group}/leader",
         "/cluster/bootstrap",
+        "/cluster/finalize",
         "/cluster/rebalance",
         "/cluster/reset-time",
         "/archive/verify",

@@ -37,7 +37,7 @@ pub struct BootstrapArgs {
     output: Output,
 }
 
-/// Creates the cluster, and waits until its nodes are ready.
+/// Creates the cluster at the newest feature level, and waits until its nodes are ready.
 ///
 /// # Errors
 /// When a node already belongs to a cluster, refuses the token, or does not respond in time.
@@ -73,6 +73,14 @@ pub async fn run(args: &BootstrapArgs) -> anyhow::Result<ExitCode> {
 
     // The cluster exists now, so a node that stays behind is no reason to fail, and to be run
     // again.
+    let begun = Instant::now();
+    while let Err(why) = super::finalize::new_cluster(&client).await {
+        if begun.elapsed() >= ROUND_MAX {
+            eprintln!("warning: run `boxoffice cluster finalize` to enable all features: {why}");
+            break;
+        }
+        tokio::time::sleep(PAUSE).await;
+    }
     let begun = Instant::now();
     for url in target.endpoints {
         let node = Client::new(vec![url.clone()], None)?;

@@ -304,12 +304,12 @@ fn check_versions(responses: &[&NodeResponses]) -> Finding {
     let supported = levels("feature_level_supported");
     let mut detail = versions.iter().copied().collect::<Vec<_>>().join(" ");
     if level < supported {
-        detail += &format!(
-            ", at feature level {level} of {supported} until all nodes run the newest version"
-        );
+        detail +=
+            &format!(", at feature level {level} of {supported} until the upgrade is finalized");
     }
     let verdict = if versions.len() > 1 || level < supported { Verdict::Warn } else { Verdict::Ok };
-    Finding::new(verdict, "version", "the cluster", detail, "upgrade the remaining nodes")
+    let advice = "upgrade all nodes; if you keep the new version, run `boxoffice cluster finalize`";
+    Finding::new(verdict, "version", "the cluster", detail, advice)
 }
 
 fn check_encryption(status: &Value) -> Option<Finding> {
@@ -425,10 +425,7 @@ mod tests {
         let found = check_versions(&[&late, &newer]);
         assert_eq!(
             (found.verdict, found.detail.as_str()),
-            (
-                Verdict::Warn,
-                "0.1.0, at feature level 1 of 2 until all nodes run the newest version"
-            )
+            (Verdict::Warn, "0.1.0, at feature level 1 of 2 until the upgrade is finalized")
         );
 
         let waits =

@@ -63,9 +63,8 @@ impl Machine for SeatLedger {
         self.level
     }
 
-    #[cfg(debug_assertions)]
     fn needed_level(command: &SeatCommand) -> Level {
-        crate::testing::next_level::needed(command)
+        command.level()
     }
 
     fn event_to_recall(command: &SeatCommand, outcome: &SeatOutcome) -> Option<EventId> {

@@ -40,15 +40,6 @@ pub(crate) fn history() -> &'static [&'static str] {
     if is_enabled() { &["0.2.0"] } else { &[] }
 }
 
-/// The lowest feature level at which a command may be proposed.
-pub(crate) fn needed(command: &SeatCommand) -> Level {
-    match command {
-        SeatCommand::Audited(audited) => needed(&audited.command),
-        SeatCommand::Next(_) => LEVEL,
-        _ => Level::FIRST,
-    }
-}
-
 /// Commands of an event group that need this level.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Next {

@@ -50,6 +50,7 @@ async fn switching_all_front_nodes_off_costs_nothing() {
     assert_eq!(fan.at(&cluster.url(1)).join().await, place);
     media::shown(&cluster, 1, image["url"].as_str().expect("a URL")).await;
     media::uploaded(&admin, "image/png", media::picture(80, 64, ImageFormat::Png)).await;
+    cluster.json(&["cluster", "finalize", "--yes", "-o", "json"]).expect("it needs no front node");
     shop::eventually("the upgrade", TIMEOUT, async || {
         (admin.get("/status").await.body["feature_level"] == 2).then_some(())
     })

@@ -17,6 +17,7 @@ use tokio::runtime::Runtime;
 
 use super::rolling::buy_on;
 use crate::archive;
+use crate::backup;
 use crate::backup::clusters::files_in;
 use crate::shared::own_cluster;
 
@@ -227,7 +228,7 @@ fn an_earlier_binary_is_replaced_during_a_sale() {
 
 #[test]
 #[ignore = "campaign"]
-fn new_features_are_used_once_all_nodes_support_them() {
+fn an_upgrade_can_be_undone_until_it_is_finalized() {
     let _permit = permit(Load::Heavy);
     let cluster = own_cluster();
     let runtime = Runtime::new().expect("a runtime");
@@ -238,18 +239,61 @@ fn new_features_are_used_once_all_nodes_support_them() {
     ));
     let stage = Stage { cluster: &cluster, coordinator, own };
     let event = during_a_sale(&cluster, &runtime, |progress| {
-        for node in 1..=cluster.size() {
-            runtime.block_on(stage.assert_old_level(node - 1));
+        let install = |node, is_new| {
             cluster.stop(node).expect("it stops in order");
-            cluster.install(node, true);
-            cluster.spawn(node).expect("it starts");
-            cluster.wait_ready().expect("it gets ready");
+            cluster.install(node, is_new);
+            cluster.spawn(node).and_then(|()| cluster.wait_ready()).expect("it gets ready");
             progress();
+        };
+        let finalize = |consent| cluster.command(&["cluster", "finalize", consent]);
+        for node in 1..=cluster.size() {
+            install(node, true);
+            runtime.block_on(stage.assert_old_level(node));
         }
+        assert!(finalize("--dry-run").status.success());
+        let report = cluster.command(&["doctor"]);
+        assert!(String::from_utf8_lossy(&report.stdout).contains("cluster finalize"), "{report:?}");
+
+        install(3, false);
+        let refused = finalize("--yes");
+        assert!(!refused.status.success(), "{refused:?}");
+        runtime.block_on(stage.assert_old_level(2));
+        install(3, true);
+        let is_final = async || finalize("--yes").status.success().then_some(());
+        runtime.block_on(shop::eventually("news of node 3", TIMEOUT, is_final));
         runtime.block_on(stage.assert_new_level());
         progress();
     });
     the_way_back_is_closed(&cluster, &runtime, &event);
+}
+
+#[tokio::test]
+#[ignore = "campaign"]
+async fn a_restore_keeps_its_level_and_a_new_cluster_gets_the_newest() {
+    let _permit = permit(Load::Heavy);
+    let level = async |cluster: &Cluster| {
+        cluster.client(1, Role::Operator).get("/status").await.body["feature_level"].clone()
+    };
+    let folder = tempfile::tempdir().expect("a folder");
+    let mut options = Options { nodes: 1, ..Options::default() };
+    options.backup.dir = Some(folder.path().into());
+    options.backup.ship_interval_s = 1;
+    let old = Cluster::start(options).expect("the node starts");
+    shop::put_on_sale(&old.client(1, Role::Coordinator), &Terms::free(1)).await;
+    backup::shipped(&old).await;
+    old.kill(1);
+    std::fs::remove_dir_all(old.data_dir(1)).expect("it was there");
+    old.install(1, true);
+    let config = backup::configs(&old);
+    backup::json_of(&["restore", "--config", &config, "--into", &config]);
+    backup::reopened(&old).await;
+    assert_eq!(level(&old).await, 1);
+    drop(old);
+
+    let new = Cluster::prepare(Options { nodes: 1, ..Options::default() }).expect("its files");
+    new.install(1, true);
+    new.spawn(1).and_then(|()| new.bootstrap()).expect("the node starts");
+    assert_eq!(level(&new).await, 2);
 }
 
 /// A node with the old build does not start and leaves its data as it is, and the others continue.

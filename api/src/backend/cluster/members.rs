@@ -40,7 +40,7 @@ pub struct NodeView {
     // The backend leaves this 0, and the API server sets it.
     pub live_sockets: usize,
     pub version: String,
-    /// The feature level of the cluster. It rises when the last node runs a newer version.
+    /// The feature level of the cluster. It rises when an upgrade is finalized.
     pub feature_level: u32,
     /// The newest feature level that this node's version supports.
     pub feature_level_supported: u32,
@@ -251,6 +251,8 @@ pub trait Membership: Send + Sync + 'static {
     ) -> BackendResult<()>;
     /// Distributes the leaders evenly. Returns the groups whose leader moved, with the new leaders.
     async fn rebalance(&self, cx: Context, caller: Caller) -> BackendResult<Vec<NewLeader>>;
+    /// Raises the feature level, if it is lower. Refused while a node is down or too old.
+    async fn finalize(&self, cx: Context, caller: Caller, level: Level) -> BackendResult<()>;
     /// Resets the time of every group that is ahead of the cluster's. Returns these groups, and how
     /// far they were ahead, in milliseconds.
     async fn reset_time(&self, cx: Context, caller: Caller) -> BackendResult<Vec<TimeReset>>;

@@ -8,7 +8,7 @@ use boxoffice_cluster_config::groups::Shard;
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::time::Millis;
 use schemars::JsonSchema;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::inspection::Group;
@@ -93,7 +93,7 @@ pub fn routes(routes: &mut Routes) {
         .header("Boxoffice-Revision", true)
         .problems(&[NotFound, WrongState]);
     status_route(routes);
-    bootstrap_route(routes);
+    lifecycle_routes(routes);
     leader_routes(routes);
 }
 
@@ -109,7 +109,7 @@ fn status_route(routes: &mut Routes) {
         .problems(&[NotReady]);
 }
 
-fn bootstrap_route(routes: &mut Routes) {
+fn lifecycle_routes(routes: &mut Routes) {
     routes
         .post("/cluster/bootstrap", ADMIN, NO_SCOPE, bootstrap)
         .no_idempotency_key()
@@ -120,6 +120,17 @@ fn bootstrap_route(routes: &mut Routes) {
         )
         .response(201, "The new cluster.")
         .problems(&[WrongState, NotReady]);
+    routes
+        .post("/cluster/finalize", ADMIN, NO_SCOPE, finalize)
+        .no_idempotency_key()
+        .summary("finalizeUpgrade", "Finalize an upgrade")
+        .description(
+            "Raises the feature level for good: older versions no longer start. Every node must \
+             respond, and support the level.",
+        )
+        .request(json!({"level": 1}))
+        .response(200, "The cluster has at least this level.")
+        .problems(&[WrongState]);
 }
 
 fn leader_routes(routes: &mut Routes) {
@@ -175,6 +186,16 @@ async fn status(State(app): State<App>) -> JsonResult<ClusterStatus> {
 
 async fn bootstrap(State(app): State<App>, caller: Caller) -> JsonResult<Bootstrapped> {
     Ok(JsonResponse::new(app.backend.bootstrap(caller).await?).status(StatusCode::CREATED))
+}
+
+async fn finalize(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    Json(body): Json<FinalizeBody>,
+) -> JsonResult<UpgradeOut> {
+    app.backend.finalize(cx, caller, Level(body.level)).await?;
+    Ok(JsonResponse::new(UpgradeOut { object: "upgrade", level: body.level }))
 }
 
 async fn list(State(app): State<App>, cx: Context) -> JsonResult<ListOut<MemberView>> {
@@ -322,6 +343,22 @@ struct InviteBody {
     /// `front` adds a front node, which has no events or accounts, and never votes.
     #[schemars(extend("examples" = ["1/2"]))]
     shard: Option<String>,
+}
+
+/// Body of `POST /cluster/finalize`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct FinalizeBody {
+    /// The `feature_level_supported` of the new version.
+    level: u32,
+}
+
+/// A finalized upgrade.
+#[derive(Serialize, JsonSchema)]
+struct UpgradeOut {
+    #[schemars(extend("const" = "upgrade"))]
+    object: &'static str,
+    level: u32,
 }
 
 /// Body of `POST /cluster/join`.

@@ -100,6 +100,11 @@ impl Membership for Fake {
         Ok(vec![NewLeader { group: 3, node: 1 }])
     }
 
+    async fn finalize(&self, _: Context, _: Caller, _: Level) -> BackendResult<()> {
+        self.enter("finalize")?;
+        Ok(())
+    }
+
     async fn reset_time(&self, _: Context, _: Caller) -> BackendResult<Vec<TimeReset>> {
         self.enter("reset_time")?;
         Ok(vec![TimeReset { group: 3, ahead_ms: 28_800_000 }])

@@ -261,6 +261,13 @@ impl Membership for Service {
         Ok(moved)
     }
 
+    async fn finalize(&self, cx: Context, caller: Caller, level: Level) -> BackendResult<()> {
+        check_role(caller, Role::Admin)?;
+        self.raise_level(cx, level).await?;
+        tracing::info!(level = level.0, user = %caller.user, "finalized the feature level");
+        Ok(())
+    }
+
     async fn reset_time(&self, cx: Context, caller: Caller) -> BackendResult<Vec<TimeReset>> {
         check_role(caller, Role::Operator)?;
         let mut reset = Vec::new();
@@ -412,7 +419,7 @@ pub fn membership_failure(group: &Group, error: MembershipError) -> Failure {
     }
 }
 
-fn wrong_state(group: Option<&Group>, detail: String) -> Failure {
+pub(super) fn wrong_state(group: Option<&Group>, detail: String) -> Failure {
     let revision = group.map_or(Revision { incarnation: 0, group: CATALOG.0, index: 0 }, |group| {
         Revision { incarnation: group.incarnation(), group: group.id().0, index: group.applied() }
     });

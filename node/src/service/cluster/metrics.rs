@@ -176,7 +176,7 @@ impl Service {
         [
             Metric::gauge(
                 "feature_level",
-                "Feature level of the cluster; it rises once all nodes run a newer version",
+                "Feature level of the cluster; it rises when an upgrade is finalized",
                 self.level(CATALOG).0.into(),
             ),
             Metric::gauge(

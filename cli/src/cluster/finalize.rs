@@ -1,0 +1,63 @@
+//! `boxoffice cluster finalize`: ends the time in which an upgrade can be undone.
+
+use std::process::ExitCode;
+
+use boxoffice_api::client::{Client, ClientError};
+use clap::Args;
+use serde_json::json;
+
+use super::coverage::Survey;
+use crate::connection::Connection;
+use crate::terminal::output::Output;
+use crate::terminal::write::Consent;
+
+/// Arguments.
+#[derive(Args)]
+pub struct FinalizeArgs {
+    #[command(flatten)]
+    connection: Connection,
+    #[command(flatten)]
+    consent: Consent,
+    /// How to print the result.
+    #[arg(short, long, value_enum, default_value_t = Output::Table)]
+    output: Output,
+}
+
+/// Raises the feature level to the newest that any node supports.
+///
+/// # Errors
+/// When a node is down or runs an older version. The command can be repeated.
+pub async fn run(args: &FinalizeArgs) -> anyhow::Result<ExitCode> {
+    let client = args.connection.client()?;
+    let now = client.status().await?.feature_level;
+    let survey = Survey::of(&args.connection).await?;
+    let level =
+        survey.nodes.iter().map(|node| node.status.feature_level_supported).fold(now, u32::max);
+    if level > now {
+        let what = format!(
+            "raise the feature level from {now} to {level}; you cannot downgrade after that"
+        );
+        if !args.consent.confirm(&what)? {
+            return Ok(ExitCode::SUCCESS);
+        }
+        raise(&client, level).await?;
+    }
+    match args.output {
+        Output::Table => println!("the cluster is at feature level {level}, the newest it knows"),
+        output => output.print_json(&json!({"object": "upgrade", "level": level})),
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Gives a new cluster the newest level of its nodes.
+pub(super) async fn new_cluster(client: &Client) -> Result<(), ClientError> {
+    let status = client.status().await?;
+    if status.feature_level < status.feature_level_supported {
+        raise(client, status.feature_level_supported).await?;
+    }
+    Ok(())
+}
+
+async fn raise(client: &Client, level: u32) -> Result<(), ClientError> {
+    client.post("/cluster/finalize", &json!({"level": level}), "finalize").await.map(drop)
+}

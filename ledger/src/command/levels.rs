@@ -1,0 +1,102 @@
+//! The feature level of every command. The matches have no default, so a new command does not
+//! compile until it is listed here. Never add one to a level that was released.
+
+use super::{
+    AccessCommand, AccountCommand, ArchiveCommand, BlockAction, CatalogCommand, ClusterCommand,
+    EmailCommand, ErasureCommand, GuestCommand, KeyCommand, PasswordCommand, PaymentCommand,
+    QueueCommand, ReservationAction, SaleAction, SeatCommand, SessionCommand,
+};
+use crate::level::Level;
+use crate::model::backup::BackupCommand;
+use crate::model::members::MemberCommand;
+use crate::model::promos::PromoAction;
+use crate::model::queue::QueueAction;
+use crate::model::tickets::TicketAction;
+use crate::model::webhooks::WebhookCommand;
+
+/// Lists the variants of each level, and then the arms for those whose level depends on a field.
+macro_rules! levels {
+    ($name:ident { $($level:literal: $($variant:ident)+;)+ } $(else { $($arms:tt)+ })?) => {
+        impl $name {
+            pub(crate) fn level(&self) -> Level {
+                match self {
+                    $($($arms)+)?
+                    $($(Self::$variant { .. })|+ => Level($level),)+
+                }
+            }
+        }
+    };
+}
+
+levels!(SeatCommand {
+    1: PlanChunk CreateEvent Hold Extend Release PayBegin Confirm PayFail PayUnknown Captured Void
+       Reprice SetPolicy SetTerms SetCapacity SetTypes OutboxAck Pulse Raise;
+} else {
+    Self::SetSale { action, .. } => action.level(),
+    Self::Payment(command) => command.level(),
+    Self::Block { action, .. } => action.level(),
+    Self::Reservation { action, .. } => action.level(),
+    Self::Ticket { action, .. } => action.level(),
+    Self::Promo { action, .. } => action.level(),
+    Self::Queue(command) => command.level(),
+    Self::Archive(command) => command.level(),
+    Self::Audited(audited) => audited.command.level(),
+    #[cfg(debug_assertions)]
+    Self::Next(_) => crate::testing::next_level::LEVEL,
+});
+levels!(AccountCommand {
+    1: Register SetRole Deliver Pulse Raise WrongPassword EventChanged Mailed MailTickets Denied
+       WebhookDisabled Rename OrderLost;
+} else {
+    Self::Session { command, .. } => command.level(),
+    Self::Password { command, .. } => command.level(),
+    Self::Email { command, .. } => command.level(),
+    Self::Guest { command, .. } => command.level(),
+    Self::Key { command, .. } => command.level(),
+    Self::Cluster(command) => command.level(),
+    Self::Audited(audited) => audited.command.level(),
+    Self::Erasure { command, .. } => command.level(),
+    Self::Access { command, .. } => command.level(),
+});
+levels!(CatalogCommand {
+    1: PlanChunk PutVenue PutPerformer PutEvent Provisioned DeleteEvent Exported MarkNotified
+       Summaries Views Pulse Raise PaymentCursor RotateKey;
+} else {
+    Self::Webhook(command) => command.level(),
+    Self::Member(command) => command.level(),
+    Self::BackupStatus(command) => command.level(),
+    Self::Audited(audited) => audited.command.level(),
+});
+levels!(SaleAction { 1: Open Pause Resume Close Cancel; });
+levels!(PaymentCommand {
+    1: Note Queue Voided CaptureFailed Refund RefundsReported RefundRefused CloseDebt SellInPerson
+       RefundNext Dispute;
+});
+levels!(BlockAction { 1: Block Unblock Kill; });
+levels!(ReservationAction { 1: Create Release; });
+levels!(TicketAction {
+    1: Scan SetGate AddScanner UndoScan Offer Withdraw Claim Reissue Decline EraseReasons;
+});
+levels!(PromoAction { 1: Create Change Allocate; });
+levels!(QueueCommand {
+    1: Create Join Close Draw Enter Admit Restored JoinWaitlist LeaveWaitlist SalesEnd Watch Void;
+} else {
+    Self::Control { action, .. } => action.level(),
+});
+levels!(ArchiveCommand { 1: Archive Recall Fence; });
+levels!(SessionCommand { 1: Open Rotate End EndAll; });
+levels!(PasswordCommand { 1: Set Rehash AskReset Reset; });
+levels!(EmailCommand { 1: Ask Confirm Reserve Switch Abandon Release Own Expire Undo; });
+levels!(GuestCommand {
+    1: Ask Claim;
+} else {
+    Self::Open { session, .. } => session.as_ref().map_or(Level::FIRST, SessionCommand::level),
+});
+levels!(KeyCommand { 1: Create Revoke; });
+levels!(ClusterCommand { 1: Claim EndClaim; });
+levels!(ErasureCommand { 1: Close ForgetAddress Reopen Decide Finish; });
+levels!(AccessCommand { 1: EnrolTotp UseTotp RemoveTotp Suspend; });
+levels!(WebhookCommand { 1: Put Rotate Delete Seek Report MarkNotified; });
+levels!(MemberCommand { 1: Found Invite Join Runs Activate Drain Undrain Remove Gone; });
+levels!(BackupCommand { 1: Ask Note Restored Reconciled Shipped Activate; });
+levels!(QueueAction { 1: Pause Resume Drain Bypass Change Remove; });
