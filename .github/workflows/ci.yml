@@ -42,3 +42,13 @@ jobs:
         with:
           name: histories
           path: store
+
+  # The README's test command. The campaigns need Linux.
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - run: rustup default 1.95
+      - uses: Swatinem/rust-cache@v2
+      - run: ulimit -n 10240 && cargo test --workspace

@@ -103,6 +103,7 @@ async fn a_history_is_edn_has_bound_clients_and_is_unknown_if_a_fault_is_missing
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[cfg_attr(not(target_os = "linux"), ignore = "jepsen needs /proc")]
 async fn a_good_cluster_passes_kills_and_partitions() {
     let _permit = permit(Load::Heavy);
     let (_folder, plan) = plan(

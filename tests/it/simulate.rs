@@ -22,6 +22,7 @@ fn simulate(arguments: &[&str]) -> String {
 }
 
 #[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "the simulator needs Linux")]
 fn two_short_seeds_keep_every_promise() {
     let text = simulate(&["--from", "11", "--seeds", "2", "--secs", "1", "--jobs", "2"]);
     assert!(text.contains("2 seeds, 0 broken"), "{text}");

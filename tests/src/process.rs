@@ -3,7 +3,6 @@
 #![allow(unsafe_code)]
 
 use std::io;
-use std::os::unix::process::CommandExt;
 use std::path::PathBuf;
 use std::process::{Child, Command};
 use std::sync::{Mutex, OnceLock, mpsc};
@@ -39,7 +38,7 @@ pub fn signal(child: &Child, signal: Signal) {
 
 type Job = (Command, mpsc::Sender<io::Result<Child>>);
 
-/// Starts a process that is killed when this one ends for any reason.
+/// Starts a process. On Linux, it is killed when this one ends for any reason.
 pub fn spawn(command: Command) -> io::Result<Child> {
     // The kernel kills the child when the thread that started it ends. So a single thread that
     // never ends starts all of them.
@@ -48,9 +47,10 @@ pub fn spawn(command: Command) -> io::Result<Child> {
         let (sender, jobs) = mpsc::channel::<Job>();
         std::thread::spawn(move || {
             for (mut command, reply) in jobs {
+                #[cfg(target_os = "linux")]
                 // SAFETY: prctl is async-signal-safe and touches no memory of the parent.
                 unsafe {
-                    command.pre_exec(|| {
+                    std::os::unix::process::CommandExt::pre_exec(&mut command, || {
                         libc::prctl(libc::PR_SET_PDEATHSIG, libc::SIGKILL);
                         Ok(())
                     });

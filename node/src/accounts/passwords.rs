@@ -86,9 +86,7 @@ pub fn is_weak(hash: &str) -> bool {
 }
 
 fn work(jobs: &Mutex<Receiver<Job>>) {
-    // On Linux this changes the calling thread only. Hashing works without it, so an error is
-    // ignored.
-    let _ = rustix::process::nice(NICE);
+    crate::process::scheduling::lower_priority(NICE);
     loop {
         // The lock is held while waiting for a job, not while doing it.
         let next = jobs.lock().recv();

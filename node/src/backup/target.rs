@@ -287,9 +287,7 @@ pub fn run_in_background<T: Send + 'static>(
 ) -> anyhow::Result<oneshot::Receiver<T>> {
     let (done, outcome) = oneshot::channel();
     let work = move || {
-        // On Linux this changes the calling thread only. The work does not depend on it, so an
-        // error is ignored.
-        let _ = rustix::process::nice(NICE);
+        crate::process::scheduling::lower_priority(NICE);
         let _ = done.send(work());
     };
     std::thread::Builder::new()

@@ -39,8 +39,7 @@ pub async fn in_background<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> io::Result<T> {
     static THREADS: LazyLock<io::Result<Runtime>> = LazyLock::new(|| {
-        // On Linux this changes the calling thread only. The work does not depend on it.
-        let lower = || _ = rustix::process::nice(NICE);
+        let lower = || super::scheduling::lower_priority(NICE);
         Builder::new_current_thread()
             .thread_name("background")
             .max_blocking_threads(super::scheduling::cores())

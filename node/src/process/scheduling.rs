@@ -52,6 +52,14 @@ pub fn favour_throughput() {
     }
 }
 
+/// Adds to the nice value of the calling thread, from 0 to 19. Other systems than Linux would slow
+/// the whole process, so nothing changes there, or if the system refuses.
+pub fn lower_priority(nice: i32) {
+    if cfg!(target_os = "linux") {
+        let _ = rustix::process::nice(nice);
+    }
+}
+
 /// Cores of this machine that the process may use.
 pub fn cores() -> usize {
     std::thread::available_parallelism().map_or(1, usize::from)

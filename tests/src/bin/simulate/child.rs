@@ -8,6 +8,7 @@ use boxoffice_tests::sim::options::Options;
 use boxoffice_tests::sim::run::{Outcome, run};
 use boxoffice_tests::sim::trace::Violation;
 
+#[cfg(target_os = "linux")]
 use super::libc_overrides;
 
 /// The stack size of the simulating thread, in bytes. Unoptimised futures are large.
@@ -38,10 +39,12 @@ pub fn simulate(options: Options) -> anyhow::Result<Outcome> {
 }
 
 fn in_thread(options: Options, idle: Arc<Idle>, path: &std::path::Path) -> anyhow::Result<Outcome> {
+    #[cfg(target_os = "linux")]
     libc_overrides::begin(options.seed);
     let runtime =
         tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build()?;
     let outcome = runtime.block_on(async {
+        #[cfg(target_os = "linux")]
         libc_overrides::follow_runtime();
         run(options, idle, path).await
     });

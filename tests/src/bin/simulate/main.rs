@@ -3,6 +3,7 @@
 
 mod batch;
 mod child;
+#[cfg(target_os = "linux")]
 mod libc_overrides;
 mod planted;
 
@@ -72,6 +73,7 @@ fn main() -> ExitCode {
 }
 
 fn run(cli: &Cli) -> anyhow::Result<bool> {
+    anyhow::ensure!(cfg!(target_os = "linux"), "the simulator can control time only on Linux");
     hooks::enable()?;
     if cli.planted || cli.plant.is_some() {
         hooks::check_available("a planted bug")?;
