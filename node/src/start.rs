@@ -251,7 +251,7 @@ pub(crate) fn assemble(
         archive: service::archive::State::new(archive, config.archive.after_days),
         backup: service::backup::State::new(config.backup.clone(), config.data_dir.clone(), secret),
         cluster: service::cluster::State::new(
-            config.cluster.clone(),
+            config,
             founders(config),
             outside.certificates,
             shared_files,

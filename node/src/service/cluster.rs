@@ -19,6 +19,7 @@ mod status;
 
 use std::sync::Arc;
 
+use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::ids::ClusterName;
 use boxoffice_ledger::model::members::Founder;
 use parking_lot::Mutex;
@@ -29,6 +30,8 @@ use crate::queue::join_list::SharedFiles;
 
 pub struct State {
     name: ClusterName,
+    /// Whether a load balancer chooses the nodes for clients.
+    has_proxies: bool,
     /// Empty on a node that joined later.
     founders: Vec<Founder>,
     certificates: Arc<Certificates>,
@@ -43,13 +46,14 @@ pub struct State {
 
 impl State {
     pub fn new(
-        name: ClusterName,
+        config: &Config,
         founders: Vec<Founder>,
         certificates: Arc<Certificates>,
         shared_files: SharedFiles,
     ) -> Self {
         Self {
-            name,
+            name: config.cluster.clone(),
+            has_proxies: !config.limits.proxies.is_empty(),
             founders,
             certificates,
             shared_files,

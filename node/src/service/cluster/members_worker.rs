@@ -26,6 +26,9 @@ const STEP_TIME: Duration = Duration::from_secs(15);
 /// While nothing is to be done and the registry stays the same, this many rounds are skipped.
 const IDLE_ROUNDS: u32 = 40;
 
+/// How long load balancers get to notice that a removed node is no longer ready.
+const LEAVE_TIME: Duration = Duration::from_secs(12);
+
 /// The nodes whose state can change after a round, and what the round waits for.
 struct Round {
     /// Joining nodes that have caught up with each of their groups so far.
@@ -38,6 +41,7 @@ struct Round {
 pub async fn run(service: Arc<Service>) {
     let mut new_replicas = NewReplicas::default();
     let mut idle = (0, 0);
+    let mut announced = BTreeSet::new();
     loop {
         tokio::time::sleep(PAUSE).await;
         if !leads_catalog(&service) {
@@ -49,6 +53,11 @@ pub async fn run(service: Arc<Service>) {
         let members = service.replicas.catalog.read().members().clone();
         if idle.0 == members.revision() && idle.1 > 0 {
             idle.1 -= 1;
+            continue;
+        }
+        if service.cluster.has_proxies && is_still_serving(&service, &members, &mut announced) {
+            *service.cluster.settling.lock() = Some("load balancers stop sending requests".into());
+            tokio::time::sleep(LEAVE_TIME).await;
             continue;
         }
         let Round { arrived, left, mut note } = converge_all(&service, &members).await;
@@ -68,6 +77,18 @@ pub async fn run(service: Arc<Service>) {
         }
         *service.cluster.settling.lock() = note;
     }
+}
+
+/// Whether a running node was removed that is not in `announced` yet. Adds it there.
+fn is_still_serving(service: &Service, members: &Members, announced: &mut BTreeSet<u64>) -> bool {
+    let reachable = service.raft.status().reachable;
+    members.all().any(|member| {
+        let is_up = member.node == service.node.0 || reachable.contains(&NodeId(member.node));
+        member.state == MemberState::Removed
+            && !member.is_gone
+            && is_up
+            && announced.insert(member.node)
+    })
 }
 
 /// Changes the registry. If that fails, the next round tries again.

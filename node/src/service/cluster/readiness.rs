@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use boxoffice_cluster_config::ids::ClusterId;
+use boxoffice_ledger::model::members::MemberState;
 use boxoffice_raft::group::status::{GroupStatus, NodeStatus, Role};
 use boxoffice_raft::peers::settings::Comparison;
 
@@ -62,6 +63,10 @@ impl Service {
             return Err(format!("the cluster refuses this node: {reason}"));
         }
         self.check_bootstrapped()?;
+        let state = self.replicas.catalog.read().members().get(self.node.0).map(|own| own.state);
+        if state == Some(MemberState::Removed) {
+            return Err("this node is being removed".into());
+        }
         if self.raft.is_stopping() {
             return Err("this node is shutting down".into());
         }
