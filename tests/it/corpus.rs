@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use boxoffice_cluster_config::backup::Backup;
+use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::groups::GroupCounts;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::binary;
@@ -68,6 +69,9 @@ async fn freeze(corpus: &Path) {
         Backup { dir: Some(dir), key_file: Some(key), ship_interval_s: 1, ..Backup::default() };
     let cluster =
         Cluster::start(Options { backup, ..options(folder.path()) }).expect("the node starts");
+    let config = fs::read_to_string(cluster.config(1)).expect("a configuration");
+    let config = config.replace(&*folder.path().to_string_lossy(), "/etc/boxoffice");
+    fs::write(corpus.join("node.toml"), config).expect("it is new");
     let visitor = cluster.anonymous_client(1);
     let (staff, organiser) = people::organiser(&cluster, 1).await;
     let ada = people::register(&visitor, "ada").await;
@@ -263,4 +267,13 @@ async fn a_new_corpus_is_frozen() {
     freeze(&corpus).await;
     check(&corpus, false).await;
     check(&corpus, true).await;
+}
+
+#[test]
+fn the_configurations_of_earlier_versions_are_valid() {
+    for corpus in fs::read_dir(binary::source_tree().join("tests/data/corpus")).expect("a folder") {
+        let file = corpus.expect("a version").path().join("node.toml");
+        let parsed = Config::parse(&fs::read_to_string(&file).expect("a configuration"));
+        assert!(parsed.is_ok(), "{}: {:?}", file.display(), parsed.err());
+    }
 }
