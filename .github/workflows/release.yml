@@ -30,13 +30,12 @@ jobs:
         run: grep -qx "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
       - run: rustup component add llvm-tools
       - run: scripts/release
-      - run: tar -czf "boxoffice-$GITHUB_REF_NAME-linux-${{ matrix.arch }}.tar.gz" LICENSE NOTICES.txt docs ops -C target/dist boxoffice boxoffice-bench
       - run: apt-get update && apt-get install -y --no-install-recommends jq
-      - run: scripts/try-archive boxoffice-*.tar.gz
+      - run: scripts/try-archive target/dist/boxoffice-*.tar.gz
       - uses: actions/upload-artifact@v4
         with:
           name: ${{ matrix.arch }}
-          path: boxoffice-*.tar.gz
+          path: target/dist/boxoffice-*.tar.gz
 
   upgrade:
     needs: binary

@@ -1,13 +1,13 @@
 # shellcheck shell=bash
-# What the tests in this folder share. Each takes the binary to test, and needs root and the tools from .ci/install, but no registry.
+# What the tests in this folder share. Each takes the binary or archive to test, and needs root and the tools from .ci/install, but no registry.
 set -euo pipefail
 umask 022
 self=$(realpath "$0")
 repo=${self%/tests/deploy/*}
-binary=$(realpath -e "${1:?usage: $0 BINARY}")
+binary=$(realpath -e "${1:?usage: $0 FILE}")
 tools=$repo/target/tools
 work=$repo/target/deploy/${self##*/}
-PATH=$tools/conda/bin:$PATH:/usr/sbin:$tools/python/bin
+PATH=$tools/conda/bin:$tools/servers/bin:$PATH:/usr/sbin:$tools/python/bin
 
 skip() {
   echo "*** SKIPPED $0: $1 ***" >&2
@@ -68,6 +68,9 @@ main() {
 
 # Skips the test if this command fails. It must use nothing that we ship.
 probe() { "$@" >"$work/probe" 2>&1 || { mv "$work/probe" "$work/unsupported"; exit 1; }; }
+
+# block DOCUMENT NUMBER: prints one of the `sh` blocks of a document.
+block() { awk -v wanted="$2" '/^```/ { inside = /sh$/ && ++block == wanted; next } inside' "$repo/docs/$1" | grep .; }
 
 # admit URL TOKEN CODE: fails unless the ticket admits. It is safe to repeat.
 admit() {

@@ -1,10 +1,7 @@
 //! The files and guides with which operators deploy boxoffice, run as they are shipped.
 
 mod balancer;
-mod compose;
-mod container;
 mod guide;
-mod kubernetes;
 mod proxies;
 mod settings;
 
