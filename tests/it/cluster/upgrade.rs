@@ -5,6 +5,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
+use boxoffice_cluster_config::backup::Backup;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::budget::{Load, permit};
@@ -275,9 +276,9 @@ async fn a_restore_keeps_its_level_and_a_new_cluster_gets_the_newest() {
         cluster.client(1, Role::Operator).get("/status").await.body["feature_level"].clone()
     };
     let folder = tempfile::tempdir().expect("a folder");
-    let mut options = Options { nodes: 1, ..Options::default() };
-    options.backup.dir = Some(folder.path().into());
-    options.backup.ship_interval_s = 1;
+    let backup =
+        Backup { dir: Some(folder.path().into()), ship_interval_s: 1, ..Backup::default() };
+    let options = Options { nodes: 1, backup, ..Options::default() };
     let old = Cluster::start(options).expect("the node starts");
     shop::put_on_sale(&old.client(1, Role::Coordinator), &Terms::free(1)).await;
     backup::shipped(&old).await;
