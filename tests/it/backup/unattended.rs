@@ -122,6 +122,31 @@ async fn invariants_are_checked_daily_without_backups() {
     shop::eventually("the daily check", TIMEOUT, is_found).await;
 }
 
+#[tokio::test]
+#[ignore = "campaign"]
+async fn a_restore_is_complete_although_a_requested_backup_was_overtaken() {
+    let dir = tempfile::tempdir().expect("a folder");
+    let from = dir.path().display().to_string();
+    let backup = Backup { keep: 5, ..backups_in(dir.path()) };
+    let cluster =
+        Cluster::start(Options { nodes: 1, backup, ..Options::default() }).expect("it starts");
+    shipped(&cluster).await;
+    cluster.stop(1).expect("it stops");
+    // The remains of an attempt give the next backup a higher id than any request gets.
+    let listed = json_of(&["list", "--from", &from]);
+    let folder = dir.path().join(listed["data"][0]["cluster_id"].as_str().expect("an id"));
+    let later = boxoffice_node::backup::target::fresh_id(1 << 42);
+    std::fs::create_dir(folder.join(later.to_string())).expect("it is new");
+    json_of(&["create", "--offline", "--config", &configs(&cluster)]);
+
+    start_mended(&cluster, false);
+    create(&cluster);
+    shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(1)).await;
+    let cut = shipped(&cluster).await;
+    let newest = json_of(&["verify", "--from", &from]);
+    assert!(newest["until"].as_str() > Some(&cut), "{newest} ends before {cut}");
+}
+
 fn is_on_disk(path: &Path, text: &str) -> bool {
     match std::fs::read_dir(path) {
         Ok(entries) => entries.flatten().any(|entry| is_on_disk(&entry.path(), text)),

@@ -263,26 +263,7 @@ impl LeaderState {
     /// Looks for an existing backup that this node can extend.
     async fn find_resumable(&mut self, service: &Service) -> anyhow::Result<()> {
         let Some(target) = &self.target else { return Ok(()) };
-        if let Some(newest) = reading::list(target).await?.pop() {
-            match newest.stored {
-                Ok(stored) => {
-                    self.chain = Chain::resume(
-                        target,
-                        &service.about_backups()?,
-                        &stored,
-                        service.backup.config.mib_per_second,
-                    )
-                    .await?
-                }
-                Err(error) => {
-                    tracing::error!(
-                        backup = %newest.backup,
-                        %error,
-                        "newest backup unreadable, making another"
-                    )
-                }
-            }
-        }
+        self.chain = resume_newest(service, target).await?;
         self.has_checked = true;
         publish_progress(service, self.chain.as_ref());
         Ok(())
@@ -327,7 +308,7 @@ impl LeaderState {
             None => target.next_id(service.next_backup_id().made_at_ms()).await?,
         };
         self.making = Some(backup);
-        self.try_make(service, backup).await?;
+        let (bytes, until) = self.try_make(service, backup).await?;
         self.making = None;
         let took = begun.elapsed();
         service.backup.status.change(|now| {
@@ -335,8 +316,6 @@ impl LeaderState {
             now.failure = None;
             now.took_ms = u64::try_from(took.as_millis()).unwrap_or(u64::MAX);
         });
-        let (bytes, until) =
-            self.chain.as_ref().map_or((0, 0), |chain| (chain.bytes(), chain.until_us()));
         tracing::info!(%backup, bytes, until = format_time(until), ?took, "full backup completed");
         let node = service.node.0;
         let ended_at = service.clock();
@@ -349,8 +328,13 @@ impl LeaderState {
         Ok(())
     }
 
-    async fn try_make(&mut self, service: &Arc<Service>, backup: BackupId) -> anyhow::Result<()> {
-        let Some(target) = &self.target else { return Ok(()) };
+    /// Returns the backup's size in bytes, and its end in microseconds since the Unix epoch.
+    async fn try_make(
+        &mut self,
+        service: &Arc<Service>,
+        backup: BackupId,
+    ) -> anyhow::Result<(u64, u64)> {
+        let Some(target) = &self.target else { return Ok((0, 0)) };
         let previous =
             self.chain.take().filter(|chain| !is_ahead(chain.until_us(), service.clock().0));
         // Delete what an interrupted attempt has left.
@@ -401,7 +385,11 @@ impl LeaderState {
             )
             .await?;
         add_images(service, target, &mut self.images).await?;
-        self.chain = Some(made);
+        let extent = (made.bytes(), made.until_us());
+        // A restore takes the backup with the highest id, so that one must grow. A request gets its
+        // id early, and a scheduled backup can overtake it.
+        let is_newest = target.backups().await?.last() == Some(&backup);
+        self.chain = if is_newest { Some(made) } else { resume_newest(service, target).await? };
         self.is_broken = false;
         self.has_checked = true;
         self.publish(service).await;
@@ -411,7 +399,8 @@ impl LeaderState {
                  another one"
             );
         }
-        forget_old(target, backup, config.keep as usize).await
+        forget_old(target, backup, config.keep as usize).await?;
+        Ok(extent)
     }
 
     async fn add(&mut self, service: &Arc<Service>) -> anyhow::Result<()> {
@@ -474,6 +463,22 @@ impl LeaderState {
         }
         if let Some(target) = target {
             self.abandoned.remove_files(&target).await;
+        }
+    }
+}
+
+/// The newest complete backup, if it can be extended.
+async fn resume_newest(service: &Service, target: &Target) -> anyhow::Result<Option<Chain>> {
+    let Some(newest) = reading::list(target).await?.pop() else { return Ok(None) };
+    match newest.stored {
+        Ok(stored) => {
+            let speed = service.backup.config.mib_per_second;
+            Chain::resume(target, &service.about_backups()?, &stored, speed).await
+        }
+        Err(error) => {
+            let backup = newest.backup;
+            tracing::error!(%backup, %error, "newest backup unreadable, making another");
+            Ok(None)
         }
     }
 }
