@@ -12,6 +12,7 @@ use parking_lot::Mutex;
 use tokio::sync::watch;
 use tokio::time::sleep;
 
+use super::options::Options;
 use super::rng::Rng;
 use super::trace::Trace;
 
@@ -38,6 +39,7 @@ struct State {
     stalled: BTreeSet<(u64, u64)>,
     /// For each node, the peers that refuse its connections.
     refusing: BTreeMap<u64, watch::Sender<BTreeSet<NodeId>>>,
+    broken_calls: u64,
     loss: u64,
     repeat: u64,
     delay_us: (u64, u64),
@@ -45,7 +47,8 @@ struct State {
 
 impl Net {
     /// A network without partitions.
-    pub fn new(rng: Rng, trace: Trace, loss: u64, repeat: u64, delay_us: (u64, u64)) -> Self {
+    pub fn new(rng: Rng, trace: Trace, options: &Options) -> Self {
+        let Options { broken_calls, loss, repeat, delay_us, .. } = *options;
         let (nodes, boots, resumed, cut, stalled, refusing) = Default::default();
         let state = Mutex::new(State {
             nodes,
@@ -54,6 +57,7 @@ impl Net {
             cut,
             stalled,
             refusing,
+            broken_calls,
             loss,
             repeat,
             delay_us,
@@ -125,6 +129,7 @@ impl Net {
         state.stalled.clear();
         state.refusing.values().for_each(|peers| peers.send_modify(BTreeSet::clear));
         if permanently {
+            state.broken_calls = 0;
             state.loss = 0;
             state.repeat = 0;
         }
@@ -208,6 +213,10 @@ impl Peers for Port {
         // The receiver continues even if the caller has given up.
         let call = tokio::spawn(async move { service.handle(request).await });
         let Ok(reply) = call.await else { return lost(rng, true).await };
+        let broken_calls = net.0.state.lock().broken_calls;
+        if lane == Lane::Calls && broken_calls > 0 && rng.per_mille(broken_calls) {
+            return Err(PeerError::Lost("the connection broke".to_owned()));
+        }
         if !net.is_current(to, boot) || net.loses(to, from) {
             return lost(rng, true).await;
         }

@@ -43,6 +43,8 @@ pub struct Options {
     pub think_ms: u64,
     /// Lost messages per thousand.
     pub loss: u64,
+    /// Calls between shards that are executed, but whose connection then breaks, per thousand.
+    pub broken_calls: u64,
     /// Repeated messages per thousand.
     pub repeat: u64,
     /// The shortest and the longest delay of a message, in microseconds.
@@ -109,6 +111,7 @@ impl Options {
             price: of(&[0, 1500, 1500]),
             think_ms: if is_long { 4000 } else { of(&[200, 500, 1000]) },
             loss: of(&[0, 0, 5, 20, 50]),
+            broken_calls: if seed.is_multiple_of(3 * SHARDS_EVERY) { 250 } else { 0 },
             repeat: of(&[0, 0, 10, 50]),
             delay_us: (of(&[50, 200]), of(&[1_000, 3_000, 20_000])),
             disk_us: of(&[500, 3_000, 20_000, 100_000]),

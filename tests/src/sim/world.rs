@@ -98,8 +98,7 @@ impl World {
         let rng = |purpose| Rng::new(options.seed, purpose);
         let nodes = 1..=options.nodes
             + if options.layout == Layout::Growing { NEW_NODES } else { u64::from(options.join) };
-        let net =
-            Net::new(rng("network"), trace.clone(), options.loss, options.repeat, options.delay_us);
+        let net = Net::new(rng("network"), trace.clone(), &options);
         let configs = nodes
             .clone()
             .map(|node| Ok((node, config(&options, node, dir)?)))

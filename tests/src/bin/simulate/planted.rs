@@ -15,7 +15,7 @@ pub const BUGS: [(&str, u64); 37] = [
     ("stale-reads", 2),
     ("read-without-quorum", 287),
     ("refused-vote-counts", 4),
-    ("unknown-is-refused", 2),
+    ("unknown-is-refused", 11),
     ("revert-unnoticed", 2),
     ("follower-skips", 2),
     ("snapshot-leaves-out", 3),
@@ -31,7 +31,7 @@ pub const BUGS: [(&str, u64); 37] = [
     ("draw-miscounts", 1),
     ("outbox-forgets", 2),
     ("double-charge", 11),
-    ("events-ignored", 29),
+    ("events-ignored", 19),
     ("capture-forgotten", 3),
     ("archive-skips-replica", 8),
     ("archive-not-synced", 2),
@@ -44,7 +44,7 @@ pub const BUGS: [(&str, u64); 37] = [
     ("archived-created-again", 8),
     ("refused-before-gone", 14),
     ("reply-without-time", 14),
-    ("lost-write-is-503", 588),
+    ("lost-write-is-503", 21),
 ];
 
 /// The maximum number of seeds for each bug. Only about one seed in a hundred finds the rarest.
