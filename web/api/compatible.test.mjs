@@ -13,15 +13,24 @@ const INTERNAL = /Internal routes:.*/
   .exec(readFileSync(file("docs/stability.md")))[0]
   .match(/\/\w+/g);
 
+/** The tool compares these lists by position. As keys, their values can move, but not go. */
+function withSets(document) {
+  const asSet = (values) => Object.fromEntries(values.map((one) => [JSON.stringify(one), true]));
+  return JSON.parse(JSON.stringify(document), (_, value) => {
+    const list = value?.["x-extensible-enum"] ?? value?.security;
+    return Array.isArray(list) ? { ...value, "x-set": asSet(list) } : value;
+  });
+}
+
 function breakingChanges(before, after) {
   const isStable = ({ path: [part, route] }) =>
     part === "paths" && !INTERNAL.some((prefix) => `${route}/`.startsWith(`${prefix}/`));
   // The tool lets optional fields go, and some types change. We refuse unknown fields.
   const isBreaking = ({ type, action, path }) =>
     type === "breaking" ||
-    (action === "remove" && path.at(-2) === "properties") ||
-    (action === "replace" && path.at(-1) === "type");
-  return compareOpenApi(before, after)
+    (action === "remove" && ["properties", "x-set"].includes(path.at(-2))) ||
+    (action === "replace" && ["type", "const"].includes(path.at(-1)));
+  return compareOpenApi(withSets(before), withSets(after))
     .diffs.filter(isStable)
     .filter(isBreaking)
     .map(({ action, path }) => `${action} ${path.join(" ")}`);
@@ -41,9 +50,12 @@ test("breaking changes are found, and others are not", () => {
   GuestBody.required.push("name");
   BlockBody.properties.action.enum.pop();
   Block.properties.seats.type = "string";
+  Block.properties.object.const = "blk";
+  Block.properties.action["x-extensible-enum"].splice(0, 1, "hold", "back");
+  changed.paths["/user/guest"].post.security = [{ bearer: ["admin"] }];
 
   delete changed.paths["/cluster/rebalance"];
   PayBody.properties.added = Block.properties.added = { type: "string" };
   const found = breakingChanges(current(), changed);
-  assert.equal(found.length, 5, found.join("\n"));
+  assert.equal(found.length, 8, found.join("\n"));
 });
