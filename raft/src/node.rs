@@ -213,6 +213,11 @@ impl RaftNode {
         self.inner.peers.replace_book(book);
     }
 
+    /// The newest feature level that a member's build supports; `None` unless it responds now.
+    pub async fn ask_level(&self, node: NodeId) -> Option<u32> {
+        self.inner.peers.ask_level(node).await
+    }
+
     /// The status of the node and its groups.
     pub fn status(&self) -> NodeStatus {
         let inner = &self.inner;
@@ -234,7 +239,6 @@ impl RaftNode {
                 .collect(),
             settings: inner.peers.settings().compare(&inner.peers.other_holders()),
             refused: inner.peers.refusals().counts(),
-            levels: inner.peers.levels(),
             clock_offset_us: inner.handler.time.own_offset_us(),
             stamps_refused: inner.handler.time.refused(),
         }

@@ -137,9 +137,14 @@ impl PeerClient {
         Self { builds: Builds::new(level), ..self }
     }
 
-    /// The newest feature level that each node's build supports, as far as it is known.
-    pub fn levels(&self) -> BTreeMap<NodeId, u32> {
-        self.builds.all(NodeId(self.node))
+    /// The newest feature level that a member's build supports; `None` unless it responds now.
+    pub async fn ask_level(&self, node: NodeId) -> Option<u32> {
+        if node.0 == self.node {
+            return Some(self.builds.own);
+        }
+        let body = request::Body::Discover(proto::Discover {});
+        self.call(node.0, 0, Lane::Heartbeat, body, bootstrap::DISCOVER_MAX).await.ok()?;
+        self.builds.of(node)
     }
 
     /// Refused connections and calls, in both directions.

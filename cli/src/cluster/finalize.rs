@@ -4,9 +4,8 @@ use std::process::ExitCode;
 
 use boxoffice_api::client::{Client, ClientError};
 use clap::Args;
-use serde_json::json;
+use serde_json::{Value, json};
 
-use super::coverage::Survey;
 use crate::connection::Connection;
 use crate::terminal::output::Output;
 use crate::terminal::write::Consent;
@@ -29,35 +28,33 @@ pub struct FinalizeArgs {
 /// When a node is down or runs an older version. The command can be repeated.
 pub async fn run(args: &FinalizeArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
-    let now = client.status().await?.feature_level;
-    let survey = Survey::of(&args.connection).await?;
-    let level =
-        survey.nodes.iter().map(|node| node.status.feature_level_supported).fold(now, u32::max);
-    if level > now {
+    let upgrade = finalize(&client, true).await?;
+    let (now, level) = (&upgrade["previous_level"], &upgrade["level"]);
+    if level != now {
         let what = format!(
             "raise the feature level from {now} to {level}; you cannot downgrade after that"
         );
         if !args.consent.confirm(&what)? {
             return Ok(ExitCode::SUCCESS);
         }
-        raise(&client, level).await?;
+        finalize(&client, false).await?;
     }
     match args.output {
         Output::Table => println!("the cluster is at feature level {level}, the newest it knows"),
-        output => output.print_json(&json!({"object": "upgrade", "level": level})),
+        output => output.print_json(&upgrade),
     }
     Ok(ExitCode::SUCCESS)
+}
+
+async fn finalize(client: &Client, dry_run: bool) -> Result<Value, ClientError> {
+    client.post("/cluster/finalize", &json!({"dry_run": dry_run}), "finalize").await
 }
 
 /// Gives a new cluster the newest level of its nodes.
 pub(super) async fn new_cluster(client: &Client) -> Result<(), ClientError> {
     let status = client.status().await?;
     if status.feature_level < status.feature_level_supported {
-        raise(client, status.feature_level_supported).await?;
+        finalize(client, false).await?;
     }
     Ok(())
-}
-
-async fn raise(client: &Client, level: u32) -> Result<(), ClientError> {
-    client.post("/cluster/finalize", &json!({"level": level}), "finalize").await.map(drop)
 }

@@ -12,6 +12,7 @@ use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::{ClusterId, NodeId};
 use boxoffice_ledger::command::CatalogCommand;
 use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::backup::{BackupCommand, Recovery, RecoveryState};
 use boxoffice_ledger::model::members::{FRONT, Founder, MemberCommand, MemberState, Members};
 use boxoffice_ledger::seats::ListedFile;
@@ -174,7 +175,7 @@ impl Plan {
         report: &mut dyn FnMut(String),
     ) -> anyhow::Result<()> {
         let founders = self.founders(state.catalog.machine.members())?;
-        let book = book_of(&founders);
+        let book = AddressBook { level: state.catalog.machine.level().0, ..book_of(&founders) };
         // This machine's clock may be behind.
         let restored_at = Timestamp((since_epoch().as_micros() as u64).max(self.cut_us));
         let recovery = Recovery {

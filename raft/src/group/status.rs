@@ -120,8 +120,6 @@ pub struct NodeStatus {
     pub settings: Vec<Comparison>,
     /// Refused connections and calls of peers.
     pub refused: RefusalCounts,
-    /// The newest feature level that each node's build supports, as far as it is known.
-    pub levels: BTreeMap<NodeId, u32>,
     /// How far this node's clock is ahead of the cluster's time, in microseconds; negative when it
     /// is behind.
     pub clock_offset_us: i64,

@@ -38,7 +38,7 @@ use crate::storage::identity::{Founding, Identity};
 /// Pause between two rounds in which a waiting node asks its peers.
 const ASK_PAUSE: Duration = Duration::from_millis(100);
 /// How long a peer may take to say which cluster it belongs to.
-const DISCOVER_MAX: Duration = Duration::from_secs(1);
+pub(super) const DISCOVER_MAX: Duration = Duration::from_secs(1);
 /// How long the first founder may take to create the cluster.
 const FORWARD_MAX: Duration = Duration::from_secs(3);
 

@@ -29,11 +29,9 @@ impl Builds {
         check(known, needed)
     }
 
-    /// The level that each node's build supports, this node included.
-    pub fn all(&self, own: NodeId) -> BTreeMap<NodeId, u32> {
-        let mut all = self.peers.lock().clone();
-        all.insert(own, self.own);
-        all
+    /// The level in the last message from a peer.
+    pub fn of(&self, peer: NodeId) -> Option<u32> {
+        self.peers.lock().get(&peer).copied()
     }
 }
 

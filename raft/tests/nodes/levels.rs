@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_raft::error::StartError;
 use boxoffice_raft::peers::address_book::AddressBook;
 use tokio::time::Instant;
@@ -18,8 +19,17 @@ async fn a_build_that_is_too_old_takes_no_part() {
         cluster.start(node);
         cluster.add(node, 0, 2).await.expect("builds may differ");
     }
-    let levels = || cluster.nodes[&1].status().levels.values().copied().collect::<Vec<_>>();
-    eventually("node 1 to know what the others run", || levels() == [2, 2, 0]).await;
+    for (node, level) in [(1, 2), (2, 2), (3, 0)] {
+        let ask = async {
+            loop {
+                if let Some(level) = cluster.nodes[&1].ask_level(NodeId(node)).await {
+                    break level;
+                }
+                tokio::task::yield_now().await;
+            }
+        };
+        assert_eq!(tokio::time::timeout(Duration::from_secs(60), ask).await, Ok(level));
+    }
 
     // The level rises without node 3, which is running and has not noticed.
     let risen = AddressBook { level: 2, ..book(&[1, 2, 3], &[]) };

@@ -251,13 +251,22 @@ fn an_upgrade_can_be_undone_until_it_is_finalized() {
             install(node, true);
             runtime.block_on(stage.assert_old_level(node));
         }
-        assert!(finalize("--dry-run").status.success());
+        let is_possible = async || finalize("--dry-run").status.success().then_some(());
+        runtime.block_on(shop::eventually("all nodes to respond", TIMEOUT, is_possible));
         let report = cluster.command(&["doctor"]);
         assert!(String::from_utf8_lossy(&report.stdout).contains("cluster finalize"), "{report:?}");
 
-        install(3, false);
+        cluster.kill(3);
         let refused = finalize("--yes");
-        assert!(!refused.status.success(), "{refused:?}");
+        assert!(!refused.status.success(), "node 3 is down: {refused:?}");
+        install(3, false);
+        for (node, dry_run) in [(1, true), (1, false), (3, false)] {
+            let admin = cluster.client(node, Role::Admin);
+            let body = json!({"dry_run": dry_run});
+            let _ = runtime
+                .block_on(admin.post("/cluster/finalize", &body))
+                .problem(409, "wrong_state");
+        }
         runtime.block_on(stage.assert_old_level(2));
         install(3, true);
         let is_final = async || finalize("--yes").status.success().then_some(());
@@ -295,6 +304,22 @@ async fn a_restore_keeps_its_level_and_a_new_cluster_gets_the_newest() {
     new.install(1, true);
     new.spawn(1).and_then(|()| new.bootstrap()).expect("the node starts");
     assert_eq!(level(&new).await, 2);
+    new.kill(1);
+    let config = backup::configs(&new);
+    let old_build_starts =
+        || new.command(&["config", "check", "--config", &config]).status.success();
+    assert!(!old_build_starts(), "after a crash");
+    let newer_backup = |arguments: &[&str]| {
+        let mut command = std::process::Command::new(binary::boxoffice());
+        command.env("BOXOFFICE_NEXT_LEVEL", "1").arg("backup").args(arguments);
+        let output = command.arg(folder.path().join("new")).output().expect("it runs");
+        assert!(output.status.success(), "{output:?}");
+    };
+    newer_backup(&["create", "--offline", "--config", &config, "--to"]);
+    std::fs::remove_dir_all(new.data_dir(1)).expect("it was there");
+    assert!(old_build_starts());
+    newer_backup(&["restore", "--into", &config, "--from"]);
+    assert!(!old_build_starts(), "after a restore");
 }
 
 /// A node with the old build does not start and leaves its data as it is, and the others continue.

@@ -32,7 +32,7 @@ impl Script<'_, '_> {
         let number = node.to_string();
         self.call(&admin, "removeMember", &[("id", &number)], Value::Null).await;
         self.call(&operator, "moveLeader", &[("group", "0")], json!({"node": 1})).await;
-        self.call(&admin, "finalizeUpgrade", &[], json!({"level": 1})).await;
+        self.call(&admin, "finalizeUpgrade", &[], json!({"dry_run": false})).await;
         self.call(&operator, "rebalance", &[], Value::Null).await;
         self.call(&operator, "resetTime", &[], Value::Null).await;
     }

@@ -251,9 +251,18 @@ pub trait Membership: Send + Sync + 'static {
     ) -> BackendResult<()>;
     /// Distributes the leaders evenly. Returns the groups whose leader moved, with the new leaders.
     async fn rebalance(&self, cx: Context, caller: Caller) -> BackendResult<Vec<NewLeader>>;
-    /// Raises the feature level, if it is lower. Refused while a node is down or too old.
-    async fn finalize(&self, cx: Context, caller: Caller, level: Level) -> BackendResult<()>;
+    /// Raises the feature level to that of the newest node. Refused while another is down or older.
+    async fn finalize(&self, cx: Context, caller: Caller, dry_run: bool) -> BackendResult<Upgrade>;
     /// Resets the time of every group that is ahead of the cluster's. Returns these groups, and how
     /// far they were ahead, in milliseconds.
     async fn reset_time(&self, cx: Context, caller: Caller) -> BackendResult<Vec<TimeReset>>;
+}
+
+/// The cluster's feature level before and after an upgrade is finalized.
+#[derive(Clone, Copy, Debug, Serialize, JsonSchema)]
+#[serde(tag = "object", rename = "upgrade")]
+#[schemars(rename = "Upgrade", transform = object("upgrade"))]
+pub struct Upgrade {
+    pub previous_level: u32,
+    pub level: u32,
 }

@@ -8,13 +8,13 @@ use boxoffice_cluster_config::groups::Shard;
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::time::Millis;
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::inspection::Group;
 use crate::backend::{
     Bootstrapped, Caller, ClusterStatus, Context, Invited, Joined, MemberView, NewLeader,
-    TimeReset, WriteContext,
+    TimeReset, Upgrade, WriteContext,
 };
 use crate::endpoint::extract::{AnonymousWrite, Json, Path, PathParam, Query, number};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
@@ -126,10 +126,10 @@ fn lifecycle_routes(routes: &mut Routes) {
         .summary("finalizeUpgrade", "Finalize an upgrade")
         .description(
             "Raises the feature level for good: older versions no longer start. Every node must \
-             respond, and support the level.",
+             respond, and support the same level.",
         )
-        .request(json!({"level": 1}))
-        .response(200, "The cluster has at least this level.")
+        .request(json!({"dry_run": false}))
+        .response(200, "The level before and after.")
         .problems(&[WrongState]);
 }
 
@@ -193,9 +193,8 @@ async fn finalize(
     cx: Context,
     caller: Caller,
     Json(body): Json<FinalizeBody>,
-) -> JsonResult<UpgradeOut> {
-    app.backend.finalize(cx, caller, Level(body.level)).await?;
-    Ok(JsonResponse::new(UpgradeOut { object: "upgrade", level: body.level }))
+) -> JsonResult<Upgrade> {
+    Ok(JsonResponse::new(app.backend.finalize(cx, caller, body.dry_run).await?))
 }
 
 async fn list(State(app): State<App>, cx: Context) -> JsonResult<ListOut<MemberView>> {
@@ -349,16 +348,8 @@ struct InviteBody {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct FinalizeBody {
-    /// The `feature_level_supported` of the new version.
-    level: u32,
-}
-
-/// A finalized upgrade.
-#[derive(Serialize, JsonSchema)]
-struct UpgradeOut {
-    #[schemars(extend("const" = "upgrade"))]
-    object: &'static str,
-    level: u32,
+    /// Only check the nodes.
+    dry_run: bool,
 }
 
 /// Body of `POST /cluster/join`.

@@ -100,9 +100,9 @@ impl Membership for Fake {
         Ok(vec![NewLeader { group: 3, node: 1 }])
     }
 
-    async fn finalize(&self, _: Context, _: Caller, _: Level) -> BackendResult<()> {
+    async fn finalize(&self, _: Context, _: Caller, _: bool) -> BackendResult<Upgrade> {
         self.enter("finalize")?;
-        Ok(())
+        Ok(Upgrade { previous_level: 1, level: 2 })
     }
 
     async fn reset_time(&self, _: Context, _: Caller) -> BackendResult<Vec<TimeReset>> {

@@ -1,6 +1,6 @@
 //! Feature levels of the groups, as this node has applied them; see `boxoffice_ledger::level`.
 
-use boxoffice_api::backend::{BackendResult, Context, Failure};
+use boxoffice_api::backend::{BackendResult, Context, Failure, Upgrade};
 use boxoffice_cluster_config::groups::{CATALOG, GroupKind};
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -9,8 +9,10 @@ use boxoffice_ledger::level::Level;
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::members::MemberCommand;
 use boxoffice_ledger::outcome::CatalogOutcome;
+use futures::future::join_all;
 
 use super::members::wrong_state;
+use super::registry::store_book;
 use crate::service::{Service, refused};
 
 impl Service {
@@ -30,49 +32,49 @@ impl Service {
         level.unwrap_or_default()
     }
 
-    /// Records what each node supports now, and raises the catalog's level. The catalog checks
-    /// those records again, in case a node has joined meanwhile.
-    pub(super) async fn raise_level(&self, cx: Context, level: Level) -> BackendResult<()> {
+    /// Asks the members what they support, and raises the catalog's level to the highest answer.
+    /// An older build halts at that command even if the catalog refuses it, so it is checked here.
+    pub(super) async fn raise_level(&self, cx: Context, dry_run: bool) -> BackendResult<Upgrade> {
         self.barrier(cx, CATALOG).await?;
-        if level <= self.level(CATALOG) {
-            return Ok(());
-        }
-        let refusal = |why: String| wrong_state(self.groups.get(&CATALOG), why);
-        if level > Level::newest() {
-            return Err(refusal(format!("{} runs an older version: upgrade it first", self.node)));
-        }
-        let status = self.raft.status();
         let members = self.replicas.catalog.read().members().clone();
+        let nodes: Vec<NodeId> = members.present().map(|member| NodeId(member.node)).collect();
+        let known = join_all(nodes.into_iter().map(|node| self.raft.ask_level(node))).await;
+        let level = known.iter().flatten().copied().fold(Level::newest().0, u32::max);
+        let upgrade = Upgrade { previous_level: self.level(CATALOG).0, level };
+        if level == upgrade.previous_level {
+            return Ok(upgrade);
+        }
+
+        let refuse = |why: String| Err(wrong_state(self.groups.get(&CATALOG), why));
+        if members.is_empty() {
+            return refuse("the nodes are not registered yet: try again".into());
+        }
         let mut commands = Vec::new();
-        for member in members.present() {
-            let node = NodeId(member.node);
-            // A node that is down may have been downgraded since it was last heard.
-            let is_up = node == self.node || status.reachable.contains(&node);
-            match status.levels.get(&node).filter(|_| is_up).copied().map(Level) {
-                Some(known) if known >= level => {
-                    commands.push(CatalogCommand::Member(MemberCommand::Runs {
-                        node: node.0,
-                        level: known,
-                    }))
-                }
-                Some(_) => {
-                    return Err(refusal(format!("{node} runs an older version: upgrade it first")));
-                }
+        for (member, known) in members.present().zip(known) {
+            let node = member.node;
+            let runs = MemberCommand::Runs { node, level: Level(level) };
+            match known {
+                Some(known) if known == level => commands.push(CatalogCommand::Member(runs)),
+                Some(_) => return refuse(format!("n{node} runs an older version: upgrade it")),
                 // It is refused if it returns outdated.
                 None if member.is_front() => {}
-                None => {
-                    return Err(refusal(format!("{node} does not respond: start or remove it")));
-                }
+                None => return refuse(format!("n{node} does not respond: start or remove it")),
             }
         }
-        commands.push(CatalogLedger::raise(level));
+        if dry_run {
+            return Ok(upgrade);
+        }
+        commands.push(CatalogLedger::raise(Level(level)));
         for command in &commands {
             let applied = self.write::<CatalogLedger>(cx, CATALOG, command).await?;
             if let CatalogOutcome::Rejected(rejection) = applied.outcome {
                 return refused(rejection, applied.revision, false);
             }
         }
-        Ok(())
+        // The stored book is what keeps an older build from starting.
+        self.barrier(cx, CATALOG).await.map_err(|_| Failure::Unknown)?;
+        store_book(self);
+        Ok(upgrade)
     }
 
     /// Refuses a command that some members of a group may not support yet. Nothing has been sent

@@ -6,8 +6,8 @@ use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{
     Address, BackendResult, Bootstrapped, Caller, ClusterStatus, Context, Failure, Freshness,
-    Invited, Joined, MemberView, Membership, NewLeader, Read, Revision, TimeReset, WriteContext,
-    Written,
+    Invited, Joined, MemberView, Membership, NewLeader, Read, Revision, TimeReset, Upgrade,
+    WriteContext, Written,
 };
 use boxoffice_api::wire::{self, Rfc3339};
 use boxoffice_cluster_config::addresses::check_reachable;
@@ -261,11 +261,11 @@ impl Membership for Service {
         Ok(moved)
     }
 
-    async fn finalize(&self, cx: Context, caller: Caller, level: Level) -> BackendResult<()> {
+    async fn finalize(&self, cx: Context, caller: Caller, dry_run: bool) -> BackendResult<Upgrade> {
         check_role(caller, Role::Admin)?;
-        self.raise_level(cx, level).await?;
-        tracing::info!(level = level.0, user = %caller.user, "finalized the feature level");
-        Ok(())
+        let upgrade = self.raise_level(cx, dry_run).await?;
+        tracing::info!(?upgrade, dry_run, user = %caller.user, "finalized the feature level");
+        Ok(upgrade)
     }
 
     async fn reset_time(&self, cx: Context, caller: Caller) -> BackendResult<Vec<TimeReset>> {

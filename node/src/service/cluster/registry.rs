@@ -90,13 +90,18 @@ pub fn book(catalog: &CatalogLedger) -> Option<AddressBook> {
     (!members.is_empty()).then_some(book)
 }
 
+/// Gives Raft the address book that follows from this node's catalog.
+pub fn store_book(service: &Service) {
+    let book = book(&service.replicas.catalog.read());
+    if let Some(book) = book {
+        service.raft.set_book(book);
+    }
+}
+
 /// Keeps this node's address book up to date with the registry. Never returns.
 pub async fn track_registry(service: Arc<Service>) {
     loop {
-        let book = book(&service.replicas.catalog.read());
-        if let Some(book) = book {
-            service.raft.set_book(book);
-        }
+        store_book(&service);
         tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
