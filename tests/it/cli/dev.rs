@@ -1,5 +1,5 @@
 //! `boxoffice dev`: one command starts three nodes with events on sale. Scripts get one line of
-//! JSON when the cluster is ready. The booking example in the README and the tutorial run against
+//! JSON when the cluster is ready. The guide's first steps and the tutorial run against
 //! it, unchanged.
 
 use std::io::{BufRead, BufReader, Read};
@@ -17,7 +17,7 @@ use serde_json::Value;
 /// The timeout of `dev`. It puts a stadium with 80,000 seats on sale, here without optimisation.
 const TIMEOUT: Duration = Duration::from_secs(360);
 
-/// How often the README's example is repeated on a busy machine.
+/// How often the first steps are repeated on a busy machine.
 const WALKS: usize = 5;
 
 struct Dev {
@@ -204,10 +204,11 @@ pub fn shell_blocks(path: &str) -> Vec<String> {
         .collect()
 }
 
-/// Runs the README's blocks of curl commands, with only the address and the path of the binary
+/// Runs the curl commands of the first steps, with only the address and the path of the binary
 /// changed.
 fn walk_through(base: &str, folder: &Path) {
-    let script = shell_blocks("README.md").concat().replace("http://127.0.0.1:7480", base);
+    let script =
+        shell_blocks("docs/first-steps.md").concat().replace("http://127.0.0.1:7480", base);
     let script = script.replace("target/debug/boxoffice", &binary::boxoffice().to_string_lossy());
     assert!(script.contains(base), "the block names the address that dev prints");
     for walk in 1..=WALKS {
