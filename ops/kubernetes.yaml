@@ -43,7 +43,7 @@ spec:
                   matchLabels: {app.kubernetes.io/name: boxoffice}
       containers:
         - name: boxoffice
-          image: registry.example.net/boxoffice:0.1.0-rc.1
+          image: registry.example.net/boxoffice:0.1.0
           # A pod whose node was replaced finds its new number and a join token in the Secret.
           command:
             - sh

@@ -25,7 +25,7 @@ pub struct Level(#[n(0)] pub u32);
 
 /// The first version that supports each level, starting with level 1. Adding a line creates a new
 /// level.
-pub const HISTORY: &[&str] = &["0.1.0-rc.1"];
+pub const HISTORY: &[&str] = &["0.1.0"];
 
 fn history() -> impl Iterator<Item = &'static str> {
     #[cfg(debug_assertions)]
