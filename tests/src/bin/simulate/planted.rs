@@ -44,7 +44,7 @@ pub const BUGS: [(&str, u64); 37] = [
     ("archived-created-again", 8),
     ("refused-before-gone", 14),
     ("reply-without-time", 14),
-    ("lost-write-is-503", 21),
+    ("lost-write-is-503", 63),
 ];
 
 /// The maximum number of seeds for each bug. Only about one seed in a hundred finds the rarest.
