@@ -7,6 +7,7 @@ mod shows;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
+use std::time::Duration;
 
 use anyhow::Context;
 use boxoffice_api::client::{Client, VenuePlan, text_of, without_nulls};
@@ -52,7 +53,9 @@ pub async fn seed(
             .with_context(|| format!("{} is damaged: start with --fresh", list.display()));
     }
 
-    let client = Client::new(urls.to_vec(), Some(coordinator.to_owned()))?;
+    // On a busy machine, nodes refuse a seating plan for as long as they work on others.
+    let client = Client::new(urls.to_vec(), Some(coordinator.to_owned()))?
+        .with_retries(Duration::from_secs(120), Duration::from_millis(250));
     let now = Timestamp::from_microsecond(first_start_us(data)?.try_into()?)?;
     let programme = Programme::read()?;
     stderr::print(&format!(
