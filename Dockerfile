@@ -1,5 +1,5 @@
 # docker build --build-arg BOXOFFICE_COMMIT=$(git rev-parse HEAD) -t boxoffice .
-# The release workflow replaces the stage `binary` with the result of scripts/release, which is faster.
+# The release workflow replaces the stage `binary` with the result of scripts/release --pgo, which is faster.
 FROM rust:1.95-slim-bookworm AS build
 WORKDIR /src
 COPY . .

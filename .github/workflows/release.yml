@@ -29,7 +29,7 @@ jobs:
       - name: The tag is the version
         run: grep -qx "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
       - run: rustup component add llvm-tools
-      - run: scripts/release
+      - run: scripts/release --pgo
       - run: apt-get update && apt-get install -y --no-install-recommends jq
       - run: scripts/try-archive target/dist/boxoffice-*.tar.gz
       - uses: actions/upload-artifact@v4
