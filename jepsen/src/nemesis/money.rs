@@ -23,6 +23,8 @@ const KEY_TTL_MS: u64 = 6_000;
 const PAUSE: Duration = Duration::from_millis(400);
 /// Victims are among this many of the newest payments, which their buyers refund too.
 const HOT: usize = 30;
+/// The most steps after the end of a run.
+const LATE_STEPS_MAX: usize = 200;
 
 /// The faults of money in a run.
 pub struct MoneyFaults<'a> {
@@ -94,7 +96,19 @@ impl<'a> MoneyFaults<'a> {
             .await
             .context("cannot disable the provider's faults")?;
         self.read_counts().await?;
-        let intents = self.provider.ledger().await?;
+        let mut intents = self.provider.ledger().await?;
+        // A slow machine takes few steps in a run, and chance may have left out an effect.
+        for _ in 0..LATE_STEPS_MAX {
+            let is_incomplete = |fault: &Fault| {
+                matches!(fault, Fault::ProviderRefunds | Fault::Disputes)
+                    && self.effects(*fault, &intents).0.iter().any(|(_, count)| *count == 0)
+            };
+            if !self.faults.iter().any(is_incomplete) {
+                break;
+            }
+            let _ = self.step().await;
+            intents = self.provider.ledger().await?;
+        }
         let report = |&fault: &Fault| {
             self.recorder.fault(&format!("disable {}", fault.name()), Value::Null);
             let (required, further) = self.effects(fault, &intents);
