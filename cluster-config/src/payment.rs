@@ -33,6 +33,29 @@ impl TryFrom<String> for ProviderKind {
     }
 }
 
+/// A way to pay through the provider, with Stripe's name.
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, IntoStaticStr, VariantNames,
+)]
+#[serde(rename_all = "lowercase", try_from = "String")]
+#[strum(serialize_all = "snake_case", const_into_str)]
+pub enum PaymentMethod {
+    /// Includes Apple Pay and Google Pay.
+    Card,
+    Paypal,
+}
+
+impl TryFrom<String> for PaymentMethod {
+    type Error = &'static str;
+
+    fn try_from(name: String) -> Result<Self, Self::Error> {
+        [Self::Card, Self::Paypal]
+            .into_iter()
+            .find(|method| method.into_str() == name)
+            .ok_or("write card or paypal")
+    }
+}
+
 /// The section. Secrets are in separate files, never in the configuration.
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, default)]
@@ -45,6 +68,8 @@ pub struct Payment {
     pub key_file: Option<PathBuf>,
     /// The key with which the checkout page calls Stripe, `pk_...`. It is no secret.
     pub publishable_key: Option<String>,
+    /// What the checkout offers; `None` = only cards. It must be the same on every node.
+    pub methods: Option<Vec<PaymentMethod>>,
     /// Files with the secrets that sign the provider's webhooks: one, or several during a rotation.
     pub webhook_secret_files: Vec<PathBuf>,
     /// The address to which banks send buyers back; `None` = the shop's page `/tickets`. It must be
@@ -108,6 +133,9 @@ impl Payment {
             )),
             Some(_) => {}
         }
+        if self.methods.as_ref().is_some_and(|methods| !methods.contains(&PaymentMethod::Card)) {
+            found.push(r#"payment.methods: write ["card"] or ["card", "paypal"]"#.into());
+        }
         if self.key_file.is_none() {
             found.push(
                 "payment.key_file: missing: name the file that holds the provider's secret key"
@@ -165,6 +193,10 @@ impl Payment {
             }));
         }
         found
+    }
+
+    pub fn has_paypal(&self) -> bool {
+        self.methods.iter().flatten().any(|method| *method == PaymentMethod::Paypal)
     }
 
     pub fn rate_limits(&self) -> RateLimits {

@@ -29,12 +29,11 @@ const OF_COMMANDS: [&str; 8] = [
     "LOG",
     "TOKEN",
 ];
-const OF_TOOLS: [&str; 10] = [
+const OF_TOOLS: [&str; 9] = [
     "BIN",
     "COMMIT",
     "CRASH",
     "DRAWINGS",
-    "NEXT_LEVEL",
     "PLANTED",
     "RACES",
     "REQUIRE",
@@ -43,12 +42,13 @@ const OF_TOOLS: [&str; 10] = [
 ];
 
 /// The settings that are lists. In a variable, commas separate their items.
-const LISTS: [&str; 6] = [
+const LISTS: [&str; 7] = [
     "allowed_origins",
     "beacon.endpoints",
     "limits.exempt",
     "limits.metrics_readers",
     "limits.proxies",
+    "payment.methods",
     "payment.webhook_secret_files",
 ];
 

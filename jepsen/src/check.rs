@@ -3,6 +3,7 @@
 
 pub mod archive;
 pub mod catalog;
+pub mod exchanges;
 pub mod ledger;
 pub mod live;
 pub mod members;

@@ -1,6 +1,7 @@
 //! Workloads: the operations of the clients, and the final reads.
 
 pub mod buyer;
+pub mod exchange;
 pub mod frames;
 pub mod live;
 pub mod membership;
@@ -37,6 +38,9 @@ pub enum Workload {
     Idempotency,
     /// Purchases with payments, and refunds. Money, tickets and seats must match.
     Sale,
+    /// Exchange tickets between groups, while they are transferred and dates are cancelled. No
+    /// ticket is refunded twice, or refunded and still valid.
+    Exchange,
     /// Buy, transfer and scan tickets. Each ticket has one owner and admits once, and old codes
     /// stop working.
     Ticket,
@@ -97,7 +101,7 @@ impl Workload {
             Self::Seat | Self::Membership => 60.0,
             Self::Idempotency | Self::Ticket | Self::Search | Self::Live | Self::Queue => 40.0,
             // A purchase waits for the provider.
-            Self::Sale => 20.0,
+            Self::Sale | Self::Exchange => 20.0,
         }
     }
 
@@ -114,6 +118,7 @@ impl Workload {
                 Arc::new(Hall::open(shared, HOT_SEATS, people, plan.time).await?)
             }
             Self::Sale => Arc::new(sale::Shop::open(shared, plan).await?),
+            Self::Exchange => Arc::new(exchange::Series::open(shared, plan).await?),
             Self::Ticket => Arc::new(ticket::Tickets::open(shared, plan).await?),
             Self::Search => Arc::new(search::Catalog::open(shared).await?),
             Self::Live => Arc::new(live::Maps::open(shared, plan).await?),
@@ -131,10 +136,14 @@ impl Workload {
             Self::Seat | Self::Idempotency | Self::Queue | Self::Membership => {
                 check::seats(records, HOLD_TTL_NS)
             }
-            Self::Sale | Self::Ticket | Self::Search | Self::Live => check::responses::check(&ops),
+            Self::Exchange | Self::Sale | Self::Ticket | Self::Search | Self::Live => {
+                check::responses::check(&ops)
+            }
         };
         verdict.add(match self {
-            Self::Seat | Self::Idempotency | Self::Membership => Verdict::default(),
+            Self::Seat | Self::Idempotency | Self::Exchange | Self::Membership => {
+                Verdict::default()
+            }
             Self::Sale => check::archive::check(&ops),
             Self::Ticket => check::tickets::check(&ops),
             Self::Search => check::catalog::check(&ops),

@@ -4,13 +4,13 @@
 //! when every node runs a build that knows it, and it never falls. Two things depend on it:
 //!
 //! - **Which commands may be proposed.** `command/levels.rs` names the level of a new command,
-//!   or of an old one with a new field set. Until the group has reached it, the node that receives
-//!   the request refuses it, so that no build meets a command that it cannot decode.
+//!   or of an old one with a new field set. Until the catalog has reached it, nodes refuse the
+//!   command, so that no build meets one that it cannot decode.
 //! - **Which rules apply.** A changed rule checks the level of the state and keeps the old
-//!   behaviour below it. The same holds for new replies, new records and new fields of records: a
-//!   state below their level contains none of them.
+//!   behaviour below it. The same holds for new replies, new records and new fields of records,
+//!   unless only a new command leads to them.
 //!
-//! Such a change gets a line in [`HISTORY`]. `next_level` is an example.
+//! Such a change gets a line in [`HISTORY`]. Level 2 adds presales, exchanges and PayPal.
 
 use alloc::format;
 
@@ -25,15 +25,7 @@ pub struct Level(#[n(0)] pub u32);
 
 /// The first version that supports each level, starting with level 1. Adding a line creates a new
 /// level.
-pub const HISTORY: &[&str] = &["0.1.0"];
-
-fn history() -> impl Iterator<Item = &'static str> {
-    #[cfg(debug_assertions)]
-    let added = crate::testing::next_level::history();
-    #[cfg(not(debug_assertions))]
-    let added: &[&str] = &[];
-    HISTORY.iter().chain(added).copied()
-}
+pub const HISTORY: &[&str] = &["0.1.0", "0.2.0"];
 
 /// Digest tag, unique within each machine.
 const TAG: u32 = 14;
@@ -42,15 +34,18 @@ impl Level {
     /// The level of a new group.
     pub const FIRST: Self = Self(1);
 
+    /// The level of presales, exchanges and PayPal.
+    pub const SECOND: Self = Self(2);
+
     /// The newest level that this build supports.
     pub fn newest() -> Self {
-        Self(history().count() as u32)
+        Self(HISTORY.len() as u32)
     }
 
     /// The first version that supports this level; `None` if this build does not know the level.
     pub fn version(self) -> Option<&'static str> {
         let place = usize::try_from(self.0).ok()?.checked_sub(1)?;
-        history().nth(place)
+        HISTORY.get(place).copied()
     }
 
     /// Checks that this build supports the level.

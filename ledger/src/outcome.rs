@@ -2,10 +2,11 @@
 //! precedence.
 
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use crate::ids::{EventId, HoldId, KeyId, OrderId, UserId};
-use crate::model::orders::{Confirmation, TaxRate};
+use crate::model::orders::{Confirmation, Exchange, TaxRate};
 use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::model::promos::PromoReason;
 use crate::model::queue::{QueueReason, QueueSession};
@@ -56,6 +57,8 @@ pub struct HoldInfo {
     /// If the event has ticket types: the name and the price of each.
     #[n(13)]
     pub type_prices: Option<Vec<(String, TypePrice)>>,
+    #[cbor(n(14), with = "crate::codec::shared", has_nil)]
+    pub replaces: Option<Arc<Exchange>>,
 }
 
 /// Why a command was refused, in order of precedence: the first reason that applies is reported.
@@ -376,6 +379,15 @@ pub enum StateReason {
     /// The second factor of this account cannot be set up or removed in this way.
     #[n(41)]
     SecondFactor,
+    /// The event's tickets cannot be exchanged, or no longer.
+    #[n(42)]
+    ExchangesClosed,
+    /// The hold has more or fewer tickets than it replaces.
+    #[n(43)]
+    ExchangeCount,
+    /// The tickets replace others, which are not refunded yet.
+    #[n(44)]
+    ExchangePending,
 }
 
 impl StateReason {

@@ -43,6 +43,7 @@ pub use booking::promos::{AllocationView, Promo, Tally};
 pub use booking::reservations::Reservation;
 pub use booking::waitlist::WaitlistView;
 pub use event::{EventSale, OrderView};
+pub use payments::exchange::OpenExchange;
 pub use payments::refund_progress::{Incidents, RefundProgress};
 pub use payments::refund_quote::RefundRequest;
 pub use payments::report::{Report, Till};
@@ -51,10 +52,6 @@ pub use queue::{Closing, Draw, Incarnation, Queue, QueueEntry, QueueState, Queue
 pub use records::{Counts, Hold, Item, Lapses, UserCount};
 pub use snapshot::{ArchiveCodec, EncodedEvent};
 pub use tickets::{Conflict, DeadCode, Gate, GateLink};
-#[cfg(debug_assertions)]
-pub(crate) use transaction::Transaction;
-#[cfg(debug_assertions)]
-pub(crate) use validate::event_of;
 
 use alloc::collections::BTreeMap;
 use alloc::sync::Arc;

@@ -2,8 +2,7 @@
 
 #[cfg(test)]
 pub(crate) mod checks;
-#[cfg(debug_assertions)]
-pub mod next_level;
+
 pub mod planted;
 #[cfg(test)]
 pub(crate) mod tables;

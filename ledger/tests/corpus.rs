@@ -350,10 +350,7 @@ fn every_kind_of_command_is_frozen() {
     }
     assert!(all.len() > 100, "only {} variants were found in the source code", all.len());
 
-    // `Next` exists only in debug builds, to test feature levels.
-    let missing = all
-        .iter()
-        .filter(|variant| variant.name != "Next" && !is_frozen(variant, &[], &all, &commands));
+    let missing = all.iter().filter(|variant| !is_frozen(variant, &[], &all, &commands));
     let missing: Vec<_> =
         missing.map(|variant| format!("{}::{}", variant.of, variant.name)).collect();
     assert!(

@@ -225,6 +225,7 @@ impl Feed {
                 | Change::Sale { event, .. }
                 | Change::Price { event, .. }
                 | Change::Queue { event }
+                | Change::Presale { event }
                 | Change::Archive { event, .. }
                     if last_sale.replace(*event) != Some(*event) =>
                 {

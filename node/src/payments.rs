@@ -13,9 +13,9 @@ pub mod stripe;
 use std::sync::Arc;
 
 use boxoffice_cluster_config::file::Config;
-use boxoffice_cluster_config::payment::ProviderKind;
+use boxoffice_cluster_config::payment::{PaymentMethod, ProviderKind};
 use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId};
-use boxoffice_ledger::model::orders::{DisputeState, RefundReport};
+use boxoffice_ledger::model::orders::{DisputeState, RefundReport, Tender};
 use boxoffice_ledger::money::{Currency, Money};
 use boxoffice_macros::async_trait;
 
@@ -44,9 +44,10 @@ pub enum ProviderStatus {
     Authorized {
         /// In minor units.
         amount: u64,
-        /// The fingerprint of the card, which is the same for each of its tokens. `None` if it is
-        /// no card, and in events.
+        /// The fingerprint of the card, or the id of the PayPal account. `None` in events.
         card: Option<String>,
+        /// `None` for a card.
+        tender: Option<Tender>,
     },
     /// The money was taken.
     Captured {
@@ -54,6 +55,7 @@ pub enum ProviderStatus {
         amount: u64,
         /// The part of it that was refunded, in minor units.
         refunded: u64,
+        tender: Option<Tender>,
     },
     /// It was not authorized.
     Declined {
@@ -73,6 +75,10 @@ pub struct Charge {
     pub total: Money,
     /// The provider's token of the payment method.
     pub method: String,
+    /// The kinds that the checkout has offered.
+    pub methods: Vec<PaymentMethod>,
+    /// The order whose tickets it replaces.
+    pub replaces: Option<OrderId>,
     /// When the attempt began, in seconds since the Unix epoch.
     pub begun_s: u64,
     /// The event's current name, by which people recognise the payment; empty if this node does not
@@ -141,6 +147,7 @@ pub struct ProviderPayment {
     pub is_disputed: bool,
     /// As in [`Charge`].
     pub email: Option<String>,
+    pub replaces: Option<OrderId>,
 }
 
 /// A page of the provider's list.
@@ -176,6 +183,11 @@ pub trait PaymentProvider: Send + Sync + 'static {
     /// The totals that it accepts in this currency; `None` = it does not support the currency.
     fn payable(&self, _currency: Currency) -> Option<Payable> {
         Some(Payable::default())
+    }
+
+    /// Whether buyers can pay a currency in this way.
+    fn offers(&self, _method: PaymentMethod, _currency: Currency) -> bool {
+        self.takes_payments()
     }
 
     /// Whether there is a provider. Without one, only free orders can be paid.

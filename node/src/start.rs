@@ -236,11 +236,7 @@ pub(crate) fn assemble(
         credentials: Credentials::new(secret),
         items: workers::Items::default(),
         booking: service::booking::State::new(&event_groups),
-        payments: service::payments::State::new(
-            outside.provider,
-            outside.pacer,
-            config.payment.bank_time_ms(),
-        ),
+        payments: service::payments::State::new(outside.provider, outside.pacer, &config.payment),
         tickets: service::tickets::State::new(outside.keyring),
         queue: service::queue::State::new(config.groups, beacon),
         catalog: service::catalog::State::new(outside.index),

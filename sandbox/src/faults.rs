@@ -42,6 +42,8 @@ pub struct Faults {
     pub key_ttl_ms: u64,
     /// How long events are listed.
     pub event_ttl_ms: u64,
+    /// How long a payment by PayPal can be refunded.
+    pub paypal_refund_ms: u64,
     /// A payment that would succeed is declined.
     pub decline: f64,
     /// See [`Quirk::Processing`].
@@ -88,6 +90,7 @@ impl Default for Faults {
             account_error: None,
             key_ttl_ms: DAY_MS,
             event_ttl_ms: 30 * DAY_MS,
+            paypal_refund_ms: 180 * 86_400_000,
             decline: 0.0,
             processing: 0.0,
             capture_fails: 0.0,

@@ -58,6 +58,7 @@ pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, Ap
     let token = form.get("confirmation_token");
     let of_token = token.map(|token| tokens::method(draft.books, token)).transpose()?;
     let method = of_token.or(form.get("payment_method")).map(known_method).transpose()?;
+    check_types(form, &currency, method)?;
     let mut quirks = draft.books.faults().quirks(key);
     quirks.extend(method.and_then(|method| method.quirk));
     let seq = draft.seq();
@@ -150,6 +151,9 @@ pub fn decide(draft: &mut Draft<'_>, id: &str, accepts: bool) -> Result<Intent, 
     }
     if accepts {
         authorize(draft, &mut intent);
+    } else if intent.is_paypal() {
+        refuse(&mut intent, "payment_method_customer_decline", "generic_decline");
+        draft.put_intent(&intent, intent.status.event());
     } else {
         refuse(&mut intent, "payment_intent_authentication_failure", "authentication_required");
         draft.put_intent(&intent, intent.status.event());
@@ -197,6 +201,28 @@ pub fn finish_processing(draft: &mut Draft<'_>, id: &str) {
         intent.settles_ms = None;
         authorize(draft, &mut intent);
     }
+}
+
+/// Refuses PayPal in a currency that it lacks, or unless the request lists it.
+fn check_types(
+    form: &Form,
+    currency: &str,
+    method: Option<&methods::Method>,
+) -> Result<(), ApiError> {
+    let is_listed = form.all("payment_method_types[]").any(|kind| kind == "paypal");
+    if is_listed && !"eur gbp usd chf czk dkk nok pln sek aud cad hkd nzd sgd".contains(currency) {
+        return Err(ApiError::invalid(
+            "payment_intent_invalid_parameter",
+            "PayPal lacks this currency.",
+        ));
+    }
+    if !is_listed && method.is_some_and(|method| method.token == methods::PAYPAL) {
+        return Err(ApiError::invalid(
+            "payment_intent_incompatible_payment_method",
+            "PayPal is not allowed for this PaymentIntent.",
+        ));
+    }
+    Ok(())
 }
 
 /// Refuses a description or a statement suffix that Stripe refuses. Only ASCII counts as Latin

@@ -71,8 +71,10 @@ const fn refused(token: &'static str, note: &'static str, code: &'static str) ->
     Method { token, note, fate: ConfirmResult::Declined(code), quirk: None }
 }
 
+pub const PAYPAL: &str = "pm_test_paypal";
+
 /// All methods. Those that start with `pm_card_` have Stripe's names.
-pub const METHODS: [Method; 25] = [
+pub const METHODS: [Method; 26] = [
     pays("pm_test_ok", "pays", None),
     pays("pm_card_visa", "pays", None),
     refused("pm_test_declined", "is declined", "generic_decline"),
@@ -92,6 +94,12 @@ pub const METHODS: [Method; 25] = [
     Method {
         token: "pm_card_authenticationRequired",
         note: "the same",
+        fate: ConfirmResult::Action,
+        quirk: None,
+    },
+    Method {
+        token: PAYPAL,
+        note: "the same with PayPal; append _NAME for a separate account",
         fate: ConfirmResult::Action,
         quirk: None,
     },
@@ -141,12 +149,19 @@ pub const METHODS: [Method; 25] = [
 /// The fingerprint of the card behind a token. Most test methods have none: they count as a new
 /// card each time.
 pub fn fingerprint(token: &str) -> Option<&str> {
-    token.strip_prefix("pm_test_card_").filter(|name| !name.is_empty())
+    token
+        .strip_prefix("pm_test_card_")
+        .or(token.strip_prefix("pm_test_paypal_"))
+        .filter(|name| !name.is_empty())
 }
 
 /// The method of a token.
 pub fn find(token: &str) -> Option<&'static Method> {
-    let token = if fingerprint(token).is_some() { "pm_test_card_" } else { token };
+    let token = match fingerprint(token) {
+        Some(_) if token.starts_with(PAYPAL) => PAYPAL,
+        Some(_) => "pm_test_card_",
+        None => token,
+    };
     METHODS.iter().find(|method| method.token == token)
 }
 

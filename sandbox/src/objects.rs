@@ -54,6 +54,11 @@ pub fn charge(books: &ProviderState, intent: &Intent, refunding: u64) -> Value {
     let done = books.refund_total(&intent.id, RefundStatus::Succeeded);
     let pending = books.refund_total(&intent.id, RefundStatus::Pending);
     let refunded = done + pending + refunding;
+    let details = if intent.is_paypal() {
+        json!({"type": "paypal", "paypal": {"payer_id": intent.fingerprint}})
+    } else {
+        json!({"type": "card", "card": {"fingerprint": intent.fingerprint}})
+    };
     json!({
         "id": charge_id(&intent.id),
         "object": "charge",
@@ -66,7 +71,7 @@ pub fn charge(books: &ProviderState, intent: &Intent, refunding: u64) -> Value {
         "disputed": books.dispute_of(&intent.id).is_some(),
         "metadata": intent.metadata,
         "payment_intent": intent.id,
-        "payment_method_details": {"type": "card", "card": {"fingerprint": intent.fingerprint}},
+        "payment_method_details": details,
         "refunded": intent.captured > 0 && refunded == intent.captured,
     })
 }

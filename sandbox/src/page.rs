@@ -36,6 +36,7 @@ fn show(intent: &Intent) -> Reply {
             ),
         );
     }
+    let by = if intent.is_paypal() { " with PayPal" } else { "" };
     let total = match Currency::parse(&intent.currency.to_ascii_uppercase()) {
         Some(currency) => {
             Money { amount: stripe::minor_units(currency, intent.amount), currency }.to_string()
@@ -45,7 +46,7 @@ fn show(intent: &Intent) -> Reply {
     html(
         200,
         &format!(
-            "<p>Accept the payment of <strong>{total}</strong>? No money moves.</p>\
+            "<p>Accept the payment of <strong>{total}</strong>{by}? No money moves.</p>\
              <form method=\"post\"><button name=\"decision\" value=\"accept\">Accept</button> \
              <button name=\"decision\" value=\"decline\">Decline</button></form>"
         ),

@@ -102,6 +102,12 @@ pub struct Intent {
     pub settles_ms: Option<u64>,
 }
 
+impl Intent {
+    pub fn is_paypal(&self) -> bool {
+        self.method.as_deref() == Some(super::methods::PAYPAL)
+    }
+}
+
 /// The status of a refund, with Stripe's names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]

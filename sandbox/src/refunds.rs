@@ -29,6 +29,11 @@ pub fn create(draft: &mut Draft<'_>, form: &Form) -> Result<Value, ApiError> {
         ));
     }
 
+    if intent.is_paypal()
+        && draft.now_ms.saturating_sub(intent.created_ms) >= books.faults().paypal_refund_ms
+    {
+        return Err(ApiError::invalid("charge_not_refundable", "The period for refunds is over."));
+    }
     let done = books.refund_total(id, RefundStatus::Succeeded);
     let pending = books.refund_total(id, RefundStatus::Pending);
     let left = intent.captured - (done + pending).min(intent.captured);

@@ -12,6 +12,8 @@ use super::draft::Draft;
 use super::form::Form;
 use super::state::ProviderState;
 
+const TYPE: &str = "payment_method_data[type]";
+
 /// Stripe's test card numbers, and the test methods that behave like them. For crowds, any 16
 /// digits with one of the two short entries at their start are a card. No bank issues those.
 const CARDS: [(&str, &str); 9] = [
@@ -33,14 +35,20 @@ pub fn create(form: &Form) -> Result<Value, ApiError> {
     if form.get("key") != Some(PUBLISHABLE_KEY) {
         return Err(ApiError::unauthorized());
     }
-    form.check_names(&["key", "payment_method_data[type]", NUMBER])?;
+    form.check_names(&["key", TYPE, NUMBER])?;
+    if form.get(TYPE) == Some("paypal") {
+        return paypal();
+    }
     let id = format!("{}_{}", Draft::id("ctoken"), form.required(NUMBER)?.replace(' ', ""));
     retrieve(&id).map_err(|_| ApiError::incorrect_number())
 }
 
 /// `POST /v1/test_helpers/confirmation_tokens`, from one of Stripe's test payment methods.
 pub fn create_for_test(form: &Form) -> Result<Value, ApiError> {
-    form.check_names(&["payment_method"])?;
+    form.check_names(&["payment_method", TYPE])?;
+    if form.get(TYPE) == Some("paypal") {
+        return paypal();
+    }
     let number = match form.required("payment_method")? {
         "pm_card_visa" => "4242424242424242",
         "pm_card_visa_chargeDeclinedInsufficientFunds" => "4000000000009995",
@@ -48,6 +56,10 @@ pub fn create_for_test(form: &Form) -> Result<Value, ApiError> {
         other => return Err(ApiError::missing("PaymentMethod", other).with_status(400)),
     };
     retrieve(&format!("{}_{number}", Draft::id("ctoken")))
+}
+
+fn paypal() -> Result<Value, ApiError> {
+    retrieve(&format!("{}_paypal", Draft::id("ctoken")))
 }
 
 /// `POST /v1/tokens`. The id ends with the publishable key, which counts as another account's
@@ -61,11 +73,16 @@ pub fn create_pii(form: &Form, key: &str) -> Result<Value, ApiError> {
 pub fn retrieve(id: &str) -> Result<Value, ApiError> {
     let (number, _) = card(id)?;
     let card = json!({"fingerprint": fingerprint(id), "last4": &number[number.len() - 4..]});
+    let preview = if number == "paypal" {
+        json!({"type": "paypal"})
+    } else {
+        json!({"type": "card", "card": card})
+    };
     Ok(json!({
         "id": id,
         "object": "confirmation_token",
         "livemode": false,
-        "payment_method_preview": {"type": "card", "card": card},
+        "payment_method_preview": preview,
     }))
 }
 
@@ -92,6 +109,9 @@ pub fn fingerprint(id: &str) -> Option<String> {
 fn card(id: &str) -> Result<(&str, &'static str), ApiError> {
     let number =
         id.strip_prefix("ctoken_").and_then(|rest| rest.split_once('_')).map(|(_, number)| number);
+    if let Some(name @ "paypal") = number {
+        return Ok((name, super::methods::PAYPAL));
+    }
     let number = number
         .filter(|number| number.len() == 16 && number.bytes().all(|byte| byte.is_ascii_digit()))
         .unwrap_or_default();

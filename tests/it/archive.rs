@@ -31,17 +31,9 @@ pub async fn put_on_sale(staff: &Client) -> String {
 
 /// Changes the start of an event. Its doors close and its sale ends at that time.
 pub async fn move_start(staff: &Client, event: &str, in_seconds: i64) {
-    let path = format!("/event/{event}");
     eventually("the new start", TIMEOUT, async || {
-        let version =
-            staff.get(&format!("{path}?consistency=linearizable")).await.expect(200)["version"]
-                .clone();
-        let change = staff
-            .request("PATCH", &path)
-            .header("If-Match", format!("\"{version}\""))
-            .header("Idempotency-Key", new_key());
         // On a slow machine, a near start may have passed when the request arrives.
-        (staff.send(change.json(&json!({"starts_at": at_second(in_seconds)}))).await.ok()?.status
+        (shop::change(staff, event, &json!({"starts_at": at_second(in_seconds)})).await.status
             == 200)
             .then_some(())
     })

@@ -209,6 +209,8 @@ async fn check(corpus: &Path, from_backup: bool) {
 
     let visitor = cluster.anonymous_client(1);
     let event = text(&frozen["event"]);
+    let status = cluster.client(1, Role::Operator).get("/status").await.expect(200);
+    assert_eq!(status["feature_level"] == 1, corpus.ends_with("0.1.0"), "data keeps its level");
     let buyer = check_responses(&visitor, &frozen, "buyer").await;
     let staff = check_responses(&visitor, &frozen, "staff").await;
     let _ =

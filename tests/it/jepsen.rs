@@ -316,3 +316,23 @@ async fn people_keep_their_places_in_queues_during_failovers() {
         "{outcome:#?}"
     );
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
+async fn tickets_are_exchanged_between_two_shards_during_kills_and_partitions() {
+    let _permit = permit(Load::Heavy);
+    // A slow machine needs longer until everything has happened.
+    for seconds in [24, 72, 144] {
+        let (_folder, plan) =
+            plan(Workload::Exchange, &[Fault::KillLeader, Fault::Kill, Fault::Halves], None);
+        let plan = Plan { shards: 2, time: Duration::from_secs(seconds), rate: 15.0, ..plan };
+        let outcome = run(&plan).await.expect("the run comes to its end");
+        assert_good(&outcome, &plan);
+        println!("{:#?}", outcome.verdict.counts);
+        let kinds = ["exchanges done", "tickets transferred", "orders of cancelled dates"];
+        if kinds.iter().all(|kind| outcome.verdict.counts.get(*kind) > Some(&0)) {
+            return;
+        }
+    }
+    panic!("no run had exchanges, transfers and cancellations");
+}

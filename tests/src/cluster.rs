@@ -5,7 +5,6 @@ mod emails;
 mod growth;
 mod options;
 
-use std::collections::BTreeSet;
 use std::fs;
 use std::ops::Deref;
 use std::path::{Path, PathBuf};
@@ -21,7 +20,6 @@ use boxoffice_bench::setup;
 use boxoffice_cluster_config::groups::{GroupCounts, Shard};
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{EventId, UserId};
-use parking_lot::Mutex;
 
 use crate::budget::{Load, Permit, permit};
 use crate::http::Client;
@@ -38,8 +36,6 @@ const READY_TIMEOUT: Duration = Duration::from_secs(120);
 /// A running cluster. Dropping it stops its processes, and removes its files unless the test fails.
 pub struct Cluster {
     local: LocalCluster,
-    /// The nodes that run a newer build after their next start.
-    newer: Mutex<BTreeSet<u64>>,
     options: Options,
     rights: setup::Cluster,
     provider: Provider,
@@ -103,8 +99,7 @@ impl Cluster {
             &local.config(1),
             &[format!("http://{}", local.settings(1).http)],
         )?;
-        let cluster =
-            Self { local, newer: Mutex::default(), options, rights, provider, _permit: permit };
+        let cluster = Self { local, options, rights, provider, _permit: permit };
         for (node, offset) in
             (1..).zip(&cluster.options.clocks).filter(|(_, offset)| !offset.is_empty())
         {
@@ -267,9 +262,6 @@ impl Cluster {
         let mut command = self.command_with_clock(node, program);
         command.env("BOXOFFICE_PLANTED", self.options.planted);
         command.envs(self.options.environment.iter().cloned());
-        if self.newer.lock().contains(&node) {
-            command.env("BOXOFFICE_NEXT_LEVEL", "1");
-        }
         if let Some(point) = point {
             command.env("BOXOFFICE_CRASH", point);
         } else if self.options.can_be_armed {

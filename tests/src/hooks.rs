@@ -5,7 +5,6 @@
 //! |---|---|
 //! | `BOXOFFICE_CRASH` | a [crash point](boxoffice_raft::testing::crash) |
 //! | `BOXOFFICE_PLANTED` | [planted bugs](boxoffice_raft::testing::planted) |
-//! | `BOXOFFICE_NEXT_LEVEL` | one more feature level, for the test of a rolling upgrade |
 
 use anyhow::ensure;
 
@@ -18,10 +17,6 @@ pub fn enable() -> anyhow::Result<()> {
         boxoffice_raft::testing::crash::arm(point);
     }
     boxoffice_raft::testing::planted::enable(&variable("BOXOFFICE_PLANTED")?.unwrap_or_default());
-    if variable("BOXOFFICE_NEXT_LEVEL")?.is_some() {
-        #[cfg(debug_assertions)]
-        boxoffice_ledger::testing::next_level::enable();
-    }
     Ok(())
 }
 

@@ -309,3 +309,14 @@ pub async fn managed_events(staff: &Client, fits: impl Fn(&Value) -> bool) -> Ve
         cursor = format!("&cursor={next}");
     }
 }
+
+/// Changes fields of the current version of an event.
+pub async fn change(staff: &Client, event: &str, fields: &Value) -> Reply {
+    let path = format!("/event/{event}");
+    let current = staff.get(&format!("{path}?consistency=linearizable")).await.expect(200);
+    let request = staff
+        .request("PATCH", &path)
+        .header("If-Match", format!("\"{}\"", current["version"]))
+        .header("Idempotency-Key", new_key());
+    staff.send(request.json(fields)).await.expect("a response")
+}

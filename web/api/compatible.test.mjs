@@ -25,9 +25,12 @@ function withSets(document) {
 function breakingChanges(before, after) {
   const isStable = ({ path: [part, route] }) =>
     part === "paths" && !INTERNAL.some((prefix) => `${route}/`.startsWith(`${prefix}/`));
+  // Inside `anyOf`, the tool takes a response for a request.
+  const isNewInResponse = (action, path) =>
+    action === "add" && path[3] === "responses" && ["properties", "required"].includes(path.at(-2));
   // The tool lets optional fields go, and some types change. We refuse unknown fields.
   const isBreaking = ({ type, action, path }) =>
-    type === "breaking" ||
+    (type === "breaking" && !isNewInResponse(action, path)) ||
     (action === "remove" && ["properties", "x-set"].includes(path.at(-2))) ||
     (action === "replace" && ["type", "const"].includes(path.at(-1)));
   return compareOpenApi(withSets(before), withSets(after))

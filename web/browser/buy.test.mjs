@@ -189,16 +189,16 @@ scenario("no failure of a payment loses the hold or the card's details", async (
   await page.goto(`/e/${event.id}/seats`);
   await page.click(".offers .offer");
   await continueAsGuest(page);
-  await sees(page, "The card form did not load.");
+  await sees(page, "The payment form did not load.");
   await button(page, "Try again").click();
   const fails = async (text) => {
     await page.click(PAY);
     await sees(page, text);
   };
   await typeCard(page, "4242");
-  await fails("Check your card details");
+  await fails("Check your payment details");
   await typeCard(page, CARDS.declined);
-  await fails("Your card was declined.");
+  await fails("Your payment was declined.");
   await typeCard(page, CARDS.pays);
 
   await page.route("**/pay", (route) =>
@@ -363,7 +363,7 @@ scenario(
     await sees(page, "Includes €20.36 tax (19%)");
     await assertAccessible(page);
     await button(page, "Pay €127.50").click();
-    await sees(page, "Your card was declined.");
+    await sees(page, "Your payment was declined.");
     assert.ok(await page.isDisabled("#type-1"));
     await typeCard(page, CARDS.pays);
     await button(page, "Pay €127.50").click();

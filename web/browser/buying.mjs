@@ -68,6 +68,8 @@ export async function typeCard(page, number) {
     await cardField(page, name).fill(value);
 }
 
+export const choosePaypal = (page) => cardField(page, "paypal").check();
+
 export const CONTINUE = ".bar > .button";
 export const PAY = ".pay-action button.button";
 

@@ -21,11 +21,16 @@ export async function eventually(what, ask) {
 }
 
 /** Sends a request until it has succeeded, and returns the body. A refusal fails the test. */
-export function call(method, path, { body = undefined, token = undefined } = {}) {
+export function call(
+  method,
+  path,
+  { body = undefined, token = undefined, version = undefined } = {},
+) {
   const headers = {
     "Content-Type": "application/json",
     "Idempotency-Key": randomUUID(),
     ...(token && { Authorization: `Bearer ${token}` }),
+    ...(version && { "If-Match": `"${version}"` }),
   };
   return eventually(`${method} ${path}`, async () => {
     const response = await fetch(BASE_URL + path, {
@@ -44,11 +49,11 @@ export function call(method, path, { body = undefined, token = undefined } = {})
 let staffSession;
 
 /** Sends a request as an organiser. */
-export async function asStaff(method, path, body) {
+export async function asStaff(method, path, body, version = undefined) {
   staffSession ??= call("POST", "/session", {
     body: { email: STAFF_EMAIL, password: STAFF_PASSWORD },
   });
-  return call(method, path, { body, token: (await staffSession).access_token });
+  return call(method, path, { body, version, token: (await staffSession).access_token });
 }
 
 /**

@@ -68,6 +68,8 @@ async function describe(page, name) {
 
 /** Fails if axe finds anything on the page as it is now, or if the page scrolls sideways. */
 export async function assertAccessible(page) {
+  if (process.env.SCREENSHOT_DIR)
+    await page.screenshot({ path: join(process.env.SCREENSHOT_DIR, `${Date.now()}.png`) });
   if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(AXE);
   const { violations } = await page.evaluate(() =>
     window.axe.run({ resultTypes: ["violations"], preload: false }),

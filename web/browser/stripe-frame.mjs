@@ -8,6 +8,7 @@ const emit = (event, rest) =>
 for (const [name, value] of settings) document.body.style.setProperty(`--${name}`, value);
 
 function submit() {
+  if (form.paypal.checked) return { selectedPaymentMethod: "paypal" };
   const sum = [...digits("number")]
     .reverse()
     .reduce((sum, digit, at) => sum + (at % 2 ? (+digit * 2) % 9 || +digit : +digit), 0);
@@ -26,7 +27,7 @@ function submit() {
 
 async function token() {
   const card = {
-    "payment_method_data[type]": "card",
+    "payment_method_data[type]": form.paypal.checked ? "paypal" : "card",
     "payment_method_data[card][number]": digits("number"),
   };
   const body = new URLSearchParams({ key: settings.get("key"), ...card });

@@ -99,7 +99,7 @@
         throw misuse("Invalid value for elements(): currency should be a lowercase ISO code.");
       // Stripe refuses the confirmation if these differ from the intent's.
       const isLikeIntent =
-        options.captureMethod === "manual" && `${options.paymentMethodTypes}` === "card";
+        options.captureMethod === "manual" && `${options.paymentMethodTypes}` === "card,paypal";
       if (!isLikeIntent) throw misuse("The options differ from those of the payment intent.");
       const colors = Object.entries(options.appearance?.variables ?? {}).filter(([name]) =>
         name.startsWith("color"),

@@ -167,6 +167,9 @@ pub trait Backups: Send + Sync + 'static {
 pub struct LostPayment {
     pub provider_id: String,
     pub order: Text<OrderId>,
+    /// The order whose tickets it was bought in exchange for. They may be refunded already.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub replaces: Option<Text<OrderId>>,
     pub event: Text<EventId>,
     pub ordered_at: Rfc3339,
     /// The buyer's address. Null if the payment has none: then the buyer gets no e-mail.

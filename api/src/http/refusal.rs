@@ -262,7 +262,7 @@ fn from_choice(rejection: Rejection, price_list: Option<&PriceList>) -> HttpProb
         }
         Rejection::CardLimit { limit } => HttpProblem::new(
             Code::CardLimit,
-            format!("One card can pay for at most {limit} tickets of this event."),
+            format!("One payment method can pay for at most {limit} tickets of this event."),
         )
         .with("limit", limit.into()),
         Rejection::TypeRefused { reason, name } => {

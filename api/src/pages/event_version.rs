@@ -79,6 +79,7 @@ impl EventVersions {
                 | Change::Sale { event, .. }
                 | Change::Price { event, .. }
                 | Change::Queue { event }
+                | Change::Presale { event }
                 | Change::Archive { event }
                 | Change::CatalogEvent { event, .. } => *event,
                 Change::CatalogVenue { .. } | Change::CatalogPerformer { .. } => {

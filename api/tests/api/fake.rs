@@ -169,6 +169,7 @@ fn sale() -> SaleView {
         from_price: Some(9_900),
         prices: Vec::new(),
         has_dynamic_pricing: false,
+        presale: None,
     }
 }
 

@@ -45,7 +45,8 @@ pub async fn run(args: ActivateArgs) -> anyhow::Result<ExitCode> {
     match args.output {
         Output::Table if lost.is_empty() => println!("No payment was lost."),
         Output::Table => {
-            let head = ["ordered_at", "order", "event", "email", "total", "outstanding"];
+            let head =
+                ["ordered_at", "order", "event", "email", "total", "outstanding", "replaces"];
             print!(
                 "{}",
                 table(

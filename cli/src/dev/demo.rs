@@ -165,6 +165,7 @@ impl<'a> Catalog<'a> {
             "on_sale_at": opens,
             "entry": {"doors_before_s": doors_before_minutes * 60},
             "refunds": {"who": "buyer"},
+            "exchange": {},
             "images": images,
             "orphan_rule": show.category == "theatre" && show.sold_percent == 0,
             "series": show.series,

@@ -5,7 +5,7 @@ use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
-use boxoffice_cluster_config::payment::{Payment, ProviderKind};
+use boxoffice_cluster_config::payment::{Payment, PaymentMethod, ProviderKind};
 use boxoffice_node::process::secret;
 
 use super::process::{Process, Program};
@@ -60,6 +60,7 @@ impl Provider {
             key_file: Some(self.key_file()),
             webhook_secret_files: vec![self.webhook_secret_file()],
             publishable_key: Some(boxoffice_sandbox::PUBLISHABLE_KEY.into()),
+            methods: Some(vec![PaymentMethod::Card, PaymentMethod::Paypal]),
             ..Payment::default()
         }
     }

@@ -16,7 +16,15 @@ impl LocalCluster {
         self.provider.spawn()?;
         (1..=self.size()).try_for_each(|node| self.start_node(node))?;
         self.bootstrap_with(self.program.command())?;
-        self.wait_ready()
+        self.wait_ready()?;
+        // The data may be that of an earlier version.
+        let mut command = self.program.command();
+        command.args(["cluster", "finalize", "--yes", "--endpoint", &self.url(1), "--config"]);
+        let output = command.arg(self.config(1)).output().context("cannot finalize the cluster")?;
+        if !output.status.success() {
+            eprint!("new features may be off: {}", String::from_utf8_lossy(&output.stderr));
+        }
+        Ok(())
     }
 
     /// Creates the cluster from its running nodes as an operator does, unless it exists. `command`

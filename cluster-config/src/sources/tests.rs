@@ -75,6 +75,7 @@ fn a_mistake_names_the_setting_its_source_and_the_remedy() {
         ),
         ("", "SITE__NAME='Arena'", "remove the quotes"),
         ("", "BACKUP__DIR=/backups ", "remove the spaces"),
+        ("", "PAYMENT__METHODS=card,klarna", "paypal"),
         ("", "DATA_DIR=~/data", "write the full path"),
         ("", "NODE=two", "node: found string \"two\": write an integer (from BOXOFFICE_NODE)"),
         ("[backup]\nkeep = 0", "", "backup.keep = 0: use 1 to 1000 (from node.toml)"),

@@ -307,12 +307,12 @@ fn is_sold(order: &Value) -> bool {
     !matches!(text(&order["state"]), "failed" | "awaiting_payment")
 }
 
-fn text(value: &Value) -> &str {
+pub(super) fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
 }
 
 /// The amount of a money object; 0 when it is left out.
-fn cents(money: &Value) -> u64 {
+pub(super) fn cents(money: &Value) -> u64 {
     money["amount"].as_u64().unwrap_or(0)
 }
 

@@ -48,7 +48,7 @@ const CARDS_WITH_ERRORS: [&str; 3] = ["pm_test_error", "pm_test_error_after", "p
 const NUMBERS: [(&str, &str); 2] = [("pm_test_ok", "999900"), (CARD_WITH_BANK, "999903")];
 const CARD_DRAWS: u64 = 24;
 /// The timeout until payments settle after the faults are over.
-const SETTLE: Duration = Duration::from_secs(120);
+pub const SETTLE: Duration = Duration::from_secs(120);
 /// How often a buyer looks for the address of the bank's page, and the pause in between.
 const BANK_POLLS: (u32, Duration) = (10, Duration::from_millis(200));
 
@@ -283,28 +283,21 @@ impl Shop {
             .collect();
         let mut tickets = Vec::new();
         for person in &self.people {
-            let mut path = "/user/ticket?limit=100".to_owned();
-            loop {
-                let page = read(shared, &path, Some(&person.token)).await?;
-                for ticket in page.body["data"]
-                    .as_array()
-                    .into_iter()
-                    .flatten()
-                    .filter(|ticket| ticket["event"] == event)
-                {
-                    let [id, order] = ["id", "order"]
-                        .map(|name| ticket[name].as_str().unwrap_or_default().to_owned());
-                    let seat = ticket["seat"]["index"].as_u64().context("a ticket has no seat")?;
-                    tickets.push(Ticket {
-                        is_valid: ticket["state"] == "issued" || ticket["state"] == "past",
-                        is_revoked: revoked.contains(id.as_str()),
-                        id,
-                        order,
-                        seat,
-                    });
-                }
-                let Some(next) = page.body["next_cursor"].as_str() else { break };
-                path = format!("/user/ticket?limit=100&cursor={next}");
+            for ticket in read_all(shared, "/user/ticket", &person.token)
+                .await?
+                .iter()
+                .filter(|ticket| ticket["event"] == event)
+            {
+                let [id, order] = ["id", "order"]
+                    .map(|name| ticket[name].as_str().unwrap_or_default().to_owned());
+                let seat = ticket["seat"]["index"].as_u64().context("a ticket has no seat")?;
+                tickets.push(Ticket {
+                    is_valid: ticket["state"] == "issued" || ticket["state"] == "past",
+                    is_revoked: revoked.contains(id.as_str()),
+                    id,
+                    order,
+                    seat,
+                });
             }
         }
         Ok(tickets)
@@ -391,6 +384,18 @@ impl Shop {
         verdict.counts.insert("cents refunded".into(), sum(Intent::refunded));
         verdict.counts.insert("cents charged back".into(), sum(|intent| intent.charged_back));
         Ok(verdict)
+    }
+}
+
+/// The items of all pages of a list.
+pub async fn read_all(shared: &Shared, list: &str, token: &str) -> anyhow::Result<Vec<Value>> {
+    let mut all = Vec::new();
+    let mut path = format!("{list}?limit=100");
+    loop {
+        let page = read(shared, &path, Some(token)).await?.body;
+        all.extend(page["data"].as_array().into_iter().flatten().cloned());
+        let Some(next) = page["next_cursor"].as_str() else { return Ok(all) };
+        path = format!("{list}?limit=100&cursor={next}");
     }
 }
 

@@ -141,6 +141,7 @@ fn choose(choice: Choice, key: u64) -> SeatCommand {
         expect_total: None,
         promo: None,
         bounds: HoldBounds::default(),
+        replaces: None,
     }
 }
 

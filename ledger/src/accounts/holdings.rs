@@ -157,7 +157,8 @@ impl AccountLedger {
             Delivery::Ticket(_) | Delivery::Order(_) => false,
             Delivery::SeatsHeld { .. }
             | Delivery::Incident { .. }
-            | Delivery::WaitlistEnded { .. } => {
+            | Delivery::WaitlistEnded { .. }
+            | Delivery::ExchangeRefused { .. } => {
                 self.queue_notice(record, purchase);
                 false
             }
@@ -237,9 +238,10 @@ fn purchase_of(record: &Delivery) -> (UserId, Option<OrderId>) {
     let order = match record {
         Delivery::Ticket(ticket) => Some(order_of(ticket.id).0),
         Delivery::Order(order) => Some(order.id),
-        Delivery::SeatsHeld { .. } | Delivery::Incident { .. } | Delivery::WaitlistEnded { .. } => {
-            None
-        }
+        Delivery::SeatsHeld { .. }
+        | Delivery::Incident { .. }
+        | Delivery::WaitlistEnded { .. }
+        | Delivery::ExchangeRefused { .. } => None,
     };
     (record.user(), order)
 }

@@ -171,6 +171,9 @@ pub enum NoticeKind {
     SecondFactorSet,
     #[n(33)]
     SecondFactorRemoved,
+    /// This order is paid, but the tickets that it replaces were not refunded.
+    #[n(42)]
+    ExchangeRefused(#[n(0)] OrderId),
 }
 
 /// The access to an account that ended with a new password, or when the user logged out everywhere.
@@ -250,6 +253,9 @@ impl AccountLedger {
             }
             Delivery::Incident { event, incident } => {
                 return self.queue_once(record.user(), *event, NoticeKind::Incident(*incident));
+            }
+            Delivery::ExchangeRefused { user, event, order } => {
+                return self.queue_once(*user, *event, NoticeKind::ExchangeRefused(*order));
             }
             Delivery::WaitlistEnded { user, event } => {
                 return self.queue_once(*user, *event, NoticeKind::WaitlistEnded);

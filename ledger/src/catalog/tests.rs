@@ -143,6 +143,7 @@ fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
         has_queue: false,
         prices: vec![100],
         has_dynamic_pricing: false,
+        presale: None,
     };
     match line.verb {
         "plan" => plan_chunk(line.number("hash", 1) as u8),

@@ -83,6 +83,16 @@ pub enum Delivery {
         #[n(1)]
         event: EventId,
     },
+    /// An order could not refund the tickets that it replaces. The receiver stores only the e-mail.
+    #[n(5)]
+    ExchangeRefused {
+        #[n(0)]
+        user: UserId,
+        #[n(1)]
+        event: EventId,
+        #[n(2)]
+        order: OrderId,
+    },
 }
 
 /// Something that happened to the payment of an order.
@@ -108,6 +118,8 @@ pub enum IncidentKind {
     /// A dispute reached this state.
     #[n(1)]
     Dispute(#[n(0)] DisputeState),
+    #[n(2)]
+    ExchangeRefused,
 }
 
 impl Delivery {
@@ -116,7 +128,9 @@ impl Delivery {
         match self {
             Self::Ticket(ticket) => ticket.user,
             Self::Order(order) => order.user,
-            Self::SeatsHeld { user, .. } | Self::WaitlistEnded { user, .. } => *user,
+            Self::SeatsHeld { user, .. }
+            | Self::WaitlistEnded { user, .. }
+            | Self::ExchangeRefused { user, .. } => *user,
             // It belongs to no account.
             Self::Incident { .. } => UserId(0),
         }
@@ -128,7 +142,8 @@ impl Delivery {
             Self::Order(order) => order.event,
             Self::SeatsHeld { event, .. }
             | Self::Incident { event, .. }
-            | Self::WaitlistEnded { event, .. } => *event,
+            | Self::WaitlistEnded { event, .. }
+            | Self::ExchangeRefused { event, .. } => *event,
         }
     }
 

@@ -7,6 +7,8 @@ use core::ops::Range;
 use super::{RefundPolicy, RefundWho, SaleTerms};
 use crate::cow::CowKey;
 use crate::ids::{EventId, MediaHash, PerformerId, PlanHash, UserId, VenueId};
+use crate::model::orders::ExchangeTerms;
+use crate::model::promos::Presale;
 use crate::model::tickets::{DELAY_MAX, Doors, Reentry};
 use crate::states::SaleState;
 use crate::time::{Millis, Timestamp};
@@ -315,6 +317,14 @@ impl Event {
         })
     }
 
+    /// When buyers can no longer begin an exchange. That leaves an hour to complete it before the
+    /// doors open.
+    pub fn exchanges_until(&self, terms: ExchangeTerms) -> Timestamp {
+        let least = self.terms.entry.doors_before.0.saturating_add(Millis::from_mins(60).0);
+        let before_us = terms.before_start.0.max(least).saturating_mul(1000);
+        Timestamp(self.expected_start().0.saturating_sub(before_us))
+    }
+
     /// How much earlier the event starts than its first buyers were told, in microseconds.
     pub fn brought_forward_us(&self) -> u64 {
         self.first_start.map_or(0, |first| first.0.saturating_sub(self.expected_start().0))
@@ -426,6 +436,8 @@ pub struct SaleSummary {
     /// Whether a price can change by itself.
     #[n(11)]
     pub has_dynamic_pricing: bool,
+    #[n(12)]
+    pub presale: Option<Presale>,
 }
 
 /// The visitors of an event that a node has seen.

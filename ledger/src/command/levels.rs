@@ -3,8 +3,9 @@
 
 use super::{
     AccessCommand, AccountCommand, ArchiveCommand, BlockAction, CatalogCommand, ClusterCommand,
-    EmailCommand, ErasureCommand, GuestCommand, KeyCommand, PasswordCommand, PaymentCommand,
-    QueueCommand, ReservationAction, SaleAction, SeatCommand, SessionCommand,
+    Delivery, EmailCommand, ErasureCommand, GuestCommand, IncidentKind, KeyCommand,
+    PasswordCommand, PaymentCommand, QueueCommand, ReservationAction, SaleAction, SaleSummary,
+    SaleTerms, SeatCommand, SessionCommand,
 };
 use crate::level::Level;
 use crate::model::backup::BackupCommand;
@@ -29,9 +30,12 @@ macro_rules! levels {
 }
 
 levels!(SeatCommand {
-    1: PlanChunk CreateEvent Hold Extend Release PayBegin Confirm PayFail PayUnknown Captured Void
-       Reprice SetPolicy SetTerms SetCapacity SetTypes OutboxAck Pulse Raise;
+    1: PlanChunk Extend Release PayBegin PayFail PayUnknown Captured Void
+       Reprice SetPolicy SetCapacity SetTypes OutboxAck Pulse Raise;
 } else {
+    Self::CreateEvent { terms, .. } | Self::SetTerms { terms, .. } => terms.level(),
+    Self::Hold { replaces, .. } => second_if(replaces.is_some()),
+    Self::Confirm { tender, .. } => second_if(tender.is_some()),
     Self::SetSale { action, .. } => action.level(),
     Self::Payment(command) => command.level(),
     Self::Block { action, .. } => action.level(),
@@ -41,13 +45,12 @@ levels!(SeatCommand {
     Self::Queue(command) => command.level(),
     Self::Archive(command) => command.level(),
     Self::Audited(audited) => audited.command.level(),
-    #[cfg(debug_assertions)]
-    Self::Next(_) => crate::testing::next_level::LEVEL,
 });
 levels!(AccountCommand {
-    1: Register SetRole Deliver Pulse Raise WrongPassword EventChanged Mailed MailTickets Denied
+    1: Register SetRole Pulse Raise WrongPassword EventChanged Mailed MailTickets Denied
        WebhookDisabled Rename OrderLost;
 } else {
+    Self::Deliver { records, .. } => records.iter().map(Delivery::level).max().unwrap_or_default(),
     Self::Session { command, .. } => command.level(),
     Self::Password { command, .. } => command.level(),
     Self::Email { command, .. } => command.level(),
@@ -59,9 +62,12 @@ levels!(AccountCommand {
     Self::Access { command, .. } => command.level(),
 });
 levels!(CatalogCommand {
-    1: PlanChunk PutVenue PutPerformer PutEvent Provisioned DeleteEvent Exported MarkNotified
-       Summaries Views Pulse Raise PaymentCursor RotateKey;
+    1: PlanChunk PutVenue PutPerformer DeleteEvent Exported MarkNotified
+       Views Pulse Raise PaymentCursor RotateKey;
 } else {
+    Self::PutEvent { event, .. } => event.terms.level(),
+    Self::Provisioned { summary, .. } => of_summaries(summary.as_slice()),
+    Self::Summaries(summaries) => of_summaries(summaries),
     Self::Webhook(command) => command.level(),
     Self::Member(command) => command.level(),
     Self::BackupStatus(command) => command.level(),
@@ -71,13 +77,17 @@ levels!(SaleAction { 1: Open Pause Resume Close Cancel; });
 levels!(PaymentCommand {
     1: Note Queue Voided CaptureFailed Refund RefundsReported RefundRefused CloseDebt SellInPerson
        RefundNext Dispute;
+    2: RefundReplaced EndExchange;
 });
 levels!(BlockAction { 1: Block Unblock Kill; });
 levels!(ReservationAction { 1: Create Release; });
 levels!(TicketAction {
     1: Scan SetGate AddScanner UndoScan Offer Withdraw Claim Reissue Decline EraseReasons;
 });
-levels!(PromoAction { 1: Create Change Allocate; });
+levels!(PromoAction { 1: Allocate; } else {
+    Self::Create { terms, .. } => second_if(terms.presale.is_some()),
+    Self::Change { terms, .. } => second_if(terms.as_ref().is_some_and(|to| to.presale.is_some())),
+});
 levels!(QueueCommand {
     1: Create Join Close Draw Enter Admit Restored JoinWaitlist LeaveWaitlist SalesEnd Watch Void;
 } else {
@@ -100,3 +110,22 @@ levels!(WebhookCommand { 1: Put Rotate Delete Seek Report MarkNotified; });
 levels!(MemberCommand { 1: Found Invite Join Runs Activate Drain Undrain Remove Gone; });
 levels!(BackupCommand { 1: Ask Note Restored Reconciled Shipped Activate; });
 levels!(QueueAction { 1: Pause Resume Drain Bypass Change Remove; });
+levels!(Delivery { 1: Ticket Order SeatsHeld WaitlistEnded; 2: ExchangeRefused; } else {
+    Self::Incident { incident, .. } => incident.kind.level(),
+});
+levels!(IncidentKind { 1: RefundFailed Dispute; 2: ExchangeRefused; });
+
+impl SaleTerms {
+    /// The feature level that a command with these terms needs.
+    pub fn level(&self) -> Level {
+        second_if(self.exchange.is_some())
+    }
+}
+
+fn of_summaries(summaries: &[SaleSummary]) -> Level {
+    second_if(summaries.iter().any(|summary| summary.presale.is_some()))
+}
+
+fn second_if(has_new_field: bool) -> Level {
+    if has_new_field { Level::SECOND } else { Level::FIRST }
+}

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, RefundId, Request, TicketId, UserId};
 use crate::model::invalid_field::InvalidField;
-use crate::model::orders::{Actor, DisputeState, InPerson, RefundReport};
+use crate::model::orders::{Actor, DisputeState, ExchangeState, InPerson, RefundReport};
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 use strum::{EnumString, IntoStaticStr, VariantNames};
@@ -302,6 +302,45 @@ pub enum PaymentCommand {
         #[n(4)]
         amount: u64,
     },
+    /// Refund the tickets that an order replaces, all or none. Only that order's first refund
+    /// counts: a repeat gets its reply.
+    #[n(21)]
+    RefundReplaced {
+        #[n(0)]
+        request: Request,
+        /// The event of the old tickets.
+        #[n(1)]
+        event: EventId,
+        #[n(2)]
+        tickets: Vec<TicketId>,
+        #[n(3)]
+        buyer: UserId,
+        /// The new order.
+        #[n(4)]
+        by: OrderId,
+        /// Its total, in minor units. `None` = it has lost tickets, so no refund may begin.
+        #[n(5)]
+        paid: Option<u64>,
+        /// When the doors for the old tickets open.
+        #[n(6)]
+        until: Timestamp,
+        /// The provider refunds only multiples of this amount; 0 = any amount.
+        #[n(7)]
+        step: u64,
+    },
+    /// Record the result of that on the new order.
+    #[n(22)]
+    EndExchange {
+        #[n(0)]
+        event: EventId,
+        #[n(1)]
+        order: OrderId,
+        #[n(2)]
+        state: ExchangeState,
+        /// In minor units.
+        #[n(3)]
+        refund: u64,
+    },
 }
 
 impl PaymentCommand {
@@ -317,15 +356,18 @@ impl PaymentCommand {
             | Self::CloseDebt { event, .. }
             | Self::RefundNext { event, .. }
             | Self::SellInPerson { event, .. }
+            | Self::RefundReplaced { event, .. }
+            | Self::EndExchange { event, .. }
             | Self::Dispute { event, .. } => *event,
         }
     }
 
-    /// The request id of the commands that a client sends.
+    /// The request id of the commands whose refusals must be remembered, too.
     #[deny(clippy::wildcard_enum_match_arm)]
     pub fn request(&self) -> Option<Request> {
         match self {
             Self::Refund { request, .. }
+            | Self::RefundReplaced { request, .. }
             | Self::CloseDebt { request, .. }
             | Self::SellInPerson { request, .. } => Some(*request),
             Self::Note { .. }
@@ -335,6 +377,7 @@ impl PaymentCommand {
             | Self::RefundsReported { .. }
             | Self::RefundRefused { .. }
             | Self::RefundNext { .. }
+            | Self::EndExchange { .. }
             | Self::Dispute { .. } => None,
         }
     }

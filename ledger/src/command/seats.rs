@@ -6,13 +6,14 @@ use super::{
 };
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, Request, TicketId, UserId};
 use crate::level::Level;
-use crate::model::orders::Actor;
+use crate::model::orders::{Actor, Exchange, Tender};
 use crate::model::plan::{AreaIndex, LevelIndex, SeatIndex};
 use crate::model::pricing::Policy;
 use crate::model::promos::PromoAction;
 use crate::model::ticket_types::TypeNumber;
 use crate::model::tickets::TicketAction;
 use crate::time::Timestamp;
+use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 use minicbor::{CborLen, Decode, Encode};
@@ -67,6 +68,9 @@ pub enum SeatCommand {
         promo: Option<String>,
         #[n(7)]
         bounds: HoldBounds,
+        /// The tickets that its purchase refunds, as their event has quoted them.
+        #[n(8)]
+        replaces: Option<Box<Exchange>>,
     },
     /// Extend a hold by its TTL, counted from now. At most once a minute, and never beyond three
     /// TTLs after its creation.
@@ -130,10 +134,13 @@ pub enum SeatCommand {
         /// The provider's own id of the attempt, at most 255 bytes; empty = unknown.
         #[n(4)]
         reference: String,
-        /// A keyed hash of the payment card; `None` = it is no card. If the card is beyond its
+        /// A keyed hash of the card or the PayPal account; `None` = unknown. If it is beyond its
         /// limit, the attempt fails instead.
         #[n(5)]
         card: Option<u64>,
+        /// `None` = by card.
+        #[n(6)]
+        tender: Option<Tender>,
     },
     /// The provider declined for good: the seats are Held again, or Available if the hold has
     /// expired.
@@ -342,10 +349,6 @@ pub enum SeatCommand {
     /// A privileged command, with the account and address that sent it.
     #[n(99)]
     Audited(#[cbor(n(0), with = "crate::codec::audited")] Audited<SeatCommand>),
-    /// Commands of the level after the newest of this version.
-    #[cfg(debug_assertions)]
-    #[n(100)]
-    Next(#[n(0)] crate::testing::next_level::Next),
 }
 
 /// What a seller does with a reservation.

@@ -7,7 +7,7 @@ use core::ops::Range;
 use super::{BlockAction, RefundPolicy};
 use crate::limits::{BLOCKED_RANGES_MAX, HOLD_TTL_RANGE, OFFER_TTL_MAX, PRICE_MAX};
 use crate::model::invalid_field::InvalidField;
-use crate::model::orders::TaxRate;
+use crate::model::orders::{ExchangeTerms, TaxRate};
 use crate::model::pricing::{Policy, invalid_policies_field};
 use crate::model::ticket_types::{TicketType, TypeNumber, TypePrice, invalid_types_field};
 use crate::model::tickets::EntryTerms;
@@ -76,6 +76,9 @@ pub struct SaleTerms {
     /// the catalog.
     #[n(17)]
     pub receipt_prefix: u32,
+    /// `None` = buyers cannot exchange tickets.
+    #[n(18)]
+    pub exchange: Option<ExchangeTerms>,
 }
 
 impl SaleTerms {
@@ -99,8 +102,18 @@ impl SaleTerms {
             offer_ttl: None,
             tax: TaxRate(0),
             receipt_prefix: 0,
+            exchange: None,
             blocked: Vec::new(),
         }
+    }
+
+    /// Whether buyers can exchange at least as late and as cheaply as under `promised`.
+    pub fn keeps_exchange_of(&self, promised: &Self) -> bool {
+        promised.exchange.is_none_or(|old| {
+            self.exchange.is_some_and(|new| {
+                new.before_start <= old.before_start && new.keep_fixed <= old.keep_fixed
+            })
+        })
     }
 
     pub fn ticket_type(&self, number: TypeNumber) -> Option<&TicketType> {

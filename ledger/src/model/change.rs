@@ -198,6 +198,12 @@ pub enum Change {
         #[n(0)]
         event: EventId,
     },
+    /// A code for a presale was created or changed.
+    #[n(19)]
+    Presale {
+        #[n(0)]
+        event: EventId,
+    },
 }
 
 /// The kind of a ticket's change.

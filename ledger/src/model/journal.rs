@@ -28,7 +28,10 @@ pub struct JournalRow {
 pub fn is_public(change: &Change) -> bool {
     match change {
         Change::Attempt { .. } | Change::Outbox { .. } | Change::Account { .. } => false,
-        Change::Joined { .. } | Change::Queue { .. } | Change::Archive { .. } => false,
+        Change::Joined { .. }
+        | Change::Queue { .. }
+        | Change::Presale { .. }
+        | Change::Archive { .. } => false,
         Change::CatalogVenue { .. } | Change::CatalogPerformer { .. } => false,
         Change::CatalogEvent { what, .. } => {
             !matches!(what, EventChange::Provisioned | EventChange::Figures)

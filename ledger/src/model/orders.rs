@@ -19,6 +19,7 @@
 //! failed attempt.
 
 mod dispute;
+mod exchange;
 mod movements;
 mod receipt;
 mod refund;
@@ -27,6 +28,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 pub use dispute::{DISPUTES_MAX, Dispute, DisputeState};
+pub use exchange::{Exchange, ExchangeState, ExchangeTerms};
 pub use movements::{Movement, Takings};
 pub use receipt::{Receipt, TaxRate};
 pub use refund::{Actor, OpenRefund, REFUNDS_MAX, Refund, RefundReport};
@@ -170,9 +172,11 @@ pub struct Confirmation {
     pub tax: TaxRate,
     #[cbor(n(9), with = "crate::codec::shared", has_nil)]
     pub promo: Option<Arc<Applied>>,
-    /// `None` = online.
+    /// `None` = online, by card or free.
     #[n(10)]
     pub tender: Option<Tender>,
+    #[cbor(n(11), with = "crate::codec::shared", has_nil)]
+    pub replaces: Option<Arc<Exchange>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
@@ -228,6 +232,11 @@ pub struct Order {
     /// The movements after the sale, oldest first. They are only appended.
     #[cbor(n(18), decode_with = "crate::codec::exact")]
     pub adjustments: Vec<Movement>,
+    #[cbor(n(19), with = "crate::codec::shared", has_nil)]
+    pub replaces: Option<Arc<Exchange>>,
+    /// How it was paid through the provider; `None` = by card.
+    #[n(20)]
+    pub online_tender: Option<Tender>,
 }
 
 /// A sale at the box office.
@@ -239,7 +248,7 @@ pub struct InPerson {
     pub tender: Tender,
 }
 
-/// How a buyer pays at the box office.
+/// How a buyer pays, unless online by card.
 #[derive(
     Clone,
     Copy,
@@ -266,6 +275,15 @@ pub enum Tender {
     /// Not at all: the total of the order is zero.
     #[n(2)]
     Free,
+    /// Through the provider. All others are of the box office.
+    #[n(3)]
+    Paypal,
+}
+
+impl Tender {
+    pub fn is_in_person(self) -> bool {
+        self != Self::Paypal
+    }
 }
 
 /// The effect of a message about an attempt.
@@ -366,6 +384,11 @@ impl Order {
         codec::read_record(bytes)
     }
 
+    /// `None` = online, by card or free.
+    pub fn tender(&self) -> Option<Tender> {
+        self.in_person.as_ref().map(|sale| sale.tender).or(self.online_tender)
+    }
+
     /// The index of an attempt.
     pub fn attempt(&self, id: AttemptId) -> Option<usize> {
         self.attempts.iter().position(|attempt| attempt.id == id)
@@ -429,7 +452,8 @@ impl Order {
             at: self.confirmed_at,
             tax: self.tax,
             promo: self.promo.clone(),
-            tender: self.in_person.as_ref().map(|sale| sale.tender),
+            tender: self.tender(),
+            replaces: self.replaces.clone(),
         }
     }
 }
@@ -456,6 +480,8 @@ pub struct OpenAttempt {
     pub total: u64,
     pub currency: Currency,
     pub attempt: Attempt,
+    /// The order whose tickets it replaces.
+    pub replaces: Option<OrderId>,
     /// Whether it must be cancelled at the provider, because the attempt failed or the order was
     /// fully refunded.
     pub must_cancel: bool,

@@ -90,6 +90,25 @@ pub struct PromoTerms {
     /// The most tickets over all uses; `None` = no limit.
     #[n(7)]
     pub tickets_max: Option<u32>,
+    /// `Some(true)` if the code opens a scheduled sale from `from` on. Never changes.
+    #[n(8)]
+    pub presale: Option<bool>,
+}
+
+impl PromoTerms {
+    pub fn is_presale(&self) -> bool {
+        self.presale == Some(true)
+    }
+}
+
+/// The period that the active presale codes of an event span.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct Presale {
+    #[n(0)]
+    pub from: Timestamp,
+    /// At the latest when the sale opens for everybody.
+    #[n(1)]
+    pub until: Timestamp,
 }
 
 /// Commands for the codes and allocations of an event.

@@ -118,17 +118,10 @@ impl Machine for SeatLedger {
     }
 
     fn encode_command(command: &SeatCommand) -> Vec<u8> {
-        #[cfg(debug_assertions)]
-        return crate::testing::next_level::encode(command);
-        #[cfg(not(debug_assertions))]
         codec::encode(command)
     }
 
     fn decode_command(bytes: &[u8]) -> Result<SeatCommand, CodecError> {
-        #[cfg(debug_assertions)]
-        if let Some(command) = crate::testing::next_level::decode(bytes) {
-            return Ok(command);
-        }
         let command = codec::decode(bytes)?;
         if let SeatCommand::Raise(level) = &command {
             level.check_supported()?;
@@ -204,8 +197,6 @@ fn write_of(command: &SeatCommand, slot: Slot) -> Option<Write> {
         | SeatCommand::Archive(
             ArchiveCommand::Archive { .. } | ArchiveCommand::Recall { .. } | ArchiveCommand::Fence,
         ) => None,
-        #[cfg(debug_assertions)]
-        SeatCommand::Next(_) => None,
     }
 }
 
@@ -253,7 +244,6 @@ impl SeatLedger {
                 let sale = Arc::make_mut(sale);
                 let mut tx = Transaction {
                     now: self.now,
-                    level: self.level,
                     restored_at: self.restored_at,
                     sale,
                     digest: &mut self.digest,
@@ -326,8 +316,6 @@ impl SeatLedger {
             | SeatCommand::SetTypes { .. }
             | SeatCommand::Queue(_)
             | SeatCommand::Audited(_) => Ok(()),
-            #[cfg(debug_assertions)]
-            SeatCommand::Next(_) => Ok(()),
         };
         match done {
             Ok(()) => first(SeatOutcome::Done),
@@ -414,7 +402,6 @@ impl SeatLedger {
         let sale = Arc::make_mut(self.events.get_mut(&event)?);
         Some(Transaction {
             now: self.now,
-            level: self.level,
             restored_at: self.restored_at,
             sale,
             digest: &mut self.digest,

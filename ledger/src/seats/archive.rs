@@ -47,12 +47,14 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
         SeatCommand::Payment(command) => match command {
             PaymentCommand::Refund { .. }
             | PaymentCommand::RefundNext { .. }
+            | PaymentCommand::EndExchange { .. }
             | PaymentCommand::Queue { .. } => false,
             PaymentCommand::Note { .. }
             | PaymentCommand::Voided { .. }
             | PaymentCommand::CaptureFailed { .. }
             | PaymentCommand::RefundsReported { .. }
             | PaymentCommand::RefundRefused { .. }
+            | PaymentCommand::RefundReplaced { .. }
             | PaymentCommand::CloseDebt { .. }
             | PaymentCommand::SellInPerson { .. }
             | PaymentCommand::Dispute { .. } => true,
@@ -108,8 +110,6 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
         | SeatCommand::Archive(
             ArchiveCommand::Archive { .. } | ArchiveCommand::Recall { .. } | ArchiveCommand::Fence,
         ) => false,
-        #[cfg(debug_assertions)]
-        SeatCommand::Next(_) => false,
     };
     event_of(command).filter(|_| recalls)
 }
@@ -268,6 +268,7 @@ impl EventSale {
             () if order.refunds.iter().any(|refund| refund.state == RefundState::Requested) => {
                 "has a refund in progress"
             }
+            () if order.is_exchange_due() => "has an exchange in progress",
             () if order.owed() > 0 => "has a refund that is still owed: pay it, or write it off",
             () if order.has_undecided_dispute() => "has an undecided dispute",
             () if self.head.state == SaleState::Cancelled && order.has_valid_ticket() => {

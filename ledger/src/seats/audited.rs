@@ -133,8 +133,6 @@ fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> Option<Details
             ArchiveCommand::Archive { .. } | ArchiveCommand::Recall { .. } | ArchiveCommand::Fence,
         )
         | SeatCommand::Audited(_) => return None,
-        #[cfg(debug_assertions)]
-        SeatCommand::Next(_) => return None,
     })
 }
 
@@ -163,6 +161,8 @@ fn payment_details(command: &PaymentCommand, outcome: &SeatOutcome) -> Option<De
         | PaymentCommand::RefundsReported { .. }
         | PaymentCommand::RefundRefused { .. }
         | PaymentCommand::RefundNext { .. }
+        | PaymentCommand::RefundReplaced { .. }
+        | PaymentCommand::EndExchange { .. }
         | PaymentCommand::Dispute { .. } => return None,
     })
 }

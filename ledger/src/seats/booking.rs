@@ -11,6 +11,7 @@ pub mod free_seats;
 pub mod hold;
 pub mod lifecycle;
 pub mod persons;
+mod presale;
 pub mod prices;
 mod promo_codes;
 pub mod promos;

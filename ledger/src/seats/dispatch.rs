@@ -14,13 +14,14 @@ use crate::time::Millis;
 pub(super) fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
     match command {
         SeatCommand::SetSale { action, .. } => new(tx.move_sale(*action)),
-        SeatCommand::Hold { hold, user, choice, expect_total, promo, bounds, .. } => {
+        SeatCommand::Hold { hold, user, choice, expect_total, promo, bounds, replaces, .. } => {
             let buyer = Buyer {
                 hold: *hold,
                 user: *user,
                 expect_total: *expect_total,
                 bounds: *bounds,
                 is_offer: false,
+                replaces: replaces.clone().map(Into::into),
             };
             new(tx.hold(&buyer, choice, promo.as_deref()))
         }
@@ -29,8 +30,8 @@ pub(super) fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
         SeatCommand::PayBegin { hold, user, order, attempt, method, .. } => {
             new(tx.pay_begin(*hold, *user, *order, *attempt, method))
         }
-        SeatCommand::Confirm { order, attempt, authorized, reference, card, .. } => {
-            tx.confirm(*order, *attempt, *authorized, reference, *card)
+        SeatCommand::Confirm { order, attempt, authorized, reference, card, tender, .. } => {
+            tx.confirm(*order, *attempt, *authorized, reference, *card, *tender)
         }
         SeatCommand::PayFail { order, attempt, code, .. } => tx.pay_fail(*order, *attempt, code),
         SeatCommand::PayUnknown { order, attempt, .. } => tx.pay_unknown(*order, *attempt),
@@ -51,8 +52,6 @@ pub(super) fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
         SeatCommand::Payment(command) => run_payment(tx, command),
         SeatCommand::Reservation { id, action, .. } => new(tx.reservation_action(*id, action)),
         SeatCommand::Block { seats, action, .. } => new(tx.block(seats, *action)),
-        #[cfg(debug_assertions)]
-        SeatCommand::Next(next) => new(next.run(tx)),
         SeatCommand::Ticket { action, .. } => tx.ticket_action(action),
         SeatCommand::Promo { action, .. } => new(tx.promo_action(action)),
         SeatCommand::Reprice { level, version, from, .. } => {
@@ -125,6 +124,15 @@ fn run_payment(tx: &mut Transaction<'_>, command: &PaymentCommand) -> Decision {
         }
         PaymentCommand::SellInPerson { hold, order, buyer, sale, .. } => {
             new(tx.sell_in_person(*hold, *order, *buyer, *sale))
+        }
+        PaymentCommand::RefundReplaced { tickets, buyer, by, paid, until, step, .. } => tx
+            .refund_replaced(
+                RefundRequest::of_buyer(*buyer, tickets, Some(*until), *step),
+                *by,
+                *paid,
+            ),
+        PaymentCommand::EndExchange { order, state, refund, .. } => {
+            tx.end_exchange(*order, *state, *refund)
         }
         PaymentCommand::RefundNext { limit, step, .. } => new(tx.refund_next(*limit, *step)),
         PaymentCommand::Dispute { order, dispute, state, amount, .. } => {

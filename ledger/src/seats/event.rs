@@ -239,6 +239,7 @@ impl EventSale {
             has_queue: self.active_queue().is_some(),
             prices: self.prices(),
             has_dynamic_pricing: self.has_dynamic_pricing(),
+            presale: self.presale(),
         }
     }
 

@@ -149,6 +149,8 @@ pub(crate) fn order(event: EventId, order: &Order) -> u128 {
         in_person,
         tax,
         adjustments,
+        replaces,
+        online_tender,
     } = order;
     let hasher = RecordHasher::new(ORDER)
         .u64(event.0 as u64)
@@ -168,6 +170,7 @@ pub(crate) fn order(event: EventId, order: &Order) -> u128 {
         attempts.iter().fold(hasher.u64((attempts.len() as u64) << 8 | *state as u64), attempt);
     let hasher = tickets.iter().fold(hasher.u64(tickets.len() as u64), ticket);
     let hasher = records(records(records(hasher, refunds), disputes), adjustments);
+    let hasher = records(records(hasher, replaces.as_deref()), online_tender);
     records(records(hasher, promo.as_deref()), in_person.as_deref()).finish()
 }
 
@@ -211,9 +214,10 @@ pub(crate) fn delivery(record: &Delivery) -> u128 {
     match record {
         Delivery::Ticket(ticket) => ticket_record(ticket),
         Delivery::Order(order) => order_record(order),
-        Delivery::SeatsHeld { .. } | Delivery::Incident { .. } | Delivery::WaitlistEnded { .. } => {
-            RecordHasher::new(DELIVERY).record(record).finish()
-        }
+        Delivery::SeatsHeld { .. }
+        | Delivery::Incident { .. }
+        | Delivery::WaitlistEnded { .. }
+        | Delivery::ExchangeRefused { .. } => RecordHasher::new(DELIVERY).record(record).finish(),
     }
 }
 

@@ -133,6 +133,7 @@ impl SeatLedger {
             fresh.backlog == schedule.backlog,
             "the backlog of refunds does not match the orders"
         );
+        must!(fresh.exchanges == schedule.exchanges, "the open exchanges do not match the orders");
         must!(schedule.cancelled.is_empty(), "cancelled deadlines were not processed");
         let known: BTreeSet<_> = schedule.ended.iter().copied().collect();
         must!(
@@ -451,9 +452,9 @@ fn check_areas(sale: &EventSale, expected: &[AreaCell]) -> Check {
 }
 
 /// The counters of users match their holds and tickets, and are within the limit unless it was
-/// corrected or the box office sold.
+/// corrected, the box office sold, or they exchanged tickets.
 fn check_users(sale: &EventSale, expected: &BTreeMap<UserId, UserCount>) -> Check {
-    let exempt = tickets::users_of_box_office(sale);
+    let exempt = tickets::users_beyond_limit(sale);
     must!(
         sale.users.len() == expected.len(),
         "{} users with tickets, not {}",
@@ -469,9 +470,6 @@ fn check_users(sale: &EventSale, expected: &BTreeMap<UserId, UserCount>) -> Chec
             sale.users.get(user)
         );
         let limit = sale.terms.per_user_limit;
-        #[cfg(debug_assertions)]
-        let limit =
-            crate::testing::next_level::per_user_limit(crate::level::Level::newest(), limit);
         let is_limited = limit > 0 && sale.terms.version == 0 && !exempt.contains(user);
         must!(
             !is_limited || count.total() <= limit,

@@ -1,6 +1,7 @@
 //! The money of an order: payment attempts, refunds and their amounts, and disputes.
 
 mod card_limits;
+pub mod exchange;
 pub mod pay;
 mod provider_reports;
 pub mod receipts;

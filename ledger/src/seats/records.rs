@@ -9,7 +9,7 @@ use core::slice;
 use crate::command::SaleTerms;
 use crate::ids::{HoldId, OrderId, UserId};
 use crate::limits::HOLD_ITEMS_MAX;
-use crate::model::orders::TicketPlace;
+use crate::model::orders::{Exchange, TicketPlace};
 use crate::model::origin::Origin;
 use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::model::promos::{AllocationIndex, Applied};
@@ -172,6 +172,8 @@ pub(crate) struct Extras {
     /// The reservation to which its seats and places return unless they are sold.
     #[n(3)]
     pub(crate) reservation: Option<HoldId>,
+    #[cbor(n(4), with = "crate::codec::shared", has_nil)]
+    pub(crate) replaces: Option<Arc<Exchange>>,
 }
 
 impl Hold {
@@ -217,6 +219,10 @@ impl Hold {
         self.extras.as_ref().is_some_and(|extras| extras.is_in_person)
     }
 
+    pub(crate) fn replaces(&self) -> Option<Arc<Exchange>> {
+        self.extras.as_ref()?.replaces.clone()
+    }
+
     pub(crate) fn reservation(&self) -> Option<HoldId> {
         self.extras.as_ref()?.reservation
     }
@@ -250,6 +256,7 @@ impl Hold {
             tax: terms.tax.ppm().map(|_| terms.tax),
             expires_at: now.moment(self.expires_at),
             order: self.order,
+            replaces: self.replaces(),
             tickets: (!terms.ticket_types.is_empty()).then(|| self.quotes().collect()),
             type_prices: (!terms.ticket_types.is_empty()).then(|| {
                 terms.ticket_types.iter().map(|one| (one.name.clone(), one.price)).collect()

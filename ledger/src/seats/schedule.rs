@@ -36,6 +36,8 @@ pub(crate) struct Schedule {
     pub(crate) disputed: BTreeSet<(EventId, OrderId)>,
     /// Orders of cancelled events that still have valid tickets.
     pub(crate) backlog: BTreeSet<(EventId, OrderId)>,
+    /// Paid orders that must refund the tickets which they replace.
+    pub(crate) exchanges: BTreeSet<(EventId, OrderId)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -81,6 +83,7 @@ impl Schedule {
                     .iter()
                     .for_each(|attempt| schedule.note_attempt(event, order.id, attempt));
                 schedule.note_refunds(event, order);
+                schedule.note_exchange(event, order);
                 if sale.head.state == SaleState::Cancelled && order.has_valid_ticket() {
                     schedule.backlog.insert((event, order.id));
                 }
@@ -107,6 +110,10 @@ impl Schedule {
         if attempt.is_live() {
             self.give_ups.insert(AttemptDeadline { at: attempt.deadline, event, order });
         }
+    }
+
+    pub(crate) fn note_exchange(&mut self, event: EventId, order: &Order) {
+        set(&mut self.exchanges, (event, order.id), order.is_exchange_due());
     }
 
     /// Updates the entries of an order's refunds and disputes.

@@ -90,6 +90,7 @@ fn hold(number: u128, seats: &[u32], areas: &[(u16, u32)]) -> SeatCommand {
         expect_total: None,
         promo: None,
         bounds: HoldBounds::default(),
+        replaces: None,
     }
 }
 
@@ -130,6 +131,7 @@ fn scenario() -> Vec<SeatCommand> {
             authorized: 5000,
             reference: String::new(),
             card: None,
+            tender: None,
         },
         SeatCommand::Captured { event, order, attempt: attempt_id(1) },
         hold(2, &[2], &[]),
@@ -179,6 +181,7 @@ fn scenario() -> Vec<SeatCommand> {
             expect_total: Some(9000),
             promo: None,
             bounds: HoldBounds::default(),
+            replaces: None,
         },
         SeatCommand::OutboxAck { acks: vec![(9, 2)] },
         hold(5, &[0], &[]),
@@ -359,6 +362,7 @@ fn outcomes() -> Vec<SeatOutcome> {
         order: Some(order_id(1)),
         tickets: None,
         type_prices: None,
+        replaces: None,
     };
     let first = HoldInfo { state: HoldState::Active, areas: vec![], order: None, ..info.clone() };
     let confirmation = Confirmation {
@@ -373,6 +377,7 @@ fn outcomes() -> Vec<SeatOutcome> {
         tax: Default::default(),
         promo: None,
         tender: None,
+        replaces: None,
     };
     vec![
         SeatOutcome::Done,

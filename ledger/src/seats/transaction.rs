@@ -11,7 +11,6 @@ use super::schedule::{AttemptDeadline, EndedHold, Schedule};
 use crate::command::Delivery;
 use crate::digest::Accumulator;
 use crate::ids::{AttemptId, HoldId, OrderId, UserId};
-use crate::level::Level;
 use crate::model::change::Change;
 use crate::model::orders::{Attempt, Order, TicketPlace};
 use crate::model::plan::{AreaIndex, SeatIndex};
@@ -23,12 +22,6 @@ use crate::time::{Now, Timestamp};
 pub(crate) struct Transaction<'a> {
     /// The entry's times.
     pub(crate) now: Now,
-    /// The group's feature level. It decides which rules apply to the command.
-    #[cfg_attr(
-        not(debug_assertions),
-        expect(dead_code, reason = "no rule depends on the level yet")
-    )]
-    pub(crate) level: Level,
     pub(crate) restored_at: Option<Timestamp>,
     pub(crate) sale: &'a mut EventSale,
     pub(crate) digest: &'a mut Accumulator,
@@ -239,6 +232,7 @@ impl Transaction<'_> {
         }
         self.count_hold(user, promo.as_ref(), false);
         self.update_demand(id, false);
+        self.reopen_tiers_in_presale();
         let count = items.count();
         self.sale.count_origin(origin, -i64::from(count));
         let now = self.now.steady;
@@ -271,6 +265,7 @@ impl Transaction<'_> {
         self.sale.recount_card(Default::default(), paid);
         self.sale.revenue = self.sale.revenue.wrapping_add(order.net());
         self.sale.movement_days.extend(order.movement_days());
+        self.schedule.note_exchange(self.sale.id, &order);
         self.sale.orders.insert(order.id, order);
     }
 
@@ -284,7 +279,9 @@ impl Transaction<'_> {
         let net = order.net();
         self.digest.remove(hashes::order(event, order));
         change(order);
+        order.cancel_unpaid_exchange();
         order.record_movements(self.now.at);
+        self.schedule.note_exchange(event, order);
         self.sale.revenue = self.sale.revenue.wrapping_sub(net).wrapping_add(order.net());
         self.sale.movement_days.extend(order.movement_days());
         self.digest.add(hashes::order(event, order));

@@ -50,8 +50,6 @@ pub(crate) fn event_of(command: &SeatCommand) -> Option<EventId> {
         | SeatCommand::SetPolicy { event, .. } => Some(*event),
         SeatCommand::Payment(command) => Some(command.event()),
         SeatCommand::Queue(command) => Some(command.event()),
-        #[cfg(debug_assertions)]
-        SeatCommand::Next(next) => next.event(),
         SeatCommand::PlanChunk(_)
         | SeatCommand::CreateEvent { .. }
         | SeatCommand::OutboxAck { .. }
@@ -72,7 +70,8 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
             terms.check()
         }
         SeatCommand::SetCapacity { area, capacity, .. } => check_capacity(*area, *capacity, sale),
-        SeatCommand::Hold { event, hold, choice, promo, bounds, .. } => {
+        SeatCommand::Hold { event, hold, choice, promo, bounds, replaces, .. } => {
+            replaces.as_ref().map_or(Ok(()), |old| check_tickets(&old.tickets))?;
             if bounds.reservation.is_some()
                 && (!bounds.is_in_person
                     || promo.is_some()
@@ -142,8 +141,6 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
         | SeatCommand::Archive(_)
         | SeatCommand::Pulse
         | SeatCommand::Raise(_) => Ok(()),
-        #[cfg(debug_assertions)]
-        SeatCommand::Next(_) => Ok(()),
         // Audited commands are unwrapped before validation, so this one is nested in another.
         SeatCommand::Audited(_) => {
             Err(malformed("", "an audited command cannot contain another audited command"))

@@ -5,7 +5,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::schedule::{OrderPart, Schedule};
-use super::{EventSale, OrderView, SeatLedger};
+use super::{EventSale, OpenExchange, OrderView, SeatLedger};
 use crate::command::Delivery;
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, TicketId, UserId};
 use crate::model::orders::{OpenAttempt, OpenRefund};
@@ -139,6 +139,7 @@ impl SeatLedger {
             currency,
             attempt,
             must_cancel,
+            replaces: order.replaces.as_ref().and_then(|old| old.order()),
         })
     }
 
@@ -146,6 +147,14 @@ impl SeatLedger {
     /// captured.
     pub fn open_refunds(&self, max: usize) -> Vec<OpenRefund> {
         self.with_schedule(|schedule| self.refunds_of(&schedule.refunds, RefundId(0), max))
+    }
+
+    /// At most `max` of the exchanges whose old tickets must be refunded.
+    pub fn open_exchanges(&self, max: usize) -> Vec<OpenExchange> {
+        let open = |&(event, order): &(EventId, OrderId)| self.event(event)?.open_exchange(order);
+        self.with_schedule(|schedule| {
+            schedule.exchanges.iter().filter_map(open).take(max).collect()
+        })
     }
 
     /// Refunds that are pending at the provider, ordered by id: at most `max`, starting at `from`.

@@ -136,6 +136,7 @@ fn of_buyers() -> impl Strategy<Value = SeatCommand> {
                         authorized: a,
                         reference: text,
                         card: Some(c),
+                        tender: None,
                     },
                     10 => SeatCommand::PayFail { event, order, attempt, code: text },
                     11 => SeatCommand::Captured { event, order, attempt },

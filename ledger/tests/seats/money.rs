@@ -112,7 +112,10 @@ fn report(order: &str, text: &str) -> RefundReport {
     }
 }
 
-/// `r1`, or `event` for the refund that the order gets when its event is cancelled.
+/// `r1`, `for2` for the exchange by `o2`, or `event`  for the refund of a cancelled event.
 fn refund_of(order: &str, name: &str) -> RefundId {
+    if name.starts_with("for") {
+        return RefundId(order_id(name).0 | 0xfffe);
+    }
     if name == "event" { RefundId(order_id(order).0 | 0xffff) } else { refund_id(name) }
 }

@@ -225,6 +225,7 @@ fn hold(ledger: &mut SeatLedger, choice: Choice) -> SeatOutcome {
         expect_total: None,
         promo: None,
         bounds: HoldBounds::default(),
+        replaces: None,
     };
     ledger.apply(house::START, &hold, &mut Vec::new()).outcome
 }

@@ -81,6 +81,7 @@ fn command() -> impl Strategy<Value = SeatCommand> {
                 expect_total,
                 promo: None,
                 bounds: HoldBounds::default(),
+                replaces: None,
             };
             let seats: Vec<SeatIndex> = seats.into_iter().map(SeatIndex).collect();
             match kind {
@@ -110,6 +111,7 @@ fn command() -> impl Strategy<Value = SeatCommand> {
                     authorized: 0,
                     reference: "ref".into(),
                     card: None,
+                    tender: None,
                 },
                 25 => SeatCommand::PayFail { event, order, attempt, code: "no".into() },
                 26 => SeatCommand::Captured { event, order, attempt },
@@ -431,6 +433,7 @@ fn one_account_cannot_push_a_price_with_holds() {
                 expect_total: None,
                 promo: None,
                 bounds: HoldBounds::default(),
+                replaces: None,
             };
             if gamed {
                 run.step(&(1, hold(next(), 100 + round, 9, &[6, 7, 8, 9, 10, 11]))).unwrap();
@@ -463,6 +466,7 @@ fn one_account_cannot_push_a_price_with_holds() {
                     authorized: 0,
                     reference: String::new(),
                     card: None,
+                    tender: None,
                 },
             ))
             .unwrap();

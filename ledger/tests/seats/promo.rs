@@ -1,7 +1,7 @@
 //! Commands about promo codes, as text:
 //! - `code SUMMER percent=1000|fixed=500 [opens=Fans] [uses=N] [each=N] [budget=N] [since=10s]
 //!   [until=20s] [currency=USD]`, also with `tickets=N`. `codeset` gives a code such terms instead
-//!   of its own.
+//!   of its own. `presale` makes it the code of a presale.
 //! - `codeoff|codeon SUMMER`
 //! - `aside|putback Fans A1 A2 Floor*5`
 //!
@@ -34,6 +34,7 @@ pub fn action(words: &Words<'_>) -> PromoAction {
         from: words.get("since").map(moment),
         until: words.get("until").map(moment),
         tickets_max: number("tickets"),
+        presale: words.has("presale").then_some(true),
     };
     if words.plain[0] == "codeset" {
         return PromoAction::Change { code, active: None, terms: Some(terms) };

@@ -107,6 +107,7 @@ fn command() -> impl Strategy<Value = SeatCommand> {
                 expect_total: None,
                 promo: promo.clone(),
                 bounds: HoldBounds::default(),
+                replaces: None,
             };
             match kind {
                 0..=4 => SeatCommand::Promo {
@@ -142,6 +143,7 @@ fn command() -> impl Strategy<Value = SeatCommand> {
                     authorized: 0,
                     reference: "ref".into(),
                     card: None,
+                    tender: None,
                 },
                 30 => SeatCommand::PayFail { event, order, attempt, code: "no".into() },
                 31 => SeatCommand::Payment(PaymentCommand::CaptureFailed {
@@ -346,8 +348,7 @@ proptest! {
             budget: Some(a),
             from: None,
             until: None,
-            tickets_max: Some(c),
-        };
+            tickets_max: Some(c),presale: None,};
         let seats = seats.into_iter().map(SeatIndex).collect();
         let areas = vec![(AreaIndex(b as u16), c)];
         let action = match kind {

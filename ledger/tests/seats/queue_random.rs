@@ -155,6 +155,7 @@ fn purchase(kind: u8, request: Request, number: u64, seat: u32) -> SeatCommand {
             expect_total: None,
             promo: None,
             bounds: HoldBounds { origin: Some(Origin::new(7, 7)), ..HoldBounds::default() },
+            replaces: None,
         },
         25..=27 => SeatCommand::PayBegin {
             request,
@@ -172,6 +173,7 @@ fn purchase(kind: u8, request: Request, number: u64, seat: u32) -> SeatCommand {
             authorized: 5000,
             reference: String::new(),
             card: None,
+            tender: None,
         },
         32 => SeatCommand::PayFail { event, order, attempt, code: String::new() },
         _ if seat == 0 => SeatCommand::SetSale { request, event, action: SaleAction::Pause },

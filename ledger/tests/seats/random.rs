@@ -89,6 +89,7 @@ fn command() -> impl Strategy<Value = SeatCommand> {
                     authorized: [5000, 3000, 6000][usize::from(pick)],
                     reference: String::new(),
                     card: card_of(user),
+                    tender: None,
                 },
                 17 => SeatCommand::PayFail { event, order, attempt, code: "no".into() },
                 18 if flag => SeatCommand::Payment(PaymentCommand::Queue { event, order, attempt }),
@@ -174,6 +175,7 @@ pub fn hold_for(
         expect_total,
         promo: None,
         bounds: HoldBounds::default(),
+        replaces: None,
     }
 }
 

@@ -336,6 +336,7 @@ fn ticket_word(what: TicketChange) -> &'static str {
 pub fn refund_name(refund: RefundId) -> String {
     match refund.0 & 0xffff {
         0xffff => format!("event/{}", order_name(OrderId(refund.0 & !0xffff))),
+        0xfffe => format!("for/{}", order_name(OrderId(refund.0 & !0xffff))),
         _ if refund.made_at_ms() > 1 => "x".into(),
         _ => format!("r{}", refund.0 & NUMBER),
     }
@@ -356,7 +357,11 @@ pub fn refunds(order: &Order) -> String {
         .iter()
         .map(|dispute| format!("{}={:?} {}", dispute.id, dispute.state, dispute.amount));
     let owed = (order.owed() > 0).then(|| format!("owed {}", order.owed()));
-    refunds.chain(disputes).chain(owed).collect::<Vec<_>>().join(", ")
+    let exchange = order
+        .replaces
+        .iter()
+        .map(|old| format!("exchange {:?} {}", old.state, old.refund(order.total)));
+    refunds.chain(disputes).chain(exchange).chain(owed).collect::<Vec<_>>().join(", ")
 }
 
 pub fn open_refund(open: &OpenRefund) -> String {
@@ -409,6 +414,7 @@ pub fn delivery(record: &Delivery) -> String {
         Delivery::Incident { incident, .. } => {
             format!("tell staff: {:?} {}", incident.kind, incident.amount)
         }
+        Delivery::ExchangeRefused { order, .. } => format!("tell buyer: {}", order_name(*order)),
         Delivery::WaitlistEnded { user, .. } => {
             format!("waiting list ended for {}", user_name(*user))
         }

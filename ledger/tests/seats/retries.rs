@@ -37,6 +37,7 @@ fn hold(script: &mut Script, key: u128, choice: Choice) -> SeatOutcome {
         expect_total: None,
         promo: None,
         bounds: HoldBounds::default(),
+        replaces: None,
     };
     script.ledger.apply(script.ledger.at(), &command, &mut Vec::new()).outcome
 }

@@ -266,6 +266,7 @@ fn hold_of(request: Request, hold: HoldId, choice: Choice, sale_round: Option<u6
         expect_total: None,
         promo: None,
         bounds,
+        replaces: None,
     }
 }
 

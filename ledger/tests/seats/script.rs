@@ -19,6 +19,10 @@
 //! `audited` before a command records it in the audit trail. `node hold ...` is a hold that arrives
 //! at a node: its reply, or `to the log`.
 //!
+//! `hold ... replaces=o1/0+o1/1` begins an exchange, `replace o2 [doors=9s]` refunds the old
+//! tickets, and `replaced o2` records that reply. Their queries are `exchangeable replaces=o1/0
+//! user=1`, `exchanges` and `settled`. With `date=other`, they count as those of another event.
+//!
 //! Queries: `round`, `ticket o1/0`, `gates`, `conflicts`, `dead`, `row A`, `counts`, `section S`,
 //! `area Floor`, `has user=1`, `see h1`, `promos`, `allocations`, `price 0`, `history 0`, `due`,
 //! `order o1`, `outbox 1`, `changes`, `attempts`, `refunds o1`, `asking`, `progress`, `deadline`,
@@ -32,13 +36,13 @@ use boxoffice_ledger::ids::{
 };
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::change::Change;
-use boxoffice_ledger::model::orders::Actor;
+use boxoffice_ledger::model::orders::{Actor, Exchange};
 use boxoffice_ledger::model::origin::Origin;
 use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex, SectionIndex};
 use boxoffice_ledger::model::promos::PromoAction;
 use boxoffice_ledger::model::tickets::{Claim, Direction, Doors, Scan, TicketAction};
-use boxoffice_ledger::outcome::SeatOutcome;
-use boxoffice_ledger::seats::{EventSale, SeatLedger};
+use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
+use boxoffice_ledger::seats::{EventSale, RefundRequest, SeatLedger};
 use boxoffice_ledger::time::{Millis, Timestamp};
 
 use crate::house::{SLOT, START, apply_recorded, audited, event};
@@ -299,6 +303,9 @@ impl Script {
                     sale.waitlist_entry(user_id(words.number("user").unwrap()), self.ledger.now());
                 entry.map_or_else(|| "nothing".into(), |entry| render::waitlist(sale, &entry))
             }
+            "exchanges" => self.ledger.open_exchanges(100).len().to_string(),
+            "settled" => format!("{:?}", sale.check_settled(self.ledger.at())),
+            "exchangeable" => format!("{:?}", self.quote(words).map(|old| old.refund_max)),
             "packed" => Hex(&sale.packed_states()).to_string(),
             _ => return staff::ask(&self.ledger, words),
         })
@@ -319,6 +326,7 @@ impl Script {
                 expect_total: words.number("expect"),
                 promo: words.get("promo").map(repeated),
                 bounds: bounds(words),
+                replaces: words.get("replaces").map(|_| self.quote(words).unwrap().into()),
             },
             "extend" => {
                 SeatCommand::Extend { request, event, hold: hold_id(names[0]), actor: actor(words) }
@@ -351,6 +359,7 @@ impl Script {
                     authorized,
                     reference,
                     card,
+                    tender: words.get("by").map(|name| name.parse().unwrap()),
                 }
             }
             "fail" => {
@@ -409,6 +418,7 @@ impl Script {
                 id: hold_id(names[0]),
                 action: self.reservation(words),
             },
+            "replace" | "replaced" => self.exchange_step(words),
             "pulse" => SeatCommand::Pulse,
             "reprice" | "policy" => self.price(words, request),
             "code" | "codeset" | "codeoff" | "codeon" | "aside" | "putback" => {
@@ -416,6 +426,25 @@ impl Script {
             }
             _ => staff::command(self.sale(), words, request),
         }
+    }
+
+    fn exchange_step(&self, words: &Words<'_>) -> SeatCommand {
+        let mut open = self.ledger.open_exchanges(100).into_iter();
+        let mut open = open.find(|open| open.order == order_id(words.plain[1])).unwrap();
+        open.old = Exchange { event: event(), ..(*open.old).clone() }.into();
+        SeatCommand::Payment(match words.plain[0] {
+            "replace" => open.refund(moment(words.get("doors").unwrap_or("999999s"))),
+            _ => open.end(&self.outcome).unwrap(),
+        })
+    }
+
+    fn quote(&self, words: &Words<'_>) -> Result<Exchange, Rejection> {
+        let tickets: Vec<_> = words.get("replaces").unwrap().split('+').map(ticket_id).collect();
+        let wanted =
+            RefundRequest::of_buyer(user_id(words.number("user").unwrap()), &tickets, None, 0);
+        let mut old = self.sale().quote_exchange(&wanted, moment("1000s"), self.ledger.now())?;
+        old.event.0 += u128::from(words.get("date").is_some());
+        Ok(old)
     }
 
     fn price(&self, words: &Words<'_>, request: Request) -> SeatCommand {

@@ -125,6 +125,7 @@ fn build(
                 expect_total: None,
                 promo: None,
                 bounds,
+                replaces: None,
             }
         }
         7 => SeatCommand::Reservation {

@@ -3,12 +3,13 @@
 //! `limit=4`, `lapses=3`, `ttl=8m`, `offer=60m`, `orphan`, `prices=1,2`, `pricing=fixed|tiers:...`
 //! (see `price.rs`), `opens=10s|now`, `by-hand=true`, `tax=190000`. Refunds: `refunds=buyer`,
 //! `until=10s`, `before=10s`, `keep=1000+50`. Entry: `times=2`, `out-then-in`, `daily`, `stay`,
-//! `stay-from=10s`.
+//! `stay-from=10s`. `exchange=200|off` is the fee.
 //!
 //! `type=Child:50%` or `type=Flat:1500` adds or replaces a ticket type. It may go on with `:max2`,
 //! `:accompanied` and `:off`.
 
 use boxoffice_ledger::command::{RefundWho, SaleTerms};
+use boxoffice_ledger::model::orders::ExchangeTerms;
 use boxoffice_ledger::model::ticket_types::{TicketType, TypePrice};
 use boxoffice_ledger::model::tickets::Reentry;
 use boxoffice_ledger::time::Millis;
@@ -50,6 +51,12 @@ pub fn change(terms: &mut SaleTerms, word: (&str, &str)) {
             let (bps, fixed) = value.split_once('+').unwrap();
             terms.refunds.keep_bps = bps.parse().unwrap();
             terms.refunds.keep_fixed = fixed.parse().unwrap();
+        }
+        ("exchange", fee) => {
+            terms.exchange = fee
+                .parse()
+                .ok()
+                .map(|keep_fixed| ExchangeTerms { keep_fixed, before_start: Millis(0) })
         }
         ("tax", value) => terms.tax.0 = value.parse().unwrap(),
         ("orphan", _) => terms.orphan_rule = true,

@@ -94,6 +94,7 @@ fn hold(request: Request, hold: HoldId, user: UserId, choice: Choice) -> SeatCom
         expect_total: None,
         promo: None,
         bounds: HoldBounds::default(),
+        replaces: None,
     }
 }
 

@@ -24,6 +24,7 @@ pub fn fingerprints(config: &Config, secret: &[u8; 32]) -> BTreeMap<String, u64>
         ("payment.provider", format!("{:?} {:?}", payment.provider, payment.base_url)),
         ("payment.return_url", config.return_url()),
         ("payment.publishable_key", format!("{:?}", payment.publishable_key)),
+        ("payment.methods", payment.has_paypal().to_string()),
         ("site", format!("{:?}", config.site)),
         ("payment.authentication_timeout_s", payment.bank_time_ms().to_string()),
         ("payment.requests_per_second", format!("{:?}", payment.rate_limits())),

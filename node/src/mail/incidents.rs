@@ -1,4 +1,4 @@
-//! E-mails to the house about a failed refund or a dispute.
+//! E-mails to the house about a failed refund or exchange, or a dispute.
 
 use boxoffice_api::backend::EventView;
 use boxoffice_ledger::command::{Incident, IncidentKind};
@@ -18,6 +18,7 @@ pub fn render(
 ) -> Email {
     let id = match incident.kind {
         IncidentKind::RefundFailed => "incident-refund",
+        IncidentKind::ExchangeRefused => "incident-exchange",
         IncidentKind::Dispute(DisputeState::Inquiry) => "incident-inquiry",
         IncidentKind::Dispute(DisputeState::Closed) => "incident-closed",
         IncidentKind::Dispute(DisputeState::Open) => "incident-disputed",

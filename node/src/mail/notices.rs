@@ -69,11 +69,18 @@ pub fn render(
             );
             let receipt =
                 texts.format("receipt-number", &args!(receipt = order.receipt.to_string()));
-            (
-                if is_cancelled { "refunded-cancelled" } else { "refunded" },
-                args!(outcome),
-                format!("{}\n{receipt}", facts(texts, event)),
-            )
+            let mut refunds = sold.iter().flat_map(|sold| sold.refunds.iter());
+            let id = if is_cancelled {
+                "refunded-cancelled"
+            } else if refunds
+                .rfind(|one| one.amount == amount)
+                .is_some_and(|one| one.replaced_by.is_some())
+            {
+                "refunded-exchanged"
+            } else {
+                "refunded"
+            };
+            (id, args!(outcome), format!("{}\n{receipt}", facts(texts, event)))
         }
         NoticeKind::RefundFailed { amount, .. } => {
             let amount = texts.money(Money { amount, currency: event.event.terms.currency });
@@ -85,6 +92,7 @@ pub fn render(
             ("refund-failed", args!(amount, back), facts(texts, event))
         }
         NoticeKind::PaymentFailed(order) => with_receipt("payment-failed", order)?,
+        NoticeKind::ExchangeRefused(order) => with_receipt("exchange-refused", order)?,
         NoticeKind::ChargedBack(order) => with_receipt("charged-back", order)?,
         NoticeKind::Received(ticket) => with_ticket("received", ticket),
         NoticeKind::NewCode(ticket) => with_ticket("new-code", ticket),

@@ -17,6 +17,7 @@ mod tests;
 
 use std::sync::Arc;
 
+use boxoffice_cluster_config::payment::PaymentMethod;
 use boxoffice_ledger::model::orders::{RefundReport, failure};
 use boxoffice_ledger::money::Currency;
 use boxoffice_macros::async_trait;
@@ -245,6 +246,16 @@ impl PaymentProvider for StripeProvider {
         amounts::payable(currency)
     }
 
+    /// Source: <https://docs.stripe.com/payments/paypal>.
+    fn offers(&self, method: PaymentMethod, currency: Currency) -> bool {
+        match method {
+            PaymentMethod::Card => amounts::payable(currency).is_some(),
+            PaymentMethod::Paypal => {
+                "AUD CAD CHF CZK DKK EUR GBP HKD NOK NZD PLN SEK SGD USD".contains(currency.code())
+            }
+        }
+    }
+
     fn stores_email(&self) -> bool {
         true
     }
@@ -266,9 +277,6 @@ impl PaymentProvider for StripeProvider {
             ("amount", amount.as_str()),
             ("currency", &currency),
             (method, &charge.method),
-            // Wallets are cards too. The checkout page must give Stripe.js the same types and the
-            // same capture method.
-            ("payment_method_types[]", "card"),
             ("confirm", "true"),
             ("capture_method", "manual"),
             // Together, these make the next action a redirect. With a token, Stripe may otherwise
@@ -278,6 +286,10 @@ impl PaymentProvider for StripeProvider {
             ("description", &description),
             EXPAND,
         ];
+        // The checkout page must give Stripe.js the same types and the same capture method.
+        form.extend(charge.methods.iter().map(|kind| ("payment_method_types[]", kind.into_str())));
+        let replaces = charge.replaces.map(|order| order.to_string());
+        form.extend(replaces.as_deref().map(|order| ("metadata[replaces]", order)));
         form.extend(charge.email.as_deref().map(|email| ("metadata[email]", email)));
         form.extend(suffix.as_deref().map(|suffix| ("statement_descriptor_suffix", suffix)));
         form.extend(metadata.iter().map(|(name, value)| (*name, value.as_str())));

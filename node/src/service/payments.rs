@@ -3,6 +3,7 @@
 mod bank;
 mod calls;
 mod check;
+mod exchange;
 mod metrics;
 pub mod orders;
 mod pay;
@@ -21,6 +22,7 @@ use std::time::{Duration, Instant};
 use boxoffice_api::backend::Context;
 use boxoffice_api::cache::Cache;
 use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_cluster_config::payment::Payment;
 use boxoffice_ledger::ids::AttemptId;
 use boxoffice_macros::async_trait;
 use tokio::sync::{Mutex, Semaphore};
@@ -48,12 +50,13 @@ pub struct State {
     bank_checks: Cache<AttemptId, Arc<Mutex<Option<Instant>>>>,
     /// How long buyers may take at their bank.
     bank_time_ms: u64,
+    has_paypal: bool,
     /// Permits for scans of whole sales by staff; see `records.rs`.
     sale_scans: Arc<Semaphore>,
 }
 
 impl State {
-    pub fn new(provider: Arc<dyn PaymentProvider>, pacer: Arc<Pacer>, bank_time_ms: u64) -> Self {
+    pub fn new(provider: Arc<dyn PaymentProvider>, pacer: Arc<Pacer>, config: &Payment) -> Self {
         let sale_scans = Arc::new(Semaphore::new(records::SCANS_MAX));
         Self {
             provider,
@@ -61,7 +64,8 @@ impl State {
             event_stats: EventStats::default(),
             calls: Default::default(),
             bank_checks: Cache::new(bank::CHECKS_MAX),
-            bank_time_ms,
+            bank_time_ms: config.bank_time_ms(),
+            has_paypal: config.has_paypal(),
             sale_scans,
         }
     }

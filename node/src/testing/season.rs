@@ -97,6 +97,7 @@ impl Season {
                 expect_total: None,
                 promo: None,
                 bounds,
+                replaces: None,
             },
             SeatCommand::PayBegin {
                 request: self.request(),
@@ -114,6 +115,7 @@ impl Season {
                 authorized,
                 reference,
                 card: Some(self.draw() as u64),
+                tender: None,
             },
             SeatCommand::Captured { event, order, attempt },
         ];

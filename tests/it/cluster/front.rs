@@ -11,6 +11,7 @@ use image::ImageFormat;
 use serde_json::json;
 
 use super::members::{is, listed};
+use super::upgrade::bootstrap_at_first_level;
 use crate::media;
 
 const FRONT: [u64; 2] = [2, 3];
@@ -20,7 +21,9 @@ const FRONT: [u64; 2] = [2, 3];
 #[ignore = "campaign"]
 async fn switching_all_front_nodes_off_costs_nothing() {
     let _permit = permit(Load::Heavy);
-    let mut cluster = Cluster::start(Options { nodes: 1, ..Options::default() }).expect("a node");
+    let mut cluster = Cluster::prepare(Options { nodes: 1, ..Options::default() }).expect("a node");
+    cluster.provider().spawn().and_then(|()| cluster.spawn(1)).expect("they start");
+    bootstrap_at_first_level(&cluster).await;
     is(&cluster, 1, 1, "active").await;
     for node in FRONT {
         cluster.add_node_in("front").expect("it joins");
@@ -44,7 +47,6 @@ async fn switching_all_front_nodes_off_costs_nothing() {
     }
 
     cluster.kill(1);
-    cluster.install(1, true);
     cluster.spawn(1).and_then(|()| cluster.wait_ready()).expect("it gets ready alone");
     let admin = cluster.client(1, Role::Admin);
     assert_eq!(fan.at(&cluster.url(1)).join().await, place);
@@ -59,15 +61,7 @@ async fn switching_all_front_nodes_off_costs_nothing() {
         cluster.json(&[command, action, "-o", "json"]).expect("it succeeds");
     }
 
-    cluster.spawn(2).expect("it starts");
-    shop::eventually("the refusal of the old build", TIMEOUT, async || {
-        cluster.log(2).contains("install a newer version").then_some(())
-    })
-    .await;
-    assert!(!cluster.is_ready(2));
-    cluster.kill(2);
-    cluster.install(2, true);
-    cluster.spawn(2).and_then(|()| cluster.wait_ready()).expect("the new build gets ready");
+    cluster.spawn(2).and_then(|()| cluster.wait_ready()).expect("it gets ready");
     assert_eq!(fan.join().await, place);
     cluster.json(&["cluster", "remove", "3", "--yes", "-o", "json"]).expect("it has no last copy");
 }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
+use boxoffice_cluster_config::payment::PaymentMethod;
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId, Slot};
 use boxoffice_ledger::model::orders::{DisputeState, failure};
@@ -70,9 +71,11 @@ fn charge(number: u128, method: &str) -> Charge {
         origin,
         total,
         method: method.to_owned(),
+        methods: vec![PaymentMethod::Card],
         begun_s: 0,
         event_name: "Aida".into(),
         email: None,
+        replaces: None,
     }
 }
 
@@ -80,8 +83,10 @@ fn declined(code: &str) -> ProviderStatus {
     ProviderStatus::Declined { code: code.into() }
 }
 
-const AUTHORIZED: ProviderStatus = ProviderStatus::Authorized { amount: TOTAL, card: None };
-const CAPTURED: ProviderStatus = ProviderStatus::Captured { amount: TOTAL, refunded: 0 };
+const AUTHORIZED: ProviderStatus =
+    ProviderStatus::Authorized { amount: TOTAL, card: None, tender: None };
+const CAPTURED: ProviderStatus =
+    ProviderStatus::Captured { amount: TOTAL, refunded: 0, tender: None };
 
 impl Bench {
     /// Repeats a payment until it is decided.
@@ -259,13 +264,13 @@ async fn payments_and_refunds_have_amounts_that_stripe_accepts() {
         let paid = Charge { total, ..charge(number, "pm_test_ok") };
         assert_eq!(
             bench.captured(&paid).await.0,
-            ProviderStatus::Captured { amount: total.amount, refunded: 0 },
+            ProviderStatus::Captured { amount: total.amount, refunded: 0, tender: None },
             "{total}"
         );
         assert_eq!(bench.refund(&paid, number, refund).await, Ok(RefundState::Done), "{total}");
         assert_eq!(
             bench.decided(&paid).await.0,
-            ProviderStatus::Captured { amount: total.amount, refunded },
+            ProviderStatus::Captured { amount: total.amount, refunded, tender: None },
             "{total}"
         );
     }

@@ -151,6 +151,7 @@ fn hold_of(seats: Range<u32>) -> HoldInput {
         has_entered: true,
         is_in_person: false,
         reservation: None,
+        replaces: Vec::new(),
     }
 }
 

@@ -26,16 +26,6 @@ impl Cluster {
         Ok(node.0)
     }
 
-    /// Selects the build that a node runs after its next start: the newer one of
-    /// [`boxoffice_ledger::testing::next_level`], or the current one.
-    pub fn install(&self, node: u64, is_newer: bool) {
-        if is_newer {
-            self.newer.lock().insert(node);
-        } else {
-            self.newer.lock().remove(&node);
-        }
-    }
-
     /// Invites, joins and starts a new node. Returns its number.
     pub fn add_node(&mut self) -> anyhow::Result<u64> {
         self.add_node_in("1/1")

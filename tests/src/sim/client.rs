@@ -387,6 +387,7 @@ pub async fn perform(
                 has_entered: true,
                 is_in_person: false,
                 reservation: None,
+                replaces: Vec::new(),
             };
             backend.hold(WriteContext { cx, caller, request }, event, input).await?
         }

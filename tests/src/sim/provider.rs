@@ -53,12 +53,15 @@ impl Payment {
 
     fn status(&self) -> ProviderStatus {
         match self.state {
-            State::Authorized => {
-                ProviderStatus::Authorized { amount: self.charge.total.amount, card: None }
-            }
+            State::Authorized => ProviderStatus::Authorized {
+                amount: self.charge.total.amount,
+                card: None,
+                tender: None,
+            },
             State::Captured => ProviderStatus::Captured {
                 amount: self.charge.total.amount,
                 refunded: self.refunded(),
+                tender: None,
             },
             State::Declined => ProviderStatus::Declined { code: "card_declined".to_owned() },
             State::Cancelled => ProviderStatus::Cancelled,
@@ -181,6 +184,7 @@ impl PaymentProvider for Provider {
             total,
             is_disputed: false,
             email: None,
+            replaces: None,
         }))
     }
 

@@ -66,11 +66,12 @@ export const refresh = () => readers.forEach((reload) => reload());
  * @param {string} method
  * @param {string} path
  * @param {unknown} [body]
- * @param {{version?: number, isQuiet?: boolean}} [options] `isQuiet` does not repeat the reads
+ * @param {{version?: number, isQuiet?: boolean, key?: string}} [options] `isQuiet` does not repeat
+ *   the reads; `key` is for a write that is repeated after a reload
  */
-export async function write(method, path, body, { version, isQuiet = false } = {}) {
+export async function write(method, path, body, { version, isQuiet = false, key } = {}) {
   const request = JSON.stringify([method, path, body instanceof Blob ? body.size : body, version]);
-  const key = keys.get(request) ?? newKey();
+  key ??= keys.get(request) ?? newKey();
   keys.set(request, key);
   try {
     const answer = await api.request(method, path, { body, key, version });

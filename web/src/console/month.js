@@ -19,7 +19,7 @@ export const FIGURES = /** @type {const} */ ([
   "net",
   "tax",
 ]);
-const PAYMENTS = ["online", "cash", "terminal", "free"];
+const PAYMENTS = ["online", "paypal", "cash", "terminal", "free"];
 
 /** @param {{figures: number[]}[]} lines */
 const added = (lines) =>

@@ -240,7 +240,8 @@ export class Api {
       const isTemporary = again && code !== "payments_unavailable";
       const retryAfter = response?.headers.get("retry-after");
       const pause = backoff(attempt, [200, 3000], retryAfter);
-      const mayRetry = isTemporary && !hasNoNetwork && code !== "too_many_declines";
+      const mayRetry =
+        isTemporary && !hasNoNetwork && !["too_many_declines", "upgrading"].includes(code);
       if (
         mayRetry &&
         attempt + 1 < (options.attempts ?? this.attempts) &&

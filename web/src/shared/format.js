@@ -226,6 +226,7 @@ export const isOver = (event, now) =>
 export function saleNote(event, now) {
   const { sale, on_sale_at: opens } = event;
   const state = event.state === "cancelled" ? "cancelled" : saleState(event, now);
+  if (isPresale(event, now)) return { text: t("sale-presale") };
   if (state === "scheduled" && opens)
     return { text: t("sale-opens", { date: shortDate(opens, event.time_zone, now) }) };
   if (state === "closed" && isOver(event, now)) return { text: t("sale-over") };
@@ -301,3 +302,29 @@ export const reentryText = ({ reentry, times = 1 }) =>
  * @param {{name: string, city: string}} venue
  */
 export const venueText = ({ name, city }) => [name, city].filter(Boolean).join(", ");
+
+/**
+ * Whether only holders of a code can buy now.
+ * @param {Parameters<typeof saleState>[0] & {sale?: {presale?: Record<string, string>}}} event
+ * @param {number} now
+ */
+export function isPresale(event, now) {
+  const { from = "", until = "" } = event.sale?.presale ?? {};
+  return (
+    saleState(event, now) === "scheduled" && Date.parse(from) <= now && now < Date.parse(until)
+  );
+}
+
+/**
+ * The terms of exchange; empty if there is none, or no longer.
+ * @param {Pick<Schema<"Event">, "exchange" | "time_zone">} event
+ * @param {number} now
+ */
+export function exchangeText({ exchange, time_zone: zone }, now) {
+  if (!exchange || Date.parse(exchange.until ?? "") <= now) return "";
+  const { until, keep_fixed: fee } = exchange;
+  const when = until
+    ? t("exchange-until", { date: shortDate(until, zone, now) })
+    : t("exchange-open");
+  return fee.amount > 0 ? `${when} ${t("exchange-fee", { fee: money(fee) })}` : when;
+}

@@ -40,7 +40,7 @@ export function Shell({ name, query, isBare, children }) {
   const framed = () => html`
     <a class="skip" href="#main" onClick=${skip}>${t("skip")}</a>
     <${Header} name=${name} text=${(name === "search" && query.get("q")) || ""} />
-    <${RunningHolds} />
+    ${!query.has("order") && html`<${RunningHolds} />`}
     <main id="main" tabindex="-1">${content}</main>
     <${Footer} />
   `;

@@ -7,6 +7,11 @@ export const USER = "boxoffice.user";
 /** Where the waiting page keeps a person's `pass`, `place` and `session`. */
 export const queuePlace = (/** @type {string} */ event) => `boxoffice.queue.${event}`;
 
+/**
+ * The place in a store of an event's selection, as `{seats, areas, promo, intent}`.
+ * @param {{id: string, layout: string}} event
+ */
+export const selectionPlace = ({ id, layout }) => `boxoffice.selection.${id}.${layout}`;
 /** The next document needs these, and cannot ask the server. They fall back to a cookie. */
 const NEEDED_LATER = /^boxoffice\.(language$|queue\.)/;
 

@@ -2,9 +2,10 @@
 // stays in place whatever happens to the hold.
 
 import { ApiError } from "../shared/api.js";
-import { Checkout, selectionPlace } from "../shared/sale/checkout.js";
+import { Checkout } from "../shared/sale/checkout.js";
 import {
   announcement,
+  exchangeText,
   holdCountdown,
   money,
   refundText,
@@ -27,7 +28,7 @@ import {
   useTitle,
   useUser,
 } from "../shared/shop.js";
-import { deviceStore, tabStore } from "../shared/storage.js";
+import { deviceStore, selectionPlace, tabStore } from "../shared/storage.js";
 import { t } from "../shared/texts.js";
 import { announce, Dialog, Failure, Field, Form, useAction } from "../shared/ui.js";
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from "../vendor/preact.js";
@@ -232,6 +233,8 @@ function Payment({ event, hold, checkout, provider }) {
     if (checkout.phase === "choosing") navigate(`/e/${event.id}`, { replace: true });
   };
   const { name, publishable_key: key } = provider.data ?? {};
+  // A node of 0.1.0 lists none.
+  const methods = hold.payment_methods ?? ["card"];
   const offer = isFree
     ? t("pay-free")
     : t(bank.link ? "pay-instead" : "pay-total", { total: money(hold.total, { exact: true }) });
@@ -243,7 +246,7 @@ function Payment({ event, hold, checkout, provider }) {
     <form class="payment" onSubmit=${onSubmit}>
       <p class="mail-to">
         <span class="soft">${t("pay-mail")}</span> <b>${user?.email}</b>${" "}
-        ${user?.role === "guest" && html`
+        ${user?.role === "guest" && !hold.replaces && html`
           <button type="button" class="link" onClick=${() => setAsksAddress(true)}>
             ${t("other-address")}
           </button>
@@ -266,9 +269,14 @@ function Payment({ event, hold, checkout, provider }) {
       `}
       <div hidden=${isFree}>
         ${payable.current.amount > 0 && name === "stripe" && html`
-          <${StripeCard} publishableKey=${key} total=${payable.current} onReady=${setMethod} />
+          <${StripeCard}
+            publishableKey=${key}
+            total=${payable.current}
+            methods=${methods}
+            onReady=${setMethod}
+          />
         `}
-        ${name === "sandbox" && html`<${TestCards} onReady=${setMethod} />`}
+        ${name === "sandbox" && html`<${TestCards} methods=${methods} onReady=${setMethod} />`}
         ${name === "none" && html`<${Failure} error=${t("pay-impossible")} />`}
         ${!name && html`<${Failure} error=${provider.error} retry=${provider.reload} />`}
       </div>
@@ -286,7 +294,8 @@ function Payment({ event, hold, checkout, provider }) {
                 <p role="alert">${t("bank-asks")}</p>
                 <a class="button wide" href=${bank.link}>${t("bank-open")}</a>
               `}
-              ${site.terms_url && html`
+              <${Exchange} hold=${hold} />
+            ${site.terms_url && html`
                 <p class="hint">
                   ${t("pay-accept")}${" "}
                   <a class="link" href=${site.terms_url} target="_blank" rel="noopener">
@@ -303,7 +312,7 @@ function Payment({ event, hold, checkout, provider }) {
               </button>
             `}
       </div>
-      <${Terms} event=${event} isFree=${isFree} />
+      <${Terms} event=${event} hold=${hold} />
       ${(checkout.mayAct() || checkout.isQueued()) && html`
         <button type="button" class="link release" onClick=${() => run(release)}>
           ${t(hold.seats.length > 0 ? "release" : "release-tickets")}
@@ -313,6 +322,28 @@ function Payment({ event, hold, checkout, provider }) {
     ${asksAddress && html`
       <${OtherAddress} checkout=${checkout} close=${() => setAsksAddress(false)} />
     `}
+  `;
+}
+
+/**
+ * Both amounts of an exchange.
+ * @param {{hold: Hold}} props
+ */
+function Exchange({ hold: { replaces, total } }) {
+  if (!replaces) return null;
+  const [paid, refund, fee] = [total, replaces.refund, replaces.fee].map((one) =>
+    money(one, { exact: true }),
+  );
+  const count = replaces.tickets.length;
+  const lost = { ...total, amount: replaces.refund_max.amount - replaces.refund.amount };
+  if (replaces.refund.amount === 0)
+    return html`<p class="notice error">${t("exchange-nothing", { count })}</p>`;
+  return html`
+    <p class="notice">
+      <b>${t("exchange-amounts", { paid, refund })}</b> ${t("exchange-void", { count })}${" "}
+      ${t(replaces.fee.amount > 0 ? "exchange-rule-fee" : "exchange-rule", { fee })}${" "}
+      ${lost.amount > 0 && html`<b>${t("exchange-lost", { lost: money(lost) })}</b>`}
+    </p>
   `;
 }
 
@@ -358,13 +389,18 @@ function OtherAddress({ checkout, close }) {
   `);
 }
 
-/** @param {{event: FullEvent, isFree: boolean}} props */
-function Terms({ event: { refunds, time_zone, min_age, organiser }, isFree }) {
+/** @param {{event: FullEvent, hold: Hold}} props */
+function Terms({ event, hold }) {
+  const { time_zone, min_age, organiser } = event;
+  const refunds = { ...event.refunds };
+  if (refunds.who === "buyer" && hold.replaces?.refundable === false) refunds.who = "staff";
   const link = (/** @type {string | undefined} */ href, /** @type {string} */ text) =>
     href && html` <a class="link" href=${href} target="_blank" rel="noopener">${text}</a>`;
   return html`
     <p class="hint terms">
-      ${!isFree && refundText(refunds, time_zone, api.now())}${" "}
+      ${hold.total.amount > 0 && refundText(refunds, time_zone, api.now())}${" "}
+      ${hold.replaces && refunds.who === "buyer" && t("exchange-no-better")}${" "}
+      ${exchangeText(event, api.now())}${" "}
       ${min_age ? t("pay-age", { age: min_age }) : ""}
       ${organiser && link(`mailto:${organiser.email}`, t("pay-contact", { name: organiser.name }))}
       ${link(site.privacy_url, t("site-privacy"))}

@@ -1,7 +1,9 @@
 // The page of one event: what it is, what it costs, and the one next step.
 
 import { ApiError } from "../shared/api.js";
+import { endExchange, exchangeFor } from "../shared/exchange.js";
 import {
+  exchangeText,
   isOver,
   isUndated,
   listOf,
@@ -83,6 +85,7 @@ export default function Event({ params }) {
                 ${t("moved-from", { date: longDate(event.previous_start, event.time_zone) })}
               </p>
             `}
+          <${Exchanging} event=${event} />
           <${Announcement} text=${event.announcement} />
           <${NextStep} event=${event}><${Levels} levels=${levels} /><//>
           ${hasPrices && html`<${Types} event=${event} />`}
@@ -121,6 +124,21 @@ export default function Event({ params }) {
         </div>
       </div>
     </article>
+  `;
+}
+
+/** @param {{event: FullEvent}} props */
+function Exchanging({ event }) {
+  const begun = exchangeFor(event);
+  if (!begun) return null;
+  const count = begun.tickets.length;
+  return html`
+    <p class="notice">
+      ${t("exchanging", { count, date: begun.date })}${" "}
+      <button type="button" class="link" onClick=${() => (endExchange(), location.reload())}>
+        ${t("exchange-stop")}
+      </button>
+    </p>
   `;
 }
 
@@ -217,6 +235,7 @@ function Facts({ event }) {
       isComing &&
       event.prices.some(({ amount }) => amount > 0) &&
       refundText(event.refunds, zone, api.now()),
+    exchange: isComing && exchangeText(event, api.now()),
     transfer: isComing && (entry.transfer ? transfers : t("transfer-never")),
     organiser:
       organiser &&

@@ -81,7 +81,7 @@ function useLook(sale, { maxPrice }) {
 function Picker({ sale, isList }) {
   const { selection, event } = sale;
   const [wish, setWish] = useState(() => ({
-    quantity: selection.quantity() || Math.min(2, selection.limit),
+    quantity: selection.replaces?.length ?? (selection.quantity() || Math.min(2, selection.limit)),
     maxPrice: Infinity,
     accessible: false,
     seed: event.sale?.queue ? Math.random() : 0,
@@ -99,7 +99,7 @@ function Picker({ sale, isList }) {
     if (!isList) control.current?.showSeats([...selection.chosen]);
   };
   const advice = adviceOf(sale, take);
-  const isSoldOut = sale.isSoldOut() && !wish.accessible && !sale.checkout.hold;
+  const isSoldOut = sale.isSoldOut() && !wish.accessible && !sale.checkout.hold && !selection.promo;
   const { quantity, accessible, maxPrice } = wish;
   const split =
     !isSoldOut && !accessible && quantity > 1 && offers.length + areasFor(sale, wish).length === 0;

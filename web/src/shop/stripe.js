@@ -65,10 +65,11 @@ export class CardForm {
   /**
    * Shows the form in an element, and waits until it is ready.
    * @param {HTMLElement} node
-   * @param {{key: string, total: Total, locale: "en" | "de"}} options `key` is the publishable key
+   * @param {{key: string, total: Total, methods: string[], locale: "en" | "de"}} options `key` is
+   *   the publishable key
    * @returns {Promise<CardForm>} fails if Stripe cannot be loaded; calling again tries again
    */
-  static async mount(node, { key, total, locale }) {
+  static async mount(node, { key, total, methods, locale }) {
     /** @type {Promise<never>} */
     const late = new Promise((_, failed) =>
       setTimeout(() => failed(new Error("Stripe did not respond")), LOAD_MS),
@@ -79,7 +80,7 @@ export class CardForm {
       amount: stripeAmount(total),
       currency: total.currency.toLowerCase(),
       captureMethod: "manual",
-      paymentMethodTypes: ["card"],
+      paymentMethodTypes: methods,
       appearance: appearance(node),
     });
     const form = new CardForm(stripe, elements);

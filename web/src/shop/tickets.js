@@ -44,8 +44,8 @@ function LoggedOut({ query, hasOffer }) {
     <div class="page empty">
       <h1>${t(`visitor-${state}`)}</h1>
       <p>${t(`visitor-${state}-text`)}</p>
-      <p><a class="button" href=${loginUrl()}>${t("log-in")}</a></p>
-      ${!hasOffer && html`<${GuestHint} />`}
+      ${!afterBank && html`<p><a class="button" href=${loginUrl()}>${t("log-in")}</a></p>`}
+      ${!hasOffer && !afterBank && html`<${GuestHint} />`}
     </div>
   `;
 }

@@ -1,7 +1,7 @@
 //! Holds: seats that are set aside while a buyer pays.
 
 use boxoffice_ledger::command::{Choice, ReservationAction};
-use boxoffice_ledger::ids::{EventId, HoldId};
+use boxoffice_ledger::ids::{EventId, HoldId, TicketId};
 use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::seats::Reservation;
 use boxoffice_macros::async_trait;
@@ -27,6 +27,8 @@ pub struct HoldInput {
     pub is_in_person: bool,
     /// With `is_in_person`: the reservation that has the chosen seats.
     pub reservation: Option<HoldId>,
+    /// The tickets of one order that its purchase refunds.
+    pub replaces: Vec<TicketId>,
 }
 
 #[async_trait]

@@ -3,6 +3,7 @@
 
 use std::fmt;
 
+use boxoffice_ledger::model::promos::Presale;
 use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::Timestamp;
 use strum::{IntoStaticStr, VariantNames};
@@ -107,6 +108,7 @@ pub struct SaleView {
     pub round: Option<SaleRound>,
     /// Whether only people who entered from a queue can hold seats.
     pub has_queue: bool,
+    pub presale: Option<Presale>,
     /// Free seats and places.
     pub available: u32,
     /// Seats and places in holds (pinned ones included).

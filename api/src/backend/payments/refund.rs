@@ -24,6 +24,8 @@ pub struct OrderOptions {
     pub refund_refusal: Option<Named<StateReason>>,
     /// Whether the caller holds the named tickets, and can offer them to others.
     pub transferable: bool,
+    /// Whether the caller can exchange the named tickets: see `replaces` of a hold.
+    pub exchangeable: bool,
 }
 
 #[async_trait]

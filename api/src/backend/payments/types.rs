@@ -1,7 +1,9 @@
 //! Payments, refunds and disputes, as values for the [`Backend`](crate::backend::Backend) trait.
 
 use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId, TicketId};
-use boxoffice_ledger::model::orders::{Attempt, Dispute, DisputeState, Order, Refund, Takings};
+use boxoffice_ledger::model::orders::{
+    Attempt, Dispute, DisputeState, Exchange, ExchangeState, Order, Refund, Takings,
+};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::states::{AttemptState, RefundState};
@@ -148,6 +150,9 @@ pub struct RefundView {
     pub tickets: Vec<Text<TicketId>>,
     #[serde(skip_serializing_if = "String::is_empty")]
     pub reason: String,
+    /// The order for which the tickets were exchanged.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub replaced_by: Option<Text<OrderId>>,
     pub requested_at: Rfc3339,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure_code: Option<String>,
@@ -172,10 +177,46 @@ impl RefundView {
                 .map(|&ordinal| Text(TicketId::of_order(order, ordinal)))
                 .collect(),
             reason: refund.reason.to_string(),
+            replaced_by: refund.replaced_by.map(Text),
             state: Named(refund.state),
             requested_at: Rfc3339(refund.requested_at),
             failure_code: non_empty(&refund.code),
             provider_id: non_empty(&refund.reference),
+        }
+    }
+}
+
+/// The tickets that a purchase replaces.
+#[derive(Serialize, JsonSchema)]
+#[schemars(rename = "Exchange")]
+pub struct ExchangeView {
+    event: Text<EventId>,
+    order: Option<Text<OrderId>>,
+    tickets: Vec<Text<TicketId>>,
+    /// `pending` until the new order is captured. After `refused`, the buyer has paid for both.
+    /// `cancelled`: an event is cancelled, or the new order has no tickets.
+    state: Named<ExchangeState>,
+    /// What goes back to the old payment: the lower of both totals, less `fee`.
+    refund: MoneyOut,
+    /// The refund if the new tickets cost as much as the old ones.
+    refund_max: MoneyOut,
+    fee: MoneyOut,
+    /// Whether the buyer could have refunded the old tickets. A change of date adds no such right.
+    refundable: bool,
+}
+
+impl ExchangeView {
+    /// `total` is that of the new tickets, in minor units.
+    pub fn new(old: &Exchange, total: u64, currency: Currency) -> Self {
+        Self {
+            event: Text(old.event),
+            order: old.order().map(Text),
+            tickets: old.tickets.iter().copied().map(Text).collect(),
+            state: Named(old.state),
+            refund: money(old.refund(total), currency),
+            refund_max: money(old.refund(u64::MAX), currency),
+            fee: money(old.fee, currency),
+            refundable: old.refund_fees.is_some(),
         }
     }
 }
@@ -272,7 +313,7 @@ impl From<Takings> for TakingsOut {
     }
 }
 
-/// Orders with a failed refund or a dispute.
+/// Orders that staff should look at.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Incidents {
     /// The buyer is owed money: a refund failed, or waits at the box office.
@@ -281,6 +322,8 @@ pub struct Incidents {
     pub disputed: OrderList,
     /// A dispute was lost.
     pub charged_back: OrderList,
+    /// The tickets that it replaces could not be refunded, so the buyer has paid for both.
+    pub exchange_refused: OrderList,
 }
 
 /// Most ids in an [`OrderList`].

@@ -159,8 +159,8 @@ static TABLE: &[Entry] = &[
          another connection. Without a queue, the limit is higher for accounts with a confirmed \
          e-mail address."),
     entry(Code::CardLimit, "card_limit", 409, "Card limit reached", false,
-        "One card can pay for at most twice the ticket limit of an event. The seats are still \
-         held: pay with another card."),
+        "One card or PayPal account can pay for at most twice the ticket limit of an event. The \
+         seats are still held: pay with another one."),
     entry(Code::PriceChanged, "price_changed", 409, "Price changed", false,
         "The price is higher than expect_total. total is the current price: send it as \
          expect_total to accept it."),
@@ -270,7 +270,7 @@ static TABLE: &[Entry] = &[
         "The file of an archived event cannot be read. Try again later. \
          Operators run `boxoffice archive repair`."),
     entry(Code::PaymentsUnavailable, "payments_unavailable", 503, "Payments unavailable", false,
-        "The payment provider failed, or the cluster has none. The card is not the reason, and the \
+        "The payment provider failed, or the cluster has none. The buyer is not the cause, and the \
          seats stay held. Pay again later, with a new Idempotency-Key. Operators find the cause \
          with `boxoffice doctor`."),
     entry(Code::Restoring, "restoring", 503, "Sales paused after a restore", true,

@@ -81,7 +81,7 @@ async fn export(
     app.limits.mail(&format!("export {}", caller.user))?;
     let found = app.backend.export(cx, caller).await?;
     let waitlists = app.backend.waitlists(cx, caller).await?;
-    Ok(JsonResponse::read(&found, ExportOut::new(&found.value, &waitlists)))
+    Ok(JsonResponse::read(&found, ExportOut::new(&app, &found.value, &waitlists)))
 }
 
 async fn erase(
@@ -135,7 +135,7 @@ struct ExportOut<'a> {
 }
 
 impl<'a> ExportOut<'a> {
-    fn new(export: &'a Export, waitlists: &[(EventId, WaitlistView)]) -> Self {
+    fn new(app: &App, export: &'a Export, waitlists: &[(EventId, WaitlistView)]) -> Self {
         Self {
             object: "export",
             user: AccountOut::new(&export.account, None),
@@ -149,7 +149,7 @@ impl<'a> ExportOut<'a> {
             tickets: export.tickets.iter().map(|ticket| TicketOut::new(ticket, false)).collect(),
             waitlists: waitlists
                 .iter()
-                .map(|(event, entry)| WaitlistEntryOut::new(*event, entry, None))
+                .map(|(event, entry)| WaitlistEntryOut::new(app, *event, entry, None))
                 .collect(),
             audit: export.audit.iter().map(AuditEntryOut::new).collect(),
         }

@@ -4,9 +4,11 @@
 use std::net::IpAddr;
 
 use axum::extract::State;
+use boxoffice_cluster_config::payment::PaymentMethod;
 use boxoffice_ledger::command::Choice;
-use boxoffice_ledger::ids::{EventId, HoldId, OrderId, UserId};
+use boxoffice_ledger::ids::{EventId, HoldId, OrderId, TicketId, UserId};
 use boxoffice_ledger::limits::HOLD_ITEMS_MAX;
+use boxoffice_ledger::model::orders::order_of;
 use boxoffice_ledger::model::promos::{self, PromoReason};
 use boxoffice_ledger::model::ticket_types::{TicketQuote, TypeNumber};
 use boxoffice_ledger::outcome::{HoldInfo, Rejection};
@@ -19,7 +21,7 @@ use super::resolve::{resolve_areas, resolve_seats, resolve_section};
 use super::seat_map::{AreaOut, SeatOut};
 use crate::auth::pass::Pass;
 use crate::backend::{
-    Caller, Context, Failure, HoldInput, Progress, Revision, SaleRound, WriteContext,
+    Caller, Context, ExchangeView, Failure, HoldInput, Progress, Revision, SaleRound, WriteContext,
 };
 use crate::endpoint::extract::{ClientAddress, Json, Linearizable, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
@@ -37,6 +39,7 @@ use crate::http::json::{
 };
 use crate::http::refusal::{from_failure, promo_refused};
 use crate::layout::PriceList;
+use crate::route::payments::refund::{REFUND_TICKETS_MAX, tickets_of};
 use crate::route::queue::pass::PassHeader;
 use crate::state::{App, AppState};
 
@@ -140,6 +143,7 @@ async fn create(
         &body,
         if is_in_person { HOLD_ITEMS_MAX as usize } else { app.config.seats_per_hold_max },
     )?;
+    let replaces = replaces(body.replaces.as_deref().unwrap_or_default(), is_in_person)?;
     let sale_round = body.sale_round.as_deref().map(sale_round).transpose()?;
     let promo = body.promo.as_deref().map(|text| promo(&app, from, text)).transpose()?;
     let price_list = app.price_lists.of_event(&*app.backend, write.cx, event).await?;
@@ -153,6 +157,7 @@ async fn create(
         has_entered,
         is_in_person,
         reservation,
+        replaces,
     };
     let done = app
         .backend
@@ -178,7 +183,7 @@ async fn create(
                 _ => from_failure(failure, Some(&price_list)),
             }
         })?;
-    let hold = HoldOut::new(&done.value, Some(&price_list), Some(event)).at(done.revision);
+    let hold = HoldOut::new(&app, &done.value, Some(&price_list), Some(event)).at(done.revision);
     Ok(JsonResponse::written(&done, hold)
         .created(format!("/event/{event}/hold/{}", done.value.hold)))
 }
@@ -198,7 +203,7 @@ async fn show(
     let price_list = app.price_lists.of_event(&*app.backend, cx, event).await?;
     Ok(JsonResponse::read(
         &read,
-        HoldOut::new(&read.value.hold, Some(&price_list), Some(event))
+        HoldOut::new(&app, &read.value.hold, Some(&price_list), Some(event))
             .paying(read.value.payment.as_ref()),
     ))
 }
@@ -213,7 +218,7 @@ async fn set_types(
     let done = app.backend.set_ticket_types(write, event, hold, body.ticket_types).await?;
     Ok(JsonResponse::written(
         &done,
-        HoldOut::new(&done.value, Some(&price_list), Some(event)).at(done.revision),
+        HoldOut::new(&app, &done.value, Some(&price_list), Some(event)).at(done.revision),
     ))
 }
 
@@ -234,7 +239,7 @@ async fn extend(
     let price_list = app.price_lists.of_event(&*app.backend, write.cx, event).await.ok();
     Ok(JsonResponse::written(
         &done,
-        HoldOut::new(&done.value, price_list.as_deref(), Some(event)).at(done.revision),
+        HoldOut::new(&app, &done.value, price_list.as_deref(), Some(event)).at(done.revision),
     ))
 }
 
@@ -242,6 +247,17 @@ async fn extend(
 fn promo(app: &AppState, from: IpAddr, text: &str) -> HttpResult<String> {
     app.limits.promo(from)?;
     promos::normalize(text).ok_or_else(|| promo_refused(PromoReason::Unknown))
+}
+
+fn replaces(named: &[String], is_in_person: bool) -> HttpResult<Vec<TicketId>> {
+    let mut check = Check::default();
+    if is_in_person && !named.is_empty() {
+        check.add_problem("/replaces", "conflict", "at the box office, sell and then refund");
+    }
+    let first = named.iter().find_map(|text| text.parse().ok()).unwrap_or(TicketId(0));
+    let tickets = tickets_of(order_of(first).0, &mut check, "/replaces", named);
+    check.done()?;
+    Ok(tickets)
 }
 
 fn sale_round(text: &str) -> HttpResult<SaleRound> {
@@ -354,7 +370,7 @@ struct HoldBody {
     best: Option<BestBody>,
     /// The total that the buyer saw. The request is refused if the total is higher now.
     expect_total: Option<AmountBody>,
-    /// A promo code.
+    /// A promo code, or the code of a presale.
     promo: Option<String>,
     /// The `sale_round` that the buyer saw with the event or its seats. Holds that name it are
     /// refused faster when nothing is left.
@@ -369,6 +385,10 @@ struct HoldBody {
     /// Implies `in_person`.
     #[schemars(with = "Option<Text<HoldId>>")]
     reservation: Option<String>,
+    /// For an exchange: as many tickets as the hold has, from one order of the caller in this event
+    /// or its series. They are refunded once the hold is paid.
+    #[schemars(with = "Option<Vec<Text<TicketId>>>", length(min = 1, max = REFUND_TICKETS_MAX))]
+    replaces: Option<Vec<String>>,
 }
 
 /// Body of `PATCH /event/{id}/hold/{hold}`.
@@ -419,6 +439,10 @@ pub struct HoldOut<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     discount: Option<MoneyOut>,
     total: MoneyOut,
+    /// Give Stripe.js exactly these as `paymentMethodTypes`.
+    payment_methods: Vec<Named<PaymentMethod>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    replaces: Option<ExchangeView>,
     /// The rate of the tax, in parts per million.
     #[serde(skip_serializing_if = "Option::is_none")]
     tax_ppm: Option<u32>,
@@ -451,7 +475,12 @@ struct HeldTicketOut {
 
 impl<'a> HoldOut<'a> {
     /// A hold with the names of its seats.
-    pub fn new(hold: &HoldInfo, price_list: Option<&'a PriceList>, event: Option<EventId>) -> Self {
+    pub fn new(
+        app: &App,
+        hold: &HoldInfo,
+        price_list: Option<&'a PriceList>,
+        event: Option<EventId>,
+    ) -> Self {
         let layout = price_list.map(|price_list| &*price_list.layout);
         let areas =
             hold.areas.iter().map(|&(area, quantity)| AreaOut::named(area, quantity, layout));
@@ -482,6 +511,16 @@ impl<'a> HoldOut<'a> {
             promo: hold.promo.clone(),
             discount: hold.promo.as_ref().map(|_| money(hold.discount, hold.currency)),
             total: money(hold.total, hold.currency),
+            payment_methods: app
+                .backend
+                .payment_methods(hold.currency)
+                .into_iter()
+                .map(Named)
+                .collect(),
+            replaces: hold
+                .replaces
+                .as_ref()
+                .map(|old| ExchangeView::new(old, hold.total, hold.currency)),
             tax_ppm: hold.tax.map(|rate| rate.0),
             tax: hold.tax.map(|rate| money(rate.included_in(hold.total), hold.currency)),
             expires_at: Rfc3339(hold.expires_at),

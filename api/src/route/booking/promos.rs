@@ -185,11 +185,11 @@ fn terms(body: &PromoBody) -> HttpResult<(String, PromoTerms)> {
             Discount::Fixed(amount.amount)
         }
         (None, None) => {
-            if body.allocation.is_none() {
+            if body.allocation.is_none() && !body.presale {
                 check.add_problem(
                     "/percent_bps",
                     "missing",
-                    "one of percent_bps, amount and allocation is required",
+                    "one of percent_bps, amount, allocation and presale is required",
                 );
             }
             Discount::None
@@ -212,6 +212,7 @@ fn terms(body: &PromoBody) -> HttpResult<(String, PromoTerms)> {
             .allocation
             .as_deref()
             .map(|name| check.line("/allocation", name, ALLOCATION_CHARS_MAX)),
+        presale: body.presale.then_some(true),
         uses_max: body.uses_max,
         tickets_max: body.tickets_max,
         per_user_max: body.per_user_max,
@@ -234,6 +235,10 @@ struct PromoBody {
     amount: Option<AmountBody>,
     #[schemars(length(max = ALLOCATION_CHARS_MAX))]
     allocation: Option<String>,
+    /// Whether its holders can buy from `from` on, before the event's `on_sale_at`. With a queue,
+    /// it needs an allocation.
+    #[serde(default)]
+    presale: bool,
     /// Most orders with the code.
     #[schemars(range(min = 1))]
     uses_max: Option<u32>,
@@ -281,6 +286,7 @@ struct PromoOut<'a> {
     object: &'static str,
     code: &'a str,
     active: bool,
+    presale: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     percent_bps: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -332,6 +338,7 @@ impl<'a> PromoOut<'a> {
             object: "promo",
             code: &promo.code,
             active: promo.active,
+            presale: terms.is_presale(),
             percent_bps,
             amount: fixed.map(amount),
             allocation: terms.allocation.as_deref(),

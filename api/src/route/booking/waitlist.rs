@@ -111,7 +111,7 @@ async fn join(
         .backend
         .join_waitlist(WriteContext { cx: buyer_context(&app, cx), ..write }, event, input)
         .await?;
-    Ok(JsonResponse::written(&done, WaitlistEntryOut::new(event, &done.value, Some(&names))))
+    Ok(JsonResponse::written(&done, WaitlistEntryOut::new(&app, event, &done.value, Some(&names))))
 }
 
 /// The `opened_before` that a caller without a pass must meet. The list must take nobody whom the
@@ -147,7 +147,7 @@ async fn show(
 ) -> JsonResult<WaitlistEntryOut<'static>> {
     let read = app.backend.waitlist_entry(cx, caller, event).await?;
     let names = app.price_lists.of_event(&*app.backend, cx, event).await?;
-    Ok(JsonResponse::read(&read, WaitlistEntryOut::new(event, &read.value, Some(&names))))
+    Ok(JsonResponse::read(&read, WaitlistEntryOut::new(&app, event, &read.value, Some(&names))))
 }
 
 async fn leave(
@@ -179,7 +179,7 @@ async fn list(
     let entries = found
         .iter()
         .zip(&names)
-        .map(|((event, entry), names)| WaitlistEntryOut::new(*event, entry, Some(names)));
+        .map(|((event, entry), names)| WaitlistEntryOut::new(&app, *event, entry, Some(names)));
     Ok(JsonResponse::new(json::list(entries.collect(), None)))
 }
 
@@ -213,9 +213,14 @@ pub struct WaitlistEntryOut<'a> {
 
 impl<'a> WaitlistEntryOut<'a> {
     /// An entry with the names of the seats that are held.
-    pub fn new(event: EventId, entry: &WaitlistView, names: Option<&'a PriceList>) -> Self {
+    pub fn new(
+        app: &App,
+        event: EventId,
+        entry: &WaitlistView,
+        names: Option<&'a PriceList>,
+    ) -> Self {
         let WaitlistView { quantity, max_price, position, offer } = entry;
-        let offer = offer.as_ref().map(|hold| HoldOut::new(hold, names, Some(event)));
+        let offer = offer.as_ref().map(|hold| HoldOut::new(app, hold, names, Some(event)));
         Self {
             object: "waitlist_entry",
             event: Text(event),

@@ -125,6 +125,10 @@ pub struct EventBody {
     sales_end_at: Option<Option<String>>,
     entry: Option<EntryBody>,
     refunds: Option<RefundPolicyBody>,
+    /// Lets buyers exchange tickets for others of this event or its series. It is off by default.
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(transform = clearable)]
+    exchange: Option<Option<terms::ExchangeBody>>,
     /// Whether a new event is a draft. POST /event/{id}/publish publishes it.
     pub draft: Option<bool>,
     /// Accepts that the venue has another event at that time.

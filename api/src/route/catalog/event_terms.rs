@@ -79,6 +79,27 @@ impl RefundPolicyOut {
     }
 }
 
+/// The terms on which buyers exchange tickets.
+#[derive(Serialize, JsonSchema)]
+pub struct ExchangeTermsOut {
+    /// Absent while the event has no date.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    until: Option<Rfc3339>,
+    /// Rounded down; 0 = an hour before the doors open.
+    until_hours_before: u64,
+    keep_fixed: MoneyOut,
+}
+
+impl ExchangeTermsOut {
+    pub fn of(event: &Event) -> Option<Self> {
+        event.terms.exchange.map(|terms| Self {
+            until: event.known_time(event.exchanges_until(terms)).map(Rfc3339),
+            until_hours_before: terms.before_start.0 / 3_600_000,
+            keep_fixed: money(terms.keep_fixed, event.terms.currency),
+        })
+    }
+}
+
 /// A ticket type, with the fields with which it was created.
 #[derive(Serialize, JsonSchema)]
 pub struct TicketTypeOut<'a> {

@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 use strum::{IntoStaticStr, VariantNames};
 
 use super::event_body::OrganiserJson;
-use super::event_terms::{EntryTermsOut, RefundPolicyOut, TicketTypeOut};
+use super::event_terms::{EntryTermsOut, ExchangeTermsOut, RefundPolicyOut, TicketTypeOut};
 use super::linked_data;
 use super::performers::PerformerOut;
 use super::venues::VenueOut;
@@ -204,6 +204,9 @@ pub struct EventOut<'a> {
     offer_ttl_s: Option<u64>,
     orphan_rule: bool,
     refunds: RefundPolicyOut,
+    /// Absent if buyers cannot exchange tickets.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    exchange: Option<ExchangeTermsOut>,
     #[serde(skip_serializing_if = "Option::is_none")]
     on_sale_at: Option<Rfc3339>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -276,6 +279,9 @@ struct SaleOut {
     /// Whether buyers must enter from the event's queue: GET /event/{id}/queue.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     queue: bool,
+    /// While the sale is `scheduled`: when a hold succeeds with the code of a presale.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    presale: Option<PresaleOut>,
     available: u32,
     held: u32,
     sold: u32,
@@ -286,12 +292,22 @@ struct SaleOut {
     from_price: Option<MoneyOut>,
 }
 
+#[derive(Serialize, JsonSchema)]
+struct PresaleOut {
+    from: Rfc3339,
+    until: Rfc3339,
+}
+
 impl SaleOut {
     fn new(sale: &SaleView, currency: Currency) -> Self {
         Self {
             state: Named(sale.stage),
             sale_round: sale.round.map(Text),
             queue: sale.has_queue,
+            presale: sale
+                .presale
+                .filter(|_| sale.stage == SaleStage::Scheduled)
+                .map(|time| PresaleOut { from: Rfc3339(time.from), until: Rfc3339(time.until) }),
             available: sale.available,
             held: sale.held,
             sold: sale.sold,
@@ -365,6 +381,7 @@ impl<'a> EventOut<'a> {
             offer_ttl_s: event.terms.offer_ttl.map(|ttl| ttl.0 / 1000),
             orphan_rule: event.terms.orphan_rule,
             refunds: RefundPolicyOut::new(event),
+            exchange: ExchangeTermsOut::of(event),
             on_sale_at: event.terms.opens_at.map(Rfc3339),
             sales_end_at: event.known_time(event.sales_end()).map(Rfc3339),
             entry: EntryTermsOut::new(event),

@@ -1,6 +1,7 @@
 //! Orders, for their buyers and for the staff of their event.
 
 use axum::extract::State;
+use boxoffice_cluster_config::payment::PaymentMethod;
 use boxoffice_ledger::command::{OrderRecord, Role};
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, TicketId};
 use boxoffice_ledger::model::orders::{Confirmation, DisputeState, Order, Receipt, Tender};
@@ -10,7 +11,8 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use crate::backend::{
-    AttemptView, Caller, DisputeView, OrderView, People, PersonOut, Progress, RefundView, Revision,
+    AttemptView, Caller, DisputeView, ExchangeView, OrderView, People, PersonOut, Progress,
+    RefundView, Revision,
 };
 use crate::endpoint::extract::{Linearizable, Paging, Path};
 use crate::endpoint::response::{JsonResponse, JsonResult};
@@ -96,7 +98,13 @@ pub struct OrderOut {
     tax: Option<MoneyOut>,
     /// How it was paid, if it was sold at the box office. Staff hand back its refunds.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(extend("enum" = ["cash", "terminal", "free"]))]
     in_person: Option<Named<Tender>>,
+    /// How it was paid, if through the provider.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    payment_method: Option<Named<PaymentMethod>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    replaces: Option<ExchangeView>,
     /// All refunds except failed ones, including those made at the payment provider.
     refunded: MoneyOut,
     /// The amount of lost disputes.
@@ -145,6 +153,8 @@ impl OrderOut {
             tax_ppm: order.tax.ppm(),
             tax: order.tax.ppm().map(|_| money(order.tax.included_in(order.total))),
             in_person: None,
+            payment_method: None,
+            replaces: None,
             refunded: money(order.refunded),
             charged_back: None,
             owed: None,
@@ -202,7 +212,16 @@ impl OrderOut {
         Self {
             hold: Some(Text(paid.hold)),
             promo: paid.promo.as_ref().map(|applied| applied.code.to_string()),
-            in_person: paid.tender.map(Named),
+            in_person: paid.tender.filter(|tender| tender.is_in_person()).map(Named),
+            payment_method: match paid.tender {
+                Some(Tender::Paypal) => Some(Named(PaymentMethod::Paypal)),
+                None if paid.total > 0 && paid.tickets > 0 => Some(Named(PaymentMethod::Card)),
+                _ => None,
+            },
+            replaces: paid
+                .replaces
+                .as_ref()
+                .map(|old| ExchangeView::new(old, paid.total, paid.currency)),
             revision: revision.map(Text),
             ..Self::new(&record)
         }

@@ -114,14 +114,14 @@ async fn pay(
             pay_online(&app, write, event, hold, body.payment_method.unwrap_or_default()).await?
         }
     };
-    let done = paid.map_err(|failure| not_paid(failure, price_list.as_deref()))?;
+    let done = paid.map_err(|failure| not_paid(&app, failure, price_list.as_deref()))?;
     match &done.value {
         Payment::Confirmed(paid) => {
             let order = OrderOut::paid(event, paid, Some(done.revision));
             Ok(OneOf::First(JsonResponse::written(&done, order)))
         }
         Payment::Pending(view) => {
-            let out = HoldOut::new(&view.hold, price_list.as_deref(), Some(event))
+            let out = HoldOut::new(&app, &view.hold, price_list.as_deref(), Some(event))
                 .paying(view.payment.as_ref())
                 .at(done.revision);
             let response = JsonResponse::written(&done, out).status(StatusCode::ACCEPTED);
@@ -203,10 +203,10 @@ async fn count_when_decided(app: App, write: WriteContext, event: EventId, hold:
 
 /// The problem for a failed payment. A declined one shows the hold, which can be paid in another
 /// way.
-fn not_paid(failure: Failure, price_list: Option<&PriceList>) -> HttpProblem {
+fn not_paid(app: &App, failure: Failure, price_list: Option<&PriceList>) -> HttpProblem {
     let problem = from_failure(failure.clone(), price_list);
     let Failure::Declined { hold, .. } = failure.first() else { return problem };
-    problem.with("hold", json!(HoldOut::new(&hold, price_list, None)))
+    problem.with("hold", json!(HoldOut::new(app, &hold, price_list, None)))
 }
 
 async fn provider(State(app): State<App>) -> JsonResponse<ProviderOut> {
@@ -252,6 +252,7 @@ pub struct PayBody {
     pub payment_method: Option<String>,
     /// For those who manage the event: how the buyer pays at the box office. The order is confirmed
     /// at once, without the provider.
+    #[schemars(extend("enum" = ["cash", "terminal", "free"]))]
     in_person: Option<Named<Tender>>,
     /// With `in_person`: the buyer's name, for the door list.
     #[schemars(length(max = PERSON_NAME_CHARS_MAX))]
@@ -274,6 +275,9 @@ impl PayBody {
             if field.is_some() && self.in_person.is_none() {
                 check.add_problem(pointer, "conflict", "is only for a sale with in_person");
             }
+        }
+        if self.in_person.is_some_and(|Named(tender)| !tender.is_in_person()) {
+            check.add_problem("/in_person", "invalid", "must be cash, terminal or free");
         }
         if self.in_person.is_some() && self.payment_method.is_some() {
             check.add_problem("/payment_method", "conflict", "must not be combined with in_person");

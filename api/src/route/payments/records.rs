@@ -213,7 +213,7 @@ fn row(found: &Found<OrderId>, id: OrderId, people: &People, cells: &Cells) -> O
         buyer.name,
         buyer.email,
         order.tickets.len().to_string(),
-        payment_name(order.in_person.as_ref().map(|sale| sale.tender)).into(),
+        payment_name(order.tender()).into(),
         order.promo.as_ref().map(|applied| applied.code.to_string()).unwrap_or_default(),
         event.terms.currency.code().into(),
         cells.amount(takings.gross),

@@ -20,15 +20,12 @@ use crate::http::json::{AmountBody, Text};
 use crate::state::{App, AppState};
 
 /// Most tickets in one refund.
-const REFUND_TICKETS_MAX: usize = 50;
+pub const REFUND_TICKETS_MAX: usize = 50;
 
 pub fn routes(routes: &mut Routes) {
     routes
         .get("/order/{id}/options", GUEST, TICKETS, options)
-        .summary(
-            "getOrderOptions",
-            "Ask what a refund would pay, and whether tickets can be transferred",
-        )
+        .summary("getOrderOptions", "Ask what a refund would pay, and what else tickets allow")
         .description(
             "Available to the buyer, to staff who may refund the order, and to the holder of the \
              named tickets.",
@@ -82,7 +79,12 @@ async fn options(
 }
 
 /// Parses the ids of distinct tickets of an order.
-fn tickets_of(order: OrderId, check: &mut Check, pointer: &str, named: &[String]) -> Vec<TicketId> {
+pub fn tickets_of(
+    order: OrderId,
+    check: &mut Check,
+    pointer: &str,
+    named: &[String],
+) -> Vec<TicketId> {
     if named.len() > REFUND_TICKETS_MAX {
         check.add_problem(
             pointer,

@@ -230,7 +230,7 @@ struct SalesReportOut {
     by_level: Vec<ReportLine>,
     /// By the name of the type; null for the full price.
     by_ticket_type: Vec<ReportLine>,
-    /// By `online`, `cash`, `terminal` or `free`.
+    /// By `online` (cards and free orders), `paypal`, `cash`, `terminal` or `free`.
     by_payment: Vec<ReportLine>,
     /// By the `tax_ppm` of the orders, such as `70000`; `0` without a tax.
     by_tax_rate: Vec<ReportLine>,
@@ -271,7 +271,7 @@ struct MonthTakingsOut<'a> {
 #[derive(Serialize, JsonSchema)]
 struct MonthLineOut<'a> {
     event: MonthEventOut<'a>,
-    #[schemars(extend("enum" = ["online", "cash", "terminal", "free"]))]
+    #[schemars(extend("enum" = ["online", "paypal",  "cash", "terminal", "free"]))]
     payment: &'static str,
     currency: Text<CurrencyCode>,
     /// Decimal places of the currency.

@@ -4,11 +4,13 @@ use std::sync::Arc;
 
 use boxoffice_api::backend::*;
 use boxoffice_api::wire::{Named, Rfc3339, Text, money};
+use boxoffice_cluster_config::payment::PaymentMethod;
 use boxoffice_ledger::command::*;
 use boxoffice_ledger::ids::*;
 use boxoffice_ledger::model::orders::{Confirmation, Order, Receipt, TaxRate, Ticket, TicketPlace};
 use boxoffice_ledger::model::plan::*;
 use boxoffice_ledger::model::promos::Applied;
+use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::{HoldInfo, Rejection};
 use boxoffice_ledger::states::{AttemptState, HoldState, OrderState, RefundState, SeatState};
 use boxoffice_macros::async_trait;
@@ -208,6 +210,7 @@ impl Booking for Fake {
             order: None,
             tickets: None,
             type_prices: None,
+            replaces: None,
         };
         let mut inner = self.inner.lock();
         inner.holds.insert(hold.hold, hold.clone());
@@ -294,6 +297,7 @@ impl Refunds for Fake {
             requested_at: Rfc3339(EXPIRES),
             failure_code: None,
             provider_id: None,
+            replaced_by: None,
         })
     }
 }
@@ -372,6 +376,8 @@ fn paid_order(id: OrderId, user: UserId) -> Order {
         in_person: None,
         tax: TaxRate(190_000),
         adjustments: vec![],
+        online_tender: None,
+        replaces: None,
     }
 }
 
@@ -486,6 +492,10 @@ impl Transfers for Fake {
 
 #[async_trait]
 impl Payments for Fake {
+    fn payment_methods(&self, _: Currency) -> Vec<PaymentMethod> {
+        vec![PaymentMethod::Card]
+    }
+
     async fn sell_in_person(
         &self,
         _: WriteContext,

@@ -53,7 +53,10 @@ pub fn run(args: &StripeArgs) -> anyhow::Result<ExitCode> {
     let results = results?;
     let findings = results.iter().map(|(check, result)| match result {
         Ok(()) => json!({"verdict": "ok", "check": check, "detail": ""}),
-        Err(error) => json!({"verdict": "fail", "check": check, "detail": error.to_string()}),
+        Err(error) => {
+            let verdict = if *check == checklist::HAS_PAYPAL { "warn" } else { "fail" };
+            json!({"verdict": verdict, "check": check, "detail": error.to_string()})
+        }
     });
     if args.output == Output::Table {
         let rows: Vec<_> = findings
@@ -68,7 +71,7 @@ pub fn run(args: &StripeArgs) -> anyhow::Result<ExitCode> {
         args.output
             .print_json(&json!({"object": "list", "data": findings.collect::<Vec<Value>>()}));
     }
-    Ok(if results.iter().all(|(_, result)| result.is_ok()) {
+    Ok(if results.iter().all(|(check, result)| result.is_ok() || *check == checklist::HAS_PAYPAL) {
         ExitCode::SUCCESS
     } else {
         ExitCode::from(exit::VIOLATION)

@@ -71,6 +71,9 @@ pub struct Refund {
     /// amount 0.
     #[n(11)]
     pub written_off: u64,
+    /// The order for which its tickets were exchanged.
+    #[n(12)]
+    pub replaced_by: Option<OrderId>,
 }
 
 /// A refund as the provider reports it.
@@ -118,6 +121,7 @@ impl Refund {
             owed: 0,
             paid_elsewhere: 0,
             written_off: 0,
+            replaced_by: None,
         }
     }
 

@@ -95,6 +95,7 @@ impl Stub {
             has_queue: self.has_queue,
             prices: Vec::new(),
             has_dynamic_pricing: false,
+            presale: None,
         }
     }
 

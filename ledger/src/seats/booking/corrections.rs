@@ -34,7 +34,7 @@ impl EventSale {
 impl Transaction<'_> {
     /// Takes newer terms. It never refuses them, because the catalog has stored them already. The
     /// node that wrote them has checked them against this sale, but the sale may have opened or
-    /// found a buyer since. Then the opening and a better refund policy stay.
+    /// found a buyer since. Then the opening and better terms of refund and exchange stay.
     pub(crate) fn correct_terms(&mut self, new: &SaleTerms, start: Timestamp) -> SeatOutcome {
         let old = self.sale.terms.clone();
         if new.version <= old.version {
@@ -50,6 +50,9 @@ impl Transaction<'_> {
         terms.ticket_types.extend(old.ticket_types.iter().skip(new.ticket_types.len()).cloned());
         if self.sale.has_buyers() && !new.refunds.is_as_good_as(&old.refunds, start) {
             terms.refunds = old.refunds;
+        }
+        if self.sale.has_buyers() && !new.keeps_exchange_of(&old) {
+            terms.exchange = old.exchange;
         }
         if self.sale.has_opened(self.now.clock) {
             terms.opens_at = old.opens_at;

@@ -10,7 +10,7 @@ use super::promos::kept_for;
 use super::rules::{alternatives, orphans, without_companion};
 use crate::command::{Choice, HoldBounds};
 use crate::ids::{HoldId, UserId};
-use crate::model::orders::TicketPlace;
+use crate::model::orders::{Exchange, TicketPlace};
 use crate::model::plan::{AreaIndex, LevelIndex, SeatIndex};
 use crate::model::promos::AllocationIndex;
 use crate::money::Money;
@@ -33,6 +33,7 @@ pub(crate) struct Buyer {
     pub(crate) bounds: HoldBounds,
     /// Whether the seats are offered to them from the waiting list.
     pub(crate) is_offer: bool,
+    pub(crate) replaces: Option<Arc<Exchange>>,
 }
 
 pub(super) fn ascending(seats: &[SeatIndex]) -> Vec<SeatIndex> {
@@ -51,18 +52,26 @@ impl Transaction<'_> {
     ) -> Result<SeatOutcome, Rejection> {
         self.advance_sale_round();
         let is_in_person = buyer.bounds.is_in_person;
-        if is_in_person {
+        let is_early =
+            !is_in_person && promo.is_some() && self.sale.takes_presale_codes(self.now.clock);
+        if is_in_person || is_early {
             self.check_not_over(buyer.bounds.sales_end)?;
         } else {
             self.check_on_sale(buyer.bounds.sales_end)?;
             self.check_admitted(buyer.user)?;
+        }
+        if !is_in_person {
             self.check_lapses(self.sale.user_count(buyer.user))?;
         }
 
         let usable: Option<Usable> =
             promo.map(|code| self.find_usable_promo(code, buyer.user)).transpose()?;
         let allocation = usable.and_then(|usable| usable.allocation);
-        if allocation.is_none() && !is_in_person && self.sale.has_ordinary(choice) {
+        if is_early {
+            if !usable.is_some_and(|usable| usable.is_presale) {
+                self.sale.check_open(self.now.clock)?;
+            }
+        } else if allocation.is_none() && !is_in_person && self.sale.has_ordinary(choice) {
             self.check_sale_round(buyer.bounds.sale_round)?;
         }
 
@@ -85,14 +94,18 @@ impl Transaction<'_> {
         (seats, areas): Picked,
         usable: Option<Usable>,
     ) -> Result<SeatOutcome, Rejection> {
-        let Buyer { hold: id, user, expect_total, bounds, is_offer } = *buyer;
+        let Buyer { hold: id, user, expect_total, bounds, is_offer, ref replaces } = *buyer;
         let allocation = usable.and_then(|usable| usable.allocation);
         let items = self.quote(&seats, &areas);
         let has = self.sale.user_count(user);
         let count = items.count();
         let origin = self.sale.origin_of(user, &bounds, is_offer);
+        if replaces.as_ref().is_some_and(|old| old.tickets.len() != count as usize) {
+            return Err(StateReason::ExchangeCount
+                .refusal("hold as many seats and places as the tickets that they replace"));
+        }
         if !bounds.is_in_person {
-            self.check_user_limit(user, count)?;
+            self.check_user_limit(user, self.sale.added_by(count, replaces.as_deref()))?;
             self.check_unpaid_limit(&bounds, has, count)?;
             if let Some(full) = origin.and_then(|origin| self.sale.full_origin(origin, count)) {
                 return Err(Rejection::AddressLimit { limit: full.limit });
@@ -100,9 +113,10 @@ impl Transaction<'_> {
         }
 
         let promo = usable.map(|usable| self.promo_effect(usable, &items, &bounds)).transpose()?;
-        let extras = bounds.is_in_person.then(|| {
+        let extras = (bounds.is_in_person || replaces.is_some()).then(|| {
             Arc::new(Extras {
-                is_in_person: true,
+                is_in_person: bounds.is_in_person,
+                replaces: replaces.clone(),
                 sales_end: bounds.sales_end,
                 reservation: bounds.reservation,
                 ..Extras::default()
@@ -318,17 +332,6 @@ impl Transaction<'_> {
         }
     }
 
-    /// The most seats that a buyer may hold or own; 0 = no limit.
-    pub(crate) fn user_limit(&self) -> u32 {
-        #[cfg(debug_assertions)]
-        return crate::testing::next_level::per_user_limit(
-            self.level,
-            self.sale.terms.per_user_limit,
-        );
-        #[cfg(not(debug_assertions))]
-        self.sale.terms.per_user_limit
-    }
-
     /// Refuses seats beyond the limit. Those of all accounts of the same person count.
     pub(crate) fn check_user_limit(&self, user: UserId, count: u32) -> Result<(), Rejection> {
         self.check_room(
@@ -339,7 +342,7 @@ impl Transaction<'_> {
 
     /// Refuses seats beyond the limit for a buyer who has so many.
     pub(crate) fn check_room(&self, have: u32, count: u32) -> Result<(), Rejection> {
-        let limit = self.user_limit();
+        let limit = self.sale.terms.per_user_limit;
         if limit > 0 && have.saturating_add(count) > limit {
             Err(Rejection::LimitReached { limit, have })
         } else {

@@ -8,6 +8,7 @@ use super::lifecycle::not_found;
 use super::promos::{Promo, Stage, Tally, hash_promo};
 use crate::command::HoldBounds;
 use crate::ids::{OrderId, UserId};
+use crate::model::change::Change;
 use crate::model::promos::{
     AllocationIndex, Applied, CODES_MAX, PromoAction, PromoReason, PromoTerms,
 };
@@ -21,6 +22,7 @@ use crate::seats::transaction::Transaction;
 pub(crate) struct Usable {
     number: usize,
     pub(crate) allocation: Option<AllocationIndex>,
+    pub(crate) is_presale: bool,
 }
 
 pub(crate) fn refused(reason: PromoReason) -> Rejection {
@@ -45,6 +47,7 @@ impl Transaction<'_> {
     }
 
     fn create_promo(&mut self, code: &str, terms: &PromoTerms) -> Result<SeatOutcome, Rejection> {
+        self.check_can_be_active(terms)?;
         let book = &mut self.sale.promos;
         if book.number(code).is_some() {
             return Err(wrong("the event already has this code"));
@@ -67,6 +70,7 @@ impl Transaction<'_> {
         self.digest.add(hash_promo(self.sale.id, &promo));
         Arc::make_mut(&mut book.codes).push(promo);
         book.tallies.push(Tally::default());
+        self.changes.extend(terms.is_presale().then_some(Change::Presale { event: self.sale.id }));
         Ok(SeatOutcome::Done)
     }
 
@@ -79,14 +83,26 @@ impl Transaction<'_> {
         let event = self.sale.id;
         let number = self.sale.promos.number(code).ok_or_else(|| not_found("code"))?;
         terms.map_or(Ok(()), |terms| self.check_new_terms(number, terms))?;
+        if let Some(promo) = self.sale.promos.codes.get(number)
+            && active.unwrap_or(promo.active)
+        {
+            self.check_can_be_active(terms.unwrap_or(&promo.terms))?;
+        }
         let codes: &mut Vec<Promo> = Arc::make_mut(&mut self.sale.promos.codes);
         if let Some(promo) = codes.get_mut(number) {
             self.digest.remove(hash_promo(event, promo));
             promo.active = active.unwrap_or(promo.active);
             promo.terms = terms.unwrap_or(&promo.terms).clone();
             self.digest.add(hash_promo(event, promo));
+            self.changes.extend(promo.terms.is_presale().then_some(Change::Presale { event }));
         }
         Ok(SeatOutcome::Done)
+    }
+
+    fn check_can_be_active(&self, terms: &PromoTerms) -> Result<(), Rejection> {
+        self.sale
+            .active_queue()
+            .map_or(Ok(()), |_| self.sale.check_fits_queue(terms, self.now.clock))
     }
 
     fn check_new_terms(&self, number: usize, new: &PromoTerms) -> Result<(), Rejection> {
@@ -96,7 +112,9 @@ impl Transaction<'_> {
             .get(number)
             .zip(book.tallies.get(number))
             .ok_or_else(|| not_found("code"))?;
-        if (promo.terms.discount, &promo.terms.allocation) != (new.discount, &new.allocation) {
+        if (promo.terms.discount, &promo.terms.allocation) != (new.discount, &new.allocation)
+            || promo.terms.presale != new.presale
+        {
             return Err(wrong(
                 "the discount and the allocation of a code cannot change: create another code",
             ));
@@ -149,7 +167,7 @@ impl Transaction<'_> {
         if terms.per_user_max.is_some_and(|most| own >= most) {
             return Err(refused(PromoReason::AlreadyUsed));
         }
-        Ok(Usable { number, allocation: promo.allocation })
+        Ok(Usable { number, allocation: promo.allocation, is_presale: terms.is_presale() })
     }
 
     /// The effect of a code on a hold with these lines. Refuses the code if its budget or its limit

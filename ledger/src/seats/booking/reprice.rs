@@ -81,6 +81,15 @@ impl Transaction<'_> {
         }
     }
 
+    /// Prices take no steps before the opening, so an abandoned hold would raise them until then.
+    pub(crate) fn reopen_tiers_in_presale(&mut self) {
+        if self.sale.takes_presale_codes(self.now.clock) {
+            for level in 0..self.sale.prices.levels.len() as u16 {
+                self.move_tier(LevelIndex(level), true);
+            }
+        }
+    }
+
     /// Moves a level to the tier that fits the places taken: only to a later tier, or with `back`
     /// only to an earlier one.
     fn move_tier(&mut self, number: LevelIndex, back: bool) {
@@ -131,7 +140,9 @@ impl Transaction<'_> {
         let price = policy.opening_price(corrected.unwrap_or(view.price), view.taken);
         let taken = view.taken;
         let PriceRange { min: floor, max: ceiling } = policy.bounds(price);
-        let is_bound = taken > 0 && self.sale.check_open(self.now.clock).is_ok();
+        let clock = self.now.clock;
+        let is_bound = taken > 0
+            && (self.sale.check_open(clock).is_ok() || self.sale.takes_presale_codes(clock));
         if is_bound && ceiling > view.bounds.max {
             let highest = Money { amount: view.bounds.max, currency: self.sale.terms.currency };
             let detail = format!(

@@ -56,17 +56,17 @@ pub(super) fn check_order_of(hold: &Hold, order: &Order) -> Check {
     Ok(())
 }
 
-/// Sellers with holds of the box office, and its buyers.
-pub(super) fn users_of_box_office(sale: &EventSale) -> BTreeSet<UserId> {
+/// Sellers with holds of the box office, its buyers, and those who exchange tickets.
+pub(super) fn users_beyond_limit(sale: &EventSale) -> BTreeSet<UserId> {
     let sellers = sale
         .holds
-        .sorted_where(|hold| hold.is_live() && hold.is_in_person())
+        .sorted_where(|hold| hold.is_live() && (hold.is_in_person() || hold.replaces().is_some()))
         .into_iter()
         .map(|(_, hold)| hold.user);
     sellers
         .chain(
             sale.orders
-                .sorted_where(|order| order.in_person.is_some())
+                .sorted_where(|order| order.in_person.is_some() || order.replaces.is_some())
                 .into_iter()
                 .map(|(_, order)| order.user),
         )

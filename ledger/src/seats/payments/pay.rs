@@ -37,7 +37,7 @@ enum Payment<'a> {
     Free,
     /// By this attempt, which is authorized under this reference at the provider, and with this
     /// card. An empty reference keeps the known one.
-    Attempt(AttemptId, &'a str, Option<u64>),
+    Attempt(AttemptId, &'a str, Option<u64>, Option<Tender>),
     /// At the box office, by this buyer.
     InPerson(UserId, InPerson),
 }
@@ -100,6 +100,11 @@ impl Transaction<'_> {
     ) -> Result<SeatOutcome, Rejection> {
         let hold = self.active_hold(id, Actor::User(sale.seller))?.clone();
         self.check_not_over(hold.extras.as_ref().and_then(|extras| extras.sales_end))?;
+        if hold.replaces().is_some() {
+            return Err(
+                StateReason::NotInPerson.refusal("the hold replaces tickets: pay it online")
+            );
+        }
         if hold.order.is_some() {
             return Err(StateReason::PaymentStarted.refusal(
                 "an online payment has been started for the hold: release it, and hold the \
@@ -123,6 +128,7 @@ impl Transaction<'_> {
         authorized: u64,
         reference: &str,
         card: Option<u64>,
+        tender: Option<Tender>,
     ) -> Decision {
         let (known, step) = self.attempt(order, attempt, AttemptState::Authorized)?;
         if authorized != known.total {
@@ -149,11 +155,15 @@ impl Transaction<'_> {
                     .filter(|hold| hold.state == HoldState::Paying)
                     .cloned();
                 let hold = hold.ok_or_else(|| wrong("the order's hold is not being paid"))?;
-                if card.is_some_and(|card| self.sale.exceeds_card_limit(card, hold.items.count())) {
+                let card_of = |id| Some(self.sale.orders.get(&id)?.card);
+                let of_this_card =
+                    known.replaces.as_deref().filter(|old| old.order().and_then(card_of) == card);
+                let added = self.sale.added_by(hold.items.count(), of_this_card);
+                if card.is_some_and(|card| self.sale.exceeds_card_limit(card, added)) {
                     self.record_reference(order, attempt, reference, None)?;
                     return self.pay_fail(order, attempt, failure::CARD_LIMIT);
                 }
-                self.sell(&hold, order, Payment::Attempt(attempt, reference, card))
+                self.sell(&hold, order, Payment::Attempt(attempt, reference, card, tender))
                     .map(|outcome| (outcome, false))
             }
         }
@@ -392,9 +402,10 @@ impl Transaction<'_> {
                 order.card = origin;
                 confirm(order);
             }),
-            Payment::Attempt(attempt, reference, card) => {
+            Payment::Attempt(attempt, reference, card, tender) => {
                 self.change_order(id, |order| {
                     order.card = card.unwrap_or(0);
+                    order.online_tender = tender;
                     confirm(order);
                 });
                 self.change_attempt(id, attempt, |attempt| {
@@ -510,6 +521,8 @@ fn new_order(hold: &Hold, id: OrderId) -> Order {
         in_person: None,
         tax: Default::default(),
         adjustments: Vec::new(),
+        replaces: hold.replaces(),
+        online_tender: None,
     }
 }
 

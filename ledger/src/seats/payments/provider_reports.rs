@@ -163,7 +163,7 @@ impl Transaction<'_> {
         Ok((SeatOutcome::Done, false))
     }
 
-    fn notify(&mut self, incident: Incident) {
+    pub(super) fn notify(&mut self, incident: Incident) {
         let record = Delivery::Incident { event: self.sale.id, incident };
         self.deliver(record.user(), [record]);
     }

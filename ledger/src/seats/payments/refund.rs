@@ -29,10 +29,22 @@ impl Transaction<'_> {
     /// Opens a refund: all of it or nothing.
     pub(crate) fn refund(&mut self, wanted: &RefundRequest<'_>) -> Result<SeatOutcome, Rejection> {
         let (ordinals, amount) = self.sale.quote_refund(wanted, self.now)?;
+        self.open_refund(wanted, &ordinals, amount, None)
+    }
+
+    /// Opens a refund that is checked already.
+    pub(super) fn open_refund(
+        &mut self,
+        wanted: &RefundRequest<'_>,
+        ordinals: &[u16],
+        amount: u64,
+        replaced_by: Option<OrderId>,
+    ) -> Result<SeatOutcome, Rejection> {
         let order = self.sale.orders.get(&wanted.order).ok_or_else(|| not_found("order"))?;
         let made_up = if ordinals.is_empty() { amount } else { wanted.owed(order) };
         let mut refund = Refund {
-            tickets: ordinals.clone(),
+            tickets: ordinals.to_vec(),
+            replaced_by,
             ..Refund::new(wanted.refund, amount, wanted.actor, wanted.reason, self.now.at)
         };
         match (order.in_person.is_some(), wanted.actor) {
@@ -47,7 +59,7 @@ impl Transaction<'_> {
         }
 
         let state = refund.state;
-        self.void(wanted.order, &ordinals, wanted.block, |order| {
+        self.void(wanted.order, ordinals, wanted.block, |order| {
             order.make_up(made_up);
             order.refunded = order.refunded.saturating_add(if state == RefundState::Failed {
                 0
@@ -297,7 +309,8 @@ impl Transaction<'_> {
             Delivery::Order(_)
             | Delivery::SeatsHeld { .. }
             | Delivery::Incident { .. }
-            | Delivery::WaitlistEnded { .. } => None,
+            | Delivery::WaitlistEnded { .. }
+            | Delivery::ExchangeRefused { .. } => None,
         }));
     }
 }

@@ -4,7 +4,7 @@
 use alloc::vec::Vec;
 
 use crate::ids::OrderId;
-use crate::model::orders::Order;
+use crate::model::orders::{ExchangeState, Order};
 use crate::seats::event::EventSale;
 use crate::states::{OrderState, RefundState};
 
@@ -21,7 +21,7 @@ pub struct RefundProgress {
     pub failed: u64,
 }
 
-/// Orders with a failed refund or a dispute, ascending.
+/// Orders that staff should look at, ascending.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Incidents {
     /// A refund failed, and is still owed.
@@ -29,6 +29,8 @@ pub struct Incidents {
     /// A dispute is not decided.
     pub disputed: Vec<OrderId>,
     pub charged_back: Vec<OrderId>,
+    /// It has valid tickets, and could not refund those that it replaces.
+    pub exchange_refused: Vec<OrderId>,
 }
 
 impl EventSale {
@@ -66,12 +68,16 @@ impl EventSale {
         progress
     }
 
-    /// Finds the orders with a failed refund or a dispute. Reads all orders.
+    /// Finds the orders that staff should look at. Reads all orders.
     pub fn incidents(&self) -> Incidents {
         let mut found = Incidents::default();
         for order in self.orders() {
             found.refund_failed.extend((order.owed() > 0).then_some(order.id));
             found.disputed.extend(order.has_undecided_dispute().then_some(order.id));
+            let is_refused = order.exchange_state() == Some(ExchangeState::Refused);
+            found
+                .exchange_refused
+                .extend((is_refused && order.has_valid_ticket()).then_some(order.id));
             found.charged_back.extend((order.state == OrderState::ChargedBack).then_some(order.id));
         }
         found

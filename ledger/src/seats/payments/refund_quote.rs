@@ -5,9 +5,9 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use super::pay::wrong;
-use crate::command::RefundWho;
+use crate::command::{RefundPolicy, RefundWho};
 use crate::ids::{OrderId, RefundId, TicketId, UserId};
-use crate::model::orders::{Actor, Order, REFUNDS_MAX, order_of};
+use crate::model::orders::{Actor, Exchange, ExchangeState, Order, REFUNDS_MAX, order_of};
 use crate::money::Money;
 use crate::outcome::{Rejection, StateReason};
 use crate::seats::booking::lifecycle::not_found;
@@ -31,7 +31,27 @@ pub struct RefundRequest<'a> {
     pub step: u64,
 }
 
-impl RefundRequest<'_> {
+impl<'a> RefundRequest<'a> {
+    /// A buyer's request for these tickets, without an id.
+    pub fn of_buyer(
+        buyer: UserId,
+        tickets: &'a [TicketId],
+        until: Option<Timestamp>,
+        step: u64,
+    ) -> Self {
+        Self {
+            order: tickets.first().map_or(OrderId(0), |ticket| order_of(*ticket).0),
+            refund: RefundId(0),
+            tickets,
+            amount: None,
+            actor: Actor::User(buyer),
+            reason: "",
+            block: false,
+            until,
+            step,
+        }
+    }
+
     /// The amount of failed refunds that this request repeats, in minor units.
     pub(super) fn owed(&self, order: &Order) -> u64 {
         let is_whole = self.tickets.is_empty() && self.amount.is_none();
@@ -49,26 +69,16 @@ impl EventSale {
         wanted: &RefundRequest<'_>,
         now: Now,
     ) -> Result<(Vec<u16>, u64), Rejection> {
-        let missing = || not_found(if wanted.tickets.is_empty() { "order" } else { "ticket" });
-        let order = self.orders.get(&wanted.order).ok_or_else(missing)?;
-        match wanted.actor {
-            Actor::User(user) if user == order.user => (),
-            Actor::User(user) if self.is_holder(user, order, wanted.tickets) => {
-                return Err(StateReason::NotBuyer.refusal(
-                    "another account bought the ticket, and a refund would go there: ask \
-                     the organiser",
-                ));
-            }
-            Actor::User(_) => return Err(missing()),
-            _ => (),
-        }
+        let order = self.order_to_refund(wanted)?;
         if order.refund(wanted.refund).is_some() {
             return Err(wrong("a refund with this id exists"));
         }
 
         let ordinals = ordinals(order, wanted)?;
         if matches!(wanted.actor, Actor::User(_)) {
-            self.check_returnable(order, &ordinals, wanted, now)?;
+            self.check_with_buyer(order, &ordinals, now)?;
+            self.check_policy(order, wanted, now)?;
+            self.check_company(order, &ordinals)?;
         }
         let amount = self.refund_amount(order, &ordinals, wanted)?;
         if amount > 0 && order.is_disputed() && wanted.actor != Actor::System {
@@ -87,17 +97,54 @@ impl EventSale {
         Ok((ordinals, amount))
     }
 
+    /// The order of a refund, if its actor may know it.
+    pub(super) fn order_to_refund(&self, wanted: &RefundRequest<'_>) -> Result<&Order, Rejection> {
+        let missing = || not_found(if wanted.tickets.is_empty() { "order" } else { "ticket" });
+        let order = self.orders.get(&wanted.order).ok_or_else(missing)?;
+        match wanted.actor {
+            Actor::User(user) if user == order.user => (),
+            Actor::User(user) if self.is_holder(user, order, wanted.tickets) => {
+                return Err(StateReason::NotBuyer.refusal(
+                    "another account bought the ticket, and a refund would go there: ask \
+                     the organiser",
+                ));
+            }
+            Actor::User(_) => return Err(missing()),
+            _ => (),
+        }
+        Ok(order)
+    }
+
+    /// The event's policy, but no better than that of another date whose tickets the order has
+    /// replaced, also through changes of seats.
+    pub(super) fn refund_policy(&self, order: &Order) -> RefundPolicy {
+        let own = self.terms.refunds;
+        let earlier = |old: &&Exchange| self.orders.get(&old.order()?)?.replaces.as_deref();
+        let other_date = core::iter::successors(order.replaces.as_deref(), earlier)
+            .take(self.orders.len())
+            .take_while(|old| old.state == ExchangeState::Done)
+            .find(|old| old.event != self.id);
+        match other_date.map(|old| old.refund_fees) {
+            None => own,
+            Some(None) => RefundPolicy { who: RefundWho::Staff, ..own },
+            Some(Some((keep_bps, keep_fixed))) => {
+                let price = order.total / order.tickets.len().max(1) as u64;
+                let old = RefundPolicy { keep_bps, keep_fixed, ..own };
+                core::cmp::min_by_key(own, old, |policy| policy.refund(price))
+            }
+        }
+    }
+
     /// Whether a user has all of these tickets of an order, and there is at least one.
     pub fn is_holder(&self, user: UserId, order: &Order, tickets: &[TicketId]) -> bool {
         !tickets.is_empty() && tickets.iter().all(|ticket| self.holder_of(order, *ticket) == user)
     }
 
-    /// The rules that bind the buyer, but not staff.
-    fn check_returnable(
+    /// Checks that the buyer still has these tickets, unused, from a completed online purchase.
+    pub(super) fn check_with_buyer(
         &self,
         order: &Order,
         ordinals: &[u16],
-        wanted: &RefundRequest<'_>,
         now: Now,
     ) -> Result<(), Rejection> {
         for ticket in ordinals.iter().map(|&ordinal| TicketId::of_order(order.id, ordinal)) {
@@ -112,16 +159,34 @@ impl EventSale {
             }
         }
 
-        let policy = &self.terms.refunds;
         if order.in_person.is_some() {
             return Err(StateReason::InPerson.refusal(
                 "the tickets were bought at the box office, and only the box office can \
                  refund them",
             ));
         }
+        if order.exchange_state() == Some(ExchangeState::Pending) {
+            return Err(StateReason::ExchangePending
+                .refusal("the tickets that these replace are not refunded yet: try again later"));
+        }
+        Ok(())
+    }
+
+    fn check_policy(
+        &self,
+        order: &Order,
+        wanted: &RefundRequest<'_>,
+        now: Now,
+    ) -> Result<(), Rejection> {
+        let policy = self.refund_policy(order);
         if policy.who != RefundWho::Buyer {
-            return Err(StateReason::Policy
-                .refusal("the event's refund policy does not let buyers refund tickets"));
+            return Err(StateReason::Policy.refusal(
+                if self.terms.refunds.who == RefundWho::Buyer {
+                    "the tickets replace others that the buyer could not refund"
+                } else {
+                    "the event's refund policy does not let buyers refund tickets"
+                },
+            ));
         }
         if wanted.amount.is_some() {
             return Err(StateReason::Policy.refusal("only staff can choose the amount"));
@@ -131,6 +196,11 @@ impl EventSale {
                 .refusal("the period in which buyers can refund tickets has ended"));
         }
 
+        Ok(())
+    }
+
+    /// Checks that no ticket which stays needs one of these.
+    pub(super) fn check_company(&self, order: &Order, ordinals: &[u16]) -> Result<(), Rejection> {
         let kept = (0..)
             .zip(order.tickets.iter())
             .filter(|(ordinal, ticket)| !ticket.void && !ordinals.contains(ordinal));
@@ -175,7 +245,7 @@ impl EventSale {
                 let is_buyer = matches!(actor, Actor::User(_));
                 let amount = if is_buyer {
                     prices
-                        .map(|price| self.terms.refunds.refund(price))
+                        .map(|price| self.refund_policy(order).refund(price))
                         .fold(0, u64::saturating_add)
                 } else {
                     value
@@ -188,7 +258,7 @@ impl EventSale {
 }
 
 /// The ordinals of the tickets that a refund voids, ascending.
-fn ordinals(order: &Order, wanted: &RefundRequest<'_>) -> Result<Vec<u16>, Rejection> {
+pub(super) fn ordinals(order: &Order, wanted: &RefundRequest<'_>) -> Result<Vec<u16>, Rejection> {
     let mut ordinals: Vec<u16> = match (wanted.tickets, wanted.amount) {
         ([], Some(_)) => Vec::new(),
         ([], None) => order.valid_ordinals(),

@@ -19,7 +19,7 @@ pub struct Report<Day> {
     pub by_day: BTreeMap<Day, Takings>,
     pub by_level: BTreeMap<LevelIndex, Takings>,
     pub by_type: BTreeMap<Option<TypeNumber>, Takings>,
-    /// `None` = online.
+    /// `None` = online, by card or free.
     pub by_tender: BTreeMap<Option<Tender>, Takings>,
     pub by_tax_rate: BTreeMap<TaxRate, Takings>,
     /// What each member of staff sold and refunded at the box office.
@@ -42,15 +42,14 @@ impl EventSale {
         self.movement_days.iter().copied()
     }
 
-    /// The takings of a period, by the tender that a seller took or handed back, and by tax rate.
-    /// `None` = the money went through the payment provider. Reads all orders.
+    /// The takings of a period, by tender and tax rate. Reads all orders.
     pub fn takings_in(
         &self,
         is_in_period: impl Fn(Timestamp) -> bool,
     ) -> BTreeMap<(Option<Tender>, TaxRate), Takings> {
         let mut sums = BTreeMap::<_, Takings>::new();
         for order in self.orders() {
-            let tender = order.in_person.as_ref().map(|sale| sale.tender);
+            let tender = order.tender();
             for movement in order.movements().filter(|movement| is_in_period(movement.at)) {
                 *sums.entry((tender, order.tax)).or_default() += movement.takings;
             }
@@ -68,7 +67,7 @@ impl EventSale {
         let mut report = Report::<Day>::default();
         for order in self.orders() {
             report.orders += u64::from(order.is_confirmed());
-            let tender = order.in_person.as_ref().map(|sale| sale.tender);
+            let tender = order.tender();
             let owed = report.owed.entry(tender).or_default();
             *owed = owed.saturating_add(order.owed());
             for Movement { ordinal, at, by, takings } in order.movements() {
@@ -79,7 +78,9 @@ impl EventSale {
                 *report.by_type.entry(ticket.ticket_type).or_default() += takings;
                 *report.by_tender.entry(tender).or_default() += takings;
                 *report.by_tax_rate.entry(order.tax).or_default() += takings;
-                if let Some((seller, tender)) = by.zip(tender) {
+                if let Some((seller, tender)) =
+                    by.zip(tender.filter(|tender| tender.is_in_person()))
+                {
                     *report
                         .by_seller
                         .entry(Till { day: day_of(at), seller, tender })

@@ -138,6 +138,9 @@ impl Transaction<'_> {
         if self.sale.queue.is_some() {
             return Err(wrong("the event already has a queue"));
         }
+        for code in self.sale.active_presale_codes() {
+            self.sale.check_fits_queue(code, self.now.clock)?;
+        }
         let queue = Queue::new(terms.clone(), commitment, self.now.clock);
         self.digest.add(hash_queue(self.sale.id, &queue));
         self.sale.queue = Some(Arc::new(queue));

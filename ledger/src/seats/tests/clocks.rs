@@ -124,6 +124,7 @@ fn doors_open_and_close_by_the_clock() {
         authorized: 5000,
         reference: String::new(),
         card: None,
+        tender: None,
     };
     for command in [hold(1, &[0, 1], &[(0, 2)]), pay(1), confirm] {
         apply(&mut ledger, NINE, &command);

@@ -56,6 +56,7 @@ fn price_scenario() -> Vec<SeatCommand> {
             authorized: 5000,
             reference: String::new(),
             card: None,
+            tender: None,
         },
         reprice(0, 0, 2500),
         hold(2, &[2], &[]),

@@ -28,6 +28,7 @@ fn promo_scenario() -> Vec<SeatCommand> {
         from: Some(Timestamp(1)),
         until: Some(Timestamp(1_790_000_000_000_000)),
         tickets_max: None,
+        presale: None,
     };
     let fixed = PromoTerms { discount: Discount::Fixed(300), ..PromoTerms::default() };
     let opens = PromoTerms { allocation: Some("Fans".to_string()), ..PromoTerms::default() };
@@ -48,6 +49,7 @@ fn promo_scenario() -> Vec<SeatCommand> {
                 expect_total,
                 promo: Some(code.to_string()),
                 bounds: HoldBounds::default(),
+                replaces: None,
             }
         }
         other => other,
@@ -72,6 +74,7 @@ fn promo_scenario() -> Vec<SeatCommand> {
             authorized: 4500,
             reference: String::new(),
             card: None,
+            tender: None,
         },
         with(hold(2, &[2], &[]), "FIVE"),
     ]

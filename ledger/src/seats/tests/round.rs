@@ -10,7 +10,17 @@ fn hold_in(round: u64) -> SeatCommand {
         unreachable!()
     };
     let bounds = HoldBounds { sale_round: Some(round), ..HoldBounds::default() };
-    SeatCommand::Hold { request, event, hold, user, choice, expect_total, promo, bounds }
+    SeatCommand::Hold {
+        request,
+        event,
+        hold,
+        user,
+        choice,
+        expect_total,
+        promo,
+        bounds,
+        replaces: None,
+    }
 }
 
 /// An event whose first round is over, because its sale is paused.

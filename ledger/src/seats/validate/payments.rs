@@ -24,6 +24,7 @@ pub(super) fn check(command: &PaymentCommand) -> Result<(), Rejection> {
             action.as_deref().map_or(Ok(()), |url| at_most("/action", url, PAYMENT_URL_BYTES_MAX))
         }
         PaymentCommand::Queue { event, order, .. }
+        | PaymentCommand::EndExchange { event, order, .. }
         | PaymentCommand::Voided { event, order, .. } => check_order_slot(*event, *order),
         PaymentCommand::RefundsReported { event, order, refunds, .. } => {
             check_order_slot(*event, *order)?;
@@ -46,6 +47,7 @@ pub(super) fn check(command: &PaymentCommand) -> Result<(), Rejection> {
         PaymentCommand::SellInPerson { event, hold, order, .. } => {
             super::check_hold_slot(*event, *hold).and(super::new_order(*event, *order))
         }
+        PaymentCommand::RefundReplaced { tickets, .. } => check_tickets(tickets),
         PaymentCommand::RefundNext { limit, .. } => match limit {
             1..=REFUND_NEXT_MAX => Ok(()),
             _ => Err(malformed("/limit", format!("{limit}: 1 to {REFUND_NEXT_MAX} are allowed"))),

@@ -62,7 +62,7 @@ fn check_terms(terms: &PromoTerms) -> Result<(), Rejection> {
         Discount::Fixed(amount) if amount == 0 || amount > PRICE_MAX => {
             return Err(malformed("/amount", format!("from 1 to {PRICE_MAX} minor units")));
         }
-        Discount::None if terms.allocation.is_none() => {
+        Discount::None if terms.allocation.is_none() && !terms.is_presale() => {
             return Err(malformed("", "a code must give a discount, open an allocation, or both"));
         }
         Discount::None if terms.budget.is_some() => {
@@ -78,6 +78,9 @@ fn check_terms(terms: &PromoTerms) -> Result<(), Rejection> {
     ];
     if let Some((pointer, _)) = limits.into_iter().find(|(_, most)| *most == Some(0)) {
         return Err(malformed(pointer, "at least 1"));
+    }
+    if terms.is_presale() && terms.from.is_none() {
+        return Err(malformed("/from", "a presale needs the time at which it begins"));
     }
     if terms.budget == Some(0) {
         return Err(malformed("/budget", "at least 1 minor unit"));

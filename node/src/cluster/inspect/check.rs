@@ -193,7 +193,8 @@ impl OutboxRecords {
                     }
                     Delivery::SeatsHeld { .. }
                     | Delivery::Incident { .. }
-                    | Delivery::WaitlistEnded { .. } => {}
+                    | Delivery::WaitlistEnded { .. }
+                    | Delivery::ExchangeRefused { .. } => {}
                 }
             }
         }

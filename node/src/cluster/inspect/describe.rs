@@ -236,6 +236,8 @@ fn of_money(command: &PaymentCommand) -> Pairs {
             (event, vec![("limit", limit.to_string())])
         }
         PaymentCommand::RefundsReported { event, order, .. }
+        | PaymentCommand::RefundReplaced { event, by: order, .. }
+        | PaymentCommand::EndExchange { event, order, .. }
         | PaymentCommand::Dispute { event, order, .. } => {
             (event, vec![("order", order.to_string())])
         }
@@ -436,6 +438,7 @@ mod tests {
             expect_total: None,
             promo: Some("SECRET".into()),
             bounds: HoldBounds::default(),
+            replaces: None,
         };
         assert_eq!(
             view::<SeatLedger>(GroupKind::Events, &held),

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, anyhow, bail, ensure};
+use boxoffice_cluster_config::payment::PaymentMethod::{Card, Paypal};
 use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId};
 use boxoffice_ledger::money::Money;
 
@@ -24,6 +25,9 @@ use crate::standby::Standby;
 
 /// How long an event may take to appear, and a rate limit to end.
 const PATIENCE: Duration = Duration::from_secs(30);
+
+/// The one result that may fail, because PayPal is optional.
+pub const HAS_PAYPAL: &str = "the account takes PayPal in this currency";
 
 /// Whether the secret key can read a token that the publishable key has created, as every purchase
 /// requires. The token has a made-up id number instead of a card, so this works in live mode too.
@@ -50,7 +54,7 @@ pub async fn is_key_pair(base_url: &str, secret: &str, publishable: &str) -> Res
     Ok(found.map_err(|_| anyhow!("the secret key could not read a token"))?.is_some())
 }
 
-/// Makes four test payments of `total`. Returns each behaviour with its result. Those that build on
+/// Makes five test payments of `total`. Returns each behaviour with its result. Those that build on
 /// a failed one are left out.
 ///
 /// # Errors
@@ -89,6 +93,7 @@ pub async fn run(
         ("a payment", paid),
         ("a decline", list.decline().await),
         ("3-D Secure", list.bank().await),
+        ("PayPal", list.paypal().await),
     ];
     for (name, end) in ends.into_iter().chain([("a cancellation", list.cancellation().await)]) {
         list.results.extend(end.is_err().then_some((name, end)));
@@ -135,10 +140,14 @@ impl Checklist {
     /// Pays as the checkout does, with a confirmation token. Source of the methods:
     /// <https://docs.stripe.com/testing>.
     async fn pay(&self, method: &str) -> Result<(Charge, ProviderAttempt)> {
+        let (parameter, methods) = match method {
+            "paypal" => ("payment_method_data[type]", vec![Card, Paypal]),
+            _ => ("payment_method", vec![Card]),
+        };
         let method = created_id(
             self.stripe
                 .wire
-                .post("/v1/test_helpers/confirmation_tokens", None, &[("payment_method", method)])
+                .post("/v1/test_helpers/confirmation_tokens", None, &[(parameter, method)])
                 .await?,
         )?;
         let origin = Origin {
@@ -148,7 +157,16 @@ impl Checklist {
         };
         let event_name = "boxoffice check".into();
         let email = Some("buyer@example.com".into());
-        let charge = Charge { origin, total: self.total, method, begun_s: 0, event_name, email };
+        let charge = Charge {
+            origin,
+            total: self.total,
+            method,
+            begun_s: 0,
+            event_name,
+            email,
+            methods,
+            replaces: None,
+        };
         let attempt = self.authorize(&charge).await?;
         ensure!(!attempt.1.is_empty(), "Stripe created no payment: {:?}", attempt.0);
         Ok((charge, attempt))
@@ -182,8 +200,9 @@ impl Checklist {
             stripe.capture(&reference).await?,
             stripe.cancel(&reference).await?,
         ];
-        let is_captured =
-            steps.iter().all(|status| *status == Captured { amount: total, refunded: 0 });
+        let is_captured = steps
+            .iter()
+            .all(|status| *status == Captured { amount: total, refunded: 0, tender: None });
         self.record("a capture takes the money once, and for good", is_captured, &steps);
         if is_captured { self.refund(charge.origin, &reference, cursor).await } else { Ok(()) }
     }
@@ -212,7 +231,7 @@ impl Checklist {
         let amount = self.total.amount;
         self.record(
             "the charge counts the refund",
-            status == Some(Captured { amount, refunded: amount }),
+            status == Some(Captured { amount, refunded: amount, tender: None }),
             &status,
         );
         let excess = self.stripe.refund(&NewRefund { id: RefundId(entropy()), ..refund }).await?;
@@ -263,6 +282,23 @@ impl Checklist {
             &status,
         );
         self.cancel("a payment at the bank can be cancelled", &reference).await
+    }
+
+    /// The approval at PayPal needs a person, so it ends before that.
+    async fn paypal(&mut self) -> Result<()> {
+        let (_, (status, reference)) = match self.pay("paypal").await {
+            Ok(paid) => paid,
+            Err(error) => {
+                self.results.push((HAS_PAYPAL, Err(error)));
+                return Ok(());
+            }
+        };
+        self.record(
+            "PayPal starts with a redirect",
+            matches!(status, RequiresAction { .. }),
+            &status,
+        );
+        self.cancel("a payment at PayPal can be cancelled", &reference).await
     }
 
     async fn cancellation(&mut self) -> Result<()> {

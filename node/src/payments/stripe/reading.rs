@@ -2,7 +2,7 @@
 
 use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId};
 use boxoffice_ledger::limits::{PAYMENT_CODE_BYTES_MAX, PAYMENT_URL_BYTES_MAX};
-use boxoffice_ledger::model::orders::{DisputeState, RefundReport, failure};
+use boxoffice_ledger::model::orders::{DisputeState, RefundReport, Tender, failure};
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::states::RefundState;
 use serde_json::Value;
@@ -44,6 +44,8 @@ pub fn id(object: &Value) -> Result<&str, NoResponse> {
 /// The state of a payment intent; `None` for a status that this version does not know.
 pub fn payment_status(intent: &Value) -> Option<ProviderStatus> {
     let amount = |value: &Value| amounts::read(intent, value).ok();
+    let details = &intent["latest_charge"]["payment_method_details"];
+    let tender = (details["type"] == "paypal").then_some(Tender::Paypal);
     Some(match intent["status"].as_str()? {
         "requires_action" => match intent["next_action"]["redirect_to_url"]["url"]
             .as_str()
@@ -61,14 +63,23 @@ pub fn payment_status(intent: &Value) -> Option<ProviderStatus> {
         },
         "processing" | "requires_confirmation" => ProviderStatus::Processing,
         "requires_capture" => {
-            let card = intent["latest_charge"]["payment_method_details"]["card"]["fingerprint"]
+            let card = details["card"]["fingerprint"]
                 .as_str()
+                .or(details["paypal"]["payer_id"].as_str())
                 .map(str::to_owned);
-            ProviderStatus::Authorized { amount: amount(&intent["amount_capturable"])?, card }
+            ProviderStatus::Authorized {
+                amount: amount(&intent["amount_capturable"])?,
+                card,
+                tender,
+            }
         }
         "succeeded" => {
             let refunded = amount(&intent["latest_charge"]["amount_refunded"]).unwrap_or_default();
-            ProviderStatus::Captured { amount: amount(&intent["amount_received"])?, refunded }
+            ProviderStatus::Captured {
+                amount: amount(&intent["amount_received"])?,
+                refunded,
+                tender,
+            }
         }
         "canceled" => ProviderStatus::Cancelled,
         "requires_payment_method" => {
@@ -110,7 +121,7 @@ pub fn failure_code(error: &Value) -> String {
     {
         code
     } else if matches!(error["param"].as_str(), Some("payment_method" | "confirmation_token"))
-        || general == "resource_missing"
+        || matches!(general, "resource_missing" | "payment_intent_incompatible_payment_method")
     {
         failure::UNKNOWN_METHOD.into()
     } else {
@@ -134,6 +145,7 @@ pub fn payment(intent: &Value, cluster: &str) -> Option<Result<ProviderPayment, 
             status,
             total,
             is_disputed: intent["latest_charge"]["disputed"] == true,
+            replaces: intent["metadata"]["replaces"].as_str().and_then(|id| id.parse().ok()),
             email: intent["metadata"]["email"].as_str().map(str::to_owned),
         })
     };

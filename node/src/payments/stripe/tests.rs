@@ -42,13 +42,17 @@ fn every_status_has_a_meaning() {
         (
             "requires_capture",
             json!({"amount_capturable": 900}),
-            Some(ProviderStatus::Authorized { amount: 900, card: None }),
+            Some(ProviderStatus::Authorized { amount: 900, card: None, tender: None }),
         ),
-        ("succeeded", captured, Some(ProviderStatus::Captured { amount: 900, refunded: 300 })),
+        (
+            "succeeded",
+            captured,
+            Some(ProviderStatus::Captured { amount: 900, refunded: 300, tender: None }),
+        ),
         (
             "succeeded",
             json!({"amount_received": 900, "latest_charge": "ch_1"}),
-            Some(ProviderStatus::Captured { amount: 900, refunded: 0 }),
+            Some(ProviderStatus::Captured { amount: 900, refunded: 0, tender: None }),
         ),
         ("canceled", json!({}), Some(ProviderStatus::Cancelled)),
         (
@@ -191,7 +195,10 @@ fn events_name_their_payment_and_its_origin_if_they_have_it() {
             .unwrap();
     assert_eq!(
         (authorized.about, authorized.reference.as_str()),
-        (Subject::Attempt(ProviderStatus::Authorized { amount: 700, card: None }), "pi_1")
+        (
+            Subject::Attempt(ProviderStatus::Authorized { amount: 700, card: None, tender: None }),
+            "pi_1"
+        )
     );
     assert_eq!(
         authorized.origin,

@@ -63,17 +63,18 @@ impl Lost {
     fn outstanding(&self) -> u64 {
         match self.0.status {
             ProviderStatus::Authorized { amount, .. } => amount,
-            ProviderStatus::Captured { amount, refunded } => amount.saturating_sub(refunded),
+            ProviderStatus::Captured { amount, refunded, .. } => amount.saturating_sub(refunded),
             _ => 0,
         }
     }
 
     fn view(self) -> LostPayment {
         let outstanding = self.outstanding();
-        let ProviderPayment { origin, reference, total, email, .. } = self.0;
+        let ProviderPayment { origin, reference, total, email, replaces, .. } = self.0;
         LostPayment {
             provider_id: reference,
             order: Text(origin.order),
+            replaces: replaces.map(Text),
             event: Text(origin.event),
             ordered_at: Rfc3339(Timestamp(origin.order.made_at_ms().saturating_mul(1000))),
             email,

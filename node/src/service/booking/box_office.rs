@@ -44,6 +44,7 @@ impl Service {
             expect_total,
             promo,
             bounds,
+            replaces: None,
         };
         hold_of(self.write::<SeatLedger>(cx, self.event_group(event), &command).await?)
     }

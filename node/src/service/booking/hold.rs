@@ -11,7 +11,7 @@ use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{HoldBounds, Role, SeatCommand};
 use boxoffice_ledger::ids::{EventId, HoldId, Request, UserId};
-use boxoffice_ledger::model::orders::Actor;
+use boxoffice_ledger::model::orders::{Actor, Exchange};
 use boxoffice_ledger::outcome::{HoldInfo, Rejection, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::SaleState;
@@ -50,9 +50,13 @@ impl Booking for Service {
         if let Some(applied) = self.decided_hold(request, event, &input, sale_round)? {
             return hold_of(applied);
         }
+        let mut replaces = None;
+        if !input.replaces.is_empty() {
+            replaces = Box::pin(self.quote_exchange(write, event, input.replaces.clone())).await?;
+        }
         let in_flight = self.shed_if_overloaded(caller, event, &input)?;
         let _permit = self.acquire_sold_out_permit(event)?;
-        let command = self.hold_command(write, event, input, sale_round).await?;
+        let command = self.hold_command(write, event, input, sale_round, replaces).await?;
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
         self.pace_batches(event, in_flight)?;
         hold_of(applied)
@@ -207,6 +211,7 @@ impl Service {
         event: EventId,
         input: HoldInput,
         sale_round: Option<u64>,
+        replaces: Option<Exchange>,
     ) -> BackendResult<SeatCommand> {
         let WriteContext { cx, caller, request } = write;
         let hold = HoldId::new(new_id::now_ms(), event.slot(), new_id::entropy());
@@ -221,6 +226,7 @@ impl Service {
             expect_total,
             promo,
             bounds,
+            replaces: replaces.map(Into::into),
         })
     }
 
@@ -258,8 +264,13 @@ impl Service {
         let now = self.times(group);
         let incarnation = self.group(group)?.incarnation();
         let ledger = replica.read();
-        let outside =
-            if input.has_entered { None } else { ledger.hold_without_session(request, event) };
+        let is_early = input.promo.is_some()
+            && ledger.event(event).is_some_and(|sale| sale.takes_presale_codes(now.clock));
+        let outside = if input.has_entered || is_early {
+            None
+        } else {
+            ledger.hold_without_session(request, event)
+        };
         let named = sale_round.filter(|_| input.promo.is_none());
         let decided =
             outside.or_else(|| ledger.decided_hold(request, event, &input.choice, named, now));

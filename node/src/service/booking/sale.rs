@@ -109,6 +109,7 @@ impl Service {
             state,
             opens_at,
             has_queue,
+            presale,
             prices,
             has_dynamic_pricing,
         } = summary;
@@ -119,6 +120,7 @@ impl Service {
             until,
             round: None,
             has_queue,
+            presale,
             available,
             held,
             sold,

@@ -27,6 +27,7 @@ impl Service {
     ) -> BackendResult<Event> {
         let EventInput { mut event, venue, plan, performers, problems, .. } = input;
         let WriteContext { cx, request, .. } = write;
+        self.check_supported(cx, event.terms.level()).await?;
         if let Err(refusal) = self
             .check_event(write, &event, performers.as_deref().unwrap_or_default(), problems)
             .await
@@ -175,7 +176,7 @@ impl Service {
             .collect()
     }
 
-    /// Refuses what the event's group would not take: worse refunds once it has buyers, and another
+    /// Refuses what the event's group would not take: worse terms once it has buyers, and another
     /// opening once it has opened.
     async fn check_correction(&self, cx: Context, old: &Event, new: &Event) -> BackendResult<()> {
         if old.status != EventStatus::Draft && new.sales_end() < old.sales_end() {
@@ -185,7 +186,7 @@ impl Service {
         let is = &new.terms;
         let is_worse = !is.refunds.is_as_good_as(&was.refunds, new.expected_start());
         let opens_otherwise = (was.opens_at, was.opens_by_hand) != (is.opens_at, is.opens_by_hand);
-        if !old.provisioned || !(is_worse || opens_otherwise) {
+        if !old.provisioned || !(is_worse || opens_otherwise || !is.keeps_exchange_of(was)) {
             return Ok(());
         }
 
@@ -193,6 +194,8 @@ impl Service {
         let facts = sale.value.ok_or(Failure::NotFound("event"))?;
         let (pointer, detail) = if is_worse && facts.has_buyers {
             ("/refunds", "seats are held or sold, so the refund policy can only improve")
+        } else if !is.keeps_exchange_of(was) && facts.has_buyers {
+            ("/exchange", "seats are held or sold, so the terms of exchange can only improve")
         } else if opens_otherwise && facts.has_opened {
             ("/on_sale_at", "the sale has opened: pause or close it instead")
         } else {

@@ -391,8 +391,6 @@ impl Events for Service {
         let WriteContext { cx, caller, request } = write;
         self.event_to_manage(cx, caller, event).await?;
         let command = SeatCommand::Block { request, event, seats, action, reason };
-        #[cfg(debug_assertions)]
-        let command = boxoffice_ledger::testing::next_level::upgrade_command(command);
         let command = SeatCommand::Audited(audited(cx, caller, command));
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
         match &applied.outcome {

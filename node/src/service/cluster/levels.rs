@@ -18,7 +18,7 @@ use crate::service::{Service, refused};
 impl Service {
     /// The feature level of a group. It is committed and never falls, so every member supports what
     /// it allows.
-    pub(super) fn level(&self, group: GroupId) -> Level {
+    pub fn level(&self, group: GroupId) -> Level {
         let level = match self.counts.kind(group) {
             Some(GroupKind::Catalog) => Some(self.replicas.catalog.read().level()),
             Some(GroupKind::Events) => {
@@ -77,10 +77,13 @@ impl Service {
         Ok(upgrade)
     }
 
-    /// Refuses a command that some members of a group may not support yet. Nothing has been sent
-    /// then.
-    pub fn check_supported(&self, group: GroupId, needed: Level) -> BackendResult<()> {
-        if needed == Level::FIRST || needed <= self.level(group) {
+    /// Refuses what needs a level that the operator has not finalized. Nothing has been sent then.
+    pub async fn check_supported(&self, cx: Context, needed: Level) -> BackendResult<()> {
+        if needed == Level::FIRST || needed <= self.level(CATALOG) {
+            return Ok(());
+        }
+        Box::pin(self.barrier(cx, CATALOG)).await?;
+        if needed <= self.level(CATALOG) {
             return Ok(());
         }
         Err(Failure::Upgrading(needed.version().unwrap_or_default()))

@@ -91,7 +91,7 @@ impl Service {
             ProviderStatus::Authorized { amount, .. } => {
                 PaymentAmounts { reserved: amount, ..PaymentAmounts::default() }
             }
-            ProviderStatus::Captured { amount, refunded } => {
+            ProviderStatus::Captured { amount, refunded, .. } => {
                 PaymentAmounts { captured: amount, refunded, ..PaymentAmounts::default() }
             }
             _ => PaymentAmounts::default(),

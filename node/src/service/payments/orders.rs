@@ -51,6 +51,7 @@ impl Orders for Service {
             refund_failed: found.refund_failed.into(),
             disputed: found.disputed.into(),
             charged_back: found.charged_back.into(),
+            exchange_refused: found.exchange_refused.into(),
         };
         let available = totals.available;
         let held = totals.held;

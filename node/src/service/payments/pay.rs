@@ -8,11 +8,14 @@ use boxoffice_api::backend::{
     BackendResult, Booking, Caller, Context, Failure, Freshness, HoldView, InPersonSale, Payment,
     Payments, Progress, Revision, WriteContext, Written,
 };
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_cluster_config::payment::PaymentMethod;
 use boxoffice_cluster_config::request_tag::LOG_TARGET;
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, Request};
+use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::orders::failure;
-use boxoffice_ledger::money::Money;
+use boxoffice_ledger::money::{Currency, Money};
 use boxoffice_ledger::outcome::{HoldInfo, Rejection, SeatOutcome};
 use boxoffice_ledger::requests;
 use boxoffice_ledger::seats::SeatLedger;
@@ -69,7 +72,7 @@ impl ActivePayment {
             failure::UNKNOWN_METHOD => invalid(
                 "/payment_method",
                 "unknown",
-                "is not a payment method that the payment provider knows",
+                "is unknown to the payment provider, or none of the hold's payment_methods",
             ),
             _ => Failure::Declined { code, hold: Box::new(hold) }.replayed(self.replayed),
         }
@@ -78,6 +81,13 @@ impl ActivePayment {
 
 #[async_trait]
 impl Payments for Service {
+    fn payment_methods(&self, currency: Currency) -> Vec<PaymentMethod> {
+        let has_paypal = self.payments.has_paypal && self.level(CATALOG) >= Level::SECOND;
+        let enabled =
+            [PaymentMethod::Card].into_iter().chain(has_paypal.then_some(PaymentMethod::Paypal));
+        enabled.filter(|method| self.payments.provider.offers(*method, currency)).collect()
+    }
+
     async fn pay(
         &self,
         write: WriteContext,
@@ -96,6 +106,7 @@ impl Payments for Service {
             self.check_free(cx, caller, event, hold, refusal).await?;
         }
 
+        self.check_replaced(write, event, hold).await?;
         let order = OrderId::for_tickets(new_id::now_ms(), event.slot(), new_id::entropy());
         let attempt = attempt_of(request, event);
         self.cancel_authentication(write, event, hold, Some(attempt)).await?;
@@ -135,9 +146,16 @@ impl Payments for Service {
                     return Box::pin(self.record_authorization(begun, queued)).await;
                 };
                 let total = Money { amount: begun.info.total, currency: begun.info.currency };
-                let charge =
-                    Box::pin(self.charge(begun.origin, caller.user, total, method, self.clock()))
-                        .await;
+                let replaces = begun.info.replaces.as_ref().and_then(|old| old.order());
+                let charge = Box::pin(self.charge(
+                    begun.origin,
+                    caller.user,
+                    total,
+                    method,
+                    self.clock(),
+                    replaces,
+                ))
+                .await;
                 Box::pin(authorize(call, begun, charge)).await
             }
             SeatOutcome::Rejected(rejection) => refused(rejection, revision, replayed),

@@ -7,10 +7,10 @@
 
 use std::time::{Duration, Instant};
 
-use boxoffice_api::backend::Context;
+use boxoffice_api::backend::{Context, Payments};
 use boxoffice_cluster_config::request_tag::LOG_TARGET;
 use boxoffice_ledger::command::{PaymentCommand, SeatCommand};
-use boxoffice_ledger::ids::{EventId, UserId};
+use boxoffice_ledger::ids::{EventId, OrderId, UserId};
 use boxoffice_ledger::model::orders::{OpenAttempt, failure};
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::outcome::SeatOutcome;
@@ -199,6 +199,7 @@ impl Service {
         total: Money,
         method: String,
         started_at: Timestamp,
+        replaces: Option<OrderId>,
     ) -> Charge {
         let event_name = self
             .replicas
@@ -209,7 +210,16 @@ impl Service {
             .unwrap_or_default();
         let email =
             if self.payments.provider.stores_email() { self.email_of(buyer).await } else { None };
-        Charge { origin, total, method, begun_s: started_at.as_millis() / 1000, event_name, email }
+        Charge {
+            origin,
+            total,
+            method,
+            begun_s: started_at.as_millis() / 1000,
+            event_name,
+            email,
+            methods: self.payment_methods(total.currency),
+            replaces,
+        }
     }
 
     pub(super) async fn charge_of(&self, open: &OpenAttempt) -> Charge {
@@ -220,6 +230,7 @@ impl Service {
             total,
             open.attempt.method.to_string(),
             open.attempt.started_at,
+            open.replaces,
         )
         .await
     }
@@ -260,14 +271,22 @@ impl Service {
             ProviderStatus::RateLimited => {
                 SeatCommand::Payment(PaymentCommand::Queue { event, order, attempt })
             }
-            ProviderStatus::Authorized { amount, card } if amount == total => {
+            ProviderStatus::Authorized { amount, card, tender } if amount == total => {
                 let card =
                     card.map(|fingerprint| self.credentials.short_hash(fingerprint.as_bytes()));
-                SeatCommand::Confirm { event, order, attempt, authorized: amount, reference, card }
+                SeatCommand::Confirm {
+                    event,
+                    order,
+                    attempt,
+                    authorized: amount,
+                    reference,
+                    card,
+                    tender,
+                }
             }
             // Staff have captured it, or a restore has lost the sale. The card's limit no longer
             // decides.
-            ProviderStatus::Captured { amount, refunded: 0 } if amount == total => {
+            ProviderStatus::Captured { amount, refunded: 0, tender } if amount == total => {
                 SeatCommand::Confirm {
                     event,
                     order,
@@ -275,6 +294,7 @@ impl Service {
                     authorized: amount,
                     reference,
                     card: None,
+                    tender,
                 }
             }
             ProviderStatus::Authorized { amount, .. } | ProviderStatus::Captured { amount, .. } => {

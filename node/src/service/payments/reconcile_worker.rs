@@ -1,7 +1,7 @@
 //! Completes the payments and refunds of an event group, on its leader. It captures authorized
 //! payments, resolves attempts whose response was lost or whose node crashed, cancels failed ones,
-//! sends refunds, and refunds the orders of cancelled events. It never guesses: while the provider
-//! does not respond, this work stays open.
+//! sends refunds, and refunds exchanged tickets and cancelled events. It never guesses: while the
+//! provider does not respond, this work stays open.
 //!
 //! The open work is read from the ledger, so a new leader continues where the previous one stopped.
 //! This node only remembers when to retry each job.
@@ -11,9 +11,9 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_ledger::ids::{AttemptId, EventId, RefundId};
+use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId};
 use boxoffice_ledger::model::orders::{OpenAttempt, OpenRefund, RESPONSE_TIME};
-use boxoffice_ledger::seats::SeatLedger;
+use boxoffice_ledger::seats::{OpenExchange, SeatLedger};
 use boxoffice_ledger::states::AttemptState;
 use boxoffice_ledger::time::Steady;
 use futures::future::BoxFuture;
@@ -63,6 +63,7 @@ const WAIT_MAX: Duration = Duration::from_secs(20);
 enum Key {
     Attempt(AttemptId),
     Refund(RefundId),
+    Exchange(OrderId),
     Backlog(EventId),
 }
 
@@ -87,6 +88,7 @@ enum Lane {
 enum Job {
     Attempt(OpenAttempt),
     Refund(OpenRefund),
+    Exchange(OpenExchange),
     Backlog(EventId),
 }
 
@@ -95,6 +97,7 @@ impl Job {
         match self {
             Self::Attempt(open) => Key::Attempt(open.attempt.id),
             Self::Refund(open) => Key::Refund(open.refund.id),
+            Self::Exchange(open) => Key::Exchange(open.order),
             Self::Backlog(event) => Key::Backlog(*event),
         }
     }
@@ -104,7 +107,7 @@ impl Job {
             Self::Attempt(open) => {
                 Stage { attempt: Some(open.attempt.state), must_cancel: open.must_cancel }
             }
-            Self::Refund(_) | Self::Backlog(_) => Stage::default(),
+            Self::Refund(_) | Self::Exchange(_) | Self::Backlog(_) => Stage::default(),
         }
     }
 
@@ -132,12 +135,14 @@ impl Job {
         let id = std::fmt::from_fn(|id| match self {
             Self::Attempt(open) => write!(id, "{} of {}", open.attempt.id, open.order),
             Self::Refund(open) => write!(id, "{} of {}", open.refund.id, open.order),
+            Self::Exchange(open) => write!(id, "the exchange of {}", open.order),
             Self::Backlog(event) => write!(id, "the refunds of {event}"),
         });
         let work = async {
             let step = match self {
                 Self::Attempt(open) => service.reconcile(open).await,
                 Self::Refund(open) => service.send_refund(open).await,
+                Self::Exchange(open) => Box::pin(service.complete_exchange(open)).await?,
                 Self::Backlog(event) => service.refund_next(*event, REFUND_NEXT).await,
             };
             match (step, self) {
@@ -308,7 +313,12 @@ fn jobs(ledger: &SeatLedger, now: Steady, queued: usize, owed: usize) -> Vec<Job
         [urgent, ledger.queued_attempts(queued + QUEUED_PER_PASS), ledger.open_attempts(0, owed)];
     let attempts = attempts.into_iter().flatten().map(Job::Attempt);
     let refunds = ledger.open_refunds(owed).into_iter().map(Job::Refund);
-    attempts.chain(refunds).chain(ledger.refund_backlog().map(Job::Backlog)).collect()
+    let exchanges = ledger.open_exchanges(owed).into_iter().map(Job::Exchange);
+    attempts
+        .chain(refunds)
+        .chain(exchanges)
+        .chain(ledger.refund_backlog().map(Job::Backlog))
+        .collect()
 }
 
 #[cfg(test)]
@@ -328,6 +338,7 @@ mod tests {
             currency: Currency::parse("EUR").unwrap(),
             attempt: Attempt::new(AttemptId(number), state, Timestamp(begun_ms * 1000).into()),
             must_cancel: false,
+            replaces: None,
         })
     }
 

@@ -58,6 +58,8 @@ impl Refunds for Service {
             step,
         };
         let now = self.times(self.event_group(event));
+        let own = RefundRequest::of_buyer(caller.user, tickets, until, step);
+        let exchanges_until = self.exchanges_until(event);
         let options = |sale: &EventSale| {
             let quote = sale.quote_refund(&wanted, now);
             let is_free = |id: &TicketId| {
@@ -72,6 +74,7 @@ impl Refunds for Service {
                 },
                 transferable: sale.is_holder(caller.user, &known, tickets)
                     && tickets.iter().all(is_free),
+                exchangeable: sale.quote_exchange(&own, exchanges_until, now).is_ok(),
             }
         };
         match some(
@@ -197,7 +200,7 @@ impl Service {
 
     /// The deadline for buyers' refunds. The sale's own policy counts, because it can be better
     /// than that in the catalog.
-    fn refunds_until(&self, event: EventId) -> Option<Timestamp> {
+    pub(super) fn refunds_until(&self, event: EventId) -> Option<Timestamp> {
         let policy = self.seats(event).ok()?.read().event(event).map(|sale| sale.terms().refunds);
         self.replicas
             .catalog

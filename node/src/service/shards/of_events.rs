@@ -9,7 +9,7 @@ use boxoffice_ledger::ids::{
     AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, TicketId, UserId,
 };
 use boxoffice_ledger::model::merkle::{TILE, Tree};
-use boxoffice_ledger::model::orders::{Order, Takings, TaxRate, Tender, order_of};
+use boxoffice_ledger::model::orders::{Exchange, Order, Takings, TaxRate, Tender, order_of};
 use boxoffice_ledger::model::queue::{QueueTerms, pack};
 use boxoffice_ledger::model::ticket_types::TicketType;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
@@ -389,6 +389,14 @@ impl Local<'_> {
             order: found.order,
             now: self.service.steady(self.group),
         }))
+    }
+
+    pub(super) async fn exchange_quote(
+        self,
+        buyer: UserId,
+        tickets: Vec<TicketId>,
+    ) -> BackendResult<Read<Exchange>> {
+        self.service.quote_exchange_here(self.cx, buyer, &tickets).await
     }
 
     pub(super) async fn orders_in_memory(

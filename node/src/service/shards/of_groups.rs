@@ -124,7 +124,7 @@ impl Local<'_> {
         needed: Level,
         command: ByteVec,
     ) -> BackendResult<Read<ByteVec>> {
-        self.service.check_supported(self.group, needed)?;
+        self.service.check_supported(self.cx, needed).await?;
         let proposed = self.service.group(self.group)?.propose_for(
             self.cx.request,
             Vec::from(command).into(),

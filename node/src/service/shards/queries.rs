@@ -14,7 +14,7 @@ use boxoffice_ledger::ids::{
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::merkle::Tree;
-use boxoffice_ledger::model::orders::Order;
+use boxoffice_ledger::model::orders::{Exchange, Order};
 use boxoffice_ledger::model::queue::QueueTerms;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
 use boxoffice_ledger::outcome::HoldInfo;
@@ -237,4 +237,6 @@ queries! {
     83 fn queue_terms(event: EventId) -> Read<QueueTerms>;
     /// Adds people to a queue, unless they have a place. Returns the outcomes in the same order.
     84 [once] fn join_all(event: EventId, people: Vec<PersonId>) -> Read<Vec<WirePlace>>;
+    /// What an exchange of a buyer's tickets would refund. Needs feature level 2.
+    85 fn exchange_quote(buyer: UserId, tickets: Vec<TicketId>) -> Read<Exchange>;
 }

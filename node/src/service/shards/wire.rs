@@ -126,7 +126,7 @@ impl From<WireFailure> for Failure {
                 Self::Rejected(rejection, from_wire(revision))
             }
             WireFailure::NotFound(what) => Self::NotFound(
-                ["event", "user", "queue"]
+                ["event", "user", "queue", "ticket"]
                     .into_iter()
                     .find(|known| *known == what)
                     .unwrap_or("object"),

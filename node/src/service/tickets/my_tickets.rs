@@ -249,7 +249,8 @@ impl Service {
             Delivery::Order(_)
             | Delivery::SeatsHeld { .. }
             | Delivery::Incident { .. }
-            | Delivery::WaitlistEnded { .. } => None,
+            | Delivery::WaitlistEnded { .. }
+            | Delivery::ExchangeRefused { .. } => None,
         };
         Ok(self
             .ask(with_half_the_time(cx), group)

@@ -7,6 +7,7 @@
 
 use std::sync::Arc;
 
+use boxoffice_cluster_config::payment::PaymentMethod;
 use boxoffice_ledger::ids::AttemptId;
 use boxoffice_ledger::model::orders::RefundReport;
 use boxoffice_ledger::money::Currency;
@@ -28,6 +29,10 @@ pub struct PlantedProvider(pub Arc<dyn PaymentProvider>);
 impl PaymentProvider for PlantedProvider {
     fn payable(&self, currency: Currency) -> Option<Payable> {
         self.0.payable(currency)
+    }
+
+    fn offers(&self, method: PaymentMethod, currency: Currency) -> bool {
+        self.0.offers(method, currency)
     }
 
     fn takes_payments(&self) -> bool {
@@ -61,7 +66,7 @@ impl PaymentProvider for PlantedProvider {
     async fn capture(&self, reference: &str) -> Result<ProviderStatus, NoResponse> {
         if has("capture-forgotten") {
             let amount = self.0.payment(reference).await?.ok_or(NoResponse)?.total.amount;
-            return Ok(ProviderStatus::Captured { amount, refunded: 0 });
+            return Ok(ProviderStatus::Captured { amount, refunded: 0, tender: None });
         }
         self.0.capture(reference).await
     }

@@ -18,7 +18,7 @@ async fn the_checklist_passes_only_if_the_provider_behaves_and_never_sends_a_liv
     let url = provider.url();
     let operator = Caller::default();
     let words = ["check", "stripe", "--url", &url, "--key-file", key.to_str().expect("text")];
-    assert_eq!(operator.ok(&words).matches("\nok ").count(), 16);
+    assert_eq!(operator.ok(&words).matches("\nok ").count(), 18);
     assert!(
         provider
             .ledger()

@@ -24,7 +24,11 @@ const storageKey = (id) => `boxoffice.console.${session.user?.id}.${id ?? "new"}
  */
 export function keptForm(event) {
   const kept = stored(deviceStore, storageKey(event?.id), null);
-  return kept && kept.version === event?.version ? /** @type {EventForm} */ (kept.form) : null;
+  // A form that 0.1.0 has kept lacks it.
+  const exchange = { on: false, hours: "", fixed: "" };
+  return kept && kept.version === event?.version
+    ? /** @type {EventForm} */ ({ exchange, ...kept.form })
+    : null;
 }
 
 export class Draft {

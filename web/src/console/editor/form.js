@@ -108,6 +108,7 @@ export const blankForm = (zone, palette = "petrol") => ({
     orphans: true,
   },
   refunds: { who: "staff", hours: "", percent: "", fixed: "" },
+  exchange: { on: false, hours: "", fixed: "" },
   entry: { before: "60", after: "", reentry: "", times: "2", transfer: true },
 });
 
@@ -304,7 +305,7 @@ function offerMinutes(text = "", parse) {
  * @param {string | null} start
  * @param {string | null} end
  */
-function termsBody({ sale, refunds, entry, types }, parse, start, end) {
+function termsBody({ sale, refunds, exchange, entry, types }, parse, start, end) {
   const seconds = (/** @type {number | null} */ minutes) =>
     minutes === null ? null : minutes * 60;
   const isLong = start && end && Date.parse(end) - Date.parse(start) > 24 * 60 * MINUTE;
@@ -322,6 +323,12 @@ function termsBody({ sale, refunds, entry, types }, parse, start, end) {
     offer_ttl_s: seconds(offerMinutes(sale.offer, parse)),
     orphan_rule: sale.orphans,
     refunds: { who: refunds.who, ...buyer },
+    exchange: exchange.on
+      ? {
+          until_hours_before: parse.whole("exchange/hours", exchange.hours) ?? 0,
+          keep_fixed: parse.amount("exchange/fixed", exchange.fixed) ?? 0,
+        }
+      : null,
     entry: {
       doors_before_s: seconds(parse.whole("entry/before", entry.before, true)),
       doors_after_s: seconds(parse.whole("entry/after", entry.after)),
@@ -416,6 +423,9 @@ const FIELDS = /** @type {Record<string, string>} */ ({
   "refunds/until_hours_before": "refunds/hours",
   "refunds/keep_bps": "refunds/percent",
   "refunds/keep_fixed": "refunds/fixed",
+  exchange: "exchange/on",
+  "exchange/until_hours_before": "exchange/hours",
+  "exchange/keep_fixed": "exchange/fixed",
   "entry/doors_before_s": "entry/before",
   "entry/doors_after_s": "entry/after",
 });
@@ -511,6 +521,11 @@ export function formOf(event, layout) {
       percent: unscaled(refunds.keep_bps || null, 2),
       fixed: unscaled(refunds.keep_fixed.amount || null, decimals),
     },
+    exchange: {
+      on: Boolean(event.exchange),
+      hours: unscaled(event.exchange?.until_hours_before || null),
+      fixed: unscaled(event.exchange?.keep_fixed.amount || null, decimals),
+    },
     entry: {
       before: minutes(before),
       after: minutes(entry.doors_after_s),
@@ -533,8 +548,10 @@ export function changesOf(body, before) {
   // The API would move these with the start, although the form still shows them.
   for (const name of ["ends_at", "sales_end_at"])
     if (changes.starts_at && body[name]) changes[name] = body[name];
-  for (const name of ["prices", "pricing", "ticket_types", "refunds"])
+  for (const name of ["prices", "pricing", "ticket_types", "refunds", "exchange"])
     if (changes.currency) changes[name] = body[name];
+  if (changes.exchange && before.exchange && !changes.currency)
+    changes.exchange = changesOf(body.exchange, before.exchange);
   if (changes.entry) {
     const { reentry, times } = body.entry;
     changes.entry = { ...changesOf(body.entry, before.entry), reentry, times };

@@ -181,7 +181,7 @@ function Types({ binding: { form, field, set }, fixed }) {
 /** @param {{binding: Binding, fixedTypes?: number, hasOpened?: boolean}} props */
 export function Terms({ binding, fixedTypes = 0, hasOpened = false }) {
   const { form, field } = binding;
-  const { sale, refunds, entry } = form;
+  const { sale, refunds, exchange, entry } = form;
   const { body } = bodyOf(form);
   const names = form.types.filter(({ name, active }) => name && active).map(({ name }) => name);
   const date = (/** @type {string | null} */ at) => (at ? longDate(at, form.venue.time_zone) : "…");
@@ -239,6 +239,15 @@ export function Terms({ binding, fixedTypes = 0, hasOpened = false }) {
           field("refunds/hours", "c-refund-hours", { ...WHOLE, hint: t("c-refund-hours-text") }),
           field("refunds/percent", "c-keep-share", { ...DECIMAL, unit: "%" }),
           field("refunds/fixed", "c-keep-fixed", { ...DECIMAL, unit: form.currency }),
+        ]}
+      </div>
+    <//>
+    <${Fold} name="exchange" text=${t(exchange.on ? "c-exchange-on-text" : "c-exchange-off-text")}>
+      <div class="fields">
+        ${field("exchange/on", "c-exchange-on", { type: "checkbox", hint: t("c-exchange-hint") })}
+        ${exchange.on && [
+          field("exchange/hours", "c-refund-hours", { ...WHOLE, hint: t("c-exchange-hours") }),
+          field("exchange/fixed", "c-exchange-fee", { ...DECIMAL, unit: form.currency }),
         ]}
       </div>
     <//>

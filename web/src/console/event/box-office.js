@@ -10,6 +10,7 @@ import { html, useLayoutEffect, useRef, useState } from "../../vendor/preact.js"
 import { Stepper } from "../../shared/sale/parts.js";
 import { read, useRead, write } from "../data.js";
 import { Action, Choices, Fields, Input } from "../parts.js";
+import { Difference, ExchangeNotice, useExchange } from "./exchange.js";
 import { Chosen, Picker, useStaffSale } from "./picker.js";
 import { placeOf, placesOf, printTickets } from "./print.js";
 import { Collect, Reservations, Reserve } from "./reservations.js";
@@ -68,6 +69,7 @@ function useHold(event) {
 export function BoxOffice({ event, item }) {
   const { sale, error, load } = useStaffSale(event);
   const { hold, setHold, error: holdError, resume } = useHold(event.id);
+  const exchange = useExchange(event.id);
   const [sold, setSold] = useState(/** @type {Sold | null} */ (null));
   /** @type {import("../data.js").Read<Schema<"ListOfReservation">>} */
   const list = useRead(`/event/${event.id}/reservation`, 10_000);
@@ -101,6 +103,7 @@ export function BoxOffice({ event, item }) {
     show(""),
     setName(shown?.name)
   );
+  const next = () => (setSold(null), exchange.said && exchange.end());
   const reserved = (/** @type {string} */ name) => (
     setHold(null),
     sale.selection.clear(),
@@ -126,9 +129,10 @@ export function BoxOffice({ event, item }) {
   `;
   const caller = name ?? reservations.find((one) => one.hold === hold?.id)?.name;
   if (hold)
-    side = html`<${Payment} ...${{ event, hold, setHold, paid, cancel, reserved, caller }} />`;
-  else if (sold)
-    side = html`<${Receipt} event=${event} sold=${sold} next=${() => setSold(null)} />`;
+    side = html`
+      <${Payment} ...${{ event, hold, setHold, paid, cancel, reserved, caller, exchange }} />
+    `;
+  else if (sold) side = html`<${Receipt} event=${event} sold=${sold} next=${next} />`;
   return html`
     <${Failure} error=${list.error} retry=${list.reload} />
     ${!hold && html`
@@ -151,7 +155,7 @@ export function BoxOffice({ event, item }) {
       ${sale.model.count > 0 && html`
         <div inert=${Boolean(hold || sold)}><${Picker} sale=${sale} /></div>
       `}
-      <div class="stack side-panel">${side}</div>
+      <div class="stack side-panel"><${ExchangeNotice} ...${exchange} />${side}</div>
     </div>
   `;
 }
@@ -214,9 +218,10 @@ function Choice({ sale, held }) {
  *   cancel: () => Promise<void>,
  *   reserved: (name: string) => void,
  *   caller?: string,
+ *   exchange: import("./exchange.js").Exchange,
  * }} props `caller` reserved the held seats
  */
-function Payment({ event, hold, setHold, paid, cancel, reserved, caller }) {
+function Payment({ event, hold, setHold, paid, cancel, reserved, caller, exchange }) {
   const path = `/event/${event.id}/hold/${hold.id}`;
   const types = event.ticket_types ?? [];
   const places = placesOf(hold);
@@ -242,11 +247,13 @@ function Payment({ event, hold, setHold, paid, cancel, reserved, caller }) {
     // The seller must have seen the total that is recorded.
     if (typing.isBusy || typing.error) throw new Error(t("c-check-types"));
     paid({
-      order: await write("POST", `${path}/pay`, {
-        in_person: tender,
-        name: name || undefined,
-        email: email || undefined,
-      }),
+      order: await exchange.around(hold.id, () =>
+        write("POST", `${path}/pay`, {
+          in_person: tender,
+          name: name || undefined,
+          email: email || undefined,
+        }),
+      ),
       email,
     });
   };
@@ -273,7 +280,7 @@ function Payment({ event, hold, setHold, paid, cancel, reserved, caller }) {
       label: t("field-name"),
       unit: t("c-optional"),
       maxlength: 120,
-      defaultValue: caller,
+      defaultValue: caller ?? exchange.begun?.order.buyer.name,
       wide: true,
     },
     {
@@ -282,6 +289,7 @@ function Payment({ event, hold, setHold, paid, cancel, reserved, caller }) {
       label: t("field-email"),
       unit: t("c-optional"),
       hint: t("c-email-text"),
+      defaultValue: exchange.begun?.order.buyer.email,
       wide: true,
     },
   ];
@@ -295,11 +303,12 @@ function Payment({ event, hold, setHold, paid, cancel, reserved, caller }) {
     <p class="hint">
       ${t("c-held-for", { time: countdown(Date.parse(hold.expires_at), useNow()).text })}
     </p>
+    <${Difference} exchange=${exchange} total=${hold.total} tender=${tender} />
     ${places.map(ticket)}
     <${Failure} error=${typing.error} retry=${() => choose(names)} />
     <${Fields}
       look="button wide"
-      submit=${t(`c-take-${tender}`, { total })}
+      submit=${t(exchange.begun ? "c-exchange" : `c-take-${tender}`, { total })}
       fields=${fields}
       send=${pay}
     >
@@ -310,7 +319,7 @@ function Payment({ event, hold, setHold, paid, cancel, reserved, caller }) {
         options=${["cash", "terminal", "free"].map((name) => [name, t(`c-payment-${name}`)])}
       />
     <//>
-    ${!caller && html`<${Reserve} path=${path} done=${reserved} />`}
+    ${!caller && !exchange.begun && html`<${Reserve} path=${path} done=${reserved} />`}
     <p>
       <${Action} look="link" run=${cancel}>${t(caller ? "c-keep-reserved" : "c-release-hold")}<//>
     </p>

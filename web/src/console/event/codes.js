@@ -65,6 +65,7 @@ export function Codes({ event, status: { currency } }) {
   /** @type {import("../data.js").Read<Schema<"ListOfAllocation">>} */
   const allocations = useRead(`/event/${id}/allocation`);
   const names = (allocations.data?.data ?? []).map(({ name }) => [name]);
+  const isScheduled = Date.parse(event.on_sale_at ?? "") > Date.now();
   const create = (/** @type {Values} */ values) => {
     const parse = new Parser(currency, zone);
     const gives = {
@@ -75,10 +76,12 @@ export function Codes({ event, status: { currency } }) {
       code: values.code,
       ...gives,
       allocation: values.allocation || null,
+      presale: "presale" in values || null,
       ...limitsOf(values, parse),
     });
-    if (!gives.percent_bps && !gives.amount && !body.allocation)
+    if (!gives.percent_bps && !gives.amount && !body.allocation && !body.presale)
       throw new Invalid("percent_bps", t("c-code-gives-nothing"));
+    if (body.presale && !body.from) throw new Invalid("from", t("c-presale-from"));
     const filled = Object.entries(body).filter(([, value]) => value !== null);
     return write("POST", `/event/${id}/promo`, Object.fromEntries(filled));
   };
@@ -99,6 +102,13 @@ export function Codes({ event, status: { currency } }) {
       label: t("c-unlocks"),
       options: [["", "–"], ...names],
       wide: true,
+    },
+    {
+      name: "presale",
+      type: "checkbox",
+      label: t("c-presale"),
+      disabled: !isScheduled,
+      hint: t(isScheduled ? "c-presale-text" : "c-presale-unscheduled"),
     },
     ...limitFields({}, currency, zone),
   ];
@@ -148,7 +158,9 @@ function cellsOf(promo, { id, time_zone: zone }, currency) {
   const discount = share ? t("c-percent", { percent: share / 100 }) : money(promo.amount);
   return [
     html`<b>${code}</b>`,
-    [discount && `−${discount}`, promo.allocation].filter(Boolean).join(", "),
+    [promo.presale && t("c-presale"), discount && `−${discount}`, promo.allocation]
+      .filter(Boolean)
+      .join(", "),
     active
       ? until
         ? t("c-until", { date: shortDate(until, zone) })

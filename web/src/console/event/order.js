@@ -9,6 +9,7 @@ import { html, useState } from "../../vendor/preact.js";
 import { useList, useRead, write } from "../data.js";
 import { Action, Ask, Figures, reasonField, Table } from "../parts.js";
 import { Invalid, Parser } from "../values.js";
+import { BeginExchange } from "./exchange.js";
 import { placeOf, printTickets } from "./print.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
@@ -51,7 +52,7 @@ export function Order({ event, id }) {
     [t("c-state"), t(`c-order-${order.state}`)],
     [
       t("c-by-payment"),
-      t(`c-payment-${order.in_person ?? "online"}`),
+      t(`c-payment-${order.in_person ?? order.payment_method ?? "online"}`),
       order.discount ? `${order.promo}: −${exact(order.discount)}` : order.promo,
     ],
   ];
@@ -80,6 +81,7 @@ export function Order({ event, id }) {
       ${order.owed && (order.in_person || session.hasRole("coordinator")) && html`
         <${Owed} order=${order} owed=${order.owed} />
       `}
+      ${order.replaces && html`<${Replaced} ...${order.replaces} />`}
       <${Figures} items=${figures} />
       <${Tickets} event=${event} order=${order} tickets=${tickets.data.data} />
       ${(order.in_person || session.hasRole("coordinator")) && html`<${RefundAmount} order=${order} />`}
@@ -87,6 +89,14 @@ export function Order({ event, id }) {
     </div>
   `;
 }
+
+/** @param {Schema<"Exchange">} props */
+const Replaced = ({ event, order, state, refund }) => html`
+  <p class=${state === "refused" ? "notice error" : "notice"}>
+    ${t(`c-replaces-${state}`, { refund: exact(refund) })}${" "}
+    <a class="link" href="/console/e/${event}/orders/${order}">${t("c-exchange-order")}</a>
+  </p>
+`;
 
 /** @param {{order: Schema<"Order">, owed: Schema<"Money">}} props */
 function Owed({ order: { id, in_person: tender }, owed }) {
@@ -237,6 +247,7 @@ function Tickets({ event, order, tickets }) {
               })}
             </p>
           <//>
+          <${BeginExchange} event=${event} order=${order} tickets=${affected.map(({ id }) => id)} />
           ${valid.length > 1 && chosen.length === 0 && html`
             <p class="hint">${t("c-tick-text")}</p>
           `}
@@ -302,7 +313,7 @@ function Movements({ order, zone }) {
     ...paid.map((one) => [
       one.requested_at,
       t(labelOf(one)),
-      one.failure_code ?? one.reason,
+      one.failure_code ?? (one.replaced_by ? t("c-exchange-reason") : one.reason),
       one.provider_id,
       one.written_off ? exact(one.written_off) : `−${exact(one.paid_elsewhere ?? one.amount)}`,
     ]),

@@ -156,7 +156,7 @@ const cellsOf = (event, order) => [
   html`<span class="soft">${order.buyer.email}</span>`,
   order.confirmed_at && shortDate(order.confirmed_at, event.time_zone),
   t(`c-order-${order.state}`),
-  t(`c-payment-${order.in_person ?? "online"}`),
+  t(`c-payment-${order.in_person ?? order.payment_method ?? "online"}`),
   order.tickets.length,
   money(order.total, { exact: true }),
 ];

@@ -84,8 +84,8 @@ function Refunds({ refunds, report }) {
 
 /** @param {{event: string, incidents: Schema<"Incidents">}} props */
 function Incidents({ event, incidents }) {
-  const kinds = /** @type {const} */ (["refund_failed", "disputed"]).filter(
-    (kind) => incidents[kind].count > 0,
+  const kinds = /** @type {const} */ (["refund_failed", "disputed", "exchange_refused"]).filter(
+    (kind) => incidents[kind]?.count > 0,
   );
   const link = (/** @type {string} */ order, /** @type {number} */ at) => html`
     <a class="link" href="/console/e/${event}/orders/${order}">

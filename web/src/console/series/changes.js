@@ -48,6 +48,7 @@ function sharedOf(form) {
     organiser,
     tax,
     refunds,
+    exchange,
     entry,
   } = form;
   const { ends, ...sale } = form.sale;
@@ -73,7 +74,7 @@ function sharedOf(form) {
     times: { end: offset(form.end), ends: offset(ends) },
     types: Object.fromEntries(form.types.map((type) => [type.name.trim(), type])),
     prices: Object.fromEntries(prices),
-    ...{ sale, refunds, entry },
+    ...{ sale, refunds, exchange, entry },
   });
 }
 
@@ -130,13 +131,14 @@ export function applied(own, changes, mustReplace = false) {
     mustReplace ? path[0] !== "prices" || valueAt(path) : isSame(valueAt(path), from),
   );
   for (const { path, to } of taken) shared[path[0]][path[1]] = to;
-  const { about, times, types, prices, sale, refunds, entry } = shared;
+  const { about, times, types, prices, sale, refunds, exchange, entry } = shared;
   const [end, ends] = [times.end, times.ends].map((ms) =>
     ms === null ? "" : shifted(own.start, ms),
   );
   const form = Object.assign(structuredClone(own), about, {
     end,
     refunds,
+    exchange,
     entry,
     venue: own.venue,
     sale: { ...sale, ends },

@@ -23,12 +23,6 @@ const ALIVE = ["active", "paying"];
  */
 export const holdPlace = (event) => `boxoffice.hold.${event}`;
 
-/**
- * The place in a store of an event's selection, as `{seats, areas, promo, intent}`.
- * @param {{id: string, layout: string}} event
- */
-export const selectionPlace = ({ id, layout }) => `boxoffice.selection.${id}.${layout}`;
-
 export class Checkout {
   /**
    * @param {import("../api.js").Api} api
@@ -183,6 +177,7 @@ export class Checkout {
       seats: ended.seats.map(({ index }) => index),
       areas: (ended.areas ?? []).map(({ index, quantity = 1 }) => ({ area: index, quantity })),
       promo: ended.promo,
+      ...(ended.replaces && { replaces: ended.replaces.tickets }),
       expect_total: this.accepted ?? { ...ended.total, amount: ended.total.amount + reduction },
     });
     if (refusal?.code === "price_changed") {

@@ -1,8 +1,8 @@
 // The seats and places that a buyer has selected, until they are held. Survives a reload and a
 // login. Does not use the DOM.
 
-import { stored } from "../storage.js";
-import { selectionPlace } from "./checkout.js";
+import { exchangeFor } from "../exchange.js";
+import { selectionPlace, stored } from "../storage.js";
 import { FREE } from "../map/state.js";
 import { isOrdinary, orphans, withoutCompanion } from "./offers.js";
 
@@ -32,7 +32,9 @@ export class Selection {
     this.event = event;
     this.store = store;
     this.place = selectionPlace(event);
-    this.limit = Math.min(event.per_user_limit || HOLD_MAX, HOLD_MAX);
+    /** The tickets that the purchase replaces. */
+    this.replaces = exchangeFor(event)?.tickets;
+    this.limit = this.replaces?.length ?? Math.min(event.per_user_limit || HOLD_MAX, HOLD_MAX);
     const saved = stored(store, this.place);
     /** @type {Set<number>} */
     this.chosen = new Set(saved.seats);
@@ -67,7 +69,10 @@ export class Selection {
   checkLimit() {
     if (this.quantity() < this.limit) return true;
     this.advice = null;
-    this.checkout.tell({ id: "limit", args: { limit: this.limit } });
+    this.checkout.tell({
+      id: this.replaces ? "exchange-limit" : "limit",
+      args: { limit: this.limit },
+    });
     return false;
   }
 
@@ -197,8 +202,13 @@ export class Selection {
   /** @param {Schema<"HoldBody">} body */
   async hold(body) {
     const promo = this.promo.trim();
+    const { replaces } = this;
     this.advice = null;
-    const sent = this.checkout.holdWith(promo ? { ...body, promo } : body);
+    const sent = this.checkout.holdWith({
+      ...body,
+      ...(promo && { promo }),
+      ...(replaces && { replaces }),
+    });
     this.save();
     const refusal = await sent;
     if (this.checkout.hold) {

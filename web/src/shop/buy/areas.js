@@ -17,7 +17,7 @@ export function Areas({ event }) {
   const { sale, error, load } = useSale(event);
   if (!sale) return html`<div class="areas"><${Failure} error=${error} retry=${load} /></div>`;
   const { model, selection, checkout, prices } = sale;
-  if (sale.isSoldOut() && !checkout.hold && selection.quantity() === 0) {
+  if (sale.isSoldOut() && !selection.promo && !checkout.hold && selection.quantity() === 0) {
     return html`
       <div class="areas">
         <h2>${t("sale-sold-out")}</h2>
@@ -32,9 +32,11 @@ export function Areas({ event }) {
     const free = sale.freeIn(area);
     const value = selection.areas.get(area) ?? 0;
     const set = (/** @type {number} */ quantity) => selection.setArea(area, quantity);
+    // A code may open places that are set aside.
+    const most = selection.promo ? selection.limit : free;
     const note =
       free === 0
-        ? t("sale-sold-out")
+        ? !selection.promo && t("sale-sold-out")
         : free <= FEW && html`<span class="signal">${t("sale-few", { count: free })}</span>`;
     return html`
       <li class="line">
@@ -42,7 +44,7 @@ export function Areas({ event }) {
           <b>${name}</b>
           <small class="figures">${money(prices.of(level))}${note && html`, ${note}`}</small>
         </span>
-        <${Stepper} label=${name} value=${value} max=${checkout.hold ? 0 : free} set=${set} />
+        <${Stepper} label=${name} value=${value} max=${checkout.hold ? 0 : most} set=${set} />
       </li>
     `;
   };

@@ -1,7 +1,7 @@
 // From a selection to the checkout: the bar with the total, and the dialog for a guest's
 // details and a promo code.
 
-import { holdCountdown, money, saleNote, saleState } from "../../shared/format.js";
+import { holdCountdown, isPresale, money, saleNote, saleState } from "../../shared/format.js";
 import { loginUrl, navigate } from "../../shared/router.js";
 import { Sale } from "../../shared/sale/sale.js";
 import { api, session, useNow, useUser } from "../../shared/shop.js";
@@ -75,7 +75,7 @@ function summary({ selection, model }) {
  * @param {{sale: Sale, best?: Schema<"BestBody">}} props `best` is what to ask the server for
  *   if nothing is selected
  */
-export function Bar({ sale, best = { quantity: 1 } }) {
+export function Bar({ sale, best = { quantity: sale.selection.replaces?.length ?? 1 } }) {
   const { checkout, selection, event } = sale;
   const now = useNow();
   const user = useUser();
@@ -89,6 +89,10 @@ export function Bar({ sale, best = { quantity: 1 } }) {
     const refusal = await sale.hold(selection.quantity() > 0 ? undefined : best);
     if (checkout.hold) navigate(`/checkout/${event.id}/${checkout.hold.id}`);
     if (refusal?.code === "unauthenticated") setDialog("details");
+    if (refusal?.code === "sale_not_open" && isPresale(event, api.now())) {
+      checkout.tell({ id: "presale-needs-code" });
+      return t("presale-needs-code");
+    }
     return refusal?.code === "promo_refused" ? noticeText({ error: refusal }) : "";
   };
   const draw = (
@@ -114,8 +118,14 @@ export function Bar({ sale, best = { quantity: 1 } }) {
     const pay = html`<a class="button" href="/checkout/${event.id}/${hold.id}">${t("pay-now")}</a>`;
     return draw(t("held-label"), t("time-left", { time: left.text }), pay);
   }
-  const closed = closedText(sale, now);
-  if (event.sale?.queue && !checkout.pass() && !["closed", "cancelled"].includes(sale.state)) {
+  const isEarly = sale.state === "scheduled" && isPresale(event, now);
+  const closed = !isEarly && closedText(sale, now);
+  if (
+    !isEarly &&
+    event.sale?.queue &&
+    !checkout.pass() &&
+    !["closed", "cancelled"].includes(sale.state)
+  ) {
     return draw(
       t("queue-first"),
       closed,
@@ -126,8 +136,12 @@ export function Bar({ sale, best = { quantity: 1 } }) {
 
   const isEmpty = selection.quantity() === 0;
   const code = selection.promo.trim();
-  const isOff = checkout.phase !== "choosing" || (isEmpty && !code && !best.split);
-  const onClick = () => isOff || (user ? send() : setDialog("details"));
+  const count = selection.replaces?.length;
+  const isShort = Boolean(count) && selection.quantity() !== count;
+  const isOff =
+    checkout.phase !== "choosing" || (isShort && !isEmpty) || (isEmpty && !code && !best.split);
+  const onClick = () =>
+    isOff || (isEarly && !code ? setDialog("code") : user ? send() : setDialog("details"));
   const line = html`
     ${!isEmpty && html`<span>${money(sale.total(), { exact: true })}</span>`}
     <button type="button" class="link" onClick=${() => setDialog("code")}>
@@ -142,7 +156,7 @@ export function Bar({ sale, best = { quantity: 1 } }) {
     <button type="button" class="button" aria-disabled=${isOff} onClick=${onClick}>${label}</button>
   `;
   return draw(
-    title,
+    count && isShort ? t("exchange-choose", { count }) : title,
     line,
     isEmpty && isOff && !best.accessible && sale.isSoldOut() ? null : button,
   );

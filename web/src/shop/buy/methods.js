@@ -10,7 +10,7 @@ import { html, useEffect, useLayoutEffect, useRef, useState } from "../../vendor
  * Gets the token to pay with: empty if the form shows what is missing. Fails with a
  * message for the user.
  * @typedef {(isRetry: boolean) => Promise<string>} GetToken
- * @typedef {{onReady: (method: {getToken: GetToken}) => void}} Props
+ * @typedef {{methods: string[], onReady: (method: {getToken: GetToken}) => void}} Props
  */
 
 const TEST_CARDS = [
@@ -21,7 +21,7 @@ const TEST_CARDS = [
 ];
 
 /** @param {Props} props */
-export function TestCards({ onReady }) {
+export function TestCards({ methods, onReady }) {
   const [chosen, setChosen] = useState(TEST_CARDS[0][0]);
   useLayoutEffect(() => onReady({ getToken: async () => chosen }), [chosen]);
   const card = (/** @type {string[]} */ [token, digits]) => html`
@@ -33,19 +33,21 @@ export function TestCards({ onReady }) {
         checked=${token === chosen}
         onChange=${() => setChosen(token)}
       />
-      <span>${t("test-card", { digits })} <small>${t(`card-${token}`)}</small></span>
+      <span>
+        ${digits ? t("test-card", { digits }) : "PayPal"} <small>${t(`card-${token}`)}</small>
+      </span>
     </label>
   `;
   return html`
     <fieldset class="test-cards">
       <legend>${t("test-mode")}</legend>
-      ${TEST_CARDS.map(card)}
+      ${TEST_CARDS.map(card)} ${methods.includes("paypal") && card(["pm_test_paypal"])}
     </fieldset>
   `;
 }
 
 /** @param {Props & {publishableKey: string, total: import("../stripe.js").Total}} props */
-export function StripeCard({ publishableKey, total, onReady }) {
+export function StripeCard({ publishableKey, total, methods, onReady }) {
   const node = useRef(/** @type {HTMLElement | null} */ (null));
   const [state, setState] = useState(/** @type {{form?: CardForm, hasFailed?: boolean}} */ ({}));
   const load = async () => {
@@ -54,6 +56,7 @@ export function StripeCard({ publishableKey, total, onReady }) {
     const form = await CardForm.mount(node.current, {
       key: publishableKey,
       total,
+      methods,
       locale: language === "de" ? "de" : "en",
     }).catch(() => {});
     setState(form ? { form } : { hasFailed: true });

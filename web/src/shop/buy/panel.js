@@ -64,7 +64,7 @@ export function Filters({ sale, wish, setWish, isSoldOut }) {
         <${Stepper}
           label=${t("people")}
           value=${wish.quantity}
-          min=${1}
+          min=${sale.selection.replaces?.length ?? 1}
           max=${sale.selection.limit}
           set=${onCount}
         />

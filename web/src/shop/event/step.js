@@ -1,11 +1,19 @@
 // The one next step on an event's page: choose seats, pick a number of tickets, wait for the sale,
 // queue, or join the waiting list.
 
-import { countdown, isOver, longDate, saleNote, saleState } from "../../shared/format.js";
+import {
+  countdown,
+  isOver,
+  isPresale,
+  longDate,
+  saleNote,
+  saleState,
+} from "../../shared/format.js";
+import { navigate } from "../../shared/router.js";
 import { useNow } from "../../shared/shop.js";
-import { deviceStore, queuePlace, stored } from "../../shared/storage.js";
+import { deviceStore, queuePlace, selectionPlace, stored, tabStore } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
-import { Lazy } from "../../shared/ui.js";
+import { Field, Form, Lazy } from "../../shared/ui.js";
 import { html } from "../../vendor/preact.js";
 
 /** @import { FullEvent } from "../../types.js" */
@@ -52,6 +60,7 @@ export function NextStep({ event, children: prices }) {
           : t("opens-in", { time: text })}
       </h2>
       <p>${t("opens-at", { date: longDate(event.on_sale_at, event.time_zone) })}</p>
+      <${Presale} event=${event} now=${now} />
       ${mustQueue && queue} ${prices}
     `;
   }
@@ -80,5 +89,29 @@ export function NextStep({ event, children: prices }) {
       ? queue
       : html`<a class="button wide" href="/e/${id}/seats">${t("choose-seats")}</a>`}
     ${warning && html`<p class="signal"><b>${warning}</b></p>`} ${prices}
+  `;
+}
+
+/** @param {{event: FullEvent, now: number}} props */
+function Presale({ event, now }) {
+  const from = event.sale?.presale?.from ?? "";
+  if (Date.parse(from) > now)
+    return html`<p>${t("presale-from", { date: longDate(from, event.time_zone) })}</p>`;
+  if (!isPresale(event, now)) return null;
+  const send = async (/** @type {Record<string, string>} */ { promo }) => {
+    const place = selectionPlace(event);
+    tabStore.setItem(place, JSON.stringify({ ...stored(tabStore, place), promo }));
+    navigate(`/e/${event.id}/seats`);
+  };
+  return html`
+    <${Form} submit=${t("presale-buy")} send=${send}>
+      <${Field}
+        label=${t("presale-code")}
+        hint=${t("presale-now")}
+        name="promo"
+        autocomplete="off"
+        maxlength="40"
+      />
+    <//>
   `;
 }

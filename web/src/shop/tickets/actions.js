@@ -9,6 +9,7 @@ import { t } from "../../shared/texts.js";
 import { announce, Dialog, download, Failure, Field, Form, useAction } from "../../shared/ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";
 import { placeOf, Saved } from "../tickets.js";
+import { Exchange } from "./exchange.js";
 import { isOwned } from "./wallet.js";
 
 /** @import { Schema } from "../../types.js" */
@@ -24,7 +25,7 @@ function useOptions({ id, order, event, state, price }, wallet) {
   const isOpen = state === "issued" && !isOver(event, api.now());
   /** @type {ReturnType<typeof useGet<Schema<"OrderOptions">>>} */
   const { data, error, reload } = useGet(isOpen ? `/order/${order}/options?tickets=${id}` : null);
-  useInterval(reload, error ? 5000 : null);
+  useInterval(reload, error || data?.refund_refusal === "exchange_pending" ? 5000 : null);
   // The result also depends on the order's other tickets.
   useEffect(() => data && reload(), [wallet.tickets?.filter(isOwned).length]);
   const { refund, refund_refusal: reason = "policy", transferable = false } = data ?? {};
@@ -35,10 +36,10 @@ function useOptions({ id, order, event, state, price }, wallet) {
     ["policy", "not_buyer", "accompanies", "disputed", "in_person"].includes(reason);
   const terms =
     hasTerms &&
-    (reason === "policy"
+    (reason === "policy" && (refund || Date.parse(event.refunds.until ?? "") <= api.now())
       ? refundText(event.refunds, event.time_zone, api.now())
       : t(`error-wrong_state-${reason}`));
-  return { refund, transferable, terms };
+  return { refund, transferable, exchangeable: data?.exchangeable, terms };
 }
 
 /** @param {{ticket: Ticket, wallet: Wallet}} props */
@@ -52,7 +53,7 @@ export function Actions({ ticket, wallet }) {
   const { id, state, code, event } = ticket;
   const path = `/user/ticket/${id}`;
   const close = () => setOpen(null);
-  const { refund, transferable, terms } = useOptions(ticket, wallet);
+  const { refund, transferable, exchangeable, terms } = useOptions(ticket, wallet);
 
   const [friend, setFriend] = useState("");
   useEffect(() => {
@@ -142,6 +143,7 @@ export function Actions({ ticket, wallet }) {
         />
       `;
     },
+    exchange: () => html`<${Exchange} ticket=${ticket} wallet=${wallet} />`,
     reissue: (key) => {
       const send = async () => (
         await api.request("POST", `${path}/reissue`, { key }),
@@ -160,6 +162,7 @@ export function Actions({ ticket, wallet }) {
       <div>
         ${transferable && opener("transfer")}${" "}
         ${state === "offered" && button(t("action-withdraw"), withdraw)}
+        ${exchangeable && opener("exchange")}${" "}
         ${refund && opener("refund")}${" "}
         ${isComing && html`
           <a class="link" href="/event/${event.id}.ics">${t("add-to-calendar")}</a>

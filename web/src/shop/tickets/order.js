@@ -1,6 +1,7 @@
 // What the user sees after paying, or on their return from the bank.
 
 import { ApiError } from "../../shared/api.js";
+import { endExchange } from "../../shared/exchange.js";
 import { longDate, money, startText, taxText } from "../../shared/format.js";
 import { colorsOf, Poster } from "../../shared/poster.js";
 import { navigate } from "../../shared/router.js";
@@ -27,7 +28,7 @@ export function Order({ id, event, wallet }) {
   const isUnknown = error instanceof ApiError && error.status === 404;
   const isUnpaid = order ? ["awaiting_payment", "failed"].includes(order.state) : isUnknown;
   const tickets = wallet.tickets?.filter((ticket) => ticket.order === id && isOwned(ticket)) ?? [];
-  useInterval(reload, error ? 3000 : null);
+  useInterval(reload, error || order?.replaces?.state === "pending" ? 3000 : null);
   useEffect(() => {
     const stored = storedHolds().find((one) =>
       order ? one.hold.id === order.hold : one.event === event,
@@ -37,8 +38,14 @@ export function Order({ id, event, wallet }) {
     if (isUnpaid && hold) navigate(`/checkout/${eventId}/${hold}`, { replace: true });
     if (!order || isUnpaid) return;
     if (stored) deviceStore.removeItem(`boxoffice.hold.${stored.event}`);
-    wallet.expect((all) => order.tickets.every((ticket) => all.some((one) => one.id === ticket)));
-  }, [order?.state, isUnpaid]);
+    if (order.replaces) endExchange();
+    const replaced = order.replaces?.state === "done" ? order.replaces.tickets : [];
+    wallet.expect(
+      (all) =>
+        order.tickets.every((ticket) => all.some((one) => one.id === ticket)) &&
+        !all.some((one) => replaced.includes(one.id) && isOwned(one)),
+    );
+  }, [order?.state, order?.replaces?.state, isUnpaid]);
 
   if (tickets.length > 0) return html`<${Going} order=${order} tickets=${tickets} />`;
   const state = order?.state === "confirmed" ? "paid" : order && !isUnpaid ? "over" : "waiting";
@@ -54,15 +61,24 @@ export function Order({ id, event, wallet }) {
 /** @param {{order: Schema<"Order">}} props */
 function Paid({ order }) {
   const { total, tax, in_person: tender } = order;
+  const online = order.payment_method === "paypal" ? "paid-paypal" : "paid-total";
   return html`
     <p>
       <b class="good">
-        ${t(tender ? "paid-in-person" : "paid-total", { total: money(total, { exact: true }) })}
+        ${t(tender ? "paid-in-person" : online, { total: money(total, { exact: true }) })}
       </b>
       ${tax && html`<br /><span class="hint">${taxText(order)}</span>`}
     </p>
   `;
 }
+
+/** @param {Schema<"Exchange">} props */
+const Exchanged = ({ state, tickets, refund }) => html`
+  <p role="status" class=${state === "refused" ? "notice error" : "notice"}>
+    ${t(`exchanged-${state}`, { count: tickets.length })}${" "}
+    ${state === "done" && refund.amount > 0 && t("refunded", { amount: money(refund, { exact: true }) })}
+  </p>
+`;
 
 /** @param {{order: Schema<"Order"> | undefined, tickets: Ticket[]}} props */
 function Going({ order, tickets }) {
@@ -97,6 +113,7 @@ function Going({ order, tickets }) {
         `}
       </p>
       ${order && order.total.amount > 0 && html`<${Paid} order=${order} />`}
+      ${order?.replaces && html`<${Exchanged} ...${order.replaces} />`}
       ${role === "guest" && html`
         <p>
           <button type="button" class="link" onClick=${() => setOpen("account")}>

@@ -228,3 +228,12 @@ c-chart-later = Hier erscheint ein Diagramm, sobald der Entwurf vollständig ist
 c-price-chart = Der Preis bis zum Beginn, bei schnellem und bei langsamem Verkauf
 c-sells-fast = Nach halber Zeit ausverkauft
 c-sells-slowly = Nur die Hälfte verkauft
+
+c-fold-exchange = Umtausch
+c-exchange-off-text = Nur an der Kasse.
+c-exchange-on-text = Online möglich.
+c-exchange-on = Umtausch gegen andere Plätze oder Termine erlauben
+c-exchange-hint = Dabei wird neu bezahlt und dann erstattet, die Gebühr des Zahlungsanbieters fällt also zweimal an. Nach dem ersten Verkauf lassen sich diese Bedingungen nur verbessern.
+c-exchange-hours = Wenn leer, und spätestens, eine Stunde vor dem Einlass.
+c-exchange-fee = Gebühr pro Ticket
+c-invalid-near_doors = Die Frist muss mindestens eine Stunde vor dem Einlass enden.

@@ -184,7 +184,7 @@ c-attempt-authorized = Zahlung genehmigt
 c-attempt-captured = Zahlung eingegangen
 c-attempt-failed = Zahlung abgelehnt
 c-attempt-queued = In der Warteschlange
-c-attempt-requires_action = Warten auf die Bank
+c-attempt-requires_action = Warten auf die Bestätigung
 c-attempt-voided = Zahlung zurückgenommen
 c-attempt-capture_failed = Zahlung nicht eingezogen
 c-refund-requested = Erstattung läuft
@@ -249,7 +249,7 @@ c-next-sale = Nächster Verkauf
 
 ## Codes
 
-c-codes-text = Ein Code gibt Rabatt, schaltet zurückgelegte Plätze frei, oder beides.
+c-codes-text = Ein Code gibt Rabatt, öffnet einen Presale oder schaltet zurückgelegte Plätze frei.
 c-create-code = Code erstellen
 c-code = Code
 c-code-text = Buchstaben und Ziffern, ohne Leerzeichen. Leere Limits unten bedeuten kein Limit.
@@ -257,7 +257,7 @@ c-discount = Rabatt
 c-or-amount = Oder ein Betrag
 c-unlocks = Schaltet die Plätze frei für
 c-gives = Gibt
-c-code-gives-nothing = Gib einen Rabatt ein, oder wähle Plätze zum Freischalten.
+c-code-gives-nothing = Gib einen Rabatt ein, wähle Plätze zum Freischalten oder einen Presale.
 c-code-tickets_max = Max. Tickets
 c-code-uses_max = Max. Bestellungen
 c-code-per_user_max = Max. Bestellungen pro Konto oder Gast
@@ -388,3 +388,35 @@ c-affected = Das betrifft { $orders ->
 c-back-online = { $amount } wurden online bezahlt und werden automatisch erstattet.
 c-back-cash = { $amount } wurden bar bezahlt. Dein Team muss sie zurückgeben.
 c-back-terminal = { $amount } wurden per Terminal bezahlt. Dein Team muss sie dort erstatten.
+
+c-payment-card = Karte, online
+c-payment-paypal = PayPal
+c-presale = Presale
+c-presale-text = Mit dem Code kann man vor dem Verkaufsstart kaufen. Mit einer Warteschlange muss er Plätze freischalten.
+c-presale-unscheduled = Nur für einen Verkauf, der später zu einer festen Zeit beginnt.
+c-presale-from = Gib ein, wann der Presale beginnt.
+c-exchange = Umtauschen
+c-exchange-reason = Umtausch
+c-exchange-date = Neuer Termin
+c-exchange-go = Plätze wählen
+c-exchange-text = { $count ->
+        [one] Du verkaufst das neue Ticket, und damit wird das alte erstattet.
+       *[other] Du verkaufst die neuen Tickets, und damit werden die { $count } alten erstattet.
+    }
+c-exchanging = { $count ->
+        [one] Umtausch: Dieser Verkauf erstattet ein Ticket der Bestellung { $receipt }.
+       *[other] Umtausch: Dieser Verkauf erstattet { $count } Tickets der Bestellung { $receipt }.
+    }
+c-exchange-order = Alte Bestellung öffnen
+c-exchange-stop = Umtausch beenden
+c-exchange-refund = Erstattung: { $refund } ({ $by })
+c-difference-take = Kassiere nur die Differenz: { $amount }
+c-difference-give = Gib die Differenz zurück: { $amount }
+c-difference-apart = Kassiere den vollen Preis. Die Erstattung nimmt den Weg der alten Zahlung.
+c-exchange-changed = Es wurde nichts verkauft: Die Erstattung hat sich geändert oder geht nicht mehr. Prüfe die alte Bestellung.
+c-exchange-unfinished = Die neuen Tickets sind verkauft, aber die alten noch nicht erstattet.
+c-exchanged = Die alten Tickets sind ungültig, und { $refund } sind erstattet.
+c-replaces-pending = Ein Umtausch. Die alten Tickets werden erstattet, sobald diese Zahlung eingezogen ist.
+c-replaces-done = Ein Umtausch. Für die alten Tickets wurden { $refund } erstattet.
+c-replaces-refused = Der Umtausch ist fehlgeschlagen, deshalb sind beide Bestellungen bezahlt.
+c-replaces-cancelled = Ein Umtausch, der nicht zustande kam.

@@ -209,3 +209,9 @@ c-with-token-text = Solange die meisten Knoten ausgefallen sind, kann sich niema
 c-token = Token
 c-show-cluster = Cluster anzeigen
 c-bad-token = Dieses Token ist abgelaufen oder hat nicht die Rolle „operator“. Erzeuge mit dem Befehl oben ein neues.
+
+c-incident-exchange_refused = { $count ->
+        [one] Ein Umtausch ist fehlgeschlagen. Beide Bestellungen sind bezahlt.
+       *[other] { $count } Umtausche sind fehlgeschlagen. Jeweils beide Bestellungen sind bezahlt.
+    }
+c-error-upgrading = Das geht erst, wenn das Upgrade mit „boxoffice cluster finalize“ abgeschlossen ist.

@@ -60,3 +60,14 @@ price-since = { $count ->
 price-unmoved = Bisher hat er sich nicht geändert.
 price-corrected = { $level }: Der Veranstalter hat den Preis am { $date } von { $from } auf { $to } korrigiert.
 price-reason = Grund: { $reason }
+
+fact-exchange = Umtausch
+presale-from = Mit einem Presale-Code kannst du ab { $date } kaufen.
+presale-code = Presale-Code
+presale-now = Der Presale läuft. Mit einem Code kannst du schon jetzt kaufen.
+presale-buy = Im Presale kaufen
+exchanging = { $count ->
+        [one] Du tauschst dein Ticket vom { $date } um. Wähle das neue.
+       *[other] Du tauschst deine { $count } Tickets vom { $date } um. Wähle die neuen.
+    }
+exchange-stop = Umtausch abbrechen

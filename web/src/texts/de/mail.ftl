@@ -174,6 +174,8 @@ cancelled = „{ $name }“ ist abgesagt.
     .subject = Abgesagt: { $name }, { $start }
 refunded = { $outcome }
     .subject = Deine Erstattung für { $name }
+refunded-exchanged = Dein Umtausch ist fertig, und deine neuen Tickets stehen in einer eigenen E-Mail. Hier geht es um die alte Bestellung: { $outcome }
+    .subject = Dein Umtausch für { $name }
 refunded-cancelled = { cancelled } { $outcome }
     .subject = { cancelled.subject }
 amount-with-tax = { $amount } (darin { $tax } Steuer zu { $percent } %)
@@ -429,3 +431,8 @@ incident-lost = Die Bank hat { $amount } zurückgebucht. Die Tickets der Bestell
     .subject = Eine Zahlung wurde zurückgebucht
 incident-won = Du behältst { $amount }. Wenn inzwischen die Veranstaltung abgesagt wurde oder eine Erstattung fehlgeschlagen ist, erstatte den offenen Betrag.
     .subject = Eine Anfechtung wurde abgewiesen
+
+exchange-refused = Deine neuen Tickets gelten, aber wir konnten die alten nicht zurücknehmen. Vielleicht wurden sie inzwischen weitergegeben, benutzt oder zurückgegeben. Deshalb bekommst du für diesen Kauf nichts zurück. Der Veranstalter weiß Bescheid.
+    .subject = Tickets nicht umgetauscht: { $name }
+incident-exchange = Diese Bestellung ist bezahlt, und für ältere Tickets sollten { $amount } zurückgehen. Sie ließen sich nicht zurücknehmen. Die Konsole zeigt beide Bestellungen: Entscheide, ob du eine erstattest.
+    .subject = Ein Umtausch ist fehlgeschlagen

@@ -168,3 +168,18 @@ remove-filters = Filter entfernen
 nothing-on-sale = Gerade gibt es keine Tickets.
 come-back = Neue Veranstaltungen erscheinen hier, sobald sie angekündigt sind.
 add-to-calendar = In den Kalender
+
+error-wrong_state-accompanies = Ein anderes Ticket deiner Bestellung gilt nur zusammen mit diesem. Gib zuerst das andere zurück.
+error-wrong_state-disputed = Die Zahlung ist angefochten. Bis deine Bank entscheidet, kannst du das Ticket weder zurückgeben noch weitergeben.
+error-wrong_state-used = Dieses Ticket wurde schon am Einlass gescannt.
+error-wrong_state-void = Dieses Ticket wurde erstattet oder storniert.
+error-wrong_state-transferred = Dieses Ticket gehört jetzt jemand anderem.
+error-wrong_state-offered = Du hast dieses Ticket jemandem angeboten. Zieh das Angebot zuerst zurück.
+error-wrong_state-event_cancelled = Diese Veranstaltung ist abgesagt.
+
+error-wrong_state-exchanges_closed = Diese Tickets lassen sich nicht mehr umtauschen. Sie bleiben gültig.
+error-wrong_state-exchange_pending = Dein letzter Umtausch ist noch nicht fertig. Versuche es gleich noch einmal.
+sale-presale = Presale mit Code
+exchange-until = Du kannst Tickets bis { $date } umtauschen.
+exchange-open = Du kannst Tickets umtauschen.
+exchange-fee = Das kostet je { $fee }.

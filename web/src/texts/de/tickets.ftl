@@ -22,7 +22,7 @@ visitor-logged-out-text = Melde dich an, um sie zu sehen. Danach funktionieren s
 visitor-offered = Ein Ticket für dich
 visitor-offered-text = Um das Ticket anzunehmen, melde dich mit der Adresse an, die die E-Mail bekommen hat, oder erstelle damit ein Konto.
 visitor-by-mail = Sieh in dein Postfach
-visitor-by-mail-text = Deine Tickets kommen per E-Mail, sobald deine Bank die Zahlung bestätigt hat.
+visitor-by-mail-text = Deine Tickets kommen per E-Mail, sobald die Zahlung bestätigt ist.
 visitor-unpaid = Die Zahlung hat nicht geklappt.
 visitor-unpaid-text = Es wurde nichts abgebucht. Versuche es noch einmal in dem Browser, in dem du die Plätze gewählt hast.
 
@@ -63,24 +63,17 @@ withdrawn = Das Ticket gehört wieder dir.
 about-refund = { $place }. Du hast { $paid } bezahlt und bekommst { $amount } zurück. Das Ticket wird sofort ungültig.
 about-return = { $place }. Das Ticket wird sofort ungültig, und jemand anderes kann es bekommen.
 refund-amount = { $amount } erstatten
-refunded = { $amount } gehen zurück auf deine Karte. Das kann ein paar Tage dauern.
+refunded = { $amount } gehen zurück an dich. Das kann ein paar Tage dauern.
 returned = Du hast dieses Ticket zurückgegeben.
 error-wrong_state-not_buyer = Dieses Ticket wurde nicht mit deinem Konto gekauft. Wende dich für eine Rückgabe an den Veranstalter.
-error-wrong_state-accompanies = Ein anderes Ticket deiner Bestellung gilt nur zusammen mit diesem. Gib zuerst das andere zurück.
-error-wrong_state-disputed = Die Zahlung ist angefochten. Bis deine Bank entscheidet, kannst du das Ticket weder zurückgeben noch weitergeben.
 error-wrong_state-in_person = An der Kasse gekauft. Dort kannst du das Ticket zurückgeben und bekommst eine Erstattung direkt ausgezahlt.
 about-reissue = Hat jemand deinen Code gesehen? Ersetze ihn. Ausdrucke, E-Mails und Screenshots mit dem alten Code gelten dann nicht mehr.
 replace-code = Code ersetzen
 reissued = Der alte Code gilt nicht mehr.
 error-wrong_state = Das ist nicht mehr möglich. Lade die Seite neu, um zu sehen, was sich geändert hat.
 error-wrong_state-policy = Dieses Ticket lässt sich hier nicht mehr zurückgeben. Wende dich an den Veranstalter.
-error-wrong_state-used = Dieses Ticket wurde schon am Einlass gescannt.
-error-wrong_state-void = Dieses Ticket wurde erstattet oder storniert.
-error-wrong_state-transferred = Dieses Ticket gehört jetzt jemand anderem.
-error-wrong_state-offered = Du hast dieses Ticket jemandem angeboten. Zieh das Angebot zuerst zurück.
 error-wrong_state-not_offered = Dieses Angebot ist nicht mehr offen. Lade die Seite neu.
 error-wrong_state-transfers_closed = Tickets für diese Veranstaltung lassen sich nicht mehr weitergeben.
-error-wrong_state-event_cancelled = Diese Veranstaltung ist abgesagt.
 error-wrong_state-doors_open = Der Einlass läuft, daher lässt sich der Code nicht mehr ersetzen.
 error-wrong_state-too_many_codes = Der Code wurde zu oft ersetzt. Melde dich überall ab und versuche es dann noch einmal.
 invalid-to = Gib eine E-Mail-Adresse wie ada@example.com ein.
@@ -117,3 +110,18 @@ wait-offer = { $count ->
 }
 wait-release = Tickets freigeben
 wait-leave = Warteliste verlassen
+
+paid-paypal = { $total } mit PayPal bezahlt
+action-exchange = Umtauschen
+about-exchange = Du kaufst zuerst die neuen Tickets. Dann erstatten wir die alten, höchstens bis zum Preis der neuen.
+exchange-which = Wähle die Tickets für den Umtausch.
+exchange-not-these = Diese Tickets lassen sich jetzt nicht umtauschen. Eines, das nur mit einem anderen gilt, etwa für eine Begleitung, musst du mit umtauschen.
+exchange-date = Termin und Plätze wählen
+exchange-seats = Andere Plätze wählen
+exchanged-pending = Wir schließen deinen Umtausch ab und schicken dir eine E-Mail.
+exchanged-done = { $count ->
+        [one] Dein altes Ticket ist jetzt ungültig.
+       *[other] Deine alten Tickets sind jetzt ungültig.
+    }
+exchanged-refused = Wir konnten deine alten Tickets nicht zurücknehmen, deshalb hast du beide Bestellungen bezahlt. Der Veranstalter weiß Bescheid.
+exchanged-cancelled = Es wurde nichts umgetauscht, weil ein Termin abgesagt ist. Seine Tickets werden voll erstattet.

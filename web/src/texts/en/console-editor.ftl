@@ -228,3 +228,12 @@ c-chart-later = A chart appears here when the draft is complete.
 c-price-chart = The price until the start, if tickets sell fast and if they sell slowly
 c-sells-fast = Sold out in half the time
 c-sells-slowly = Only half is sold
+
+c-fold-exchange = Exchange
+c-exchange-off-text = Only at the box office.
+c-exchange-on-text = Buyers can exchange online.
+c-exchange-on = Buyers can exchange for other seats or dates
+c-exchange-hint = They pay again and get a refund, so you pay the provider’s fee twice. After the first sale, these terms can only improve.
+c-exchange-hours = If empty, and at the latest, an hour before the doors open.
+c-exchange-fee = Fee per ticket
+c-invalid-near_doors = The deadline must be at least an hour before the doors open.

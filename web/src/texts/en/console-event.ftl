@@ -184,7 +184,7 @@ c-attempt-authorized = Payment approved
 c-attempt-captured = Payment received
 c-attempt-failed = Payment declined
 c-attempt-queued = Waiting for its turn
-c-attempt-requires_action = Waiting for the bank
+c-attempt-requires_action = Waiting for the buyer
 c-attempt-voided = Payment withdrawn
 c-attempt-capture_failed = Payment not collected
 c-refund-requested = Refund under way
@@ -249,7 +249,7 @@ c-next-sale = Next sale
 
 ## Codes
 
-c-codes-text = A code gives a discount, unlocks seats that you have set aside, or both.
+c-codes-text = A code gives a discount, opens a presale, or unlocks seats that you have set aside.
 c-create-code = Create a code
 c-code = Code
 c-code-text = Letters and digits, without spaces. Empty limits below mean no limit.
@@ -257,7 +257,7 @@ c-discount = Discount
 c-or-amount = Or an amount
 c-unlocks = Unlocks the seats for
 c-gives = Gives
-c-code-gives-nothing = Enter a discount, or choose seats to unlock.
+c-code-gives-nothing = Enter a discount, choose seats to unlock, or make it a presale.
 c-code-tickets_max = Most tickets
 c-code-uses_max = Most orders
 c-code-per_user_max = Most orders per buyer
@@ -388,3 +388,35 @@ c-affected = This affects { $orders ->
 c-back-online = { $amount } was paid online, and is refunded automatically.
 c-back-cash = { $amount } was paid in cash. Your staff must hand it back.
 c-back-terminal = { $amount } was paid by terminal. Your staff must refund it there.
+
+c-payment-card = Card, online
+c-payment-paypal = PayPal
+c-presale = Presale
+c-presale-text = Its holders can buy before the sale opens. With a queue, it must unlock seats.
+c-presale-unscheduled = Only for a sale that opens at a later, fixed time.
+c-presale-from = Enter when the presale begins.
+c-exchange = Exchange
+c-exchange-reason = Exchange
+c-exchange-date = New date
+c-exchange-go = Choose seats
+c-exchange-text = { $count ->
+        [one] You sell the new ticket, and that refunds the old one.
+       *[other] You sell the new tickets, and that refunds the { $count } old ones.
+    }
+c-exchanging = { $count ->
+        [one] Exchange: this sale refunds a ticket of order { $receipt }.
+       *[other] Exchange: this sale refunds { $count } tickets of order { $receipt }.
+    }
+c-exchange-order = Open the old order
+c-exchange-stop = End the exchange
+c-exchange-refund = Refund: { $refund } ({ $by })
+c-difference-take = Take only the difference: { $amount }
+c-difference-give = Hand back the difference: { $amount }
+c-difference-apart = Take the full price. The refund goes the way of the old payment.
+c-exchange-changed = Nothing was sold: the refund has changed, or is no longer possible. Check the old order.
+c-exchange-unfinished = The new tickets are sold, but the old ones are not refunded yet.
+c-exchanged = The old tickets are void, and { $refund } is refunded.
+c-replaces-pending = An exchange. The old tickets are refunded once this payment is captured.
+c-replaces-done = An exchange. { $refund } was refunded for the old tickets.
+c-replaces-refused = The exchange failed, so the buyer has paid for both orders.
+c-replaces-cancelled = An exchange that did not take place.

@@ -209,3 +209,9 @@ c-with-token-text = Nobody can log in while most nodes are down. Run this comman
 c-token = Token
 c-show-cluster = Show the cluster
 c-bad-token = This token has expired, or is not an operator’s. Make a new one with the command above.
+
+c-incident-exchange_refused = { $count ->
+        [one] An exchange failed. Its buyer has paid for both orders.
+       *[other] { $count } exchanges failed. Their buyers have paid for both orders.
+    }
+c-error-upgrading = This works once your operator has finalized the upgrade, with “boxoffice cluster finalize”.

@@ -60,3 +60,14 @@ price-since = { $count ->
 price-unmoved = It has not changed yet.
 price-corrected = { $level }: the organiser corrected the price from { $from } to { $to } on { $date }.
 price-reason = Reason: { $reason }
+
+fact-exchange = Exchange
+presale-from = With a presale code, you can buy from { $date }.
+presale-code = Presale code
+presale-now = The presale is open. With a code, you can buy now.
+presale-buy = Buy in the presale
+exchanging = { $count ->
+        [one] You are exchanging your ticket of { $date }. Choose the new one.
+       *[other] You are exchanging your { $count } tickets of { $date }. Choose the new ones.
+    }
+exchange-stop = Cancel the exchange

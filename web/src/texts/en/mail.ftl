@@ -160,6 +160,8 @@ cancelled = { $name } is cancelled.
     .subject = Cancelled: { $name }, { $start }
 refunded = { $outcome }
     .subject = Your refund for { $name }
+refunded-exchanged = Your exchange is complete, and your new tickets are in another e-mail. This one is about the old order: { $outcome }
+    .subject = Your exchange for { $name }
 refunded-cancelled = { cancelled } { $outcome }
     .subject = { cancelled.subject }
 amount-with-tax = { $amount } (including { $tax } tax at { $percent }%)
@@ -415,3 +417,8 @@ incident-lost = The buyer's bank has reversed { $amount }. The order's tickets a
     .subject = A dispute was lost
 incident-won = You keep { $amount }. If the event was cancelled or a refund failed meanwhile, refund what is owed.
     .subject = A dispute was won
+
+exchange-refused = Your new tickets are valid, but we could not take the old ones back. They may have been transferred, used or returned meanwhile. So this purchase refunds nothing. The organiser has been told.
+    .subject = Tickets not exchanged: { $name }
+incident-exchange = The buyer paid for this order, and expected { $amount } back for older tickets. Those could not be taken back. The console shows both orders: decide whether to refund one.
+    .subject = An exchange failed

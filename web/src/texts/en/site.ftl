@@ -168,3 +168,18 @@ remove-filters = Remove the filters
 nothing-on-sale = No tickets on sale right now.
 come-back = New events appear here as soon as they are announced.
 add-to-calendar = Add to calendar
+
+error-wrong_state-accompanies = Another ticket of your order is only valid together with this one. Return that one first.
+error-wrong_state-disputed = The payment is disputed. You cannot return or transfer this ticket until your bank decides.
+error-wrong_state-used = This ticket has already been scanned at the entrance.
+error-wrong_state-void = This ticket was refunded or cancelled.
+error-wrong_state-transferred = This ticket now belongs to someone else.
+error-wrong_state-offered = You have offered this ticket to someone. Withdraw the offer first.
+error-wrong_state-event_cancelled = This event is cancelled.
+
+error-wrong_state-exchanges_closed = These tickets can no longer be exchanged. They stay valid.
+error-wrong_state-exchange_pending = Your last exchange is not complete yet. Try again in a moment.
+sale-presale = Presale with a code
+exchange-until = You can exchange tickets until { $date }.
+exchange-open = You can exchange tickets.
+exchange-fee = That costs { $fee } each.

@@ -22,7 +22,7 @@ visitor-logged-out-text = Log in to see them. After that, they work on this devi
 visitor-offered = A ticket for you
 visitor-offered-text = To accept the ticket, log in or create an account with the address that received the e-mail.
 visitor-by-mail = Check your e-mail
-visitor-by-mail-text = Your tickets come by e-mail as soon as your bank has confirmed the payment.
+visitor-by-mail-text = Your tickets come by e-mail as soon as the payment is confirmed.
 visitor-unpaid = The payment did not go through.
 visitor-unpaid-text = You were not charged. Go back to the browser in which you chose your seats, and try again.
 
@@ -63,24 +63,17 @@ withdrawn = The ticket is yours again.
 about-refund = { $place }. You paid { $paid } and get { $amount } back. The ticket stops working at once.
 about-return = { $place }. The ticket stops working at once, and someone else can have it.
 refund-amount = Refund { $amount }
-refunded = { $amount } is on its way to your card. That can take a few days.
+refunded = { $amount } is on its way back to you. That can take a few days.
 returned = You have returned this ticket.
 error-wrong_state-not_buyer = This ticket was not bought with your account, so you cannot return it here. Ask the organiser.
-error-wrong_state-accompanies = Another ticket of your order is only valid together with this one. Return that one first.
-error-wrong_state-disputed = The payment is disputed. You cannot return or transfer this ticket until your bank decides.
 error-wrong_state-in_person = Bought at the box office. To return this ticket, go there: refunds are handed back in person.
 about-reissue = Has someone else seen your code? Replace it. Printouts, e-mails and screenshots of the old code stop working.
 replace-code = Replace the code
 reissued = The old code no longer works.
 error-wrong_state = That is no longer possible. Reload the page to see what has changed.
 error-wrong_state-policy = This ticket can no longer be returned here. Ask the organiser.
-error-wrong_state-used = This ticket has already been scanned at the entrance.
-error-wrong_state-void = This ticket was refunded or cancelled.
-error-wrong_state-transferred = This ticket now belongs to someone else.
-error-wrong_state-offered = You have offered this ticket to someone. Withdraw the offer first.
 error-wrong_state-not_offered = This offer is no longer open. Reload the page.
 error-wrong_state-transfers_closed = Tickets for this event can no longer be transferred.
-error-wrong_state-event_cancelled = This event is cancelled.
 error-wrong_state-doors_open = The doors are open, so the code can no longer be replaced.
 error-wrong_state-too_many_codes = The code was replaced too often. Log out everywhere, then try again.
 invalid-to = Enter an e-mail address such as ada@example.com.
@@ -117,3 +110,18 @@ wait-offer = { $count ->
 }
 wait-release = Release tickets
 wait-leave = Leave the list
+
+paid-paypal = Paid { $total } with PayPal
+action-exchange = Exchange
+about-exchange = You buy the new tickets first. Then we refund the old ones, up to the price of the new ones.
+exchange-which = Choose the tickets to exchange.
+exchange-not-these = These tickets cannot be exchanged now. One that needs another, such as a companion’s, must go with it.
+exchange-date = Choose a date and seats
+exchange-seats = Choose other seats
+exchanged-pending = We are completing your exchange, and will send you an e-mail.
+exchanged-done = { $count ->
+        [one] Your old ticket is now void.
+       *[other] Your old tickets are now void.
+    }
+exchanged-refused = We could not take your old tickets back, so you have paid for both orders. The organiser has been told.
+exchanged-cancelled = Nothing was exchanged, because a date is cancelled. Its tickets are refunded in full.

@@ -2,7 +2,7 @@
 
 use boxoffice_ledger::command::{Event, EventStatus, RefundWho, SaleTerms};
 use boxoffice_ledger::limits::{HOLD_ITEMS_MAX, HOLD_TTL_RANGE, OFFER_TTL_MAX, PRICE_MAX};
-use boxoffice_ledger::model::orders::TaxRate;
+use boxoffice_ledger::model::orders::{ExchangeTerms, TaxRate};
 use boxoffice_ledger::model::pricing::{BPS, Policy};
 use boxoffice_ledger::model::ticket_types::{
     GATE_NOTE_CHARS_MAX, TYPE_NAME_CHARS_MAX, TYPES_MAX, TicketType, TypePrice,
@@ -74,6 +74,20 @@ pub struct RefundPolicyBody {
     until_hours_before: Option<Option<u64>>,
     #[schemars(range(max = BPS))]
     keep_bps: Option<u32>,
+    keep_fixed: Option<AmountBody>,
+}
+
+/// The terms of exchange. Fields that are left out stay as they are.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ExchangeBody {
+    /// By default and at the latest, an hour before the doors open. It moves with the start.
+    #[schemars(extend("format" = "date-time"))]
+    until: Option<String>,
+    /// The same, in hours before the start; 0 = the default.
+    #[schemars(range(max = HOURS_BEFORE_MAX))]
+    until_hours_before: Option<u64>,
+    /// The fee for each ticket.
     keep_fixed: Option<AmountBody>,
 }
 
@@ -163,6 +177,9 @@ pub fn apply(body: &EventBody, check: &mut Check, event: &mut Event, hold_ttl_mi
     if let Some(refunds) = &body.refunds {
         refunds.check_deadline(check, event);
     }
+    if let Some(exchange) = &body.exchange {
+        event.terms.exchange = exchange.as_ref().map(|body| body.terms(check, event));
+    }
 }
 
 /// Refuses to take the amounts of the old terms into another currency.
@@ -182,6 +199,11 @@ pub fn check_amounts_replaced(body: &EventBody, check: &mut Check, old: &SaleTer
             "/refunds/keep_fixed",
             body.refunds.as_ref().is_none_or(|refunds| refunds.keep_fixed.is_none())
                 && old.refunds.keep_fixed > 0,
+        ),
+        (
+            "/exchange/keep_fixed",
+            matches!(body.exchange, None | Some(Some(ExchangeBody { keep_fixed: None, .. })))
+                && old.exchange.is_some_and(|old| old.keep_fixed > 0),
         ),
     ];
     for (pointer, _) in kept.into_iter().filter(|(_, is_kept)| *is_kept) {
@@ -321,6 +343,45 @@ impl RefundPolicyBody {
             policy.keep_fixed = fee.checked(check, "/refunds/keep_fixed", event.terms.currency);
             check.range("/refunds/keep_fixed", policy.keep_fixed, 0, PRICE_MAX);
         }
+    }
+}
+
+impl ExchangeBody {
+    fn terms(&self, check: &mut Check, event: &Event) -> ExchangeTerms {
+        let mut terms = event.terms.exchange.unwrap_or_default();
+        if let Some(fee) = self.keep_fixed {
+            terms.keep_fixed = fee.checked(check, "/exchange/keep_fixed", event.terms.currency);
+            check.range("/exchange/keep_fixed", terms.keep_fixed, 0, PRICE_MAX);
+        }
+        let pointer =
+            if self.until.is_some() { "/exchange/until" } else { "/exchange/until_hours_before" };
+        terms.before_start = match (&self.until, self.until_hours_before) {
+            (None, None) => return terms,
+            (None, Some(0)) => return ExchangeTerms { before_start: Millis(0), ..terms },
+            (None, Some(hours)) => {
+                check.range(pointer, hours, 0, HOURS_BEFORE_MAX);
+                Millis::from_mins(hours.min(HOURS_BEFORE_MAX) * 60)
+            }
+            (Some(text), None) => event.starts_at.since(check.timestamp(pointer, text)),
+            (Some(_), Some(_)) => {
+                check.add_problem(
+                    pointer,
+                    "conflict",
+                    "must not be combined with until_hours_before",
+                );
+                return terms;
+            }
+        };
+        if super::has_start(check)
+            && event.expected_start().since(event.exchanges_until(terms)) > terms.before_start
+        {
+            check.add_problem(
+                pointer,
+                "near_doors",
+                "must be at least an hour before the doors open",
+            );
+        }
+        terms
     }
 }
 

@@ -39,7 +39,7 @@ impl Transaction<'_> {
         self.mark_sold_out();
         while core::mem::take(&mut self.sale.waitlist.is_outdated) && self.has_offers() {
             let prices = self.sale.prices();
-            let limits = (self.user_limit(), self.sale.terms.abandoned_holds_max);
+            let limits = (self.sale.terms.per_user_limit, self.sale.terms.abandoned_holds_max);
             self.sale.waitlist.lines.update(prices.to_vec(), limits, self.now.steady);
             let mut turns: BTreeMap<Waiting, Line> = self.sale.waitlist.lines.firsts().collect();
             let mut unfit = BTreeSet::new();
@@ -128,7 +128,14 @@ impl Transaction<'_> {
             .finish();
         let hold = HoldId::new(self.now.at.as_millis(), event.slot(), hash);
         self.create_hold(
-            &Buyer { hold, user, expect_total: None, bounds: entry.bounds, is_offer: true },
+            &Buyer {
+                hold,
+                user,
+                expect_total: None,
+                bounds: entry.bounds,
+                is_offer: true,
+                replaces: None,
+            },
             picked,
             None,
         )?;

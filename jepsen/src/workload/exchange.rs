@@ -1,0 +1,181 @@
+//! Exchanges between the dates of a series, which are in different groups. Buyers use two tabs and
+//! bad cards, and give the old ticket away while they pay. Half of the dates get cancelled.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
+use std::time::{Duration, Instant};
+
+use futures::future::BoxFuture;
+use reqwest::Method;
+use serde_json::{Value, json};
+
+use super::buyer::{Buyer, Outcome, Shared, Write};
+use super::sale::{SETTLE, read_all};
+use super::seat::Behaviour;
+use super::setup::{self, Person};
+use super::{ValueOf, Work};
+use crate::check::{self, Verdict, exchanges};
+use crate::client::Reply;
+use crate::history::operations;
+use crate::provider::Provider;
+use crate::run::Plan;
+
+const CARDS: [&str; 5] = ["ok", "ok", "processing", "declined", "capture_fails"];
+
+pub struct Series {
+    /// They alternate between the two event groups.
+    dates: Vec<String>,
+    /// One for each client, and then the friend who gets tickets.
+    people: Vec<Person>,
+    coordinator: String,
+    /// When the first two dates are cancelled.
+    cancel_at: Instant,
+}
+
+impl Series {
+    pub async fn open(shared: &Arc<Shared>, plan: &Plan) -> anyhow::Result<Self> {
+        let Shared { cluster, http, .. } = &**shared;
+        let coordinator = cluster.token("coordinator", None)?;
+        let venue = setup::venue(cluster, http, &coordinator, "The Run", 900).await?;
+        let mut dates = Vec::new();
+        for key in 0.. {
+            let Some(&price) = [4_000, 2_500, 4_000, 5_500].get(dates.len()) else { break };
+            let mut body = setup::event_body("The Run", &venue, price);
+            body["series"] = "run".into();
+            body["exchange"] = json!({"keep_fixed": exchanges::FEE});
+            let (by, key) = (Some(&*coordinator), format!("date {key}"));
+            let id = setup::id(
+                &setup::post_until_definite(cluster, http, by, "/event", &key, &body).await?,
+            )?;
+            let group = setup::position_of(cluster, &id).await.map(|at| at.group);
+            dates.extend((group == Some(1 + dates.len() as u32 % 2)).then_some(id));
+        }
+        let mut people = Vec::new();
+        for number in 0..plan.clients {
+            people.push(setup::person(cluster, http, &format!("buyer-{number}")).await?);
+        }
+        let friend = setup::person(cluster, http, "friend").await?;
+        setup::confirm(cluster, http, &friend, "friend").await?;
+        people.push(friend);
+        Ok(Self { dates, people, coordinator, cancel_at: Instant::now() + plan.time / 2 })
+    }
+
+    /// Buys a ticket, and tries to exchange it for a date in the other group.
+    async fn turn(&self, buyer: &mut Buyer, token: &str) -> Option<()> {
+        let from = buyer.draw.below(4) as usize;
+        let to = (from + *buyer.draw.pick(&[1, 3])) % 4;
+        let hold = async |buyer: &mut Buyer, date: usize, body: Value| {
+            let path = format!("/event/{}/hold", self.dates[date]);
+            let held = post(buyer, "hold", token, path.clone(), body).await?;
+            Some(format!("{path}/{}/pay", held["id"].as_str()?))
+        };
+        let card = |name| json!({"payment_method": format!("pm_test_{name}")});
+        let pay = hold(buyer, from, json!({"best": {"quantity": 1}})).await?;
+        let old = post(buyer, "confirm", token, pay, card("ok")).await?;
+        let ticket = old["tickets"][0].as_str()?;
+        let mut tabs = Vec::new();
+        for _ in 0..=buyer.draw.below(2) {
+            let body = json!({"best": {"quantity": 1}, "replaces": [ticket]});
+            tabs.extend(hold(buyer, to, body).await);
+        }
+        for pay in tabs {
+            let body = card(*buyer.draw.pick(&CARDS));
+            post(buyer, "confirm", token, pay, body).await;
+        }
+        if from.min(to) < 2 && Instant::now() > self.cancel_at {
+            let path = format!("/event/{}/cancel", self.dates[from.min(to)]);
+            post(buyer, "cancel", &self.coordinator, path, json!({})).await;
+        }
+        if buyer.draw.chance(40) {
+            let to = json!({"to": "friend@example.com"});
+            post(buyer, "offer", token, format!("/user/ticket/{ticket}/transfer"), to).await?;
+            let path = format!("/user/transfer/{ticket}/accept");
+            post(buyer, "accept", &self.people.last()?.token, path, json!({})).await;
+        }
+        Some(())
+    }
+
+    async fn balance(&self, shared: &Shared) -> anyhow::Result<Verdict> {
+        let since = Instant::now();
+        let ops = operations(&shared.recorder.records());
+        loop {
+            let (mut orders, mut tickets) = (Vec::new(), Vec::new());
+            for date in &self.dates {
+                for (all, kind) in [(&mut orders, "order"), (&mut tickets, "ticket")] {
+                    all.extend(
+                        read_all(shared, &format!("/event/{date}/{kind}"), &self.coordinator)
+                            .await?,
+                    );
+                }
+            }
+            let intents = Provider::of(&shared.cluster)?.ledger().await?;
+            let mut verdict = exchanges::check(&orders, &tickets, &intents, &ops);
+            if verdict.is_valid() || since.elapsed() > SETTLE {
+                verdict.add(check::ledger::check_payments(&shared.cluster).await);
+                return Ok(verdict);
+            }
+            tokio::time::sleep(Duration::from_millis(500)).await;
+        }
+    }
+}
+
+impl Work for Series {
+    fn event(&self) -> &str {
+        &self.dates[2]
+    }
+
+    fn client(
+        self: Arc<Self>,
+        shared: Arc<Shared>,
+        number: u64,
+        habits: Behaviour,
+    ) -> BoxFuture<'static, ()> {
+        Box::pin(async move {
+            let mut buyer = Buyer::bound(&shared, number, &habits);
+            while !habits.stop.load(Relaxed) {
+                self.turn(&mut buyer, &self.people[number as usize].token).await;
+                habits.wait_for_turn(&mut buyer.draw).await;
+            }
+        })
+    }
+
+    fn value(&self) -> ValueOf {
+        value
+    }
+
+    fn end<'a>(&'a self, shared: &'a Arc<Shared>) -> BoxFuture<'a, anyhow::Result<Verdict>> {
+        Box::pin(self.balance(shared))
+    }
+}
+
+async fn post(
+    buyer: &mut Buyer,
+    f: &'static str,
+    token: &str,
+    path: String,
+    body: Value,
+) -> Option<Value> {
+    let write = Write {
+        f,
+        asked: json!({"path": path, "body": body}),
+        method: Method::POST,
+        path,
+        key: format!("{f}-{}", buyer.draw.below(1 << 60)),
+        body,
+        token: token.into(),
+        if_match: None,
+        pass: None,
+    };
+    match buyer.write(write.clone(), |reply| value(&write, reply)).await {
+        Outcome::Reply(reply) if reply.status < 300 => Some(reply.body),
+        _ => None,
+    }
+}
+
+fn value(write: &Write, reply: &Reply) -> Result<Value, (String, Value)> {
+    match (reply.status, write.f) {
+        (..300, _) => Ok(json!({"object": reply.body["object"], "id": reply.body["id"]})),
+        (402 | 409 | 410 | 503, _) | (404, "accept") => Err((reply.code().into(), Value::Null)),
+        (status, f) => Err((format!("unexpected {status} to {f}: {}", reply.code()), Value::Null)),
+    }
+}
