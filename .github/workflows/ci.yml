@@ -21,6 +21,8 @@ jobs:
       options: --privileged --init --volume /dev:/dev
     steps:
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # scripts/previous-release builds an earlier commit.
       - uses: actions/setup-node@v5
         with:
           node-version: 20
