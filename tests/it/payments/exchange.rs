@@ -92,7 +92,9 @@ async fn two_tabs_and_cancelled_dates_refund_each_ticket_once() {
     let sale = staff.get(&format!("/event/{to}/sale")).await.expect(200);
     assert_eq!(sale["incidents"]["exchange_refused"]["orders"], json!([tabs[1]["order"]]));
 
-    let _ = staff.post(&format!("/event/{to}/cancel"), &json!({})).await.expect(200);
+    let cancel = async || staff.post(&format!("/event/{to}/cancel"), &json!({})).await.status;
+    let at_once = futures::future::join_all([cancel(), cancel(), cancel()]).await;
+    assert!(at_once.iter().all(|status| [200, 409].contains(status)), "{at_once:?}");
     for (order, amount) in [(&tabs[0]["order"], 5_500), (&old["id"], 3_800), (&kept["id"], 4_000)] {
         assert_eq!(refunded(&staff, order).await, amount);
         reaches(&staff, order, "/state", "refunded").await;

@@ -338,7 +338,7 @@ impl Events for Service {
         action: SaleAction,
     ) -> BackendResult<Written<SaleState>> {
         let WriteContext { cx, caller, request } = write;
-        let mut event = self.event_to_manage(cx, caller, id).await?;
+        let event = self.event_to_manage(cx, caller, id).await?;
         if matches!(action, SaleAction::Open | SaleAction::Resume)
             && event.sales_end() <= self.clock()
         {
@@ -370,12 +370,7 @@ impl Events for Service {
         };
         crash_point!("event.after_sale");
         if cancels {
-            event.status = EventStatus::Cancelled;
-            let request = Request {
-                id: RequestId(request.id.0 ^ u128::MAX),
-                fingerprint: request.fingerprint,
-            };
-            self.put_event(WriteContext { cx, caller, request }, event, false).await?;
+            self.mark_cancelled(write, event).await?;
         }
         Ok(applied.written(state))
     }
@@ -404,6 +399,27 @@ impl Events for Service {
 }
 
 impl Service {
+    /// Tells the catalog that the sale is cancelled. That cannot be undone, so a concurrent change
+    /// of the event is no reason to refuse.
+    async fn mark_cancelled(&self, write: WriteContext, mut event: Event) -> BackendResult<()> {
+        while event.status != EventStatus::Cancelled {
+            let Event { id, version, .. } = event;
+            let request = Request {
+                id: RequestId(write.request.id.0 ^ !u128::from(version)),
+                ..write.request
+            };
+            event.status = EventStatus::Cancelled;
+            let put = self.put_event(WriteContext { request, ..write }, event, false).await;
+            let Err(failure) = put else { break };
+            let newest = self.event_to_manage(linearizable(write.cx), write.caller, id).await;
+            event = newest.map_err(|_| Failure::Unknown)?;
+            if event.version == version {
+                return Err(failure);
+            }
+        }
+        Ok(())
+    }
+
     /// An event with its venue and performers, without its sale.
     pub fn listing(&self, catalog: &CatalogLedger, id: EventId) -> Option<EventView> {
         let event = catalog.event(id)?;
