@@ -1,4 +1,4 @@
-// The first step of an exchange: which tickets of an order the buyer gives back.
+// The dialog in which a buyer picks the tickets to exchange.
 
 import { beginExchange } from "../../shared/exchange.js";
 import { exchangeText, startText } from "../../shared/format.js";
