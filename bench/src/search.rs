@@ -340,7 +340,7 @@ fn freshness(config: &Path, args: &SearchArgs) -> anyhow::Result<Times> {
             let body = json!({
                 "name": word,
                 "venue": event["venue"],
-                "starts_at": "2031-01-01T19:00:00Z",
+                "starts_at": setup::in_a_year(),
                 "allow_overlap": true,
                 "currency": "EUR",
                 "prices": [0],

@@ -113,6 +113,11 @@ pub fn new_key() -> String {
     format!("bench-{:032x}", new_id::entropy())
 }
 
+/// The start of an event whose sale outlasts every run.
+pub fn in_a_year() -> String {
+    format!("{:.0}", jiff::Timestamp::now() + jiff::SignedDuration::from_hours(365 * 24))
+}
+
 /// Creates a venue with this number of seats and an event there that is on sale. Returns the
 /// event's id.
 pub async fn put_on_sale(client: &Client, seats: u32, price: u64) -> anyhow::Result<String> {
@@ -151,7 +156,7 @@ pub async fn create_event(
         "name": format!("Bench, {seats} seats"),
         "category": "bench",
         "venue": venue,
-        "starts_at": "2031-01-01T19:00:00Z",
+        "starts_at": in_a_year(),
         "allow_overlap": true,
         "currency": "EUR",
         "prices": [price],

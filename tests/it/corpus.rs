@@ -12,6 +12,7 @@ use boxoffice_cluster_config::groups::GroupCounts;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::binary;
 use boxoffice_tests::cluster::{Cluster, Options};
+use boxoffice_tests::dates::year;
 use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::people::{self, PASSWORD, as_person, log_in};
 use boxoffice_tests::shop::{self, Terms, eventually, id};
@@ -76,7 +77,9 @@ async fn freeze(corpus: &Path) {
     let (staff, organiser) = people::organiser(&cluster, 1).await;
     let ada = people::register(&visitor, "ada").await;
     let buyer = as_person(&visitor, &log_in(&visitor, &ada.email, PASSWORD).await.expect(201));
-    let more = json!({"starts_at": "2099-05-01T19:30:00Z", "refunds": {"who": "buyer"}});
+    // A corpus can be checked until this event starts.
+    let start = format!("{}-05-01T19:30:00Z", year() + 70);
+    let more = json!({"starts_at": start, "refunds": {"who": "buyer"}});
     let event = shop::put_on_sale(&staff, &Terms { more, ..Terms::free(8).priced(2_500) }).await;
     let past = archive::put_on_sale(&staff).await;
     let mut orders = vec![
@@ -184,14 +187,7 @@ async fn check(corpus: &Path, from_backup: bool) {
         serde_json::from_slice(&fs::read(corpus.join("responses.json")).expect("it is there"))
             .expect("JSON");
     let folder = tempfile::tempdir_in(binary::scratch()).expect("a folder");
-
-    // The first corpus has its data one level deeper.
-    tar(
-        "-xzf",
-        corpus,
-        folder.path(),
-        &["--no-same-owner", "--transform=s,^n1/data,n1,;s,^provider/data,provider,"],
-    );
+    tar("-xzf", corpus, folder.path(), &["--no-same-owner"]);
     let cluster = Cluster::prepare(options(folder.path())).expect("the configuration is written");
     cluster.provider().spawn().expect("the provider starts");
     if from_backup {

@@ -9,6 +9,7 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use boxoffice_bench::mail_server::{Behaviour, MailServer};
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::{Cluster, Options, has_program, skip};
+use boxoffice_tests::dates::dated;
 use boxoffice_tests::faketime;
 use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::people::{self, PASSWORD, as_person, new_email};
@@ -47,7 +48,12 @@ async fn buyers_get_e_mails_about_orders_dates_cancellations_and_refunds() {
         .expect("an e-mail about the order");
     says(
         &ordered,
-        &["Thursday, 1 May 2031, 21:30", "Test Hall, Testville", "seat 2", "Total: 25.50 EUR"],
+        &[
+            dated("Thursday, 1 May YYYY, 21:30"),
+            "Test Hall, Testville",
+            "seat 2",
+            "Total: 25.50 EUR",
+        ],
     );
 
     let order = shop::id(&order);
@@ -74,7 +80,7 @@ async fn buyers_get_e_mails_about_orders_dates_cancellations_and_refunds() {
         .expect("an e-mail about the money");
     says(&goodwill, &["refunding 5.00 EUR", "Your tickets stay valid"]);
 
-    let new_date = json!({"reason": "The roof leaks.", "starts_at": "2031-06-08T17:00:00Z"});
+    let new_date = json!({"reason": "The roof leaks.", "starts_at": dated("YYYY-06-08T17:00:00Z")});
     let _ = staff.post(&format!("/event/{event}/postpone"), &new_date).await.expect(200);
     let moved =
         cluster.email_with(&email, "New date: Tosca").await.expect("an e-mail about the new date");
@@ -82,13 +88,13 @@ async fn buyers_get_e_mails_about_orders_dates_cancellations_and_refunds() {
         &moved,
         &[
             "The roof leaks.",
-            "Sunday, 8 June 2031, 19:00",
-            "Thursday, 1 May 2031, 21:30",
+            dated("Sunday, 8 June YYYY, 19:00"),
+            dated("Thursday, 1 May YYYY, 21:30"),
             "stay valid",
         ],
     );
     let shown = staff.get(&format!("/event/{event}?consistency=linearizable")).await.expect(200);
-    assert_eq!(shown["previous_start"], "2031-05-01T19:30:00Z", "{shown}");
+    assert_eq!(shown["previous_start"], dated("YYYY-05-01T19:30:00Z"), "{shown}");
 
     let cancelled = staff
         .post(&format!("/event/{event}/cancel"), &json!({"reason": "The singer is ill."}))
@@ -98,7 +104,10 @@ async fn buyers_get_e_mails_about_orders_dates_cancellations_and_refunds() {
         .email_with(&email, "Cancelled: Tosca")
         .await
         .expect("an e-mail about the cancellation");
-    says(&over, &["refunding 20.50 EUR", "The singer is ill.", "Sunday, 8 June 2031, 19:00"]);
+    says(
+        &over,
+        &["refunding 20.50 EUR", "The singer is ill.", dated("Sunday, 8 June YYYY, 19:00")],
+    );
 }
 
 #[tokio::test]
@@ -152,14 +161,17 @@ async fn buyers_at_the_box_office_get_e_mails_that_name_no_card() {
     let _ = staff.post(&format!("/event/{event}/postpone"), &json!({})).await.expect(200);
     let postponed =
         cluster.email_with(&email, "Postponed: Elektra").await.expect("an e-mail about the date");
-    says(&postponed, &["does not take place on Thursday, 1 May 2031", "new date to be announced"]);
+    says(
+        &postponed,
+        &[dated("does not take place on Thursday, 1 May YYYY"), "new date to be announced"],
+    );
 
     let cancelled = staff
         .post(&format!("/event/{event}/cancel"), &json!({"reason": "No date was found."}))
         .await;
     assert!(matches!(cancelled.status, 200 | 202), "{}", cancelled.text);
     let over = cluster
-        .email_with(&email, "Cancelled: Elektra, Thursday, 1 May 2031")
+        .email_with(&email, dated("Cancelled: Elektra, Thursday, 1 May YYYY"))
         .await
         .expect("an e-mail about the cancellation");
     says(&over, &["The box office hands 11.90 EUR back"]);
@@ -298,7 +310,7 @@ async fn buyers_get_an_e_mail_about_a_new_name_or_venue() {
         .email_with(&email, "Other Hall, Elsewhere")
         .await
         .expect("an e-mail about the place");
-    says(&elsewhere, &["Changed: Medea", "Thursday, 1 May 2031, 21:30"]);
+    says(&elsewhere, &["Changed: Medea", dated("Thursday, 1 May YYYY, 21:30")]);
     // The second change of the first event came too early for another e-mail.
     assert!(!cluster.emails_to(&email).iter().any(|message| message.contains("Norma once more")));
 }
@@ -348,7 +360,10 @@ async fn a_link_overtakes_a_backlog_which_survives_a_crash_and_a_server_with_fiv
     assert!(place.await - before < 40, "only e-mails that had begun may come first");
 
     let _ = staff
-        .post(&format!("/event/{event}/postpone"), &json!({"starts_at": "2031-06-08T17:00:00Z"}))
+        .post(
+            &format!("/event/{event}/postpone"),
+            &json!({"starts_at": dated("YYYY-06-08T17:00:00Z")}),
+        )
         .await
         .expect(200);
     cluster.kill(leader);
@@ -637,10 +652,11 @@ async fn a_second_new_date_is_mailed_without_a_long_delay() {
         0,
     )
     .await;
-    cluster().email_with(&email, "1 May 2031").await.expect("the tickets");
-    for (start, day) in
-        [("2031-06-12T19:30:00Z", "12 June 2031"), ("2031-07-13T19:30:00Z", "13 July 2031")]
-    {
+    cluster().email_with(&email, dated("1 May YYYY")).await.expect("the tickets");
+    for (start, day) in [
+        (dated("YYYY-06-12T19:30:00Z"), dated("12 June YYYY")),
+        (dated("YYYY-07-13T19:30:00Z"), dated("13 July YYYY")),
+    ] {
         let _ = staff
             .post(&format!("/event/{event}/postpone"), &json!({"starts_at": start}))
             .await

@@ -9,6 +9,7 @@ use boxoffice_ledger::command::Role;
 use boxoffice_ledger::model::merkle::{Hash, leaf, root, root_by_path};
 use boxoffice_ledger::model::queue::{Positions, commitment, drand, late_position, seed, unpack};
 use boxoffice_tests::cluster::{Cluster, Options};
+use boxoffice_tests::dates::dated;
 use boxoffice_tests::drand::{invented, public_key, signature};
 use boxoffice_tests::http::{Client, Reply, TIMEOUT};
 use boxoffice_tests::people::new_email;
@@ -83,7 +84,7 @@ async fn only_people_who_entered_can_hold_seats() {
 async fn organisers_are_told_what_is_wrong_with_their_times() {
     let staff = coordinator();
     let event = shop::put_on_sale(&staff, &shop::Terms::free(1)).await;
-    let terms = json!({"closes_at": "2099-01-01T00:00:00Z", "active_max": 1, "rate_max": 1});
+    let terms = json!({"closes_at": dated("YYYY-12-01T00:00:00Z"), "active_max": 1, "rate_max": 1});
     let problem = staff
         .post(&format!("/event/{event}/queue"), &terms)
         .await

@@ -2,6 +2,7 @@
 //! and documents that must match the code.
 
 mod crates;
+mod dates;
 mod documents;
 #[cfg(feature = "campaign")]
 mod generated;

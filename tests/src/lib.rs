@@ -12,6 +12,7 @@
 //!  fuzz              every decoder of untrusted bytes as one function, and mutated inputs for them
 //!  receiver, drand   HTTP servers: one records webhooks,
 //!                    one has random values for the draws of queues
+//!  dates             dates that are always in the future
 //!  budget            limits how many tests run processes concurrently
 //!      |
 //!  sim               whole clusters in one thread, reproducible by seed, for bin/simulate
@@ -22,6 +23,7 @@ pub mod binary;
 pub mod budget;
 pub mod check;
 pub mod cluster;
+pub mod dates;
 pub mod drand;
 pub mod faketime;
 pub mod fuzz;

@@ -7,6 +7,7 @@ use boxoffice_bench::booking::verify;
 use boxoffice_bench::seating_plan;
 use serde_json::{Value, json};
 
+use crate::dates::dated;
 use crate::http::{Client, Reply, TIMEOUT, new_key};
 
 /// The provider's token of a card that always succeeds.
@@ -74,7 +75,7 @@ pub fn event_body(venue: &str, terms: &Terms) -> Value {
         "description": "Made by a test.",
         "category": "test",
         "venue": venue,
-        "starts_at": "2031-05-01T19:30:00Z",
+        "starts_at": dated("YYYY-05-01T19:30:00Z"),
         "allow_overlap": true,
         "currency": "EUR",
         "prices": [terms.price],
@@ -253,6 +254,26 @@ pub fn leads(status: &Value, number: u32) -> bool {
 /// When the status has none.
 pub fn applied(status: &Value, number: u32) -> u64 {
     group(status, number)["applied"].as_u64().expect("an index")
+}
+
+/// Brings an event forward, so that it starts in a few seconds. The start must still be in the
+/// future when the request arrives, so a slow machine gets a later one.
+///
+/// # Panics
+/// When the request is refused for another reason.
+pub async fn start_soon(staff: &Client, event: &str) {
+    let mut ahead = Duration::from_secs(2);
+    loop {
+        let body = json!({"starts_at": format!("{:.0}", jiff::Timestamp::now() + ahead)});
+        let since = Instant::now();
+        let reply = staff.post(&format!("/event/{event}/postpone"), &body).await;
+        let was_slow = since.elapsed() > ahead / 4;
+        if !was_slow || reply.body["errors"][0]["code"] != "in_the_past" {
+            let _ = reply.expect(200);
+            return;
+        }
+        ahead *= 2;
+    }
 }
 
 /// Checks that an operation can complete within a time. Only the fastest of several attempts

@@ -17,7 +17,8 @@ export async function consoleStates(page, shoot, admin, { seated, queue }) {
   await logIn(page, admin, "/console");
   await settle("events", "tbody tr");
   await visit("new", "/new", "[name=venue]");
-  for (const [name, value] of Object.entries({ name: "The Tempest", start: "2031-05-01T19:30" }))
+  const start = `${new Date().getFullYear() + 2}-05-01T19:30`;
+  for (const [name, value] of Object.entries({ name: "The Tempest", start }))
     await page.fill(`[name=${name}]`, value);
   await page.locator(".choices input").nth(1).check();
   for (const [name, value] of Object.entries({ row: "A-H", last: "18", gaps: "4, 14" }))

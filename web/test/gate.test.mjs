@@ -11,11 +11,15 @@ import { search } from "../src/gate/names.js";
 import { decide } from "../src/gate/rules.js";
 import { Scanner } from "../src/gate/scanner.js";
 import "./english.mjs";
+import "./seeded.mjs";
 
 const { publicKey, privateKey } = generateKeyPairSync("ed25519");
 const id = (prefix, number) => `${prefix}_${String(number).padStart(26, "0")}`;
 const LINK = { event: id("evt", 1), gate: "North", token: "north" };
-const DOORS = { doors_open_at: "2020-01-01T00:00:00Z", doors_close_at: "2090-01-01T00:00:00Z" };
+const DOORS = {
+  doors_open_at: "2020-01-01T00:00:00Z",
+  doors_close_at: `${new Date().getFullYear() + 60}-01-01T00:00:00Z`,
+};
 const TERMS = {
   event: LINK.event,
   entry: { reentry: "none", ...DOORS },

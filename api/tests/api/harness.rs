@@ -47,6 +47,8 @@ impl Reply {
 /// The default configuration, with rate limits that tests do not reach by accident.
 pub fn config() -> ApiConfig {
     let mut config = ApiConfig::new("test", [42; 32]);
+    // The clock stands at 2026-09-21T14:13:20Z, so that the dates in these tests never expire.
+    config.clock = Arc::new(|| 1_790_000_000_000_000);
     let wide = boxoffice_api::config::Rate { per_minute: 1_000_000, burst: 100_000 };
     config.limits = boxoffice_api::config::RateLimits {
         address: wide,
@@ -64,7 +66,9 @@ impl TestApp {
         Self::with(config())
     }
 
+    /// Its rate limits and allowances never refill.
     pub fn with(config: ApiConfig) -> Self {
+        boxoffice_api::limits::refill::stop_refill();
         let fake = Fake::new();
         let hub = Hub::new();
         fake.hub.get_or_init(|| Arc::clone(&hub));

@@ -1,6 +1,7 @@
 //! "Buy without an account": a guest books with only an e-mail address. Only the e-mailed link
 //! gives access to the tickets.
 
+use boxoffice_tests::dates::{dated, year};
 use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::people::{self, PASSWORD, as_person, log_in, new_email, register, token};
 use boxoffice_tests::shop::{self, Terms};
@@ -133,7 +134,12 @@ async fn a_guest_whose_email_has_an_account_keeps_their_order() {
         (emails.iter().filter(|email| email.contains("/#/guest/")).count() > 1).then_some(())
     })
     .await;
-    let _ = change(&coordinator(), &event, json!({"starts_at": "2039-05-02T19:30:00Z"})).await;
+    let _ = change(
+        &coordinator(),
+        &event,
+        json!({"starts_at": format!("{}-05-02T19:30:00Z", year() + 8)}),
+    )
+    .await;
     let news = cluster().email_with(&ada.email, "has a new date").await.expect("an e-mail");
     assert!(news.contains("Your other orders") && news.contains(&token), "{news}");
 
@@ -163,7 +169,10 @@ async fn a_guest_can_request_the_link_again() {
     assert_eq!(opens(&again).await, first, "the link in earlier e-mails stays good");
     // Other e-mails contain the link, too.
     let _ = staff
-        .post(&format!("/event/{event}/postpone"), &json!({"starts_at": "2031-06-08T17:00:00Z"}))
+        .post(
+            &format!("/event/{event}/postpone"),
+            &json!({"starts_at": dated("YYYY-06-08T17:00:00Z")}),
+        )
         .await
         .expect(200);
     opens(&cluster().email_with(&email, "New date: Salome").await.expect("an e-mail")).await;

@@ -4,6 +4,7 @@ use std::process::Command;
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::Cluster;
+use boxoffice_tests::dates::dated;
 use boxoffice_tests::http::{Client, Reply, TIMEOUT};
 use boxoffice_tests::shop::{self, Terms};
 use boxoffice_tests::{binary, check};
@@ -128,8 +129,8 @@ async fn a_price_follows_demand_and_every_step_can_be_recomputed() {
     let demand = json!([{
         "type": "demand",
         "curve": [
-            {"at": "2031-01-01T00:00:00Z", "sold_bps": 0},
-            {"at": "2031-04-01T00:00:00Z", "sold_bps": 9000},
+            {"at": dated("YYYY-01-01T00:00:00Z"), "sold_bps": 0},
+            {"at": dated("YYYY-04-01T00:00:00Z"), "sold_bps": 9000},
         ],
         "floor": 800,
         "ceiling": 2000,
@@ -200,7 +201,7 @@ async fn a_price_follows_demand_and_every_step_can_be_recomputed() {
 async fn a_policy_can_change_only_within_its_bounds() {
     let boss = cluster().new_token(Role::Coordinator);
     let staff = Client::at(&cluster().url(2)).with_token(&boss.token);
-    let curve = json!([{"at": "2031-01-01T00:00:00Z", "sold_bps": 5000}]);
+    let curve = json!([{"at": dated("YYYY-01-01T00:00:00Z"), "sold_bps": 5000}]);
     let demand = |floor: u64, ceiling: u64| {
         json!({
             "type": "demand",
@@ -269,8 +270,8 @@ async fn a_policy_can_change_only_within_its_bounds() {
     );
 
     let sales = json!([
-        {"at": "2031-01-01T00:00:00Z", "sold": 0},
-        {"at": "2031-01-02T00:00:00Z", "sold": 6},
+        {"at": dated("YYYY-01-01T00:00:00Z"), "sold": 0},
+        {"at": dated("YYYY-01-02T00:00:00Z"), "sold": 6},
     ]);
     let preview = staff
         .post(&format!("/event/{event}/price/preview"), &json!({"level": 0, "sales": sales}))

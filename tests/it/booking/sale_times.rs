@@ -1,6 +1,7 @@
 //! The start and the end of sales: the ledger refuses purchases outside of them, whatever a page
 //! shows.
 
+use boxoffice_tests::dates::dated;
 use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
@@ -70,10 +71,7 @@ async fn sales_end_at_the_given_time_or_at_the_start() {
     assert!(matches!(shop::pay(&first, &event, &shop::id(&early)).await.status, 200 | 201));
 
     let event = shop::put_on_sale(&staff, &Terms::free(2)).await;
-    let _ = staff
-        .post(&format!("/event/{event}/postpone"), &json!({"starts_at": at_second(5)}))
-        .await
-        .expect(200);
+    shop::start_soon(&staff, &event).await;
     shop::eventually("the start, which ends the sale", TIMEOUT, async || {
         (state(&event).await == "closed").then_some(())
     })
@@ -92,13 +90,13 @@ async fn sales_end_at_the_given_time_or_at_the_start() {
         (!listed("").await).then_some(())
     })
     .await;
-    assert!(listed("from=2020-01-01&to=2030-01-01&sort=start").await);
+    assert!(listed(dated("from=2020-01-01&to=YYYY-02-01&sort=start")).await);
 }
 
 #[tokio::test]
 async fn a_scheduled_sale_can_be_opened_manually() {
     let staff = coordinator();
-    let never = create(&staff, json!({"on_sale_at": "2031-05-01T19:30:00Z"}))
+    let never = create(&staff, json!({"on_sale_at": dated("YYYY-05-01T19:30:00Z")}))
         .await
         .problem(422, "validation_failed");
     assert_eq!(never["errors"][0]["pointer"], "/on_sale_at");
@@ -120,17 +118,25 @@ async fn a_scheduled_sale_can_be_opened_manually() {
 #[tokio::test]
 async fn a_new_start_leaves_time_to_buy() {
     let staff = coordinator();
-    let _ = create(&staff, json!({"open_sale": false, "on_sale_at": "2030-01-01T00:00:00Z"}))
-        .await
-        .problem(422, "validation_failed");
-    let event =
-        shop::id(&create(&staff, json!({"on_sale_at": "2030-01-01T00:00:00Z"})).await.expect(201));
+    let _ =
+        create(&staff, json!({"open_sale": false, "on_sale_at": dated("YYYY-02-01T00:00:00Z")}))
+            .await
+            .problem(422, "validation_failed");
+    let event = shop::id(
+        &create(&staff, json!({"on_sale_at": dated("YYYY-02-01T00:00:00Z")})).await.expect(201),
+    );
     let early = staff
-        .post(&format!("/event/{event}/postpone"), &json!({"starts_at": "2029-12-31T00:00:00Z"}))
+        .post(
+            &format!("/event/{event}/postpone"),
+            &json!({"starts_at": dated("YYYY-01-31T00:00:00Z")}),
+        )
         .await;
     assert_eq!(early.problem(422, "validation_failed")["errors"][0]["pointer"], "/starts_at");
     let _ = staff
-        .post(&format!("/event/{event}/postpone"), &json!({"starts_at": "2030-12-31T00:00:00Z"}))
+        .post(
+            &format!("/event/{event}/postpone"),
+            &json!({"starts_at": dated("YYYY-04-01T00:00:00Z")}),
+        )
         .await
         .expect(200);
 }
@@ -179,7 +185,7 @@ async fn amounts_include_their_number_of_decimals() {
     let listing = json!({
         "key": "in cedis",
         "name": "Highlife Night",
-        "starts_at": "2031-05-01T19:30:00Z",
+        "starts_at": dated("YYYY-05-01T19:30:00Z"),
         "currency": "GHS",
         "price": 5_000,
         "venue": {

@@ -1,6 +1,7 @@
 //! The waiting list of a sold-out event: a ticket that comes back is offered to the first person on
 //! the list.
 
+use boxoffice_tests::dates::dated;
 use boxoffice_tests::http::Client;
 use boxoffice_tests::people;
 use boxoffice_tests::shop::{self, Terms};
@@ -58,7 +59,10 @@ async fn a_refunded_ticket_is_offered_to_the_first_person_on_the_list() {
     let _ = ada.get(&path).await.problem(404, "not_found");
 
     let _ = staff
-        .post(&format!("/event/{event}/postpone"), &json!({"starts_at": "2031-09-01T18:00:00Z"}))
+        .post(
+            &format!("/event/{event}/postpone"),
+            &json!({"starts_at": dated("YYYY-09-01T18:00:00Z")}),
+        )
         .await
         .expect(200);
     let message = cluster()

@@ -1,6 +1,7 @@
 //! "Coordinators add events": in one call, and they can correct every mistake without changing what
 //! a buyer was promised.
 
+use boxoffice_tests::dates::{dated, year};
 use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
 use boxoffice_tests::shop::{self, Terms, eventually, id};
 use jiff::{SignedDuration, Timestamp};
@@ -12,7 +13,7 @@ use crate::shared::{buyer, cluster, coordinator};
 pub fn club(more: Value) -> Value {
     let mut body = json!({
         "name": "Club Night",
-        "starts_local": "2031-05-01T21:00",
+        "starts_local": dated("YYYY-05-01T21:00"),
         "allow_overlap": true,
         "currency": "EUR",
         "prices": 2500,
@@ -51,7 +52,7 @@ async fn one_call_creates_venue_plan_and_event_or_reports_everything_that_is_wro
     let staff = coordinator();
     let wrong = json!({
         "name": "",
-        "starts_local": "2031-03-30T02:30",
+        "starts_local": dated("YYYY-03-30T02:30"),
         "prices": 1,
         "performers": ["New Band", "prf_00000000000000000000000000"],
         "venue": {"name": "The Cellar", "time_zone": "Europe/Berlin"},
@@ -82,7 +83,7 @@ async fn one_call_creates_venue_plan_and_event_or_reports_everything_that_is_wro
     let created = staff.post_with("/event", &key, &body).await.expect(201);
     assert_eq!(
         (&created["starts_at"], &created["sale"]["capacity"]),
-        (&json!("2031-05-01T19:00:00Z"), &json!(4))
+        (&json!(dated("YYYY-05-01T19:00:00Z")), &json!(4))
     );
     assert_eq!(staff.post_with("/event", &key, &body).await.expect(201)["id"], created["id"]);
     let second = staff.post("/event", &body).await.expect(201);
@@ -159,9 +160,13 @@ async fn imported_events_are_drafts_with_their_own_capacities_and_conflicts_are_
         "/starts_local"
     );
     assert_eq!(
-        change(&staff, &draft, json!({"venue": abroad, "starts_local": "2041-05-01T20:00"}))
-            .await
-            .expect(200)["state"],
+        change(
+            &staff,
+            &draft,
+            json!({"venue": abroad, "starts_local": format!("{}-05-01T20:00", year() + 10)})
+        )
+        .await
+        .expect(200)["state"],
         "draft"
     );
 }
@@ -321,16 +326,21 @@ async fn deadlines_follow_a_postponement_with_or_without_a_date() {
 #[tokio::test]
 async fn a_festival_admits_until_it_ends_and_its_doors_can_be_corrected() {
     let staff = coordinator();
-    let created =
-        staff.post("/event", &club(json!({"ends_at": "2031-05-04T20:00:00Z"}))).await.expect(201);
+    let created = staff
+        .post("/event", &club(json!({"ends_at": dated("YYYY-05-04T20:00:00Z")})))
+        .await
+        .expect(201);
     assert_eq!(
         [&created["entry"]["doors_close_at"], &created["entry"]["reentry"]],
-        ["2031-05-04T20:00:00Z", "daily"]
+        [dated("YYYY-05-04T20:00:00Z"), "daily"]
     );
     let _ =
         change(&staff, &id(&created), json!({"entry": {"doors_before_s": 7200}})).await.expect(200);
     let entry = &staff.get(&format!("/event/{}/gate", id(&created))).await.expect(200)["entry"];
-    assert_eq!([&entry["doors_open_at"], &entry["reentry"]], ["2031-05-01T17:00:00Z", "daily"]);
+    assert_eq!(
+        [&entry["doors_open_at"], &entry["reentry"]],
+        [dated("YYYY-05-01T17:00:00Z"), "daily"]
+    );
 }
 
 #[tokio::test]
@@ -339,7 +349,7 @@ async fn types_only_reduce_the_current_price_and_a_copy_keeps_all_corrections() 
     let vip = |amount: u64| json!({"ticket_types": [{"name": "VIP", "amount": amount}]});
     for (wrong, code) in [
         (vip(4000), "no_reduction"),
-        (json!({"refunds": {"until": "2031-05-01T18:30:00Z"}}), "after_doors"),
+        (json!({"refunds": {"until": dated("YYYY-05-01T18:30:00Z")}}), "after_doors"),
     ] {
         assert_eq!(staff.post("/event", &club(wrong)).await.expect(422)["errors"][0]["code"], code);
     }
@@ -372,7 +382,7 @@ async fn types_only_reduce_the_current_price_and_a_copy_keeps_all_corrections() 
         .await
         .expect(200);
     let copy = staff
-        .post("/event", &json!({"copy_of": event, "starts_local": "2031-06-02T21:00"}))
+        .post("/event", &json!({"copy_of": event, "starts_local": dated("YYYY-06-02T21:00")}))
         .await
         .expect(201);
     assert_eq!(
@@ -380,7 +390,8 @@ async fn types_only_reduce_the_current_price_and_a_copy_keeps_all_corrections() 
         [302, 301, 1500]
     );
 
-    let abroad = json!({"copy_of": event, "starts_local": "2031-05-03T21:00", "currency": "JPY"});
+    let abroad =
+        json!({"copy_of": event, "starts_local": dated("YYYY-05-03T21:00"), "currency": "JPY"});
     let refused = staff.post("/event", &abroad).await.problem(422, "validation_failed");
     assert_eq!(refused["errors"][0]["pointer"], "/prices");
 }

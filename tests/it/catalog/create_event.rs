@@ -1,6 +1,7 @@
 //! "Admins or event coordinators can add events": `POST /event`. After the response 201, the event
 //! can be read and booked on every node.
 
+use boxoffice_tests::dates::dated;
 use boxoffice_tests::http::new_key;
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
@@ -77,7 +78,8 @@ async fn errors_point_to_the_wrong_fields() {
 
 #[tokio::test]
 async fn seats_cannot_be_held_before_the_sale_opens() {
-    let terms = Terms { more: json!({"on_sale_at": "2030-01-01T10:00:00Z"}), ..Terms::free(2) };
+    let terms =
+        Terms { more: json!({"on_sale_at": dated("YYYY-01-01T10:00:00Z")}), ..Terms::free(2) };
     let event = shop::put_on_sale(&coordinator(), &terms).await;
     let refused = shop::hold(&buyer(1), &event, &[0]).await;
     assert_eq!(
@@ -96,7 +98,7 @@ async fn an_event_has_details_for_its_page() {
         "organiser": organiser,
         "palette": "petrol",
         "min_age": 16,
-        "on_sale_at": "2030-01-01T10:00:00Z",
+        "on_sale_at": dated("YYYY-01-01T10:00:00Z"),
     });
     let venue = shop::build_venue(&staff, 2).await;
     let created = staff
@@ -147,7 +149,7 @@ async fn money_can_be_sent_as_it_was_read() {
     let copy = async |money: &Value| {
         let body = json!({
             "copy_of": event,
-            "starts_at": "2031-06-01T19:30:00Z",
+            "starts_at": dated("YYYY-06-01T19:30:00Z"),
             "prices": [money],
             "pricing": [{"type": "tiers", "tiers": [{"price": money}]}],
             "refunds": {"keep_fixed": money},

@@ -9,6 +9,7 @@ use std::process::Command;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::binary;
 use boxoffice_tests::cluster::Cluster;
+use boxoffice_tests::dates::dated;
 use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
@@ -17,12 +18,12 @@ use crate::shared::own_cluster;
 
 const CONFERENCES: &str = "\
 name,category,description,start,end,venue,city,country,capacity
-Compiler Days,conference,Conference in Zürich,2031-06-14 09:00,2031-06-15,Lake \
+Compiler Days,conference,Conference in Zürich,YYYY-06-14 09:00,YYYY-06-15,Lake \
     Hall,Zürich,Switzerland,1000
-Compiler Days,conference,Conference in Zürich,2031-06-14 09:00,2031-06-15,Lake \
+Compiler Days,conference,Conference in Zürich,YYYY-06-14 09:00,YYYY-06-15,Lake \
     Hall,Zürich,Switzerland,1000
-Data Night,conference,Conference in Kraków,2031-07-01 09:00,,Cloth Hall,Kraków,Poland,1000
-Somewhere Online,conference,,2031-07-01 09:00,,Online,,,1000
+Data Night,conference,Conference in Kraków,YYYY-07-01 09:00,,Cloth Hall,Kraków,Poland,1000
+Somewhere Online,conference,,YYYY-07-01 09:00,,Online,,,1000
 Long Ago,conference,,2020-07-01 09:00,,Cloth Hall,Kraków,Poland,1000
 ";
 
@@ -31,7 +32,7 @@ Long Ago,conference,,2020-07-01 09:00,,Cloth Hall,Kraków,Poland,1000
 async fn listings_are_imported_once_and_found_everywhere() {
     let cluster = own_cluster();
     let file = cluster.config(1).with_file_name("conferences.csv");
-    fs::write(&file, CONFERENCES).expect("the file can be written");
+    fs::write(&file, dated(CONFERENCES)).expect("the file can be written");
     let token = cluster.new_token(Role::Coordinator).token;
     let first = import(&cluster, 1, &token, &file);
     assert_eq!(
@@ -136,14 +137,14 @@ async fn finds_listings(client: &Client) {
         ("q=conference+in+july", &["Data Night"][..]),
         ("q=conference&city=krakow", &["Data Night"][..]),
         ("q=conference&currency=USD&min_price=5001", &[][..]),
-        ("q=conference&to=2031-06-20", &["Compiler Days"][..]),
+        (dated("q=conference&to=YYYY-06-20"), &["Compiler Days"][..]),
     ] {
         until_found(client, query, expected).await;
     }
     let found = client.get("/event/search?q=compiler").await.expect(200);
     let event = client.get(&format!("/event/{}", shop::id(&found["data"][0]))).await.expect(200);
     assert!(
-        event["ends_at"].as_str().is_some_and(|end| end.starts_with("2031-06-15T")),
+        event["ends_at"].as_str().is_some_and(|end| end.starts_with(dated("YYYY-06-15T"))),
         "it lasts two days: {event}"
     );
     let page = client.get("/event/search?q=conference&facets=city,month,venue&limit=1").await;
@@ -162,7 +163,7 @@ async fn finds_listings(client: &Client) {
         "values": [{"value": "Kraków", "events": 1}, {"value": "Zürich", "events": 1}],
     });
     assert_eq!(page["facets"][0], cities);
-    assert_eq!(page["facets"][1]["values"][0]["value"], "2031-06");
+    assert_eq!(page["facets"][1]["values"][0]["value"], dated("YYYY-06"));
     assert_eq!(page["facets"][2]["values"].as_array().map(Vec::len), Some(2));
     let rest = client
         .get(&format!(

@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::Cluster;
+use boxoffice_tests::dates::{dated, year};
 use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
@@ -300,7 +301,7 @@ async fn pages_are_compressed_and_have_the_same_etag_on_every_node() {
     assert!(calendar.text.contains("SUMMARY:The Packed Page\r\n"), "{}", calendar.text);
     let linked =
         Client::at(&cluster().url(3)).get(&format!("/event/{event}.jsonld")).await.expect(200);
-    assert_eq!(linked["startDate"], "2031-05-01T21:30:00+02:00", "on the clock of Berlin");
+    assert_eq!(linked["startDate"], dated("YYYY-05-01T21:30:00+02:00"), "on the clock of Berlin");
 }
 
 /// The ids of a list in its order. Each page is read from another node, and `between` is called
@@ -343,9 +344,9 @@ async fn lists_are_sorted_and_filtered() {
                 .expect(201),
         )
     };
-    let late = make("2033-01-01T00:00:00Z", 500, "opera").await;
-    let soon = make("2032-01-01T00:00:00Z", 1_500, "opera").await;
-    let middle = make("2032-06-01T00:00:00Z", 1_000, "puppets").await;
+    let late = make(dated("YYYY-12-01T00:00:00Z"), 500, "opera").await;
+    let soon = make(dated("YYYY-02-01T00:00:00Z"), 1_500, "opera").await;
+    let middle = make(dated("YYYY-06-01T00:00:00Z"), 1_000, "puppets").await;
     let here = format!("venue={venue}");
     let nothing = async || {};
     assert_eq!(
@@ -362,7 +363,7 @@ async fn lists_are_sorted_and_filtered() {
         std::slice::from_ref(&middle)
     );
     assert_eq!(
-        listed(&format!("{here}&sort=start&from=2032-06-01&to=2033-01-01"), nothing).await,
+        listed(dated(&format!("{here}&sort=start&from=YYYY-06-01&to=YYYY-12-01")), nothing).await,
         std::slice::from_ref(&middle)
     );
     assert_eq!(
@@ -373,7 +374,7 @@ async fn lists_are_sorted_and_filtered() {
     // A new event between two pages does not change their order.
     let mut early = String::new();
     let paged = listed(&format!("{here}&sort=start"), async || {
-        early = make("2031-12-01T00:00:00Z", 700, "mime").await
+        early = make(dated("YYYY-01-01T00:00:00Z"), 700, "mime").await
     })
     .await;
     assert_eq!(paged, [soon.clone(), middle.clone(), late.clone()]);
@@ -475,7 +476,7 @@ async fn the_end_of_an_event_is_in_calendars_and_moves_with_its_start() {
         })
         .await
     };
-    for wrong in ["2031-05-01T19:30:00Z", "2032-06-01T19:30:00Z"] {
+    for wrong in [dated("YYYY-05-01T19:30:00Z"), &format!("{}-06-01T19:30:00Z", year() + 1)] {
         assert_eq!(
             create(wrong).await.problem(422, "validation_failed")["errors"][0]["pointer"],
             "/ends_at",
@@ -483,21 +484,24 @@ async fn the_end_of_an_event_is_in_calendars_and_moves_with_its_start() {
         );
     }
 
-    let made = create("2031-05-01T22:00:00Z").await;
+    let made = create(dated("YYYY-05-01T22:00:00Z")).await;
     assert!(matches!(made.status, 201 | 202), "{}", made.text);
-    assert_eq!(made.body["ends_at"], "2031-05-01T22:00:00Z");
+    assert_eq!(made.body["ends_at"], dated("YYYY-05-01T22:00:00Z"));
     let event = shop::id(&made.body);
     let read = async |ending: &str| {
         buyer(1).get(&format!("/event/{event}{ending}?consistency=linearizable")).await
     };
-    assert!(read(".ics").await.text.contains("DTEND:20310501T220000Z\r\n"));
-    assert_eq!(read(".jsonld").await.expect(200)["endDate"], "2031-05-02T00:00:00+02:00");
+    assert!(read(".ics").await.text.contains(dated("DTEND:YYYY0501T220000Z\r\n")));
+    assert_eq!(read(".jsonld").await.expect(200)["endDate"], dated("YYYY-05-02T00:00:00+02:00"));
 
     let moved = owner
-        .post(&format!("/event/{event}/postpone"), &json!({"starts_at": "2031-12-24T18:00:00Z"}))
+        .post(
+            &format!("/event/{event}/postpone"),
+            &json!({"starts_at": dated("YYYY-12-24T18:00:00Z")}),
+        )
         .await
         .expect(200);
-    assert_eq!(moved["ends_at"], "2031-12-24T20:30:00Z");
+    assert_eq!(moved["ends_at"], dated("YYYY-12-24T20:30:00Z"));
 }
 
 #[tokio::test]
@@ -507,7 +511,7 @@ async fn a_postponed_event_keeps_its_tickets_and_shows_its_previous_start() {
     let somebody = buyer(2);
     shop::buy(&somebody, &event, 0).await;
     let path = format!("/event/{event}/postpone");
-    let moved = owner.post(&path, &json!({"starts_at": "2031-12-24T18:00:00Z"})).await;
+    let moved = owner.post(&path, &json!({"starts_at": dated("YYYY-12-24T18:00:00Z")})).await;
     let revision = moved.header("boxoffice-revision").expect("a revision").to_owned();
     assert_eq!(moved.expect(200)["state"], "postponed");
 
@@ -522,9 +526,9 @@ async fn a_postponed_event_keeps_its_tickets_and_shows_its_previous_start() {
     let shown = shown.expect("a response").expect(200);
     assert_eq!(
         (&shown["previous_start"], &shown["starts_local"]),
-        (&json!("2031-05-01T19:30:00Z"), &json!("2031-12-24T19:00:00+01:00"))
+        (&json!(dated("YYYY-05-01T19:30:00Z")), &json!(dated("YYYY-12-24T19:00:00+01:00")))
     );
     assert_eq!(shop::tickets(&somebody).await.0.len(), 1);
-    let again = owner.post(&path, &json!({"starts_at": "2031-12-24T18:00:00Z"})).await;
+    let again = owner.post(&path, &json!({"starts_at": dated("YYYY-12-24T18:00:00Z")})).await;
     assert_eq!(again.problem(422, "validation_failed")["errors"][0]["pointer"], "/starts_at");
 }

@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use boxoffice_tests::dates::dated;
 use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::json;
@@ -71,7 +72,7 @@ async fn days_are_in_the_time_zone_of_the_event() {
     );
 
     // 1 May, 20:00 in Los Angeles, which is 2 May in UTC and Berlin.
-    let more = json!({"name": "Pacific Dusk", "starts_at": "2031-05-02T03:00:00Z"});
+    let more = json!({"name": "Pacific Dusk", "starts_at": dated("YYYY-05-02T03:00:00Z")});
     let body = shop::event_body(&venue, &Terms { more, ..Terms::free(2) });
     let event = shop::id(
         &shop::post_until_done(&staff, "/event", &boxoffice_tests::http::new_key(), &body)
@@ -85,15 +86,15 @@ async fn days_are_in_the_time_zone_of_the_event() {
     };
     for path in ["/event?city=Los%20Angeles", "/event/search/pacific%20dusk?limit=50"] {
         shop::eventually("the event", TIMEOUT, async || holds(path).await.then_some(())).await;
-        assert!(holds(&format!("{path}&from=2031-05-01&to=2031-05-02")).await, "{path}");
-        assert!(!holds(&format!("{path}&from=2031-05-02&to=2031-05-03")).await, "{path}");
+        assert!(holds(dated(&format!("{path}&from=YYYY-05-01&to=YYYY-05-02"))).await, "{path}");
+        assert!(!holds(dated(&format!("{path}&from=YYYY-05-02&to=YYYY-05-03"))).await, "{path}");
     }
     assert!(
-        holds("/event/search/pacific%202031-05-01").await
-            && !holds("/event/search/pacific%202031-05-02").await
+        holds(dated("/event/search/pacific%20YYYY-05-01")).await
+            && !holds(dated("/event/search/pacific%20YYYY-05-02")).await
     );
-    assert!(holds("/event/search/pacific%201.5.2031").await);
-    assert!(holds("/event/search/2031-05-01?city=Los%20Angeles").await);
+    assert!(holds(dated("/event/search/pacific%201.5.YYYY")).await);
+    assert!(holds(dated("/event/search/YYYY-05-01?city=Los%20Angeles")).await);
 }
 
 #[tokio::test]
@@ -107,7 +108,7 @@ async fn searches_distinguish_events_on_sale() {
         .await
     };
     let now = put("Now", json!({})).await;
-    let later = put("Later", json!({"on_sale_at": "2031-01-01T00:00:00Z"})).await;
+    let later = put("Later", json!({"on_sale_at": dated("YYYY-01-01T00:00:00Z")})).await;
     let begun = put("Begun", json!({})).await;
     let client = Client::at(&cluster().url(1));
     let found = async |query: &str| {
@@ -116,13 +117,7 @@ async fn searches_distinguish_events_on_sale() {
     };
     shop::eventually("all three", TIMEOUT, async || (found("").await.len() == 3).then_some(()))
         .await;
-    let _ = staff
-        .post(
-            &format!("/event/{begun}/postpone"),
-            &json!({"starts_at": crate::tickets::scan::at_second(2)}),
-        )
-        .await
-        .expect(200);
+    shop::start_soon(&staff, &begun).await;
     shop::eventually("the one that has begun to go", TIMEOUT, async || {
         (!found("").await.contains(&begun)).then_some(())
     })
@@ -140,7 +135,7 @@ async fn a_series_is_listed_once_with_its_next_date_that_has_tickets() {
     let sold_out = shop::put_on_sale(&staff, &Terms { more, ..Terms::free(1) }).await;
     let copy = async |day: &str, mut body: serde_json::Value| {
         body["copy_of"] = json!(sold_out);
-        body["starts_local"] = json!(format!("2031-{day}T20:00"));
+        body["starts_local"] = json!(dated(&format!("YYYY-{day}T20:00")));
         shop::id(
             &shop::post_until_done(&staff, "/event", &boxoffice_tests::http::new_key(), &body)
                 .await
@@ -172,7 +167,7 @@ async fn a_series_is_listed_once_with_its_next_date_that_has_tickets() {
         })
         .await;
         assert_eq!(
-            get(&format!("{path}&from=2031-06-01")).await["data"][0]["id"],
+            get(dated(&format!("{path}&from=YYYY-06-01"))).await["data"][0]["id"],
             june.as_str(),
             "{list}"
         );
@@ -186,7 +181,7 @@ async fn a_series_is_listed_once_with_its_next_date_that_has_tickets() {
     let counts = get("/event/search?category=vaudeville&collapse=series&facets=month").await;
     assert_eq!(
         counts["facets"][0]["values"],
-        json!([{"value": "2031-05", "events": 2}, {"value": "2031-06", "events": 1}])
+        json!([{"value": dated("YYYY-05"), "events": 2}, {"value": dated("YYYY-06"), "events": 1}])
     );
     assert_eq!(get("/user/event?series=revue").await["data"].as_array().map(Vec::len), Some(6));
 

@@ -4,6 +4,7 @@
 use boxoffice_bench::seating_plan;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::Cluster;
+use boxoffice_tests::dates::dated;
 use boxoffice_tests::people::PASSWORD;
 use boxoffice_tests::shop;
 
@@ -78,7 +79,8 @@ fn an_event_is_created_and_sold_from_the_command_line() {
     let plan = scratch.path().join("plan.json");
     std::fs::write(&plan, seating_plan::plan(4).to_string()).expect("written");
     coordinator.ok(&["import", "plan", "--venue", &venue, &plan.display().to_string()]);
-    let start = ["--starts-at", "2031-05-01T19:30:00Z", "--currency", "EUR", "--prices", "0"];
+    let start =
+        ["--starts-at", dated("YYYY-05-01T19:30:00Z"), "--currency", "EUR", "--prices", "0"];
     let words = [
         &["event", "create", "--name", "Clasp", "--venue", &venue][..],
         &start,

@@ -1,6 +1,7 @@
 //! Commands that read the files of a stopped node, or configuration files.
 
 use boxoffice_ledger::command::Role;
+use boxoffice_tests::dates::dated;
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::Value;
 
@@ -68,7 +69,7 @@ async fn the_files_of_a_stopped_node_match_the_cluster() {
     let earlier: Value = serde_json::from_str(&run(other).out).expect("JSON");
     assert_eq!(earlier["index"], 3);
     assert_ne!(earlier["digest"], result["digest"]);
-    let at = last["at"].as_str().unwrap_or("2099-01-01T00:00:00Z").to_owned();
+    let at = last["at"].as_str().unwrap_or(dated("YYYY-01-01T00:00:00Z")).to_owned();
     let mut until = words(&["replay", "-o", "json"]);
     until.extend(["--group", &group, "--until", &at].map(str::to_owned));
     assert_eq!(

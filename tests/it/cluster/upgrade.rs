@@ -8,6 +8,7 @@ use boxoffice_cluster_config::payment::PaymentMethod;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::cluster::{Cluster, Options};
+use boxoffice_tests::dates::dated;
 use boxoffice_tests::http::{Client, TIMEOUT, new_key};
 use boxoffice_tests::shop::{self, Terms};
 use boxoffice_tests::{binary, check};
@@ -32,7 +33,8 @@ pub async fn bootstrap_at_first_level(cluster: &Cluster) {
 /// Checks that a node refuses presales and exchanges, and does not offer PayPal.
 async fn assert_first_level(staff: &Client, event: &str, order: &Value) {
     let presale = json!({"code": "FANS", "presale": true, "from": "2020-01-01T00:00:00Z"});
-    let copy = json!({"copy_of": event, "starts_at": "2032-01-01T00:00:00Z", "exchange": {}});
+    let copy =
+        json!({"copy_of": event, "starts_at": dated("YYYY-12-01T00:00:00Z"), "exchange": {}});
     let hold = format!("/event/{event}/hold");
     for (path, body) in [
         (format!("/event/{event}/promo"), presale),
@@ -87,7 +89,7 @@ fn during_a_sale(cluster: &Cluster, runtime: &Runtime, steps: impl FnOnce(&dyn F
 /// `UPGRADE_FROM` is the absolute path of 0.1.0, which `scripts/previous-release` builds. Without
 /// it, this build plays both parts.
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn an_earlier_binary_is_replaced_during_a_sale() {
     let _permit = permit(Load::Heavy);
     let release = std::env::var_os("UPGRADE_FROM").map(PathBuf::from);

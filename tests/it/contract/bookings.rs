@@ -2,6 +2,7 @@
 //! gates.
 
 use boxoffice_bench::seating_plan;
+use boxoffice_tests::dates::dated;
 use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::people::link;
 use boxoffice_tests::shop::{self, CARD_THAT_PAYS, Terms, id};
@@ -54,7 +55,7 @@ impl Script<'_, '_> {
         let visitor = self.visitor.clone();
         let more = json!({
             "draft": true,
-            "on_sale_at": "2030-01-01T00:00:00Z",
+            "on_sale_at": dated("YYYY-01-01T00:00:00Z"),
             "performers": self.pool["prf_"],
         });
         let event = id(&self.event(venue, Terms { more, ..Terms::free(SEATS) }).await);
@@ -108,7 +109,7 @@ impl Script<'_, '_> {
             "key": "contract:1",
             "name": "Evening",
             "venue": hall,
-            "starts_at": "2031-05-01T19:30:00+02:00",
+            "starts_at": dated("YYYY-05-01T19:30:00+02:00"),
             "performers": [{"name": "The Quartet"}],
             "currency": "EUR",
             "price": 4500,
@@ -126,7 +127,7 @@ impl Script<'_, '_> {
             &staff,
             "postponeEvent",
             &path,
-            json!({"starts_at": "2031-09-01T19:30:00+02:00", "allow_overlap": true}),
+            json!({"starts_at": dated("YYYY-09-01T19:30:00+02:00"), "allow_overlap": true}),
         )
         .await;
         let map = self.call(&visitor, "getSeats", &path, Value::Null).await;

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use boxoffice_tests::dates::dated;
 use boxoffice_tests::people::new_email;
 use fastrand::Rng;
 use serde_json::{Map, Value, json};
@@ -112,11 +113,11 @@ impl Generator<'_> {
         let known: &[&str] = match (schema["format"].as_str(), name) {
             (Some("email"), _) | (_, "email") => return new_email("contract"),
             (Some("date-time"), _) => &[
-                "2031-05-01T19:30:00Z",
-                "2030-12-31T23:59:59.999+14:00",
+                dated("YYYY-05-01T19:30:00Z"),
+                dated("YYYY-01-31T23:59:59.999+14:00"),
                 "1999-01-01T00:00:00-05:00",
             ],
-            (Some("date"), _) => &["2031-05-01", "2000-02-29"],
+            (Some("date"), _) => &[dated("YYYY-05-01"), "2000-02-29"],
             (_, "time_zone") => &["Europe/Oslo", "America/New_York", "Nowhere/Land"],
             (_, "payment_method") => &["pm_test_ok", "pm_test_declined", ""],
             (_, "password" | "old_password") => {
@@ -256,7 +257,7 @@ fn collect(value: &Value, at: &str, places: &mut Vec<String>) {
 }
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn the_same_seed_makes_the_same_values() {
     let schema = json!({
         "type": "object",
@@ -282,7 +283,7 @@ fn the_same_seed_makes_the_same_values() {
 }
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn every_place_has_invalid_variants() {
     let all = mutations(&json!({"a": 1, "b": [{"c": "x"}, 2]}));
     for one in [

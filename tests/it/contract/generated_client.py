@@ -52,7 +52,7 @@ body = {
     "name": "An Evening of Quartets",
     "venue": {"name": "Old Hall", "city": "Berlin", "time_zone": "Europe/Berlin"},
     "plan": {"standing": {"capacity": 5}},
-    "starts_at": "2031-05-01T19:30:00+00:00",
+    "starts_at": f"{time.gmtime().tm_year + 2}-05-01T19:30:00+00:00",
     "currency": "EUR",
     "prices": 2500,
     "refunds": {"who": "buyer"},

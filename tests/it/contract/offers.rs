@@ -1,6 +1,7 @@
 //! The scripted calls of promo codes, allocations, prices, guests, queues and waiting lists.
 
 use boxoffice_ledger::command::Role;
+use boxoffice_tests::dates::dated;
 use boxoffice_tests::http::TIMEOUT;
 use boxoffice_tests::people::{self, PASSWORD, as_person, new_email, token};
 use boxoffice_tests::queue;
@@ -68,8 +69,8 @@ impl Script<'_, '_> {
         self.call(&staff, "changePrice", &path, change).await;
         self.call(&visitor, "listPriceChanges", &path, Value::Null).await;
         let sales = json!([
-            {"at": "2031-03-01T10:00:00Z", "sold": 0},
-            {"at": "2031-03-02T10:00:00Z", "sold": 20},
+            {"at": dated("YYYY-03-01T10:00:00Z"), "sold": 0},
+            {"at": dated("YYYY-03-02T10:00:00Z"), "sold": 20},
         ]);
         self.call(&staff, "previewPrices", &path, json!({"level": 0, "sales": sales})).await;
         self.call(&visitor, "getSeats", &path, Value::Null).await;
@@ -124,7 +125,7 @@ impl Script<'_, '_> {
         let event = self.on_sale(venue, Terms::free(SEATS)).await;
         let path = [("id", event.as_str())];
         let terms = json!({
-            "closes_at": "2031-04-01T09:50:00Z",
+            "closes_at": dated("YYYY-04-01T09:50:00Z"),
             "identities": ["mail", "partner"],
             "active_max": 100,
             "rate_max": 10,

@@ -2,6 +2,7 @@
 //! a node's status.
 
 use boxoffice_ledger::command::Role;
+use boxoffice_tests::dates::dated;
 use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::people::{
     PASSWORD, as_person, first_admin_token, link, new_email, token, totp_code, with_role,
@@ -78,7 +79,7 @@ impl Script<'_, '_> {
         let key = json!({
             "name": "Shop",
             "scopes": ["book", "tickets"],
-            "expires_at": "2031-01-01T00:00:00Z",
+            "expires_at": dated("YYYY-01-01T00:00:00Z"),
         });
         let key = self.call(&ada, "createKey", &[], key).await;
         self.call(&ada, "listKeys", &[], Value::Null).await;

@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use boxoffice_tests::dates::dated;
 use boxoffice_tests::provider::Provider;
 use serde_json::json;
 
@@ -10,6 +11,7 @@ use crate::cli::run::Caller;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_checklist_passes_only_if_the_provider_behaves_and_never_sends_a_live_key() {
+    boxoffice_tests::budget::start_stopwatch();
     let folder = tempfile::tempdir().expect("a folder");
     fs::create_dir(folder.path().join("provider")).expect("a folder");
     let key = folder.path().join("provider/key");
@@ -70,7 +72,7 @@ async fn after_a_change_of_keys_test_orders_block_nothing_and_a_foreign_key_is_f
     shop.captured(&shop.buy(1, "pm_test_ok").await).await;
     assert_eq!(
         shop.cluster
-            .command(&["check", "payments", "--live-since", "2999-01-01T00:00:00Z"])
+            .command(&["check", "payments", "--live-since", dated("YYYY-01-01T00:00:00Z")])
             .status
             .code(),
         Some(1)
