@@ -5,7 +5,9 @@ umask 022
 self=$(realpath "$0")
 repo=${self%/tests/deploy/*}
 binary=$(realpath -e "${1:?usage: $0 FILE}")
-tools=$repo/target/tools
+cd "$repo"
+source .ci/cache.sh
+tools=$cache/tools
 work=$repo/target/deploy/${self##*/}
 PATH=$tools/conda/bin:$tools/servers/bin:$PATH:/usr/sbin:$tools/python/bin
 
@@ -26,13 +28,10 @@ eventually() {
   done
 }
 
-# cached NAME FUNCTION: lets the function fill target/tools/NAME, unless an earlier run did.
+# cached NAME FUNCTION: lets the function fill $tools/NAME, unless the same code did so in an earlier run.
 cached() {
-  [ ! -d "$tools/$1" ] || return 0
-  step "Preparing target/tools/$1"
-  rm -rf --one-file-system "$tools/$1.new"
-  "$2" "$tools/$1.new" >"$work/$1.log" 2>&1
-  mv "$tools/$1.new" "$tools/$1"
+  step "Preparing $tools/$1"
+  cache_folder "tools/$1" "$(declare -f debian "$2")" "$2" >"$work/$1.log" 2>&1
 }
 
 debian() {

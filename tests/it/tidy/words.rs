@@ -113,8 +113,10 @@ const NOT_IN_LEDGER: [&str; 15] = [
 /// Leftovers that must not be committed.
 const LEFTOVERS: [&str; 6] = ["#[ignore", "todo!(", "unimplemented!(", "dbg!(", "FIXME", "TODO"];
 
-/// The only way to ignore a test: it takes long, and `scripts/campaigns` runs it.
-const CAMPAIGN: &str = "#[ignore = \"campaign\"]";
+// The only ways to ignore a test: each names the tier in which `scripts/campaigns` runs it.
+const LIGHT: &str = "#[ignore = \"campaign\"]";
+const LONG: &str = "#[ignore = \"long campaign\"]";
+const RELEASE: &str = "#[ignore = \"release campaign\"]";
 
 /// Folders of one machine.
 const MACHINE_PATHS: [&str; 4] = ["/work/", "/root/", "/home/", "/tmp/"];
@@ -231,7 +233,7 @@ fn the_ledger_is_pure() {
 fn nothing_is_left_behind() {
     let mut complaints = Vec::new();
     for (path, text) in rust_files().iter().filter(|(path, _)| !is_tidy(path)) {
-        let text = text.replace(CAMPAIGN, "");
+        let text = text.replace(LIGHT, "").replace(LONG, "").replace(RELEASE, "");
         complaints.extend(
             LEFTOVERS
                 .iter()
@@ -242,7 +244,7 @@ fn nothing_is_left_behind() {
     none(&complaints);
 }
 
-/// `cargo test` does not compile modules behind the feature `campaign`, and `scripts/campaigns`
+/// The light tier does not compile modules behind the feature `campaign`, and `scripts/campaigns`
 /// runs only the ignored tests of two programs.
 #[test]
 fn every_test_is_run_by_one_of_the_tiers() {
@@ -259,13 +261,13 @@ fn every_test_is_run_by_one_of_the_tiers() {
 
     let mut complaints = Vec::new();
     for (path, text) in &files {
-        let campaigns = text.matches(CAMPAIGN).count();
+        let [light, long, release] = [LIGHT, LONG, RELEASE].map(|mark| text.matches(mark).count());
         let tests = text.matches("#[test]").count() + text.matches("#[tokio::test").count();
         let module = Path::new(path.trim_end_matches(".rs"));
-        if gated.iter().any(|gated| module.starts_with(gated)) && campaigns < tests {
-            complaints.push(format!("{path}: mark every test with {CAMPAIGN}"));
+        if gated.iter().any(|gated| module.starts_with(gated)) && long + release < tests {
+            complaints.push(format!("{path}: mark every test with {LONG}"));
         }
-        if campaigns > 0
+        if light + long + release > 0
             && !module.starts_with("tests/it")
             && !module.starts_with("raft/tests/nodes")
         {
