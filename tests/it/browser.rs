@@ -1,55 +1,80 @@
 //! The web page in a real browser, and its modules under Node.js. The tests are skipped with a
 //! message if these are not installed.
 
+use std::fs;
+use std::os::unix::fs::symlink;
 use std::path::PathBuf;
 use std::process::Command;
 
 use boxoffice_tests::binary::{boxoffice, source_tree};
-use boxoffice_tests::budget::{Load, permit};
-use boxoffice_tests::cluster::{Cluster, Options, has_program, skip};
+use boxoffice_tests::budget::{Load, permit, start_stopwatch};
+use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::people::{PASSWORD, organiser};
+use boxoffice_tests::requirements::{has_program, has_version, skip};
+
+/// Whether a usable Node.js is installed. If not, reports the test as skipped.
+fn require_node() -> bool {
+    let is_usable = has_version("node", [20, 11]);
+    if !is_usable {
+        skip("node", "install Node.js 20.11 or newer");
+    }
+    is_usable
+}
 
 #[test]
 fn the_pages_modules_pass_their_tests() {
-    if !has_program("node") {
-        return skip("node", "install Node.js");
+    if !require_node() {
+        return;
     }
+    start_stopwatch();
+    // Node.js 20 takes no patterns, and later versions take no folders.
+    let files: Vec<_> = fs::read_dir(source_tree().join("web/test"))
+        .expect("the folder exists")
+        .map(|entry| entry.expect("the folder can be read").path())
+        .filter(|path| path.to_string_lossy().ends_with(".test.mjs"))
+        .collect();
+    assert!(!files.is_empty(), "no test was found");
+
     let output = Command::new("node")
-        .args(["--test", "web/test/"])
+        .args(["--test", "--test-timeout=300000"])
+        .args(files)
         .current_dir(source_tree())
         .output()
         .expect("node runs");
     let text = String::from_utf8_lossy(&output.stdout);
     assert!(output.status.success(), "{text}\n{}", String::from_utf8_lossy(&output.stderr));
-    assert!(
-        !text.contains("# tests 0") && !text.contains("tests 0\n"),
-        "no test was found: {text}"
-    );
 }
 
 #[test]
-fn a_skipped_test_says_what_to_install() {
+fn a_test_says_what_to_install_if_a_tool_is_missing_or_too_old() {
     let name = "browser::the_pages_modules_pass_their_tests";
-    let mut command =
-        Command::new(std::env::current_exe().expect("the operating system knows this executable"));
-    command
-        .args(["--exact", name])
-        .env("PATH", "")
-        .env_remove("BOXOFFICE_REQUIRE")
-        .env_remove("RUST_TEST_NOCAPTURE");
-    let errors =
-        String::from_utf8_lossy(&command.output().expect("the test runs").stderr).into_owned();
-    assert!(errors.contains(&format!("SKIPPED {name}: install Node.js")), "{errors}");
+    let programs = tempfile::tempdir().expect("a folder");
+    let assert_skipped = || {
+        let output = Command::new(std::env::current_exe().expect("the path of this executable"))
+            .args(["--exact", name])
+            .env("PATH", programs.path())
+            .env_remove("BOXOFFICE_REQUIRE")
+            .env_remove("RUST_TEST_NOCAPTURE")
+            .output()
+            .expect("the test runs");
+        let errors = String::from_utf8_lossy(&output.stderr);
+        assert!(errors.contains(&format!("SKIPPED {name}: install Node.js")), "{errors}");
+    };
+    assert_skipped();
+
+    // Our own version is far below 20.
+    symlink(boxoffice(), programs.path().join("node")).expect("a link");
+    assert_skipped();
 }
 
 /// The folder of the browser tests, if they can run here.
 fn browser_tests() -> Option<PathBuf> {
     let folder = source_tree().join("web");
-    if !has_program("chromium") || !has_program("node") {
+    if !has_program("chromium") || !has_program("npm") {
         skip("chromium", "install Node.js and Chromium, then run npm ci in web");
     } else if !folder.join("node_modules").exists() {
         skip("chromium", "run npm ci in web");
-    } else {
+    } else if require_node() {
         return Some(folder);
     }
     None
@@ -57,15 +82,17 @@ fn browser_tests() -> Option<PathBuf> {
 
 #[tokio::test]
 async fn a_guest_buys_in_a_browser() {
-    let report = run_scenarios("browser:purchase").await;
-    assert!(
-        report.is_none_or(|report| report.contains("pass 1\n")),
-        "the name of the scenario has changed"
-    );
+    run_one_scenario("browser:purchase", "phone: a guest finds an event").await;
 }
 
 #[tokio::test]
 #[ignore = "campaign"]
+async fn an_organiser_puts_an_event_on_sale_in_a_browser() {
+    run_one_scenario("browser:console", "the first admin").await;
+}
+
+#[tokio::test]
+#[ignore = "long campaign"]
 async fn shop_console_and_gate_work_in_a_browser() {
     if !has_program("oathtool") {
         skip("oathtool", "install oathtool for the scenario of the second factor");
@@ -74,12 +101,21 @@ async fn shop_console_and_gate_work_in_a_browser() {
 }
 
 #[tokio::test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 async fn a_ticket_is_bought_and_scanned_in_webkit() {
     if !["WebKitWebDriver", "xvfb-run", "dbus-launch"].into_iter().all(has_program) {
         return skip("webkit", "install webkit2gtk-driver, xvfb, xauth and dbus-x11");
     }
     run_scenarios("browser:webkit").await;
+}
+
+/// Runs a script that selects a scenario by the start of its name. Node.js also succeeds if no
+/// scenario has that name.
+async fn run_one_scenario(script: &str, name: &str) {
+    let Some(report) = run_scenarios(script).await else { return };
+    let has_passed =
+        |line: &str| line.starts_with("ok ") && line.contains(name) && !line.contains("# SKIP");
+    assert!(report.lines().any(has_passed), "the name of the scenario has changed");
 }
 
 /// Runs a script of `web/package.json`, and returns its output unless it is skipped. The browser's

@@ -3,6 +3,7 @@
 
 use std::io::Write;
 use std::path::Path;
+use std::process::Command;
 
 /// Whether tests of this kind must not be skipped: `BOXOFFICE_REQUIRE=root,node,chromium`.
 fn is_required(kind: &str) -> bool {
@@ -26,5 +27,14 @@ pub fn skip(kind: &str, why: &str) {
 pub fn has_program(name: &str) -> bool {
     std::env::var_os("PATH").is_some_and(|path| {
         std::env::split_paths(&path).any(|folder| Path::new(&folder).join(name).is_file())
+    })
+}
+
+/// Whether a program is installed, and `--version` prints at least this major and minor version.
+pub fn has_version(name: &str, oldest: [u32; 2]) -> bool {
+    Command::new(name).arg("--version").output().is_ok_and(|output| {
+        let text = String::from_utf8_lossy(&output.stdout);
+        let numbers = text.split(|c: char| !c.is_ascii_digit()).flat_map(str::parse::<u32>);
+        numbers.ge(oldest)
     })
 }
