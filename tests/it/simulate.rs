@@ -1,14 +1,16 @@
 //! Runs the simulator: all seeds must pass, some are run twice, and planted bugs must be found.
 
+use std::ops::RangeInclusive;
 use std::process::Command;
 
 use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::sim::options::{Layout, Options};
 
-/// Runs the simulator. Returns its output.
+/// Runs the simulator on the one core that its permit reserves. Returns its output.
 fn simulate(arguments: &[&str]) -> String {
     let _permit = permit(Load::Heavy);
     let output = Command::new(env!("CARGO_BIN_EXE_simulate"))
+        .args(["--jobs", "1"])
         .args(arguments)
         .output()
         .expect("it was built with this test");
@@ -24,12 +26,12 @@ fn simulate(arguments: &[&str]) -> String {
 #[test]
 #[cfg_attr(not(target_os = "linux"), ignore = "the simulator needs Linux")]
 fn two_short_seeds_keep_every_promise() {
-    let text = simulate(&["--from", "11", "--seeds", "2", "--secs", "1", "--jobs", "2"]);
+    let text = simulate(&["--from", "11", "--seeds", "2", "--secs", "1"]);
     assert!(text.contains("2 seeds, 0 broken"), "{text}");
 }
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn runs_with_shards_keep_every_promise_and_repeat() {
     for layout in [Layout::TwoShards, Layout::Growing] {
         let seed = (1..)
@@ -42,15 +44,39 @@ fn runs_with_shards_keep_every_promise_and_repeat() {
 }
 
 /// Every 20th seed runs twice, and the hashes of all events must be equal.
-#[test]
-#[ignore = "campaign"]
-fn many_seeds_keep_every_promise() {
-    let text = simulate(&["--from", "1", "--seeds", "80", "--secs", "3", "--jobs", "2"]);
-    assert!(text.contains("80 seeds, 0 broken"), "{text}");
+fn assert_promises_are_kept(seeds: RangeInclusive<u64>) {
+    let from = seeds.start().to_string();
+    let count = seeds.count().to_string();
+    let text = simulate(&["--from", &from, "--seeds", &count, "--secs", "3"]);
+    assert!(text.contains(&format!("{count} seeds, 0 broken")), "{text}");
 }
 
 #[test]
 #[ignore = "campaign"]
+fn seeds_1_to_5_keep_every_promise() {
+    assert_promises_are_kept(1..=5);
+}
+
+#[test]
+#[ignore = "campaign"]
+fn seeds_6_to_10_keep_every_promise() {
+    assert_promises_are_kept(6..=10);
+}
+
+#[test]
+#[ignore = "long campaign"]
+fn seeds_11_to_45_keep_every_promise() {
+    assert_promises_are_kept(11..=45);
+}
+
+#[test]
+#[ignore = "long campaign"]
+fn seeds_46_to_80_keep_every_promise() {
+    assert_promises_are_kept(46..=80);
+}
+
+#[test]
+#[ignore = "long campaign"]
 fn a_broken_seed_leaves_its_history_and_a_command_that_replays_it() {
     let _permit = permit(Load::Heavy);
     let dir = tempfile::tempdir().expect("a folder");
@@ -61,14 +87,15 @@ fn a_broken_seed_leaves_its_history_and_a_command_that_replays_it() {
         String::from_utf8_lossy(&output.stdout).into_owned()
     };
     let program = env!("CARGO_BIN_EXE_simulate");
-    let text = shell(&format!("{program} --seeds 3 --secs 2 --dir . --plant ack-before-commit"));
+    let text =
+        shell(&format!("{program} --jobs 1 --seeds 3 --secs 2 --dir . --plant ack-before-commit"));
     let after = |label| text.lines().find_map(|line| line.trim().strip_prefix(label)).expect(&text);
     let history = std::fs::read_to_string(dir.path().join(after("history: "))).expect("a file");
     assert!(history.contains("WRONG") && history == shell(after("replay: ")), "{history}");
 }
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "release campaign"]
 fn every_planted_bug_is_found() {
     let text = simulate(&["--planted"]);
     println!("{text}");
@@ -78,7 +105,7 @@ fn every_planted_bug_is_found() {
 /// Takes the first seed in which the seat is sold twice if nobody notices the revert, so that the
 /// test is known to reach that point.
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn a_node_that_is_reverted_with_its_memory_sells_no_seat_twice() {
     let sells_twice_if_unnoticed = |seed: &String| {
         let _permit = permit(Load::Heavy);

@@ -1,20 +1,24 @@
 //! Limits how many tests run processes concurrently. Otherwise they would starve each other, which
 //! causes elections, timeouts and refusals without any fault. Tests without processes need no
-//! permit.
+//! permit. Also measures and limits the time of each test.
 
 use std::cell::{Cell, RefCell};
 use std::fs::File;
 use std::io::Write;
+use std::sync::mpsc::{self, RecvTimeoutError};
 use std::sync::{Arc, Condvar, Mutex, PoisonError, Weak};
 use std::thread::available_parallelism;
-use std::time::Instant;
+use std::time::{Duration, Instant};
+
+/// A test that takes longer than this hangs. The feature's build also runs the long campaigns.
+const DEADLINE: Duration = Duration::from_mins(if cfg!(feature = "campaign") { 45 } else { 15 });
 
 /// What a test needs, in quarters of a core.
 #[derive(Clone, Copy)]
 pub enum Load {
     /// A cluster that gets one request after another, and mostly waits for timers.
     Light = 2,
-    /// Fault tests, the simulator, a browser, or a load generator.
+    /// Fault tests, one job of the simulator, a browser, or a load generator.
     Heavy = 4,
 }
 
@@ -26,13 +30,7 @@ pub struct Permit(Load);
 
 /// Waits for a permit. A test that already has one gets the same again, so that it can run several
 /// clusters.
-///
-/// # Panics
-/// When campaigns are run in the default build, which is too slow for them.
 pub fn permit(load: Load) -> Arc<Permit> {
-    let runs_campaigns = std::env::args().any(|argument| argument.ends_with("-ignored"));
-    assert!(cfg!(feature = "campaign") || !runs_campaigns, "run campaigns with scripts/campaigns");
-
     thread_local!(static HELD: RefCell<Weak<Permit>> = const { RefCell::new(Weak::new()) });
     HELD.with_borrow_mut(|held| {
         held.upgrade().unwrap_or_else(|| {
@@ -66,7 +64,7 @@ impl Drop for Permit {
 }
 
 /// Measures this test from the first call to its end, and appends `SECONDS NAME` to the file that
-/// `TEST_TIMES` names.
+/// `TEST_TIMES` names. If the test misses its deadline, the whole test program fails.
 pub fn start_stopwatch() {
     STOPWATCH.with(|_| ());
 }
@@ -76,6 +74,7 @@ thread_local! {
         since: Instant::now(),
         test: std::thread::current().name().map(str::to_owned),
         had_permit: Cell::new(false),
+        _watchdog: start_watchdog(),
     };
 }
 
@@ -84,6 +83,22 @@ struct Stopwatch {
     test: Option<String>,
     /// `.ci/budgets` counts these tests.
     had_permit: Cell<bool>,
+    _watchdog: mpsc::Sender<()>,
+}
+
+/// Ends this process unless the result is dropped in time. A single thread cannot be stopped.
+fn start_watchdog() -> mpsc::Sender<()> {
+    let (running, ended) = mpsc::channel();
+    let test = std::thread::current();
+    std::thread::spawn(move || {
+        if ended.recv_timeout(DEADLINE) == Err(RecvTimeoutError::Timeout) {
+            let name = test.name().unwrap_or("a test");
+            let _ = writeln!(std::io::stderr(), "\n*** {name} did not end within {DEADLINE:?} ***");
+            // Unlike an exit, this keeps the files of the shared cluster.
+            std::process::abort();
+        }
+    });
+    running
 }
 
 impl Drop for Stopwatch {
