@@ -36,3 +36,7 @@ mod endpoint;
 mod layout;
 mod metrics;
 mod route;
+
+#[cfg(test)]
+#[path = "../../tests/deadline.rs"]
+mod _deadline;

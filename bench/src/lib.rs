@@ -33,6 +33,10 @@ pub mod setup;
 #[cfg(test)]
 mod tests;
 
+#[cfg(test)]
+#[path = "../../tests/deadline.rs"]
+mod _deadline;
+
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::Arc;

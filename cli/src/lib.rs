@@ -20,6 +20,10 @@ mod terminal;
 mod tickets;
 mod traces;
 
+#[cfg(test)]
+#[path = "../../tests/deadline.rs"]
+mod _deadline;
+
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};

@@ -1,6 +1,9 @@
 //! The real binary ignores the variables with which tests break a node. This test is here because
 //! only this package builds that binary.
 
+#[path = "../../tests/deadline.rs"]
+mod _deadline;
+
 use std::io::{BufRead, BufReader};
 use std::process::{Command, Stdio};
 

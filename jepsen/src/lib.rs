@@ -7,6 +7,7 @@ pub mod cluster;
 pub mod disk;
 pub mod draw;
 pub mod failover;
+pub mod goal;
 pub mod history;
 pub mod links;
 pub mod load;
@@ -28,3 +29,7 @@ pub mod suite;
 pub mod ticket;
 pub mod wgl;
 pub mod workload;
+
+#[cfg(test)]
+#[path = "../../tests/deadline.rs"]
+mod _deadline;

@@ -28,6 +28,10 @@ pub mod testing;
 mod texts;
 mod tickets;
 
+#[cfg(test)]
+#[path = "../../tests/deadline.rs"]
+mod _deadline;
+
 pub use accounts::credentials::first_admin_token;
 pub use catalog::event_lists::local_time;
 pub use mail::open as open_mailer;

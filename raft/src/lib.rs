@@ -43,6 +43,10 @@ mod snapshot;
 mod transport;
 mod types;
 
+#[cfg(test)]
+#[path = "../../tests/deadline.rs"]
+mod _deadline;
+
 pub use tokio::time::Instant;
 
 /// Log filter: openraft warns of every call that an unreachable peer does not respond to. This

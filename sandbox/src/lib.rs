@@ -40,6 +40,10 @@ mod webhooks;
 #[cfg(test)]
 mod tests;
 
+#[cfg(test)]
+#[path = "../../tests/deadline.rs"]
+mod _deadline;
+
 use std::future::Future;
 use std::path::PathBuf;
 use std::sync::Arc;

@@ -42,6 +42,10 @@ mod text;
 mod weights;
 mod words;
 
+#[cfg(test)]
+#[path = "../../tests/deadline.rs"]
+mod _deadline;
+
 use std::fmt;
 use std::str::FromStr;
 

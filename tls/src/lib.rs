@@ -26,6 +26,10 @@ mod live;
 #[cfg(test)]
 mod tests;
 
+#[cfg(test)]
+#[path = "../../tests/deadline.rs"]
+mod _deadline;
+
 use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;

@@ -28,3 +28,6 @@ mod routes;
 mod server;
 mod shop;
 mod tickets;
+
+#[path = "../../../tests/deadline.rs"]
+mod _deadline;

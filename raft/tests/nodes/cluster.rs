@@ -249,6 +249,8 @@ impl Cluster {
     }
 
     fn stopped(groups: u32, tuning: Tuning) -> Self {
+        // A run of only the campaigns leaves out the test that starts it.
+        crate::_deadline::start();
         let groups = (0..groups).map(GroupId).collect();
         let disks = (1..=3).map(|node| (node, SimDisk::new())).collect();
         let (nodes, shards, views) = Default::default();

@@ -25,3 +25,6 @@ mod status;
 mod storage;
 mod time;
 mod wire;
+
+#[path = "../../../tests/deadline.rs"]
+mod _deadline;

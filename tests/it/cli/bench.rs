@@ -10,7 +10,7 @@ use serde_json::Value;
 use crate::shared::cluster;
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn all_seats_are_sold_and_checked() {
     let _permit = permit(Load::Heavy);
     for mode in ["closed", "open"] {
@@ -38,7 +38,7 @@ fn all_seats_are_sold_and_checked() {
 }
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn an_overload_is_measured() {
     let _permit = permit(Load::Heavy);
     let output = binary::bench()
@@ -72,7 +72,7 @@ fn an_overload_is_measured() {
 }
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn pages_are_read_beside_a_bare_handler() {
     let _permit = permit(Load::Heavy);
     let output = binary::bench()
@@ -115,7 +115,7 @@ fn pages_are_read_beside_a_bare_handler() {
 }
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn live_maps_and_mixed_loads_are_measured() {
     let _permit = permit(Load::Heavy);
     let run = |args: &[&str]| {
@@ -164,6 +164,7 @@ fn live_maps_and_mixed_loads_are_measured() {
 
 #[test]
 fn benchmarks_warn_once_in_a_build_that_is_not_optimised() {
+    boxoffice_tests::budget::start_stopwatch();
     let warnings = |args: &[&str]| {
         let output = binary::bench()
             .args(args)
@@ -179,7 +180,7 @@ fn benchmarks_warn_once_in_a_build_that_is_not_optimised() {
 }
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn the_busiest_of_six_nodes_applies_about_half_of_the_bookings() {
     let _permit = permit(Load::Heavy);
     let mut command = binary::bench();
@@ -199,7 +200,7 @@ fn the_busiest_of_six_nodes_applies_about_half_of_the_bookings() {
 }
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn the_largest_plan_can_be_uploaded() {
     let plan = seating_plan::plan(seating_plan::SEATS_MAX).to_string();
     let imported = boxoffice_import::read_plan(plan.as_bytes(), Default::default());

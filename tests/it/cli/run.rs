@@ -32,6 +32,7 @@ impl Caller {
 
     /// Runs `boxoffice` with these additional variables.
     pub fn run_with(&self, variables: &[(&str, &str)], words: &[&str]) -> Done {
+        boxoffice_tests::budget::start_stopwatch();
         let mut command = Command::new(binary::boxoffice());
         command.args(words).stdin(Stdio::null()).env("COLUMNS", "100").env("NO_COLOR", "1");
         for (name, value) in

@@ -120,6 +120,7 @@ async fn the_dashboard_and_the_alerts_use_metrics_that_exist() {
 
 #[test]
 fn the_alerts_fire_when_they_should() {
+    boxoffice_tests::budget::start_stopwatch();
     if !has_program("promtool") {
         return skip("promtool", "install promtool (Debian's package prometheus)");
     }

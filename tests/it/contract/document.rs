@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 
 /// The document that `boxoffice openapi` prints.
 pub fn printed() -> Value {
+    boxoffice_tests::budget::start_stopwatch();
     let output =
         Command::new(binary::boxoffice()).arg("openapi").output().expect("the program runs");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
@@ -34,7 +35,7 @@ pub fn complaints(validator: &Validator, value: &Value) -> Vec<String> {
 }
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn the_document_is_valid_openapi_3_1() {
     let text = include_str!("../../data/openapi/schema-3.1.json");
     let schema: Value = serde_json::from_str(text).expect("JSON");
@@ -47,7 +48,7 @@ fn the_document_is_valid_openapi_3_1() {
 }
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn the_examples_match_their_schemas() {
     let document = printed();
     let mut count = 0;

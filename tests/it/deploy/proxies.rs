@@ -33,22 +33,23 @@ const PROMETHEUS: &str = "127.0.0.3";
 const ROLLS: usize = 3;
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn haproxy_hides_restarts_and_outages() {
     let _permit = permit(Load::Heavy);
     examine("haproxy");
 }
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn nginx_hides_restarts_and_outages_and_caches_only_what_is_public() {
     let _permit = permit(Load::Heavy);
     examine("nginx");
 }
 
 #[tokio::test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 async fn a_write_that_was_sent_is_never_repeated() {
+    boxoffice_tests::budget::start_stopwatch();
     // One node is down. The others pass the health checks, but die before they respond to anything
     // else.
     let heard = Arc::new(AtomicU32::new(0));
@@ -82,8 +83,9 @@ async fn a_write_that_was_sent_is_never_repeated() {
 }
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn no_proxy_keeps_huge_or_unfinished_headers() {
+    boxoffice_tests::budget::start_stopwatch();
     let nodes = vec![format!("127.0.0.1:{}", free_ports(1).expect("a port")[0]); 3];
     let examine = |program: &str| {
         let balancer = Balancer::start(program, &nodes);

@@ -7,7 +7,7 @@ use boxoffice_tests::binary;
 use super::{output, shell};
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn a_wrong_setting_stops_the_start_and_says_where_it_came_from() {
     let folder = tempfile::tempdir_in(binary::scratch()).expect("a folder");
     output(&mut shell(
@@ -67,7 +67,7 @@ fn a_wrong_setting_stops_the_start_and_says_where_it_came_from() {
 }
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn the_placeholders_of_a_new_configuration_are_valid_settings() {
     let folder = tempfile::tempdir_in(binary::scratch()).expect("a folder");
     output(&mut shell(
@@ -98,7 +98,7 @@ fn the_placeholders_of_a_new_configuration_are_valid_settings() {
 }
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn the_installer_sends_a_renewed_certificate() {
     let folder = tempfile::tempdir_in(binary::scratch()).expect("a folder");
     let script = r#"boxoffice cluster init --dir arena --cluster arena --node box1 \
@@ -113,8 +113,9 @@ fn the_installer_sends_a_renewed_certificate() {
 }
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn the_version_names_the_commit() {
+    boxoffice_tests::budget::start_stopwatch();
     let version = output(Command::new(binary::boxoffice()).arg("--version"));
     let git =
         Command::new("git").args(["rev-parse", "HEAD"]).current_dir(binary::source_tree()).output();

@@ -292,6 +292,7 @@ async fn settled(operator: &Client) -> std::collections::BTreeMap<u64, u64> {
 
 #[test]
 fn a_command_whose_reader_has_gone_ends_quietly() {
+    boxoffice_tests::budget::start_stopwatch();
     let (_, closed) = std::io::pipe().expect("a pipe");
     let output = std::process::Command::new(boxoffice_tests::binary::boxoffice())
         .arg("openapi")

@@ -36,6 +36,7 @@ struct Bench {
 }
 
 fn bench(webhooks: Vec<String>) -> Bench {
+    boxoffice_tests::budget::start_stopwatch();
     let folder = tempfile::Builder::new()
         .prefix("provider-")
         .tempdir_in(binary::scratch())

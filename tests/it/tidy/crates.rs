@@ -158,6 +158,24 @@ fn a_crate_lists_only_what_its_code_names() {
     none(&complaints);
 }
 
+#[test]
+fn test_programs_that_can_wait_have_a_deadline() {
+    // The first four only compute, and the last has a deadline for each test.
+    let exempt = ["ledger", "cluster-config", "macros", "import", "tests"];
+    let mut complaints = Vec::new();
+    for member in members().iter().filter(|member| !exempt.contains(&member.as_str())) {
+        for (path, text) in files(member, &["rs"]) {
+            let parts: Vec<&str> = path.split('/').skip(1).collect();
+            let is_root =
+                matches!(parts[..], ["src", "lib.rs"] | ["tests", _] | ["tests", _, "main.rs"]);
+            if is_root && !text.contains("mod _deadline;") {
+                complaints.push(format!("{path}: include tests/deadline.rs, as that file says"));
+            }
+        }
+    }
+    none(&complaints);
+}
+
 fn workspace_dependencies() -> BTreeMap<String, toml::Value> {
     let manifest = toml("Cargo.toml");
     let table = manifest["workspace"]["dependencies"].as_table().expect("a table");

@@ -90,7 +90,7 @@ fn every_file_is_part_of_a_crate() {
         let is_root = matches!(stem, "lib" | "main" | "build")
             || ["bin", "benches", "examples"].iter().any(|kind| folder.ends_with(kind));
         let is_test_root = folder.split('/').count() == 2 && folder.ends_with("/tests");
-        if is_root || is_test_root {
+        if is_root || is_test_root || path == "tests/deadline.rs" {
             continue;
         }
         let parents =
