@@ -24,20 +24,6 @@ async fn expect_refusal(person: &Client, reason: &str) {
         .await;
 }
 
-/// Brings an event forward, so that its doors close in two seconds.
-async fn end_soon(organiser: &Client, event: &str) {
-    shop::eventually("a new start", TIMEOUT, async || {
-        let soon = jiff::Timestamp::now() + jiff::SignedDuration::from_secs(2);
-        (organiser
-            .post(&format!("/event/{event}/postpone"), &json!({"starts_at": soon.to_string()}))
-            .await
-            .status
-            == 200)
-            .then_some(())
-    })
-    .await;
-}
-
 #[tokio::test]
 #[ignore = "campaign"]
 async fn people_and_guests_are_erased_and_their_orders_stay() {
@@ -99,7 +85,7 @@ async fn people_and_guests_are_erased_and_their_orders_stay() {
         "a refusal changes nothing"
     );
 
-    end_soon(&olga, &event).await;
+    shop::start_soon(&olga, &event).await;
     shop::eventually("the guest's erasure", TIMEOUT, async || {
         cluster.log(1).contains("erased guests").then_some(())
     })

@@ -481,10 +481,7 @@ async fn tickets_are_listed_by_time_and_for_the_coordinator() {
     let old = bought(&somebody, &past, 0).await;
     let new = bought(&somebody, &coming, 0).await;
     // The doors of the first event close as soon as it starts.
-    let _ = staff
-        .post(&format!("/event/{past}/postpone"), &json!({"starts_at": at_second(5)}))
-        .await
-        .expect(200);
+    shop::start_soon(&staff, &past).await;
     let ids = async |query: &str| -> Vec<String> {
         let page = somebody.get(&format!("/user/ticket?{query}")).await.expect(200);
         page["data"].as_array().expect("a list").iter().map(shop::id).collect()
