@@ -1,5 +1,5 @@
-//! Checkers turn a history into a verdict. Most use only the history, so that a stored run can be
-//! checked again.
+//! Checkers turn a history into a verdict. Those that need the running cluster put their findings
+//! into the history, so that a stored run gets the same verdict.
 
 pub mod archive;
 pub mod catalog;
@@ -14,6 +14,8 @@ pub mod read_availability;
 pub mod realtime;
 pub mod replicas;
 pub mod responses;
+pub mod run;
+pub mod sale;
 pub mod search;
 pub mod seats;
 pub mod tickets;
@@ -21,9 +23,10 @@ pub mod tickets;
 #[cfg(test)]
 mod tests;
 
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use crate::history::{Op, Record};
+use crate::history::{BOOKS, Op, Record};
 
 /// A violated guarantee.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -42,6 +45,9 @@ impl Anomaly {
     }
 }
 
+/// Numbers by their names.
+pub type Counts = std::collections::BTreeMap<String, u64>;
+
 /// The result of checking a history.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Verdict {
@@ -50,10 +56,15 @@ pub struct Verdict {
     /// What could not be checked. A run with such an entry is not good either.
     pub unknown: Vec<String>,
     /// How much was checked, by name.
-    pub counts: std::collections::BTreeMap<String, u64>,
+    pub counts: Counts,
 }
 
 impl Verdict {
+    /// A verdict that says only what could not be checked.
+    pub fn unknown(what: impl IntoIterator<Item = String>) -> Self {
+        Self { unknown: what.into_iter().collect(), ..Self::default() }
+    }
+
     /// Whether everything was checked and no anomaly was found.
     pub fn is_valid(&self) -> bool {
         self.anomalies.is_empty() && self.unknown.is_empty()
@@ -93,6 +104,15 @@ pub fn seats(records: &[Record], hold_ttl_ns: u64) -> Verdict {
     verdict.add(realtime::check(&ops));
     verdict.add(responses::check(&ops));
     verdict
+}
+
+/// Checks the books in a history. Without them, the verdict is unknown.
+pub fn books<B: DeserializeOwned>(ops: &[Op], check: fn(&B, &[Op]) -> Verdict) -> Verdict {
+    match ops.iter().rfind(|op| op.f == BOOKS).map(|op| B::deserialize(&op.got)) {
+        Some(Ok(books)) => check(&books, ops),
+        Some(Err(error)) => Verdict::unknown([format!("the books are malformed: {error}")]),
+        None => Verdict::unknown(["the books were not read at the end".into()]),
+    }
 }
 
 /// The operations of an anomaly as text.

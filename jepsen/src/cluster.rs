@@ -20,7 +20,7 @@ use crate::client::{CallResult, Http, Request};
 use crate::links::Links;
 use crate::namespaces::{self, Namespaces};
 use crate::net::{Net, Network};
-use crate::shard::{EVENT_GROUPS, Shard, USER_GROUPS};
+use crate::shard::{Groups, Shard};
 pub use members::is_test_build;
 
 /// The timeout until a node is ready.
@@ -41,6 +41,7 @@ pub struct Options {
     pub nodes: u64,
     /// The number of shards. The founders take turns: with two, the odd nodes have the first.
     pub shards: u64,
+    pub groups: Groups,
     /// The number of nodes that can join later.
     pub spares: u64,
     /// The nodes' data directories, if they are not in their folders.
@@ -205,7 +206,8 @@ impl Cluster {
             pem(format!("n{node}.pem")),
             pem(format!("n{node}.key"))
         );
-        let _ = write!(text, "[groups]\nevents = {EVENT_GROUPS}\nusers = {USER_GROUPS}\n\n");
+        let Groups { events, users } = self.groups();
+        let _ = write!(text, "[groups]\nevents = {events}\nusers = {users}\n\n");
         let networks = r#"["127.0.0.0/8", "10.77.0.0/16"]"#;
         text.push_str(&format!(
             "[limits]\nexempt = {networks}\nmetrics_readers = {networks}\n\

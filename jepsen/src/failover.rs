@@ -14,6 +14,7 @@ use crate::cluster::{Cluster, Options};
 use crate::links::Link;
 use crate::load::{Activity, Load, Times, longest_gap, recovery_time};
 use crate::net::Net;
+use crate::shard::Groups;
 
 /// The timeout of the first booking after a fault.
 const TIMEOUT: Duration = Duration::from_secs(60);
@@ -60,6 +61,7 @@ impl Setting {
             folder: folder.canonicalize()?,
             nodes: self.nodes,
             shards: 1,
+            groups: Groups::FEW,
             spares: 0,
             data: Vec::new(),
             seed: self.seed,

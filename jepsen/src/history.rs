@@ -71,10 +71,19 @@ pub struct Record {
 /// The process of faults.
 pub const NEMESIS: u64 = u64::MAX;
 
+/// The final read of the orders, the tickets and the provider's ledger.
+pub const BOOKS: &str = "books";
+/// The result of a check that needs the running cluster, such as the comparison of replicas.
+pub const FINDINGS: &str = "findings";
+/// The last operation of a run whose final reads are complete.
+pub const END: &str = "end";
+/// The record that a fault had its effect. Its value is the fault's name.
+pub const EFFECT: &str = "effect";
+
 /// Operations that only read. The first is linearizable. The others return the state of any node.
-pub const READ_OPERATIONS: [&str; 14] = [
+pub const READ_OPERATIONS: [&str; 17] = [
     "read", "search", "show", "frame", "final", "caught", "as_of", "owned", "members", "pass",
-    "queue", "record", "order", "outage",
+    "queue", "record", "order", "outage", BOOKS, FINDINGS, END,
 ];
 
 impl Record {

@@ -7,10 +7,12 @@ use std::time::Duration;
 use anyhow::Context;
 use clap::{Args, Parser, Subcommand};
 use jepsen::failover::{LeaderLoss, Setting};
+use jepsen::goal::Goal;
 use jepsen::namespaces;
 use jepsen::nemesis::Fault;
 use jepsen::net::Net;
 use jepsen::run::{Outcome, Plan};
+use jepsen::shard::Groups;
 use jepsen::store;
 use jepsen::suite::{Suite, WorstResult};
 use jepsen::workload::Workload;
@@ -98,6 +100,12 @@ struct RunArgs {
     /// Go on after that time, until every fault has had its turn.
     #[arg(long)]
     finish_round: bool,
+    /// Go on for up to five more minutes, until a count is reached, such as "effects of kill=3".
+    #[arg(long, value_name = "NAME=COUNT", value_parser = name_and_count)]
+    until: Vec<(String, u64)>,
+    /// Go on for up to five more minutes, until one of these anomalies is found.
+    #[arg(long, value_name = "NAME")]
+    until_anomaly: Vec<String>,
     /// Seed of all random choices.
     #[arg(long, default_value_t = 1)]
     seed: u64,
@@ -107,6 +115,9 @@ struct RunArgs {
     /// Number of shards.
     #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..=2))]
     shards: u64,
+    /// Use production's 13 Raft groups instead of 5.
+    #[arg(long)]
+    production_groups: bool,
     /// Number of clients.
     #[arg(long, default_value_t = 12, value_parser = clap::value_parser!(u64).range(1..=1000))]
     clients: u64,
@@ -229,6 +240,11 @@ fn name_and_value(text: &str) -> Result<(String, String), String> {
     Ok((name.to_owned(), value.to_owned()))
 }
 
+fn name_and_count(text: &str) -> Result<(String, u64), String> {
+    let (name, count) = name_and_value(text)?;
+    Ok((name, count.parse().map_err(|_| "expected NAME=COUNT")?))
+}
+
 fn main() -> ExitCode {
     let result = match Cli::parse().command {
         Command::Run(args) => run(&args),
@@ -252,9 +268,14 @@ fn run(args: &RunArgs) -> anyhow::Result<ExitCode> {
         faults: args.faults.clone(),
         time: Duration::from_secs(args.time),
         finish_round: args.finish_round,
+        goal: Goal {
+            counts: args.until.iter().cloned().collect(),
+            anomalies: args.until_anomaly.clone(),
+        },
         seed: args.seed,
         nodes: args.nodes,
         shards: args.shards,
+        groups: if args.production_groups { Groups::PRODUCTION } else { Groups::FEW },
         clients: args.clients,
         rate: args.rate.unwrap_or(args.workload.rate()),
         fault_lasts: Duration::from_secs_f64(args.fault_lasts),

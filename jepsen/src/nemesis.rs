@@ -326,7 +326,11 @@ impl Nemesis<'_> {
                 "error": outcome.as_ref().err().map(|error| format!("{error:#}")),
             }),
         );
-        let Effect { is_real, note } = outcome?;
+        let Effect { is_real, note } =
+            outcome.with_context(|| format!("cannot inject the fault {}", fault.name()))?;
+        if is_real {
+            self.recorder.effect(fault);
+        }
         Ok(InjectedFault {
             fault,
             from,
@@ -420,7 +424,7 @@ impl Nemesis<'_> {
     }
 
     /// Members that are not lost.
-    fn surviving_members(&self) -> Vec<u64> {
+    pub fn surviving_members(&self) -> Vec<u64> {
         self.cluster.nodes().into_iter().filter(|node| !self.lost.contains(node)).collect()
     }
 

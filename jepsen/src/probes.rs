@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 
 use crate::client::{CallResult, Request};
 use crate::load::{Times, longest_gap};
-use crate::shard::{CATALOG, EVENT_GROUPS, USER_GROUPS};
+use crate::shard::CATALOG;
 use crate::workload::buyer::Shared;
 use crate::workload::setup;
 
@@ -22,7 +22,7 @@ use crate::workload::setup;
 /// stuck at a node that is cut off.
 const INTERVAL: Duration = Duration::from_millis(200);
 /// Events and accounts get a random group. This many attempts find one in each.
-const ATTEMPTS: u64 = 60;
+const ATTEMPTS: u64 = 300;
 
 /// One repeatable write for each group.
 pub struct Probes {
@@ -66,7 +66,7 @@ impl Probes {
         for attempt in 0..ATTEMPTS {
             let found = probes.by_group.len() as u64 - 1;
             let name = format!("probe-{attempt}");
-            let probe = if found < EVENT_GROUPS {
+            let probe = if found < cluster.groups().events {
                 let path = format!(
                     "/event/{}/block",
                     setup::event(cluster, http, &staff, &name, 1, 0).await?
@@ -79,7 +79,7 @@ impl Probes {
                     })
                 };
                 Probe::new(Method::POST, path, &staff, action)
-            } else if found < EVENT_GROUPS + USER_GROUPS {
+            } else if found < cluster.groups().events + cluster.groups().users {
                 let token = setup::person(cluster, http, &name).await?.token;
                 Probe::new(
                     Method::PATCH,

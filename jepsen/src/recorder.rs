@@ -5,7 +5,8 @@ use std::time::Instant;
 
 use serde_json::Value;
 
-use crate::history::{Kind, NEMESIS, Position, Record};
+use crate::history::{EFFECT, Kind, NEMESIS, Position, Record};
+use crate::nemesis::Fault;
 
 /// Adds records in the order in which they happen.
 pub struct Recorder {
@@ -60,6 +61,11 @@ impl Recorder {
     /// Records the start or the end of a fault.
     pub fn fault(&self, f: &str, value: Value) {
         self.note(NEMESIS, Kind::Info, f, value, Details::default());
+    }
+
+    /// Records that the effect of a fault was observed.
+    pub fn effect(&self, fault: Fault) {
+        self.fault(EFFECT, fault.name().into());
     }
 
     /// The number of operations that have completed with `ok`.

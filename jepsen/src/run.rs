@@ -15,13 +15,15 @@ use crate::client::Http;
 use crate::cluster::{Cluster, Options, is_test_build};
 use crate::disk::Disk;
 use crate::draw::Draw;
-use crate::history::{Kind, NEMESIS, Record};
+use crate::goal::{Goal, OVERTIME_MAX};
+use crate::history::{END, FINDINGS, Kind, NEMESIS, Record};
 use crate::nemesis::archive::Archiver;
 use crate::nemesis::money::MoneyFaults;
 use crate::nemesis::{Fault, InjectedFault, Nemesis, grow};
 use crate::net::Net;
 use crate::probes::Probes;
 use crate::recorder::Recorder;
+use crate::shard::Groups;
 use crate::workload::buyer::Shared;
 use crate::workload::membership::record_registry;
 use crate::workload::seat::Behaviour;
@@ -30,6 +32,8 @@ use crate::workload::{Work, Workload};
 
 /// The time between the start of the clients and the first fault.
 const WARM_UP: Duration = Duration::from_secs(3);
+/// The pause between two comparisons of a run with its goal.
+const GOAL_POLL: Duration = Duration::from_millis(500);
 /// The maximum number of nodes that join during a run.
 const SPARES_MAX: u64 = 40;
 /// The size of a node's own disk, in MiB.
@@ -45,16 +49,19 @@ pub struct Plan {
     pub workload: Workload,
     /// The faults. The seed determines their order.
     pub faults: Vec<Fault>,
-    /// How long clients work.
+    /// How long clients work at least.
     pub time: Duration,
     /// Whether they go on after that, until every fault has had its turn.
     pub finish_round: bool,
+    /// They also go on until this is reached. A run that does not reach it is not valid.
+    pub goal: Goal,
     /// The seed of all random choices.
     pub seed: u64,
     /// The number of nodes of each shard.
     pub nodes: u64,
     /// The number of shards at the start.
     pub shards: u64,
+    pub groups: Groups,
     pub clients: u64,
     /// Expected operations per second without faults. A much slower run is void.
     pub rate: f64,
@@ -164,32 +171,26 @@ async fn record(plan: &Plan, recorder: Arc<Recorder>) -> anyhow::Result<Outcome>
     };
     let stop = Arc::new(AtomicBool::new(false));
     let begun = recorder.now();
+    let archiver = Archiver::new(&shared, plan, work.past_events());
     let mut clients = clients(plan, &work, &shared, &stop);
-    let injected = inject_faults(
-        plan,
-        nemesis,
-        &faults,
-        Archiver::new(&shared, plan, work.past_events()),
-        probes,
-    )
-    .await;
+    let injected = inject_faults(plan, work.as_ref(), nemesis, &faults, archiver, probes).await;
     stop.store(true, Relaxed);
     let (struck, lost, disks) = injected?;
     while let Some(client) = clients.join_next().await {
         client.context("a client panicked")?;
     }
 
-    let mut verdict = recover_and_read(&shared, work.as_ref(), &lost).await?;
+    shared.record_read(FINDINGS, missed_faults(plan, &struck));
+    shared.record_read(FINDINGS, recover_and_read(&shared, work.as_ref(), &lost).await?);
     if plan.grows() && plan.workload != Workload::Membership {
         record_registry(&shared).await;
     }
-    let records = recorder.records();
-    verdict.add(plan.workload.check_history(&records));
     let members: Vec<u64> =
         cluster.nodes().into_iter().filter(|node| !lost.contains(node)).collect();
-    verdict.add(check::replicas::check(&cluster, &members).await);
-    verdict.add(check::ledger::check(&cluster, &members).await);
-    let outcome = outcome(plan, (begun, &records), verdict, &struck, skipped);
+    shared.record_read(FINDINGS, check::replicas::check(&cluster, &members).await);
+    shared.record_read(FINDINGS, check::ledger::check(&cluster, &members).await);
+    shared.record_read(END, Value::Null);
+    let outcome = outcome(plan, (begun, &recorder.records()), &struck, skipped);
     drop(cluster);
     drop(disks);
 
@@ -215,6 +216,7 @@ fn options(plan: &Plan, disks: &[Disk]) -> Options {
         folder: plan.store.clone(),
         nodes: plan.nodes,
         shards: plan.shards,
+        groups: plan.groups,
         spares: plan.spares(),
         data: disks.iter().map(Disk::data).collect(),
         seed: plan.seed,
@@ -279,9 +281,10 @@ async fn recover_and_read(
     Ok(verdict)
 }
 
-/// Injects faults until the time is over. Returns them with the lost nodes and the disks.
+/// Injects faults until the run may end. Returns them with the lost nodes and the disks.
 async fn inject_faults(
     plan: &Plan,
+    work: &dyn Work,
     mut nemesis: Nemesis<'_>,
     faults: &[Fault],
     mut archiver: Archiver,
@@ -307,16 +310,19 @@ async fn inject_faults(
         is_growing.store(false, Relaxed);
         Ok(vec![grown])
     };
-    let (grown, in_turn) = tokio::select! {
-        struck = futures::future::try_join(
-            growth,
-            inject_in_turn(plan, &mut nemesis, &others, end, &is_growing),
-        ) => struck?,
+    let turns = async {
+        let in_turn = inject_in_turn(plan, &mut nemesis, &others, end, &is_growing);
+        let (grown, in_turn) = futures::future::try_join(growth, in_turn).await?;
+        let further = reach_goal(plan, work, &mut nemesis, &others).await?;
+        anyhow::Ok([grown, in_turn, further].concat())
+    };
+    let struck = tokio::select! {
+        struck = turns => struck?,
         never = money.act() => match never {},
         never = archiver.act() => match never {},
     };
     let archived = Vec::from_iter(faults.contains(&Fault::ArchiveNow).then(|| archiver.report()));
-    Ok(([money.stop().await?, archived, grown, in_turn].concat(), nemesis.lost, nemesis.disks))
+    Ok(([money.stop().await?, archived, struck].concat(), nemesis.lost, nemesis.disks))
 }
 
 /// Injects one fault after the other until `end`, and for as long as the cluster grows.
@@ -343,22 +349,72 @@ async fn inject_in_turn(
             break;
         }
         let Some(fault) = turn.pop().filter(|fault| nemesis.can_inject(*fault)) else { continue };
-        struck.push(
-            nemesis
-                .inject(fault)
-                .await
-                .with_context(|| format!("cannot inject the fault {}", fault.name()))?,
-        );
-        tokio::time::sleep(plan.fault_pause).await;
+        struck.push(inject_and_pause(plan, nemesis, fault).await?);
     }
     tokio::time::sleep_until(end).await;
     Ok(struck)
 }
 
+async fn inject_and_pause(
+    plan: &Plan,
+    nemesis: &mut Nemesis<'_>,
+    fault: Fault,
+) -> anyhow::Result<InjectedFault> {
+    let struck = nemesis.inject(fault).await?;
+    tokio::time::sleep(plan.fault_pause).await;
+    // On a slow machine, the faults would merge into one outage. A growing cluster may remove a
+    // node before it is ready.
+    if !plan.goal.is_empty() && !plan.grows() {
+        nemesis.cluster.wait_ready(&nemesis.surviving_members()).await?;
+    }
+    Ok(struck)
+}
+
+/// Lets the clients work until the goal is reached, and repeats the faults that it needs. At the
+/// deadline, records what is lacking.
+async fn reach_goal(
+    plan: &Plan,
+    work: &dyn Work,
+    nemesis: &mut Nemesis<'_>,
+    faults: &[Fault],
+) -> anyhow::Result<Vec<InjectedFault>> {
+    let mut struck: Vec<InjectedFault> = Vec::new();
+    if plan.goal.is_empty() {
+        return Ok(struck);
+    }
+    let since = tokio::time::Instant::now();
+    loop {
+        let mut so_far = plan.workload.check_history(&nemesis.recorder.records());
+        so_far.counts.extend(work.preview(nemesis.shared).await?);
+        let lacking = plan.goal.lacking(&so_far);
+        if lacking.is_empty() || since.elapsed() > OVERTIME_MAX {
+            nemesis.shared.record_read(FINDINGS, Verdict::unknown(lacking));
+            return Ok(struck);
+        }
+        let next = faults
+            .iter()
+            .filter(|fault| plan.goal.is_needed(**fault, &so_far) && nemesis.can_inject(**fault))
+            .min_by_key(|fault| struck.iter().filter(|one| one.fault == **fault).count());
+        match next {
+            Some(fault) => struck.push(inject_and_pause(plan, nemesis, *fault).await?),
+            None => tokio::time::sleep(GOAL_POLL).await,
+        }
+    }
+}
+
+/// The requested faults that were never injected.
+fn missed_faults(plan: &Plan, struck: &[InjectedFault]) -> Verdict {
+    let missed = plan.faults.iter().filter(|fault| struck.iter().all(|one| one.fault != **fault));
+    Verdict::unknown(missed.map(|fault| {
+        let why =
+            fault.why_unavailable(plan).unwrap_or("the run was too short, or had no node to spare");
+        format!("the fault {} never happened: {why}", fault.name())
+    }))
+}
+
 fn outcome(
     plan: &Plan,
     (begun, records): (u64, &[Record]),
-    mut verdict: Verdict,
     struck: &[InjectedFault],
     skipped: Vec<String>,
 ) -> Outcome {
@@ -387,13 +443,8 @@ fn outcome(
             format!("{} had no visible effect: {}", struck.fault.name(), struck.note)
         }),
     );
-    let missed = plan.faults.iter().filter(|fault| struck.iter().all(|one| one.fault != **fault));
-    verdict.unknown.extend(missed.map(|fault| {
-        let why =
-            fault.why_unavailable(plan).unwrap_or("the run was too short, or had no node to spare");
-        format!("the fault {} never happened: {why}", fault.name())
-    }));
 
+    let verdict = plan.workload.check_history(records);
     let valid = if verdict.is_valid() && !void.is_empty() { "void" } else { verdict.word() };
     let faults = struck.iter().map(|struck| {
         let back = struck

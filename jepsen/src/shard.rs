@@ -3,12 +3,19 @@
 
 use std::fmt;
 
+use serde::{Deserialize, Serialize};
+
 /// The group that every node holds.
 pub const CATALOG: u64 = 0;
-/// The number of event groups in every test cluster. They follow the catalog.
-pub const EVENT_GROUPS: u64 = 2;
-/// The number of user groups. They follow the event groups.
-pub const USER_GROUPS: u64 = 2;
+
+/// How many groups a cluster has besides the catalog.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Groups {
+    /// They follow the catalog.
+    pub events: u64,
+    /// They follow the event groups.
+    pub users: u64,
+}
 
 /// Shard `index` of `count`, counted from 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -17,9 +24,16 @@ pub struct Shard {
     count: u64,
 }
 
-/// All configured groups, the catalog first.
-pub fn groups() -> impl Iterator<Item = u64> {
-    CATALOG..=EVENT_GROUPS + USER_GROUPS
+impl Groups {
+    /// The fewest that give two shards a group of each kind.
+    pub const FEW: Self = Self { events: 2, users: 2 };
+    /// The defaults of a node's configuration.
+    pub const PRODUCTION: Self = Self { events: 8, users: 4 };
+
+    /// All groups, the catalog first.
+    pub fn all(self) -> impl Iterator<Item = u64> {
+        CATALOG..=self.events + self.users
+    }
 }
 
 impl Shard {
@@ -42,8 +56,8 @@ impl Shard {
     }
 
     /// The groups that its nodes hold, the catalog first.
-    pub fn groups(self) -> impl Iterator<Item = u64> {
-        groups().filter(move |group| self.holds(*group))
+    pub fn groups(self, of: Groups) -> impl Iterator<Item = u64> {
+        of.all().filter(move |group| self.holds(*group))
     }
 }
 

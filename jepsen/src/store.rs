@@ -12,6 +12,7 @@ use crate::history::{self, Kind, Record};
 use crate::nemesis::InjectedFault;
 use crate::net::Net;
 use crate::run::{Outcome, Plan};
+use crate::shard::Groups;
 use crate::workload::Workload;
 
 /// Writes the results of a run. One that failed has no outcome.
@@ -40,6 +41,7 @@ fn test(plan: &Plan) -> Value {
         "seed": plan.seed,
         "nodes": plan.nodes,
         "shards": plan.shards,
+        "groups": plan.groups,
         "clients": plan.clients,
         "rate": plan.rate,
         "environment": plan.environment,
@@ -56,8 +58,11 @@ pub fn repeat_command(plan: &Plan) -> String {
     let shards =
         if plan.shards == 1 { String::new() } else { format!(" --shards {}", plan.shards) };
     let finish = if plan.finish_round { " --finish-round" } else { "" };
+    let groups = if plan.groups == Groups::PRODUCTION { " --production-groups" } else { "" };
+    let goal = plan.goal.arguments();
     format!(
-        "jepsen run --workload {}{faults}{net}{shards}{finish} --time {} --seed {} --nodes {}",
+        "jepsen run --workload {}{faults}{net}{shards}{groups}{finish}{goal} --time {} --seed {} \
+         --nodes {}",
         plan.workload.name(),
         plan.time.as_secs(),
         plan.seed,
@@ -82,20 +87,14 @@ pub fn outcome(store: &Path) -> Option<Outcome> {
     serde_json::from_str(&std::fs::read_to_string(store.join("results.json")).ok()?).ok()
 }
 
-/// Checks the history of a stored run again. What the run left unknown stays unknown.
+/// Checks the history of a stored run again.
 pub fn recheck(store: &Path) -> anyhow::Result<(Verdict, String)> {
     let records = history::read(&store.join("history.jsonl"))?;
     let text = std::fs::read_to_string(store.join("test.json")).context("cannot read test.json")?;
     let test: Value = serde_json::from_str(&text).context("cannot read test.json")?;
     let named =
         Workload::value_variants().iter().find(|workload| test["workload"] == workload.name());
-    let mut verdict = named.context("test.json has an unknown workload")?.check_history(&records);
-    match outcome(store) {
-        Some(stored) => verdict.unknown.extend(stored.verdict.unknown),
-        None => verdict.unknown.push("the run did not reach its end".into()),
-    }
-    verdict.unknown.sort();
-    verdict.unknown.dedup();
+    let verdict = named.context("test.json has an unknown workload")?.check_history(&records);
     let text = explanations(&records, &verdict);
     Ok((verdict, text))
 }

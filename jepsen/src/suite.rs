@@ -11,10 +11,12 @@ use std::time::Duration;
 use anyhow::Context;
 use clap::ValueEnum as _;
 
+use crate::goal::Goal;
 use crate::namespaces;
 use crate::nemesis::Fault;
 use crate::net::Net;
 use crate::run::{Outcome, Plan, run};
+use crate::shard::Groups;
 use crate::store;
 use crate::workload::Workload;
 
@@ -282,9 +284,11 @@ impl Suite {
             faults: cell.faults.clone(),
             time: cell.time,
             finish_round: true,
+            goal: Goal::default(),
             seed: self.seed,
             nodes: self.nodes,
             shards: cell.shards,
+            groups: Groups::FEW,
             clients: 12,
             rate: cell.workload.rate(),
             fault_lasts: Duration::from_secs(4),

@@ -18,7 +18,7 @@ use clap::ValueEnum;
 use futures::future::BoxFuture;
 use serde_json::Value;
 
-use crate::check::{self, Verdict};
+use crate::check::{self, Counts, Verdict};
 use crate::client::Reply;
 use crate::history::{Record, operations};
 use crate::run::Plan;
@@ -85,7 +85,13 @@ pub trait Work: Send + Sync {
         seat::value
     }
 
-    /// Reads the final state, after all faults are over.
+    /// Counts that the history has only after the final reads, as they are now. None may fall.
+    fn preview<'a>(&'a self, _shared: &'a Shared) -> BoxFuture<'a, anyhow::Result<Counts>> {
+        Box::pin(async { Ok(Counts::new()) })
+    }
+
+    /// Records the final state, after all faults are over. Returns the findings of checks that need
+    /// the running cluster.
     fn end<'a>(&'a self, shared: &'a Arc<Shared>) -> BoxFuture<'a, anyhow::Result<Verdict>>;
 }
 
@@ -129,7 +135,7 @@ impl Workload {
         })
     }
 
-    /// Checks a history of this workload.
+    /// Checks a history of this workload. Live and stored runs get their whole verdict from here.
     pub fn check_history(self, records: &[Record]) -> Verdict {
         let ops = operations(records);
         let mut verdict = match self {
@@ -141,10 +147,9 @@ impl Workload {
             }
         };
         verdict.add(match self {
-            Self::Seat | Self::Idempotency | Self::Exchange | Self::Membership => {
-                Verdict::default()
-            }
-            Self::Sale => check::archive::check(&ops),
+            Self::Seat | Self::Idempotency | Self::Membership => Verdict::default(),
+            Self::Sale => check::sale::check(&ops),
+            Self::Exchange => check::books(&ops, check::exchanges::check),
             Self::Ticket => check::tickets::check(&ops),
             Self::Search => check::catalog::check(&ops),
             Self::Live => check::live::check(records),
@@ -159,6 +164,7 @@ impl Workload {
             verdict.add(check::members::check(&ops));
         }
         verdict.add(check::read_availability::check(&ops));
+        verdict.add(check::run::check(records));
         verdict
     }
 }

@@ -1,6 +1,7 @@
 //! What the provider must keep of each order after exchanges and cancellations, and whether its
 //! ticket is valid. Every order has one ticket.
 
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::payments::{cents, text};
@@ -11,8 +12,16 @@ use crate::provider::Intent;
 /// The fee of an exchange, in cents.
 pub const FEE: u64 = 200;
 
-/// `orders` and `tickets` are all that were issued, as staff see them.
-pub fn check(orders: &[Value], tickets: &[Value], intents: &[Intent], ops: &[Op]) -> Verdict {
+/// All orders and tickets, as staff see them, and the provider's ledger.
+#[derive(Serialize, Deserialize)]
+pub struct Books {
+    pub orders: Vec<Value>,
+    pub tickets: Vec<Value>,
+    pub intents: Vec<Intent>,
+}
+
+/// Compares the books with what the clients were told.
+pub fn check(Books { orders, tickets, intents }: &Books, ops: &[Op]) -> Verdict {
     let mut verdict = Verdict::default();
     let succeeded = |f: &str, id: &Value| {
         ops.iter()

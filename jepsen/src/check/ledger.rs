@@ -5,6 +5,7 @@ use serde_json::Value;
 
 use super::{Anomaly, Verdict};
 use crate::cluster::Cluster;
+use crate::shard::Groups;
 
 /// The exit code when a check finds a violation.
 const VIOLATION: i32 = 8;
@@ -15,7 +16,12 @@ pub async fn check(cluster: &Cluster, nodes: &[u64]) -> Verdict {
     match cluster.command(&["check", "ledger", "--endpoint", &urls.join(","), "-o", "json"]).await {
         Ok(output) => {
             let report = serde_json::from_slice(&output.stdout).unwrap_or(Value::Null);
-            verdict_of(output.status.code(), &report, &String::from_utf8_lossy(&output.stderr))
+            verdict_of(
+                cluster.groups(),
+                output.status.code(),
+                &report,
+                &String::from_utf8_lossy(&output.stderr),
+            )
         }
         Err(error) => {
             Verdict { unknown: vec![format!("check ledger: {error:#}")], ..Verdict::default() }
@@ -46,7 +52,7 @@ pub async fn check_payments(cluster: &Cluster) -> Verdict {
     verdict
 }
 
-fn verdict_of(code: Option<i32>, report: &Value, said: &str) -> Verdict {
+fn verdict_of(groups: Groups, code: Option<i32>, report: &Value, said: &str) -> Verdict {
     let mut verdict = Verdict::default();
     let lines = report["findings"].as_array().map(Vec::as_slice).unwrap_or_default();
     let checked: u64 = lines.iter().filter_map(|line| line["checked"].as_u64()).sum();
@@ -62,7 +68,7 @@ fn verdict_of(code: Option<i32>, report: &Value, said: &str) -> Verdict {
     let is_checked = |group: &u64| {
         report["groups"].as_array().is_some_and(|groups| groups.contains(&Value::from(*group)))
     };
-    let missing: Vec<u64> = crate::shard::groups().filter(|group| !is_checked(group)).collect();
+    let missing: Vec<u64> = groups.all().filter(|group| !is_checked(group)).collect();
     match code {
         Some(0) if !missing.is_empty() => {
             verdict.unknown.push(format!("check ledger passes without the groups {missing:?}"))
@@ -88,6 +94,8 @@ mod tests {
 
     #[test]
     fn only_a_complete_check_without_findings_is_good() {
+        let verdict_of =
+            |code, report: &Value, said: &str| verdict_of(Groups::FEW, code, report, said);
         let findings = |violated: u64| {
             json!([{
                 "invariant": "seats",

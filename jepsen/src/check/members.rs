@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::{Anomaly, Verdict};
 use crate::history::{Kind, Op};
-use crate::shard::{self, Shard};
+use crate::shard::{Groups, Shard};
 
 /// The most voters of a group.
 const VOTERS_MAX: usize = 5;
@@ -50,7 +50,8 @@ pub fn violations(seen: &Value) -> Vec<String> {
         found.push(format!("only {} of {} nodes list the members", views.len(), expected.len()));
     }
 
-    for group in shard::groups() {
+    let groups = serde_json::from_value(seen["groups"].clone()).unwrap_or(Groups::FEW);
+    for group in groups.all() {
         match expected.values().filter(|shard| shard.holds(group)).count() {
             0 => found.push(format!("no node holds group {group}")),
             holders @ 1..=2 => votes += holders,
@@ -59,14 +60,19 @@ pub fn violations(seen: &Value) -> Vec<String> {
     }
 
     for view in views {
-        let wrong = violation(list(&view["members"]), &expected, votes as u64);
+        let wrong = violation(list(&view["members"]), &expected, groups, votes as u64);
         found.extend(wrong.map(|what| format!("node {} reports {what}", view["by"])));
     }
     found
 }
 
 /// The first error in one node's list of members. `votes` is the expected sum over all groups.
-fn violation(members: &[Value], expected: &BTreeMap<u64, Shard>, votes: u64) -> Option<String> {
+fn violation(
+    members: &[Value],
+    expected: &BTreeMap<u64, Shard>,
+    groups: Groups,
+    votes: u64,
+) -> Option<String> {
     if let Some(node) =
         expected.keys().find(|node| members.iter().all(|member| member["node"] != **node))
     {
@@ -80,7 +86,7 @@ fn violation(members: &[Value], expected: &BTreeMap<u64, Shard>, votes: u64) -> 
             Some(shard)
                 if member["state"] != "active"
                     || member["shard"] != shard.to_string()
-                    || replicas != shard.groups().count() as u64 =>
+                    || replicas != shard.groups(groups).count() as u64 =>
             {
                 return Some(format!(
                     "{member}, which should be active in all groups of shard {shard}"

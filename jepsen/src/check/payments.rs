@@ -9,12 +9,12 @@ mod tests;
 
 use std::collections::BTreeSet;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::{Anomaly, Verdict};
 use crate::cluster::AUTHENTICATION_TIMEOUT_S;
-use crate::history::{Kind, Op};
+use crate::history::Op;
 use crate::provider::{Intent, Refund};
 
 /// The price of every ticket, in cents.
@@ -28,7 +28,7 @@ pub const CARD_WITH_BANK: &str = "pm_test_3ds";
 const PIN_MAX_MS: u64 = 60_000;
 
 /// Both sides at the end of a run.
-#[derive(Clone, Debug, Default, Serialize)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Books {
     /// The orders, as staff see them.
     pub orders: Vec<Value>,
@@ -38,7 +38,7 @@ pub struct Books {
 }
 
 /// A ticket at the end of a run.
-#[derive(Clone, Debug, Default, Serialize)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Ticket {
     pub id: String,
     pub order: String,
@@ -131,13 +131,7 @@ pub fn check_money(books: &Books, ops: &[Op]) -> Verdict {
         );
     }
 
-    let refunds = || ops.iter().filter(|op| op.f == "refund" && op.end == Kind::Ok);
     verdict.count("orders compared with the provider's ledger", books.orders.len());
-    verdict.count("refunds by buyers and staff", refunds().count());
-    verdict.count(
-        "failed refunds that staff tried again",
-        refunds().filter(|op| op.asked["retry"].is_u64()).count(),
-    );
     verdict
 }
 

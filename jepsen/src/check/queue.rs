@@ -136,6 +136,8 @@ pub fn check(ops: &[Op], had_wrong_clocks: bool) -> Verdict {
     let mut is_any_open = queues.is_empty();
     for (event, seen) in &mut queues {
         seen.record.closes_late &= had_wrong_clocks;
+        let admitted = seen.enters.iter().filter(|enter| enter.is_in).map(|enter| enter.person);
+        verdict.count("people who got a session", admitted.collect::<BTreeSet<_>>().len());
         if !recorded.contains(event) {
             verdict.unknown.push(format!("the record of queue {event} was not read at the end"));
             continue;

@@ -5,7 +5,6 @@ use std::time::{Duration, Instant};
 
 use super::{Anomaly, Verdict};
 use crate::cluster::Cluster;
-use crate::shard;
 
 /// The timeout until all replicas have a common index.
 const TIMEOUT: Duration = Duration::from_secs(60);
@@ -31,7 +30,7 @@ pub async fn check(cluster: &Cluster, nodes: &[u64]) -> Verdict {
             .filter_map(|line| line["group"].as_u64())
             .collect();
         let shard = cluster.shard(*node);
-        if !shard.groups().eq(groups.iter().copied()) {
+        if !shard.groups(cluster.groups()).eq(groups.iter().copied()) {
             verdict.anomalies.push(Anomaly::new(
                 "wrong_groups",
                 format!("node {node} of shard {shard} has {groups:?}"),
@@ -40,7 +39,7 @@ pub async fn check(cluster: &Cluster, nodes: &[u64]) -> Verdict {
         }
     }
 
-    for group in shard::groups() {
+    for group in cluster.groups().all() {
         // Any other node would pass the question on to a holder.
         let holders: Vec<u64> =
             cluster.holders(group).into_iter().filter(|node| nodes.contains(node)).collect();

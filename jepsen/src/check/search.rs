@@ -10,9 +10,10 @@ use crate::wgl::{self, Call};
 pub fn check(rows: &Rows) -> Verdict {
     let mut verdict = Verdict::default();
     for (seat, touches) in rows {
+        // Only completed operations count, so that the count never falls during a run.
         verdict.count(
             "operations on seats searched",
-            touches.iter().filter(|touch| !matches!(touch.act, Act::Expire(_))).count(),
+            touches.iter().filter(|touch| touch.to.is_some()).count(),
         );
         let Some(stuck) = stuck(touches) else { continue };
         let least = minimize(touches, &stuck);

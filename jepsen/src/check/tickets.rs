@@ -27,7 +27,9 @@ pub fn check(ops: &[Op]) -> Verdict {
 
     for (ticket, row) in &rows {
         let Some(model) = issued.get(ticket) else { continue };
-        verdict.count("operations on tickets searched", row.len());
+        // Only completed operations count, so that the count never falls during a run.
+        let completed = row.iter().filter(|(op, _)| op.end != Kind::Info);
+        verdict.count("operations on tickets searched", completed.count());
         let calls: Vec<Call<Act>> = row
             .iter()
             .map(|(op, act)| Call {

@@ -3,9 +3,14 @@
 use std::ops::RangeInclusive;
 
 use super::{Cluster, lock};
-use crate::shard::Shard;
+use crate::shard::{Groups, Shard};
 
 impl Cluster {
+    /// The configured groups.
+    pub fn groups(&self) -> Groups {
+        self.options.groups
+    }
+
     /// The number of nodes that hold each shard.
     pub fn copies(&self) -> u64 {
         self.options.nodes

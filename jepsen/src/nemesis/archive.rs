@@ -53,7 +53,10 @@ impl Archiver {
     pub async fn act(&mut self) -> Infallible {
         self.from = self.operator.shared.recorder.now();
         for event in self.events.iter().cycle() {
-            self.files.extend(archive(&mut self.operator, event).await);
+            if archive(&mut self.operator, event).await.is_some_and(|file| self.files.insert(file))
+            {
+                self.operator.shared.recorder.effect(Fault::ArchiveNow);
+            }
             tokio::time::sleep(PAUSE).await;
         }
         std::future::pending().await

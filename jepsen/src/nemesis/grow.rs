@@ -36,6 +36,7 @@ pub async fn grow(probes: &Probes, end: Instant) -> anyhow::Result<InjectedFault
     };
     let (note, gap) = probes.during(change).await;
     let note = format!("{}; group {} was without a write for the longest", note?, gap.group);
+    shared.recorder.effect(Fault::Grow);
     Ok(InjectedFault {
         fault: Fault::Grow,
         from,

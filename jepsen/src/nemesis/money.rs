@@ -4,7 +4,7 @@
 //! Days are scaled to seconds, in Stripe's order: a late request is executed long before its key is
 //! forgotten, and a refund can stay pending, or fail, after that.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -23,8 +23,6 @@ const KEY_TTL_MS: u64 = 6_000;
 const PAUSE: Duration = Duration::from_millis(400);
 /// Victims are among this many of the newest payments, which their buyers refund too.
 const HOT: usize = 30;
-/// The most steps after the end of a run.
-const LATE_STEPS_MAX: usize = 200;
 
 /// The faults of money in a run.
 pub struct MoneyFaults<'a> {
@@ -38,6 +36,8 @@ pub struct MoneyFaults<'a> {
     from: u64,
     /// The highest counts that the provider has reported. A restart resets its own.
     counts: BTreeMap<String, u64>,
+    /// The faults that have shown all their required effects.
+    effective: BTreeSet<Fault>,
 }
 
 impl<'a> MoneyFaults<'a> {
@@ -67,6 +67,7 @@ impl<'a> MoneyFaults<'a> {
             settings,
             from: recorder.now(),
             counts: BTreeMap::new(),
+            effective: BTreeSet::new(),
         })
     }
 
@@ -77,7 +78,7 @@ impl<'a> MoneyFaults<'a> {
         }
         loop {
             // Other faults kill the provider and lose its responses. What has happened is read from
-            // its ledger at the end.
+            // its ledger.
             let _ = self.step().await;
             tokio::time::sleep(PAUSE).await;
         }
@@ -95,20 +96,7 @@ impl<'a> MoneyFaults<'a> {
             .control("faults", &calm)
             .await
             .context("cannot disable the provider's faults")?;
-        self.read_counts().await?;
-        let mut intents = self.provider.ledger().await?;
-        // A slow machine takes few steps in a run, and chance may have left out an effect.
-        for _ in 0..LATE_STEPS_MAX {
-            let is_incomplete = |fault: &Fault| {
-                matches!(fault, Fault::ProviderRefunds | Fault::Disputes)
-                    && self.effects(*fault, &intents).0.iter().any(|(_, count)| *count == 0)
-            };
-            if !self.faults.iter().any(is_incomplete) {
-                break;
-            }
-            let _ = self.step().await;
-            intents = self.provider.ledger().await?;
-        }
+        let intents = self.observe().await?;
         let report = |&fault: &Fault| {
             self.recorder.fault(&format!("disable {}", fault.name()), Value::Null);
             let (required, further) = self.effects(fault, &intents);
@@ -117,7 +105,7 @@ impl<'a> MoneyFaults<'a> {
                 .chain(&further)
                 .map(|(what, count)| format!("{what}: {count}"))
                 .collect();
-            let is_real = required.iter().all(|(_, count)| *count > 0);
+            let is_real = self.effective.contains(&fault);
             InjectedFault {
                 fault,
                 from: self.from,
@@ -131,8 +119,7 @@ impl<'a> MoneyFaults<'a> {
     }
 
     async fn step(&mut self) -> anyhow::Result<()> {
-        self.read_counts().await?;
-        let mut captured = self.provider.ledger().await?;
+        let mut captured = self.observe().await?;
         captured.retain(|intent| intent.captured > 0);
         let hot = &captured[captured.len().saturating_sub(HOT)..];
         if hot.is_empty() {
@@ -161,12 +148,20 @@ impl<'a> MoneyFaults<'a> {
         Ok(())
     }
 
-    async fn read_counts(&mut self) -> anyhow::Result<()> {
+    /// Records the faults that have had their effects by now. Returns the provider's ledger.
+    async fn observe(&mut self) -> anyhow::Result<Vec<Intent>> {
         for (name, count) in self.provider.counts().await? {
             let known = self.counts.entry(name).or_default();
             *known = count.max(*known);
         }
-        Ok(())
+        let intents = self.provider.ledger().await?;
+        for &fault in &self.faults {
+            let (required, _) = self.effects(fault, &intents);
+            if required.iter().all(|(_, count)| *count > 0) && self.effective.insert(fault) {
+                self.recorder.effect(fault);
+            }
+        }
+        Ok(intents)
     }
 
     /// How often each effect of a fault has happened: those without which it is void, and those

@@ -368,6 +368,13 @@ impl Shared {
         self.processes.fetch_add(1, std::sync::atomic::Ordering::Relaxed)
     }
 
+    /// Records the result of a final read, as an operation of its own process.
+    pub fn record_read(&self, f: &str, found: impl serde::Serialize) {
+        let process = self.next_process();
+        self.recorder.note(process, Kind::Invoke, f, json!({}), Details::default());
+        self.recorder.note(process, Kind::Ok, f, json!(found), Details::default());
+    }
+
     async fn send(&self, write: &Write, node: u64) -> CallResult {
         let base = self.cluster.url(node);
         let token = Some(write.token.as_str());

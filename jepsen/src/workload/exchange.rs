@@ -2,7 +2,7 @@
 //! bad cards, and give the old ticket away while they pay. Half of the dates get cancelled.
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 
 use futures::future::BoxFuture;
@@ -14,9 +14,9 @@ use super::sale::{SETTLE, read_all};
 use super::seat::Behaviour;
 use super::setup::{self, Person};
 use super::{ValueOf, Work};
-use crate::check::{self, Verdict, exchanges};
+use crate::check::{self, Counts, Verdict, exchanges};
 use crate::client::Reply;
-use crate::history::operations;
+use crate::history::{BOOKS, operations};
 use crate::provider::Provider;
 use crate::run::Plan;
 
@@ -30,6 +30,8 @@ pub struct Series {
     coordinator: String,
     /// When the first two dates are cancelled.
     cancel_at: Instant,
+    /// Whether each date has an order. Without one, its cancellation would prove nothing.
+    has_orders: [AtomicBool; 4],
 }
 
 impl Series {
@@ -57,7 +59,13 @@ impl Series {
         let friend = setup::person(cluster, http, "friend").await?;
         setup::confirm(cluster, http, &friend, "friend").await?;
         people.push(friend);
-        Ok(Self { dates, people, coordinator, cancel_at: Instant::now() + plan.time / 2 })
+        Ok(Self {
+            dates,
+            people,
+            coordinator,
+            cancel_at: Instant::now() + plan.time / 2,
+            has_orders: Default::default(),
+        })
     }
 
     /// Buys a ticket, and tries to exchange it for a date in the other group.
@@ -73,6 +81,7 @@ impl Series {
         let pay = hold(buyer, from, json!({"best": {"quantity": 1}})).await?;
         let old = post(buyer, "confirm", token, pay, card("ok")).await?;
         let ticket = old["tickets"][0].as_str()?;
+        self.has_orders[from].store(true, Relaxed);
         let mut tabs = Vec::new();
         for _ in 0..=buyer.draw.below(2) {
             let body = json!({"best": {"quantity": 1}, "replaces": [ticket]});
@@ -82,8 +91,9 @@ impl Series {
             let body = card(*buyer.draw.pick(&CARDS));
             post(buyer, "confirm", token, pay, body).await;
         }
-        if from.min(to) < 2 && Instant::now() > self.cancel_at {
-            let path = format!("/event/{}/cancel", self.dates[from.min(to)]);
+        let date = from.min(to);
+        if date < 2 && self.has_orders[date].load(Relaxed) && Instant::now() > self.cancel_at {
+            let path = format!("/event/{}/cancel", self.dates[date]);
             post(buyer, "cancel", &self.coordinator, path, json!({})).await;
         }
         if buyer.draw.chance(40) {
@@ -95,24 +105,27 @@ impl Series {
         Some(())
     }
 
+    async fn books(&self, shared: &Shared) -> anyhow::Result<exchanges::Books> {
+        let (mut orders, mut tickets) = (Vec::new(), Vec::new());
+        for date in &self.dates {
+            for (all, kind) in [(&mut orders, "order"), (&mut tickets, "ticket")] {
+                all.extend(
+                    read_all(shared, &format!("/event/{date}/{kind}"), &self.coordinator).await?,
+                );
+            }
+        }
+        let intents = Provider::of(&shared.cluster)?.ledger().await?;
+        Ok(exchanges::Books { orders, tickets, intents })
+    }
+
     async fn balance(&self, shared: &Shared) -> anyhow::Result<Verdict> {
         let since = Instant::now();
         let ops = operations(&shared.recorder.records());
         loop {
-            let (mut orders, mut tickets) = (Vec::new(), Vec::new());
-            for date in &self.dates {
-                for (all, kind) in [(&mut orders, "order"), (&mut tickets, "ticket")] {
-                    all.extend(
-                        read_all(shared, &format!("/event/{date}/{kind}"), &self.coordinator)
-                            .await?,
-                    );
-                }
-            }
-            let intents = Provider::of(&shared.cluster)?.ledger().await?;
-            let mut verdict = exchanges::check(&orders, &tickets, &intents, &ops);
-            if verdict.is_valid() || since.elapsed() > SETTLE {
-                verdict.add(check::ledger::check_payments(&shared.cluster).await);
-                return Ok(verdict);
+            let books = self.books(shared).await?;
+            if exchanges::check(&books, &ops).is_valid() || since.elapsed() > SETTLE {
+                shared.record_read(BOOKS, books);
+                return Ok(check::ledger::check_payments(&shared.cluster).await);
             }
             tokio::time::sleep(Duration::from_millis(500)).await;
         }
@@ -141,6 +154,13 @@ impl Work for Series {
 
     fn value(&self) -> ValueOf {
         value
+    }
+
+    fn preview<'a>(&'a self, shared: &'a Shared) -> BoxFuture<'a, anyhow::Result<Counts>> {
+        Box::pin(async move {
+            let books = self.books(shared).await?;
+            Ok(exchanges::check(&books, &operations(&shared.recorder.records())).counts)
+        })
     }
 
     fn end<'a>(&'a self, shared: &'a Arc<Shared>) -> BoxFuture<'a, anyhow::Result<Verdict>> {

@@ -11,8 +11,6 @@ use super::Work;
 use super::buyer::Shared;
 use super::seat::{Behaviour, Hall};
 use crate::check::{Verdict, members};
-use crate::history::Kind;
-use crate::recorder::Details;
 
 /// The timeout until groups match the registry.
 const SETTLE: Duration = Duration::from_secs(120);
@@ -46,15 +44,13 @@ impl Work for Members {
 
 /// Waits until the registry is correct or the time is over, and records it for [`members::check`].
 pub async fn record_registry(shared: &Shared) {
-    let process = shared.next_process();
     let since = Instant::now();
     let mut seen = registry(shared).await;
     while !members::violations(&seen).is_empty() && since.elapsed() < SETTLE {
         tokio::time::sleep(Duration::from_millis(200)).await;
         seen = registry(shared).await;
     }
-    shared.recorder.note(process, Kind::Invoke, "members", json!({}), Details::default());
-    shared.recorder.note(process, Kind::Ok, "members", seen, Details::default());
+    shared.record_read("members", seen);
 }
 
 /// The expected members with their shards, and every member's view of the registry.
@@ -67,5 +63,5 @@ async fn registry(shared: &Shared) -> Value {
         expected.push(json!({"node": node, "shard": shared.cluster.shard(node).to_string()}));
         views.push(json!({"by": node, "members": list["data"]}));
     }
-    json!({"expected": expected, "views": views})
+    json!({"expected": expected, "groups": shared.cluster.groups(), "views": views})
 }

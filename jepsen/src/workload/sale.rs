@@ -7,7 +7,6 @@ mod past;
 mod refunds;
 
 use std::collections::BTreeSet;
-use std::path::PathBuf;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -21,10 +20,11 @@ use super::buyer::{Buyer, Outcome, Shared, Write};
 use super::seat::{Behaviour, value};
 use super::setup::{self, Person};
 use super::{ValueOf, Work};
-use crate::check::payments::{self, Books, CARD_WITH_BANK, PRICE, Ticket};
-use crate::check::{self, Anomaly, Verdict};
+use crate::check::payments::{Books, CARD_WITH_BANK, PRICE, Ticket};
+use crate::check::sale::{FinalState, check_state};
+use crate::check::{self, Verdict};
 use crate::client::{self, CallResult, Reply, Request};
-use crate::history::operations;
+use crate::history::{BOOKS, operations};
 use crate::nemesis::Fault;
 use crate::provider::{Intent, Provider};
 use crate::run::Plan;
@@ -91,8 +91,6 @@ pub struct Shop {
     tried: Mutex<Vec<(String, String)>>,
     /// The cards that do not simply pay.
     cards: Vec<&'static str>,
-    /// The file that keeps both sides for people who examine an anomaly.
-    books_file: PathBuf,
 }
 
 impl Shop {
@@ -101,9 +99,12 @@ impl Shop {
         let cluster = &shared.cluster;
         let http = &shared.http;
         let coordinator = cluster.token("coordinator", None)?;
-        // A run lasts until the cluster has grown, however long that takes.
-        let wanted =
-            if plan.grows() { u64::MAX } else { (plan.time.as_secs_f64() * plan.rate) as u64 };
+        // A run lasts until the cluster has grown and the goal is reached, however long that takes.
+        let wanted = if plan.grows() || !plan.goal.is_empty() {
+            u64::MAX
+        } else {
+            (plan.time.as_secs_f64() * plan.rate) as u64
+        };
         let seats = wanted.clamp(50, 900);
         let venue = setup::venue(cluster, http, &coordinator, "The Whole House", seats).await?;
         let mut body = setup::event_body("The Whole House", &venue, PRICE);
@@ -129,7 +130,6 @@ impl Shop {
         let cards = CARDS.into_iter().chain(with_errors).collect();
         let past = PastEvents::open(shared, plan, &coordinator, &people).await?;
         let provider = Provider::of(cluster)?;
-        let books_file = plan.store.join("books.json");
         Ok(Self {
             event,
             seats,
@@ -139,7 +139,6 @@ impl Shop {
             provider,
             tried: Mutex::default(),
             cards,
-            books_file,
         })
     }
 
@@ -229,7 +228,7 @@ impl Shop {
     }
 
     /// Compares money, orders, tickets and seats, until nothing is in progress at the provider and
-    /// both sides agree.
+    /// both sides agree. Records the last state.
     pub async fn balance(&self, shared: &Arc<Shared>) -> anyhow::Result<Verdict> {
         let since = Instant::now();
         let provider = &self.provider;
@@ -243,24 +242,10 @@ impl Shop {
                 .flat_map(|intent| &intent.refunds)
                 .all(|refund| refund.settles_ms.is_none());
             if is_quiet || is_overdue {
-                let mut books = Books {
-                    intents,
-                    orders: self.orders(shared).await?,
-                    tickets: self.tickets(shared, &self.event).await?,
-                };
-                let mut verdict = self.compare_seats(shared, &books).await?;
-                verdict.add(self.past.read_orders(shared, &mut books.orders).await?);
-                for event in self.past.events() {
-                    books.tickets.extend(self.tickets(shared, &event).await?);
-                }
-                verdict.add(payments::check_money(&books, &ops));
-                // Orders show wall time, which the cluster corrects by hours after some faults of
-                // clocks.
-                if !shared.cluster.can_skew_clocks() {
-                    verdict.add(payments::check_pins(&books));
-                }
-                if verdict.is_valid() || is_overdue {
-                    std::fs::write(&self.books_file, serde_json::to_string_pretty(&books)?)?;
+                let mut state = self.state(shared, intents).await?;
+                let mut verdict = self.past.read_orders(shared, &mut state.books.orders).await?;
+                if (verdict.is_valid() && check_state(&state, &ops).is_valid()) || is_overdue {
+                    shared.record_read(BOOKS, state);
                     verdict.add(check::ledger::check_payments(&shared.cluster).await);
                     verdict.add(files);
                     return Ok(verdict);
@@ -268,6 +253,25 @@ impl Shop {
             }
             tokio::time::sleep(Duration::from_millis(500)).await;
         }
+    }
+
+    /// Reads the cluster's side, except for the orders of past events.
+    async fn state(&self, shared: &Shared, intents: Vec<Intent>) -> anyhow::Result<FinalState> {
+        let orders = self.orders(shared).await?;
+        let tickets = self.tickets(shared, &self.event).await?;
+        let path = format!("/event/{}/seat?consistency=linearizable", self.event);
+        let map = read(shared, &path, None).await?;
+        let mut past_tickets = Vec::new();
+        for event in self.past.events() {
+            past_tickets.extend(self.tickets(shared, &event).await?);
+        }
+        Ok(FinalState {
+            books: Books { orders, tickets, intents },
+            past_tickets,
+            seats: self.seats,
+            states: super::seat::states(&map.body).context("the seat map has no states")?,
+            had_clock_faults: shared.cluster.can_skew_clocks(),
+        })
     }
 
     /// The tickets of all buyers for an event.
@@ -315,75 +319,6 @@ impl Shop {
             }
         }
         Ok(orders)
-    }
-
-    /// The sold seats are those of the valid tickets.
-    async fn compare_seats(&self, shared: &Shared, books: &Books) -> anyhow::Result<Verdict> {
-        let map =
-            read(shared, &format!("/event/{}/seat?consistency=linearizable", self.event), None)
-                .await?;
-        let states = super::seat::states(&map.body).context("the seat map has no states")?;
-        let mut verdict = Verdict::default();
-        let mut wrong = |name: &str, detail: String| {
-            verdict.anomalies.push(Anomaly::new(name, detail, Vec::new()))
-        };
-        let good: Vec<u64> = books
-            .tickets
-            .iter()
-            .filter(|ticket| ticket.is_valid)
-            .map(|ticket| ticket.seat)
-            .collect();
-        let sold: BTreeSet<u64> = (0_u64..)
-            .zip(&states)
-            .filter(|(_, state)| **state == 2)
-            .map(|(seat, _)| seat)
-            .collect();
-        let of_tickets: BTreeSet<u64> = good.iter().copied().collect();
-        if of_tickets.len() != good.len() {
-            wrong(
-                "double_sale",
-                format!("{} valid tickets for {} seats", good.len(), of_tickets.len()),
-            );
-        }
-
-        for seat in sold.symmetric_difference(&of_tickets).take(5) {
-            let is_sold = sold.contains(seat);
-            let has_ticket = of_tickets.contains(seat);
-            wrong(
-                "tickets_are_not_the_seats",
-                format!("seat {seat}: sold = {is_sold}, has a valid ticket = {has_ticket}"),
-            );
-        }
-
-        let paid = books.intents.iter().filter(|intent| intent.captured > 0);
-        let paid: BTreeSet<&str> = paid.map(|intent| intent.order.as_str()).collect();
-        for ticket in books
-            .tickets
-            .iter()
-            .filter(|ticket| ticket.is_valid && !paid.contains(ticket.order.as_str()))
-        {
-            wrong(
-                "ticket_without_money",
-                format!("{} is valid, but nothing was captured for {}", ticket.id, ticket.order),
-            );
-        }
-        if states.len() as u64 != self.seats {
-            wrong("seats_are_missing", format!("{} of {}", states.len(), self.seats));
-        }
-
-        for (name, count) in [
-            ("seats sold", sold.len()),
-            ("valid tickets", good.len()),
-            ("payment intents", books.intents.len()),
-        ] {
-            verdict.counts.insert(name.into(), count as u64);
-        }
-
-        let sum = |of: fn(&Intent) -> u64| books.intents.iter().map(of).sum();
-        verdict.counts.insert("cents captured".into(), sum(|intent| intent.captured));
-        verdict.counts.insert("cents refunded".into(), sum(Intent::refunded));
-        verdict.counts.insert("cents charged back".into(), sum(|intent| intent.charged_back));
-        Ok(verdict)
     }
 }
 

@@ -173,13 +173,13 @@ pub async fn venue(
     Ok(venue)
 }
 
-/// The body of a request that creates an event in 2031, at this price.
+/// The body of a request that creates an event in a year, at this price.
 pub fn event_body(name: &str, venue: &str, price: u64) -> Value {
     json!({
         "name": name,
         "category": "test",
         "venue": venue,
-        "starts_at": "2031-05-01T19:30:00Z",
+        "starts_at": time_in(365 * 86_400),
         "allow_overlap": true,
         "currency": "EUR",
         "prices": [price],

@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use super::*;
+use crate::history::Kind;
 
 /// The order `o` with the tickets `t0` and `t1`. Each step changes both sides as a correct cluster
 /// would.
