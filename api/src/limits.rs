@@ -6,6 +6,7 @@ pub mod client_address;
 pub mod connections;
 pub mod declines;
 pub mod mailboxes;
+pub mod refill;
 pub mod visitor;
 
 use std::net::IpAddr;
@@ -16,7 +17,8 @@ use std::time::Duration;
 use axum::http::{HeaderName, HeaderValue};
 use boxoffice_ledger::ids::UserId;
 use governor::clock::Clock;
-use governor::{DefaultKeyedRateLimiter, Quota};
+use governor::state::keyed::DashMapStateStore;
+use governor::{Quota, RateLimiter};
 
 use crate::backend::MailClaim;
 use crate::config::{ApiConfig, Network, Rate};
@@ -24,6 +26,7 @@ use crate::http::error::{Code, HttpProblem};
 use allowances::{Allowances, Charge};
 use connections::{Share, Shares, household};
 use mailboxes::Mailboxes;
+use refill::RefillClock;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit};
 
 /// All limits for incoming requests.
@@ -47,7 +50,7 @@ pub struct Limits {
 
 struct Bucket<K: Clone + Eq + std::hash::Hash> {
     policy: Policy,
-    limiter: DefaultKeyedRateLimiter<K>,
+    limiter: RateLimiter<K, DashMapStateStore<K>, RefillClock>,
 }
 
 impl<K: Clone + Eq + std::hash::Hash> Bucket<K> {
@@ -56,7 +59,7 @@ impl<K: Clone + Eq + std::hash::Hash> Bucket<K> {
             Quota::per_minute(at_least_one(rate.per_minute)).allow_burst(at_least_one(rate.burst));
         Self {
             policy: Policy { name, count: rate.per_minute, seconds: 60 },
-            limiter: DefaultKeyedRateLimiter::keyed(quota),
+            limiter: RateLimiter::dashmap_with_clock(quota, RefillClock),
         }
     }
 
@@ -65,7 +68,7 @@ impl<K: Clone + Eq + std::hash::Hash> Bucket<K> {
         let quota = Quota::per_hour(NonZeroU32::MIN).allow_burst(at_least_one(burst));
         Self {
             policy: Policy { name, count: 1, seconds: 3600 },
-            limiter: DefaultKeyedRateLimiter::keyed(quota),
+            limiter: RateLimiter::dashmap_with_clock(quota, RefillClock),
         }
     }
 
@@ -371,8 +374,8 @@ pub struct SocketPermit {
 mod tests {
     use super::*;
 
-    #[test]
-    fn a_burst_passes_and_then_it_is_429() {
+    #[tokio::test(start_paused = true)]
+    async fn a_burst_passes_and_then_it_is_429() {
         let mut config = ApiConfig::new("c", [0; 32]);
         config.limits.address = Rate { per_minute: 1, burst: 3 };
         config.exempt = vec![Network::parse("10.0.0.0/8").unwrap()];
@@ -395,10 +398,13 @@ mod tests {
         );
         assert!((0..100).all(|_| limits.address(friend).is_ok()));
         limits.address("9.9.9.8".parse().unwrap()).unwrap();
+
+        tokio::time::advance(Duration::from_secs(60)).await;
+        assert_eq!((0..9).filter(|_| limits.address(stranger).is_ok()).count(), 1, "the refill");
     }
 
-    #[test]
-    fn strangers_do_not_use_up_the_e_mails_of_an_address() {
+    #[tokio::test(start_paused = true)]
+    async fn strangers_do_not_use_up_the_e_mails_of_an_address() {
         let limits = Limits::new(&ApiConfig::new("c", [0; 32]));
         let stranger = "192.0.2.1".parse().unwrap();
         let owner = "192.0.2.2".parse().unwrap();
@@ -406,8 +412,8 @@ mod tests {
         limits.mail_for("confirm", "ada@b", owner).unwrap();
     }
 
-    #[test]
-    fn one_address_causes_few_e_mails_a_day_to_the_same_person() {
+    #[tokio::test(start_paused = true)]
+    async fn one_address_causes_few_e_mails_a_day_to_the_same_person() {
         let mut config = ApiConfig::new("c", [0; 32]);
         config.limits.mail = Rate { per_minute: 1_000_000, burst: 1_000 };
         let limits = Limits::new(&config);
@@ -424,8 +430,8 @@ mod tests {
 
     /// One machine registers accounts to collect device cookies, each with its own limit of
     /// log-ins.
-    #[test]
-    fn many_devices_of_one_address_have_one_share_of_the_log_ins_in_progress() {
+    #[tokio::test(start_paused = true)]
+    async fn many_devices_of_one_address_have_one_share_of_the_log_ins_in_progress() {
         let limits = Limits::new(&ApiConfig::new("c", [0; 32]));
         let attacker = "192.0.2.1".parse().unwrap();
         let other = "192.0.2.2".parse().unwrap();
@@ -438,8 +444,8 @@ mod tests {
         assert!(limits.log_in_share(attacker).is_ok(), "as soon as one is done");
     }
 
-    #[test]
-    fn a_known_device_does_not_wait_for_its_neighbours() {
+    #[tokio::test(start_paused = true)]
+    async fn a_known_device_does_not_wait_for_its_neighbours() {
         let mut config = ApiConfig::new("c", [0; 32]);
         config.limits.login_address = Rate { per_minute: 1, burst: 3 };
         config.limits.login_account = Rate { per_minute: 1, burst: 2 };

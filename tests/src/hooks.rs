@@ -5,8 +5,10 @@
 //! |---|---|
 //! | `BOXOFFICE_CRASH` | a [crash point](boxoffice_raft::testing::crash) |
 //! | `BOXOFFICE_PLANTED` | [planted bugs](boxoffice_raft::testing::planted) |
+//! | `STOP_REFILL` | rate limits and allowances [never refill](stop_refill) |
 
 use anyhow::ensure;
+use boxoffice_api::limits::refill::stop_refill;
 
 /// Call it first in `main`.
 ///
@@ -15,6 +17,9 @@ use anyhow::ensure;
 pub fn enable() -> anyhow::Result<()> {
     if let Some(point) = variable("BOXOFFICE_CRASH")? {
         boxoffice_raft::testing::crash::arm(point);
+    }
+    if variable("STOP_REFILL")?.is_some() {
+        stop_refill();
     }
     boxoffice_raft::testing::planted::enable(&variable("BOXOFFICE_PLANTED")?.unwrap_or_default());
     Ok(())

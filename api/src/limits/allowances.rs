@@ -12,8 +12,8 @@ use parking_lot::Mutex;
 use strum::{IntoStaticStr, VariantArray};
 use tokio::time::Instant;
 
-use super::Policy;
 use super::connections::Block;
+use super::{Policy, refill};
 use crate::config::{ApiConfig, Rate};
 use crate::http::error::HttpProblem;
 
@@ -117,7 +117,7 @@ impl Allowances {
     /// Changes the balances of an address and of its network, and returns them.
     pub fn add(&self, charge: Charge, from: IpAddr, amount: f64) -> [f64; 2] {
         let mut balances = self.balances.lock();
-        let now = Instant::now();
+        let now = refill::now();
         Block::around(from).map(|block| {
             let terms = self.terms(charge, block);
             let known = balances.get(&(charge, block));
@@ -138,7 +138,7 @@ impl Allowances {
 
     /// Forgets full balances. Credit lasts as long as an empty allowance takes to fill.
     pub(super) fn remove_idle(&self) {
-        let now = Instant::now();
+        let now = refill::now();
         let mut balances = self.balances.lock();
         balances.retain(|&(charge, block), balance| {
             let terms = self.terms(charge, block);

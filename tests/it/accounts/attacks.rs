@@ -244,7 +244,7 @@ async fn own_actions_and_log_ins_are_audited_apart_from_appointments() {
 
 fn without_exemptions() -> Cluster {
     let limits = Limits { exempt: Vec::new(), logins_per_minute: 1, ..Options::default().limits };
-    Cluster::start(Options { nodes: 1, limits, ..Options::default() }).expect("the node starts")
+    Cluster::start(Options::without_refill(limits)).expect("the node starts")
 }
 
 #[tokio::test]
@@ -263,11 +263,7 @@ async fn a_device_cookie_gives_no_guesses_against_other_accounts() {
     };
     while log_in(&new_email("victim"), "").await != 429 {}
 
-    // The limit may allow one more just now.
-    assert!(
-        [log_in(&new_email("victim"), &device).await, log_in(&new_email("victim"), &device).await]
-            .contains(&429)
-    );
+    assert_eq!(log_in(&new_email("victim"), &device).await, 429);
     assert_eq!(log_in(&eve.email, &device).await, 201);
 }
 
@@ -291,7 +287,7 @@ async fn new_buyers_from_one_address_cannot_test_cards() {
         if reply.status != 402 {
             let _ = reply.problem(429, "too_many_declines");
             return assert!(
-                seat >= 15
+                seat == 15
                     && tester
                         .get("/metrics")
                         .await

@@ -18,10 +18,10 @@ use tokio::net::{TcpSocket, TcpStream};
 const BALANCER: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 2);
 
 fn start(limits: Limits) -> Cluster {
-    Cluster::start(Options { nodes: 1, limits, ..Options::default() }).expect("the node starts")
+    Cluster::start(Options::without_refill(limits)).expect("the node starts")
 }
 
-/// The statuses of `count` quick requests that a proxy forwards with these addresses.
+/// The statuses of `count` requests that a proxy forwards with these addresses.
 async fn statuses(client: &Client, forwarded: &str, count: usize) -> Vec<u16> {
     let mut statuses = Vec::with_capacity(count);
     for _ in 0..count {
@@ -45,7 +45,7 @@ async fn clients_behind_a_proxy_have_limits_of_their_own() {
         ..Limits::default()
     });
     let client = cluster.anonymous_client(1);
-    assert!(statuses(&client, "198.51.100.1", 600).await.contains(&429));
+    assert_eq!(statuses(&client, "198.51.100.1", 21).await[19..], [200, 429]);
     assert_eq!(
         statuses(&client, "198.51.100.2", 10).await,
         [200; 10],
@@ -54,9 +54,9 @@ async fn clients_behind_a_proxy_have_limits_of_their_own() {
 
     // An address that the client writes into the header itself comes before its real one, and has
     // no effect.
-    assert!(statuses(&client, "203.0.113.9, 198.51.100.1", 10).await.contains(&429));
+    assert_eq!(statuses(&client, "203.0.113.9, 198.51.100.1", 1).await, [429]);
     // The header counts only from a proxy.
-    let cluster = start(Limits { address_per_minute: 60, ..Limits::default() });
+    let cluster = start(Limits::default());
     let mut all = Vec::new();
     for last in 1..=60 {
         all.extend(statuses(&cluster.anonymous_client(1), &format!("198.51.100.{last}"), 10).await);
@@ -93,15 +93,16 @@ async fn the_proxy_protocol_provides_the_clients_address() {
         address_per_minute: 60,
         proxies,
         proxy_protocol: true,
+        exempt: vec!["127.0.0.1".into()],
         ..Limits::default()
     });
     let node: SocketAddr = cluster.address(1).parse().expect("an address");
     let [one, other] = [1, 2].map(|last| Ipv4Addr::new(198, 51, 100, last));
     let mut first = Vec::new();
-    for _ in 0..300 {
+    for _ in 0..21 {
         first.push(through_the_balancer(node, one).await.expect("a response"));
     }
-    assert!(first.contains(&200) && first.contains(&429), "{first:?}");
+    assert_eq!(first[19..], [200, 429]);
     assert_eq!(through_the_balancer(node, other).await.expect("a response"), 200);
 }
 

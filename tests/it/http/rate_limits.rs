@@ -11,11 +11,14 @@ use boxoffice_tests::people::{self, PASSWORD};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::json;
 
+/// The ledger's shortest delay after too many wrong passwords. It follows the cluster's clock.
+const GUESS_DELAY_S: u64 = 30;
+
 fn start(limits: Limits) -> Cluster {
-    Cluster::start(Options { nodes: 1, limits, ..Options::default() }).expect("the node starts")
+    Cluster::start(Options::without_refill(limits)).expect("the node starts")
 }
 
-/// The number of accepted requests, of `count` quick ones. Every refusal must have a Retry-After
+/// The number of accepted requests, of `count`. Every refusal must have a Retry-After
 /// header.
 async fn let_through(client: &Client, path: &str, count: u32) -> u32 {
     let mut passed = 0;
@@ -38,10 +41,10 @@ async fn let_through(client: &Client, path: &str, count: u32) -> u32 {
 #[tokio::test]
 #[ignore = "campaign"]
 async fn requests_per_address_are_limited() {
-    let cluster = start(Limits { address_per_minute: 60, ..Limits::default() });
-    let client = Client::at(&cluster.url(1));
-    let passed = let_through(&client, "/event", 600).await;
-    assert!((1..600).contains(&passed), "{passed} of 600");
+    let proxies = vec!["127.0.0.1".into()];
+    let cluster = start(Limits { address_per_minute: 60, proxies, ..Limits::default() });
+    let client = cluster.anonymous_client(1).at_address("198.51.100.1");
+    assert_eq!(let_through(&client, "/event", 60).await, 20);
     // Health checks have no limit.
     assert_eq!(client.get("/healthz").await.status, 200);
 }
@@ -51,7 +54,8 @@ async fn requests_per_address_are_limited() {
 async fn trusted_addresses_have_no_limit_but_accounts_do() {
     let cluster = start(Limits {
         address_per_minute: 60,
-        user_per_minute: 60,
+        // A burst of 100, which is enough to put the event on sale.
+        user_per_minute: 1_500,
         exempt: vec!["127.0.0.0/8".into()],
         ..Limits::default()
     });
@@ -60,7 +64,7 @@ async fn trusted_addresses_have_no_limit_but_accounts_do() {
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(500)).await;
     let somebody = cluster.client(1, Role::Customer);
     let mut refused = false;
-    for seat in 0..400 {
+    for seat in 0..=100 {
         let reply = shop::hold(&somebody, &event, &[seat]).await;
         refused = reply.status == 429;
         if refused {
@@ -68,7 +72,7 @@ async fn trusted_addresses_have_no_limit_but_accounts_do() {
         }
         assert_eq!(reply.status, 201, "{}", reply.text);
     }
-    assert!(refused, "400 writes at once by one account");
+    assert!(refused, "101 writes by one account");
     // Another account is not affected.
     assert_eq!(shop::hold(&cluster.client(1, Role::Customer), &event, &[499]).await.status, 201);
 }
@@ -91,8 +95,8 @@ async fn guessing_passwords_is_slow() {
         refused += u32::from(reply.status == 429);
     }
 
-    // One more attempt is allowed every 12 seconds.
-    let refilled = u32::try_from(since.elapsed().as_secs() / 12).expect("a short time");
+    // The ledger allows one more attempt after each delay.
+    let refilled = u32::try_from(since.elapsed().as_secs() / GUESS_DELAY_S).expect("a short time");
     assert!(
         refused + refilled >= 10,
         "{refused} of 20 guesses were held up, {refilled} were let through for the time they took"
@@ -150,9 +154,8 @@ async fn a_known_device_has_its_own_limit_of_guesses() {
             .expect("a response")
             .status
     };
-    // Well above the burst, because a slow machine earns more guesses on the way.
     let is_stopped = async |cookie: &str| {
-        for _ in 0..60 {
+        for _ in 0..=20 {
             if guess(cookie, "a wrong password").await == 429 {
                 return true;
             }
@@ -207,15 +210,20 @@ async fn wrong_passwords_hold_up_strangers_and_not_the_owner() {
         client.send(asked).await.expect("a response")
     };
     let mut guesses = 0;
+    let mut sent = Instant::now();
+    let mut last_counted = sent;
     while log_in(guesses % 3 + 1, "", "a wrong password").await.status == 401 {
+        last_counted = std::mem::replace(&mut sent, Instant::now());
         guesses += 1;
         assert!(guesses < 30, "somebody guesses on and on");
     }
 
     for node in 1..=3 {
         let held_up = log_in(node, "", PASSWORD).await;
-        assert!(held_up.header("retry-after").is_some());
-        let _ = held_up.problem(429, "rate_limited");
+        if last_counted.elapsed().as_secs() < GUESS_DELAY_S {
+            assert!(held_up.header("retry-after").is_some());
+            let _ = held_up.problem(429, "rate_limited");
+        }
         assert_eq!(
             log_in(node, &device, PASSWORD).await.status,
             201,

@@ -105,6 +105,13 @@ impl Options {
         }
     }
 
+    /// One node whose rate limits and allowances never refill, for a test that uses one up. The
+    /// start polls from 127.0.0.1, so make that address a proxy if the limit of addresses is low.
+    pub fn without_refill(limits: Limits) -> Self {
+        let environment = vec![("STOP_REFILL", "1".into())];
+        Self { nodes: 1, limits, environment, ..Self::default() }
+    }
+
     /// Changes the launcher's configuration of a node.
     pub(super) fn apply(&self, config: &mut Config) {
         config.groups = self.groups;

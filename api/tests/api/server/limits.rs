@@ -47,7 +47,7 @@ async fn probes_files_and_unknown_paths_have_a_wide_limit() {
         for _ in 0..40 {
             passed += u32::from(app.get(path).await.status != 429);
         }
-        assert!((20..40).contains(&passed), "{path}: {passed} of 40");
+        assert_eq!(passed, 20, "{path}");
     }
 }
 
@@ -135,11 +135,8 @@ async fn only_what_a_stranger_makes_us_store_is_charged() {
         assert_eq!(hold(Role::Guest, "{}").await.status, 422);
         assert_eq!(hold(Role::Guest, seat).await.status, 201);
     }
-    let mut more = Vec::new();
-    for _ in 0..100 {
-        more.push(hold(Role::Guest, seat).await);
-    }
-    let refused = more.iter().find(|reply| reply.status == 429).expect("a refusal");
+    let refused = hold(Role::Guest, seat).await;
+    assert_eq!(refused.status, 429);
     assert_eq!(refused.header("ratelimit-policy"), "\"hold\";q=15;w=60");
     assert_eq!(hold(Role::Seller, seat).await.status, 201);
 }
@@ -211,5 +208,5 @@ async fn only_long_searches_are_charged() {
         [replies[0].status.as_u16(), app.get("/event/search/a").await.status.as_u16()],
         [200; 2]
     );
-    assert!(replies.iter().any(|reply| reply.status == 429));
+    assert_eq!(replies.iter().filter(|reply| reply.status == 429).count(), 140);
 }
