@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { ApiError } from "../src/shared/api.js";
 import { Checkout } from "../src/shared/sale/checkout.js";
 import { euros, held, problem, scripted } from "./plans.mjs";
+import "./seeded.mjs";
 
 const SEATS = { seats: [2, 3] };
 const PAID = { id: "ord_1", $status: 200 };

@@ -7,6 +7,7 @@ import { Api } from "../src/shared/api.js";
 import { Session } from "../src/shared/session.js";
 import "./english.mjs";
 import { Store } from "./store.mjs";
+import "./seeded.mjs";
 
 const ADA = { id: "usr_1" };
 const BEN = { id: "usr_2" };

@@ -9,6 +9,7 @@ import { t } from "../src/shared/texts.js";
 import { before } from "../src/wait/draw.js";
 import { about, pause, prices, tell } from "../src/wait/status.js";
 import "./english.mjs";
+import "./seeded.mjs";
 
 process.env.TZ = "UTC";
 

@@ -13,7 +13,6 @@ use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::{RefundState, SaleState};
 use boxoffice_ledger::time::Millis;
 use proptest::prelude::*;
-use proptest::test_runner::RngSeed;
 
 use crate::house::{self, SLOT, event};
 use crate::money::refund_id;
@@ -396,7 +395,6 @@ fn a_file_has_no_address_and_no_words_of_a_buyer() {
 proptest! {
     #![proptest_config(ProptestConfig {
         cases: 48,
-        rng_seed: RngSeed::Fixed(1),
         failure_persistence: None,
         ..ProptestConfig::default()
     })]

@@ -3,7 +3,6 @@
 
 use boxoffice_ledger::machine::Machine;
 use proptest::prelude::*;
-use proptest::test_runner::RngSeed;
 
 use crate::house::{self, event, through_snapshot};
 use crate::script::Script;
@@ -13,7 +12,6 @@ const SEATS: usize = 3;
 proptest! {
     #![proptest_config(ProptestConfig {
         cases: 48,
-        rng_seed: RngSeed::Fixed(27),
         failure_persistence: None,
         ..ProptestConfig::default()
     })]

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use boxoffice_ledger::model::orders::{Takings, Tender};
 use proptest::prelude::*;
-use proptest::test_runner::{RngSeed, TestRunner};
+use proptest::test_runner::TestRunner;
 
 use crate::archive::archive_and_recall;
 use crate::house::{self, START, event};
@@ -109,12 +109,8 @@ fn the_past_never_changes_and_report_export_and_till_agree() {
         prop::collection::vec((0..16_u64, 1..7_u64, 0..500_u64), 0..16),
         3..7,
     );
-    let config = ProptestConfig {
-        cases: 48,
-        rng_seed: RngSeed::Fixed(52),
-        failure_persistence: None,
-        ..ProptestConfig::default()
-    };
+    let config =
+        ProptestConfig { cases: 48, failure_persistence: None, ..ProptestConfig::default() };
     let archived = Cell::new(0);
     let result = TestRunner::new(config).run(&days, |days| {
         archived.set(archived.get() + play(days));

@@ -14,7 +14,6 @@ use boxoffice_ledger::outcome::{Rejection, Reply, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::time::Millis;
 use proptest::prelude::*;
-use proptest::test_runner::RngSeed;
 
 use crate::house::{self, event, through_snapshot};
 use crate::money::refund_id;
@@ -307,7 +306,6 @@ fn explained(ledger: &SeatLedger) -> Result<(), String> {
 proptest! {
     #![proptest_config(ProptestConfig {
         cases: 64,
-        rng_seed: RngSeed::Fixed(31),
         failure_persistence: None,
         ..ProptestConfig::default()
     })]

@@ -13,7 +13,7 @@ use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::outcome::{HoldInfo, Rejection, SeatOutcome};
 use boxoffice_ledger::states::HoldState;
 use proptest::prelude::*;
-use proptest::test_runner::{RngSeed, TestRunner};
+use proptest::test_runner::TestRunner;
 
 use crate::house::{self, through_snapshot};
 use crate::script::{Script, hold_id, order_id, ticket_id};
@@ -427,12 +427,8 @@ fn is_no_worse(now: RefundPolicy, then: RefundPolicy) -> bool {
 
 #[test]
 fn a_correction_never_changes_what_a_buyer_was_promised() {
-    let config = ProptestConfig {
-        cases: 40,
-        rng_seed: RngSeed::Fixed(36),
-        failure_persistence: None,
-        ..ProptestConfig::default()
-    };
+    let config =
+        ProptestConfig { cases: 40, failure_persistence: None, ..ProptestConfig::default() };
     let steps = prop::collection::vec((0_u8..34, 0_usize..48, 0_u64..60, 0_u64..60), 1..160);
     let seen = RefCell::new(BTreeMap::<&str, u32>::new());
     let result =

@@ -16,7 +16,6 @@ use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::SeatState;
 use boxoffice_ledger::time::Millis;
 use proptest::prelude::*;
-use proptest::test_runner::RngSeed;
 
 use crate::house::{self, event, through_snapshot};
 use crate::money::refund_id;
@@ -274,7 +273,6 @@ impl Run {
 proptest! {
     #![proptest_config(ProptestConfig {
         cases: 64,
-        rng_seed: RngSeed::Fixed(21),
         failure_persistence: None,
         ..ProptestConfig::default()
     })]

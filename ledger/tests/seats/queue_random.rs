@@ -19,7 +19,6 @@ use boxoffice_ledger::outcome::{Reply, SeatOutcome};
 use boxoffice_ledger::seats::{QueueStep, SeatLedger};
 use boxoffice_ledger::time::{Millis, Timestamp};
 use proptest::prelude::*;
-use proptest::test_runner::RngSeed;
 
 use crate::house::{self, START, event, through_snapshot};
 use crate::queue::{promise, secret};
@@ -293,7 +292,6 @@ impl Run {
 proptest! {
     #![proptest_config(ProptestConfig {
         cases: 48,
-        rng_seed: RngSeed::Fixed(34),
         failure_persistence: None,
         ..ProptestConfig::default()
     })]

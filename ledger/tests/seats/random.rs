@@ -21,7 +21,6 @@ use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::RefundState;
 use boxoffice_ledger::time::{Millis, Timestamp};
 use proptest::prelude::*;
-use proptest::test_runner::RngSeed;
 
 use crate::hostile::hostile;
 use crate::house::{self, event};
@@ -368,10 +367,8 @@ fn through_snapshot(ledger: &SeatLedger) -> SeatLedger {
 }
 
 proptest! {
-    // The seed is fixed, so that runs on different machines can be compared.
     #![proptest_config(ProptestConfig {
         cases: 48,
-        rng_seed: RngSeed::Fixed(1),
         failure_persistence: None,
         ..ProptestConfig::default()
     })]

@@ -16,7 +16,6 @@ use boxoffice_ledger::model::ticket_types::{TicketType, TypeNumber, TypePrice};
 use boxoffice_ledger::model::tickets::{EntryTerms, Reentry, TicketAction};
 use boxoffice_ledger::time::{Millis, Timestamp};
 use proptest::prelude::*;
-use proptest::test_runner::RngSeed;
 
 use crate::hostile::edge;
 use crate::house::{self, START, event, through_snapshot};
@@ -231,7 +230,6 @@ const BUSY: [&str; 9] = [
 proptest! {
     #![proptest_config(ProptestConfig {
         cases: 48,
-        rng_seed: RngSeed::Fixed(36),
         failure_persistence: None,
         ..ProptestConfig::default()
     })]

@@ -13,7 +13,6 @@ use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::HoldState;
 use boxoffice_ledger::time::{Millis, Timestamp};
 use proptest::prelude::*;
-use proptest::test_runner::RngSeed;
 
 use crate::house::{self, SLOT, START, event, through_snapshot};
 use crate::script::{Script, order_id, user_id};
@@ -268,7 +267,6 @@ fn a_release_does_not_look_at_buyers_who_cannot_use_the_seat() {
 proptest! {
     #![proptest_config(ProptestConfig {
         cases: 96,
-        rng_seed: RngSeed::Fixed(35),
         failure_persistence: None,
         ..ProptestConfig::default()
     })]
