@@ -3,6 +3,7 @@
 //! demo.
 
 mod cluster;
+mod data_dir;
 mod demo;
 mod proxy;
 pub mod sandbox;
@@ -15,7 +16,6 @@ use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, bail};
 use boxoffice_api::auth::TTL_MAX;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_ledger::command::Role;
@@ -26,6 +26,7 @@ use serde_json::{Value, json};
 use super::accounts::token;
 use crate::launcher::LocalCluster;
 use boxoffice_sandbox::methods::METHODS;
+use data_dir::DataDir;
 use demo::{Crowd, DemoEvent};
 use tour::Tour;
 
@@ -72,21 +73,15 @@ pub struct DevArgs {
 /// Starts the cluster, and runs until it is stopped.
 ///
 /// # Errors
-/// When a node does not start.
+/// When the data directory is in use, or a node does not start.
 pub fn run(args: DevArgs) -> anyhow::Result<ExitCode> {
     let begun = Instant::now();
-    if args.fresh && args.data_dir.exists() {
-        if !args.data_dir.join("secret").exists() {
-            bail!(
-                "{} does not look like a data directory of `boxoffice dev`, so it is not deleted",
-                args.data_dir.display()
-            );
-        }
-        std::fs::remove_dir_all(&args.data_dir)
-            .with_context(|| format!("cannot remove {}", args.data_dir.display()))?;
+    let data = DataDir::lock(&args.data_dir)?;
+    if args.fresh {
+        data.clear()?;
     }
 
-    let (cluster, listener) = cluster::start(&args)?;
+    let (cluster, listener) = cluster::start(&args, &data)?;
     let cluster = Arc::new(cluster);
     let web = &format!("http://{}", listener.local_addr()?);
     let outcome = super::runtime(1)?.block_on(async {

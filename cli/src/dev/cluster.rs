@@ -11,7 +11,7 @@ use boxoffice_cluster_config::tls::Tls;
 use boxoffice_node::process::stderr;
 use boxoffice_raft::disk::RealDisk;
 
-use super::DevArgs;
+use super::{DataDir, DevArgs};
 use crate::launcher::settings::{FEW_GROUPS, relaxed_raft};
 use crate::launcher::{LocalCluster, Plan, ports};
 
@@ -20,8 +20,8 @@ use crate::launcher::{LocalCluster, Plan, ports};
 /// # Errors
 /// When the data has another format or other shards, which leaves it untouched, or when a process
 /// does not start.
-pub fn start(args: &DevArgs) -> anyhow::Result<(LocalCluster, TcpListener)> {
-    let dir = &args.data_dir;
+pub fn start(args: &DevArgs, data: &DataDir) -> anyhow::Result<(LocalCluster, TcpListener)> {
+    let dir = &data.path;
     let program = std::env::current_exe().context("cannot find the path of this program")?;
     let mut ports = ports::free_block(args.port, 1 + Plan::port_count(args.shards))?;
     let address = format!("127.0.0.1:{}", ports.remove(0));
@@ -54,6 +54,7 @@ pub fn start(args: &DevArgs) -> anyhow::Result<(LocalCluster, TcpListener)> {
         config.site.name.clone_from(&name);
         config.site.language.clone_from(&language);
     })?;
+    data.write_url(&format!("http://{address}"))?;
     cluster.launch()?;
     Ok((cluster, listener))
 }

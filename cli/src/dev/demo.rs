@@ -1,7 +1,8 @@
-//! The demo: two dozen events of all kinds, with sales in different states. They are created once.
-//! Later starts read them from the file that the first one wrote.
+//! The demo: two dozen events of all kinds, with sales in different states. Each start gives
+//! a new date to the shows whose date has passed. Past events stay, with their orders.
 
 mod crowd;
+mod list;
 pub mod rush;
 mod shows;
 
@@ -13,12 +14,12 @@ use anyhow::Context;
 use boxoffice_api::client::{Client, VenuePlan, text_of, without_nulls};
 use futures::{StreamExt, TryStreamExt, stream};
 use jiff::{Timestamp, ToSpan};
+use serde::Deserialize;
 use serde_json::{Value, json};
 
 pub use crowd::{Crowd, DOMAIN, Sale};
 use shows::{Plan, Programme, Show, Venue};
 
-use boxoffice_node::new_id;
 use boxoffice_node::process::stderr;
 
 /// Venues or events that are created at the same time.
@@ -34,8 +35,19 @@ pub struct DemoEvent {
     pub percent_to_sell: usize,
 }
 
-/// Creates the demo's events, unless an earlier start did. The prices of the first one follow
-/// demand.
+/// An event as the API returns it.
+#[derive(Deserialize)]
+struct Stored {
+    id: String,
+    name: String,
+    starts_at: Timestamp,
+    date_unknown: Option<bool>,
+    on_sale_at: Option<Timestamp>,
+    previous_start: Option<Value>,
+}
+
+/// Returns an upcoming event for each show, and creates those that are missing. The prices of the
+/// first one follow demand.
 ///
 /// # Errors
 /// When the cluster refuses, or the list cannot be written.
@@ -44,59 +56,75 @@ pub async fn seed(
     urls: &[String],
     coordinator: &str,
 ) -> anyhow::Result<Vec<DemoEvent>> {
-    let list = data.join("demo-events");
-    if let Ok(text) = std::fs::read_to_string(&list) {
-        return text
-            .lines()
-            .map(read_line)
-            .collect::<Option<_>>()
-            .with_context(|| format!("{} is damaged: start with --fresh", list.display()));
-    }
-
     // On a busy machine, nodes refuse a seating plan for as long as they work on others.
     let client = Client::new(urls.to_vec(), Some(coordinator.to_owned()))?
         .with_retries(Duration::from_secs(120), Duration::from_millis(250));
-    let now = Timestamp::from_microsecond(first_start_us(data)?.try_into()?)?;
     let programme = Programme::read()?;
-    stderr::print(&format!(
-        "creating {} venues with their seating plans ...",
-        programme.venues.len()
-    ));
-    let catalog = &Catalog::create(&client, &programme).await?;
-    stderr::print(&format!("creating {} events ...", programme.shows.len()));
-    let events = stream::iter(&programme.shows).map(|show| async move {
-        catalog
-            .create_event(show, now)
-            .await
-            .with_context(|| format!("cannot create {}", show.name))
-    });
-    let events: Vec<DemoEvent> = events.buffered(CONCURRENCY).try_collect().await?;
-    let text: String = events
-        .iter()
-        .map(|event| format!("{}\t{}\t{}\n", event.id, event.seats, event.name))
-        .collect();
-    std::fs::write(&list, text).with_context(|| format!("cannot write {}", list.display()))?;
-    Ok(events)
-}
+    let mut upcoming: Vec<Stored> =
+        serde_json::from_value(all_pages(&client, "/user/event?when=upcoming&").await?.into())?;
+    upcoming.retain(|event| event.starts_at > Timestamp::now() || event.date_unknown == Some(true));
+    let mut dates: BTreeSet<(String, Timestamp)> =
+        upcoming.iter().map(|event| (event.name.clone(), event.starts_at)).collect();
 
-/// The time of the first start, in microseconds since the Unix epoch. It is stored, so that a start
-/// after an interrupted one repeats the same requests.
-fn first_start_us(data: &Path) -> anyhow::Result<u64> {
-    let file = data.join("demo-begun");
-    if let Some(begun) = std::fs::read_to_string(&file).ok().and_then(|text| text.parse().ok()) {
-        return Ok(begun);
+    let mut events = list::read(data)?;
+    events.resize(programme.shows.len(), None);
+    let (listed, mut unlisted): (Vec<Stored>, Vec<Stored>) = upcoming
+        .into_iter()
+        .partition(|stored| events.iter().flatten().any(|event| event.id == stored.id));
+    let mut missing = Vec::new();
+    for (place, show) in programme.shows.iter().enumerate() {
+        match &events[place] {
+            Some(event) if listed.iter().any(|stored| stored.id == event.id) => continue,
+            Some(_) => missing.push((place, show, None)),
+            // An interrupted start may have created it. Its idempotency key may have expired since.
+            None => {
+                let found = unlisted.iter().position(|stored| stored.name == show.name);
+                missing.push((place, show, found.map(|found| unlisted.remove(found))));
+            }
+        }
+        events[place] = None;
     }
-    let now_us = new_id::now_ms() * 1000;
-    std::fs::write(&file, now_us.to_string())
-        .with_context(|| format!("cannot write {}", file.display()))?;
-    Ok(now_us)
+    if missing.is_empty() {
+        return Ok(events.into_iter().flatten().collect());
+    }
+
+    list::write(data, &events)?;
+    let shows: Vec<&Show> = missing.iter().map(|(_, show, _)| *show).collect();
+    stderr::print("preparing the demo's venues and seating plans ...");
+    let catalog = &Catalog::prepare(&client, &programme, &shows).await?;
+    stderr::print(&format!("creating {} of the demo's {} events ...", shows.len(), events.len()));
+    let now = Timestamp::now();
+    let creations = stream::iter(missing).map(|(place, show, found)| {
+        let start = match &found {
+            Some(stored) => Ok(stored.starts_at),
+            None => catalog.reserve_date(show, now, &mut dates),
+        };
+        let create = async move {
+            let stored = match found {
+                Some(stored) => stored,
+                None => catalog.create_event(show, now, start?).await?,
+            };
+            anyhow::Ok((place, catalog.finish_event(show, stored).await?))
+        };
+        async move { create.await.with_context(|| format!("cannot create {}", show.name)) }
+    });
+    for (place, event) in creations.buffered(CONCURRENCY).try_collect::<Vec<_>>().await? {
+        events[place] = Some(event);
+    }
+    list::write(data, &events)?;
+    Ok(events.into_iter().flatten().collect())
 }
 
-fn read_line(line: &str) -> Option<DemoEvent> {
-    let mut fields = line.splitn(3, '\t');
-    let id = fields.next()?.to_owned();
-    let seats = fields.next()?.parse().ok()?;
-    Some(DemoEvent { id, seats, percent_to_sell: 0, name: fields.next()?.to_owned() })
+/// All items of a list. `path` ends with `?` or `&`.
+async fn all_pages(client: &Client, path: &str) -> anyhow::Result<Vec<Value>> {
+    let mut items = Vec::new();
+    let mut cursor = String::new();
+    loop {
+        let page = client.get(&format!("{path}consistency=linearizable&limit=100{cursor}")).await?;
+        items.extend_from_slice(page["data"].as_array().context("the response is not a list")?);
+        let Some(next) = page["next_cursor"].as_str() else { return Ok(items) };
+        cursor = format!("&cursor={next}");
+    }
 }
 
 /// The venues and performers of the demo, as the cluster knows them.
@@ -109,17 +137,32 @@ struct Catalog<'a> {
 }
 
 impl<'a> Catalog<'a> {
-    async fn create(client: &'a Client, programme: &'a Programme) -> anyhow::Result<Self> {
-        let venues = stream::iter(&programme.venues).map(|(name, venue)| async move {
-            let (id, plan) = create_venue(client, venue)
+    /// Finds or creates what these shows need.
+    async fn prepare(
+        client: &'a Client,
+        programme: &'a Programme,
+        shows: &[&'a Show],
+    ) -> anyhow::Result<Self> {
+        let known_venues = &all_pages(client, "/venue?").await?;
+        let known_performers = &all_pages(client, "/performer?").await?;
+        let venues = programme
+            .venues
+            .iter()
+            .filter(|(name, _)| shows.iter().any(|show| show.venue == **name));
+        let venues = stream::iter(venues).map(|(name, venue)| async move {
+            let (id, plan) = prepare_venue(client, venue, known_venues)
                 .await
                 .with_context(|| format!("cannot create {}", venue.name))?;
             anyhow::Ok((name.as_str(), (venue, id, plan)))
         });
         let names: BTreeSet<&str> =
-            programme.shows.iter().flat_map(|show| &show.performers).map(String::as_str).collect();
+            shows.iter().flat_map(|&show| &show.performers).map(String::as_str).collect();
         let performers = stream::iter(names).map(|name| async move {
-            anyhow::Ok((name, client.create_performer(name, "", &key("performer", name)).await?))
+            let id = match known_performers.iter().find(|known| known["name"] == name) {
+                Some(known) => text_of(known, "id")?,
+                None => client.create_performer(name, "", &key("performer", name)).await?,
+            };
+            anyhow::Ok((name, id))
         });
         let (venues, performers) = futures::try_join!(
             venues.buffer_unordered(CONCURRENCY).try_collect(),
@@ -128,10 +171,34 @@ impl<'a> Catalog<'a> {
         Ok(Self { client, venues, performers })
     }
 
-    async fn create_event(&self, show: &Show, now: Timestamp) -> anyhow::Result<DemoEvent> {
-        let (venue, venue_id, plan) =
-            self.venues.get(show.venue.as_str()).context("its venue is not listed")?;
-        let start = show.start(venue, now)?;
+    fn venue(&self, show: &Show) -> anyhow::Result<&(&'a Venue, String, VenuePlan)> {
+        self.venues.get(show.venue.as_str()).context("its venue is not listed")
+    }
+
+    /// The start of a new event. It skips the `dates` that its series has, and is added to them.
+    fn reserve_date(
+        &self,
+        show: &Show,
+        mut from: Timestamp,
+        dates: &mut BTreeSet<(String, Timestamp)>,
+    ) -> anyhow::Result<Timestamp> {
+        let (venue, ..) = self.venue(show)?;
+        loop {
+            let start = show.start(venue, from)?;
+            if dates.insert((show.name.clone(), start)) {
+                return Ok(start);
+            }
+            from += 24.hours();
+        }
+    }
+
+    async fn create_event(
+        &self,
+        show: &Show,
+        now: Timestamp,
+        start: Timestamp,
+    ) -> anyhow::Result<Stored> {
+        let (venue, venue_id, plan) = self.venue(show)?;
         let opens = show.opens_in_s.map(|seconds| now + seconds.seconds());
         let prices: Vec<u64> =
             std::iter::successors(Some(show.price), |price| Some(price * 4 / 5 / 100 * 100))
@@ -173,32 +240,38 @@ impl<'a> Catalog<'a> {
             "pricing": show.follows_demand.then(|| pricing(show, &prices, now, start)),
             "prices": prices,
         });
-        let date = format!("{} {}", show.name, show.in_days);
-        let post = async |path: String, what: &str, body: Value| {
-            self.client.post(&path, &body, &key(what, &date)).await
+        let key = key("event", &format!("{} {start} {now}", show.name));
+        Ok(serde_json::from_value(self.client.post("/event", &without_nulls(body), &key).await?)?)
+    }
+
+    /// Gives a new event its queue or its postponement, unless an interrupted start did.
+    async fn finish_event(&self, show: &Show, stored: Stored) -> anyhow::Result<DemoEvent> {
+        let (_, _, plan) = self.venue(show)?;
+        let post = async |what: &str, body: Value| {
+            let path = format!("/event/{}/{what}", stored.id);
+            self.client.post(&path, &body, &key(what, &stored.id)).await
         };
-        let id = text_of(&post("/event".into(), "event", without_nulls(body)).await?, "id")?;
         let event = DemoEvent {
-            id,
+            id: stored.id.clone(),
             name: show.name.clone(),
             seats: plan.capacity,
             percent_to_sell: show.sold_percent,
         };
-        if let Some(opens) = opens.filter(|_| show.queue) {
+        let closes = stored.on_sale_at.map(|opens| opens - 1.minute());
+        if let Some(closes) = closes.filter(|closes| show.queue && *closes > Timestamp::now()) {
             crowd::seat_map(self.client, &event.id).await?;
             let terms = json!({
-                "closes_at": opens - 1.minute(),
+                "closes_at": closes,
                 "active_max": 100,
                 "rate_max": 10,
                 "spread_s": 5,
             });
-            post(format!("/event/{}/queue", event.id), "queue", terms).await?;
+            post("queue", terms).await?;
         }
-        if show.postponed {
+        if show.postponed && stored.previous_start.is_none() {
             post(
-                format!("/event/{}/postpone", event.id),
                 "postpone",
-                json!({"starts_at": start + (7 * 24).hours()}),
+                json!({"starts_at": stored.starts_at + (7 * 24).hours(), "allow_overlap": true}),
             )
             .await?;
         }
@@ -206,7 +279,12 @@ impl<'a> Catalog<'a> {
     }
 }
 
-async fn create_venue(client: &Client, venue: &Venue) -> anyhow::Result<(String, VenuePlan)> {
+/// Creates a venue unless it is `known`, and its plan unless it has one.
+async fn prepare_venue(
+    client: &Client,
+    venue: &Venue,
+    known: &[Value],
+) -> anyhow::Result<(String, VenuePlan)> {
     let Venue { name, address, city, country, time_zone, .. } = venue;
     let body = json!({
         "name": name,
@@ -215,7 +293,17 @@ async fn create_venue(client: &Client, venue: &Venue) -> anyhow::Result<(String,
         "country": country,
         "time_zone": time_zone,
     });
-    let id = text_of(&client.post("/venue", &body, &key("venue", name)).await?, "id")?;
+    let stored = match known.iter().find(|known| known["name"] == *name && known["city"] == *city) {
+        Some(known) => known.clone(),
+        None => client.post("/venue", &body, &key("venue", name)).await?,
+    };
+    let id = text_of(&stored, "id")?;
+    if let Some(layout) = stored["layout"].as_str() {
+        let layout = client.get(&format!("/layout/{layout}")).await?;
+        let levels = layout["levels"].as_array().context("its plan has no levels")?.len();
+        let capacity = stored["capacity"].as_u64().context("it has no capacity")?;
+        return Ok((id, VenuePlan { capacity, levels, warnings: Vec::new() }));
+    }
     let key = key("plan", name);
     let plan = match &venue.plan {
         Plan::Bowl(capacity) => client.order_plan(&id, "bowl", name, *capacity, &key).await?,

@@ -2,23 +2,63 @@
 //! JSON when the cluster is ready. The guide's first steps and the tutorial run against
 //! it, unchanged.
 
+mod reopened;
+
+use std::fs;
 use std::io::{BufRead, BufReader, Read};
+use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::Path;
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Command, Output, Stdio};
 use std::sync::mpsc;
 use std::time::{Duration, Instant};
 
 use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::http::{self, Client};
 use boxoffice_tests::process::{self, Signal};
-use boxoffice_tests::{binary, requirements, shop};
+use boxoffice_tests::{binary, faketime, requirements, shop};
 use serde_json::Value;
 
 /// The timeout of `dev`. It puts a stadium with 80,000 seats on sale, here without optimisation.
 const TIMEOUT: Duration = Duration::from_secs(360);
 
-/// How often the first steps are repeated on a busy machine.
-const WALKS: usize = 5;
+/// A file beside the data. If it exists, it has the offset of the clock.
+const CLOCK: &str = "clock";
+
+/// A folder with the binary where `cargo run` leaves it.
+fn checkout() -> tempfile::TempDir {
+    let folder =
+        tempfile::Builder::new().prefix("dev-").tempdir_in(binary::scratch()).expect("a folder");
+    let debug = folder.path().join("target/debug");
+    fs::create_dir_all(&debug).expect("a folder");
+    symlink(binary::boxoffice(), debug.join("boxoffice")).expect("a link");
+    folder
+}
+
+/// A shell in a [`checkout`], which stops at the first error. `cargo run --` builds nothing there.
+fn shell(folder: &Path, script: &str) -> Command {
+    let script = format!("cargo() {{ shift 2; exec target/debug/boxoffice \"$@\"; }}\n{script}");
+    let mut command = Command::new("sh");
+    command.args(["-euc", &script]).current_dir(folder).stdin(Stdio::null());
+    if folder.join(CLOCK).exists() {
+        faketime::with_offset(&mut command, &folder.join(CLOCK));
+        // The offset is fixed while it runs, and reading the file at every call is slow.
+        command.env_remove("FAKETIME_NO_CACHE");
+    }
+    command
+}
+
+fn run(folder: &Path, script: &str) -> Output {
+    shell(folder, script).output().expect("sh runs")
+}
+
+/// Whether curl has all options that the guides use. Reports a skip if not.
+fn find_curl() -> bool {
+    let is_found = requirements::has_version("curl", [7, 52]);
+    if !is_found {
+        requirements::skip("curl", "the guides need curl 7.52 or newer: install curl");
+    }
+    is_found
+}
 
 struct Dev {
     child: Child,
@@ -28,13 +68,8 @@ struct Dev {
 
 impl Dev {
     fn start(folder: &Path) -> Self {
-        let mut command = Command::new(binary::boxoffice());
-        command
-            .arg("dev")
-            .current_dir(folder)
-            .stdin(Stdio::null())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::piped());
+        let mut command = shell(folder, "cargo run -- dev");
+        command.stdout(Stdio::piped()).stderr(Stdio::piped());
         let since = Instant::now();
         let mut child = process::spawn(command).expect("dev starts");
         let (sender, lines) = mpsc::channel();
@@ -77,7 +112,8 @@ impl Dev {
         let status = self.child.wait().expect("dev ends");
         assert!(status.success(), "{status}");
         for pid in pids {
-            let is_gone = async || (!Path::new(&format!("/proc/{pid}")).exists()).then_some(());
+            let probe = format!("kill -0 {pid}");
+            let is_gone = async || (!run(Path::new("/"), &probe).status.success()).then_some(());
             shop::eventually("the end of a process", http::TIMEOUT, is_gone).await;
         }
     }
@@ -85,6 +121,7 @@ impl Dev {
 
 #[test]
 fn data_in_another_format_is_refused_before_anything_is_written() {
+    boxoffice_tests::budget::start_stopwatch();
     let folder = tempfile::tempdir().expect("a folder");
     let node = folder.path().join("n2");
     std::fs::create_dir(&node).expect("a folder");
@@ -108,9 +145,11 @@ fn data_in_another_format_is_refused_before_anything_is_written() {
 
 #[tokio::test]
 async fn dev_puts_events_on_sale_and_finds_its_data_again() {
+    if !find_curl() {
+        return;
+    }
     let _permit = permit(Load::Heavy);
-    let folder =
-        tempfile::Builder::new().prefix("dev-").tempdir_in(binary::scratch()).expect("a folder");
+    let folder = checkout();
     let dev = Dev::start(folder.path());
     assert_eq!(dev.ready["ready"], true);
     let nodes = dev.ready["nodes"].as_array().expect("a list").clone();
@@ -145,7 +184,8 @@ async fn dev_puts_events_on_sale_and_finds_its_data_again() {
         assert_eq!(operator.get("/status").await.status, 200);
     }
     assert!(Client::at(dev.web()).get("/").await.text.contains("<html"), "the page is served");
-    walk_through(dev.web(), folder.path());
+    assert_refused(folder.path(), &format!("already runs at {} ", dev.web()));
+    walk_through(folder.path());
     let listed = Client::at(dev.web()).get("/event?limit=100").await.expect(200);
     let has = |pointer: &str| {
         listed["data"]
@@ -167,15 +207,13 @@ async fn dev_puts_events_on_sale_and_finds_its_data_again() {
     );
     println!("first start: ready after {:?}", dev.took);
     dev.stop().await;
-    let exposed = Command::new("find")
-        .arg(folder.path().join("boxoffice-data"))
-        .args(["-perm", "/077"])
-        .output()
-        .expect("find runs");
-    assert!(
-        exposed.status.success() && exposed.stdout.is_empty(),
-        "other users have access: {exposed:?}"
-    );
+    assert_private(&folder.path().join("boxoffice-data"));
+
+    // The lock of a node that was started by hand, as in the tutorial.
+    let log = fs::File::open(folder.path().join("boxoffice-data/n2/log/lock")).expect("a file");
+    log.try_lock().expect("the node has stopped");
+    assert_refused(folder.path(), "a node still runs in boxoffice-data/n2");
+    log.unlock().expect("it was locked");
 
     let again = Dev::start(folder.path());
     assert_eq!(again.event_ids(), events, "the second start finds its data again");
@@ -193,6 +231,36 @@ async fn dev_puts_events_on_sale_and_finds_its_data_again() {
     again.stop().await;
 }
 
+fn assert_private(path: &Path) {
+    let metadata = fs::symlink_metadata(path).expect("it exists");
+    assert_eq!(metadata.permissions().mode() & 0o077, 0, "others have access to {path:?}");
+    if metadata.is_dir() {
+        for entry in fs::read_dir(path).expect("a folder") {
+            assert_private(&entry.expect("an entry").path());
+        }
+    }
+}
+
+/// Each `cargo run` in the text of the first steps fails with this error, and changes nothing.
+fn assert_refused(folder: &Path, error: &str) {
+    let guide = fs::read_to_string(binary::source_tree().join("docs/first-steps.md"))
+        .expect("the document is there");
+    let commands: Vec<&str> =
+        guide.split('`').filter(|code| code.starts_with("cargo run")).collect();
+    assert!(commands.contains(&"cargo run -- dev --fresh"), "{commands:?}");
+    let files = || {
+        ["secret", "url", "n1.toml", "n1/identity"]
+            .map(|name| fs::read(folder.join("boxoffice-data").join(name)).expect(name))
+    };
+    let before = files();
+    for command in commands {
+        let output = run(folder, command);
+        let errors = String::from_utf8_lossy(&output.stderr);
+        assert!(!output.status.success() && errors.contains(error), "{command}: {errors}");
+        assert!(files() == before, "{command} has changed files");
+    }
+}
+
 /// The blocks of `sh` in a document.
 pub fn shell_blocks(path: &str) -> Vec<String> {
     let text =
@@ -204,59 +272,39 @@ pub fn shell_blocks(path: &str) -> Vec<String> {
         .collect()
 }
 
-/// Runs the curl commands of the first steps, with only the address and the path of the binary
-/// changed.
-fn walk_through(base: &str, folder: &Path) {
-    let script =
-        shell_blocks("docs/first-steps.md").concat().replace("http://127.0.0.1:7480", base);
-    let script = script.replace("target/debug/boxoffice", &binary::boxoffice().to_string_lossy());
-    assert!(script.contains(base), "the block names the address that dev prints");
-    for walk in 1..=WALKS {
-        let output = Command::new("sh")
-            .args(["-e", "-u", "-c", &script])
-            .current_dir(folder)
-            .output()
-            .expect("sh runs");
-        let out = String::from_utf8_lossy(&output.stdout);
-        let err = String::from_utf8_lossy(&output.stderr);
-        if output.status.success()
-            && err.is_empty()
+/// Runs the blocks of the first steps, unchanged.
+fn walk_through(folder: &Path) {
+    let script = shell_blocks("docs/first-steps.md").concat();
+    let output = run(folder, &script);
+    let out = String::from_utf8_lossy(&output.stdout);
+    let err = String::from_utf8_lossy(&output.stderr);
+    // curl also reports the responses that ask it to repeat a request.
+    let is_busy = |line: &str| {
+        ["error: 429", "error: 503", "error: 504"].iter().any(|status| line.contains(status))
+    };
+    assert!(
+        output.status.success()
+            && err.lines().all(is_busy)
             && out.matches("Ticket: tkt_").count() == 2
-            && out.contains("/e/evt_")
-        {
-            return;
-        }
-        let transcript = format!("{script}\n--- printed\n{out}\n--- errors\n{err}");
-        // A busy node may respond like this, or leave the payment in progress. A reader would run
-        // the block again.
-        let is_busy = ["error: 503", "error: 504"].iter().any(|word| err.contains(word))
-            || (err.is_empty() && out.contains("Hold: hld_"));
-        assert!(is_busy && walk < WALKS, "{transcript}");
-        eprintln!("walks again after: {transcript}");
-    }
+            && out.contains("/e/evt_"),
+        "--- printed\n{out}\n--- errors\n{err}"
+    );
 }
 
-/// Runs the tutorial's blocks, with only the addresses and the path of the binary changed. It kills
-/// one node.
+/// Runs the tutorial's blocks, with only the addresses changed. It kills one node.
 fn follow_tutorial(dev: &Dev, folder: &Path) {
     if !requirements::has_program("ps") {
         return requirements::skip("ps", "the tutorial needs ps: install procps");
     }
-    let mut script = shell_blocks("docs/tutorial.md")
-        .concat()
-        .replace("target/debug/boxoffice", &binary::boxoffice().to_string_lossy());
+    let mut script = shell_blocks("docs/tutorial.md").concat();
     let nodes = dev.ready["nodes"].as_array().expect("a list").iter();
     let urls = [dev.web()].into_iter().chain(nodes.filter_map(|node| node["url"].as_str()));
     for (port, url) in (7480..).zip(urls) {
         script = script.replace(&format!("http://127.0.0.1:{port}"), url);
     }
     // The node that the tutorial starts must end even if a step fails.
-    let script = format!("trap 'kill $! 2>/dev/null || true; wait' EXIT\n{script}");
-    let output = Command::new("sh")
-        .args(["-e", "-c", &script])
-        .current_dir(folder)
-        .output()
-        .expect("sh runs");
+    let script = format!("trap 'set +u; kill $! 2>/dev/null || true; wait' EXIT\n{script}");
+    let output = run(folder, &script);
     let out = String::from_utf8_lossy(&output.stdout);
     let err = String::from_utf8_lossy(&output.stderr);
     let transcript = format!("--- printed\n{out}\n--- errors\n{err}");

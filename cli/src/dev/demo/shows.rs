@@ -1,5 +1,5 @@
 //! The venues and events of the demo, from `demo/shows.toml`. Their dates count from the day on
-//! which the demo is created.
+//! which `dev` creates them.
 
 use std::collections::BTreeMap;
 
