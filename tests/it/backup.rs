@@ -62,7 +62,7 @@ pub async fn shipped(cluster: &Cluster) -> String {
 
 /// The same, if only these nodes run.
 async fn shipped_by(cluster: &Cluster, nodes: &[u64]) -> String {
-    let now = jiff_now();
+    let now = format!("{:.6}", jiff::Timestamp::now());
     shop::eventually("what happened so far to be in the backup", TIMEOUT, async || {
         for &node in nodes {
             let status = cluster.client(node, Role::Operator).get("/backup").await.expect(200);
@@ -75,15 +75,6 @@ async fn shipped_by(cluster: &Cluster, nodes: &[u64]) -> String {
     })
     .await;
     now
-}
-
-/// This machine's time, in the format of the API.
-fn jiff_now() -> String {
-    let output = Command::new("date")
-        .args(["-u", "+%Y-%m-%dT%H:%M:%S.%6NZ"])
-        .output()
-        .expect("there is a clock");
-    String::from_utf8(output.stdout).expect("digits").trim().to_owned()
 }
 
 /// A cluster that is prepared but not started, with the secret and the payment provider of another

@@ -247,6 +247,7 @@ mod tests {
     use super::*;
 
     #[test]
+    #[cfg_attr(not(target_os = "linux"), ignore = "the benchmarks need /proc")]
     fn own_cpu_time_is_read() {
         let before = own_cpu_us().unwrap();
         let start = Instant::now();
