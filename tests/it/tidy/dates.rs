@@ -5,8 +5,9 @@ use super::source::{files, none, without_comment};
 /// Earlier years were over when this check was written, so their dates cannot expire.
 const FIRST_YEAR: u16 = 2027;
 
-/// These dates only meet parsers.
-const WITHOUT_CLOCK: [&str; 2] = ["tests/src/fuzz/seeds.rs", "tests/it/tidy/dates.rs"];
+/// These dates meet no clock.
+const WITHOUT_CLOCK: [&str; 3] =
+    ["jepsen/src/check/queue/tests.rs", "tests/src/fuzz/seeds.rs", "tests/it/tidy/dates.rs"];
 
 /// Whether a line has a year and a month that can expire.
 fn has_date(line: &str) -> bool {
