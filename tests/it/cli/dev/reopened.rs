@@ -119,7 +119,9 @@ async fn a_reopened_demo_gets_new_dates_and_keeps_its_sales() {
             visitor.get("/tour/state").await.expect(200)["sales_at_ms"][0].as_u64()
         })
         .await;
-        let findings = visitor.post("/tour/check", &json!({})).await.expect(200);
+        // The check runs two whole commands, so it takes longer than a request to the API.
+        let check = visitor.request("POST", "/tour/check").timeout(super::TIMEOUT);
+        let findings = visitor.send_once(check).await.expect("a response").expect(200);
         let mut each = findings.as_array().expect("a list").iter();
         assert!(each.all(|finding| finding["verdict"] == "clean"), "day {day}: {findings}");
         dev.stop().await;
