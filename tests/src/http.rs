@@ -166,6 +166,7 @@ impl Client {
     /// retries once when there is no response, because the connection may belong to a process that
     /// has restarted since.
     pub async fn send(&self, request: reqwest::RequestBuilder) -> reqwest::Result<Reply> {
+        let request = repeatable(request)?;
         let since = Instant::now();
         let mut is_lost = false;
         loop {
@@ -265,4 +266,14 @@ impl Client {
 pub fn new_key() -> String {
     static NEXT: AtomicU64 = AtomicU64::new(0);
     format!("test-{}-{}", std::process::id(), NEXT.fetch_add(1, Ordering::Relaxed))
+}
+
+/// Gives a conditional change an Idempotency-Key. Without one, its repeat would get 412.
+fn repeatable(request: reqwest::RequestBuilder) -> reqwest::Result<reqwest::RequestBuilder> {
+    let (http, request) = request.build_split();
+    let request = request?;
+    let has = |name| request.headers().contains_key(name);
+    let needs_key = request.method() == "PATCH" && has("If-Match") && !has("Idempotency-Key");
+    let request = reqwest::RequestBuilder::from_parts(http, request);
+    Ok(if needs_key { request.header("Idempotency-Key", new_key()) } else { request })
 }

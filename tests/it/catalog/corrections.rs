@@ -28,15 +28,7 @@ pub fn club(more: Value) -> Value {
 
 /// Changes the newest version of an event.
 pub async fn change(staff: &Client, event: &str, body: Value) -> Reply {
-    let path = format!("/event/{event}");
-    let version =
-        staff.get(&format!("{path}?consistency=linearizable")).await.expect(200)["version"].clone();
-    staff
-        .send(
-            staff.request("PATCH", &path).header("If-Match", format!("\"{version}\"")).json(&body),
-        )
-        .await
-        .expect("a response")
+    shop::change(staff, event, &body).await
 }
 
 pub async fn hold_places(client: &Client, event: &str, quantity: u32) -> Reply {
