@@ -22,7 +22,7 @@ async fn backups_and_the_cache_follow_an_event_with_two_files() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "campaign"]
+#[ignore = "release campaign"]
 async fn planted_bugs_of_backups_and_the_cache_are_found() {
     let found =
         broken_rules("cache-serves-old-row,backup-log-before-files,backup-newest-file-only").await;

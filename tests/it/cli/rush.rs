@@ -29,7 +29,7 @@ const CHECKS: [&str; 12] = [
 ];
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn an_on_sale_passes_every_check_although_a_leader_is_killed() {
     let _permit = permit(Load::Heavy);
     let folder =
@@ -73,7 +73,7 @@ fn an_on_sale_passes_every_check_although_a_leader_is_killed() {
 }
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn people_come_by_the_front_door_although_a_front_node_and_a_leader_are_killed() {
     if !has_program("nginx") {
         return skip("nginx", "install nginx, and add its folder (/usr/sbin) to PATH");
@@ -89,7 +89,7 @@ fn people_come_by_the_front_door_although_a_front_node_and_a_leader_are_killed()
 
 /// There are more seats than people want, so those who join again get another turn.
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn touts_who_get_further_turns_stay_within_the_limit() {
     let _permit = permit(Load::Heavy);
     let folder =

@@ -18,7 +18,7 @@ const FRONT: [u64; 2] = [2, 3];
 
 /// The front nodes are a majority here.
 #[tokio::test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 async fn switching_all_front_nodes_off_costs_nothing() {
     let _permit = permit(Load::Heavy);
     let mut cluster = Cluster::prepare(Options { nodes: 1, ..Options::default() }).expect("a node");

@@ -53,7 +53,7 @@ pub async fn buy_on(cluster: &Cluster, event: &str, enough: &AtomicBool, bought:
 }
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn a_rolling_restart_fails_no_purchase() {
     let _permit = permit(Load::Heavy);
     let cluster = own_cluster();

@@ -57,7 +57,7 @@ fn ancestry(all: &[(String, Span)], (node, span): &(String, Span)) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 async fn a_payment_is_one_trace_across_two_nodes() {
     let collector = Receiver::start(200).await.expect("a collector");
     let environment = vec![

@@ -322,7 +322,7 @@ impl Club {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 async fn one_server_sells_for_five_years_and_its_operator_hears_of_every_mishap() {
     if faketime::library().is_none() {
         return skip("faketime", "install libfaketime");

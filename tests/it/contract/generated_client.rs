@@ -8,7 +8,7 @@ use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::cluster::{Cluster, Options, has_program, skip};
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn a_generated_client_buys_and_refunds_and_accepts_new_values() {
     if !has_program("openapi-python-client") {
         return skip("openapi-python-client", "pip install openapi-python-client");

@@ -309,7 +309,7 @@ mod tests {
 
     /// Proves that the checks work: a correct response passes, and every kind of error is found.
     #[test]
-    #[ignore = "campaign"]
+    #[ignore = "long campaign"]
     fn wrong_responses_are_found() {
         let rules = Rules::new(super::super::document::printed());
         let key = rules.operation("rotateSigningKey");
@@ -372,7 +372,7 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "campaign"]
+    #[ignore = "long campaign"]
     fn request_bodies_are_validated() {
         let rules = Rules::new(super::super::document::printed());
         let role = rules.operation("setRole");

@@ -46,13 +46,13 @@ const LAST: [&str; 6] =
 const REQUESTS_MIN: usize = 5000;
 
 #[tokio::test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 async fn a_node_responds_as_documented() {
     check_node_1(Options { nodes: 1, ..Options::default() }).await;
 }
 
 #[tokio::test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 async fn a_node_that_holds_only_the_catalog_responds_as_documented() {
     check_node_1(Options::with_catalog_apart()).await;
 }
@@ -158,7 +158,7 @@ async fn served(cluster: &Cluster) -> Value {
 
 /// Proves that the test can fail: a changed document does not match the node.
 #[tokio::test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 async fn a_wrong_document_is_found() {
     let mut document = super::document::printed();
     let schema = &mut document["components"]["schemas"]["Claim"];

@@ -54,7 +54,7 @@ fn local_init(init: &str, nodes: &[String], [public, smtp, provider, s3]: [&str;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 async fn the_production_guide_leads_to_a_sold_ticket() {
     if !balancer::is_installed("haproxy") {
         return;

@@ -140,7 +140,7 @@ async fn new_identity(client: &Client, is_guest: bool) -> Client {
 }
 
 #[tokio::test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 async fn a_stranger_stays_within_the_bounds_on_every_route() {
     let _permit = permit(Load::Heavy);
     let shop = Shop::start(Limits::default()).await;
@@ -234,7 +234,7 @@ async fn one_address_cannot_take_all_places_for_codes() {
 }
 
 #[tokio::test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 async fn all_phones_behind_one_carrier_join_and_buy() {
     let _permit = permit(Load::Heavy);
     let shop = Shop::start(raised()).await;

@@ -110,7 +110,7 @@ async fn a_page_a_hold_and_a_payment_allocate_little() {
 /// More buyers than Stripe accepts, while a leader dies and no webhook arrives. The nodes do not
 /// know the limits.
 #[tokio::test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 async fn no_good_card_fails_at_stripes_limits() {
     let _permit = permit(Load::Heavy);
     let cluster = start(Options::default());

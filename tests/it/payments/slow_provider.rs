@@ -42,7 +42,7 @@ async fn calls_per_order(cluster: &Cluster, buyers: u32, slow_ms: u64) -> f64 {
 }
 
 #[tokio::test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 async fn no_good_card_fails_although_more_people_pay_than_a_node_has_calls() {
     let _permit = permit(Load::Heavy);
     let cluster = Cluster::start(Options { nodes: 1, ..Options::default() }).expect("it starts");
@@ -50,7 +50,7 @@ async fn no_good_card_fails_although_more_people_pay_than_a_node_has_calls() {
 }
 
 #[tokio::test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 async fn a_retry_on_another_node_makes_no_second_call() {
     let _permit = permit(Load::Heavy);
     // One authorizes and one captures. The provider's report of a late payment may add one.

@@ -21,7 +21,7 @@ fn same(fresh: &Path, kept: &Path) {
 }
 
 #[test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 fn the_generated_code_matches_the_proto_file() {
     let dir = tempfile::tempdir().expect("a folder");
     let proto = source_tree().join("raft/proto");

@@ -1,0 +1,38 @@
+# shellcheck shell=bash
+# What each tier of .ci/run checks.
+
+# Everything here uses the build of the README's commands.
+light_tier() {
+  phase .ci/lint
+  phase npm --prefix web run check
+  phase npm --prefix web run compatible
+  phase build lint clippy --workspace --all-targets --features campaign -- -D warnings
+  phase build default test --workspace --no-run
+  command=$(grep -m1 -x 'cargo test --workspace' README.md) # What a reader runs.
+  phase sh -c "$command"
+  phase .ci/budgets
+  phase scripts/campaigns --tier light
+}
+
+long_tier() {
+  phase build campaign build --workspace --features campaign --config .cargo/campaigns.toml --bin boxoffice --test it --test nodes
+  phase scripts/previous-release
+  release=$(scripts/previous-release)
+  UPGRADE_FROM=$release phase scripts/campaigns --tier long
+  phase tests/deploy/compose target/debug/boxoffice
+}
+
+release_tier() {
+  phase scripts/campaigns --tier release
+  phase scripts/archive target/debug.tar.gz target/debug/boxoffice
+  phase tests/deploy/one-server target/debug.tar.gz
+  phase tests/deploy/kubernetes target/debug/boxoffice
+  phase scripts/ten-years-ahead
+}
+
+phase() {
+  local since=$SECONDS
+  echo "+ $*"
+  "$@"
+  printf '%6d %s\n' $((SECONDS - since)) "$*" >>target/phase-times
+}
