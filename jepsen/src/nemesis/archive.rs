@@ -22,8 +22,8 @@ use crate::workload::buyer::{Buyer, Outcome, Shared, Write};
 
 /// The pause between two requests to archive an event.
 const PAUSE: Duration = Duration::from_millis(120);
-/// How long such a request may take. It waits for all nodes, and some may be down.
-const ARCHIVE_MAX: Duration = Duration::from_secs(2);
+/// How long such a request may take at first. It waits for all nodes, and some may be down.
+pub const ARCHIVE_MAX: Duration = Duration::from_secs(2);
 /// How long a fault waits for the first archive file.
 const FILE_MAX: Duration = Duration::from_secs(5);
 /// The timeout until a node has all files again.
@@ -52,9 +52,13 @@ impl Archiver {
     /// Archives until the future is dropped.
     pub async fn act(&mut self) -> Infallible {
         self.from = self.operator.shared.recorder.now();
+        let mut timeout = ARCHIVE_MAX;
         for event in self.events.iter().cycle() {
-            if archive(&mut self.operator, event).await.is_some_and(|file| self.files.insert(file))
-            {
+            let since = Instant::now();
+            let file = archive(&mut self.operator, event, timeout).await;
+            // With a fixed timeout, a slow machine would never archive an event.
+            timeout = (2 * since.elapsed()).clamp(ARCHIVE_MAX, 10 * ARCHIVE_MAX);
+            if file.is_some_and(|file| self.files.insert(file)) {
                 self.operator.shared.recorder.effect(Fault::ArchiveNow);
             }
             tokio::time::sleep(PAUSE).await;
@@ -78,7 +82,7 @@ impl Archiver {
 }
 
 /// Asks a random node once to archive an event. Returns the name of its file.
-pub async fn archive(operator: &mut Buyer, event: &str) -> Option<String> {
+pub async fn archive(operator: &mut Buyer, event: &str, timeout: Duration) -> Option<String> {
     let cluster = Arc::clone(&operator.shared.cluster);
     let write = Write {
         f: "archive",
@@ -101,7 +105,7 @@ pub async fn archive(operator: &mut Buyer, event: &str) -> Option<String> {
         }
     };
     let node = *operator.draw.pick(&cluster.nodes());
-    match operator.write_once(node, &write, Some(ARCHIVE_MAX), value).await {
+    match operator.write_once(node, &write, Some(timeout), value).await {
         Outcome::Reply(reply) => reply.body["file"].as_str().map(str::to_owned),
         Outcome::Nothing | Outcome::Open => None,
     }

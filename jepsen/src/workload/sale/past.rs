@@ -15,7 +15,7 @@ use crate::check::payments::PRICE;
 use crate::check::{Anomaly, Verdict};
 use crate::client::{CallResult, Reply, Request};
 use crate::draw::Draw;
-use crate::nemesis::archive::{archive, has_file, repair};
+use crate::nemesis::archive::{ARCHIVE_MAX, archive, has_file, repair};
 use crate::run::Plan;
 use crate::workload::buyer::{Buyer, Outcome, Read, Shared, Write};
 use crate::workload::setup::{self, Person};
@@ -136,10 +136,10 @@ impl PastEvents {
         let mut operator = Buyer::new(shared, Draw::new(0));
         let mut newest = Vec::new();
         for event in &self.events {
-            let mut file = archive(&mut operator, &event.id).await;
+            let mut file = archive(&mut operator, &event.id, ARCHIVE_MAX).await;
             while file.is_none() && since.elapsed() < LAST_ARCHIVE_MAX {
                 tokio::time::sleep(PAUSE).await;
-                file = archive(&mut operator, &event.id).await;
+                file = archive(&mut operator, &event.id, ARCHIVE_MAX).await;
             }
             newest.extend(file.map(|file| (file, event.group)));
         }
