@@ -111,7 +111,7 @@ async fn organisers_are_told_what_is_wrong_with_their_times() {
 
 /// The beacon counts only a minute after the close.
 #[tokio::test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 async fn everyone_can_recompute_the_draw() {
     let staff = coordinator();
     let queue = Queue::with_beacon(&staff, 40, || at_second(10), Some(drand::NAME)).await;
@@ -286,7 +286,7 @@ async fn people_who_may_bypass_the_queue_get_a_code_by_mail() {
 
 /// Nodes wait a minute before they give up on a lost list.
 #[tokio::test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 async fn places_survive_a_crash_and_the_loss_of_a_list() {
     let raft = RaftTuning { snapshot_entries: 20, keep_entries: 10, ..Options::default().raft };
     let cluster =

@@ -89,7 +89,7 @@ async fn interrupt_account(cluster: &Cluster) {
 }
 
 #[tokio::test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 async fn every_worker_survives_a_panic_in_each_of_its_items_and_completes_them() {
     let backups = tempfile::tempdir().expect("a folder");
     let options = Options {
