@@ -24,6 +24,17 @@ impl Goal {
         self.counts.is_empty() && self.anomalies.is_empty()
     }
 
+    /// Refuses a goal that waits for the effect of a fault other than these.
+    pub fn check_faults(&self, faults: &[Fault]) -> anyhow::Result<()> {
+        for name in self.counts.keys().filter(|name| name.starts_with(&effects_of(""))) {
+            anyhow::ensure!(
+                faults.iter().any(|fault| effects_of(&fault.name()) == *name),
+                "the run can have no {name}: name one of its faults"
+            );
+        }
+        Ok(())
+    }
+
     /// What a run with this verdict lacks, as text.
     pub fn lacking(&self, verdict: &Verdict) -> Vec<String> {
         let counts = self.counts.iter().filter_map(|(name, wanted)| {

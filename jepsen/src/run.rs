@@ -121,6 +121,7 @@ pub struct Outcome {
 /// # Errors
 /// When the cluster cannot be operated until the end. The history is written all the same.
 pub async fn run(plan: &Plan) -> anyhow::Result<Outcome> {
+    plan.goal.check_faults(&plan.faults)?;
     std::fs::create_dir_all(&plan.store)?;
     let recorder = Arc::new(Recorder::default());
     let outcome = record(plan, recorder.clone()).await;

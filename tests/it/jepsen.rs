@@ -92,6 +92,8 @@ fn a_goal_says_what_is_lacking() {
         ["the run has only 1 of 2 effects of kill", "the run found no stale_read"]
     );
     assert!(goal.lacking(&verdict(2, "stale_read")).is_empty());
+    assert!(goal.check_faults(&[Fault::Kill]).is_ok());
+    assert!(goal.check_faults(&[Fault::Pause]).is_err());
     assert!(goal.is_needed(Fault::Kill, &verdict(1, "stale_read")));
     assert!(!goal.is_needed(Fault::Pause, &verdict(1, "stale_read")));
     assert!(goal.is_needed(Fault::Pause, &verdict(2, "panic")));
@@ -190,7 +192,7 @@ fn assert_final_reads_are_judged(plan: &Plan) {
     });
     assert_eq!(diverged.word(), "false");
 
-    for missing in [BOOKS, END] {
+    for missing in [BOOKS, FINDINGS, END] {
         let rest: Vec<Record> = good.iter().filter(|record| record.f != missing).cloned().collect();
         assert_eq!(plan.workload.check_history(&rest).word(), "unknown", "without {missing}");
     }

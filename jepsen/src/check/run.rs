@@ -11,7 +11,7 @@ pub fn effects_of(fault: &str) -> String {
     format!("effects of {fault}")
 }
 
-/// Collects effects and findings. A history without an end may lack some, so it is not valid.
+/// Collects effects and findings. A history with a gap or without an end is not valid.
 pub fn check(records: &[Record]) -> Verdict {
     let mut verdict = Verdict::default();
     let mut has_ended = false;
@@ -27,6 +27,9 @@ pub fn check(records: &[Record]) -> Verdict {
             (_, Kind::Ok) => verdict.count("successful operations", 1),
             _ => {}
         }
+    }
+    if let Some((index, _)) = (0_u64..).zip(records).find(|(index, one)| one.index != *index) {
+        verdict.unknown.push(format!("the history lacks record {index}"));
     }
     if !has_ended {
         verdict.unknown.push("the history lacks final reads".into());
