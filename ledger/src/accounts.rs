@@ -201,11 +201,11 @@ fn not_found(what: &str) -> Rejection {
 }
 
 fn rejected(rejection: Rejection) -> Reply<AccountOutcome> {
-    Reply { outcome: AccountOutcome::Rejected(rejection), replayed: false }
+    Reply::first(AccountOutcome::Rejected(rejection))
 }
 
 fn reply_of(outcome: Result<AccountOutcome, Rejection>) -> Reply<AccountOutcome> {
-    outcome.map_or_else(rejected, |outcome| Reply { outcome, replayed: false })
+    outcome.map_or_else(rejected, Reply::first)
 }
 
 impl AccountLedger {

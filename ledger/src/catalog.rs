@@ -192,11 +192,11 @@ impl CatalogLedger {
 }
 
 fn rejected(rejection: Rejection) -> Reply<CatalogOutcome> {
-    Reply { outcome: CatalogOutcome::Rejected(rejection), replayed: false }
+    Reply::first(CatalogOutcome::Rejected(rejection))
 }
 
 fn reply_of(outcome: Result<CatalogOutcome, Rejection>) -> Reply<CatalogOutcome> {
-    outcome.map_or_else(rejected, |outcome| Reply { outcome, replayed: false })
+    outcome.map_or_else(rejected, Reply::first)
 }
 
 impl CatalogLedger {

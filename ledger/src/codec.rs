@@ -55,8 +55,8 @@ impl From<minicbor::decode::Error> for CodecError {
 pub(crate) fn without_texts(encoded: &[u8]) -> Vec<u8> {
     let mut kept = Vec::with_capacity(encoded.len());
     let mut rest = encoded;
-    while let Some((item, after, is_text)) = next_item(rest) {
-        if !is_text {
+    while let Some((item, after)) = next_item(rest) {
+        if major_type(item) != Some(TEXT) {
             kept.extend_from_slice(item);
         }
         rest = after;
@@ -65,10 +65,16 @@ pub(crate) fn without_texts(encoded: &[u8]) -> Vec<u8> {
     kept
 }
 
-/// The first item, the bytes after it, and whether it is a text. Of arrays, maps and tags, only the
-/// head is an item.
-fn next_item(bytes: &[u8]) -> Option<(&[u8], &[u8], bool)> {
-    let major = bytes.first()? >> 5;
+/// The major types of CBOR whose content follows their head.
+const BYTES: u8 = 2;
+const TEXT: u8 = 3;
+
+fn major_type(item: &[u8]) -> Option<u8> {
+    Some(item.first()? >> 5)
+}
+
+/// The first item, and the bytes after it. Of arrays, maps and tags, only the head is an item.
+fn next_item(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
     let info = bytes.first()? & 0x1f;
     let argument_bytes = match info {
         0..24 => 0,
@@ -79,13 +85,12 @@ fn next_item(bytes: &[u8]) -> Option<(&[u8], &[u8], bool)> {
         .get(1..1 + argument_bytes)?
         .iter()
         .fold(0, |value: u64, &byte| value << 8 | u64::from(byte));
-    let content = match (major, info) {
-        (2 | 3, 0..24) => usize::from(info),
-        (2 | 3, _) => usize::try_from(argument).ok()?,
+    let content = match (major_type(bytes)?, info) {
+        (BYTES | TEXT, 0..24) => usize::from(info),
+        (BYTES | TEXT, _) => usize::try_from(argument).ok()?,
         _ => 0,
     };
-    let (item, after) = bytes.split_at_checked(content.checked_add(1 + argument_bytes)?)?;
-    Some((item, after, major == 3))
+    bytes.split_at_checked(content.checked_add(1 + argument_bytes)?)
 }
 
 impl fmt::Display for CodecError {

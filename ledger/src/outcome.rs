@@ -542,7 +542,20 @@ pub struct Reply<O> {
     /// The outcome of the command, or of the first command with the same request id.
     #[n(0)]
     pub outcome: O,
-    /// Whether the outcome is that of an earlier command with the same request id.
+    /// Whether the outcome is that of an earlier command. A repeat is recognised by its request
+    /// id, or by the state that the first command left.
     #[n(1)]
     pub replayed: bool,
+}
+
+impl<O> Reply<O> {
+    /// For a command that was decided now.
+    pub(crate) const fn first(outcome: O) -> Self {
+        Self { outcome, replayed: false }
+    }
+
+    /// For a command that was decided before.
+    pub(crate) const fn repeat(outcome: O) -> Self {
+        Self { outcome, replayed: true }
+    }
 }

@@ -221,7 +221,7 @@ impl Requests {
             Lookup::New => Ok(None),
             Lookup::Reused => Err(Rejection::RequestReused),
             Lookup::Replay(bytes) => match decode(bytes) {
-                Ok(first) => Ok(Some(Reply { replayed: true, ..first })),
+                Ok(first) => Ok(Some(Reply::repeat(first.outcome))),
                 Err(error) => Err(Rejection::WrongState {
                     detail: format!("the first reply cannot be decoded: {error}"),
                 }),

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use minicbor::bytes::ByteSlice;
 
 use super::notices::offer_key;
-use super::purchase::{Packed, Purchase};
+use super::purchase::{Packed, Purchase, Restored};
 use super::{AccountLedger, PURCHASE};
 use crate::codec::CodecError;
 use crate::command::{Delivery, OrderRecord};
@@ -211,7 +211,7 @@ impl AccountLedger {
             return Err(CodecError::unknown("a field of a purchase"));
         }
         let user = record.0;
-        let (packed, has_offer) = Packed::read(record.1)?;
+        let Restored { packed, has_offer } = Packed::read(record.1)?;
         if has_offer {
             self.offers.extend(packed.unpack(user).tickets.iter().filter_map(offer_key));
         }

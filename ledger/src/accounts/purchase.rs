@@ -36,6 +36,14 @@ pub(super) struct Purchase {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Packed(Box<[u8]>);
 
+/// A purchase from a snapshot.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct Restored {
+    pub packed: Packed,
+    /// Whether one of its tickets is offered to somebody.
+    pub has_offer: bool,
+}
+
 #[derive(Encode, Decode, CborLen)]
 struct Fields<'a> {
     #[n(0)]
@@ -188,11 +196,11 @@ impl Purchase {
 }
 
 impl Packed {
-    /// Checks the bytes of a snapshot. Also returns whether a ticket has an offer.
+    /// Checks the bytes of a snapshot.
     ///
     /// # Errors
     /// If they are not the encoding of a purchase.
-    pub fn read(bytes: &[u8]) -> Result<(Self, bool), CodecError> {
+    pub fn read(bytes: &[u8]) -> Result<Restored, CodecError> {
         let fields: Fields<'_> = minicbor::decode(bytes)?;
         if minicbor::len(&fields) != bytes.len() {
             return Err(CodecError::unknown("a field of a purchase"));
@@ -209,7 +217,8 @@ impl Packed {
         {
             return Err(CodecError::broken("an invalid purchase"));
         }
-        Ok((packed, fields.tickets.iter().any(|ticket| ticket.offer.is_some())))
+        let has_offer = fields.tickets.iter().any(|ticket| ticket.offer.is_some());
+        Ok(Restored { packed, has_offer })
     }
 
     pub fn bytes(&self) -> &[u8] {
@@ -410,7 +419,8 @@ mod tests {
             }
             let packed = purchase.pack().unwrap();
             let has_offer = purchase.tickets.iter().any(|ticket| ticket.offer.is_some());
-            prop_assert_eq!(Packed::read(packed.bytes()), Ok((packed.clone(), has_offer)));
+            let restored = Restored { packed: packed.clone(), has_offer };
+            prop_assert_eq!(Packed::read(packed.bytes()), Ok(restored));
             prop_assert_eq!(
                 (packed.id(), packed.event(), packed.unpack(USER)),
                 (id, event, purchase)

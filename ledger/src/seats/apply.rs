@@ -138,7 +138,7 @@ impl Machine for SeatLedger {
     }
 
     fn malformed(detail: &str) -> Reply<SeatOutcome> {
-        first(SeatOutcome::Rejected(malformed("", detail)))
+        Reply::first(SeatOutcome::Rejected(malformed("", detail)))
     }
 
     fn pulse() -> SeatCommand {
@@ -146,12 +146,8 @@ impl Machine for SeatLedger {
     }
 }
 
-fn first(outcome: SeatOutcome) -> Reply<SeatOutcome> {
-    Reply { outcome, replayed: false }
-}
-
 pub(super) fn refused(rejection: Rejection) -> Reply<SeatOutcome> {
-    first(SeatOutcome::Rejected(rejection))
+    Reply::first(SeatOutcome::Rejected(rejection))
 }
 
 /// The request id of a command, with the way to recognise repeats. Holds and allocations are
@@ -253,10 +249,7 @@ impl SeatLedger {
                 };
                 let decided = run(&mut tx, command);
                 tx.offer_seats();
-                match decided {
-                    Ok((outcome, replayed)) => Reply { outcome, replayed },
-                    Err(rejection) => refused(rejection),
-                }
+                decided.unwrap_or_else(refused)
             }
         };
         if let Some(write) =
@@ -264,7 +257,7 @@ impl SeatLedger {
         {
             let was_refused = matches!(reply.outcome, SeatOutcome::Rejected(_));
             self.requests.remember(write, self.now.steady, was_refused, |bytes| {
-                codec::write(&Reply { outcome: &reply.outcome, replayed: false }, bytes)
+                codec::write(&Reply::first(&reply.outcome), bytes)
             });
         }
         reply
@@ -318,7 +311,7 @@ impl SeatLedger {
             | SeatCommand::Audited(_) => Ok(()),
         };
         match done {
-            Ok(()) => first(SeatOutcome::Done),
+            Ok(()) => Reply::first(SeatOutcome::Done),
             Err(rejection) => refused(rejection),
         }
     }

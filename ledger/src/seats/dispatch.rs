@@ -7,7 +7,7 @@ use super::transaction::Transaction;
 use crate::command::{PaymentCommand, SeatCommand};
 use crate::ids::{OrderId, RefundId};
 use crate::model::orders::order_of;
-use crate::outcome::{Rejection, SeatOutcome};
+use crate::outcome::{Rejection, Reply, SeatOutcome};
 use crate::time::Millis;
 
 /// Runs a command about one event's sale.
@@ -60,7 +60,9 @@ pub(super) fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
         SeatCommand::SetPolicy { level, policy, reason, price, .. } => {
             new(tx.set_policy(*level, policy, *price, reason))
         }
-        SeatCommand::SetTerms { terms, start, .. } => Ok((tx.correct_terms(terms, *start), false)),
+        SeatCommand::SetTerms { terms, start, .. } => {
+            Ok(Reply::first(tx.correct_terms(terms, *start)))
+        }
         SeatCommand::SetCapacity { area, capacity, .. } => new(tx.set_capacity(*area, *capacity)),
         SeatCommand::SetTypes { hold, user, types, bounds, .. } => {
             new(tx.set_types(*hold, *user, types, bounds))
@@ -72,7 +74,7 @@ pub(super) fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
         | SeatCommand::Archive(_)
         | SeatCommand::Pulse
         | SeatCommand::Raise(_)
-        | SeatCommand::Audited(_) => Ok((SeatOutcome::Done, false)),
+        | SeatCommand::Audited(_) => Ok(Reply::first(SeatOutcome::Done)),
     }
 }
 
@@ -142,5 +144,5 @@ fn run_payment(tx: &mut Transaction<'_>, command: &PaymentCommand) -> Decision {
 }
 
 fn new(result: Result<SeatOutcome, Rejection>) -> Decision {
-    result.map(|outcome| (outcome, false))
+    result.map(Reply::first)
 }

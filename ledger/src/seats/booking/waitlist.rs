@@ -23,7 +23,7 @@ use crate::digest::{Accumulator, RecordHasher};
 use crate::ids::{EventId, HoldId, PersonId, UserId};
 use crate::model::orders::Actor;
 use crate::model::plan::LevelIndex;
-use crate::outcome::{HoldInfo, SeatOutcome, StateReason};
+use crate::outcome::{HoldInfo, Reply, SeatOutcome, StateReason};
 use crate::seats::event::EventSale;
 use crate::seats::payments::pay::Decision;
 use crate::seats::transaction::Transaction;
@@ -311,7 +311,7 @@ impl Transaction<'_> {
         };
         self.set_waitlist_entry(new.user, Some(entry));
         self.set_sales_end(bounds.sales_end);
-        Ok((SeatOutcome::Done, false))
+        Ok(Reply::first(SeatOutcome::Done))
     }
 
     /// Removes a buyer, and releases the seats that they are offered.
@@ -330,7 +330,7 @@ impl Transaction<'_> {
                 self.set_waitlist_entry(user, None);
             }
         }
-        Ok((SeatOutcome::Done, false))
+        Ok(Reply::first(SeatOutcome::Done))
     }
 
     /// The position with which a buyer waits, if they have this one in the queue.

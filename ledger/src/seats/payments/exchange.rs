@@ -13,7 +13,7 @@ use super::refund_quote::{RefundRequest, ordinals};
 use crate::command::{Delivery, Incident, IncidentKind, PaymentCommand};
 use crate::ids::{EventId, OrderId, RefundId, Request, RequestId, UserId};
 use crate::model::orders::{Exchange, ExchangeState, Order, order_of};
-use crate::outcome::{Rejection, SeatOutcome, StateReason};
+use crate::outcome::{Rejection, Reply, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::event::EventSale;
 use crate::seats::transaction::Transaction;
@@ -149,10 +149,11 @@ impl Transaction<'_> {
         let wanted = RefundRequest { refund: refund_of_exchange(by), ..wanted };
         if let Some(first) = self.sale.order_to_refund(&wanted)?.refund(wanted.refund) {
             let currency = self.sale.terms.currency;
-            return Ok((
-                SeatOutcome::Voided { order: wanted.order, refund: first.amount, currency },
-                true,
-            ));
+            return Ok(Reply::repeat(SeatOutcome::Voided {
+                order: wanted.order,
+                refund: first.amount,
+                currency,
+            }));
         }
         let quote =
             self.sale.quote_exchange(&wanted, wanted.until.unwrap_or_default(), self.now)?;
@@ -160,7 +161,7 @@ impl Transaction<'_> {
         let mut ordinals: Vec<u16> =
             quote.tickets.iter().map(|ticket| order_of(*ticket).1).collect();
         ordinals.sort_unstable();
-        Ok((self.open_refund(&wanted, &ordinals, quote.refund(paid), Some(by))?, false))
+        Ok(Reply::first(self.open_refund(&wanted, &ordinals, quote.refund(paid), Some(by))?))
     }
 
     /// Runs [`PaymentCommand::EndExchange`]. A refusal is mailed to the buyer and to staff.
@@ -172,7 +173,7 @@ impl Transaction<'_> {
     ) -> Decision {
         let order = self.sale.orders.get(&id).ok_or_else(|| not_found("order"))?;
         let Some(old) = order.replaces.clone().filter(|_| order.is_exchange_due()) else {
-            return Ok((SeatOutcome::Done, true));
+            return Ok(Reply::repeat(SeatOutcome::Done));
         };
         if state == ExchangeState::Refused && !self.sale.admits_with(order) {
             state = ExchangeState::Cancelled;
@@ -192,6 +193,6 @@ impl Transaction<'_> {
                 number: 0,
             });
         }
-        Ok((SeatOutcome::Done, false))
+        Ok(Reply::first(SeatOutcome::Done))
     }
 }

@@ -21,15 +21,15 @@ use crate::model::orders::{
 };
 use crate::model::promos::Shares;
 use crate::model::ticket_types::TicketQuote;
-use crate::outcome::{Rejection, SeatOutcome, StateReason};
+use crate::outcome::{Rejection, Reply, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::records::Hold;
 use crate::seats::transaction::Transaction;
 use crate::states::{AttemptState, HoldState, OrderState, SaleState, SeatState};
 use crate::time::{Millis, Now, Timestamp};
 
-/// The outcome of a command, and whether the command repeats an earlier one.
-pub(crate) type Decision = Result<(SeatOutcome, bool), Rejection>;
+/// The result of a rule that recognises repeats itself.
+pub(crate) type Decision = Result<Reply<SeatOutcome>, Rejection>;
 
 /// How an order is paid when it is sold.
 enum Payment<'a> {
@@ -135,9 +135,9 @@ impl Transaction<'_> {
             return Err(Rejection::AmountMismatch { expected: known.total });
         }
         match step {
-            Move::Repeat => {
-                Ok((SeatOutcome::Confirmed(known.confirmation(self.sale.terms.currency)), true))
-            }
+            Move::Repeat => Ok(Reply::repeat(SeatOutcome::Confirmed(
+                known.confirmation(self.sale.terms.currency),
+            ))),
             Move::Refused => {
                 Err(wrong("the attempt already failed: void its authorization at the provider"))
             }
@@ -164,7 +164,7 @@ impl Transaction<'_> {
                     return self.pay_fail(order, attempt, failure::CARD_LIMIT);
                 }
                 self.sell(&hold, order, Payment::Attempt(attempt, reference, card, tender))
-                    .map(|outcome| (outcome, false))
+                    .map(Reply::first)
             }
         }
     }
@@ -180,7 +180,7 @@ impl Transaction<'_> {
         if step == Move::Moves {
             self.fail_attempt(order, code);
         }
-        self.hold_outcome(hold_id).map(|outcome| (outcome, step == Move::Repeat))
+        self.hold_outcome(hold_id).map(|outcome| Reply { outcome, replayed: step == Move::Repeat })
     }
 
     /// Fails an order's live attempt because its deadline has passed.
@@ -248,7 +248,7 @@ impl Transaction<'_> {
                 attempt.enter(AttemptState::Unknown, now)
             });
         }
-        Ok((SeatOutcome::Done, step != Move::Moves))
+        Ok(Reply { outcome: SeatOutcome::Done, replayed: step != Move::Moves })
     }
 
     /// Lets an attempt wait for the provider's rate limit. It has no effect once the provider is
@@ -256,14 +256,14 @@ impl Transaction<'_> {
     pub(crate) fn queue_attempt(&mut self, order: OrderId, attempt: AttemptId) -> Decision {
         let (known, step) = self.attempt(order, attempt, AttemptState::Queued)?;
         let Some(hold) = self.sale.hold_of(known).filter(|_| step == Move::Moves) else {
-            return Ok((SeatOutcome::Done, true));
+            return Ok(Reply::repeat(SeatOutcome::Done));
         };
         let limit = hold.hard_limit(self.sale.terms.hold_ttl).plus(QUEUE_TIME);
         self.change_attempt(order, attempt, |attempt| {
             attempt.state = AttemptState::Queued;
             attempt.deadline = limit.max(attempt.deadline);
         });
-        Ok((SeatOutcome::Done, false))
+        Ok(Reply::first(SeatOutcome::Done))
     }
 
     /// Records the provider's reference of an attempt. `action` is the URL at which the buyer must
@@ -303,22 +303,22 @@ impl Transaction<'_> {
             attempt.action = Some(url.into());
         }
         if attempt == *before || is_duplicate(before, reference) {
-            return Ok((SeatOutcome::Done, true));
+            return Ok(Reply::repeat(SeatOutcome::Done));
         }
         self.change_attempt(order, id, |known| *known = attempt);
-        Ok((SeatOutcome::Done, false))
+        Ok(Reply::first(SeatOutcome::Done))
     }
 
     /// Records that the money was captured.
     pub(crate) fn mark_captured(&mut self, order: OrderId, attempt: AttemptId) -> Decision {
         match self.attempt(order, attempt, AttemptState::Captured)?.1 {
-            Move::Repeat => Ok((SeatOutcome::Done, true)),
+            Move::Repeat => Ok(Reply::repeat(SeatOutcome::Done)),
             Move::Refused => Err(wrong("the attempt was never authorized")),
             Move::Moves => {
                 self.change_attempt(order, attempt, |attempt| {
                     attempt.state = AttemptState::Captured
                 });
-                Ok((SeatOutcome::Done, false))
+                Ok(Reply::first(SeatOutcome::Done))
             }
         }
     }

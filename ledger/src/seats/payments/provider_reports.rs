@@ -14,7 +14,7 @@ use crate::model::change::Change;
 use crate::model::orders::{
     Actor, DISPUTES_MAX, Dispute, DisputeState, Order, Refund, RefundReport, push_exact,
 };
-use crate::outcome::{Rejection, SeatOutcome};
+use crate::outcome::{Rejection, Reply, SeatOutcome};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::transaction::Transaction;
 use crate::states::RefundState;
@@ -81,7 +81,7 @@ impl Transaction<'_> {
         let mut order = self.captured_order(id)?;
         let number = match order.disputes.iter().position(|known| &*known.id == dispute) {
             Some(number) if order.disputes[number].state >= state => {
-                return Ok((SeatOutcome::Done, true));
+                return Ok(Reply::repeat(SeatOutcome::Done));
             }
             Some(number) => {
                 order.disputes[number].state = state;
@@ -123,7 +123,7 @@ impl Transaction<'_> {
         order.recount_refunds();
         let before = self.sale.orders.get(&id).ok_or_else(|| not_found("order"))?;
         if *before == order && void.is_empty() {
-            return Ok((SeatOutcome::Done, true));
+            return Ok(Reply::repeat(SeatOutcome::Done));
         }
 
         let has_moved = |refund: &Refund| {
@@ -160,7 +160,7 @@ impl Transaction<'_> {
                 });
             }
         }
-        Ok((SeatOutcome::Done, false))
+        Ok(Reply::first(SeatOutcome::Done))
     }
 
     pub(super) fn notify(&mut self, incident: Incident) {

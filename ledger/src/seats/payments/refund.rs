@@ -14,7 +14,7 @@ use crate::ids::{AttemptId, OrderId, RefundId, TicketId, UserId};
 use crate::model::change::{Change, TicketChange};
 use crate::model::orders::Actor;
 use crate::model::orders::{Move, Order, Refund, TicketPlace, push_exact};
-use crate::outcome::{Rejection, SeatOutcome, StateReason};
+use crate::outcome::{Rejection, Reply, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::transaction::Transaction;
 use crate::states::{AttemptState, OrderState, RefundState, SaleState, SeatState};
@@ -216,13 +216,13 @@ impl Transaction<'_> {
             .find(|known| known.id == attempt && known.state == AttemptState::Failed)
         {
             if !failed.must_cancel {
-                return Ok((SeatOutcome::Done, true));
+                return Ok(Reply::repeat(SeatOutcome::Done));
             }
             self.change_attempt(order, attempt, |attempt| attempt.must_cancel = false);
-            return Ok((SeatOutcome::Done, false));
+            return Ok(Reply::first(SeatOutcome::Done));
         }
         match step {
-            Move::Repeat => return Ok((SeatOutcome::Done, true)),
+            Move::Repeat => return Ok(Reply::repeat(SeatOutcome::Done)),
             Move::Refused => {
                 return Err(wrong("the attempt is not authorized, or already captured"));
             }
@@ -233,7 +233,7 @@ impl Transaction<'_> {
         }
         self.change_attempt(order, attempt, |attempt| attempt.state = AttemptState::Voided);
         self.close_refunds(order, RefundState::Done, "");
-        Ok((SeatOutcome::Done, false))
+        Ok(Reply::first(SeatOutcome::Done))
     }
 
     /// Records that the reserved money could not be captured. Voids the tickets and frees their
@@ -246,7 +246,7 @@ impl Transaction<'_> {
     ) -> Decision {
         let (known, step) = self.attempt(order, attempt, AttemptState::CaptureFailed)?;
         match step {
-            Move::Repeat => return Ok((SeatOutcome::Done, true)),
+            Move::Repeat => return Ok(Reply::repeat(SeatOutcome::Done)),
             Move::Refused => {
                 return Err(wrong("the attempt is not authorized, or already captured"));
             }
@@ -265,7 +265,7 @@ impl Transaction<'_> {
             order.refunded = 0;
             order.state = OrderState::CaptureFailed;
         });
-        Ok((SeatOutcome::Done, false))
+        Ok(Reply::first(SeatOutcome::Done))
     }
 
     /// Ends all open refunds of an order in the same state.

@@ -5,7 +5,7 @@ use super::{Closing, Incarnation, Queue, QueueState, QueueStep};
 use crate::model::queue::{
     CLOSE_DELAY, CloseCause, CloseTime, Commitment, FIRST_LATE, REJOIN_TIME,
 };
-use crate::outcome::{Rejection, SeatOutcome};
+use crate::outcome::{Rejection, Reply, SeatOutcome};
 use crate::seats::payments::pay::{Decision, wrong};
 use crate::seats::transaction::Transaction;
 use crate::time::{Millis, Timestamp};
@@ -83,7 +83,7 @@ impl Transaction<'_> {
                 );
             }
         });
-        Ok((SeatOutcome::Done, false))
+        Ok(Reply::first(SeatOutcome::Done))
     }
 
     pub(crate) fn postpone_close(&mut self, closes_at: Timestamp) -> Result<(), Rejection> {
@@ -121,7 +121,7 @@ impl Transaction<'_> {
         let queue = self.queue()?;
         let at = self.now.clock;
         if queue.closing.is_some() {
-            return Ok((SeatOutcome::Done, true));
+            return Ok(Reply::repeat(SeatOutcome::Done));
         }
         if queue.state() != QueueState::Joining || at < queue.terms.closes_at.plus(CLOSE_DELAY) {
             return Err(wrong("this step of the queue is not due"));
@@ -134,12 +134,12 @@ impl Transaction<'_> {
                 queue.admission.threshold = FIRST_LATE;
             }
         });
-        Ok((SeatOutcome::Done, false))
+        Ok(Reply::first(SeatOutcome::Done))
     }
 
     pub(crate) fn queue_restored(&mut self, commitment: Commitment) -> Decision {
         if commitment.incarnation <= self.queue()?.incarnation().number {
-            return Ok((SeatOutcome::Done, true));
+            return Ok(Reply::repeat(SeatOutcome::Done));
         }
         let now = self.now.clock;
         self.change_queue(|queue| {
@@ -156,6 +156,6 @@ impl Transaction<'_> {
                 );
             }
         });
-        Ok((SeatOutcome::Done, false))
+        Ok(Reply::first(SeatOutcome::Done))
     }
 }

@@ -14,17 +14,17 @@ use crate::model::origin::Origin;
 use crate::model::queue::{
     Commitment, Identity, QueueAction, QueueReason, QueueSession, QueueTerms, SESSIONS_MAX,
 };
-use crate::outcome::{Rejection, SeatOutcome, StateReason};
+use crate::outcome::{Rejection, Reply, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::booking::waitlist::{NO_PLACE, Waiting};
 use crate::seats::payments::pay::{Decision, wrong};
 use crate::seats::transaction::Transaction;
 use crate::states::SaleState;
 
-const DONE: Decision = Ok((SeatOutcome::Done, false));
+const DONE: Decision = Ok(Reply::first(SeatOutcome::Done));
 
 /// The command was carried out before.
-const DONE_BEFORE: Decision = Ok((SeatOutcome::Done, true));
+const DONE_BEFORE: Decision = Ok(Reply::repeat(SeatOutcome::Done));
 
 fn refused(reason: QueueReason) -> Rejection {
     Rejection::QueueRefused { reason }
@@ -159,7 +159,7 @@ impl Transaction<'_> {
         }
         self.change_queue(|queue| queue.list.extend(people));
         self.changes.push(Change::Joined { event: self.sale.id, first, people: people.to_vec() });
-        Ok((SeatOutcome::Joined { first, early }, false))
+        Ok(Reply::first(SeatOutcome::Joined { first, early }))
     }
 
     fn draw(&mut self, draw: Draw) -> Decision {
@@ -311,7 +311,7 @@ impl Transaction<'_> {
         let Some((number, last)) =
             last.filter(|(_, last)| moves && last.until.saturating_sub(1) > second)
         else {
-            return Ok((SeatOutcome::Entered(session), true));
+            return Ok(Reply::repeat(SeatOutcome::Entered(session)));
         };
         self.mark_chosen(session.user);
         self.change_entry(number, |entry| entry.until = 0);
@@ -344,7 +344,7 @@ impl Transaction<'_> {
         self.set_person(entry.user, entry.person);
         let session =
             self.queue()?.session_of(entry.person, self.now).ok_or_else(|| not_found("session"))?;
-        Ok((SeatOutcome::Entered(session), false))
+        Ok(Reply::first(SeatOutcome::Entered(session)))
     }
 
     /// Refuses buyers who have not entered, if the event has a queue.

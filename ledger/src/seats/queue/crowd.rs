@@ -9,7 +9,7 @@ use super::{Queue, QueueEntry, QueueState};
 use crate::cow::CowSet;
 use crate::ids::{PersonId, UserId};
 use crate::model::queue::{AdmissionInputs, SESSIONS_MAX, buyers_for};
-use crate::outcome::SeatOutcome;
+use crate::outcome::{Reply, SeatOutcome};
 use crate::seats::event::EventSale;
 use crate::seats::payments::pay::{Decision, wrong};
 use crate::seats::records::Hold;
@@ -175,7 +175,7 @@ impl Transaction<'_> {
             self.take_bypass(person);
             self.add_entry(entry);
         }
-        Ok((SeatOutcome::Done, false))
+        Ok(Reply::first(SeatOutcome::Done))
     }
 
     /// Lets staff put more seats on sale. They go to the queue instead of the waiting list, if

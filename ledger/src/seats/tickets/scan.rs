@@ -16,7 +16,7 @@ use crate::model::change::TicketChange;
 use crate::model::tickets::{
     Claim, Direction, Doors, GATE_USERS_MAX, Reentry, Scan, ScanReason, Scanned, TicketOutcome,
 };
-use crate::outcome::{Rejection, SeatOutcome, StateReason};
+use crate::outcome::{Rejection, Reply, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::payments::pay::{Decision, wrong};
 use crate::seats::transaction::Transaction;
@@ -45,21 +45,18 @@ impl Transaction<'_> {
                 Some(reason) if scan.offline_at.is_none() => {
                     Err(Rejection::TicketRefused { reason, used: None })
                 }
-                _ => Ok((
-                    scanned(
-                        scan.claim.map(|claim| claim.ticket),
-                        user,
-                        entry,
-                        conflict.filter(|_| !scan.is_refused),
-                    ),
-                    true,
-                )),
+                _ => Ok(Reply::repeat(scanned(
+                    scan.claim.map(|claim| claim.ticket),
+                    user,
+                    entry,
+                    conflict.filter(|_| !scan.is_refused),
+                ))),
             };
         }
         if scan.is_refused {
             self.change_gate(gate, |gate| gate.refused = gate.refused.saturating_add(1));
             self.record_scan(scan, Some(ScanReason::AlreadyUsed));
-            return Ok((scanned(known, user, entry, None), false));
+            return Ok(Reply::first(scanned(known, user, entry, None)));
         }
         match self.check_scan(scan, gate, at) {
             Ok((ticket, entry)) => {
@@ -77,20 +74,17 @@ impl Transaction<'_> {
                     Direction::In => gate.ins = gate.ins.saturating_add(1),
                     Direction::Out => gate.outs = gate.outs.saturating_add(1),
                 });
-                Ok((scanned(Some(ticket), user, entry, None), false))
+                Ok(Reply::first(scanned(Some(ticket), user, entry, None)))
             }
             Err(reason) if scan.offline_at.is_some() => {
                 self.add_conflict(scan, gate, at, reason);
                 self.record_scan(scan, Some(reason));
-                Ok((
-                    scanned(
-                        scan.claim.map(|claim| claim.ticket),
-                        user,
-                        Entry { at, ..entry },
-                        Some(reason),
-                    ),
-                    false,
-                ))
+                Ok(Reply::first(scanned(
+                    scan.claim.map(|claim| claim.ticket),
+                    user,
+                    Entry { at, ..entry },
+                    Some(reason),
+                )))
             }
             Err(reason) => {
                 self.change_gate(gate, |gate| gate.refused = gate.refused.saturating_add(1));

@@ -15,7 +15,7 @@ use crate::ids::{OrderId, TicketId, UserId};
 use crate::model::change::TicketChange;
 use crate::model::orders::{Order, order_of};
 use crate::model::tickets::{OFFER_TTL, TicketAction, TicketOffer, TicketOutcome, TicketRecord};
-use crate::outcome::{Rejection, SeatOutcome, StateReason};
+use crate::outcome::{Rejection, Reply, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::event::EventSale;
 use crate::seats::payments::pay::Decision;
@@ -76,7 +76,7 @@ impl Transaction<'_> {
             TicketAction::Decline { ticket, email } => self.decline(*ticket, email),
             TicketAction::EraseReasons { order } => Ok(self.erase_reasons(*order)),
         };
-        moved.map(|outcome| (outcome, false))
+        moved.map(Reply::first)
     }
 
     fn offer(
