@@ -1,6 +1,5 @@
 //! `boxoffice dev`: one command starts three nodes with events on sale. Scripts get one line of
-//! JSON when the cluster is ready. The guide's first steps and the tutorial run against
-//! it, unchanged.
+//! JSON when the cluster is ready. The commands of "First steps" run against it, unchanged.
 
 mod reopened;
 
@@ -20,6 +19,8 @@ use serde_json::Value;
 
 /// The timeout of `dev`. It puts a stadium with 80,000 seats on sale, here without optimisation.
 const TIMEOUT: Duration = Duration::from_secs(360);
+
+const GUIDE: &str = "docs/first-steps.md";
 
 /// A file beside the data. If it exists, it has the offset of the clock.
 const CLOCK: &str = "clock";
@@ -209,7 +210,7 @@ async fn dev_puts_events_on_sale_and_finds_its_data_again() {
     dev.stop().await;
     assert_private(&folder.path().join("boxoffice-data"));
 
-    // The lock of a node that was started by hand, as in the tutorial.
+    // The lock of a node that was started by hand, as in the guide.
     let log = fs::File::open(folder.path().join("boxoffice-data/n2/log/lock")).expect("a file");
     log.try_lock().expect("the node has stopped");
     assert_refused(folder.path(), "a node still runs in boxoffice-data/n2");
@@ -227,7 +228,7 @@ async fn dev_puts_events_on_sale_and_finds_its_data_again() {
         sold.push(shown["sale"]["sold"].as_u64());
     }
     assert!(sold.iter().max() >= Some(&Some(2)), "what the walk-through bought is there: {sold:?}");
-    follow_tutorial(&again, folder.path());
+    follow_guide(folder.path());
     again.stop().await;
 }
 
@@ -243,8 +244,8 @@ fn assert_private(path: &Path) {
 
 /// Each `cargo run` in the text of the first steps fails with this error, and changes nothing.
 fn assert_refused(folder: &Path, error: &str) {
-    let guide = fs::read_to_string(binary::source_tree().join("docs/first-steps.md"))
-        .expect("the document is there");
+    let guide =
+        fs::read_to_string(binary::source_tree().join(GUIDE)).expect("the document is there");
     let commands: Vec<&str> =
         guide.split('`').filter(|code| code.starts_with("cargo run")).collect();
     assert!(commands.contains(&"cargo run -- dev --fresh"), "{commands:?}");
@@ -272,9 +273,10 @@ pub fn shell_blocks(path: &str) -> Vec<String> {
         .collect()
 }
 
-/// Runs the blocks of the first steps, unchanged.
+/// Runs the guide's blocks that harm no node: they book two tickets, and create an event.
 fn walk_through(folder: &Path) {
-    let script = shell_blocks("docs/first-steps.md").concat();
+    let script: String =
+        shell_blocks(GUIDE).into_iter().take_while(|block| !block.contains("kill -9")).collect();
     let output = run(folder, &script);
     let out = String::from_utf8_lossy(&output.stdout);
     let err = String::from_utf8_lossy(&output.stderr);
@@ -285,24 +287,19 @@ fn walk_through(folder: &Path) {
     assert!(
         output.status.success()
             && err.lines().all(is_busy)
-            && out.matches("Ticket: tkt_").count() == 2
+            && out.matches("Ada bought tkt_").count() == 2
             && out.contains("/e/evt_"),
         "--- printed\n{out}\n--- errors\n{err}"
     );
 }
 
-/// Runs the tutorial's blocks, with only the addresses changed. It kills one node.
-fn follow_tutorial(dev: &Dev, folder: &Path) {
+/// Runs all blocks of the guide, unchanged. One node is down afterwards.
+fn follow_guide(folder: &Path) {
     if !requirements::has_program("ps") {
-        return requirements::skip("ps", "the tutorial needs ps: install procps");
+        return requirements::skip("ps", "the guide needs ps: install procps");
     }
-    let mut script = shell_blocks("docs/tutorial.md").concat();
-    let nodes = dev.ready["nodes"].as_array().expect("a list").iter();
-    let urls = [dev.web()].into_iter().chain(nodes.filter_map(|node| node["url"].as_str()));
-    for (port, url) in (7480..).zip(urls) {
-        script = script.replace(&format!("http://127.0.0.1:{port}"), url);
-    }
-    // The node that the tutorial starts must end even if a step fails.
+    let script = shell_blocks(GUIDE).concat();
+    // The node that the guide starts must end even if a step fails.
     let script = format!("trap 'set +u; kill $! 2>/dev/null || true; wait' EXIT\n{script}");
     let output = run(folder, &script);
     let out = String::from_utf8_lossy(&output.stdout);
@@ -310,13 +307,15 @@ fn follow_tutorial(dev: &Dev, folder: &Path) {
     let transcript = format!("--- printed\n{out}\n--- errors\n{err}");
     assert!(output.status.success(), "{transcript}");
 
-    let ticket = out.lines().find_map(|line| line.strip_prefix("Ada bought ")).unwrap_or_default();
+    let [bought, kept] = ["Ada bought tkt_", "Ada still has tkt_"]
+        .map(|start| out.lines().filter_map(|line| line.strip_prefix(start)).collect::<Vec<_>>());
+    assert!(bought.len() == 2 && kept == bought, "{transcript}");
     for line in [
         "Killed node ",
-        &format!("Ada still has {ticket}"),
-        "has tkt_",
         "Her seat: seat_unavailable",
-        "The other seat: active",
+        "Another seat: active",
+        "Club Night: active",
+        "\nclean",
     ] {
         assert!(out.contains(line), "{line:?} is missing\n{transcript}");
     }
